@@ -2,6 +2,7 @@
 
 #include "actors/deals/deal_records.hpp"
 #include "actors/deals/select.hpp"
+#include "actors/ffs/cold_timeouts.hpp"
 #include "actors/ffs/jobs.hpp"
 #include "storage/filecoin/address_text.hpp"
 
@@ -34,6 +35,7 @@ struct part_tally {
   std::set<address> active; ///< of deals that count
   bool held = false;        ///< a deal is active, also one that is near its end
   bool under_way = false;
+  std::vector<err_cause> overdue;
 };
 
 /// Deals of one of its pieces.
@@ -46,6 +48,8 @@ part_tally tally_part(const std::vector<deal>& deals, const cold_store& wish, ep
       continue;
     if (active)
       t.active.insert(d.provider);
+    else if (auto why = deal_overdue(d, wish, now))
+      t.overdue.push_back(*std::move(why));
     else
       t.under_way = true;
   }
@@ -84,15 +88,6 @@ std::vector<deal_error> errors_of(const cold_view& seen, const job_id& round) {
     if (d.round == round.value && !is_good(d.state))
       errors.push_back({d.uuid, d.provider, d.problem.message});
   return errors;
-}
-
-/// Where the deals of a job stood when its time was over.
-void tell_waiting(const cold_view& seen, epoch now, std::vector<deal_error>& errors) {
-  for (auto& d : seen.deals)
-    if (is_good(d.state) && d.state != deal_state::active && !d.life.empty())
-      errors.push_back({d.uuid, d.provider,
-                        "It was " + std::string{to_string(d.state)} + " for " + std::to_string(now - d.life.back().at)
-                            + " epochs when the job's time was over; it may still become active."});
 }
 
 err_cause why_not(const cold_view& seen, const std::vector<deal_error>& errors) {
@@ -238,6 +233,9 @@ result<cold_view> look_at_cold(const records::reader& state, const content_id& i
         seen.lost = seen.lost || (!seen.what.local && is_lost(p->value, *all));
         least = seen.parts++ == 0 ? active : std::min(least, active);
         seen.under_way = seen.under_way || part.under_way;
+        seen.unplaced = seen.unplaced || active + part.overdue.size() < wish.config.rep_factor;
+        if (!part.overdue.empty())
+          seen.overdue = part.overdue.front();
         seen.piece_size += p->value.padded_size;
         std::move(deals.begin(), deals.end(), std::back_inserter(seen.deals));
         return true;
@@ -254,23 +252,22 @@ result<cold_view> look_at_cold(const records::reader& state, const content_id& i
 }
 
 std::optional<cold_answer> judge_cold(const cold_view& seen, const cold_store& wish, epoch now) {
-  auto& c = wish.config;
   cold_answer a;
   a.info = {seen.held, seen.what.id, seen.piece_size};
   a.errors = errors_of(seen, wish.job);
-  bool late = c.deal_timeout > 0 && wish.started != no_epoch && now >= wish.started + c.deal_timeout;
-  bool enough = seen.parts > 0 && seen.active >= c.rep_factor;
-  bool over = enough || late || (seen.shortage.any() && !seen.under_way);
+  auto late = job_overdue(wish, now);
+  bool enough = seen.parts > 0 && seen.active >= wish.config.rep_factor;
+  bool no_more_come = seen.shortage.any() || (seen.overdue && !seen.unplaced);
+  bool over = enough || late || (no_more_come && !seen.under_way);
   if (seen.what.state == content_state::removed)
     a.err = {errc::not_found, "Its content was removed.", seen.what.id.value, {}};
-  else if (seen.lost && !seen.under_way)
+  else if (seen.lost && !seen.under_way && !seen.overdue)
     a.err = {errc::not_found, "Neither this node nor a provider has its blocks any more.", wish.cid.text(), {}};
   else if (!over)
     return std::nullopt;
-  else if (seen.active == 0 && late) {
-    a.err = {errc::timeout, "Its deals did not become active in time.", std::to_string(now - wish.started),
-             std::to_string(c.deal_timeout)};
-    tell_waiting(seen, now, a.errors);
+  else if (seen.active == 0 && (late || seen.overdue)) {
+    a.err = late ? *late : *seen.overdue;
+    std::ranges::move(left_waiting(seen.deals, now), std::back_inserter(a.errors));
   } else if (seen.active == 0)
     a.err = why_not(seen, a.errors);
   a.errors.insert(a.errors.end(), seen.refusals.begin(), seen.refusals.end());
@@ -282,6 +279,8 @@ err_cause what_lacks(const cold_view& seen, const cold_store& wish, const std::v
     return {};
   auto have = std::to_string(seen.active), want = std::to_string(wish.config.rep_factor);
   auto words = have + " of " + want + " copies are active: ";
+  if (seen.overdue)
+    return {errc::timeout, words + seen.overdue->message, have, want};
   if (seen.shortage.any())
     return {seen.shortage.code, words + seen.shortage.message, have, want};
   if (!errors.empty())

@@ -31,7 +31,9 @@ struct cold_view {
   std::vector<deal> deals;          ///< that count for it
   std::size_t parts = 0;            ///< pieces
   std::uint32_t active = 0;         ///< providers that hold every part; what is near its end does not count
-  bool under_way = false;           ///< a deal is not active yet
+  bool under_way = false;           ///< a deal is not active yet, and is waited for
+  std::optional<err_cause> overdue; ///< why one is not waited for any more
+  bool unplaced = false;            ///< a part has fewer active and overdue deals than are wanted
   std::uint64_t piece_size = 0;     ///< padded bytes, of all its pieces
   bool held = false;                ///< every part has an active deal, also one that is near its end
   bool lost = false;                ///< a part is neither here nor at a provider

@@ -59,6 +59,9 @@ void take_cold(wire::ColdConfig::Reader from, ffs::cold_config& to, text_taker& 
   to.verified_deal = from.getVerifiedDeal();
   to.share_piece = from.getSharePiece();
   to.deal_timeout = from.getDealTimeout();
+  to.accept_timeout = from.getAcceptTimeout();
+  to.publish_timeout = from.getPublishTimeout();
+  to.seal_timeout = from.getSealTimeout();
 }
 
 } // namespace

@@ -43,7 +43,7 @@
 using Cxx = import "/capnp/c++.capnp";
 $Cxx.namespace("weir::wire");
 
-const protocol :UInt32 = 6;
+const protocol :UInt32 = 7;
 # What About.protocol says for this file.
 
 const fromNow :UInt64 = 0xffffffffffffffff;
@@ -612,6 +612,9 @@ struct ColdConfig {
   verifiedDeal @12 :Bool;             # with DataCap
   sharePiece @13 :Bool;               # may travel with others, on the node's own terms
   dealTimeout @14 :Int64;             # epochs that a job waits for its deals; 0: until their start
+  acceptTimeout @15 :Int64;           # epochs that it waits for a provider to accept one; 0: no limit of its own
+  publishTimeout @16 :Int64;          # the same from there until the deal is on the chain
+  sealTimeout @17 :Int64;             # the same from there until its sector has started
 }
 
 struct CidConfig {

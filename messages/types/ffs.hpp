@@ -67,7 +67,7 @@ struct quota {
 
 /// One tenant.
 struct instance {
-  static constexpr std::uint32_t version = 2;
+  static constexpr std::uint32_t version = 3;
   instance_id id;
   std::string name; ///< for people; unique
   std::string scheduler = "default";
@@ -96,7 +96,7 @@ struct instance {
 
 /// The first of the three levels of defaults. Key: "node".
 struct node_defaults {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 3;
   cid_config defaults; ///< of instances that have not set their own
 
   template <class Self, class V>
@@ -147,7 +147,7 @@ struct cold_info {
 /// What an instance wants of a CID and what is: CidConfig and CidInfo in one
 /// record. Key: instance, CID.
 struct cid_entry {
-  static constexpr std::uint32_t version = 2;
+  static constexpr std::uint32_t version = 3;
   instance_id instance;
   weir::cid cid;
   cid_config config; ///< the newest that was pushed
@@ -195,7 +195,7 @@ struct cid_entry {
 
 /// Key: instance, id.
 struct job {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 3;
   instance_id instance;
   job_id id;
   weir::cid cid;

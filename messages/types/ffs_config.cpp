@@ -56,10 +56,19 @@ constexpr epoch_delta latest_end = 3'680'640;
 /// 30 days: what starts later would hold up its job, and its money, for a provider that has long forgotten it.
 constexpr epoch_delta latest_start = 86'400;
 
+status check_timeout(const char* name, epoch_delta timeout, epoch_delta most) {
+  if (timeout < 0)
+    return no(std::string{name} + " cannot be negative.", std::to_string(timeout), "0");
+  if (timeout > most)
+    return no(std::string{name} + " is too long: it would never be reached.", std::to_string(timeout),
+              std::to_string(most));
+  return {};
+}
+
 /// What no provider can take is refused here: the escrow is filled before one is asked.
 status check_times(const cold_config& cold, const config_limits& limits) {
   auto text = [](epoch_delta d) { return std::to_string(d); };
-  auto [duration, start, timeout] = std::tuple{cold.deal_min_duration, cold.deal_start_offset, cold.deal_timeout};
+  auto [duration, start] = std::tuple{cold.deal_min_duration, cold.deal_start_offset};
   if (start <= 0)
     return no("cold.dealStartOffset: a deal needs time until it starts.", text(start), "1");
   if (start > latest_start)
@@ -69,11 +78,11 @@ status check_times(const cold_config& cold, const config_limits& limits) {
   if (duration > latest_end - start)
     return no("cold.dealMinDuration is too long: with cold.dealStartOffset, a deal ends within 1278 days.",
               text(duration), text(latest_end - start));
-  if (timeout < 0)
-    return no("cold.dealTimeout cannot be negative.", text(timeout), "0");
-  if (timeout > latest_end)
-    return no("cold.dealTimeout is too long.", text(timeout), text(latest_end));
-  return {};
+  WEIR_CHECK(check_timeout("cold.dealTimeout", cold.deal_timeout, latest_end));
+  // At its start a deal that is not active has failed, in whatever state it is.
+  WEIR_CHECK(check_timeout("cold.acceptTimeout", cold.accept_timeout, start));
+  WEIR_CHECK(check_timeout("cold.publishTimeout", cold.publish_timeout, start));
+  return check_timeout("cold.sealTimeout", cold.seal_timeout, start);
 }
 
 status check_renewal(const cid_config& config) {

@@ -45,6 +45,11 @@ struct cold_config {
   bool verified_deal = false;             ///< with DataCap
   bool share_piece = false;               ///< may travel in one piece with others, on the node's own terms
   epoch_delta deal_timeout = 0;           ///< epochs that a job waits for its deals; 0: until their start
+  // Epochs that a job waits for one deal in one state; 0: no limit of its own. What was signed cannot be taken back: a
+  // deal that is overdue goes on without the job, and no other is bought in its place.
+  epoch_delta accept_timeout = 0;  ///< `intended`: until the provider accepts it
+  epoch_delta publish_timeout = 0; ///< `proposed`: until it has the piece and the deal is on the chain
+  epoch_delta seal_timeout = 0;    ///< `published`: until its sector has started
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -63,10 +68,14 @@ struct cold_config {
     v("verifiedDeal", s.verified_deal);
     v("sharePiece", s.share_piece);
     v("dealTimeout", s.deal_timeout);
+    v("acceptTimeout", s.accept_timeout, 3);
+    v("publishTimeout", s.publish_timeout, 3);
+    v("sealTimeout", s.seal_timeout, 3);
   }
   friend bool operator==(const cold_config&, const cold_config&) = default;
 };
 
+/// Lies in several records, which have one version therefore: a field that came later names that.
 struct cid_config {
   hot_config hot;
   cold_config cold;

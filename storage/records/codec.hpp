@@ -61,10 +61,12 @@ inline constexpr bool is_list<std::vector<T>> = !std::same_as<T, std::uint8_t>;
 
 struct encoder {
   wire_writer& out;
+  std::uint32_t version; ///< that is written
 
   template <class T>
-  void operator()(const char*, const T& field, std::uint32_t = 1) {
-    value(field);
+  void operator()(const char*, const T& field, std::uint32_t since = 1) {
+    if (since <= version)
+      value(field);
   }
 
   template <class T>
@@ -184,7 +186,7 @@ std::string encode(const R& record) {
   room.reserve(256); // most records fit, and take one piece of memory
   wire_writer out{std::move(room)};
   out.number(R::version);
-  detail::encoder visitor{out};
+  detail::encoder visitor{out, R::version};
   R::fields(record, visitor);
   return out.take();
 }

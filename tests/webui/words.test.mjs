@@ -80,7 +80,7 @@ test('amounts and times are written into a field so that they are read back as t
 
 const config = (hot = {}, cold = {}) => ({
   hot: { enabled: true, allowUnfreeze: false, unfreezeMaxPrice: '0', addTimeout: 900, ...hot },
-  cold: { enabled: true, repFactor: 2, dealMinDuration: 518400, excludedMiners: [], trustedMiners: [], countryCodes: [], renew: false, renewThreshold: 0, address: '', maxPrice: '0', fastRetrieval: true, dealStartOffset: 8640, verifiedDeal: false, sharePiece: false, dealTimeout: 0, ...cold },
+  cold: { enabled: true, repFactor: 2, dealMinDuration: 518400, excludedMiners: [], trustedMiners: [], countryCodes: [], renew: false, renewThreshold: 0, address: '', maxPrice: '0', fastRetrieval: true, dealStartOffset: 8640, verifiedDeal: false, sharePiece: false, dealTimeout: 0, acceptTimeout: 0, publishTimeout: 0, sealTimeout: 0, ...cold },
   repairable: false,
 })
 const entry = (config, more = {}) => ({ config, pushed: 1, infoTime: 2, infoJob: 'a', latest: 'a', running: '', queued: '', stored: true, hot: { enabled: true, size: 1, layer: 'store' }, cold: { enabled: true, pieceSize: 256 }, renewAt: -1, repairAt: -1, proposals: [], ...more })

@@ -36,6 +36,9 @@ cold_config read_cold(wire::ColdConfig::Reader from) {
   to.verified_deal = from.getVerifiedDeal();
   to.share_piece = from.getSharePiece();
   to.deal_timeout = from.getDealTimeout();
+  to.accept_timeout = from.getAcceptTimeout();
+  to.publish_timeout = from.getPublishTimeout();
+  to.seal_timeout = from.getSealTimeout();
   return to;
 }
 
@@ -63,6 +66,9 @@ void fill_cold(wire::ColdConfig::Builder to, const cold_config& from) {
   to.setVerifiedDeal(from.verified_deal);
   to.setSharePiece(from.share_piece);
   to.setDealTimeout(from.deal_timeout);
+  to.setAcceptTimeout(from.accept_timeout);
+  to.setPublishTimeout(from.publish_timeout);
+  to.setSealTimeout(from.seal_timeout);
 }
 
 } // namespace

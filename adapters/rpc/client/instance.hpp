@@ -33,7 +33,7 @@ struct cold_config {
   bool fast_retrieval = true;
   std::int64_t deal_start_offset = 8'640;
   bool verified_deal = false, share_piece = false;
-  std::int64_t deal_timeout = 0;
+  std::int64_t deal_timeout = 0, accept_timeout = 0, publish_timeout = 0, seal_timeout = 0;
 };
 struct cid_config {
   hot_config hot;

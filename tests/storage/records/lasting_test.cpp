@@ -25,14 +25,14 @@ std::vector<written> all_written() {
   return lines;
 }
 
-/// The sample as that version wrote it: without the last fields.
+/// As that version wrote it: without the fields that came later.
 template <class R>
-std::string sample_of(std::uint32_t version) {
-  auto data = encode(test::sample<R>());
-  data[0] = static_cast<char>(version);
-  while (!data.empty() && !decode<R>(data))
-    data.pop_back();
-  return data;
+std::string encode_as(std::uint32_t version, const R& record) {
+  wire_writer out;
+  out.number(version);
+  detail::encoder visitor{out, version};
+  R::fields(record, visitor);
+  return out.take();
 }
 
 template <class R>
@@ -45,14 +45,14 @@ void expect_lasting(const std::string& name, const std::vector<written>& lines) 
     auto old = std::string{as_text(*from_hex(line.data))};
     auto back = decode<R>(old);
     ASSERT_TRUE(back) << name << " of version " << line.version << ": " << to_string(back.error());
-    EXPECT_TRUE(encode(*back).substr(1).starts_with(old.substr(1))) << name << ": fields are only appended";
+    EXPECT_EQ(encode_as(std::stoul(line.version), *back), old) << name << ": fields are only appended";
     if (line.version == std::to_string(R::version)) {
       EXPECT_EQ(old, encode(test::sample<R>())) << name << " has changed: it needs another version";
     }
   }
   for (std::uint32_t v = 1; v <= R::version; ++v)
     EXPECT_TRUE(versions.contains(std::to_string(v)))
-        << "add: " << name << ' ' << v << ' ' << to_hex(as_bytes(sample_of<R>(v)));
+        << "add: " << name << ' ' << v << ' ' << to_hex(as_bytes(encode_as(v, test::sample<R>())));
 }
 
 TEST(lasting, records_of_every_version_are_read) {

@@ -9,7 +9,7 @@ export const defaults = () => ({
   hot: { enabled: true, allowUnfreeze: false, unfreezeMaxPrice: '0', addTimeout: 900 },
   cold: {
     enabled: true, repFactor: 1, dealMinDuration: 518400, excludedMiners: [], trustedMiners: [], countryCodes: [], renew: false, renewThreshold: 0, address: '', maxPrice: '0',
-    fastRetrieval: true, dealStartOffset: 8640, verifiedDeal: false, sharePiece: false, dealTimeout: 0,
+    fastRetrieval: true, dealStartOffset: 8640, verifiedDeal: false, sharePiece: false, dealTimeout: 0, acceptTimeout: 0, publishTimeout: 0, sealTimeout: 0,
   },
   repairable: false,
 })

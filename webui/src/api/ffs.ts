@@ -83,6 +83,9 @@ export interface ColdConfig {
   verifiedDeal: boolean
   sharePiece: boolean
   dealTimeout: number
+  acceptTimeout: number
+  publishTimeout: number
+  sealTimeout: number
 }
 
 export interface CidConfig { hot: HotConfig; cold: ColdConfig; repairable: boolean }
