@@ -117,19 +117,24 @@ result<std::vector<content_id>> block_ledger::holders(const cid& block, std::siz
   return found;
 }
 
-result<std::uint64_t> block_ledger::release(const content_id& holder) {
+result<std::uint64_t> block_ledger::release(const content_id& holder, const std::function<bool(const cid&)>& except) {
   std::uint64_t dropped = 0;
-  for (bool any = false;; any = true) {
+  bool any = false;
+  for (std::string after;;) {
     std::lock_guard lock{mutex_};
-    WEIR_TRY(auto held, some_held(holder, slice));
-    if (held.empty()) {
-      if (any && released_)
-        released_();
-      return dropped;
-    }
+    WEIR_TRY(auto held, some_held(holder, slice, after));
+    if (held.empty())
+      break;
+    after = held.back();
+    if (except)
+      std::erase_if(held, [&](const std::string& block) { return except(cid::v1(codec::raw, as_bytes(block))); });
+    any = any || !held.empty();
     WEIR_TRY(auto gone, let_go(holder, held));
     dropped += gone;
   }
+  if (any && released_)
+    released_();
+  return dropped;
 }
 
 result<std::uint64_t> block_ledger::let_go(const content_id& holder, const std::vector<std::string>& blocks) {
@@ -162,15 +167,8 @@ result<kept_blocks> block_ledger::keep_only(const content_id& holder, const cid&
     return links_of(id, block, links);
   };
   WEIR_CHECK(walk_dag(root, open));
-  for (std::string after;;) {
-    std::lock_guard lock{mutex_};
-    WEIR_TRY(auto held, some_held(holder, slice, after));
-    if (held.empty())
-      return kept;
-    after = held.back();
-    std::erase_if(held, [&](const std::string& block) { return needed.contains(std::hash<std::string>{}(block)); });
-    WEIR_TRY([[maybe_unused]] auto dropped, let_go(holder, held));
-  }
+  WEIR_CHECK(release(holder, [&](const cid& id) { return needed.contains(std::hash<std::string>{}(text_of(id))); }));
+  return kept;
 }
 
 result<content_id> block_ledger::next_holder(const content_id& after) const {

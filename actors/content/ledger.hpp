@@ -36,9 +36,9 @@ public:
   /// What was held so far survives a power cut.
   status sync();
 
-  /// Lets go of all that the content holds and drops what nobody else holds.
-  /// Returns the bytes' count of dropped blocks. Can be called again after a crash.
-  result<std::uint64_t> release(const content_id& holder);
+  /// Lets go of all that the content holds, `except` some (as raw CIDs), and drops what nobody else holds.
+  /// Returns the count of dropped blocks. Can be called again after a crash.
+  result<std::uint64_t> release(const content_id& holder, const std::function<bool(const cid&)>& except = {});
   /// Lets go of what the holder has beside the DAG: a sender that broke off left it behind.
   /// Reads the DAG's inner blocks. Says what is left.
   result<kept_blocks> keep_only(const content_id& holder, const cid& root);

@@ -167,7 +167,8 @@ status piece_shelf::release_packed(const records::reader& state, const content_i
   bool served = std::ranges::all_of(parts, [&](const placement& p) { return serves(p.piece); });
   if (parts.empty() || parts.size() != parts[0].parts || !served)
     return {};
-  WEIR_TRY([[maybe_unused]] auto dropped, ledger_->release(id));
+  // Where the piece is damaged, the copy beside it is the good one.
+  WEIR_CHECK(ledger_->release(id, [this](const cid& block) { return blocks().has_only_own_copy(block); }));
   return {};
 }
 

@@ -3,6 +3,8 @@
 #include "storage/hash/block_cid.hpp"
 #include "storage/hash/verify_many.hpp"
 
+#include <algorithm>
+
 namespace weir {
 
 status block_store::writer_impl::write(const cid& id, bytes_view block) {
@@ -127,6 +129,12 @@ status block_store::get_hashed(std::span<const cid* const> ids, std::span<bytes>
 
 bool block_store::has(const cid& id) const {
   return id.hash_code() == hash_code::identity || state_->measure(id).ok();
+}
+
+bool block_store::has_only_own_copy(const cid& id) const {
+  auto places = state_->packed->places(id.multihash());
+  auto added = [this](auto& where) { return where.in->relied_on() && !state_->packed->is_own(*where.in); };
+  return !places || (std::ranges::none_of(*places, added) && has(id)); // in doubt it is the only one
 }
 
 result<std::uint64_t> block_store::measure(const cid& id) {

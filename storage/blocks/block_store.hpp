@@ -122,6 +122,8 @@ public:
   status get_hashed(std::span<const cid* const> ids, std::span<bytes> out);
 
   bool has(const cid& id) const;
+  /// It is here, and in no file that `add_pack` was given: loose, or in a pack of the store's own.
+  bool has_only_own_copy(const cid& id) const;
   /// Nobody needs it any more. A loose copy goes; what is packed stays until
   /// its pack is dropped, or made smaller. Fine when there is none.
   status remove(const cid& id);

@@ -171,5 +171,19 @@ TEST_F(damaged_piece, providers_that_find_the_damage_first_are_not_left_alone_fo
   EXPECT_EQ(deal_states()[deal_state::active], 6);
 }
 
+TEST_F(damaged_piece, that_cannot_be_mended_in_place_keeps_the_good_copy_beside_it_over_a_start) {
+  come_back();
+  settle();
+  const auto block = std::search(good.begin(), good.end(), data.begin(), data.begin() + 100) - good.begin();
+  damage(block - 1); // the CID of its frame
+  damage(block);
+  ASSERT_EQ(*read_all(kept.id, read_from::local), data);
+  everybody([](fake_provider& p) { p.offline = true; });
+  fell();
+  start();
+  live(1);
+  EXPECT_TRUE(blocks->get(kept.cid));
+}
+
 } // namespace
 } // namespace weir::test
