@@ -70,7 +70,7 @@ void curl_call::apply_options(const client_options& options) {
   set(CURLOPT_WRITEFUNCTION, &curl_call::on_body);
   set(CURLOPT_WRITEDATA, this);
   set(CURLOPT_PRIVATE, this);
-  if (options.public_only) {
+  if (options.public_only && options.public_only()) {
     set(CURLOPT_OPENSOCKETFUNCTION, &curl_call::on_socket);
     set(CURLOPT_OPENSOCKETDATA, this);
   }

@@ -22,7 +22,7 @@ status into_role(node_role& role, text t) {
   return fail(errc::invalid_argument, "The role is api, core or both.", t);
 }
 
-constexpr std::array<setting, 30> all_settings{{
+constexpr std::array<setting, 31> all_settings{{
     {"data", "DIR", "folder of everything the node has", "",
      [](node_options& o, text t) { return into_path(o.data, t); }},
     {"api", "HOST:PORT", "dashboard and API; port 0 takes a free one", "127.0.0.1:3004",
@@ -92,6 +92,8 @@ constexpr std::array<setting, 30> all_settings{{
      [](node_options& o, text t) { return into_switch(o.ffs_share_address, t); }},
     {"private-webhooks", "", "webhooks may also call this machine and addresses of private networks", "off",
      [](node_options& o, text t) { return into_switch(o.private_webhooks, t); }},
+    {"private-providers", "", "storage providers may also be on this machine and in private networks", "off",
+     [](node_options& o, text t) { return into_switch(o.private_providers, t); }},
     {"journal", "DURATION", "how long every revision can be looked at; 0d: for ever", "for ever",
      [](node_options& o, text t) { return into(o.journal_epochs, cli::parse_duration(t)); }},
 }};
@@ -150,6 +152,7 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
       {"ffs-first-funds", o.ffs_first_funds.fil()},
       {"ffs-share-address", flag(o.ffs_share_address)},
       {"private-webhooks", flag(o.private_webhooks)},
+      {"private-providers", flag(o.private_providers)},
       {"bucket-size", size(o.bucket_size, bucket_policy{}.threshold)},
       {"small-block", std::to_string(o.small_block)},
       {"reference-root", o.reference_root},

@@ -18,8 +18,9 @@ namespace weir {
 
 namespace {
 
-constexpr std::uint64_t least_balance = 10; // FIL
-constexpr std::uint64_t devnet_gift = 1000; // FIL
+constexpr std::string_view devnet_networks = "weir-devnet"; // their names begin so
+constexpr std::uint64_t least_balance = 10;                 // FIL
+constexpr std::uint64_t devnet_gift = 1000;                 // FIL
 constexpr std::chrono::seconds balance_time{20};
 constexpr std::chrono::seconds chain_end{10};
 constexpr std::chrono::seconds devnet_answer{5}, devnet_propose{10};
@@ -35,17 +36,22 @@ struct network::parts {
   caf::actor_system& system;
   std::unique_ptr<devnet::devnet> net;
   std::string rpc;
-  std::shared_ptr<std::atomic<bool>> follows_wall = std::make_shared<std::atomic<bool>>(false);
+  std::shared_ptr<std::atomic<bool>> real = std::make_shared<std::atomic<bool>>(false);
   loop::uv_loop loop{"net"};
   std::unique_ptr<loop::host> host;
   std::unique_ptr<http::client> client;
   std::unique_ptr<http::client> strangers; ///< for URLs that tenants gave
+  std::unique_ptr<http::client> providers; ///< for addresses that anybody can put on the chain
 
-  void open(bool private_webhooks) {
+  void open(const node_options& options) {
     loop.start();
     host = std::make_unique<loop::host>(system, loop);
-    client = std::make_unique<http::client>(loop);
-    strangers = std::make_unique<http::client>(loop, http::client_options{.public_only = !private_webhooks});
+    auto guarded = [this](std::function<bool()> public_only) {
+      return std::make_unique<http::client>(loop, http::client_options{.public_only = std::move(public_only)});
+    };
+    client = guarded({});
+    strangers = guarded([inside = options.private_webhooks] { return !inside; });
+    providers = guarded([inside = options.private_providers, is_real = real] { return !inside && *is_real; });
   }
 };
 
@@ -55,7 +61,7 @@ result<std::unique_ptr<network>> network::open(caf::actor_system& system, const 
                                                const std::filesystem::path& data) {
   std::unique_ptr<network> out{new network{std::make_unique<parts>(system)}};
   auto& p = *out->parts_;
-  p.open(options.private_webhooks);
+  p.open(options);
   out->poster = webhooks::spawn_poster(*p.host, *p.strangers, {.wall = wall_clock});
   if (!options.devnet && options.chain.empty())
     return out;
@@ -76,7 +82,7 @@ result<std::unique_ptr<network>> network::open(caf::actor_system& system, const 
     chain.landmark = read_landmark(data);
     chain.keep_landmark = [data](const tipset& final) { write_landmark(data, final); };
     // Until it is known whose clock it goes by, no chain lags.
-    chain.wall_clock = [follows = p.follows_wall] { return *follows ? wall_clock().value / 1000 : std::int64_t{0}; };
+    chain.wall_clock = [real = p.real] { return *real ? wall_clock().value / 1000 : std::int64_t{0}; };
   }
   p.rpc = chain.url;
   WEIR_TRY(out->chain, lotus::spawn_lotus_chain(*p.host, p.loop, *p.client, std::move(chain)));
@@ -85,8 +91,8 @@ result<std::unique_ptr<network>> network::open(caf::actor_system& system, const 
     carrying.ask_timeout = carrying.status_timeout = devnet_answer;
     carrying.propose_timeout = devnet_propose;
   }
-  out->carrier = deals::spawn_mk12_http(*p.host, *p.client, carrying);
-  out->fetcher = retrieval::spawn_fetcher(*p.host, p.loop, *p.client);
+  out->carrier = deals::spawn_mk12_http(*p.host, *p.providers, carrying);
+  out->fetcher = retrieval::spawn_fetcher(*p.host, p.loop, *p.providers);
   return out;
 }
 
@@ -100,10 +106,9 @@ void network::stop() {
   carrier = deal_carrier_actor{};
   fetcher = fetcher_actor{};
   poster = ffs::webhook_poster_actor{};
-  if (parts_->client)
-    parts_->client->stop();
-  if (parts_->strangers)
-    parts_->strangers->stop();
+  for (auto* each : {parts_->client.get(), parts_->strangers.get(), parts_->providers.get()})
+    if (each != nullptr)
+      each->stop();
   if (parts_->host)
     parts_->host->shutdown();
   if (parts_->net)
@@ -119,8 +124,12 @@ result<tipset> network::genesis(std::chrono::milliseconds time) const {
   return ask_and_wait<tipset>(parts_->system, time, caf::actor_cast<genesis_chain_actor>(chain), atom::get_v);
 }
 
-void network::follows_wall_clock(bool does) {
-  *parts_->follows_wall = does;
+void network::know_name(std::string_view name) {
+  *parts_->real = !name.empty() && !name.starts_with(devnet_networks);
+}
+
+bool network::is_real() const {
+  return *parts_->real;
 }
 
 status network::fund(const address& who) const {

@@ -26,9 +26,11 @@ public:
   /// What the chain says of itself, and its first tipset; waits so long at most for each.
   result<chain_info> info(std::chrono::milliseconds time) const;
   result<tipset> genesis(std::chrono::milliseconds time) const;
-  /// Whether the chain goes by the wall's clock, and so can lag behind it.
-  /// A devnet, also somebody else's, has a clock of its own.
-  void follows_wall_clock(bool does);
+  /// What the chain calls itself; empty while nobody knows.
+  void know_name(std::string_view name);
+  /// It is known to be no devnet. Then it goes by the wall's clock, and so can lag behind it, and its providers are
+  /// called at public addresses only, unless the operator allows others.
+  bool is_real() const;
   /// Devnet only: coins for an address that has few.
   status fund(const address& who) const;
 

@@ -11,7 +11,6 @@ namespace weir {
 namespace {
 
 constexpr std::chrono::milliseconds chain_wait{5'000};
-constexpr std::string_view devnet_networks = "weir-devnet"; // their names begin so
 
 } // namespace
 
@@ -24,15 +23,15 @@ status runtime::impl::open_network() {
   auto genesis = info ? net->genesis(chain_wait) : info.error();
   if (genesis)
     return know(*info, *genesis);
+  net->know_name(folder.network());
   spdlog::warn("the chain does not answer yet: {}", to_string(genesis.error()));
   return {};
 }
 
 status runtime::impl::know(const chain_info& info, const tipset& genesis) {
   WEIR_CHECK(folder.belong_to(info.network, genesis.cids.empty() ? cid{} : genesis.cids.front()));
-  bool real = !info.network.starts_with(devnet_networks);
-  net->follows_wall_clock(real);
-  if (real && is_local_url(doors->public_url()))
+  net->know_name(info.network);
+  if (net->is_real() && is_local_url(doors->public_url()))
     spdlog::warn("storage providers cannot download pieces from {}: every deal will fail. Say with --public-url how "
                  "they reach --pieces from outside",
                  doors->public_url());

@@ -100,7 +100,7 @@ TEST_F(poster, a_page_that_nobody_reads_changes_no_verdict) {
 }
 
 TEST_F(poster, an_address_inside_is_not_called) {
-  http::client careful{loop, {.public_only = true}};
+  http::client careful{loop, {.public_only = [] { return true; }}};
   webhooks::poster_options o;
   o.wall = [] { return unix_ms{1}; };
   auto guarded = webhooks::spawn_poster(*host, careful, o);
