@@ -4,7 +4,6 @@
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "storage/ipld/path.hpp"
-#include "storage/unixfs/file_reader.hpp"
 
 namespace weir {
 
@@ -151,7 +150,10 @@ caf::typed_response_promise<chunk> retriever_state::read(const read_bytes& wante
     }
     if (wanted.offset >= read->entry.size)
       return {};
-    return unixfs::read_file(*read->source, read->entry.cid, wanted.offset, wanted.length, [&](bytes_view part) {
+    if (!read->file) {
+      WEIR_TRY(read->file, unixfs::file_reader::open(*read->source, read->entry.cid));
+    }
+    return read->file->read(wanted.offset, wanted.length, [&](bytes_view part) {
       data->insert(data->end(), part.begin(), part.end());
       return status{};
     });

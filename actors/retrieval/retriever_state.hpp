@@ -4,6 +4,7 @@
 #include "actors/retrieval/sources.hpp"
 #include "messages/actors/attributes.hpp"
 #include "storage/ipld/links.hpp"
+#include "storage/unixfs/file_reader.hpp"
 #include "storage/unixfs/tree_reader.hpp"
 
 #include <algorithm>
@@ -77,9 +78,10 @@ struct retriever_state {
     std::unique_ptr<read_source> source;
     std::set<address> avoid; ///< lied or vanished during this read
     std::set<address> used;
-    std::unique_ptr<dag_reading> dag;     ///< once it was begun
-    bool closed = false;                  ///< nobody waits for it any more
-    caf::actor_clock::time_point touched; ///< when something was last read
+    std::unique_ptr<unixfs::file_reader> file; ///< stays where the last part ended
+    std::unique_ptr<dag_reading> dag;          ///< once it was begun
+    bool closed = false;                       ///< nobody waits for it any more
+    caf::actor_clock::time_point touched;      ///< when something was last read
   };
   using read_ptr = std::shared_ptr<open_one>;
   using attempt = std::function<status()>;

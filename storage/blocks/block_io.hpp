@@ -8,6 +8,8 @@ namespace weir {
 
 /// Largest block that is read or written; Kubo and Bitswap refuse larger ones.
 inline constexpr std::size_t max_block_size = 2 << 20;
+/// As many as the widest kernel hashes together.
+inline constexpr std::size_t max_expected_blocks = 16;
 
 class block_source {
 public:
@@ -20,6 +22,8 @@ public:
   result<bytes> get(const cid& id);
   /// How long the block is, where the source knows it without reading it.
   result<std::uint64_t> size_of(const cid& id);
+  /// A hint: these, at most `max_expected_blocks`, are asked for next. What is wrong with one is told then.
+  virtual void expect(std::span<const cid>) {}
 
 private:
   /// Only verified bytes may be given out.

@@ -4,6 +4,7 @@
 #include "storage/hash/verify_many.hpp"
 
 #include <algorithm>
+#include <array>
 
 namespace weir {
 
@@ -125,6 +126,21 @@ status block_store::get_hashed(std::span<const cid* const> ids, std::span<bytes>
     if (!good[i])
       WEIR_CHECK(read_anew(*ids[i], out[i]));
   return {};
+}
+
+void block_store::expect(std::span<const cid> ids) {
+  std::array<bytes, max_expected_blocks> blocks;
+  std::vector<named_block> found;
+  std::vector<std::uint64_t> copies;
+  for (const auto& id : ids.first(std::min(ids.size(), blocks.size())))
+    if (auto& block = blocks[found.size()]; auto copy = state_->read_if_unchecked(id, block)) {
+      found.push_back({&id, block});
+      copies.push_back(*copy);
+    }
+  const auto good = verify_blocks(found);
+  for (std::size_t i = 0; i < found.size(); ++i)
+    if (good[i])
+      state_->verified.insert(*found[i].id, copies[i]);
 }
 
 bool block_store::has(const cid& id) const {

@@ -120,6 +120,8 @@ public:
   /// Several blocks, hashed together, and now, even those that were checked
   /// before. Block i goes into out[i]. Damage and errors as with `get`.
   status get_hashed(std::span<const cid* const> ids, std::span<bytes> out);
+  /// Checks together those that were not checked yet: without a SHA unit that is several times as fast.
+  void expect(std::span<const cid> ids) override;
 
   bool has(const cid& id) const;
   /// It is here, and in no file that `add_pack` was given: loose, or in a pack of the store's own.

@@ -66,6 +66,17 @@ status block_store::state::read_unchecked(const cid& id, bytes& out) const {
   return places.empty() ? fetch(id.multihash(), out) : pack_set::read(places[0], out);
 }
 
+std::optional<std::uint64_t> block_store::state::read_if_unchecked(const cid& id, bytes& out) const {
+  auto places = packed->places(id.multihash());
+  if (!places || (!places->empty() && places->front().in->manifest.references)) // these are checked each time
+    return std::nullopt;
+  const auto copy = places->empty() ? 0 : number_of(places->front().place);
+  if (verified.contains(id, copy))
+    return std::nullopt;
+  auto got = places->empty() ? fetch(id.multihash(), out) : pack_set::read(places->front(), out);
+  return got ? std::optional{copy} : std::nullopt;
+}
+
 status block_store::state::read_loose(const cid& id, bytes& out) {
   auto found = fetch(id.multihash(), out);
   if (found)

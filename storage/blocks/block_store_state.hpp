@@ -41,6 +41,8 @@ struct block_store::state {
 
   /// The copy that is found first, as it is.
   status read_unchecked(const cid& id, bytes& out) const;
+  /// The copy that a read would give, unless that was checked before; its number in `verified`.
+  std::optional<std::uint64_t> read_if_unchecked(const cid& id, bytes& out) const;
   status read_loose(const cid& id, bytes& out);
   status read_place(const cid& id, const pack_set::found& where, bytes& out);
   /// From the first pack that has it whole.

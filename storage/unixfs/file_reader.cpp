@@ -92,9 +92,19 @@ status file_reader::seek(std::uint64_t offset) {
     return fail(errc::invalid_range, "the file ends before this byte", std::to_string(offset),
                 std::to_string(root_->size));
   way_.clear();
+  in_a_row_ = 0;
   position_ = skip_ = offset;
   enter(root_);
   return {};
+}
+
+/// Who has read a few blocks in a row will want the next ones; a short range pays for no more than it reads.
+void file_reader::expect_from(level& at, std::size_t child) {
+  constexpr std::size_t few = 4;
+  if (++in_a_row_ <= few || child < at.expected)
+    return;
+  at.expected = std::min(child + max_expected_blocks, at.parent->children.size());
+  source_.expect(std::span{at.parent->children}.subspan(child, at.expected - child));
 }
 
 status file_reader::to_next_leaf() {
@@ -104,19 +114,22 @@ status file_reader::to_next_leaf() {
       way_.pop_back();
       continue;
     }
-    const auto child = top.next_child++;
+    const auto child = top.next_child;
     const auto size = top.parent->sizes[child];
     if (size <= skip_) { // an empty one, or all of it is before the offset
       skip_ -= size;
+      ++top.next_child;
       continue;
     }
     if (way_.size() >= max_file_depth)
       return fail(errc::too_large, "the DAG of this file is too deep", top.parent->children[child].text(),
                   std::to_string(max_file_depth));
+    expect_from(top, child);
     auto keep = top.parent; // `enter` may move `way_`
     WEIR_TRY(auto n, load(keep->children[child]));
     if (n->size != size)
       return bad_file(keep->children[child], "its size is not what its parent says");
+    ++top.next_child; // only now: after an error the same one is tried again
     enter(std::move(n));
   }
   return {};
@@ -130,18 +143,23 @@ result<bytes_view> file_reader::next(std::size_t max) {
   return part;
 }
 
-status read_file(block_source& source, const cid& root, std::uint64_t offset, std::uint64_t length,
-                 const std::function<status(bytes_view)>& sink) {
-  WEIR_TRY(auto reader, file_reader::open(source, root));
-  WEIR_CHECK(reader->seek(offset));
+status file_reader::read(std::uint64_t offset, std::uint64_t length, const std::function<status(bytes_view)>& sink) {
+  if (offset != position_)
+    WEIR_CHECK(seek(offset));
   while (length > 0) {
-    WEIR_TRY(auto part, reader->next(std::min<std::uint64_t>(length, max_block_size)));
+    WEIR_TRY(auto part, next(std::min<std::uint64_t>(length, max_block_size)));
     if (part.empty())
       return {};
     WEIR_CHECK(sink(part));
     length -= part.size();
   }
   return {};
+}
+
+status read_file(block_source& source, const cid& root, std::uint64_t offset, std::uint64_t length,
+                 const std::function<status(bytes_view)>& sink) {
+  WEIR_TRY(auto reader, file_reader::open(source, root));
+  return reader->read(offset, length, sink);
 }
 
 } // namespace weir::unixfs

@@ -33,16 +33,21 @@ public:
   /// The next bytes, at least one and at most `max`, valid until the next call;
   /// empty at the end.
   result<bytes_view> next(std::size_t max);
+  /// `length` bytes from `offset` on, less when the file ends before. Stops at the first error of `sink`. Going on
+  /// where the last one ended reads no block twice. After an error it can be called again.
+  status read(std::uint64_t offset, std::uint64_t length, const std::function<status(bytes_view)>& sink);
 
 private:
   struct node;
   struct level {
     std::shared_ptr<const node> parent;
     std::size_t next_child = 0;
+    std::size_t expected = 0; ///< the source was told of the children before this one
   };
   explicit file_reader(block_source& source);
   result<std::shared_ptr<const node>> load(const cid& id);
   void enter(std::shared_ptr<const node> n);
+  void expect_from(level& at, std::size_t child);
   status to_next_leaf();
 
   block_source& source_;
@@ -53,10 +58,10 @@ private:
   std::shared_ptr<const node> leaf_owner_;
   std::uint64_t skip_ = 0; ///< bytes to pass over before the next one
   std::uint64_t position_ = 0;
+  std::size_t in_a_row_ = 0; ///< blocks that were read since the last seek
 };
 
-/// `length` bytes from `offset` on, less when the file ends before. Stops at
-/// the first error of `sink`.
+/// `file_reader::read`, once.
 status read_file(block_source& source, const cid& root, std::uint64_t offset, std::uint64_t length,
                  const std::function<status(bytes_view)>& sink);
 

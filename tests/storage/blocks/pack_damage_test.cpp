@@ -188,5 +188,15 @@ TEST_F(damaged_packs, check_reads_every_copy) {
   EXPECT_EQ(store->check_all({.go_on = [] { return status{fail(errc::cancelled)}; }}).error().code, errc::cancelled);
 }
 
+TEST_F(damaged_packs, a_damaged_block_that_was_expected_is_not_given) {
+  auto a = car("a.car", 0, 10);
+  ASSERT_TRUE(store->add_pack(a));
+  damage(a, 4);
+  store->expect(std::vector{id_of(99), id_of(3), id_of(4), id_of(5)});
+  EXPECT_EQ(*store->get(id_of(3)), block(3));
+  EXPECT_EQ(store->get(id_of(4)).error().code, errc::corrupt);
+  EXPECT_EQ(*store->get(id_of(5)), block(5));
+}
+
 } // namespace
 } // namespace weir

@@ -303,5 +303,31 @@ TEST(tree_reader, trees_without_end) {
   EXPECT_EQ((tree_reader{blocks, {.depth = 30}}.walk(id, nothing).error().code), errc::too_large);
 }
 
+TEST(file_reader, goes_on_where_it_was_also_after_a_block_was_missing) {
+  memory_blocks blocks;
+  const auto data = random_bytes(400, 2);
+  const auto file = import(blocks, data, small(dag_layout::balanced, true));
+  const auto third = bytes_view{data}.subspan(200, 100);
+  const auto third_id = import(blocks, third, small(dag_layout::balanced, true)).id;
+  blocks.erase(third_id);
+  counting source{blocks};
+  auto reader = *file_reader::open(source, file.id);
+  bytes got;
+  auto next_part = [&] {
+    return reader->read(got.size(), 50, [&](bytes_view part) {
+      got.insert(got.end(), part.begin(), part.end());
+      return status{};
+    });
+  };
+  while (got.size() < 200)
+    ASSERT_TRUE(next_part());
+  EXPECT_EQ(next_part().error().code, errc::not_found);
+  ASSERT_TRUE(blocks.put(third_id, third));
+  for (int part = 0; part < 4; ++part)
+    ASSERT_TRUE(next_part());
+  EXPECT_EQ(got, data);
+  EXPECT_EQ(source.reads, 6) << "the root, four leaves, one of them in vain before";
+}
+
 } // namespace
 } // namespace weir::unixfs
