@@ -5,6 +5,7 @@
 // the disk waiting for as long as the other one takes to get to it.
 #include "storage/records/store.hpp"
 
+#include <condition_variable>
 #include <memory>
 #include <mutex>
 
@@ -26,14 +27,21 @@ public:
   bool wakes_writer();
 
   /// For the writer: null when nothing is there; then it is told of the next one.
+  /// Waits at most for the one transaction that is being added.
   std::shared_ptr<records::transaction_group> take();
 
 private:
-  mutable std::mutex lock_; ///< guards all; held while one transaction is added, never while one is written
+  /// The open group is the writer's from now on. With the lock.
+  void close();
+
+  mutable std::mutex lock_; ///< guards all
+  std::condition_variable closed_;
   std::shared_ptr<records::transaction_group> open_;
   std::shared_ptr<records::transaction_group> last_; ///< taken before; `open_` is built upon it
   usage used_;
   bool writing_ = false;
+  bool adding_ = false;  ///< a transaction is half in the open group
+  bool awaited_ = false; ///< the writer came meanwhile: who adds closes the group
 };
 
 using group_slot_ptr = std::shared_ptr<group_slot>;
