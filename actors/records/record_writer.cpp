@@ -8,7 +8,9 @@ void record_writer_state::write(const group_slot_ptr& from, const write_listener
   auto group = from->take();
   if (!group)
     return;
-  self->send(asker, std::make_shared<const group_write>(group_write{store->write_group(*group)}));
+  self->send(asker, std::make_shared<const group_write>(group_write{store->journal_group(*group)}));
+  store->apply_journaled();
+  last_ = std::move(group);
   self->send(record_writer_impl{self}, from, asker);
 }
 

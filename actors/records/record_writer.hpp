@@ -40,6 +40,7 @@ struct record_writer_state {
   std::shared_ptr<records::record_store> store;
 
 private:
+  std::shared_ptr<records::transaction_group> last_; ///< freed when the next one is answered: nobody waits for that
   revision keep_from_;
   bool folding_ = false;
 };

@@ -23,7 +23,7 @@ std::shared_ptr<transaction_group> record_store::begin_group(const std::shared_p
   return target ? made(*target, impl_->head.load(), nullptr, impl_->failures.load()) : made(target.error());
 }
 
-std::vector<result<committed_ptr>> record_store::write_group(transaction_group& group) {
+std::vector<result<committed_ptr>> record_store::journal_group(transaction_group& group) {
   std::lock_guard lock{impl_->writing};
   auto& g = *group.impl_;
   g.newest.reset();
@@ -39,7 +39,7 @@ std::vector<result<committed_ptr>> record_store::write_group(transaction_group& 
     std::lock_guard ending{g.ending};
     g.target.reset();
   }
-  auto answers = g.done; // the next group may still look into those that the group has
+  auto answers = std::exchange(g.done, {});
   // A conflict with what is not there is none.
   if (g.not_there)
     for (auto& answer : answers)
@@ -51,32 +51,34 @@ std::vector<result<committed_ptr>> record_store::write_group(transaction_group& 
 /// It is committed when it is in the journal.
 status record_store::write(transaction_group::impl& g) {
   {
-    auto now = impl_->records.writable();
+    auto now = impl_->settled();
     if (!now)
       return now.error();
     if (*now != g.target || impl_->head.load() != g.base)
       return fail(errc::io, "the record store was opened anew meanwhile: the transaction is not there; try it again");
   }
-  engine::put_number(g.batch, "head", g.upto);
+  engine::put_number(g.changes->batch, "head", g.upto);
   crash_point("records.commit.before");
   WEIR_CHECK(impl_->log->append(g.entries, revision{g.upto}));
   crash_point("records.commit.journaled");
-  g.remember();
-  auto written = impl_->records.write(*g.target, g.batch, false);
-  crash_point("records.commit.after");
-  if (written) {
-    impl_->head = g.upto;
-    return {};
-  }
-  // The records have it when they are opened anew.
-  {
-    std::lock_guard ending{g.ending};
-    g.target.reset();
-  }
-  if (impl_->records.writable())
-    return {};
-  return fail(errc::outcome_unknown,
-              "the commit will be there once the records can be written: " + written.error().message);
+  g.target->set_pending(g.changes);
+  impl_->head = g.upto;
+  return {};
+}
+
+result<std::shared_ptr<engine>> record_store::impl::settled() {
+  (void)records.apply_pending(); // after a failure they are opened anew, and have it from the journal
+  return records.writable();
+}
+
+void record_store::apply_journaled() {
+  (void)impl_->records.apply_pending(); // the next group is told
+}
+
+std::vector<result<committed_ptr>> record_store::write_group(transaction_group& group) {
+  auto answers = journal_group(group);
+  apply_journaled();
+  return answers;
 }
 
 std::vector<result<committed_ptr>> record_store::commit_group(std::vector<transaction> group, unix_ms now) {

@@ -1,5 +1,7 @@
 #include "storage/records/database.hpp"
 
+#include "storage/support/crash_point.hpp"
+
 #include <sys/statvfs.h>
 
 namespace weir::records {
@@ -68,7 +70,21 @@ status database::write(engine& to, leveldb::WriteBatch& batch, bool sync) {
   return problem;
 }
 
+status database::apply_pending() {
+  std::lock_guard one_at_a_time{applying_};
+  auto to = current();
+  auto changes = to ? to->pending() : nullptr;
+  if (!changes)
+    return {};
+  changes->remember(to->recent);
+  WEIR_CHECK(write(*to, changes->batch, false));
+  to->set_pending(nullptr);
+  crash_point("records.commit.after");
+  return {};
+}
+
 void database::close() {
+  (void)apply_pending(); // else the next start has it from the journal
   std::lock_guard guard{lock_};
   if (engine_ && !failed_)
     engine_->flush();

@@ -25,6 +25,9 @@ public:
   result<std::shared_ptr<engine>> writable();
   /// The same. After a failure nothing is written until it was opened anew.
   status write(engine& to, leveldb::WriteBatch& batch, bool sync);
+  /// Writes the engine's pending group, if there is one; from any thread. After a failure it stays pending, and so is
+  /// read, until the database is opened anew.
+  status apply_pending();
   /// What is only in memory goes to a table, if it can be written to.
   void close();
   error closed_because() const;
@@ -36,6 +39,7 @@ private:
   const std::size_t room_;
   const opener open_;
 
+  std::mutex applying_;     ///< taken before `lock_`
   mutable std::mutex lock_; ///< guards what follows
   std::shared_ptr<engine> engine_;
   bool failed_ = false;

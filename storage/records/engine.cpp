@@ -49,6 +49,22 @@ void engine::flush() {
   db_->CompactRange(&nowhere, &nowhere);
 }
 
+void engine::set_pending(std::shared_ptr<group_changes> changes) {
+  std::lock_guard guard{pending_lock_};
+  pending_.swap(changes);
+}
+
+std::shared_ptr<group_changes> engine::pending() const {
+  std::lock_guard guard{pending_lock_};
+  return pending_;
+}
+
+// With the lock, so that the snapshot has nothing of a later group.
+std::pair<const leveldb::Snapshot*, std::shared_ptr<const group_changes>> engine::snapshot() {
+  std::lock_guard guard{pending_lock_};
+  return {db_->GetSnapshot(), pending_};
+}
+
 leveldb::ReadOptions checked(const leveldb::Snapshot* at) {
   leveldb::ReadOptions how;
   how.verify_checksums = true;

@@ -1,6 +1,7 @@
 #pragma once
 // LevelDB behind Weir's errors (internal to storage/records). Reads check
 // LevelDB's own block checksums and ours of each value.
+#include "storage/records/group_changes.hpp"
 #include "storage/records/recent.hpp"
 #include "storage/records/store.hpp"
 
@@ -43,6 +44,12 @@ public:
   /// Everything that was written is in tables, synced.
   void flush();
 
+  /// A group that is committed and not yet in LevelDB; there is at most one. Null: LevelDB has it now.
+  void set_pending(std::shared_ptr<group_changes> changes);
+  std::shared_ptr<group_changes> pending() const;
+  /// LevelDB as it is, and what it may lack of the newest state. The snapshot is to be released.
+  std::pair<const leveldb::Snapshot*, std::shared_ptr<const group_changes>> snapshot();
+
   /// The unsealed value. `where` names it in errc::corrupt.
   template <class Where>
   result<std::optional<std::string>> get(std::string_view key, const leveldb::Snapshot* at, Where where) {
@@ -59,6 +66,8 @@ public:
 private:
   result<std::optional<std::string>> get_unsealed(std::string_view key, const leveldb::Snapshot* at);
 
+  mutable std::mutex pending_lock_;
+  std::shared_ptr<group_changes> pending_;
   std::unique_ptr<const leveldb::FilterPolicy> filter_;
   std::unique_ptr<leveldb::Cache> cache_;
   std::unique_ptr<leveldb::DB> db_; // goes before what it uses

@@ -23,7 +23,7 @@ result<bool> record_store::retain(revision keep_from, std::size_t slice_size) {
   std::uint64_t wanted = 0, folded = 0;
   {
     std::lock_guard lock{impl_->writing};
-    WEIR_TRY(target, impl_->records.writable());
+    WEIR_TRY(target, impl_->settled());
     wanted = std::max(std::min(keep_from.value, impl_->head.load()), impl_->oldest.load());
     WEIR_TRY(folded, target->number("folded"));
     folded = std::max(folded, impl_->log->first().value);
@@ -128,7 +128,7 @@ result<revision> record_store::erase_from_history(const mutation_rule& mutations
   std::shared_ptr<engine> target;
   {
     std::lock_guard lock{impl_->writing};
-    WEIR_TRY(target, impl_->records.writable());
+    WEIR_TRY(target, impl_->settled());
     if (after.value >= impl_->head)
       return revision{impl_->head};
     WEIR_CHECK(impl_->end_file_of(next));
@@ -162,7 +162,7 @@ status record_store::compact() {
   std::uint64_t folded = 0, erased = 0;
   {
     std::lock_guard lock{impl_->writing};
-    WEIR_TRY(target, impl_->records.writable());
+    WEIR_TRY(target, impl_->settled());
     WEIR_TRY(folded, target->number("folded"));
     WEIR_TRY(erased, target->number("erased"));
   }
@@ -202,6 +202,7 @@ status record_store::compact() {
 /// What is there is written as it is, of the others that they are not there.
 status record_store::impl::touch(engine& target, const std::vector<std::string>& keys) {
   std::lock_guard lock{writing};
+  WEIR_CHECK(records.apply_pending()); // else what is read here could be written over it
   leveldb::WriteBatch batch;
   std::string value;
   for (const auto& key : keys) {

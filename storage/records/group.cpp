@@ -38,7 +38,7 @@ result<committed_ptr> transaction_group::impl::apply(transaction t, unix_ms now)
   WEIR_CHECK(find_all(t.mutations));
   revision rev{++upto};
   auto made = std::make_shared<committed>(committed{rev, now, std::move(t.mutations), std::move(t.events)});
-  write(*made);
+  changes->write(made, touched);
   auto begun = begin_entry(entries);
   layout::append_committed(entries, *made);
   seal_entry(entries, begun, rev, revision{base + 1});
@@ -52,7 +52,7 @@ status transaction_group::impl::repeat(const journal_entry& e) {
   WEIR_CHECK(find_all(c->mutations));
   upto = e.rev.value;
   auto made = std::make_shared<committed>(*std::move(c));
-  write(*made);
+  changes->write(made, touched);
   done.emplace_back(committed_ptr{std::move(made)});
   return {};
 }
@@ -66,38 +66,22 @@ status transaction_group::impl::find_all(const std::vector<mutation>& mutations)
   return {};
 }
 
-/// `made` lives as long as the group.
-void transaction_group::impl::write(const committed& made) {
-  for (std::size_t i = 0; i < touched.size(); ++i)
-    write(made.mutations[i], *touched[i], made.rev);
-}
-
 result<transaction_group::impl::known*> transaction_group::impl::find(table_id table, std::string_view key,
                                                                       bool fresh) {
-  auto place = layout::record_key(table, key);
-  if (auto here = seen.find(place); here != seen.end())
-    return &*here;
-  entry found;
-  found.fresh = fresh;
-  auto* last = before && !fresh ? &before->impl_->seen : nullptr;
-  if (auto there = last ? last->find(place) : seen.end(); last && there != last->end()) {
-    found.at = there->second.at;
-    found.kept = there->second.value;
-  } else if (!fresh) {
-    WEIR_TRY(auto raw, newest->find_raw(table, key));
-    if (raw) {
-      found.at = raw->rev;
-      found.kept = std::move(raw->value);
-    }
-  }
-  auto& made = *seen.emplace(std::move(place), std::move(found)).first;
-  made.second.value = made.second.kept;
-  return &made;
+  layout::record_key_into(place, table, key);
+  if (fresh) // what the group knows of it already stays
+    return &changes->learn(place, {.fresh = true});
+  if (auto* here = changes->find(place))
+    return here;
+  if (const auto* there = before ? before->impl_->changes->find(place) : nullptr)
+    return &changes->learn(place, {there->second.at, there->second.value});
+  WEIR_TRY(auto raw, newest->find_at(place));
+  return &changes->learn(place, raw ? group_changes::entry{raw->rev, raw->value} : group_changes::entry{});
 }
 
 status transaction_group::impl::check(const precondition& p) {
-  WEIR_TRY(auto* place, find(p.table, p.key));
-  auto* record = &place->second;
+  WEIR_TRY(auto* found_at, find(p.table, p.key));
+  auto* record = &found_at->second;
   bool holds = p.must == precondition::rule::absent ? !record->at : record->at.has_value();
   if (holds && p.must == precondition::rule::unchanged)
     holds = *record->at == p.at;
@@ -105,35 +89,6 @@ status transaction_group::impl::check(const precondition& p) {
     return {};
   auto found = record->at ? "written at revision " + std::to_string(record->at->value) : "absent";
   return fail(errc::conflict, "a record is not as the transaction expects: it is " + found, describe(p.table, p.key));
-}
-
-void transaction_group::impl::put(std::string_view key, std::string_view value, std::optional<revision> record) {
-  layout::seal_into(sealed, key, value, record);
-  batch.Put(slice(key), sealed);
-}
-
-void transaction_group::impl::write(const mutation& m, known& record, revision rev) {
-  auto& [place, now] = record;
-  // A second mutation of it has the same "before"; what was not there is told by the revision of what comes next.
-  if (std::exchange(now.written, rev) != rev && now.at)
-    put(layout::history_key(m.table, m.key, rev), now.value, now.at);
-  if (m.value) {
-    put(place, *m.value, rev);
-    now.at = rev;
-    now.value = *m.value;
-  } else {
-    batch.Delete(place);
-    now.at.reset();
-  }
-}
-
-/// Of what is new some is hardly ever read: lines of logs, keys of indexes.
-void transaction_group::impl::remember() const {
-  for (auto& [place, now] : seen) {
-    bool hardly_read = now.fresh && (now.value.empty() || layout::table_of_record(place) == table_id::ffs_logs);
-    if (now.written.value != 0 && !hardly_read)
-      target->recent.put(place, now.at ? std::optional{now.value} : std::nullopt, now.written);
-  }
 }
 
 transaction_group::transaction_group(std::unique_ptr<impl> parts) : impl_{std::move(parts)} {}

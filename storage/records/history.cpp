@@ -85,6 +85,7 @@ result<bool> record_store::superseded(table_id table, std::string_view key, revi
   if (newest)
     return newest->rev > at;
   // It is gone: by the transaction at `at`, or by a later one that left what it was.
+  WEIR_CHECK(impl_->records.apply_pending());
   std::string after;
   detail::put_big_endian(after, at.value);
   cursor later{source, checked(nullptr), layout::history_prefix(table, key), {{}, after}};

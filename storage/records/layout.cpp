@@ -22,10 +22,17 @@ std::string meta_key(std::string_view name) {
   return std::string{meta}.append(name);
 }
 
+void record_key_into(std::string& out, table_id table, std::string_view key) {
+  out.resize(2 + key.size());
+  out[0] = record;
+  out[1] = static_cast<char>(table);
+  key.copy(out.data() + 2, key.size());
+}
+
 std::string record_key(table_id table, std::string_view key) {
   std::string out;
-  out.reserve(2 + key.size());
-  return out.append({record, static_cast<char>(table)}).append(key);
+  record_key_into(out, table, key);
+  return out;
 }
 
 std::string journal_key(revision rev) {
@@ -36,6 +43,7 @@ std::string journal_key(revision rev) {
 
 std::string history_prefix(table_id table, std::string_view key) {
   auto out = start(history, table);
+  out.reserve(key.size() + 24); // with its escapes and a revision
   detail::put_escaped(out, key);
   return out;
 }

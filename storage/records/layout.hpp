@@ -29,6 +29,11 @@ inline constexpr std::string_view ends[] = {"a", "z"};
 
 std::string meta_key(std::string_view name);
 std::string record_key(table_id table, std::string_view key);
+/// The same in place of what `out` had.
+void record_key_into(std::string& out, table_id table, std::string_view key);
+inline std::string_view key_of_record(std::string_view record_key) {
+  return record_key.substr(2);
+}
 inline table_id table_of_record(std::string_view record_key) {
   return static_cast<table_id>(record_key[1]);
 }

@@ -86,8 +86,8 @@ status record_store::impl::catch_up(const std::shared_ptr<engine>& target) {
       return good && group.done.size() < slice;
     }));
     WEIR_CHECK(good);
-    engine::put_number(group.batch, "head", group.upto);
-    auto written = target->db().Write({}, &group.batch);
+    engine::put_number(group.changes->batch, "head", group.upto);
+    auto written = target->db().Write({}, &group.changes->batch);
     if (!written.ok())
       return from_leveldb(written, folder.string());
     applied = group.upto;

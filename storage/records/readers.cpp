@@ -92,6 +92,8 @@ private:
 } // namespace
 
 revision newest_reader::at() const {
+  if (pin_.pending() != nullptr)
+    return pin_.pending()->upto();
   std::call_once(asked_, [this] {
     auto head = pin_.source()->number("head", pin_.at());
     head_ = head ? revision{*head} : at_; // too early: whoever goes on from there hears some things twice
@@ -112,8 +114,19 @@ status past_reader::reachable() const {
 }
 
 result<std::optional<raw_record>> newest_reader::find_raw(table_id table, std::string_view key) const {
-  auto where = [&] { return describe(table, key); };
-  const auto place = layout::record_key(table, key);
+  return find_at(layout::record_key(table, key));
+}
+
+result<std::optional<raw_record>> newest_reader::find_at(std::string_view place) const {
+  const auto* known = pin_.pending() != nullptr ? pin_.pending()->find(place) : nullptr;
+  if (known == nullptr)
+    return find_applied(place);
+  const auto& now = known->second;
+  return now.at ? std::optional{raw_record{std::string{now.value}, *now.at}} : std::nullopt;
+}
+
+result<std::optional<raw_record>> newest_reader::find_applied(std::string_view place) const {
+  auto where = [&] { return describe(layout::table_of_record(place), layout::key_of_record(place)); };
   if (auto recent = pin_.source()->recent.find(place, at_))
     return std::move(recent->record);
   WEIR_TRY(auto data, pin_.source()->get(place, pin_.at(), where));
@@ -125,12 +138,26 @@ result<std::optional<raw_record>> newest_reader::find_raw(table_id table, std::s
   return std::optional{raw_record{std::string{record->value}, record->rev}};
 }
 
+// Two ordered walks at once: LevelDB, and the pending group, which has the last word.
 status newest_reader::scan_raw(table_id table, const scan_range& range, const raw_visitor& visit) const {
   cursor at{pin_.source(), checked(pin_.at()), base_of(layout::record, table), range};
-  for (; at.valid(); at.next()) {
-    WEIR_TRY(auto record, record_at(at, table));
-    if (!visit(at.key(), record.value, record.rev))
+  std::span<const group_changes::known* const> newer;
+  if (pin_.pending() != nullptr)
+    newer = pin_.pending()->written(layout::record_key(table, range.prefix), layout::record_key(table, range.after));
+  while (at.valid() || (!newer.empty() && at.status().ok())) {
+    if (newer.empty() || (at.valid() && at.full_key() < newer.front()->first)) {
+      WEIR_TRY(auto record, record_at(at, table));
+      if (!visit(at.key(), record.value, record.rev))
+        return {};
+      at.next();
+      continue;
+    }
+    const auto& [place, now] = *newer.front();
+    if (now.at && !visit(layout::key_of_record(place), now.value, *now.at))
       return {};
+    if (at.valid() && at.full_key() == place)
+      at.next();
+    newer = newer.subspan(1);
   }
   return ended(at, table, {});
 }
@@ -142,7 +169,7 @@ result<std::optional<raw_record>> past_reader::find_raw(table_id table, std::str
   cursor later{pin_.source(), checked(pin_.at()), prefix, {{}, after}};
   if (!later.valid()) {
     WEIR_CHECK(ended(later, table, std::string{key}));
-    WEIR_TRY(auto newest, newest_reader::find_raw(table, key));
+    WEIR_TRY(auto newest, find_applied(layout::record_key(table, key)));
     return newest && was_there(newest->rev, at_) ? std::move(newest) : std::nullopt;
   }
   auto value = layout::unseal(later.full_key(), later.sealed());

@@ -10,17 +10,21 @@ namespace weir::records {
 /// Holds a snapshot of LevelDB together with the database.
 class pinned {
 public:
-  explicit pinned(std::shared_ptr<engine> source)
-      : source_{std::move(source)}, snapshot_{source_->db().GetSnapshot()} {}
+  explicit pinned(std::shared_ptr<engine> source) : source_{std::move(source)} {
+    std::tie(snapshot_, pending_) = source_->snapshot();
+  }
   pinned(const pinned&) = delete;
   ~pinned() { source_->db().ReleaseSnapshot(snapshot_); }
 
   const std::shared_ptr<engine>& source() const { return source_; }
   const leveldb::Snapshot* at() const { return snapshot_; }
+  /// Newer than the snapshot, or its last part; may be null.
+  const group_changes* pending() const { return pending_.get(); }
 
 private:
   std::shared_ptr<engine> source_;
-  const leveldb::Snapshot* snapshot_;
+  const leveldb::Snapshot* snapshot_ = nullptr;
+  std::shared_ptr<const group_changes> pending_;
 };
 
 /// The newest state when it was made.
@@ -32,8 +36,13 @@ public:
   revision at() const override;
   result<std::optional<raw_record>> find_raw(table_id table, std::string_view key) const override;
   status scan_raw(table_id table, const scan_range& range, const raw_visitor& visit) const override;
+  /// By its place in LevelDB.
+  result<std::optional<raw_record>> find_at(std::string_view place) const;
 
 protected:
+  /// Without the pending group.
+  result<std::optional<raw_record>> find_applied(std::string_view place) const;
+
   pinned pin_;
   revision at_;
 
@@ -42,7 +51,7 @@ private:
   mutable revision head_;
 };
 
-/// The state right after revision `at`.
+/// The state right after revision `at`, which LevelDB has.
 class past_reader final : public newest_reader {
 public:
   using newest_reader::newest_reader;

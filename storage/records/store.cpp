@@ -48,11 +48,13 @@ std::shared_ptr<const reader> record_store::snapshot() const {
 }
 
 result<std::shared_ptr<const reader>> record_store::view_at(revision at) const {
+  auto applied = impl_->records.apply_pending(); // only LevelDB has before-images
   auto source = impl_->records.current();
   if (!source)
     return impl_->records.closed_because();
   auto made = std::make_shared<past_reader>(source, at);
-  WEIR_CHECK(made->reachable());
+  if (auto there = made->reachable(); !there)
+    return applied ? there.error() : applied.error();
   return std::shared_ptr<const reader>{std::move(made)};
 }
 

@@ -124,6 +124,10 @@ public:
   /// behind it have the same answer.
   std::shared_ptr<transaction_group> begin_group(const std::shared_ptr<transaction_group>& before = {});
   std::vector<result<committed_ptr>> write_group(transaction_group& group);
+  /// `write_group` in two steps again, so that answers need not wait for LevelDB. After the first the group is durable
+  /// and every reader sees it; the second is made up for by whoever needs it.
+  std::vector<result<committed_ptr>> journal_group(transaction_group& group);
+  void apply_journaled();
   result<committed_ptr> commit(transaction t, unix_ms now);
 
   /// The newest state. Never null; a store that cannot be read answers so when asked.

@@ -36,6 +36,8 @@ struct record_store::impl {
 
   /// First opening, with migrations.
   status open();
+  /// The records for writing, with all that is committed. With `writing`.
+  result<std::shared_ptr<engine>> settled();
   /// Nobody writes to the file of the journal that has the revision any more. With `writing`.
   status end_file_of(revision wanted);
   /// Writes to the keys without changing anything; see cleaning.hpp.

@@ -43,7 +43,7 @@ inline constexpr std::string_view crash_names[] = {
     // storage/records
     "records.commit.before",    // a group is checked, nothing written
     "records.commit.journaled", // it is durable in the journal, not yet in the records
-    "records.commit.after",     // it is in both, nobody was told
+    "records.commit.after",     // it is in both
     // storage/pieces
     "piece.written", // the file is complete and synced, under its working name
     "piece.named",   // under its own name, the folder not yet synced
