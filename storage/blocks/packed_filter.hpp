@@ -1,35 +1,34 @@
 #pragma once
 // Says of nearly all blocks that no pack has that it is so, without a look into
-// the index: a Bloom filter, with all bits of a block in one word. Safe to use
-// from several threads.
+// the index. Safe to use from several threads.
 #include "messages/types/bytes.hpp"
+#include "storage/support/bloom_filter.hpp"
 
-#include <cstdlib>
-#include <memory>
+#include <cstring>
 
 namespace weir {
 
 class packed_filter {
-public:
-  /// Ten bits each: two of a hundred others look as if they were there. With
-  /// more blocks it says less and less.
-  static constexpr std::size_t good_for = 6'700'000;
+  using filter = bloom_filter<1 << 20>; ///< 8 MiB
 
-  void insert(bytes_view multihash);
+public:
+  static constexpr std::size_t good_for = filter::good_for;
+
+  void insert(bytes_view multihash) { blocks_.insert(hash_of(multihash)); }
   /// False: it was never inserted.
-  bool may_have(bytes_view multihash) const;
+  bool may_have(bytes_view multihash) const { return blocks_.may_have(hash_of(multihash)); }
 
 private:
-  static constexpr std::size_t words = 1 << 20; ///< 8 MiB
-  struct mark {
-    std::size_t word;
-    std::uint64_t bits;
-  };
-  static mark mark_of(bytes_view multihash);
+  /// The end of a digest is as random as can be; short multihashes are mixed.
+  static std::uint64_t hash_of(bytes_view multihash) {
+    if (multihash.size() < 32)
+      return std::hash<std::string_view>{}(as_text(multihash));
+    std::uint64_t end = 0;
+    std::memcpy(&end, multihash.last(sizeof end).data(), sizeof end);
+    return end;
+  }
 
-  /// Zeros, which the system hands out page by page when they are first used.
-  std::unique_ptr<std::uint64_t[], void (*)(void*)> words_{
-      static_cast<std::uint64_t*>(std::calloc(words, sizeof(std::uint64_t))), std::free};
+  filter blocks_;
 };
 
 } // namespace weir

@@ -2,6 +2,7 @@
 // LevelDB behind Weir's errors (internal to storage/records). Reads check
 // LevelDB's own block checksums and ours of each value.
 #include "storage/records/group_changes.hpp"
+#include "storage/records/key_filter.hpp"
 #include "storage/records/recent.hpp"
 #include "storage/records/store.hpp"
 
@@ -39,6 +40,7 @@ public:
   explicit engine(std::size_t recent_bytes) : recent{recent_bytes} {}
 
   recent_records recent;
+  key_filter keys;
 
   leveldb::DB& db() { return *db_; }
   /// Everything that was written is in tables, synced.

@@ -61,6 +61,7 @@ status transaction_group::impl::find_all(const std::vector<mutation>& mutations)
   touched.clear();
   for (auto& m : mutations) {
     WEIR_TRY(auto* record, find(m.table, m.key, m.fresh));
+    target->keys.insert(record->first);
     touched.push_back(record);
   }
   return {};

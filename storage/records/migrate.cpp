@@ -73,7 +73,7 @@ status convert(const std::shared_ptr<engine>& target, std::span<const migration>
 }
 
 /// Puts the places of one content; `revision{1}`: whoever looks at the past finds them, too.
-status order_one(const cursor& at, leveldb::WriteBatch& batch) {
+status order_one(const cursor& at, key_filter& keys, leveldb::WriteBatch& batch) {
   auto value = layout::unseal(at.full_key(), at.sealed());
   auto record = value ? layout::decode_record(*value) : std::nullopt;
   auto found = record ? decode<content>(record->value) : result<content>{fail(errc::corrupt)};
@@ -81,8 +81,10 @@ status order_one(const cursor& at, leveldb::WriteBatch& batch) {
     return {}; // whoever reads it is told
   for (const auto& [table, key] : index_of(*found)) {
     auto full = layout::record_key(table, key);
-    if (table == content_order::id)
-      batch.Put(slice(full), layout::seal(full, layout::encode_record({}, revision{1})));
+    if (table != content_order::id)
+      continue;
+    keys.insert(full);
+    batch.Put(slice(full), layout::seal(full, layout::encode_record({}, revision{1})));
   }
   return {};
 }
@@ -97,7 +99,7 @@ status order_contents(const std::shared_ptr<engine>& target) {
   std::size_t pending = 0;
   cursor at{target, checked(nullptr), layout::record_key(table_id::contents, {}), {}};
   for (; at.valid(); at.next()) {
-    WEIR_CHECK(order_one(at, batch));
+    WEIR_CHECK(order_one(at, target->keys, batch));
     if (++pending % batch_size == 0)
       WEIR_CHECK(write(*target, batch));
   }

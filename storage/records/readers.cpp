@@ -127,11 +127,16 @@ result<std::optional<raw_record>> newest_reader::find_at(std::string_view place)
 
 result<std::optional<raw_record>> newest_reader::find_applied(std::string_view place) const {
   auto where = [&] { return describe(layout::table_of_record(place), layout::key_of_record(place)); };
-  if (auto recent = pin_.source()->recent.find(place, at_))
-    return std::move(recent->record);
-  WEIR_TRY(auto data, pin_.source()->get(place, pin_.at(), where));
-  if (!data)
+  auto& source = *pin_.source();
+  if (!source.keys.may_have(place))
     return std::optional<raw_record>{};
+  if (auto recent = source.recent.find(place, at_))
+    return std::move(recent->record);
+  WEIR_TRY(auto data, source.get(place, pin_.at(), where));
+  if (!data) {
+    source.keys.missed(place, source.db());
+    return std::optional<raw_record>{};
+  }
   auto record = layout::decode_record(*data);
   if (!record)
     return layout::damaged(where());
