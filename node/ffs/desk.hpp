@@ -151,14 +151,16 @@ void desk::ask(asker who, const Handle& whom, Message message, answer<Answer> do
 template <class Answer, class Message>
 void desk::ask_powergate(asker who, Message message, answer<Answer> done, std::chrono::milliseconds time) const {
   auto of = message.instance;
-  auto gone = [this, who, message, done, time, of](const caf::error& e) {
-    if (e != caf::sec::request_receiver_down)
-      return done(from_caf(e));
-    forget_gate(of); // it ended before it took the message
-    ask_powergate<Answer>(who, message, done, time);
-  };
   if (auto known = known_gate(of)) {
-    who->request(known, time, std::move(message)).then([done](const Answer& a) { done(a); }, gone);
+    auto kept = std::make_shared<std::pair<Message, answer<Answer>>>(message, std::move(done)); // CAF copies handlers
+    auto gone = [this, who, kept, time](const caf::error& e) {
+      if (e != caf::sec::request_receiver_down)
+        return kept->second(from_caf(e));
+      forget_gate(kept->first.instance); // it ended before it took the message
+      ask_powergate<Answer>(who, kept->first, kept->second, time);
+    };
+    who->request(known, time, std::move(message))
+        .then([kept](Answer& a) { kept->second(std::move(a)); }, std::move(gone));
     return;
   }
   ask<powergate_actor>(who, p_.manager, open_instance{of},

@@ -50,7 +50,8 @@ status desk::check(const reader& r, const instance_id& of, const cid_config& con
 }
 
 void desk::push(asker who, push_config wish, answer<push_answer> done) {
-  if (by_known_name(*look(), wish.instance, wish.cid, done))
+  const bool has_one_name = wish.cid.codec() != codec::dag_pb;
+  if (has_one_name || by_known_name(*look(), wish.instance, wish.cid, done))
     ask_powergate<push_answer>(who, std::move(wish), std::move(done));
 }
 

@@ -182,9 +182,7 @@ struct decoder {
 
 template <class R>
 std::string encode(const R& record) {
-  std::string room;
-  room.reserve(256); // most records fit, and take one piece of memory
-  wire_writer out{std::move(room)};
+  wire_writer out;
   out.number(R::version);
   detail::encoder visitor{out, R::version};
   R::fields(record, visitor);

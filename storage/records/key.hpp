@@ -32,7 +32,9 @@ inline void put_escaped(std::string& out, std::string_view text) {
     out.append(text.substr(0, zero)).append("\0\xff", 2);
     text.remove_prefix(zero + 1);
   }
-  out.append(text).append("\0\x01", 2);
+  out.append(text);
+  out.push_back('\0');
+  out.push_back('\x01');
 }
 
 inline std::optional<std::string> take_escaped(std::string_view& in) {

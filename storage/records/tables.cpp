@@ -102,9 +102,11 @@ index_keys index_of(const ffs::cid_entry& e) {
 }
 
 index_keys index_of(const ffs::job& j) {
-  index_keys keys{{ffs_cid_jobs::id, encode_key(ffs_cid_jobs::key_type{j.instance, j.cid, j.id})}};
+  index_keys keys;
+  keys.reserve(2);
+  keys.emplace_back(ffs_cid_jobs::id, encode_key(std::tie(j.instance, j.cid, j.id)));
   if (!ffs::is_final(j.state))
-    keys.push_back({ffs_open_jobs::id, encode_key(ffs_open_jobs::key_type{j.scheduler, j.id, j.instance})});
+    keys.emplace_back(ffs_open_jobs::id, encode_key(std::tie(j.scheduler, j.id, j.instance)));
   return keys;
 }
 

@@ -24,43 +24,46 @@ table_id table_from_name(std::string_view name);
 /// "contents/5f1c…" for error messages.
 std::string describe(table_id table, std::string_view key);
 
-/// Specialised for every record: `id`, `key_type`, `key(record)`.
+/// Specialised for every record: `id`, `key_type`, `key(record)`, `encoded_key(record)`.
 template <class R>
 struct table_of;
 
-#define WEIR_TABLE_(record, table, type, expression)                                                                   \
+#define WEIR_TABLE_(record, table, type, ...)                                                                          \
   template <>                                                                                                          \
   struct table_of<record> {                                                                                            \
     static constexpr table_id id = table_id::table;                                                                    \
     using key_type = type;                                                                                             \
-    static key_type key([[maybe_unused]] const record& r) { return expression; }                                       \
+    static key_type key([[maybe_unused]] const record& r) { return key_type{__VA_ARGS__}; }                            \
+    static std::string encoded_key([[maybe_unused]] const record& r) {                                                 \
+      return encode_key(std::forward_as_tuple(__VA_ARGS__));                                                           \
+    }                                                                                                                  \
   }
 using placement_key = std::tuple<content_id, std::uint32_t>;
 using answer_key = std::tuple<owner_id, std::string>;
 WEIR_TABLE_(content, contents, content_id, r.id);
 WEIR_TABLE_(bucket, buckets, bucket_id, r.id);
 WEIR_TABLE_(piece, pieces, cid, r.cid);
-WEIR_TABLE_(placement, placements, placement_key, (key_type{r.content, r.part}));
+WEIR_TABLE_(placement, placements, placement_key, r.content, r.part);
 WEIR_TABLE_(deal, deals, deal_uuid, r.uuid);
 WEIR_TABLE_(provider, providers, address, r.id);
 WEIR_TABLE_(selection, selections, cid, r.piece);
 WEIR_TABLE_(wallet_address, wallets, address, r.addr);
 WEIR_TABLE_(chain_message, chain_messages, std::string, r.id);
 WEIR_TABLE_(access_token, tokens, std::string, r.hash);
-WEIR_TABLE_(idempotent_answer, idempotency, answer_key, (key_type{r.owner, r.key}));
+WEIR_TABLE_(idempotent_answer, idempotency, answer_key, r.owner, r.key);
 WEIR_TABLE_(content_selection, content_selections, content_id, r.content);
 using ffs_cid_key = std::tuple<instance_id, cid>;
 using ffs_job_key = std::tuple<instance_id, ffs::job_id>;
 using ffs_hook_key = std::tuple<instance_id, std::string>;
 using ffs_log_key = std::tuple<instance_id, cid, std::uint64_t, ffs::job_id, std::uint32_t>;
 WEIR_TABLE_(ffs::instance, ffs_instances, instance_id, r.id);
-WEIR_TABLE_(ffs::cid_entry, ffs_cids, ffs_cid_key, (key_type{r.instance, r.cid}));
-WEIR_TABLE_(ffs::job, ffs_jobs, ffs_job_key, (key_type{r.instance, r.id}));
-WEIR_TABLE_(ffs::log_line, ffs_logs, ffs_log_key,
-            (key_type{r.instance, r.cid, static_cast<std::uint64_t>(r.time.value), r.job, r.number}));
-WEIR_TABLE_(ffs::webhook, ffs_webhooks, ffs_hook_key, (key_type{r.instance, r.id}));
-WEIR_TABLE_(ffs::node_defaults, ffs_defaults, std::string, "node");
-WEIR_TABLE_(ffs::retrieval, ffs_retrievals, ffs_job_key, (key_type{r.instance, r.id}));
+WEIR_TABLE_(ffs::cid_entry, ffs_cids, ffs_cid_key, r.instance, r.cid);
+WEIR_TABLE_(ffs::job, ffs_jobs, ffs_job_key, r.instance, r.id);
+WEIR_TABLE_(ffs::log_line, ffs_logs, ffs_log_key, r.instance, r.cid, static_cast<std::uint64_t>(r.time.value), r.job,
+            r.number);
+WEIR_TABLE_(ffs::webhook, ffs_webhooks, ffs_hook_key, r.instance, r.id);
+WEIR_TABLE_(ffs::node_defaults, ffs_defaults, std::string, std::string{"node"});
+WEIR_TABLE_(ffs::retrieval, ffs_retrievals, ffs_job_key, r.instance, r.id);
 #undef WEIR_TABLE_
 
 /// Calls X with each of them. What reads and writes a record is compiled once, in compiled.cpp, and not in every file

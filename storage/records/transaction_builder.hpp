@@ -87,7 +87,7 @@ public:
 private:
   template <class R>
   static std::string key_of(const R& record) {
-    return encode_key(table_of<R>::key(record));
+    return table_of<R>::encoded_key(record);
   }
 
   template <class R>
@@ -110,7 +110,7 @@ private:
 template <class R>
 transaction_builder& transaction_builder::add(const R& record) {
   for (auto& [table, key] : index_of(record))
-    mutate(table, key, std::string{}, true);
+    mutate(table, std::move(key), std::string{}, true);
   return mutate(table_of<R>::id, key_of(record), encode(record), true);
 }
 

@@ -9,38 +9,67 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace weir::records {
 
 class wire_writer {
 public:
   /// Writes behind what `out` has.
-  explicit wire_writer(std::string out = {}) : out_{std::move(out)} {}
+  explicit wire_writer(std::string out = {}) : out_{std::move(out)}, size_{out_.size()} {}
 
-  void number(std::uint64_t value) { put_varint(out_, value); }
+  void number(std::uint64_t value) {
+    appender to{room(longest_number)};
+    put_varint(to, value);
+    size_ = static_cast<std::size_t>(to.next - out_.data());
+  }
   void signed_number(std::int64_t value) {
     auto bits = static_cast<std::uint64_t>(value);
     number((bits << 1) ^ (value < 0 ? ~std::uint64_t{0} : 0));
   }
   void string(std::string_view text) {
     number(text.size());
-    out_.append(text);
+    size_ += text.copy(room(text.size()), text.size());
   }
   void string(bytes_view data) { string(as_text(data)); }
 
   /// Around something that has its length before it: `close` takes what `open` returned.
-  std::size_t open() const { return out_.size(); }
+  std::size_t open() {
+    number(0); // most lengths take one byte
+    return size_;
+  }
   void close(std::size_t from) {
-    std::string length;
-    put_varint(length, out_.size() - from);
-    out_.insert(from, length);
+    const auto length = size_ - from;
+    if (const auto more = varint_size(length) - 1; more != 0) {
+      out_.insert(from, more, '\0');
+      size_ += more;
+    }
+    appender to{out_.data() + from - 1};
+    put_varint(to, length);
   }
 
-  std::string take() { return std::move(out_); }
-  std::size_t size() const { return out_.size(); }
+  std::string take() {
+    out_.resize(std::exchange(size_, 0));
+    return std::move(out_);
+  }
+  std::size_t size() const { return size_; }
 
 private:
+  static constexpr std::size_t longest_number = 10, step = 240;
+  struct appender {
+    using value_type = char;
+    void push_back(char c) { *next++ = c; }
+    char* next;
+  };
+  /// The string is longer than what is written: to append to it takes more time than all else.
+  char* room(std::size_t size) {
+    if (size > out_.size() - size_) [[unlikely]]
+      out_.resize(size_ + size + step);
+    return out_.data() + size_;
+  }
+
   std::string out_;
+  std::size_t size_;
 };
 
 class wire_reader {
