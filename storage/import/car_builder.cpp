@@ -93,9 +93,7 @@ result<std::unique_ptr<car_builder>> car_builder::create(const std::filesystem::
   made->commp.keep_front();
   auto* all = made.get();
   auto take = [all](std::uint64_t number, bytes_view data) { all->take(number, data); };
-  // Three buffers have room for the leaves of a narrow kernel.
-  const auto together = leaves_together() > least_leaves ? leaves_together() * leaf_frame : 0;
-  WEIR_TRY(made->file, stream_file::create(path, take, workers, together));
+  WEIR_TRY(made->file, stream_file::create(path, take, workers, leaves_together() * leaf_frame));
   made->header_size = car_header({root_like}).size();
   std::unique_ptr<car_builder> builder{new car_builder{std::move(made)}}; // from here on it removes the file
   WEIR_CHECK(builder->state_->car.start({root_like}));
@@ -110,10 +108,9 @@ status car_builder::write(const cid& id, bytes_view block) {
 
 std::size_t car_builder::places(std::size_t size, std::span<std::uint8_t*> out) {
   const auto frame = static_cast<std::size_t>(car_frame_size(raw_leaf_like(), size)), head = frame - size;
-  const auto room = state_->file->room(std::min(out.size(), leaves_together()) * frame);
-  const auto count = std::min(out.size(), room.size() / frame);
-  for (std::size_t i = 0; i < count; ++i)
-    out[i] = room.data() + i * frame + head;
+  const auto count = state_->file->room(frame, out.first(std::min(out.size(), leaves_together())));
+  for (auto*& place : out.first(count))
+    place += head;
   return count;
 }
 

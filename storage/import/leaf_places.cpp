@@ -18,17 +18,6 @@ bool can_be_placed(const unixfs::profile& how) {
          && how.chunks.how == unixfs::chunking::method::size && how.chunks.most >= least_chunk;
 }
 
-/// How many of `wanted` leaves to hash at once when there are places for so
-/// many, and one more that is copied; 0 where more than one lane of the kernel
-/// would have nothing to do: that costs more than to copy all of them.
-std::size_t fitting(std::size_t wanted, std::size_t placed) {
-  const auto width = commp::best_kernel().width;
-  auto count = std::min(wanted, placed < width ? placed + 1 : placed);
-  if (count > width)
-    count -= count % width;
-  return count + 1 < std::min(wanted, width) ? 0 : count;
-}
-
 } // namespace
 
 placed_reader::placed_reader(leaf_places* places, const unixfs::profile& how)
@@ -36,7 +25,6 @@ placed_reader::placed_reader(leaf_places* places, const unixfs::profile& how)
   if (places_ == nullptr)
     return;
   chunk_ = how.chunks.most;
-  crossing_.resize(chunk_);
 }
 
 /// The kernel fetches what is needed next while this is hashed: its own window
@@ -56,13 +44,11 @@ result<std::uint64_t> placed_reader::read(int fd, std::uint64_t size, unixfs::fi
                                           const std::filesystem::path& path) {
   if (places_ == nullptr)
     return std::uint64_t{0};
-  std::uint8_t* to[commp::lanes + 1];
+  std::uint8_t* to[commp::lanes];
   auto at = importer.size();
   read_ahead(fd, at, size);
   const auto wanted = static_cast<std::size_t>(std::min<std::uint64_t>(importer.together(), (size - at) / chunk_));
-  const auto placed = places_->places(chunk_, {to, commp::lanes});
-  to[placed] = crossing_.data(); // is copied, so it is used only where the others do not fill the kernel
-  const auto count = fitting(wanted, placed);
+  const auto count = places_->places(chunk_, {to, wanted});
   if (count == 0)
     return std::uint64_t{0};
   bytes_view chunks[commp::lanes];

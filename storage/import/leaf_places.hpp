@@ -3,7 +3,6 @@
 // into the buffers of the CAR that is being written, are hashed there, and only
 // the frames' heads are filled in. Without it every byte would be copied once
 // more, a tenth of what an import costs.
-#include "storage/support/page_buffer.hpp"
 #include "storage/unixfs/file_importer.hpp"
 
 #include <filesystem>
@@ -40,7 +39,6 @@ private:
   leaf_places* places_;
   std::size_t chunk_ = 0;
   std::uint64_t ahead_ = 0; ///< of the present file, which begins at 0
-  page_buffer crossing_;    ///< a leaf for which the buffer has only a part of the room
 };
 
 } // namespace weir

@@ -14,7 +14,8 @@ constexpr std::size_t page = 4096;
 constexpr unsigned most_workers = 16;
 /// Behind the last buffer: a leaf of a megabyte that begins in it is read in
 /// one part, and only what is beyond its end goes to the first one.
-constexpr std::size_t least_overhang = (1 << 20) + page;
+constexpr std::size_t overhang = (1 << 20) + page;
+constexpr std::uint64_t least_to_sync = 12 << 20; ///< bytes, before the end
 
 } // namespace
 
@@ -27,11 +28,10 @@ result<std::unique_ptr<stream_file>> stream_file::create(const std::filesystem::
 
 stream_file::stream_file(std::filesystem::path path, file_descriptor fd, on_buffer each, unsigned workers,
                          std::size_t together)
-    : path_{std::move(path)}, fd_{std::move(fd)}, each_{std::move(each)},
-      overhang_{std::max(least_overhang, together + page)}, in_turn_{1 + 2 * std::size_t{workers}} {
+    : path_{std::move(path)}, fd_{std::move(fd)}, each_{std::move(each)}, in_turn_{1 + 2 * std::size_t{workers}} {
   direct_ = ::fcntl(fd_.get(), F_SETFL, O_DIRECT) == 0; // not every file system can
-  const auto count = in_turn_ + 2 * (together / buffer_size);
-  memory_.resize(count * buffer_size + overhang_);
+  const auto count = in_turn_ + together / buffer_size;
+  memory_.resize(count * buffer_size + overhang);
   all_.resize(count);
   for (std::size_t i = 0; i < count; ++i)
     all_[i].data = memory_.data() + i * buffer_size;
@@ -87,7 +87,23 @@ void stream_file::write_all_buffers() {
     write(*b, go_on);
     held.lock();
     leave(b);
+    if (to_write_.empty() && !stop_ && failed_ && written_ - synced_ >= least_to_sync)
+      sync_meanwhile(held);
   }
+}
+
+/// A disk with a large cache, as virtual ones have, would do all its work in the last sync, when nothing is computed
+/// any more. One that is the limit is never idle, and is not asked.
+void stream_file::sync_meanwhile(lock& held) {
+  synced_ = written_;
+  syncing_ = true;
+  held.unlock();
+  auto done = sync_file(fd_.get(), path_);
+  held.lock();
+  syncing_ = false;
+  if (!done)
+    failed_ = done; // the system tells it once: the last sync would succeed
+  changed_.notify_all();
 }
 
 /// Releases the lock meanwhile; false when there is nothing to compute.
@@ -110,30 +126,40 @@ void stream_file::help() {
       changed_.wait(held, [&] { return stop_ || !to_compute_.empty(); });
 }
 
-/// With the lock held. Behind the last buffer begins the overhang.
+/// With the lock held.
 std::size_t stream_file::free_from_here() const {
   auto left = buffer_size - filling_->size;
-  const auto *next = filling_ + 1, *end = all_.data() + all_.size();
-  for (; next != end && next->users == 0; ++next)
+  const auto here = static_cast<std::size_t>(filling_ - all_.data());
+  for (std::size_t i = 1; i < in_turn_ && all_[(here + i) % in_turn_].users == 0; ++i)
     left += buffer_size;
-  return next == end ? left + overhang_ : left;
-}
-
-std::span<std::uint8_t> stream_file::room(std::size_t enough) {
-  lock held{mutex_};
-  in_turn_ = all_.size();
-  while (free_from_here() < enough && compute_one(held))
-    ;
-  return {filling_->data + filling_->size, free_from_here()};
+  return left;
 }
 
 /// Rather than wait, the caller computes.
+template <class Condition>
+void stream_file::work_until(lock& held, Condition holds) {
+  while (!holds())
+    if (!compute_one(held))
+      changed_.wait(held, [&] { return holds() || !to_compute_.empty(); });
+}
+
+std::size_t stream_file::room(std::size_t size, std::span<std::uint8_t*> parts) {
+  if (size > overhang)
+    return 0;
+  lock held{mutex_};
+  in_turn_ = all_.size();
+  const auto ring = in_turn_ * buffer_size, count = std::min(parts.size(), (ring - buffer_size) / size);
+  work_until(held, [&] { return free_from_here() >= count * size; });
+  const auto next = static_cast<std::size_t>(filling_->data - memory_.data()) + filling_->size;
+  for (std::size_t i = 0; i < count; ++i)
+    parts[i] = memory_.data() + (next + i * size) % ring;
+  return count;
+}
+
 status stream_file::await_free() {
   lock held{mutex_};
   auto* next = after_filling();
-  while (next->users > 0)
-    if (!compute_one(held))
-      changed_.wait(held, [&] { return next->users == 0 || !to_compute_.empty(); });
+  work_until(held, [next] { return next->users == 0; });
   filling_ = next;
   filling_->size = 0;
   return failed_;
@@ -168,10 +194,8 @@ status stream_file::append(bytes_view data) {
 
 status stream_file::await_all() {
   lock held{mutex_};
-  auto all_done = [&] { return std::ranges::all_of(all_, [](const buffer& b) { return b.users == 0; }); };
-  while (!all_done())
-    if (!compute_one(held))
-      changed_.wait(held, [&] { return all_done() || !to_compute_.empty(); });
+  work_until(held,
+             [this] { return !syncing_ && std::ranges::all_of(all_, [](const buffer& b) { return b.users == 0; }); });
   return failed_;
 }
 

@@ -30,17 +30,16 @@ public:
   /// With one worker `each` is called in order on the thread of the caller;
   /// with more on any of their threads, at the same time and in any order.
   /// `together`: bytes that are put into `room` before they are appended; there
-  /// are buffers for as much again, which is written meanwhile.
+  /// are buffers for these beside those that are written meanwhile.
   static result<std::unique_ptr<stream_file>> create(const std::filesystem::path& path, on_buffer each,
                                                      unsigned workers = 1, std::size_t together = 0);
   ~stream_file();
 
   /// errc::disk_full, errc::io: what the thread met, then or before.
   status append(bytes_view data);
-  /// Where the next bytes go, as far as the memory behind it is free: what is
-  /// put there and then appended is not copied. The caller computes rather
-  /// than have less than `enough`.
-  std::span<std::uint8_t> room(std::size_t enough = 0);
+  /// Where the next parts of `size` bytes each go: what is put there and then appended is not copied. Waits until
+  /// that memory is free, and says for how many there is any: for none when they are much larger than 1 MiB.
+  std::size_t room(std::size_t size, std::span<std::uint8_t*> parts);
   /// The rest, then `front` in the place of the first bytes, and a sync.
   /// Nothing can be appended after it.
   status finish(bytes_view front = {});
@@ -62,6 +61,9 @@ private:
   buffer* after_filling() { return &all_[(static_cast<std::size_t>(filling_ - all_.data()) + 1) % in_turn_]; }
   void write_all_buffers();
   void write(const buffer& b, bool go_on);
+  void sync_meanwhile(lock& held);
+  template <class Condition>
+  void work_until(lock& held, Condition holds);
   void help();
   bool compute_one(lock& held);
   void leave(buffer* b);
@@ -71,8 +73,7 @@ private:
   file_descriptor fd_;
   bool direct_ = false;
   on_buffer each_;
-  std::size_t overhang_; ///< bytes behind the last buffer
-  page_buffer memory_;   ///< of all buffers, one behind the other
+  page_buffer memory_; ///< of all buffers, one behind the other
   std::vector<buffer> all_;
   std::size_t in_turn_; ///< of them: the others are never touched before `room` is asked for
   buffer* filling_ = nullptr;
@@ -81,8 +82,8 @@ private:
   std::mutex mutex_; ///< of all below
   std::condition_variable changed_;
   std::deque<buffer*> to_write_, to_compute_;
-  std::uint64_t written_ = 0;
-  bool stop_ = false;
+  std::uint64_t written_ = 0, synced_ = 0;
+  bool stop_ = false, syncing_ = false;
   status failed_;
   std::vector<std::thread> threads_; ///< last: they use the rest
 };

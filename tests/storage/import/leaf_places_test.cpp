@@ -125,5 +125,12 @@ TEST_F(leaf_places_test, only_large_raw_leaves_of_one_size) {
   EXPECT_EQ(read(how, &places), 0u);
 }
 
+TEST_F(leaf_places_test, leaves_and_duplicates_go_across_the_end_of_the_buffers) {
+  std::vector<unsigned> order;
+  for (unsigned i = 1; i <= 100; ++i)
+    order.push_back(i % 7 == 0 ? 1 : i);
+  expect_same(chunks(order, 1 << 20), 1 << 20);
+}
+
 } // namespace
 } // namespace weir
