@@ -1,36 +1,75 @@
 #include "storage/records/recent.hpp"
 
+#include <algorithm>
+#include <cstring>
+#include <utility>
+
 namespace weir::records {
 
 namespace {
 
-struct entry {
-  std::optional<std::string> value; ///< none: it was deleted
-  revision written;
+/// In the ring before key and value.
+struct recent_head {
+  std::uint64_t written;
+  std::uint32_t place_size, value_size;
 };
-
-void forget(const leveldb::Slice& /* place */, void* what) {
-  delete static_cast<entry*>(what);
-}
+constexpr std::uint32_t no_value = ~std::uint32_t{0};
+constexpr std::size_t bytes_of_a_line = 512; ///< in the ring, for each line of the table
+constexpr int print_shift = 52;
 
 } // namespace
 
+recent_records::recent_records(std::size_t bytes)
+    : size_{std::max(bytes, bytes_of_a_line)}, ring_{std::make_unique_for_overwrite<char[]>(size_)},
+      lines_(size_ / bytes_of_a_line), end_{2 * size_} {}
+
+std::size_t recent_records::room_of(slot s) const {
+  if (end_ - s.at > size_)
+    return 0;
+  recent_head head;
+  std::memcpy(&head, ring_.get() + s.at % size_, sizeof head);
+  return sizeof head + head.place_size + (head.value_size == no_value ? 0 : head.value_size);
+}
+
 void recent_records::put(std::string_view place, std::optional<std::string_view> value, revision written) {
-  auto* made = new entry{value ? std::optional<std::string>{*value} : std::nullopt, written};
-  const auto size = place.size() + (value ? value->size() : 0);
-  cache_->Release(cache_->Insert({place.data(), place.size()}, made, size, forget));
+  const std::uint64_t hash = std::hash<std::string_view>{}(place), print = hash >> print_shift;
+  const auto size = sizeof(recent_head) + place.size() + (value ? value->size() : 0);
+  std::lock_guard guard{lock_};
+  auto& slots = lines_[hash % lines_.size()].slots;
+  auto* chosen = std::ranges::find_if(slots, [&](slot s) { return s.print == print; });
+  if (chosen == std::end(slots))
+    chosen = std::ranges::min_element(slots, [](slot a, slot b) { return a.at < b.at; });
+  if (chosen->print != print || room_of(*chosen) < size) {
+    *chosen = {0, print}; // what it was is not found any more, also when this one is too large
+    if (size > size_ / 4)
+      return;
+    if (const auto left = size_ - end_ % size_; size > left)
+      end_ += left;
+    chosen->at = std::exchange(end_, end_ + size);
+  }
+  const recent_head head{written.value, static_cast<std::uint32_t>(place.size()),
+                         value ? static_cast<std::uint32_t>(value->size()) : no_value};
+  auto* to = ring_.get() + chosen->at % size_;
+  std::memcpy(to, &head, sizeof head);
+  std::ranges::copy(value.value_or(""), std::ranges::copy(place, to + sizeof head).out);
 }
 
 std::optional<recent_records::found> recent_records::find(std::string_view place, revision state) const {
-  auto* held = cache_->Lookup({place.data(), place.size()});
-  if (held == nullptr)
+  const std::uint64_t hash = std::hash<std::string_view>{}(place), print = hash >> print_shift;
+  std::lock_guard guard{lock_};
+  const auto& slots = lines_[hash % lines_.size()].slots;
+  const auto* known = std::ranges::find_if(slots, [&](slot s) { return s.print == print; });
+  if (known == std::end(slots) || room_of(*known) == 0)
     return std::nullopt;
-  const auto& e = *static_cast<const entry*>(cache_->Value(held));
-  std::optional<found> out;
-  if (e.written <= state)
-    out = e.value ? found{raw_record{*e.value, e.written}} : found{};
-  cache_->Release(held);
-  return out;
+  const auto* from = ring_.get() + known->at % size_;
+  recent_head head;
+  std::memcpy(&head, from, sizeof head);
+  from += sizeof head;
+  if (head.written > state.value || place != std::string_view{from, head.place_size})
+    return std::nullopt;
+  if (head.value_size == no_value)
+    return found{};
+  return found{raw_record{{from + head.place_size, head.value_size}, revision{head.written}}};
 }
 
 } // namespace weir::records

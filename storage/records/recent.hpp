@@ -4,19 +4,22 @@
 // Most of what is read was written a moment ago: a job, a deal and a content go
 // from state to state, and each step reads the record twice, once to decide and
 // once to keep what it was. LevelDB searches its buffer and a few tables for that.
+//
+// They lie one behind the other in a ring, where a record takes the place of what it was, or else of the oldest:
+// nothing is allocated or freed for one. A table of fixed size says where the last one of each key begins.
 #include "storage/records/reader.hpp"
 
-#include <leveldb/cache.h>
-
 #include <memory>
+#include <mutex>
+#include <vector>
 
 namespace weir::records {
 
 /// Thread-safe. Belongs to one opened database: what fails to be written there closes it.
 class recent_records {
 public:
-  /// `bytes` of keys and values.
-  explicit recent_records(std::size_t bytes) : cache_{leveldb::NewLRUCache(bytes)} {}
+  /// `bytes` of keys and values; the table takes an eighth more.
+  explicit recent_records(std::size_t bytes);
 
   struct found {
     std::optional<raw_record> record; ///< none: it was deleted
@@ -29,7 +32,23 @@ public:
   std::optional<found> find(std::string_view place, revision state) const;
 
 private:
-  std::unique_ptr<leveldb::Cache> cache_;
+  /// Where a record begins, counted in all bytes that were ever written, and a few bits of its key's hash. Of keys
+  /// that have the same line and bits only the one that was written last is found.
+  struct slot {
+    std::uint64_t at : 52 = 0, print : 12 = 0;
+  };
+  struct alignas(64) line {
+    slot slots[8];
+  };
+
+  /// Bytes of its record; 0 when that was written over. With the lock.
+  std::size_t room_of(slot s) const;
+
+  const std::size_t size_;
+  mutable std::mutex lock_; ///< guards what follows
+  std::unique_ptr<char[]> ring_;
+  std::vector<line> lines_;
+  std::uint64_t end_; ///< begins beyond `size_`, so that an empty slot is one that was written over
 };
 
 } // namespace weir::records
