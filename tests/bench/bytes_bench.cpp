@@ -115,21 +115,22 @@ WEIR_BENCH(bytes_import, "a file into CAR and commP in one pass, against its sta
   write(folder / "in", data);
   // The best of the rounds: others only add to them. `stages` and `pass` are processor time; the rest is by the clock
   // and compared among itself only, because who shares the cores makes all of it longer.
-  double pass = 1e9, stages = 1e9, alone = 1e9, wall = 1e9, two = 1e9, halves = 1e9, bare = 1e9;
+  double pass = 1e9, stages = 1e9, alone = 1e9, wall = 1e9, two = 1e9, halves = 1e9, bare = 1e9, beside = 1e9;
   bool written = true;
   const auto hash = [](bytes_view part) {
     hash_together(part, 1 << 20);
     (void)commp_of(part);
+  };
+  const auto hash_halves = [&] {
+    std::jthread other{[&] { hash(bytes_view{data}.first(size / 2)); }};
+    hash(bytes_view{data}.subspan(size / 2));
   };
   for (int round = 0; round < 8; ++round) {
     auto start = bench::now();
     stages = std::min(stages, cpu_of([&] { hash(data); }));
     alone = std::min(alone, bench::now() - start);
     start = bench::now();
-    {
-      std::jthread other{[&] { hash(bytes_view{data}.first(size / 2)); }};
-      hash(bytes_view{data}.subspan(size / 2));
-    }
+    hash_halves();
     halves = std::min(halves, bench::now() - start);
     start = bench::now();
     pass = std::min(pass, cpu_of([&] { (void)import_to_car(folder / "in", folder / "out.car", {.workers = 1}); }));
@@ -143,6 +144,13 @@ WEIR_BENCH(bytes_import, "a file into CAR and commP in one pass, against its sta
     written = written && write_alone(folder / "out.car", data);
     bare = std::min(bare, bench::now() - start);
     std::filesystem::remove(folder / "out.car");
+    start = bench::now();
+    {
+      std::jthread others{hash_halves};
+      written = written && write_alone(folder / "out.car", data);
+    }
+    beside = std::min(beside, bench::now() - start);
+    std::filesystem::remove(folder / "out.car");
   }
   report.add("one pass", size / 1e6 / wall, "MB/s");
   report.add("one pass, of processor time", size / 1e6 / pass, "MB/s");
@@ -150,6 +158,7 @@ WEIR_BENCH(bytes_import, "a file into CAR and commP in one pass, against its sta
   report.add("with two workers", size / 1e6 / two, "MB/s");
   report.add("stages alone in two threads / in one", alone / halves, "x");
   report.add("writing as much, and nothing else", written ? size / 1e6 / bare : 0, "MB/s");
+  report.add("that, and the stages in two threads beside it", written ? size / 1e6 / beside : 0, "MB/s");
   constexpr double goal = 1.7 * 0.85;
   const bool disk_allows = bare < alone / goal;
   report.at_least("two workers / stages alone in one thread", alone / two, "x", disk_allows ? goal : 0);

@@ -9,9 +9,11 @@
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 #include <caf/send.hpp>
+#include <leveldb/db.h>
 
 #include <atomic>
 #include <latch>
+#include <thread>
 
 namespace weir {
 namespace {
@@ -30,6 +32,30 @@ double alone_per_second(records::record_store& store, double seconds) {
     if (!store.commit(small_change(0, n), unix_ms{0}))
       return 0;
   return static_cast<double>(n) / (bench::now() - start);
+}
+
+/// What grouping is worth on this disk without anything of ours: threads that put one synced record after the other.
+double leveldb_per_second(const std::filesystem::path& folder, unsigned writers, double seconds) {
+  leveldb::Options how;
+  how.create_if_missing = true;
+  leveldb::DB* opened = nullptr;
+  if (!leveldb::DB::Open(how, folder.string(), &opened).ok())
+    return 0;
+  const std::unique_ptr<leveldb::DB> db{opened};
+  leveldb::WriteOptions durable;
+  durable.sync = true;
+  std::atomic<std::uint64_t> done{0};
+  const auto start = bench::now();
+  std::vector<std::jthread> all;
+  for (unsigned writer = 0; writer < writers; ++writer)
+    all.emplace_back([&, writer] {
+      for (std::uint64_t n = 0; bench::now() - start < seconds; ++n) {
+        const auto change = small_change(writer, n);
+        done += db->Put(durable, change.mutations[0].key, *change.mutations[0].value).ok();
+      }
+    });
+  all.clear();
+  return static_cast<double>(done) / (bench::now() - start);
 }
 
 using writer_actor = caf::typed_actor<caf::reacts_to<atom::start>>;
@@ -112,6 +138,10 @@ WEIR_BENCH(records_groups,
   report.add("64 writers, one sync each", each / 1000, "k/s");
   report.add("64 writers, grouped", grouped / 1000, "k/s");
   report.at_least("ratio", grouped / each, "x", 15);
+  store.reset();
+  const auto plain = leveldb_per_second(dir / "plain", 64, 2);
+  report.add("64 threads, grouped by LevelDB itself", plain / 1000, "k/s");
+  report.add("that / 64 writers, one sync each", plain / each, "x");
 }
 
 WEIR_BENCH(records_open, "opening a store with 100,000 contents and reading them") {
