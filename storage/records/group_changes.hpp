@@ -37,7 +37,8 @@ public:
   std::span<const known* const> written(std::string_view prefix, std::string_view after) const;
   /// What it wrote of records that may be read again soon.
   void remember(recent_records& in) const;
-  /// Of the last transaction; there is one.
+  /// Of its first and its last transaction; there is one.
+  revision from() const { return made_.front()->rev; }
   revision upto() const { return made_.back()->rev; }
 
   leveldb::WriteBatch batch; ///< records and their before-images

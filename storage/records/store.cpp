@@ -48,13 +48,13 @@ std::shared_ptr<const reader> record_store::snapshot() const {
 }
 
 result<std::shared_ptr<const reader>> record_store::view_at(revision at) const {
-  auto applied = impl_->records.apply_pending(); // only LevelDB has before-images
   auto source = impl_->records.current();
   if (!source)
     return impl_->records.closed_because();
+  if (auto pending = source->pending(); pending && at >= pending->from())
+    WEIR_CHECK(impl_->records.apply_pending()); // only LevelDB has before-images
   auto made = std::make_shared<past_reader>(source, at);
-  if (auto there = made->reachable(); !there)
-    return applied ? there.error() : applied.error();
+  WEIR_CHECK(made->reachable());
   return std::shared_ptr<const reader>{std::move(made)};
 }
 

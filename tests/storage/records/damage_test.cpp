@@ -275,5 +275,14 @@ TEST_F(damage_test, after_a_failed_write_the_next_one_goes_on_while_somebody_rea
   EXPECT_EQ(all(*store->snapshot()), "a=1 b=2");
 }
 
+TEST_F(damage_test, a_record_with_a_damaged_key_is_never_taken_for_absent) {
+  commit(change({put("before", "1"), put("the-key", "2"), put("zzz", "3")}));
+  ASSERT_GT(flip("the-key", 5), 0);
+  EXPECT_EQ(value("nothing"), "") << "the filter tries to learn the table";
+  auto read = store->snapshot()->find_raw(table, "the-key");
+  ASSERT_FALSE(read);
+  EXPECT_EQ(read.error().code, errc::corrupt);
+}
+
 } // namespace
 } // namespace weir::records

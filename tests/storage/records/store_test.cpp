@@ -297,5 +297,22 @@ TEST_F(store_test, what_a_newer_weir_has_used_is_refused_before_anything_is_writ
   EXPECT_EQ(old.error().code, errc::data_too_new);
 }
 
+TEST_F(store_test, all_records_are_found_while_the_filter_learns_their_keys) {
+  std::vector<mutation> old;
+  for (int i = 0; i < 1000; ++i)
+    old.push_back(put(std::to_string(i), "old"));
+  commit(change(old));
+  reopen({.cache = 0});
+  auto before = store->snapshot();
+  commit(change({erase("999")}));
+  for (int miss = 0; miss < 8; ++miss) {
+    commit(change({put("0-" + std::to_string(miss), "new")})); // where it has been already
+    for (int i = 0; i < 1000; ++i)
+      ASSERT_EQ(value(*before, std::to_string(i)), "old") << i;
+  }
+  for (int miss = 0; miss < 8; ++miss)
+    EXPECT_EQ(value("0-" + std::to_string(miss)), "new");
+}
+
 } // namespace
 } // namespace weir::records
