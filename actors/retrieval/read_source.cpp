@@ -1,5 +1,7 @@
 #include "actors/retrieval/read_source.hpp"
 
+#include "storage/hash/sha256_many.hpp"
+
 namespace weir {
 
 namespace {
@@ -31,6 +33,12 @@ bool block_cache::get(const cid& id, bytes& out) {
   order_.splice(order_.begin(), order_, found->second);
   out = found->second->block;
   return true;
+}
+
+/// Each is read once more for it.
+void read_source::expect(std::span<const cid> ids) {
+  if (from_ != read_from::provider && many_are_much_faster())
+    loose_.expect(ids);
 }
 
 status read_source::read(const cid& id, bytes& out) {

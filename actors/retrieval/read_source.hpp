@@ -37,10 +37,7 @@ public:
   const cid& missing() const { return missing_; }
   /// It was here, but damaged.
   bool damaged() const { return damaged_; }
-  void expect(std::span<const cid> ids) override {
-    if (from_ != read_from::provider)
-      loose_.expect(ids);
-  }
+  void expect(std::span<const cid> ids) override;
   void reset() {
     missing_ = {};
     damaged_ = false;

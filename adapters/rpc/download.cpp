@@ -30,31 +30,39 @@ public:
   sender& operator=(const sender&) = delete;
   ~sender() { let_go(); }
 
-  kj::Promise<void> step() {
+  kj::Promise<void> start() { return step(next_part()); }
+
+private:
+  /// The retriever reads the next part while this one is sent.
+  kj::Promise<void> step(kj::Promise<chunk> coming) {
     if (auto good = session_->valid(); !good)
       return to_exception(good.error());
     if (at_ >= end_) {
       let_go(); // the sink may take its time to close
       return sink_.closeRequest().send().ignoreResult();
     }
-    auto length = static_cast<std::uint32_t>(std::min<std::uint64_t>(chunk_size, end_ - at_));
-    return part(length)
-        .catch_([this, length](kj::Exception&& e) -> kj::Promise<chunk> {
-          if (from_exception(e).code != errc::not_found)
-            return kj::mv(e);
-          return again(length);
-        })
-        .then([this](chunk data) -> kj::Promise<void> {
-          if (!data || data->empty())
-            return to_exception(fail(errc::corrupt, "The file ends before its size."));
-          at_ += data->size();
-          auto call = sink_.writeRequest(capnp::MessageSize{data->size() / 8 + 16, 0});
-          call.setData(kj::arrayPtr(data->data(), data->size()));
-          return call.send().exclusiveJoin(late()).then([this] { return step(); });
-        });
+    return coming.then([this](chunk data) -> kj::Promise<void> {
+      if (!data || data->empty())
+        return to_exception(fail(errc::corrupt, "The file ends before its size."));
+      at_ += data->size();
+      auto next = next_part();
+      auto call = sink_.writeRequest(capnp::MessageSize{data->size() / 8 + 16, 0});
+      call.setData(kj::arrayPtr(data->data(), data->size()));
+      return call.send().exclusiveJoin(late()).then(
+          [this, next = kj::mv(next)]() mutable { return step(kj::mv(next)); });
+    });
   }
-
-private:
+  /// Null at the end.
+  kj::Promise<chunk> next_part() {
+    if (at_ >= end_)
+      return chunk{};
+    auto length = static_cast<std::uint32_t>(std::min<std::uint64_t>(chunk_size, end_ - at_));
+    return part(length).catch_([this, length](kj::Exception&& e) -> kj::Promise<chunk> {
+      if (from_exception(e).code != errc::not_found)
+        return kj::mv(e);
+      return again(length);
+    });
+  }
   kj::Promise<chunk> part(std::uint32_t length) {
     return ask<chunk>(session_->node(), session_->world().retriever, slow_time, read_bytes{read_, at_, length});
   }
@@ -128,7 +136,7 @@ kj::Promise<void> run(session_ptr s, open_read wanted, Call c) {
           to.setLocal(t.local);
         to.setSent(*end - p.getOffset());
         auto& sending = *sends;
-        return sending.step().attach(kj::mv(sends));
+        return sending.start().attach(kj::mv(sends));
       })
       .attach(kj::mv(place));
 }
