@@ -1,67 +1,29 @@
 #include "storage/blocks/new_file.hpp"
 
-#include <algorithm>
-#include <cstring>
-#include <new>
-
-#include <fcntl.h>
+#include <utility>
 
 namespace weir {
 
-namespace fs = std::filesystem;
-
-namespace {
-
-constexpr std::size_t page = 4096;
-
-} // namespace
-
-new_file::new_file(fs::path file, std::size_t buffered)
-    : file_{std::move(file)}, unfinished_{file_.string() + ".tmp"}, buffered_{buffered},
-      buffer_{static_cast<std::uint8_t*>(std::aligned_alloc(page, buffered)), std::free} {
-  if (!buffer_)
-    throw std::bad_alloc{};
-}
-
 new_file::~new_file() {
-  if (fd_)
+  if (std::exchange(out_, nullptr))
     (void)remove_file(unfinished_);
 }
 
-result<new_file> new_file::create(fs::path file, std::size_t buffered) {
-  new_file made{std::move(file), buffered};
-  WEIR_TRY(made.fd_, open_descriptor(made.unfinished_, O_WRONLY | O_CREAT | O_TRUNC));
+result<new_file> new_file::create(std::filesystem::path file) {
+  new_file made{std::move(file)};
+  WEIR_TRY(made.out_, stream_file::create(made.unfinished_, [](std::uint64_t, bytes_view) {}));
   return made;
 }
 
 status new_file::append(bytes_view data) {
-  while (!data.empty()) {
-    const auto part = data.first(std::min(data.size(), buffered_ - filled_));
-    std::memcpy(buffer_.get() + filled_, part.data(), part.size());
-    filled_ += part.size();
-    data = data.subspan(part.size());
-    if (filled_ == buffered_)
-      WEIR_CHECK(flush_full());
-  }
-  return {};
-}
-
-status new_file::flush_full() {
-  if (written_ == 0)
-    direct_ = ::fcntl(fd_.get(), F_SETFL, O_DIRECT) == 0; // not every file system can
-  WEIR_CHECK(write_all_at(fd_.get(), {buffer_.get(), filled_}, written_, unfinished_));
-  written_ += filled_;
-  filled_ = 0;
-  return {};
+  size_ += data.size();
+  return out_->append(data);
 }
 
 status new_file::finish() {
-  if (direct_) // the rest is not whole pages
-    ::fcntl(fd_.get(), F_SETFL, 0);
-  WEIR_CHECK(write_all_at(fd_.get(), {buffer_.get(), filled_}, written_, unfinished_));
-  WEIR_CHECK(sync_file(fd_.get(), unfinished_));
+  WEIR_CHECK(out_->finish());
   WEIR_CHECK(rename_file(unfinished_, file_));
-  fd_.close();
+  out_.reset();
   return sync_folder(file_.parent_path());
 }
 

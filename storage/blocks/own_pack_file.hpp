@@ -9,7 +9,7 @@
 namespace weir {
 
 /// A CAR on its way to become a pack. Not there before `finish`; what is not
-/// finished is deleted. Memory: 1 MiB.
+/// finished is deleted. Memory: 12 MiB at most.
 class own_pack_file {
 public:
   /// `file` is the name that it gets.

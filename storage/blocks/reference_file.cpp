@@ -62,7 +62,7 @@ error gone(const std::string& source, const char* how) {
 } // namespace
 
 result<std::unique_ptr<reference_file>> reference_file::create(const fs::path& file) {
-  WEIR_TRY(auto out, new_file::create(file, buffered));
+  WEIR_TRY(auto out, new_file::create(file));
   std::unique_ptr<reference_file> made{new reference_file{std::move(out)}};
   WEIR_CHECK(made->out_.append(as_bytes(references_mark)));
   return made;

@@ -3,7 +3,7 @@
 #include "storage/car/car_header.hpp"
 #include "storage/car/car_writer.hpp"
 #include "storage/hash/digest.hpp"
-#include "storage/import/stream_file.hpp"
+#include "storage/support/stream_file.hpp"
 
 #include <mutex>
 #include <unordered_map>

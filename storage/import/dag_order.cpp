@@ -1,7 +1,7 @@
 #include "storage/import/dag_order.hpp"
 
 #include "storage/hash/block_cid.hpp"
-#include "storage/import/stream_file.hpp"
+#include "storage/support/stream_file.hpp"
 
 #include <unordered_map>
 

@@ -5,10 +5,10 @@
 #include "storage/car/car_writer.hpp"
 #include "storage/commp/kernel.hpp"
 #include "storage/hash/sha256_many.hpp"
-#include "storage/import/stream_file.hpp"
 #include "storage/import/tree_import.hpp"
 #include "storage/pieces/piece_file.hpp"
 #include "storage/support/file.hpp"
+#include "storage/support/stream_file.hpp"
 #include "tests/bench/bench.hpp"
 #include "tests/support/temp_dir.hpp"
 

@@ -11,7 +11,7 @@
 namespace weir {
 namespace {
 
-constexpr std::size_t buffered = 8192;
+constexpr std::size_t buffered = stream_file::buffer_size;
 
 bytes counting(std::size_t size) {
   bytes out(size);
@@ -32,7 +32,7 @@ TEST(new_file, has_every_byte_whatever_the_steps) {
     for (std::size_t step : {std::size_t{1000}, buffered, 3 * buffered + 5}) {
       const auto wanted = counting(size);
       const auto file = folder / ("file-" + std::to_string(size) + "-" + std::to_string(step));
-      auto out = new_file::create(file, buffered);
+      auto out = new_file::create(file);
       ASSERT_TRUE(out);
       for (std::size_t at = 0; at < size; at += step)
         ASSERT_TRUE(out->append(bytes_view{wanted}.subspan(at, std::min(step, size - at))));
@@ -46,7 +46,7 @@ TEST(new_file, has_every_byte_whatever_the_steps) {
 TEST(new_file, leaves_nothing_when_it_is_not_finished) {
   test::temp_dir folder;
   {
-    auto out = new_file::create(folder / "file", buffered);
+    auto out = new_file::create(folder / "file");
     ASSERT_TRUE(out);
     ASSERT_TRUE(out->append(counting(3 * buffered)));
   }

@@ -1,4 +1,4 @@
-#include "storage/import/stream_file.hpp"
+#include "storage/support/stream_file.hpp"
 
 #include <algorithm>
 #include <cerrno>
