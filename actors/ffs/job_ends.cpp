@@ -168,11 +168,12 @@ result<transaction_builder> end_job(const records::reader& state, const instance
   if (!before || is_final(before->value.state))
     return t;
   auto after = before->value;
-  after.step = job_step::finish;
+  const bool done = how.how == job_state::done;
+  if (done) // else it says where it failed
+    after.step = job_step::finish;
   after.deal_errors = how.deal_errors;
   marks::end(after, how.how, how.err, at.time);
   t.update(*before, after);
-  bool done = how.how == job_state::done;
   WEIR_TRY(auto e, state.find<cid_entry>({of, after.cid}));
   if (e) {
     auto entry = e->value;

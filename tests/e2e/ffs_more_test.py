@@ -82,6 +82,7 @@ def s9_a_deal_that_sticks_ends_with_the_timeout(folder):
         watch.wait_for(lambda e: e["kind"] == "deal.published")
         weir(api, "devnet", "advance", "2h")
         ended = a.failed(job, "timeout")
+        check(ended["step"] == "cold", f"it does not say where it failed: {ended['step']}")
         check(ended["err"]["limit"] == "100", f"{ended['err']}")
         check([e["message"].startswith("It was published for ") for e in ended["dealErrors"]] == [True], f"{ended['dealErrors']}")
 

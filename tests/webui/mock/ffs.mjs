@@ -169,7 +169,7 @@ export class Ffs {
   end(instance, id, state, { err = noErr(), dealErrors = [], content = '', size = 0, hot = true } = {}) {
     const before = this.job(instance, id)
     const entry = structuredClone(this.entry(instance, before.cid))
-    const job = { ...before, state, step: state === 'cancelled' ? before.step : 'finish', err, dealErrors, started: before.started || this.world.clock, ended: this.world.clock }
+    const job = { ...before, state, step: state === 'done' ? 'finish' : before.step, err, dealErrors, started: before.started || this.world.clock, ended: this.world.clock }
     Object.assign(entry, { queued: '', running: '' })
     if (state === 'done') {
       const { config: c } = before

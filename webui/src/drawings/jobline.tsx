@@ -14,13 +14,12 @@ function notNeeded(j: Job, station: number): boolean {
 
 export function JobLine({ job: j }: { job: Job }) {
   const ended = j.state === 'failed' || j.state === 'cancelled'
-  const current = j.state === 'done' || j.state === 'failed' ? 5 : j.state === 'queued' ? 0 : stepAt[j.step]
+  const current = j.state === 'done' ? 5 : j.state === 'queued' ? 0 : stepAt[j.step]
   const tone = { done: 'active', failed: 'failed job', cancelled: 'removed', queued: '', in_progress: '' }[j.state]
   const next = stations.findIndex((_, i) => i > current && !notNeeded(j, i))
   return (
     <ol class={`life ${tone}`} aria-label={`Its way: ${j.state.replace('_', ' ')}`}>
-      {stations.map((station, i) => {
-        const name = i === 5 && j.state === 'failed' ? 'failed' : station
+      {stations.map((name, i) => {
         const kind = i > current ? (i === next && !ended ? 'next' : 'later') : i === current ? 'current' : 'past'
         const time = i === 0 ? j.created : i === current && isFinal(j.state) ? j.ended : 0
         const skipped = notNeeded(j, i)
@@ -30,10 +29,10 @@ export function JobLine({ job: j }: { job: Job }) {
             <span class="name">{name}</span>
             <span class="when">
               {time > 0 && <time title={exact(time)}>{absolute(time)}</time>}
-              {i === 5 && j.ended > 0 && j.started > 0 && <span class="took">+{duration((j.ended - j.started) / 1000)}</span>}
+              {i === current && j.ended > 0 && j.started > 0 && <span class="took">+{duration((j.ended - j.started) / 1000)}</span>}
               {skipped && kind !== 'current' && <span class="took">not needed</span>}
               {kind === 'next' && <span class="took">next</span>}
-              {j.state === 'cancelled' && i === current && <b class="quiet">cancelled</b>}
+              {ended && i === current && <b class="quiet">{j.state}</b>}
             </span>
           </li>
         )
