@@ -9,6 +9,8 @@
 #include "messages/support/log.hpp"
 #include "storage/support/crash_point.hpp"
 
+#include <set>
+
 namespace weir {
 
 void dropper_state::start() {
@@ -35,7 +37,7 @@ void dropper_state::start() {
 void dropper_state::hear(const event& e) {
   using enum event_kind;
   if (e.kind == content_offloaded || e.kind == content_removed || e.kind == content_failed)
-    drop_content(content_id{e.subject});
+    drop_contents({content_id{e.subject}});
   else if (e.kind == piece_built || e.kind == piece_restored)
     shelve_piece(cid_of(e.subject));
   else if (e.kind == content_active)
@@ -43,7 +45,7 @@ void dropper_state::hear(const event& e) {
   else if (e.kind == content_requeued)
     complete_content(content_id{e.subject});
   else if (e.kind == job_done || e.kind == job_failed || e.kind == job_cancelled)
-    drop_contents(cid_of(fact_of(e, "cid")));
+    drop_contents_of(cid_of(fact_of(e, "cid")));
   else
     drop_piece(
         cid_of(e.kind == piece_retired || e.kind == piece_placed ? std::string_view{e.subject} : fact_of(e, "piece")));
@@ -63,17 +65,31 @@ void dropper_state::give_back(const content_id& id) {
 }
 
 /// Their job wants no more deals of them.
-void dropper_state::drop_contents(const cid& root) {
-  auto contents = d.look()->keys<records::cid_contents>(root);
-  for (std::size_t i = 0; contents && i < contents->size(); ++i)
-    drop_content(std::get<1>((*contents)[i]));
+void dropper_state::drop_contents_of(const cid& root) {
+  std::vector<content_id> ids;
+  if (auto keys = d.look()->keys<records::cid_contents>(root))
+    for (auto& [same, id] : *keys)
+      ids.push_back(std::move(id));
+  drop_contents(ids);
 }
 
-void dropper_state::drop_content(const content_id& id) {
-  auto state = d.look();
-  auto c = state->find<content>(id);
+/// Each of their pieces once: to look at one is to read all contents in it.
+void dropper_state::drop_contents(const std::vector<content_id>& ids) {
+  std::set<cid> pieces;
+  auto note = [&](const stored<placement>& p) { pieces.insert(p.value.piece); };
+  for (auto& id : ids)
+    if (drop_blocks(id))
+      if (auto seen = d.look()->each<placement>(note, {records::encode_prefix(id), {}}); !seen)
+        spdlog::error("dropper: the placements of {} cannot be read: {}", id.value, to_string(seen.error()));
+  for (auto& id : pieces)
+    drop_piece(id);
+}
+
+/// False when they are to stay here.
+bool dropper_state::drop_blocks(const content_id& id) {
+  auto c = d.look()->find<content>(id);
   if (!c || !*c || (*c)->value.local)
-    return;
+    return false;
   bool removed = (*c)->value.state == content_state::removed;
   if (removed)
     crash_point("remove.before_drop");
@@ -82,10 +98,7 @@ void dropper_state::drop_content(const content_id& id) {
   if (auto released = shelf->ledger().release(id); !released)
     spdlog::error("content {}: its blocks could not be dropped: {}", id.value, to_string(released.error()));
   crash_point("offload.after_drop");
-  auto seen = state->each<placement>([&](const stored<placement>& p) { drop_piece(p.value.piece); },
-                                     {records::encode_prefix(id), {}});
-  if (!seen)
-    spdlog::error("dropper: the placements of {} cannot be read: {}", id.value, to_string(seen.error()));
+  return true;
 }
 
 /// What is not packed yet may have relied on blocks of the lost piece, and so may pins. Pieces get lost together:
@@ -139,7 +152,7 @@ dropper_actor::behavior_type dropper(self_of<dropper_actor, dropper_state> self,
   state.start();
   return {
       log_handler(self, state.d, dropper_state::kinds(), [self](const event& e) { self->state.hear(e); }),
-      [self](atom::wake, const content_id& id) { self->state.drop_content(id); },
+      [self](atom::wake, const content_id& id) { self->state.drop_blocks(id); }, // at the start: all pieces follow
       [self](atom::flush) { self->state.compact(); },
       [self](atom::wake, const cid& id) {
         self->state.shelve_piece(id);

@@ -19,8 +19,9 @@ struct dropper_state {
   void start();
   void hear(const event& e);
   void give_back(const content_id& id);
-  void drop_contents(const cid& root);
-  void drop_content(const content_id& id);
+  void drop_contents_of(const cid& root);
+  void drop_contents(const std::vector<content_id>& ids);
+  bool drop_blocks(const content_id& id);
   void complete_content(const content_id& id);
   void complete_soon();
   void compact();

@@ -317,5 +317,32 @@ TEST_F(contents, keys_come_in_as_digits_or_as_lotus_exports_them) {
   EXPECT_EQ(to_string(bad.error()).find("not a key"), std::string::npos) << "the text must not be repeated";
 }
 
+/// A start that read the whole piece for each of them would not come to its end.
+TEST_F(contents, a_start_finds_thirty_thousand_offloaded_ones_in_one_piece) {
+  const auto data = random_bytes(1000);
+  const auto first = upload("one of many", data).id;
+  ASSERT_TRUE(close_global());
+  settle();
+  auto away = get<content>(first);
+  auto place = all<placement>().at(0);
+  fell();
+  auto stopped = *records::record_store::open(dir / "records");
+  away.local = false;
+  records::transaction_builder t;
+  t.update(*stopped->snapshot()->get<content>(first), away);
+  for (int i = 1; i <= 30'000; ++i) {
+    away.id = place.content = content_id{"away-" + std::to_string(i)};
+    t.add(away).add(place);
+    if (i % 1000 == 0) {
+      ASSERT_TRUE(stopped->commit(std::exchange(t, {}).take(), unix_ms{}));
+    }
+  }
+  stopped.reset();
+  start();
+  live(1);
+  EXPECT_FALSE(all<piece>().at(0).local);
+  EXPECT_EQ(*read_all(away.id, read_from::provider), data);
+}
+
 } // namespace
 } // namespace weir::test
