@@ -51,7 +51,8 @@ endif()
 # Whole processes: the main job by the command line, the buckets' rules, a quick selection of kills.
 if(TARGET weir)
   foreach(name main_test cli_test flow_test faults_test faults_storage_test reference_test ffs_test ffs_jobs_test ffs_layers_test
-      ffs_index_test ffs_lasting_test ffs_more_test ffs_schedulers_test ffs_import_test ffs_webhooks_test offline_test wallet_test crowd_test)
+      ffs_index_test ffs_lasting_test ffs_more_test ffs_schedulers_test ffs_import_test ffs_webhooks_test ffs_timeouts_test
+      offline_test wallet_test crowd_test)
     add_test(NAME e2e_${name} COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/e2e/${name}.py")
     set_tests_properties(e2e_${name} PROPERTIES LABELS quick TIMEOUT 600 ENVIRONMENT "WEIR_BINARY=$<TARGET_FILE:weir>")
   endforeach()

@@ -74,39 +74,6 @@ def api_all(tenant, path):
             return
 
 
-def s9_a_deal_that_sticks_ends_with_the_timeout(folder):
-    with devnet_node(folder) as (_, api, watch):
-        a = Tenant(api)
-        sealing(api, False)
-        job = a.push(a.stage(b"s9" * 500), {"cold": {"dealTimeout": 100}})
-        watch.wait_for(lambda e: e["kind"] == "deal.published")
-        weir(api, "devnet", "advance", "2h")
-        ended = a.failed(job, "timeout")
-        check(ended["step"] == "cold", f"it does not say where it failed: {ended['step']}")
-        check(ended["err"]["limit"] == "100", f"{ended['err']}")
-        check([e["message"].startswith("It was published for ") for e in ended["dealErrors"]] == [True], f"{ended['dealErrors']}")
-
-
-def s9_each_state_has_its_own_timeout(folder):
-    with devnet_node(folder) as (_, api, watch):
-        a = Tenant(api)
-        for provider, fault, reached, field in (("f01001", "never-publish", "deal.proposed", "publishTimeout"),
-                                                ("f01002", "never-seal", "deal.published", "sealTimeout")):
-            api.post(f"/api/v1/devnet/providers/{provider}", {fault: "on"})
-            cid = a.stage(field.encode() * 100)
-            job = a.push(cid, {"cold": {field: 100, "trustedMiners": [provider]}})
-            watch.wait_for(lambda e: e["kind"] == reached)
-            weir(api, "devnet", "advance", "2h")
-            ended = a.failed(job, "timeout")
-            check(ended["err"]["limit"] == "100" and f"cold.{field}" in ended["err"]["message"], f"{ended['err']}")
-            check([e["provider"] for e in ended["dealErrors"]] == [provider], f"another was bought: {ended['dealErrors']}")
-        job = a.push(a.stage(b"half" * 300), {"cold": {"repFactor": 2, "publishTimeout": 2000, "trustedMiners": ["f01001", "f01003"]}})
-        watch.wait_for(lambda e: e["kind"] == "deal.active")
-        weir(api, "devnet", "advance", "1d")
-        said = a.done(job)["err"]["message"]
-        check(said.startswith("1 of 2 copies are active: f01001 did not publish"), said)
-
-
 def h13_staged_again_and_enabled_again(folder):
     with devnet_node(folder) as (_, api, _w):
         a, data = Tenant(api), b"h13" * 500
@@ -402,7 +369,7 @@ def f6_verified_deals(folder):
 
 
 run_tests([g9_consistent_over_pushes, s5_several_at_once, s7_a_reader_that_stops_sees_every_end,
-           s9_a_deal_that_sticks_ends_with_the_timeout, s9_each_state_has_its_own_timeout, h13_staged_again_and_enabled_again,
+           h13_staged_again_and_enabled_again,
            h14_a_folder_there_and_back, p2_two_tenants_replace_in_turn, n2_only_what_is_wanted_is_renewed,
            u3_the_first_provider_fails_and_the_second_gives, f7_reasons_of_those_not_chosen, h4_h5_pinned_twice_and_let_go_twice,
            h6_h7_replaced_with_and_without_anothers_pin, u4_a_part_from_a_provider, quota_of_jobs,
