@@ -5,7 +5,6 @@
 #include "storage/support/crash_point.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 #include <cstring>
 
 namespace weir {
@@ -28,7 +27,7 @@ void pack_group::batch::add(const cid& id, bytes_view block, std::uint64_t absen
   std::string length; // short: it takes no memory
   put_varint(length, id.data().size() + block.size());
   auto append = [this](bytes_view part) {
-    std::memcpy(data.get() + used, part.data(), part.size());
+    std::memcpy(memory.data() + used, part.data(), part.size());
     used += part.size();
   };
   append(as_bytes(length));
@@ -63,12 +62,8 @@ pack_group::~pack_group() {
 status pack_group::prepare() {
   if (ready_)
     return {};
-  for (auto* b : {&open_, &closing_}) {
-    const auto size = limits_.group_bytes + slack;
-    b->data = {static_cast<std::uint8_t*>(std::aligned_alloc(append_file::page, size)), std::free};
-    if (!b->data)
-      return fail(errc::io, "there is no memory for small blocks");
-  }
+  for (auto* b : {&open_, &closing_})
+    b->memory.resize(limits_.group_bytes + slack);
   begin_pack(open_);
   ready_ = true;
   auto last = packs_.growing();
@@ -76,7 +71,7 @@ status pack_group::prepare() {
     return {};
   auto file = append_file::open(last->file);
   const std::uint64_t end = last->bytes, start = end / append_file::page * append_file::page;
-  if (!file || !file->cut(end) || !file->read({open_.data.get(), static_cast<std::size_t>(end - start)}, start))
+  if (!file || !file->cut(end) || !file->read({open_.memory.data(), static_cast<std::size_t>(end - start)}, start))
     return {}; // a new one, then
   open_.start = start;
   open_.used = open_.front = static_cast<std::size_t>(end - start);
@@ -91,8 +86,8 @@ status pack_group::prepare() {
 void pack_group::begin_pack(batch& b) const {
   const auto& header = pack_header();
   const auto by = static_cast<std::uint32_t>(header.size() - b.front); // modulo 2^32
-  std::memmove(b.data.get() + header.size(), b.data.get() + b.front, b.used - b.front);
-  std::memcpy(b.data.get(), header.data(), header.size());
+  std::memmove(b.memory.data() + header.size(), b.memory.data() + b.front, b.used - b.front);
+  std::memcpy(b.memory.data(), header.data(), header.size());
   b.used = b.used - b.front + header.size();
   b.front = header.size();
   b.start = 0;
@@ -112,7 +107,7 @@ void pack_group::go_on_after(batch& next, const batch& before) {
   next.fresh = false;
   next.start = end / append_file::page * append_file::page;
   next.used = next.front = static_cast<std::size_t>(end - next.start);
-  std::memcpy(next.data.get(), before.data.get() + (before.used - next.front), next.front);
+  std::memcpy(next.memory.data(), before.memory.data() + (before.used - next.front), next.front);
 }
 
 const pack_group::batch* pack_group::find(bytes_view multihash, entry& found) const {
@@ -190,7 +185,7 @@ void pack_group::end_one(lock& held) {
 /// After an error the pack is left as it is: nobody can say what of this group
 /// is on the disk.
 status pack_group::write(batch& b) {
-  auto done = b.fresh ? write_fresh(b) : file_->write({b.data.get(), b.used}, b.start);
+  auto done = b.fresh ? write_fresh(b) : file_->write({b.memory.data(), b.used}, b.start);
   if (done && !b.fresh) {
     crash_point("packs.appended");
     done = file_->sync();
@@ -218,7 +213,7 @@ status pack_group::write_fresh(batch& b) {
   auto begin = [&]() -> status {
     WEIR_TRY(auto file, append_file::create(name));
     file_ = std::move(file);
-    WEIR_CHECK(file_->write({b.data.get(), b.used}, 0));
+    WEIR_CHECK(file_->write({b.memory.data(), b.used}, 0));
     crash_point("packs.appended");
     WEIR_CHECK(file_->sync());
     WEIR_CHECK(sync_folder(name.parent_path()));

@@ -8,6 +8,7 @@
 // Memory: two buffers of `group_bytes` from the first block on.
 #include "storage/blocks/append_file.hpp"
 #include "storage/blocks/pack_set.hpp"
+#include "storage/support/page_buffer.hpp"
 
 #include <condition_variable>
 #include <unordered_map>
@@ -65,7 +66,7 @@ private:
   };
   /// A group, and where it goes.
   struct batch {
-    std::unique_ptr<std::uint8_t, void (*)(void*)> data{nullptr, nullptr};
+    page_buffer memory;
     std::size_t used = 0, front = 0; ///< bytes; those that are no frames of this group
     std::uint64_t start = 0;         ///< in the file, a whole page
     bool fresh = true;               ///< it begins a pack: the front is its header
@@ -73,7 +74,7 @@ private:
     std::unordered_map<std::string_view, std::uint32_t> by_key; ///< the keys lie in the buffer
     std::vector<owner_pointer> owners;
 
-    bytes_view view(std::uint32_t at, std::uint32_t size) const { return {data.get() + at, size}; }
+    bytes_view view(std::uint32_t at, std::uint32_t size) const { return {memory.data() + at, size}; }
     std::uint64_t end() const { return start + used; }
     void add(const cid& id, bytes_view block, std::uint64_t absent_at);
     void join(const owner_pointer& owner);
