@@ -6,7 +6,10 @@ namespace weir::rpc {
 
 namespace {
 
-constexpr std::uint32_t chunk_size = 512 << 10;
+/// Read at once: a whole block. Of halves every other one is all the work, so reading and sending take turns.
+constexpr std::uint32_t part_size = max_chunk;
+/// Sent at once. Larger messages get fresh pages from the system each time (`malloc_conf` in node/main.cpp).
+constexpr std::size_t chunk_size = 128 << 10;
 constexpr auto sink_time = 60 * kj::SECONDS; ///< for it to take a chunk, as HTTP's `write_timeout`
 
 wire::EntryType type_of(directory_entry::kind k) {
@@ -46,17 +49,24 @@ private:
         return to_exception(fail(errc::corrupt, "The file ends before its size."));
       at_ += data->size();
       auto next = next_part();
-      auto call = sink_.writeRequest(capnp::MessageSize{data->size() / 8 + 16, 0});
-      call.setData(kj::arrayPtr(data->data(), data->size()));
-      return call.send().exclusiveJoin(late()).then(
-          [this, next = kj::mv(next)]() mutable { return step(kj::mv(next)); });
+      return send(std::move(data), 0).then([this, next = kj::mv(next)]() mutable { return step(kj::mv(next)); });
     });
+  }
+  kj::Promise<void> send(chunk data, std::size_t from) {
+    if (auto good = session_->valid(); !good)
+      return to_exception(good.error());
+    const auto size = std::min(chunk_size, data->size() - from);
+    if (size == 0)
+      return kj::READY_NOW;
+    auto call = sink_.writeRequest(capnp::MessageSize{size / 8 + 16, 0});
+    call.setData(kj::arrayPtr(data->data() + from, size));
+    return call.send().exclusiveJoin(late()).then([this, data, next = from + size] { return send(data, next); });
   }
   /// Null at the end.
   kj::Promise<chunk> next_part() {
     if (at_ >= end_)
       return chunk{};
-    auto length = static_cast<std::uint32_t>(std::min<std::uint64_t>(chunk_size, end_ - at_));
+    auto length = static_cast<std::uint32_t>(std::min<std::uint64_t>(part_size, end_ - at_));
     return part(length).catch_([this, length](kj::Exception&& e) -> kj::Promise<chunk> {
       if (from_exception(e).code != errc::not_found)
         return kj::mv(e);
