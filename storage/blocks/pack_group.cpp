@@ -2,7 +2,6 @@
 
 #include "messages/types/varint.hpp"
 #include "storage/car/car_header.hpp"
-#include "storage/support/crash_point.hpp"
 
 #include <algorithm>
 #include <cstring>
@@ -42,6 +41,7 @@ void pack_group::batch::add(const cid& id, bytes_view block, std::uint64_t absen
 }
 
 void pack_group::batch::join(const owner_pointer& owner) {
+  owner->group = std::max(owner->group, number);
   if (std::find(owners.begin(), owners.end(), owner) == owners.end())
     owners.push_back(owner);
 }
@@ -51,6 +51,7 @@ void pack_group::batch::clear() {
   by_key.clear();
   owners.clear();
   used = front = 0;
+  failed = {};
 }
 
 pack_group::~pack_group() {
@@ -62,7 +63,7 @@ pack_group::~pack_group() {
 status pack_group::prepare() {
   if (ready_)
     return {};
-  for (auto* b : {&open_, &closing_})
+  for (auto* b : {&open_, &writing_, &indexing_})
     b->memory.resize(limits_.group_bytes + slack);
   begin_pack(open_);
   ready_ = true;
@@ -104,18 +105,21 @@ void pack_group::begin_pack(batch& b) const {
 /// Only whole pages are written: the last one of the group before comes first again.
 void pack_group::go_on_after(batch& next, const batch& before) {
   const auto end = before.end();
+  next.number = before.number + 1;
   next.fresh = false;
   next.start = end / append_file::page * append_file::page;
   next.used = next.front = static_cast<std::size_t>(end - next.start);
   std::memcpy(next.memory.data(), before.memory.data() + (before.used - next.front), next.front);
 }
 
-const pack_group::batch* pack_group::find(bytes_view multihash, entry& found) const {
-  for (const auto* b : {&open_, &closing_})
-    if (auto it = b->by_key.find(as_text(multihash)); it != b->by_key.end()) {
-      found = b->entries[it->second];
-      return b;
+pack_group::batch pack_group::*pack_group::find(bytes_view multihash, entry& found) const {
+  for (auto stage : {&pack_group::open_, &pack_group::writing_, &pack_group::indexing_}) {
+    const auto& b = this->*stage;
+    if (auto it = b.by_key.find(as_text(multihash)); it != b.by_key.end()) {
+      found = b.entries[it->second];
+      return stage;
     }
+  }
   return nullptr;
 }
 
@@ -127,19 +131,17 @@ result<std::optional<bool>> pack_group::put(const owner_pointer& owner, const ci
   if (ended_ != when.ended)
     return std::optional<bool>{};
   entry known;
-  if (const auto* b = find(id.multihash(), known)) {
-    owner->group = std::max(owner->group, ended_ + (writing_ && b == &open_ ? 2 : 1));
-    (b == &open_ ? open_ : closing_).join(owner);
+  if (auto stage = find(id.multihash(), known)) {
+    (this->*stage).join(owner);
     return std::optional{false};
   }
   const auto size = id.data().size() + block.size();
   if (!open_.entries.empty() && open_.used + size + varint_size(size) > limits_.group_bytes) {
-    end_one(held);
+    advance(held);
     return std::optional<bool>{};
   }
   open_.add(id, block, when.absent_at);
   open_.join(owner);
-  owner->group = ended_ + (writing_ ? 2 : 1);
   ++waiting_;
   return std::optional{true};
 }
@@ -147,107 +149,8 @@ result<std::optional<bool>> pack_group::put(const owner_pointer& owner, const ci
 status pack_group::flush(const owner_pointer& owner) {
   lock held{mutex_};
   while (owner->group > ended_)
-    end_one(held);
+    advance(held);
   return owner->failed;
-}
-
-/// One group ends: by this thread, or by the one that is at it. Releases the
-/// lock meanwhile.
-void pack_group::end_one(lock& held) {
-  if (writing_) {
-    changed_.wait(held, [this, before = ended_.load()] { return ended_ != before; });
-    return;
-  }
-  if (open_.entries.empty())
-    return;
-  if (pack_ && !pack_->is_here()) // what is written to a deleted file is nowhere
-    begin_pack(open_);
-  writing_ = true;
-  std::swap(open_, closing_);
-  go_on_after(open_, closing_);
-  if (closing_.end() >= limits_.pack_bytes)
-    begin_pack(open_);
-  held.unlock();
-  auto done = write(closing_);
-  held.lock();
-  if (!done) {
-    for (auto& owner : closing_.owners)
-      owner->failed = done;
-    begin_pack(open_);
-  }
-  waiting_ -= closing_.entries.size();
-  closing_.clear();
-  writing_ = false;
-  ++ended_;
-  changed_.notify_all();
-}
-
-/// After an error the pack is left as it is: nobody can say what of this group
-/// is on the disk.
-status pack_group::write(batch& b) {
-  auto done = b.fresh ? write_fresh(b) : file_->write({b.memory.data(), b.used}, b.start);
-  if (done && !b.fresh) {
-    crash_point("packs.appended");
-    done = file_->sync();
-  }
-  crash_point("packs.synced");
-  if (done) {
-    std::vector<pack_set::new_block> blocks;
-    blocks.reserve(b.entries.size());
-    for (const auto& e : b.entries)
-      blocks.push_back({b.view(e.key, e.key_size), b.start + e.at, e.size, e.absent_at});
-    done = packs_.extend(pack_, b.end(), blocks);
-  }
-  crash_point("packs.grown");
-  if (!done || b.end() >= limits_.pack_bytes)
-    leave_pack();
-  else if (b.end() - noted_ >= limits_.note_every && packs_.note_growth(pack_, false))
-    noted_ = b.end();
-  return done;
-}
-
-/// A file that is not listed is nobody's: the next `open` lists it, and then a compaction removes it.
-status pack_group::write_fresh(batch& b) {
-  leave_pack();
-  WEIR_TRY(auto name, packs_.name_own_pack());
-  auto begin = [&]() -> status {
-    WEIR_TRY(auto file, append_file::create(name));
-    file_ = std::move(file);
-    WEIR_CHECK(file_->write({b.memory.data(), b.used}, 0));
-    crash_point("packs.appended");
-    WEIR_CHECK(file_->sync());
-    WEIR_CHECK(sync_folder(name.parent_path()));
-    WEIR_TRY(pack_, packs_.list_growing(name, b.front));
-    noted_ = b.front;
-    return {};
-  };
-  auto done = begin();
-  if (!done) {
-    file_.reset();
-    (void)remove_file(name);
-  }
-  return done;
-}
-
-/// What cannot be noted now is found by the next `open`.
-void pack_group::leave_pack() {
-  if (pack_) {
-    (void)file_->cut(pack_->bytes);
-    (void)packs_.note_growth(pack_, true);
-  }
-  pack_ = nullptr;
-  file_.reset();
-}
-
-status pack_group::end_pack(const pack_set::pack_pointer& p) {
-  lock held{mutex_};
-  WEIR_CHECK(prepare()); // else a writer who comes next would go on with it
-  changed_.wait(held, [this] { return !writing_; });
-  if (pack_ != p)
-    return {};
-  begin_pack(open_);
-  leave_pack();
-  return {};
 }
 
 bool pack_group::read(bytes_view multihash, bytes& out) const {
@@ -255,10 +158,10 @@ bool pack_group::read(bytes_view multihash, bytes& out) const {
     return false;
   std::lock_guard held{mutex_};
   entry found;
-  const auto* b = find(multihash, found);
-  if (b == nullptr)
+  auto stage = find(multihash, found);
+  if (stage == nullptr)
     return false;
-  out = to_bytes(b->view(found.at, found.size));
+  out = to_bytes((this->*stage).view(found.at, found.size));
   return true;
 }
 

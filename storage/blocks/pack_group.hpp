@@ -5,7 +5,10 @@
 // them durable. A block is readable from the moment it was put. Safe to use
 // from several threads.
 //
-// Memory: two buffers of `group_bytes` from the first block on.
+// A group is open, then written, then indexed; under load there is one at each
+// stage, so that the disk does not wait for the index. They end in order.
+//
+// Memory: three buffers of `group_bytes` from the first block on.
 #include "storage/blocks/append_file.hpp"
 #include "storage/blocks/pack_set.hpp"
 #include "storage/support/page_buffer.hpp"
@@ -70,6 +73,8 @@ private:
     std::size_t used = 0, front = 0; ///< bytes; those that are no frames of this group
     std::uint64_t start = 0;         ///< in the file, a whole page
     bool fresh = true;               ///< it begins a pack: the front is its header
+    std::uint64_t number = 1;        ///< `ended()` once it has ended
+    status failed;
     std::vector<entry> entries;
     std::unordered_map<std::string_view, std::uint32_t> by_key; ///< the keys lie in the buffer
     std::vector<owner_pointer> owners;
@@ -85,8 +90,14 @@ private:
   status prepare();
   void begin_pack(batch& b) const;
   static void go_on_after(batch& next, const batch& before);
-  const batch* find(bytes_view multihash, entry& found) const;
-  void end_one(lock& held);
+  /// The stage that has the block, or null.
+  batch pack_group::*find(bytes_view multihash, entry& found) const;
+  void advance(lock& held);
+  void write_open(lock& held);
+  void index_written(lock& held);
+  bool has_upkeep(const batch& b) const;
+  void upkeep(const batch& b);
+  status index(const batch& b);
   status write(batch& b);
   status write_fresh(batch& b);
   void leave_pack();
@@ -95,11 +106,13 @@ private:
   limits limits_;
   mutable std::mutex mutex_; ///< of what follows
   std::condition_variable changed_;
-  batch open_, closing_;
-  bool ready_ = false, writing_ = false; ///< `closing_` is being written by the thread that set this
+  batch open_, writing_, indexing_; ///< the last two have entries only while a thread is at them
+  bool ready_ = false;
+  bool file_taken_ = false; ///< by the thread of `writing_`, or still by that of `indexing_`
+  unsigned ending_ = 0;     ///< who wait in `end_pack`: no group begins, or under load they would wait for ever
   std::atomic<std::uint64_t> ended_{0};
-  std::atomic<std::size_t> waiting_{0}; ///< blocks in both
-  // Of the thread that writes, or with the mutex while nobody does:
+  std::atomic<std::size_t> waiting_{0}; ///< blocks in all three
+  // Of the thread that has taken the file, or with the mutex while none has; no other pack while a group is indexed:
   std::optional<append_file> file_;
   pack_set::pack_pointer pack_;
   std::uint64_t noted_ = 0; ///< bytes
