@@ -23,7 +23,8 @@ verified_set::mark verified_set::mark_of(bytes_view multihash, std::uint64_t pla
 
 bool verified_set::contains(const cid& id, std::uint64_t place) const {
   const auto [at, print] = mark_of(id.multihash(), place);
-  return std::ranges::any_of(lines_[at].prints, [&](auto& p) { return p.load(std::memory_order_relaxed) == print; });
+  return std::ranges::any_of(lines_[at].prints,
+                             [print = print](auto& p) { return p.load(std::memory_order_relaxed) == print; });
 }
 
 /// Two threads may put the same print twice: that does no harm.
