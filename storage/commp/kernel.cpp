@@ -82,8 +82,13 @@ const kernel& choose() {
     for (const auto* k : all)
       if (k->name == wanted)
         return *k;
-  // The portable one is five to fifteen times slower than any other.
-  return all.size() == 1 ? *all.front() : fastest_of(all.subspan(1));
+  // The portable one is five to fifteen times slower than any other. Older encodings of SHA-NI are a few percent
+  // slower than the newest: less than a race can tell while a neighbour is at work.
+  std::vector<const kernel*> candidates;
+  for (const auto* k : all.subspan(1))
+    if (k == sha_unit() || !k->name.starts_with("sha-ni"))
+      candidates.push_back(k);
+  return candidates.empty() ? *all.front() : fastest_of(candidates);
 }
 
 } // namespace
