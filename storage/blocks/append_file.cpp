@@ -7,7 +7,7 @@
 namespace weir {
 
 append_file::append_file(std::filesystem::path path, file_descriptor fd) : path_{std::move(path)}, fd_{std::move(fd)} {
-  direct_ = ::fcntl(fd_.get(), F_SETFL, O_DIRECT) == 0; // not every file system can
+  direct_ = set_direct(fd_.get(), true);
 }
 
 result<append_file> append_file::create(const std::filesystem::path& path) {
@@ -38,11 +38,9 @@ status append_file::cut(std::uint64_t size) {
 
 /// Only whole pages can be read past the cache: not worth it here.
 status append_file::read(std::span<std::uint8_t> into, std::uint64_t offset) {
-  if (direct_)
-    ::fcntl(fd_.get(), F_SETFL, 0);
+  set_direct(fd_.get(), false);
   auto got = read_at(fd_.get(), into, offset, path_);
-  if (direct_)
-    direct_ = ::fcntl(fd_.get(), F_SETFL, O_DIRECT) == 0;
+  direct_ = set_direct(fd_.get(), direct_);
   WEIR_CHECK(got);
   return *got == into.size() ? status{} : status{fail(errc::io, "a pack is shorter than it was", path_.string())};
 }

@@ -1,6 +1,7 @@
 #include "storage/pieces/piece_file.hpp"
 
 #include "storage/pieces/piece_cid.hpp"
+#include "storage/support/bulk_reader.hpp"
 #include "storage/support/crash_point.hpp"
 #include "storage/support/file.hpp"
 #include "storage/support/page_buffer.hpp"
@@ -152,10 +153,15 @@ status name_piece_file(const fs::path& from, const fs::path& to) {
 
 result<commitment> commp_of_file(const fs::path& path, const std::function<status()>& go_on) {
   WEIR_TRY(auto file, open_descriptor(path, O_RDONLY));
+  const auto end = ::lseek(file.get(), 0, SEEK_END); // a block device has no other size
+  if (end < 0)
+    return os_error(errno, "the file could not be read", path);
+  bulk_reader reader;
+  reader.begin(file.get(), 0, static_cast<std::uint64_t>(end), path);
   commp_stream stream;
   page_buffer buffer{8 * commp::chunk_size}; // whole chunks: none has to wait for its rest
   for (;;) {
-    WEIR_TRY(auto size, read_at(file.get(), buffer, stream.size(), path));
+    WEIR_TRY(auto size, reader.read(buffer));
     if (size == 0)
       return stream.finish();
     stream.update({buffer.data(), size});

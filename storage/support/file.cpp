@@ -9,7 +9,6 @@
 
 #include <fcntl.h>
 #include <sys/stat.h>
-#include <sys/uio.h>
 #include <unistd.h>
 
 namespace weir {
@@ -107,20 +106,30 @@ result<std::size_t> read_at(int fd, std::span<std::uint8_t> into, std::uint64_t 
   return done;
 }
 
-namespace {
-
-bool in_memory(int fd, std::uint64_t at) {
-  std::uint8_t byte;
-  const iovec one{&byte, 1};
-  return ::preadv2(fd, &one, 1, static_cast<off_t>(at), RWF_NOWAIT) >= 0 || errno != EAGAIN;
+std::size_t read_cached(int fd, std::span<std::uint8_t> into, std::uint64_t offset) {
+  return into.empty() ? 0
+                      : static_cast<std::size_t>(
+                          std::max<ssize_t>(0, calls().pread_cached(fd, into.data(), into.size(), offset)));
 }
 
-} // namespace
+/// One call fetches no more than the device's window for reading ahead, which may be this small.
+void fetch(int fd, std::uint64_t offset, std::uint64_t size) {
+  constexpr std::uint64_t window = 128 << 10;
+  for (std::uint64_t done = 0; done < size; done += window)
+    ::posix_fadvise(fd, static_cast<off_t>(offset + done), static_cast<off_t>(std::min(window, size - done)),
+                    POSIX_FADV_WILLNEED);
+}
 
 /// What is in memory would be looked for page by page; its last byte stands for it.
 void fetch_soon(int fd, std::uint64_t offset, std::uint64_t size) {
-  if (size > 0 && !in_memory(fd, offset + size - 1))
+  std::uint8_t last;
+  if (size > 0 && calls().pread_cached(fd, &last, 1, offset + size - 1) < 0 && errno == EAGAIN)
     ::posix_fadvise(fd, static_cast<off_t>(offset), static_cast<off_t>(size), POSIX_FADV_WILLNEED);
+}
+
+bool set_direct(int fd, bool on) {
+  const int others = ::fcntl(fd, F_GETFL) & ~O_DIRECT;
+  return ::fcntl(fd, F_SETFL, on ? others | O_DIRECT : others) == 0 && on;
 }
 
 status sync_file(int fd, const fs::path& path) {

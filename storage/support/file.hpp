@@ -52,8 +52,18 @@ status cut_file(int fd, std::uint64_t size, const std::filesystem::path& path);
 result<std::size_t> read_at(int fd, std::span<std::uint8_t> into, std::uint64_t offset,
                             const std::filesystem::path& path);
 
-/// Tells the kernel that these bytes are read next; nothing when they are in memory.
+/// The same as far as the page cache has the bytes: the disk is not waited for. Nothing where the file system
+/// cannot tell, and on errors: `read_at` says which.
+std::size_t read_cached(int fd, std::span<std::uint8_t> into, std::uint64_t offset);
+
+/// Tells the kernel that these bytes are read next, and does not wait for them.
+void fetch(int fd, std::uint64_t offset, std::uint64_t size);
+/// The same, unless the last of them is in memory.
 void fetch_soon(int fd, std::uint64_t offset, std::uint64_t size);
+
+/// Direct I/O from now on, past the page cache and in whole pages only, or no more. Returns whether it is on: not
+/// every file system can.
+bool set_direct(int fd, bool on);
 
 /// The bytes of the file, not its times, are on the disk when it returns.
 status sync_file(int fd, const std::filesystem::path& path);

@@ -5,6 +5,7 @@
 
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 namespace weir {
@@ -30,6 +31,11 @@ ssize_t file_system::pwrite(int fd, const void* data, std::size_t size, std::uin
 
 ssize_t file_system::pread(int fd, void* data, std::size_t size, std::uint64_t offset) {
   return ::pread(fd, data, size, static_cast<off_t>(offset));
+}
+
+ssize_t file_system::pread_cached(int fd, void* data, std::size_t size, std::uint64_t offset) {
+  const iovec one{data, size};
+  return ::preadv2(fd, &one, 1, static_cast<off_t>(offset), RWF_NOWAIT);
 }
 
 int file_system::ftruncate(int fd, std::uint64_t size) {

@@ -1,6 +1,5 @@
 #include "storage/support/steady_file.hpp"
 
-#include <algorithm>
 #include <cerrno>
 
 #include <fcntl.h>
@@ -27,6 +26,11 @@ fs::path name_of(int fd) {
 
 } // namespace
 
+bool is_unchanged(const struct stat& before, const struct stat& after) {
+  const auto same = [](const timespec& a, const timespec& b) { return a.tv_sec == b.tv_sec && a.tv_nsec == b.tv_nsec; };
+  return before.st_size == after.st_size && same(before.st_mtim, after.st_mtim) && same(before.st_ctim, after.st_ctim);
+}
+
 result<steady_file> steady_file::open(const fs::path& path, int flags) {
   steady_file out;
   // Not to wait for a pipe; nothing to regular files.
@@ -36,6 +40,7 @@ result<steady_file> steady_file::open(const fs::path& path, int flags) {
   if (!S_ISREG(out.before_.st_mode))
     return fail(errc::invalid_argument, "This is no regular file.", path.string());
   out.path_ = path;
+  out.reader_.begin(out.fd_.get(), 0, out.size(), path);
   return out;
 }
 
@@ -51,11 +56,9 @@ result<steady_file> steady_file::open_itself(const fs::path& path) {
 }
 
 result<std::size_t> steady_file::read(std::span<std::uint8_t> into) {
-  const auto wanted = into.first(static_cast<std::size_t>(std::min<std::uint64_t>(into.size(), size() - at_)));
-  WEIR_TRY(auto got, read_at(fd_.get(), wanted, at_, path_));
-  if (got < wanted.size())
+  WEIR_TRY(auto got, reader_.read(into));
+  if (got < into.size() && reader_.left() > 0)
     return changed();
-  at_ += got;
   return got;
 }
 
@@ -63,9 +66,7 @@ status steady_file::unchanged() const {
   struct stat now {};
   if (::fstat(fd_.get(), &now) != 0)
     return unreadable(errno, path_);
-  const bool same = now.st_size == before_.st_size && now.st_mtim.tv_sec == before_.st_mtim.tv_sec
-                    && now.st_mtim.tv_nsec == before_.st_mtim.tv_nsec;
-  return same ? status{} : status{changed()};
+  return is_unchanged(before_, now) ? status{} : status{changed()};
 }
 
 error steady_file::changed() const {

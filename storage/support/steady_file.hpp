@@ -1,11 +1,15 @@
 #pragma once
 // A file that is read once from its start to its end, and must stay meanwhile
 // what it was when that began. For one thread at a time.
-#include "storage/support/file.hpp"
+#include "storage/support/bulk_reader.hpp"
 
 #include <sys/stat.h>
 
 namespace weir {
+
+/// Whether nothing was done to a file between two looks at it. A program that writes in place and then sets the old
+/// time of modification again is known by the time of the inode's last change, which nobody can set.
+bool is_unchanged(const struct stat& before, const struct stat& after);
 
 class steady_file {
 public:
@@ -19,10 +23,12 @@ public:
 
   std::uint64_t size() const { return static_cast<std::uint64_t>(before_.st_size); }
   /// Of what was read.
-  std::uint64_t position() const { return at_; }
+  std::uint64_t position() const { return reader_.position(); }
+  /// Whether the page cache lacked a part of that.
+  bool missed() const { return reader_.missed(); }
   /// The next bytes; 0 at the end. errc::changed when the file ends earlier than it did.
   result<std::size_t> read(std::span<std::uint8_t> into);
-  /// errc::changed when size or time of the last change are others.
+  /// errc::changed unless `is_unchanged`.
   status unchanged() const;
 
 private:
@@ -31,7 +37,7 @@ private:
 
   file_descriptor fd_;
   std::filesystem::path path_;
-  std::uint64_t at_ = 0;
+  bulk_reader reader_;
   struct stat before_ {};
 };
 

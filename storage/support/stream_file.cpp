@@ -29,7 +29,7 @@ result<std::unique_ptr<stream_file>> stream_file::create(const std::filesystem::
 stream_file::stream_file(std::filesystem::path path, file_descriptor fd, on_buffer each, unsigned workers,
                          std::size_t together)
     : path_{std::move(path)}, fd_{std::move(fd)}, each_{std::move(each)}, in_turn_{1 + 2 * std::size_t{workers}} {
-  direct_ = ::fcntl(fd_.get(), F_SETFL, O_DIRECT) == 0; // not every file system can
+  set_direct(fd_.get(), true);
   const auto count = in_turn_ + together / buffer_size;
   memory_.resize(count * buffer_size + overhang);
   all_.resize(count);
@@ -64,10 +64,8 @@ void stream_file::write(const buffer& b, bool go_on) {
   written_ += b.size;
   if (!go_on)
     return;
-  if (direct_ && b.size % page != 0) { // the end of the file
-    ::fcntl(fd_.get(), F_SETFL, 0);
-    direct_ = false;
-  }
+  if (b.size % page != 0) // the end of the file
+    set_direct(fd_.get(), false);
   auto done = write_all_at(fd_.get(), {b.data, b.size}, at, path_);
   std::lock_guard held{mutex_};
   if (!done)
@@ -206,7 +204,7 @@ status stream_file::finish(bytes_view front) {
   }
   WEIR_CHECK(await_all());
   if (!front.empty()) {
-    ::fcntl(fd_.get(), F_SETFL, 0); // not whole pages
+    set_direct(fd_.get(), false); // not whole pages
     WEIR_CHECK(write_all_at(fd_.get(), front, 0, path_));
   }
   return sync_file(fd_.get(), path_);

@@ -71,7 +71,6 @@ private:
 
   std::filesystem::path path_;
   file_descriptor fd_;
-  bool direct_ = false;
   on_buffer each_;
   page_buffer memory_; ///< of all buffers, one behind the other
   std::vector<buffer> all_;

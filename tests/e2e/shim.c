@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/uio.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -74,4 +75,13 @@ ssize_t pread64(int fd, void *to, size_t size, off64_t at) {
 
 ssize_t pread(int fd, void *to, size_t size, off_t at) {
   return pread64(fd, to, size, at);
+}
+
+ssize_t preadv2(int fd, const struct iovec *to, int parts, off_t at, int flags) {
+  static ssize_t (*real)(int, const struct iovec *, int, off_t, int);
+  if (!real)
+    *(void **)&real = dlsym(RTLD_NEXT, "preadv2");
+  ssize_t got = real(fd, to, parts, at, flags);
+  change_after_reading(fd, got);
+  return got;
 }
