@@ -18,7 +18,7 @@ dev_bench() {
       WEIR_BINARY=$root/build/release/weir python3 tests/bench/ffs_bench.py "${@:2}"
       ;;
     kubo)
-      dev_build import_file commp_file
+      dev_build weir
       bash tests/bench/kubo/vs_kubo.sh build/release "${@:2}"
       ;;
     *)

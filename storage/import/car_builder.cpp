@@ -7,7 +7,6 @@
 
 #include <mutex>
 #include <unordered_map>
-#include <unordered_set>
 
 #include <fcntl.h>
 
@@ -22,7 +21,6 @@ struct car_builder::state {
   bytes tail;                                          ///< the last buffer, shorter than the others
   std::unique_ptr<stream_file> file;
   car_writer car;
-  std::unordered_set<std::string> seen; ///< multihashes
   std::size_t header_size = 0;
   bool finished = false;
 
@@ -101,8 +99,6 @@ result<std::unique_ptr<car_builder>> car_builder::create(const std::filesystem::
 }
 
 status car_builder::write(const cid& id, bytes_view block) {
-  if (!state_->seen.emplace(as_text(id.multihash())).second)
-    return {};
   return state_->car.append(id, block);
 }
 

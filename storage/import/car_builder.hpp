@@ -4,9 +4,9 @@
 // header comes first in the file and its root last in time: its place is left
 // free, and filled in file and commitment at the end.
 //
-// A block that was put before is not written again. Memory: 4 MiB of
-// buffers, 8 more for each worker, up to 48 more where the processor hashes many
-// leaves at once, and about 60 bytes for each different block.
+// Each block that is put is written: who puts them leaves out those that he has
+// put before. Memory: 4 MiB of buffers, 8 more for each worker, and up to 16 more
+// where the processor hashes many leaves at once.
 #include "storage/blocks/block_io.hpp"
 #include "storage/import/leaf_places.hpp"
 #include "storage/pieces/commp.hpp"

@@ -23,8 +23,8 @@ struct spilled_blocks::state {
   std::unordered_map<std::string, position> by_multihash;
   std::uint64_t held = 0;
 
-  std::vector<fs::path> sources;          ///< that have blocks
-  fs::path newest;                        ///< that was begun last
+  std::vector<std::string> sources;       ///< that have blocks
+  std::string newest;                     ///< that was begun last
   std::uint64_t learnt = 0, expected = 0; ///< bytes of it
   std::size_t open = 0;                   ///< source that `source_fd` is
   file_descriptor source_fd;
@@ -72,11 +72,10 @@ status spilled_blocks::write(const cid& id, bytes_view block) {
 }
 
 /// Small files are put before they are begun: their leaves are here already.
-std::span<const unixfs::child> spilled_blocks::begin(const fs::path& file, const struct stat& info) {
-  state_->learnt = 0;
+void spilled_blocks::begin(const std::string& file, const struct stat& info, std::uint64_t at) {
+  state_->learnt = at;
   state_->expected = static_cast<std::uint64_t>(info.st_size);
   state_->newest = file;
-  return {};
 }
 
 void spilled_blocks::learn(const unixfs::child& leaf) {
@@ -121,7 +120,7 @@ status spilled_blocks::read(const cid& id, bytes& out) {
   out.resize(n);
   auto good = verify_block(id, out);
   if (!good && at->second.file != 0)
-    return fail(errc::changed, "a file changed while it was read: start again", state_->sources[at->second.file - 1]);
+    return changed_while_read(state_->sources[at->second.file - 1]);
   return good;
 }
 

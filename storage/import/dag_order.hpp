@@ -5,6 +5,7 @@
 // other blocks wait in a file without a name beside the output. Memory: 12 MiB,
 // and about 100 bytes for each different block.
 #include "storage/car/car_writer.hpp"
+#include "storage/import/car_builder.hpp"
 #include "storage/import/tree_import.hpp"
 
 namespace weir {
@@ -23,7 +24,10 @@ public:
   /// Of all blocks, wherever they are.
   std::uint64_t bytes_held() const;
 
-  std::span<const unixfs::child> begin(const std::filesystem::path& file, const struct stat& info) override;
+  result<std::optional<unixfs::child>> recall(const std::string&, const struct stat&, std::uint64_t) override {
+    return std::optional<unixfs::child>{};
+  }
+  void begin(const std::string& file, const struct stat& info, std::uint64_t at) override;
   void learn(const unixfs::child& leaf) override;
 
 private:

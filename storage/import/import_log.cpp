@@ -1,6 +1,6 @@
 #include "storage/import/import_log.hpp"
 
-#include "messages/types/bytes.hpp"
+#include "storage/hash/digest.hpp"
 #include "storage/pieces/piece_cid.hpp"
 
 #include <algorithm>
@@ -17,16 +17,21 @@ namespace fs = std::filesystem;
 
 namespace {
 
-constexpr std::size_t write_over = 1 << 20;
+/// Bytes that are read or written at once; far more than the longest line, which has a path.
+constexpr std::size_t log_buffer = 1 << 20;
+/// With the longest CID.
+constexpr std::size_t longest_leaf_line = 512;
 
-std::vector<std::string_view> words_of(std::string_view line) {
-  std::vector<std::string_view> words;
+using words = std::vector<std::string_view>;
+
+words words_of(std::string_view line) {
+  words out;
   while (!line.empty()) {
     auto word = line.substr(0, line.find(' '));
-    words.push_back(word);
+    out.push_back(word);
     line.remove_prefix(std::min(line.size(), word.size() + 1));
   }
-  return words;
+  return out;
 }
 
 std::optional<std::uint64_t> number(std::string_view word) {
@@ -37,17 +42,41 @@ std::optional<std::uint64_t> number(std::string_view word) {
   return value;
 }
 
-std::string identity_of(const struct stat& info) {
-  std::string out;
-  for (long long part : {static_cast<long long>(info.st_size), static_cast<long long>(info.st_mtim.tv_sec),
-                         static_cast<long long>(info.st_mtim.tv_nsec), static_cast<long long>(info.st_ctim.tv_sec),
-                         static_cast<long long>(info.st_ctim.tv_nsec), static_cast<long long>(info.st_ino)})
-    out += (out.empty() ? "" : " ") + std::to_string(part);
-  return out;
+/// Each with a space before it.
+template <class... Numbers>
+void put_numbers(std::string& out, Numbers... numbers) {
+  char text[21] = " ";
+  (out.append(text, std::to_chars(text + 1, std::end(text), numbers).ptr), ...);
 }
 
-std::optional<set_piece> parse_piece(const std::vector<std::string_view>& w) {
-  if (w.size() != 7)
+/// A file as it was, as it stands behind START: size, times, inode and path.
+void put_identity(std::string& out, const std::string& file, const struct stat& info) {
+  put_numbers(out, info.st_size, info.st_mtim.tv_sec, info.st_mtim.tv_nsec, info.st_ctim.tv_sec, info.st_ctim.tv_nsec,
+              static_cast<long long>(info.st_ino));
+  (out += ' ') += to_hex(as_bytes(file));
+}
+
+digest_table::key leaf_key(std::string identity, std::uint64_t at) {
+  put_numbers(identity, at);
+  return digest_table::key_of(sha2_256(as_bytes(identity)));
+}
+
+std::optional<std::uint64_t> parse_start(const words& w) {
+  return w.size() == 9 && w[0] == "file" ? number(w[1]) : std::nullopt;
+}
+
+std::optional<unixfs::child> parse_leaf(const words& w) {
+  if (w.size() != 4 || w[0] != "leaf")
+    return std::nullopt;
+  auto id = cid::parse(w[1]);
+  auto dag_size = number(w[2]), file_size = number(w[3]);
+  if (!id || !dag_size || !file_size)
+    return std::nullopt;
+  return unixfs::child{*std::move(id), *dag_size, *file_size};
+}
+
+std::optional<set_piece> parse_piece(const words& w) {
+  if (w.size() != 7 || w[0] != "piece")
     return std::nullopt;
   auto id = cid::parse(w[1]), root = cid::parse(w[4]);
   auto padded = number(w[2]), payload = number(w[3]), size = number(w[5]), blocks = number(w[6]);
@@ -67,13 +96,17 @@ std::string piece_line(const set_piece& p) {
 
 } // namespace
 
+import_log::import_log(const fs::path& folder)
+    : path_{folder / "unfinished.log"}, leaves_{folder / "unfinished.leaves"} {}
+
 result<std::unique_ptr<import_log>> import_log::open(const fs::path& folder, const std::string& fingerprint,
                                                      bool replace) {
-  std::unique_ptr<import_log> log{new import_log{folder / "unfinished.log"}};
+  std::unique_ptr<import_log> log{new import_log{folder}};
   log->first_ = "weir import 1 " + fingerprint + "\n";
   WEIR_CHECK(log->open_alone());
-  WEIR_CHECK(log->clear_others(replace));
-  WEIR_CHECK(log->load());
+  bytes first(log->first_.size());
+  WEIR_CHECK(read_at(log->fd_.get(), first, 0, log->path_));
+  WEIR_CHECK(as_text(first) == log->first_ ? log->find_pieces() : log->clear_others(replace));
   WEIR_CHECK(log->forget_from(log->pieces_.size())); // and of what came after the last piece
   return log;
 }
@@ -82,7 +115,7 @@ result<std::unique_ptr<import_log>> import_log::open(const fs::path& folder, con
 /// nobody is kept out.
 status import_log::open_alone() {
   for (;;) {
-    WEIR_TRY(fd_, open_descriptor(path_, O_WRONLY | O_CREAT));
+    WEIR_TRY(fd_, open_descriptor(path_, O_RDWR | O_CREAT));
     if (::flock(fd_.get(), LOCK_EX | LOCK_NB) < 0 && errno == EWOULDBLOCK)
       return fail(errc::data_in_use,
                   "another run is writing pieces into this folder; wait until it ends, or choose another folder",
@@ -96,107 +129,89 @@ status import_log::open_alone() {
   }
 }
 
-result<std::string> import_log::read_all() const {
-  std::error_code wrong;
-  const auto size = fs::file_size(path_, wrong);
-  if (wrong)
-    return os_error(wrong.value(), "the log of the import could not be read", path_);
-  return read_small_file(path_, size + 1);
+/// All but the first, as far as they are whole.
+status import_log::each_line(const line_visitor& visit) const {
+  bytes buffer(log_buffer);
+  for (std::uint64_t at = 0;;) {
+    WEIR_TRY(auto size, read_at(fd_.get(), buffer, at, path_));
+    auto text = as_text(buffer).substr(0, size);
+    auto end = text.find('\n');
+    if (end == text.npos)
+      return {};
+    for (; end != text.npos; at += end + 1, text.remove_prefix(end + 1), end = text.find('\n')) {
+      WEIR_TRY(bool go_on, at == 0 ? true : visit(text.substr(0, end), at));
+      if (!go_on)
+        return {};
+    }
+  }
 }
 
 /// Nobody would know them for what they are: they would be taken for pieces of this run, and paid for.
 status import_log::clear_others(bool replace) const {
-  WEIR_TRY(auto text, read_all());
-  if (text.starts_with(first_))
-    return {};
-  for (auto at = text.find("\npiece "); at != text.npos; at = text.find("\npiece ", at + 1)) {
-    auto piece = parse_piece(words_of(std::string_view{text}.substr(at + 1, text.find('\n', at + 1) - at - 1)));
-    if (!piece)
-      continue;
-    if (!replace)
+  return each_line([&](std::string_view line, std::uint64_t) -> result<bool> {
+    auto piece = parse_piece(words_of(line));
+    if (piece && !replace)
       return fail(errc::already_exists,
                   "a run that was not finished left pieces here, of another source or with other options; finish it as "
                   "it began, choose another folder, or say --force to drop them",
                   path_.parent_path().string());
-    WEIR_CHECK(remove_file(path_.parent_path() / (piece->id.text() + ".car")));
-  }
-  return {};
-}
-
-status import_log::load() {
-  pieces_.clear();
-  ends_.clear();
-  files_.clear();
-  WEIR_TRY(auto text, read_all());
-  auto last = text.rfind("\npiece ");
-  if (last == text.npos || !text.starts_with(first_))
-    return {};
-  read(std::string_view{text}.substr(0, text.find('\n', last + 1) + 1));
-  return {};
-}
-
-void import_log::read(std::string_view text) {
-  known_file* current = nullptr;
-  for (std::size_t at = first_.size(); at < text.size();) {
-    auto end = text.find('\n', at);
-    if (end == text.npos || !read_line(text.substr(at, end - at), current))
-      return;
-    at = end + 1;
-    if (ends_.size() < pieces_.size())
-      ends_.push_back(at);
-  }
-}
-
-bool import_log::read_line(std::string_view line, known_file*& current) {
-  auto w = words_of(line);
-  if (w.empty())
-    return false;
-  if (w[0] == "piece") {
-    auto piece = parse_piece(w);
     if (piece)
-      pieces_.push_back(std::move(*piece));
-    return piece.has_value();
-  }
-  if (w[0] == "leaf" && w.size() == 4 && current != nullptr) {
-    auto id = cid::parse(w[1]);
-    auto dag_size = number(w[2]), file_size = number(w[3]);
-    if (id && dag_size && file_size)
-      current->leaves.push_back({*id, *dag_size, *file_size});
-    return id && dag_size && file_size;
-  }
-  auto start = w.size() == 9 && w[0] == "file" ? number(w[1]) : std::nullopt;
-  if (!start)
-    return false;
-  std::string identity{line.substr(w[0].size() + w[1].size() + 2)};
-  identity.resize(identity.size() - w[8].size() - 1);
-  current = &files_[std::string{w[8]}];
-  std::uint64_t known = 0;
-  for (const auto& leaf : current->leaves)
-    known += leaf.file_size;
-  if (current->identity != identity || known != *start)
-    *current = {identity, {}};
-  return known == *start || *start == 0;
+      WEIR_CHECK(remove_file(path_.parent_path() / (piece->id.text() + ".car")));
+    return true;
+  });
+}
+
+status import_log::find_pieces() {
+  return each_line([this](std::string_view line, std::uint64_t at) -> result<bool> {
+    const auto w = words_of(line);
+    auto piece = parse_piece(w);
+    if (!piece)
+      return parse_leaf(w) || parse_start(w);
+    pieces_.push_back(*std::move(piece));
+    ends_.push_back(at + line.size() + 1);
+    return true;
+  });
 }
 
 status import_log::forget_from(std::size_t piece) {
-  auto size = piece == 0 || ends_.empty() ? 0 : ends_.at(std::min(piece, ends_.size()) - 1);
+  pieces_.resize(piece);
+  ends_.resize(piece);
+  const auto size = piece == 0 ? 0 : ends_.back();
   if (::ftruncate(fd_.get(), static_cast<off_t>(size)) != 0 || ::lseek(fd_.get(), 0, SEEK_END) < 0)
     return os_error(errno, "the log of the import could not be cut", path_);
-  if (size == 0)
-    text_ = first_;
-  return load(); // nothing of what was cut off is remembered
+  text_ = size == 0 ? first_ : "";
+  return {};
 }
 
-status import_log::write_out() {
-  auto text = std::move(text_);
+status import_log::take_leaves(const std::function<result<bool>(const cid&)>& held) {
+  std::string identity;
+  std::uint64_t next = 0; ///< byte of that file
+  return each_line([&](std::string_view line, std::uint64_t at) -> result<bool> {
+    const auto w = words_of(line);
+    if (auto start = parse_start(w)) {
+      identity = line.substr(w[0].size() + 1 + w[1].size());
+      next = *start;
+    } else if (auto leaf = parse_leaf(w)) {
+      WEIR_TRY(bool is_held, held(leaf->id));
+      if (is_held)
+        WEIR_CHECK(leaves_.insert(leaf_key(identity, next), at));
+      next += leaf->file_size;
+    }
+    return true;
+  });
+}
+
+void import_log::write_out() {
+  if (failed_.ok())
+    failed_ = write_all(fd_.get(), as_bytes(text_), path_);
   text_.clear();
-  return write_all(fd_.get(), as_bytes(text), path_);
 }
 
 status import_log::add(const set_piece& p) {
   text_ += piece_line(p);
   pieces_.push_back(p);
-  WEIR_CHECK(write_out());
+  write_out();
+  WEIR_CHECK(failed_);
   WEIR_CHECK(sync_file(fd_.get(), path_));
   return sync_folder(path_.parent_path());
 }
@@ -205,28 +220,36 @@ status import_log::remove() {
   return remove_file(path_);
 }
 
-std::span<const unixfs::child> import_log::begin(const fs::path& file, const struct stat& info) {
-  auto key = to_hex(as_bytes(file.string()));
-  auto identity = identity_of(info);
-  std::span<const unixfs::child> known;
-  if (auto at = files_.find(key); at != files_.end() && at->second.identity == identity) {
-    known = at->second.leaves;
-    std::size_t good = 0;
-    while (good < known.size() && held_ && held_(known[good].id))
-      ++good;
-    known = known.first(good);
-  }
-  std::uint64_t start = 0;
-  for (const auto& leaf : known)
-    start += leaf.file_size;
-  text_ += "file " + std::to_string(start) + " " + identity + " " + key + "\n";
-  return known;
+result<std::optional<unixfs::child>> import_log::recall(const std::string& file, const struct stat& info,
+                                                        std::uint64_t at) {
+  const std::optional<unixfs::child> unknown;
+  if (leaves_.empty())
+    return unknown;
+  std::string identity;
+  put_identity(identity, file, info);
+  WEIR_TRY(auto place, leaves_.find(leaf_key(std::move(identity), at)));
+  if (!place)
+    return unknown;
+  std::uint8_t buffer[longest_leaf_line];
+  WEIR_TRY(auto size, read_at(fd_.get(), buffer, *place, path_));
+  const auto text = as_text({buffer, size});
+  return parse_leaf(words_of(text.substr(0, text.find('\n'))));
+}
+
+void import_log::begin(const std::string& file, const struct stat& info, std::uint64_t at) {
+  put_numbers(text_ += "file", at);
+  put_identity(text_, file, info);
+  text_ += '\n';
+  if (text_.size() > log_buffer)
+    write_out();
 }
 
 void import_log::learn(const unixfs::child& leaf) {
-  text_ += "leaf " + leaf.id.text() + " " + std::to_string(leaf.dag_size) + " " + std::to_string(leaf.file_size) + "\n";
-  if (text_.size() > write_over)
-    (void)write_out(); // what is missing costs the next run time, nothing else
+  (text_ += "leaf ") += leaf.id.text();
+  put_numbers(text_, leaf.dag_size, leaf.file_size);
+  text_ += '\n';
+  if (text_.size() > log_buffer)
+    write_out();
 }
 
 } // namespace weir

@@ -4,15 +4,14 @@
 //
 //   weir import 1 FINGERPRINT
 //   file START SIZE MTIME NSEC CTIME NSEC INODE PATH   (PATH in hexadecimal)
-//   leaf CID DAG_SIZE FILE_SIZE
+//   leaf CID DAG_SIZE FILE_SIZE                        (of that file, from byte START on)
 //   piece CID PADDED PAYLOAD ROOT CAR_SIZE BLOCKS
 //
 // Only what stands before the last whole `piece` line counts: the blocks after
-// it were not durable. Whatever does not parse ends the log.
+// it were not durable. Whatever does not parse ends the log. It is read line by
+// line, and a `digest_table` says where each leaf stands.
 #include "storage/import/piece_set.hpp"
-#include "storage/support/file.hpp"
-
-#include <map>
+#include "storage/support/digest_table.hpp"
 
 namespace weir {
 
@@ -26,40 +25,39 @@ public:
                                                   bool replace);
 
   const std::vector<set_piece>& pieces() const { return pieces_; }
-  /// Pieces from here on are not believed (their files are not what they were).
+  /// Pieces from here on are not believed (their files are not what they were). Before anything is added.
   status forget_from(std::size_t piece);
-  /// Leaves count only if their block is held.
-  void held_by(std::function<bool(const cid&)> held) { held_ = std::move(held); }
-  /// Durable when it returns.
+  /// From now on it recalls the leaves of earlier runs whose block is held.
+  status take_leaves(const std::function<result<bool>(const cid&)>& held);
+  /// Durable when it returns. Fails also when leaves before it could not be written.
   status add(const set_piece& p);
   /// All is done: the log goes.
   status remove();
 
-  std::span<const unixfs::child> begin(const std::filesystem::path& file, const struct stat& info) override;
+  result<std::optional<unixfs::child>> recall(const std::string& file, const struct stat& info,
+                                              std::uint64_t at) override;
+  void begin(const std::string& file, const struct stat& info, std::uint64_t at) override;
   void learn(const unixfs::child& leaf) override;
 
 private:
-  struct known_file {
-    std::string identity; ///< size, times, inode
-    std::vector<unixfs::child> leaves;
-  };
-  explicit import_log(std::filesystem::path path) : path_{std::move(path)} {}
+  /// Gets a line without its end, and where it begins; false ends the reading.
+  using line_visitor = std::function<result<bool>(std::string_view line, std::uint64_t at)>;
+
+  explicit import_log(const std::filesystem::path& folder);
   status open_alone();
-  status load();
-  result<std::string> read_all() const;
+  status each_line(const line_visitor& visit) const;
+  status find_pieces();
   status clear_others(bool replace) const;
-  void read(std::string_view text);
-  bool read_line(std::string_view line, known_file*& current);
-  status write_out();
+  void write_out();
 
   std::filesystem::path path_;
   file_descriptor fd_;
-  std::string text_; ///< not written yet
   std::string first_;
+  std::string text_; ///< not written yet
+  status failed_;    ///< then nothing more is written: leaves behind a gap would be taken for those in it
   std::vector<set_piece> pieces_;
-  std::vector<std::size_t> ends_; ///< of the text behind each piece
-  std::map<std::string, known_file, std::less<>> files_;
-  std::function<bool(const cid&)> held_;
+  std::vector<std::uint64_t> ends_; ///< of the text behind each piece of earlier runs
+  digest_table leaves_;
 };
 
 } // namespace weir

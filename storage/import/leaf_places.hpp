@@ -3,9 +3,8 @@
 // into the buffers of the CAR that is being written, are hashed there, and only
 // the frames' heads are filled in. Without it every byte would be copied once
 // more, a tenth of what an import costs.
+#include "storage/support/bulk_reader.hpp"
 #include "storage/unixfs/file_importer.hpp"
-
-#include <filesystem>
 
 namespace weir {
 
@@ -27,18 +26,16 @@ public:
   /// `places` may be null: nothing is read then.
   placed_reader(leaf_places* places, const unixfs::profile& how);
 
-  /// The next whole chunks of a file of `size` bytes, from `importer.size()`
-  /// on. Returns how many bytes; 0 where this is not the way to read them.
-  /// errc::changed when the file has become shorter; those of the importer.
-  result<std::uint64_t> read(int fd, std::uint64_t size, unixfs::file_importer& importer,
-                             const std::filesystem::path& path);
+  /// The next whole chunks of a file. Returns how many bytes; 0 where this is not the way to read them.
+  /// errc::changed when the file has become shorter; those of the reader and the importer.
+  result<std::uint64_t> read(bulk_reader& from, unixfs::file_importer& importer);
 
 private:
-  void read_ahead(int fd, std::uint64_t at, std::uint64_t size);
-
   leaf_places* places_;
   std::size_t chunk_ = 0;
-  std::uint64_t ahead_ = 0; ///< of the present file, which begins at 0
 };
+
+/// Of a file that is not what it was when its import began.
+error changed_while_read(const std::string& path);
 
 } // namespace weir

@@ -2,11 +2,10 @@
 
 #include "storage/car/car_file.hpp"
 #include "storage/car/car_header.hpp"
+#include "storage/hash/digest.hpp"
 #include "storage/import/import_log.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/pieces/piece_file.hpp"
-
-#include <unordered_set>
 
 #include <sys/stat.h>
 
@@ -16,8 +15,9 @@ namespace fs = std::filesystem;
 
 namespace {
 
-std::string_view key_of(const cid& id) {
-  return as_text(id.multihash());
+digest_table::key key_of(const cid& id) {
+  const bool usual = id.hash_code() == hash_code::sha2_256 && id.digest().size() == sizeof(sha256_digest);
+  return usual ? digest_table::key_of(id.digest()) : digest_table::key_of(sha2_256(id.multihash()));
 }
 
 result<std::pair<dev_t, ino_t>> inode_of(const fs::path& folder) {
@@ -37,7 +37,8 @@ std::string name_of(const fs::path& source) {
 class set_writer : public block_sink, public leaf_places {
 public:
   set_writer(const fs::path& folder, const piece_set_options& o, import_log& log)
-      : folder_{folder}, options_{o}, log_{log}, room_{unpadded_size_of(o.piece_size)} {}
+      : folder_{folder}, options_{o}, log_{log}, room_{unpadded_size_of(o.piece_size)}, seen_{folder
+                                                                                              / "unfinished.blocks"} {}
 
   /// The blocks of the pieces that are there; a piece whose file is not what
   /// it was is made again, and all after it.
@@ -48,9 +49,9 @@ public:
       WEIR_TRY(bool whole, is_whole(path, p.car));
       if (!whole)
         return log_.forget_from(i);
-      auto seen = [&](const car_entry& e) {
-        seen_.emplace(key_of(e.id));
-        return status{};
+      auto seen = [&](const car_entry& e) -> status {
+        WEIR_CHECK(seen_.insert(key_of(e.id)));
+        return {};
       };
       WEIR_CHECK(scan_car(path, {0, p.car.size, std::nullopt}, seen));
     }
@@ -66,8 +67,11 @@ public:
     return open_->places(size, out.first(std::min<std::uint64_t>(out.size(), left / frame)));
   }
 
-  bool holds(const cid& id) const {
-    return id.hash_code() == hash_code::identity || seen_.count(std::string{key_of(id)}) > 0;
+  result<bool> holds(const cid& id) {
+    if (id.hash_code() == hash_code::identity)
+      return true;
+    WEIR_TRY(auto found, seen_.find(key_of(id)));
+    return found.has_value();
   }
 
   /// The last piece, which has the root. When every block was there already
@@ -98,7 +102,7 @@ private:
 
   status begin(const cid& first) {
     first_ = first;
-    WEIR_TRY(open_, car_builder::create(folder_ / "unfinished.car", first));
+    WEIR_TRY(open_, car_builder::create(folder_ / "unfinished.car", first, options_.workers));
     return {};
   }
 
@@ -114,26 +118,30 @@ private:
   }
 
   status write(const cid& id, bytes_view block) override {
-    if (!seen_.emplace(key_of(id)).second)
+    WEIR_TRY(bool is_new, seen_.insert(key_of(id)));
+    if (!is_new)
       return {};
-    const auto frame = car_frame_size(id, block.size());
-    if (car_header({id}).size() + frame > room_)
-      return fail(errc::too_large, "a block does not fit into a piece of this size", std::to_string(block.size()),
-                  std::to_string(room_));
     // Room for the longest header that the root may ask for in the end.
-    if (open_ && open_->size() + frame + max_digest_size > room_)
-      WEIR_CHECK(close(first_));
-    if (!open_)
-      WEIR_CHECK(begin(id));
+    if (!open_ || open_->size() + car_frame_size(id, block.size()) + max_digest_size > room_)
+      WEIR_CHECK(next_piece(id, block.size()));
     last_ = id;
     return open_->put(id, block);
+  }
+
+  status next_piece(const cid& first, std::size_t size) {
+    if (car_header({first}).size() + car_frame_size(first, size) > room_)
+      return fail(errc::too_large, "a block does not fit into a piece of this size", std::to_string(size),
+                  std::to_string(room_));
+    if (open_)
+      WEIR_CHECK(close(first_));
+    return begin(first);
   }
 
   const fs::path& folder_;
   const piece_set_options& options_;
   import_log& log_;
   std::uint64_t room_;
-  std::unordered_set<std::string> seen_; ///< multihashes of all pieces
+  digest_table seen_; ///< the blocks of all pieces
   std::unique_ptr<car_builder> open_;
   cid first_, last_;
 };
@@ -167,7 +175,7 @@ result<piece_set> import_to_pieces(const fs::path& source, const fs::path& folde
   WEIR_TRY(auto log, import_log::open(folder, fingerprint, options.replace));
   set_writer writer{folder, options, *log};
   WEIR_CHECK(writer.take_over());
-  log->held_by([&](const cid& id) { return writer.holds(id); });
+  WEIR_CHECK(log->take_leaves([&](const cid& id) { return writer.holds(id); }));
   piece_set out;
   out.resumed = log->pieces().size();
   auto import = options.import;

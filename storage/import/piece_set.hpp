@@ -11,7 +11,9 @@
 //
 // The folder may lie in the source: it is not packed into itself.
 //
-// Memory: the buffers of a `car_builder`, and about 150 bytes for each different block.
+// Memory does not grow with the source: that of `import_tree`, the buffers of a
+// `car_builder`, and a `digest_table` of the blocks; one more for a run that goes on.
+#include "storage/import/car_builder.hpp"
 #include "storage/import/tree_import.hpp"
 
 namespace weir {
@@ -25,6 +27,7 @@ struct set_piece {
 struct piece_set_options {
   tree_import_options import;
   std::uint64_t piece_size = max_piece_size / 2; ///< padded bytes, 32 GiB
+  unsigned workers = 0;                          ///< threads that compute commitments; 0: one for each processor
   /// Names what makes the bytes besides `import.how`: a run goes on only after
   /// one with the same profile fields, source, and this text.
   std::string fingerprint;

@@ -1,5 +1,4 @@
-// What comes as a stream, and what goes into a new CAR.
-#include "storage/hash/block_cid.hpp"
+// What comes as a stream.
 #include "storage/import/import_buffer.hpp"
 #include "storage/import/tree_import.hpp"
 #include "storage/support/file.hpp"
@@ -9,8 +8,6 @@
 #include <unistd.h>
 
 namespace weir {
-
-namespace fs = std::filesystem;
 
 result<unixfs::imported> import_stream(int fd, block_sink& sink, const tree_import_options& options) {
   WEIR_CHECK(unixfs::check(options.how));
@@ -32,18 +29,6 @@ result<unixfs::imported> import_stream(int fd, block_sink& sink, const tree_impo
     if (options.go_on)
       WEIR_CHECK(options.go_on({0, importer.size()}));
   }
-}
-
-result<built_car> import_to_car(const fs::path& source, const fs::path& car, const tree_import_options& options) {
-  WEIR_CHECK(unixfs::check(options.how));
-  // Roots of version 1 have the same size whatever their codec.
-  cid_format form{options.how.cid_version, codec::dag_pb, options.how.hash};
-  WEIR_TRY(auto root_like, cid_of(form, {}));
-  WEIR_TRY(auto builder, car_builder::create(car, root_like, options.workers));
-  auto import = options;
-  import.places = builder.get();
-  WEIR_TRY(auto made, import_tree(source, *builder, import));
-  return builder->finish(made.id);
 }
 
 } // namespace weir

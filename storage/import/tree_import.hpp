@@ -4,9 +4,13 @@
 // followed; sockets, devices and pipes are refused.
 //
 // A file that changes while it is read is errc::changed, with its path: never
-// half of the old and half of the new. Memory: sixteen chunks, and the folders
-// (`directory_builder`).
-#include "storage/import/car_builder.hpp"
+// half of the old and half of the new. Large files are read by a `bulk_reader`;
+// the others that are not in memory are fetched side by side before their turn
+// (`file_prefetcher`).
+//
+// Memory: sixteen chunks, 24 MiB for direct I/O, and about 300 bytes for each
+// name in the folders on the way to the present file.
+#include "storage/import/leaf_places.hpp"
 #include "storage/unixfs/directory_builder.hpp"
 
 #include <functional>
@@ -25,9 +29,11 @@ struct import_progress {
 class leaf_memory {
 public:
   virtual ~leaf_memory() = default;
-  /// The first leaves of this file, as far as they are known, in their order.
-  virtual std::span<const unixfs::child> begin(const std::filesystem::path& file, const struct stat& info) = 0;
-  /// The next leaf of the file that was begun last.
+  /// The leaf that begins at byte `at` of this file, if it is known and the sink has it.
+  virtual result<std::optional<unixfs::child>> recall(const std::string& file, const struct stat& info,
+                                                      std::uint64_t at) = 0;
+  /// The leaves that are learnt next are of this file, from byte `at` on.
+  virtual void begin(const std::string& file, const struct stat& info, std::uint64_t at) = 0;
   virtual void learn(const unixfs::child& leaf) = 0;
 };
 
@@ -36,8 +42,6 @@ struct tree_import_options {
   bool hidden = false; ///< names that begin with a dot, below the source itself
   bool keep_mode = false, keep_mtime = false;
   unixfs::directory_limits limits;
-  /// Threads that compute the commitment of a CAR; 0: one for each processor.
-  unsigned workers = 0;
   /// Asked after every file and every few MiB; its error stops and is returned.
   std::function<status(const import_progress&)> go_on;
   /// A folder that is passed over wherever it is found, by device and inode: where the output goes.
@@ -53,9 +57,5 @@ result<unixfs::imported> import_tree(const std::filesystem::path& source, block_
 
 /// One file out of a pipe or a socket, as it comes.
 result<unixfs::imported> import_stream(int fd, block_sink& sink, const tree_import_options& options = {});
-
-/// The same into a new CAR with its commP, in one pass. See `car_builder`.
-result<built_car> import_to_car(const std::filesystem::path& source, const std::filesystem::path& car,
-                                const tree_import_options& options = {});
 
 } // namespace weir

@@ -132,7 +132,18 @@ status directory_builder::add_directory(std::string_view path, attributes attr) 
   return {};
 }
 
+status directory_builder::close_directory(std::string_view path) {
+  WEIR_TRY(auto p, find_place(path));
+  auto found = p.parent->entries.find(p.name);
+  if (found == p.parent->entries.end() || !found->second.below)
+    return bad_path("there is no open folder of this name", path);
+  WEIR_TRY(found->second.node, write(*found->second.below));
+  found->second.below.reset();
+  return {};
+}
+
 result<child> directory_builder::write(folder& f) {
+  entries_ -= f.entries.size();
   std::vector<directory_entry> entries;
   entries.reserve(f.entries.size());
   while (!f.entries.empty()) { // taken apart on the way: the tree is not held twice

@@ -1,6 +1,6 @@
 #pragma once
 // Files that were imported one by one become a tree of folders. Memory: about
-// 200 bytes for each entry of the tree.
+// 200 bytes for each entry of a folder that is not closed.
 //
 // Paths are relative, with '/' between names, without empty names, "." or
 // "..". A name may have any character but '/' and NUL, newlines too; it must
@@ -14,7 +14,7 @@ namespace weir::unixfs {
 struct directory_limits {
   std::size_t depth = 256;          ///< names in a path
   std::size_t name_size = 1024;     ///< bytes
-  std::size_t entries = 10'000'000; ///< of the whole tree
+  std::size_t entries = 10'000'000; ///< of all folders that are not closed
   std::size_t target_size = 4096;   ///< bytes of a symlink's target
 };
 
@@ -34,6 +34,8 @@ public:
   /// A folder, empty so far; fine when it exists. The empty path is the root,
   /// to give it attributes.
   status add_directory(std::string_view path, attributes attr = {});
+  /// Nothing more comes below this folder, which is not the root: its blocks are made now and its entries forgotten.
+  status close_directory(std::string_view path);
 
   /// The root folder, empty or not. Once.
   result<imported> finish();

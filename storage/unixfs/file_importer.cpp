@@ -20,6 +20,10 @@ status file_importer::put_chunk(bytes_view chunk) {
 status file_importer::add(child leaf) {
   if (on_leaf_)
     on_leaf_(leaf);
+  return add_unlinked(std::move(leaf));
+}
+
+status file_importer::add_unlinked(child leaf) {
   unlinked_.push_back(std::move(leaf));
   return ++count_ % commp::lanes == 0 ? link() : status{};
 }
@@ -41,9 +45,7 @@ status file_importer::add_known(const child& leaf) {
     return fail(errc::precondition, "a known leaf begins a chunk, of a file without attributes");
   size_ += leaf.file_size;
   writer_.count_known();
-  ++count_;
-  WEIR_CHECK(link());
-  return layout_->add(leaf);
+  return add_unlinked(leaf);
 }
 
 status file_importer::write_chunks(std::span<const bytes_view> chunks) {

@@ -49,6 +49,7 @@ private:
   status put_held();
   status put_whole();
   status add(child leaf);
+  status add_unlinked(child leaf);
   status link();
 
   node_writer writer_;

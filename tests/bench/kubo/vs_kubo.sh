@@ -1,72 +1,94 @@
 #!/usr/bin/env bash
-# A file to CAR and piece CID: Weir in one pass against Kubo's add and export
-# and stream-commp, in turns within one run; wall time, best of the rounds. Then
-# commP alone against go-fil-commp-hashhash, of processor time.
-# Usage: vs_kubo.sh BUILD_FOLDER [MIB] [ROUNDS]. Exit status 77 without a Go
-# that can build them. KUBO and STREAM_COMMP name binaries that exist.
+# The command line against Kubo and go-fil-commp-hashhash, in turns within one
+# run, best of the rounds: a large file to CAR and piece CID by the clock, commP
+# alone by processor time, and a folder of small files by both.
+# Usage: vs_kubo.sh BUILD_FOLDER [MIB] [ROUNDS]. Exit status 1 when a goal is
+# missed, 77 without a Go that can build them. KUBO and STREAM_COMMP name
+# binaries that exist.
 set -euo pipefail
 build=$(readlink -f "${1:?a build folder}")
-size=${2:-1024} rounds=${3:-2}
-peers=$(dirname "$build")/interop
-kubo=${KUBO:-$peers/ipfs} commp=${STREAM_COMMP:-$peers/stream-commp}
-ninja -C "$build" import_file commp_file >/dev/null
+size=${2:-1024} rounds=${3:-2} small_files=20000
+here=$(dirname "$(readlink -f "$0")") peers=$(dirname "$build")/interop
+weir=$build/weir kubo=${KUBO:-$peers/ipfs} commp=${STREAM_COMMP:-$peers/stream-commp}
 
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
+export IPFS_PATH=$dir/repo
 
 make_peer() { # BINARY MODULE_FOLDER PACKAGE
   [ -x "$1" ] && return 0
   PATH=$PATH:/usr/local/go/bin command -v go >/dev/null || { echo "skipped: no Go here"; exit 77; }
   mkdir -p "$(dirname "$1")"
-  (cd "$2" && PATH=$PATH:/usr/local/go/bin GOTOOLCHAIN=auto GOFLAGS=-mod=mod go build -o "$1" "$3") >"$dir/log" 2>&1 \
+  cp -r "$2" "$dir/module"
+  (cd "$dir/module" && PATH=$PATH:/usr/local/go/bin GOTOOLCHAIN=auto GOFLAGS=-mod=mod go build -o "$1" "$3") >"$dir/log" 2>&1 \
     || { echo "skipped: $3 does not build here"; tail -3 "$dir/log"; exit 77; }
+  rm -r "$dir/module"
 }
-mkdir "$dir/kubo"
-printf 'module bench\n\nrequire github.com/ipfs/kubo v0.43.0\n' >"$dir/kubo/go.mod"
-make_peer "$kubo" "$dir/kubo" github.com/ipfs/kubo/cmd/ipfs
-cp -r "$(dirname "$(readlink -f "$0")")/commp" "$dir/commp-module"
-make_peer "$commp" "$dir/commp-module" .
+make_peer "$kubo" "$here/../../interop/kubo" github.com/ipfs/kubo/cmd/ipfs
+make_peer "$commp" "$here/commp" .
 
-head -c "${size}M" /dev/urandom >"$dir/file"
-seconds() { # COMMAND...: its wall time
-  local begin=$EPOCHREALTIME
-  "$@"
-  awk "BEGIN {printf \"%.2f\\n\", $EPOCHREALTIME - $begin}"
+timed() { # NAME COMMAND...: adds a line of its wall and processor seconds to NAME.times; its output is in NAME
+  local name=$dir/$1 TIMEFORMAT='%R %U %S'
+  shift
+  sync # what the other left unwritten is not this one's work
+  { time "$@" >"$name" 2>"$dir/log" || { cat "$dir/log" >&3; exit 1; }; } 3>&2 2>"$dir/time"
+  awk '{ print $1, $2 + $3 }' "$dir/time" >>"$name.times"
 }
-theirs() {
-  rm -rf "$dir/repo"
-  IPFS_PATH=$dir/repo "$kubo" init --profile unixfs-v1-2025 >/dev/null
-  seconds by_hand
+
+missed=0
+compare() { # WHAT OURS THEIRS wall|processor GOAL
+  local column=1 ours theirs
+  [ "$4" = wall ] || column=2
+  ours=$(cut -d' ' -f$column "$dir/$2.times" | sort -g | head -1)
+  theirs=$(cut -d' ' -f$column "$dir/$3.times" | sort -g | head -1)
+  awk -v what="$1, $4 time" -v a="$ours" -v b="$theirs" -v goal="$5" 'BEGIN {
+    printf "%s: %.2f s against %.2f s, %.1f times as fast; at least %g: %s\n", what, a, b, b / a, goal, (b / a >= goal ? "yes" : "NO")
+    exit b / a < goal }' || missed=1
+}
+
+expect_same() { # WHAT A B
+  [ -n "$2" ] && [ "$2" = "$3" ] || { echo "the $1 differ: $2 and $3"; exit 1; }
+}
+word() { awk -v n="$2" '{ print $n }' "$dir/$1"; } # NAME N
+
+begin_anew() {
+  rm -rf "$IPFS_PATH" "$dir/pieces" "$dir/kubo.car"
+  "$kubo" init --profile unixfs-v1-2025 >/dev/null
 }
 by_hand() {
-  export IPFS_PATH=$dir/repo
-  "$kubo" add --offline -Q "$dir/file" >"$dir/root"
-  "$kubo" dag export --offline --progress=false "$(cat "$dir/root")" >"$dir/kubo.car"
-  "$commp" <"$dir/kubo.car" >"$dir/commp" 2>&1
-}
-in_one_pass() { "$build/import_file" "$dir/file" "$dir/weir.car" >"$dir/weir"; }
-ours() { seconds in_one_pass; }
-
-cpu_seconds() { # FILE COMMAND...: its user and system time; its output into FILE
-  local out=$1
-  shift
-  { TIMEFORMAT='%U %S'; time "$@" >"$out"; } 2>&1 | awk '{ printf "%.3f\n", $1 + $2 }'
-}
-commp_alone() {
-  "$commp" <"$dir/weir.car"
+  local root
+  root=$("$kubo" add --offline -Q "$dir/file")
+  "$kubo" dag export --offline --progress=false "$root" >"$dir/kubo.car"
+  "$commp" <"$dir/kubo.car" >/dev/null
+  echo "$root"
 }
 
+head -c "${size}M" /dev/urandom >"$dir/file"
 for ((i = 0; i < rounds; ++i)); do
-  theirs >>"$dir/a"
-  ours >>"$dir/b"
-  cpu_seconds "$dir/commp-theirs" commp_alone >>"$dir/c"
-  cpu_seconds "$dir/commp-ours" "$build/commp_file" "$dir/weir.car" >>"$dir/d"
+  begin_anew
+  timed large-theirs by_hand
+  timed large-ours "$weir" car create "$dir/file" -o "$dir/pieces/"
+  # The one pass puts leaves before what links to them, the export after it: two CARs of one DAG.
+  piece=$(word large-ours 3)
+  cat "$piece" >/dev/null # both find it in memory
+  timed commp-theirs "$commp" <"$piece"
+  timed commp-ours "$weir" commp "$piece"
 done
-[ "$(cat "$dir/root")" = "$(cut -d' ' -f1 <"$dir/weir")" ] || { echo "the roots differ"; exit 1; }
-# The one pass puts leaves before what links to them, the export after it: two CARs of one DAG.
-cmp -s "$dir/commp-ours" "$dir/commp-theirs" || { echo "the piece CIDs differ"; exit 1; }
-[ "$(cat "$dir/commp-theirs")" = "$(cut -d' ' -f2 <"$dir/weir")" ] || { echo "the piece CID is wrong"; exit 1; }
-a=$(sort -g "$dir/a" | head -1) b=$(sort -g "$dir/b" | head -1)
-echo "$size MiB to CAR and piece CID: $b s against $a s of Kubo and stream-commp, $(awk "BEGIN {printf \"%.1f\", $a / $b}") times as fast (same root; the piece CID is what the Go library says)"
-c=$(sort -g "$dir/c" | head -1) d=$(sort -g "$dir/d" | head -1)
-echo "commP of that CAR: $d processor seconds against $c of go-fil-commp-hashhash, $(awk "BEGIN {printf \"%.1f\", $c / $d}") times"
+expect_same roots "$(word large-ours 1)" "$(word large-theirs 1)"
+expect_same "piece CIDs" "$(word large-ours 2)" "$(word commp-theirs 1)"
+expect_same "piece CIDs" "$(word commp-ours 1)" "$(word commp-theirs 1)"
+compare "$size MiB to CAR and piece CID against Kubo's add and export and the Go commP" large-ours large-theirs wall 5
+compare "commP of that CAR against go-fil-commp-hashhash" commp-ours commp-theirs processor 4.5
+
+mkdir "$dir/small"
+head -c $((small_files * 4096)) /dev/urandom | split -b 4096 -a 5 -d - "$dir/small/"
+for ((i = 0; i < rounds; ++i)); do
+  begin_anew
+  timed small-theirs "$kubo" add --offline -Q -r "$dir/small"
+  timed small-ours "$weir" car create "$dir/small" -o "$dir/pieces/"
+done
+expect_same roots "$(word small-ours 1)" "$(word small-theirs 1)"
+for clock in wall processor; do
+  compare "$small_files files of 4 KiB into a piece against ipfs add" small-ours small-theirs $clock 15
+done
+exit $missed

@@ -4,8 +4,11 @@
 #include "storage/import/piece_set.hpp"
 #include "storage/pieces/piece_file.hpp"
 #include "storage/support/file.hpp"
+#include "tests/storage/import/one_piece.hpp"
 #include "tests/support/noise.hpp"
 #include "tests/support/temp_dir.hpp"
+
+#include <set>
 
 #include <gtest/gtest.h>
 
@@ -30,16 +33,26 @@ bytes chunks(const std::vector<unsigned>& order, std::size_t chunk) {
   return out;
 }
 
+struct each_block_once : block_sink {
+  explicit each_block_once(block_sink& to) : to{to} {}
+  status write(const cid& id, bytes_view block) override {
+    return seen.insert(id).second ? to.put(id, block) : status{};
+  }
+  block_sink& to;
+  std::set<cid> seen;
+};
+
 struct leaf_places_test : testing::Test {
   void expect_same(const bytes& data, std::size_t chunk) {
     tree_import_options o;
     o.how.chunks = unixfs::chunking::fixed(chunk);
     o.how.file_links = 3; // nodes between the leaves
     put_file(folder / "in", data);
-    auto placed = import_to_car(folder / "in", folder / "placed.car", o);
+    auto placed = test::import_to_car(folder / "in", folder / "placed.car", o);
     ASSERT_TRUE(placed) << to_string(placed.error());
     auto builder = *car_builder::create(folder / "copied.car", placed->root);
-    auto made = import_tree(folder / "in", *builder, o); // without places
+    each_block_once once{*builder};
+    auto made = import_tree(folder / "in", once, o); // without places
     ASSERT_TRUE(made) << to_string(made.error());
     auto copied = *builder->finish(made->id);
     EXPECT_EQ(placed->root, copied.root);
@@ -102,7 +115,9 @@ TEST_F(leaf_places_test, a_file_that_becomes_shorter_is_noticed) {
   nowhere sink;
   unixfs::file_importer importer{sink};
   auto fd = *open_descriptor(folder / "in", 0);
-  auto read = reader.read(fd.get(), 16 << 20, importer, folder / "in");
+  bulk_reader from;
+  from.begin(fd.get(), 0, 16 << 20, folder / "in");
+  auto read = reader.read(from, importer);
   ASSERT_FALSE(read);
   EXPECT_EQ(read.error().code, errc::changed);
 }
@@ -114,7 +129,9 @@ TEST_F(leaf_places_test, only_large_raw_leaves_of_one_size) {
   auto fd = *open_descriptor(folder / "in", 0);
   auto read = [&](const unixfs::profile& how, leaf_places* to) {
     unixfs::file_importer importer{sink, how};
-    return *placed_reader{to, how}.read(fd.get(), 20 << 20, importer, folder / "in");
+    bulk_reader from;
+    from.begin(fd.get(), 0, 20 << 20, folder / "in");
+    return *placed_reader{to, how}.read(from, importer);
   };
   auto how = unixfs::unixfs_v1_2025();
   EXPECT_EQ(read(how, nullptr), 0u);

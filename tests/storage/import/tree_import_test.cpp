@@ -5,6 +5,7 @@
 #include "storage/hash/block_cid.hpp"
 #include "storage/pieces/piece_file.hpp"
 #include "storage/unixfs/tree_reader.hpp"
+#include "tests/storage/import/one_piece.hpp"
 #include "tests/support/faulty_file_system.hpp"
 #include "tests/support/noise.hpp"
 #include "tests/support/temp_dir.hpp"
@@ -20,6 +21,7 @@ namespace weir {
 namespace {
 
 namespace fs = std::filesystem;
+using test::import_to_car;
 using test::noise_text;
 using test::put_file;
 
@@ -47,7 +49,7 @@ TEST(import_to_car, any_number_of_workers_gives_the_same) {
   test::temp_dir folder;
   put_file(folder / "in", noise_text((29u << 20) + 5, 1)); // seven buffers and a part
   for (unsigned workers : {1u, 2u, 5u}) {
-    auto done = import_to_car(folder / "in", folder / "out.car", {.workers = workers});
+    auto done = import_to_car(folder / "in", folder / "out.car", {}, workers);
     ASSERT_TRUE(done) << to_string(done.error());
     EXPECT_EQ(done->size, fs::file_size(folder / "out.car"));
     EXPECT_EQ(done->commp, *commp_of_file(folder / "out.car")) << workers;
@@ -147,7 +149,7 @@ TEST(import_to_car, a_root_that_is_inlined_has_its_frame) {
   auto car = *car_file::open(folder / "x.car");
   unixfs::tree_reader tree{*car};
   EXPECT_EQ(tree.resolve(made->root, "f")->size, 3000u);
-  EXPECT_FALSE(fs::exists(folder / "x.car.again"));
+  EXPECT_TRUE(fs::is_empty(folder / "x.car.pieces"));
 }
 
 // The file is written by a thread of its own, some buffers behind the import.
@@ -156,15 +158,16 @@ TEST(import_to_car, a_failed_write_is_told_whichever_it_is) {
   put_file(folder / "in", noise_text(9 << 20, 1)); // three buffers
   std::size_t failures = 0;
   for (bool done = false; !done; ++failures) {
+    fs::remove_all(folder / "out.car.pieces");
     test::faulty_file_system disk{folder / "."};
     disk.fail_at(failures + 1, ENOSPC); // once: what is written after it does not make the file whole
     file_system_scope instead{disk};
-    auto made = import_to_car(folder / "in", folder / "out.car", {.workers = failures % 2 == 0 ? 1U : 2U});
+    auto made = import_to_car(folder / "in", folder / "out.car", {}, failures % 2 == 0 ? 1U : 2U);
     done = disk.steps() <= failures;
     ASSERT_EQ(made.ok(), done) << "step " << failures + 1;
     if (!done) {
       EXPECT_EQ(made.error().code, errc::disk_full);
-      EXPECT_FALSE(fs::exists(folder / "out.car"));
+      EXPECT_FALSE(fs::exists(folder / "out.car.pieces/unfinished.car"));
     }
   }
   EXPECT_GT(failures, 6u);
@@ -184,9 +187,45 @@ TEST(import_tree, a_file_that_changes_is_noticed) {
   ASSERT_FALSE(done);
   EXPECT_EQ(done.error().code, errc::changed);
   EXPECT_EQ(done.error().value, folder / "in/f");
-  EXPECT_FALSE(fs::exists(folder / "out.car")) << "nothing half-made is left";
+  EXPECT_FALSE(fs::exists(folder / "out.car.pieces/unfinished.car")) << "nothing half-made is left";
   o.go_on = [](const import_progress&) { return status{fail(errc::cancelled)}; };
   EXPECT_EQ(import_to_car(folder / "in", folder / "out.car", o).error().code, errc::cancelled);
+}
+
+/// As `rsync --inplace --times` does it.
+TEST(import_tree, a_change_is_noticed_whose_writer_sets_the_old_time_again) {
+  test::temp_dir folder;
+  const auto file = folder / "f";
+  put_file(file, noise_text(3 << 20, 1));
+  struct stat before, now;
+  ASSERT_EQ(::stat(file.c_str(), &before), 0);
+  tree_import_options o;
+  o.how.chunks = unixfs::chunking::fixed(4096);
+  o.go_on = [&](const import_progress&) {
+    do { // times are coarse on many systems
+      std::fstream{file, std::ios::in | std::ios::out | std::ios::binary}.put('X').seekp(-1, std::ios::end).put('X');
+      const timespec when[] = {{0, UTIME_OMIT}, before.st_mtim};
+      ::utimensat(AT_FDCWD, file.c_str(), when, 0);
+      ::stat(file.c_str(), &now);
+    } while (now.st_ctim.tv_sec == before.st_ctim.tv_sec && now.st_ctim.tv_nsec == before.st_ctim.tv_nsec);
+    return status{};
+  };
+  memory_blocks blocks;
+  auto done = import_tree(file, blocks, o);
+  ASSERT_FALSE(done);
+  EXPECT_EQ(done.error().code, errc::changed);
+}
+
+TEST(import_tree, holds_only_the_names_of_the_folders_that_it_is_in) {
+  test::temp_dir folder;
+  for (int i = 0; i < 125; ++i)
+    put_file(folder / "in" / std::to_string(i / 25) / std::to_string(i / 5) / std::to_string(i), std::to_string(i));
+  memory_blocks blocks;
+  auto done = import_tree(folder / "in", blocks, {.limits = {.entries = 15}});
+  ASSERT_TRUE(done) << to_string(done.error());
+  EXPECT_EQ(unixfs::tree_reader{blocks}.resolve(done->id, "4/24/124")->size, 3u);
+  EXPECT_EQ(done->blocks, 125u + 25 + 5 + 1);
+  EXPECT_EQ(import_tree(folder / "in", blocks, {.limits = {.entries = 14}}).error().code, errc::too_large);
 }
 
 } // namespace
