@@ -3,7 +3,7 @@
 
 #include "storage/blocks/block_store.hpp"
 #include "storage/hash/block_cid.hpp"
-#include "storage/support/file_system.hpp"
+#include "tests/support/faulty_file_system.hpp"
 #include "tests/support/temp_dir.hpp"
 
 #include <csignal>
@@ -38,6 +38,22 @@ struct short_files {
   }
 };
 
+/// Loses power at a write that begins while the group before it is being indexed, or at the sync after that write.
+/// Only the thread that has taken a pack's file makes calls that count.
+struct cut_beside_the_index : test::faulty_file_system {
+  cut_beside_the_index(const std::filesystem::path& root, const pack_group& group, std::size_t turn)
+      : faulty_file_system{root}, group{group}, left{turn / 2 + 1}, later{turn % 2} {}
+
+  ssize_t pwrite(int fd, const void* data, std::size_t size, std::uint64_t offset) override {
+    if (++writes > group.ended() + 1 && --left == 0)
+      lose_power_at(steps() + 1 + later);
+    return faulty_file_system::pwrite(fd, data, size, offset);
+  }
+
+  const pack_group& group;
+  std::size_t left, later, writes = 0;
+};
+
 struct crowded_groups : testing::Test {
   static constexpr int writers = 8, uploads = 20, blocks = 20;
   static constexpr std::size_t all = writers * uploads * blocks;
@@ -47,6 +63,7 @@ struct crowded_groups : testing::Test {
   std::unique_ptr<pack_set> packs;
   std::optional<pack_group> group;
   std::vector<cid> committed;
+  int round = 0; ///< of `write_all`: each has other blocks
 
   crowded_groups() {
     EXPECT_TRUE(block_store::open(path));
@@ -78,7 +95,7 @@ struct crowded_groups : testing::Test {
     for (int w = 0; w < writers; ++w)
       threads.emplace_back([&, w] {
         for (int i = 0; i < uploads; ++i) {
-          auto ids = upload(w * uploads + i);
+          auto ids = upload((round * writers + w) * uploads + i);
           after_each(ids);
           std::lock_guard held{mutex};
           committed.insert(committed.end(), ids.begin(), ids.end());
@@ -133,6 +150,33 @@ TEST_F(crowded_groups, an_index_that_fails_costs_nothing_that_was_committed) {
   EXPECT_LT(committed.size(), all);
   expect_committed_after_restart();
 }
+
+struct crowded_power_loss : crowded_groups, testing::WithParamInterface<std::size_t> {};
+
+TEST_P(crowded_power_loss, while_one_group_is_written_and_another_indexed) {
+  cut_beside_the_index disk{folder.path(), *group, GetParam()};
+  {
+    file_system_scope use{disk};
+    for (; !disk.power_lost() && round < 100; ++round) // the scheduler decides when two groups meet
+      write_all();
+    group.reset();
+    packs.reset();
+  }
+  ASSERT_TRUE(disk.power_lost());
+  for (unsigned seed : {1u, 2u, 3u, 4u}) {
+    test::temp_dir after;
+    disk.survivors(after.path(), seed, "index");
+    if (seed % 2 == 0) // as a killed process leaves it
+      std::filesystem::copy(path / ".packs/index", after / "blocks/.packs/index");
+    auto store = block_store::open(after / "blocks", {.remembered = 256});
+    ASSERT_TRUE(store) << to_string(store.error());
+    for (const auto& id : committed)
+      ASSERT_TRUE((*store)->check(id)) << id.text();
+    EXPECT_TRUE((*store)->for_each([&](bytes_view key, auto) { return (*store)->check(cid::v1(codec::raw, key)); }));
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(turns, crowded_power_loss, testing::Range<std::size_t>(0, 12));
 
 } // namespace
 } // namespace weir
