@@ -34,6 +34,29 @@ bool is_there_already(const status& placed, const cid& id) {
   return !placed && placed.error().code == errc::already_exists && placed.error().limit == id.text();
 }
 
+/// The bytes of each file.
+result<std::vector<bytes_view>> split(const add_batch& batch) {
+  if (batch.files.size() > max_batch_files)
+    return fail(errc::too_large, "The batch has too many files; send several.", std::to_string(batch.files.size()),
+                std::to_string(max_batch_files));
+  bytes_view rest{*batch.data};
+  if (rest.size() > max_chunk)
+    return fail(errc::too_large, "The files of the batch are too large; send several, and large files by themselves.",
+                std::to_string(rest.size()), std::to_string(max_chunk));
+  std::vector<bytes_view> parts;
+  for (const auto& f : batch.files) {
+    if (f.path.empty())
+      return fail(errc::invalid_path, "A batch has files of a folder: each needs a path.");
+    if (f.size > rest.size())
+      return fail(errc::malformed, "The bytes of the batch end before this file does.", readable(f.path));
+    parts.push_back(rest.first(f.size));
+    rest = rest.subspan(f.size);
+  }
+  if (!rest.empty())
+    return fail(errc::malformed, "The batch has bytes behind its last file.", std::to_string(rest.size()));
+  return parts;
+}
+
 } // namespace
 
 status check_name(const std::string& name, std::size_t limit) {
@@ -197,6 +220,31 @@ void upload_session::forget(std::uint32_t file) {
   entry.path.empty() ? void(is_file_ = only_file_ || whole_) : void(--inside_);
   left_over_ = left_over_ || entry.size > 0;
   open_.erase(file);
+}
+
+/// A chunk is no longer than a leaf: each file is one.
+status upload_session::add(const add_batch& batch) {
+  WEIR_TRY(auto parts, split(batch));
+  if (size_ + batch.data->size() > limits_.size)
+    return fail(errc::too_large, "The content is too large.", {}, std::to_string(limits_.size));
+  const bool left_over_before = std::exchange(left_over_, true); // unless all find their place
+  std::vector<unixfs::child> leaves;
+  WEIR_CHECK((unixfs::node_writer{sink_, unixfs::unixfs_v1_2025()}.put_leaves(parts, leaves)));
+  for (std::size_t i = 0; i < leaves.size(); ++i)
+    WEIR_CHECK(place(batch.files[i].path, leaves[i]));
+  left_over_ = left_over_before;
+  return {};
+}
+
+status upload_session::place(const std::string& path, const unixfs::child& leaf) {
+  WEIR_CHECK(claim(path));
+  if (auto placed = tree_.add(path, {leaf.id, leaf.file_size, leaf.dag_size, 1}); !placed) {
+    --inside_;
+    return is_there_already(placed, leaf.id) ? status{} : placed;
+  }
+  size_ += leaf.file_size;
+  ++files_;
+  return {};
 }
 
 status upload_session::add_symlink(const std::string& path, const std::string& target) {

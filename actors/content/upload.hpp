@@ -45,6 +45,7 @@ public:
   result<referred_file> refer_more(std::uint32_t file);
   /// The sender broke off: as if the file had never been opened.
   status abandon(std::uint32_t file);
+  status add(const add_batch& batch);
   status add_symlink(const std::string& path, const std::string& target);
   status add_folder(const std::string& path);
 
@@ -69,6 +70,7 @@ private:
   result<referred_file> read_referred(std::uint32_t file, open_file_entry& entry);
   status read_part(open_file_entry& entry);
   result<open_file_entry*> find(std::uint32_t file);
+  status place(const std::string& path, const unixfs::child& leaf);
   status claim(const std::string& path);
   void forget(std::uint32_t file);
   /// What files that broke off left behind is let go of.

@@ -130,6 +130,7 @@ upload_actor::behavior_type upload(self_of<upload_actor, upload_state> self, dom
       [self](const refer_file& f) { return reply(self->state.refer(f)); },
       [self](const add_symlink& s) { return reply(self->state.session->add_symlink(s.path, s.target)); },
       [self](const add_folder& f) { return reply(self->state.session->add_folder(f.path)); },
+      [self](const add_batch& b) { return reply(self->state.session->add(b)); },
       [self](atom::commit, const upload_id&) { return self->state.commit(); },
       [self](atom::abort, const upload_id&) { return reply(self->state.abort()); },
   };

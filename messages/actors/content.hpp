@@ -16,6 +16,7 @@ using chunk = std::shared_ptr<const bytes>;
 /// `upload_window` of them unanswered: the answers are the credit.
 inline constexpr std::size_t max_chunk = 1 << 20;
 inline constexpr std::size_t upload_window = 4;
+inline constexpr std::size_t max_batch_files = 1000;
 
 struct open_upload {
   owner_id owner;
@@ -45,6 +46,17 @@ struct close_file {
   upload_id upload;
   std::uint32_t file = 0;
   bool abandon = false; ///< the sender broke off: forget the file
+};
+/// Whole files of a folder in one message, to be hashed together. Those before
+/// one that is refused stay; one that is there already with these bytes is fine.
+struct add_batch {
+  struct file {
+    std::string path;
+    std::uint64_t size = 0;
+  };
+  upload_id upload;
+  std::vector<file> files; ///< at most `max_batch_files`
+  chunk data;              ///< their bytes, one after the other; never null
 };
 struct add_symlink {
   upload_id upload;
@@ -173,6 +185,7 @@ WEIR_MESSAGE(weir_content, (weir::restore_content))
 WEIR_MESSAGE(weir_content, (weir::content))
 WEIR_MESSAGE(weir_content, (weir::refer_file))
 WEIR_MESSAGE(weir_content, (weir::referred_file))
+WEIR_MESSAGE(weir_content, (weir::add_batch))
 CAF_END_TYPE_ID_BLOCK(weir_content)
 
 namespace weir {
@@ -183,7 +196,7 @@ using content_actor =
     caf::typed_actor<caf::replies_to<open_upload>::with<upload_id>, caf::replies_to<open_file>::with<file_ticket>,
                      caf::replies_to<write_file>::with<nothing>, caf::replies_to<close_file>::with<imported_file>,
                      caf::replies_to<refer_file>::with<referred_file>, caf::replies_to<add_symlink>::with<nothing>,
-                     caf::replies_to<add_folder>::with<nothing>,
+                     caf::replies_to<add_folder>::with<nothing>, caf::replies_to<add_batch>::with<nothing>,
                      // The blocks are durable, then the record is committed.
                      caf::replies_to<atom::commit, upload_id>::with<content>,
                      caf::replies_to<atom::abort, upload_id>::with<nothing>,

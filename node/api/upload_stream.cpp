@@ -132,10 +132,37 @@ void receive(const call& c, const upload_id& upload, std::string path, bool car)
     std::make_shared<receiver>(c, upload)->start(std::move(path), car);
 }
 
+result<add_batch> batch_of(const upload_id& upload, std::string_view body) {
+  const auto line = body.substr(0, body.find('\n'));
+  const auto bad = fail(errc::malformed, R"(A batch begins with one line like [{"path":"a/b","size":3}].)");
+  auto list = json::parse(line);
+  if (!list || !list->is_array() || line.size() == body.size())
+    return bad;
+  add_batch batch{upload, {}, std::make_shared<const bytes>(to_bytes(as_bytes(body.substr(line.size() + 1))))};
+  for (const auto& item : list->items) {
+    const auto size = item["size"].u64();
+    if (!size || !item["path"].is_string() || item.members.size() != 2)
+      return bad;
+    batch.files.push_back({item["path"].text, *size});
+  }
+  return batch;
+}
+
 } // namespace
 
 void receive_file(const call& c, const upload_id& upload, std::string path) {
   receive(c, upload, std::move(path), false);
+}
+
+void receive_batch(const call& c, const upload_id& upload) {
+  if (!whole_and_plain(c))
+    return;
+  c.x->read_all(2 * max_chunk, [c, upload](const result<std::string>& body) {
+    auto batch = body ? batch_of(upload, *body) : body.error();
+    if (good(c, batch))
+      ask(
+          c, c.node->contents, *std::move(batch), [c](nothing) { c.json(201, std::string{"{}"}); }, slow_ask_time);
+  });
 }
 
 void receive_car(const call& c, const upload_id& upload) {

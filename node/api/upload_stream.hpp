@@ -10,5 +10,8 @@ namespace weir::api {
 void receive_file(const call& c, const upload_id& upload, std::string path);
 /// A CAR that is the whole content; the same answer.
 void receive_car(const call& c, const upload_id& upload);
+/// `[{"path":"a","size":3},…]`, a line feed, and the bytes of these files; within the limits of `add_batch`. Answers
+/// 201 {}.
+void receive_batch(const call& c, const upload_id& upload);
 
 } // namespace weir::api

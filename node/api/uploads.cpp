@@ -70,6 +70,12 @@ void put_file(call c) {
     receive_file(c, *upload, c.capture("path"));
 }
 
+void put_batch(call c) {
+  auto upload = upload_of(c);
+  if (good(c, upload))
+    receive_batch(c, *upload);
+}
+
 void put_car(call c) {
   auto upload = upload_of(c);
   if (good(c, upload))
@@ -168,6 +174,9 @@ endpoints upload_endpoints() {
        "name bucket copies mayBeDropped instance", 201, "{id:text}", begin_upload},
       {"PUT", "/uploads/{id}/files/{path*}", access::user,
        "A file as raw bytes; an empty path makes the content that one file.", "", "bytes", 201, "File", put_file},
+      {"PUT", "/uploads/{id}/batch", access::user,
+       "Small files of a folder at once: a line of JSON that lists them, then their bytes.", "", "bytes", 201, "{}",
+       put_batch},
       {"PUT", "/uploads/{id}/car", access::user,
        "A CAR with one root, which becomes the content; every block is checked.", "", "bytes", 201, "File", put_car},
       {"POST", "/uploads/{id}/references", access::admin,

@@ -7,7 +7,7 @@ import signal
 import subprocess
 import threading
 
-from harness import DEADLINE, WEIR, check, run_tests
+from harness import DEADLINE, WEIR, check, run_tests, write_tree
 from told_node import CID, CONTENT, ID, command, node_that, say
 
 
@@ -194,6 +194,23 @@ def an_interrupted_add_drops_its_upload(folder):
             check("weir add:" not in said, f"what the interruption did is no error: {said}")
 
 
+def batches_go_at_the_same_time_and_one_that_is_refused_ends_the_add(folder):
+    """Each waits for the other: one after the other there would be no end."""
+    write_tree(folder / "in", {str(i): b"x" for i in range(1001)})
+    together = threading.Barrier(2, timeout=DEADLINE)
+
+    def batch(request):
+        first = together.wait() == 0
+        request.say(*((507, {"code": "disk-full", "detail": "No room for a batch."}) if first else (201, {})))
+
+    with node_that({("PUT", "/uploads/u/batch"): batch, **uploads(ID)}) as node:
+        child = command(node, "add", folder / "in")
+        _, said = child.communicate(timeout=DEADLINE)
+    check(child.returncode != 0 and "No room for a batch" in said, f"it ended with {child.returncode}: {said}")
+    check([verb for verb, path in node.asked if path.startswith("/uploads/u")] == ["PUT", "PUT", "DELETE"],
+          f"it asked {node.asked}")
+
+
 def bucket(identity, name, owner="", ready="open"):
     return {"id": identity, "name": name, "owner": owner, "state": "init", "ready": ready, "count": 1, "size": 1,
             "threshold": 1}
@@ -326,6 +343,7 @@ def completion_goes_on_behind_the_second_word(folder):
 run_tests([an_interrupted_get_leaves_nothing, a_killed_get_leaves_the_old_file, files_of_a_folder_come_at_the_same_time,
            get_takes_permissions_and_times_from_the_list, a_secret_that_cannot_be_written_is_no_success,
            a_restart_ends_neither_wait_nor_watch, all_are_added_before_one_is_waited_for,
+           batches_go_at_the_same_time_and_one_that_is_refused_ends_the_add,
            an_interrupted_add_drops_its_upload, a_bucket_is_the_one_that_is_meant, what_is_only_pinned_is_known,
            sentences_of_events_are_whole, the_log_of_a_quick_job_is_whole, records_are_shown_with_dates, what_a_car_leaves_out_is_said,
            a_folder_for_aggregates_is_made, completion_goes_on_behind_the_second_word])

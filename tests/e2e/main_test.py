@@ -4,6 +4,7 @@ import base64
 import hashlib
 import json
 import os
+import random
 import resource
 import signal
 import socket
@@ -285,7 +286,22 @@ def a_low_limit_of_open_files_is_raised(folder):
         node.kill()
 
 
-run_tests([add_offload_and_get_back, a_stopped_node_gives_its_blocks_to_kubo, every_content_is_proved_to_lie_in_its_piece,
+def files_of_every_size_get_the_cid_that_the_tool_gives(folder):
+    """More than a batch by their number, by their bytes and by their names; files that go alone; one that is large."""
+    source = random.Random(1)
+    sizes = [i % 7 for i in range(1500)] + [200_000] * 8 + [1 << 18, (1 << 18) + 1, 1 << 20, 3_000_000, 33 << 20]
+    files = {f"{i % 5}/{i}": source.randbytes(size) for i, size in enumerate(sizes)}
+    files.update({"\x01" * 250 + "/" + "\x02" * 240 + str(i): b"%d" % i for i in range(600)})
+    write_tree(folder / "in", files)
+    with devnet_node(folder) as (_, api, _):
+        made, = weir(api, "add", folder / "in")
+        check(made["cid"] == weir(None, "cid", folder / "in")[0]["cid"], f"it is {made}")
+        kept, = api.everything("/api/v1/contents")
+        check((kept["files"], kept["size"]) == (len(files), sum(map(len, files.values()))), f"it is {kept}")
+
+
+run_tests([add_offload_and_get_back, files_of_every_size_get_the_cid_that_the_tool_gives,
+           a_stopped_node_gives_its_blocks_to_kubo, every_content_is_proved_to_lie_in_its_piece,
            the_whole_life_is_replayed, a_second_start_finds_everything, two_nodes_side_by_side,
            a_data_folder_belongs_to_one_process, a_data_folder_belongs_to_one_devnet, a_taken_port_is_named,
            wrong_words_get_the_nearest, it_stops_in_order_on_sigterm, a_node_without_a_network_stores_and_says_so,

@@ -69,6 +69,7 @@ inline constexpr access_row http_rows[] = {
     {"GET /api/v1/contents/{id}/data/{path*}", "ruo"},
     {"POST /api/v1/uploads", "suo"},
     {"PUT /api/v1/uploads/{id}/files/{path*}", "suo"},
+    {"PUT /api/v1/uploads/{id}/batch", "suo"},
     {"PUT /api/v1/uploads/{id}/car", "suo"},
     {"POST /api/v1/uploads/{id}/references", "o"},
     {"POST /api/v1/uploads/{id}/symlinks", "suo"},

@@ -1,13 +1,13 @@
 #include "node/cli/commands/add_tree.hpp"
 
 #include "node/cli/commands/add_preserved.hpp"
+#include "node/cli/commands/file_sender.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/commands/upload.hpp"
 #include "node/cli/tools/input.hpp"
 #include "node/cli/tree_walk.hpp"
 #include "node/cli/units.hpp"
 #include "node/json/writer.hpp"
-#include "storage/support/steady_file.hpp"
 
 #include <filesystem>
 #include <unistd.h>
@@ -15,22 +15,6 @@
 namespace weir::cli {
 
 namespace {
-
-error for_people(error e, const std::string& disk_path) {
-  e.value = printable(disk_path);
-  return e;
-}
-
-/// As the walk found it.
-result<steady_file> open_found(const found_file& f) {
-  auto file = steady_file::open(f.disk_path);
-  if (!file)
-    return for_people(file.error(), f.disk_path);
-  if (file->size() != f.size)
-    return fail(errc::changed, "The file changed while it was read; nothing was added. Add it again.",
-                printable(f.disk_path));
-  return file;
-}
 
 struct totals {
   std::uint64_t bytes = 0;
@@ -49,8 +33,7 @@ public:
     WEIR_CHECK(look_at(path, all));
     WEIR_CHECK(upload_.open(wish(name)));
     bar_.start("adding", all.bytes);
-    WEIR_CHECK(is_preserved(c_.given()) ? send_preserved(c_, bar_, path, upload_.path())
-                                        : walk_tree(path, [&](const found_file& f) { return send(f); }));
+    WEIR_CHECK(is_preserved(c_.given()) ? send_preserved(c_, bar_, path, upload_.path()) : send_all(path));
     WEIR_TRY(auto made, upload_.commit());
     bar_.finish(std::to_string(all.things) + (all.things == 1 ? " file" : " files"));
     return made;
@@ -114,9 +97,18 @@ private:
     return w.take();
   }
 
-  status send(const found_file& f) {
-    if (f.type == found_file::kind::file)
-      return send_file(f);
+  status send_all(const std::string& path) {
+    file_sender files{c_.node(), upload_.path(), bar_};
+    WEIR_CHECK(walk_tree(path, [&](const found_file& f) {
+      return f.type != found_file::kind::file ? send_name(f)
+             : c_.given().has("reference")    ? refer_to(f)
+                                              : files.send(f);
+    }));
+    return files.finish();
+  }
+
+  /// A link, or an empty folder.
+  status send_name(const found_file& f) {
     json::writer w;
     w.begin_object().member("path", f.path);
     if (f.type == found_file::kind::link)
@@ -156,25 +148,6 @@ private:
     if (code)
       return os_error(code.value(), "This file cannot be read", path);
     return (folder / path.filename()).string();
-  }
-
-  status send_file(const found_file& f) {
-    if (c_.given().has("reference"))
-      return refer_to(f);
-    WEIR_TRY(auto file, open_found(f));
-    auto source = [&](std::span<std::uint8_t> into) -> result<std::size_t> {
-      auto got = file.read(into);
-      if (got) {
-        done_ += *got;
-        bar_.update(done_);
-      }
-      return got;
-    };
-    auto sent = c_.node().put(upload_.path() + "/files/" + coded(f.path, true), f.size, source);
-    if (!sent)
-      return sent.error().value.empty() ? for_people(sent.error(), f.disk_path) : sent.error();
-    auto same = file.unchanged();
-    return same ? same : status{for_people(same.error(), f.disk_path)};
   }
 
   context& c_;
