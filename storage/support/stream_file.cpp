@@ -146,6 +146,7 @@ std::size_t stream_file::room(std::size_t size, std::span<std::uint8_t*> parts) 
     return 0;
   lock held{mutex_};
   in_turn_ = all_.size();
+  in_ring_ = true;
   const auto ring = in_turn_ * buffer_size, count = std::min(parts.size(), (ring - buffer_size) / size);
   work_until(held, [&] { return free_from_here() >= count * size; });
   const auto next = static_cast<std::size_t>(filling_->data - memory_.data()) + filling_->size;
@@ -154,11 +155,19 @@ std::size_t stream_file::room(std::size_t size, std::span<std::uint8_t*> parts) 
   return count;
 }
 
+/// With the lock held; null while it is in use. Until `room` needs them in a ring the first free one is taken: most
+/// are then never touched, and the others stay in the processor's cache.
+stream_file::buffer* stream_file::next_to_fill() {
+  const auto here = static_cast<std::size_t>(filling_ - all_.data());
+  const auto choice = in_ring_ ? std::span{all_}.subspan((here + 1) % in_turn_, 1) : std::span{all_}.first(in_turn_);
+  const auto free = std::ranges::find(choice, 0, &buffer::users);
+  return free == choice.end() ? nullptr : &*free;
+}
+
 status stream_file::await_free() {
   lock held{mutex_};
-  auto* next = after_filling();
-  work_until(held, [next] { return next->users == 0; });
-  filling_ = next;
+  work_until(held, [this] { return next_to_fill() != nullptr; });
+  filling_ = next_to_fill();
   filling_->size = 0;
   return failed_;
 }

@@ -58,7 +58,7 @@ private:
   void hand_over();
   status await_free();
   status await_all();
-  buffer* after_filling() { return &all_[(static_cast<std::size_t>(filling_ - all_.data()) + 1) % in_turn_]; }
+  buffer* next_to_fill();
   void write_all_buffers();
   void write(const buffer& b, bool go_on);
   void sync_meanwhile(lock& held);
@@ -74,7 +74,8 @@ private:
   on_buffer each_;
   page_buffer memory_; ///< of all buffers, one behind the other
   std::vector<buffer> all_;
-  std::size_t in_turn_; ///< of them: the others are never touched before `room` is asked for
+  std::size_t in_turn_;  ///< of them: the others are never touched before `room` is asked for
+  bool in_ring_ = false; ///< since then
   buffer* filling_ = nullptr;
   std::uint64_t size_ = 0, handed_over_ = 0;
 
