@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <ostream>
 #include <unistd.h>
+#include <utility>
 
 namespace weir::cli {
 
@@ -48,11 +49,18 @@ void progress::start(std::string label, std::uint64_t total) {
     to_ << '\n';
   label_ = printable(label); // names of files, too
   total_ = total;
+  measure_ = nullptr;
   began_ = now_();
   drawn_ = began_;
   open_ = false;
   if (terminal_)
     draw(line(0, {}));
+}
+
+void progress::start_unmeasured(std::string label, std::function<std::uint64_t()> measure) {
+  start(std::move(label), terminal_ ? measure() : 0);
+  if (!terminal_)
+    measure_ = std::move(measure);
 }
 
 std::string progress::line(std::uint64_t done, const std::string& detail) const {
@@ -81,7 +89,10 @@ void progress::draw(const std::string& text) {
 
 void progress::update(std::uint64_t done, const std::string& detail) {
   auto since = now_() - drawn_;
-  if (terminal_ ? since >= redraw_every : since >= say_every)
+  const bool due = terminal_ ? since >= redraw_every : since >= say_every;
+  if (measure_)
+    total_ = due ? std::exchange(measure_, nullptr)() : done;
+  if (due)
     draw(line(done, detail));
 }
 

@@ -19,6 +19,9 @@ public:
 
   /// A new thing begins; the one before keeps its last line.
   void start(std::string label, std::uint64_t total);
+  /// The same where it is work to learn the total: `measure` is called when a line first needs it, which without a
+  /// terminal is after some seconds, or never.
+  void start_unmeasured(std::string label, std::function<std::uint64_t()> measure);
   void update(std::uint64_t done, const std::string& detail = {});
   /// At once, for what may stay true for long.
   void show(const std::string& detail);
@@ -34,6 +37,7 @@ private:
   std::function<clock::time_point()> now_;
   std::string label_;
   std::uint64_t total_ = 0;
+  std::function<std::uint64_t()> measure_; ///< until it is called the total is what is done
   clock::time_point began_;
   clock::time_point drawn_;
   bool open_ = false;

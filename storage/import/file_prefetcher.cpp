@@ -9,7 +9,9 @@ namespace {
 /// They wait for inodes only: the bytes of all files ahead are on their way at once.
 constexpr unsigned prefetch_threads = 4;
 /// Names behind the last miss. When all goes well there are no misses: then one shows that it is still needed.
-constexpr std::uint64_t names_after_miss = 8 * file_prefetcher::most_names;
+constexpr std::uint64_t least_reach = 16, most_reach = 8 * file_prefetcher::most_names;
+/// A miss so soon behind what was fetched is no stray one.
+constexpr std::uint64_t close_behind = 8;
 
 } // namespace
 
@@ -23,13 +25,11 @@ file_prefetcher::~file_prefetcher() {
     t.join();
 }
 
-/// The import never waits here for who lists a folder: it says it again soon.
 void file_prefetcher::missed(const source_walk& here) {
-  lock held{mutex_, std::try_to_lock};
-  if (!held)
-    return;
+  std::lock_guard held{mutex_};
   told_ = reached_ = here.position();
-  until_ = reached_ + names_after_miss;
+  reach_ = until_ > 0 && reached_ <= until_ + close_behind ? std::min(4 * reach_, most_reach) : least_reach;
+  until_ = reached_ + reach_;
   if (!walk_ || walk_->position() < reached_)
     walk_ = here;
   while (threads_.size() < prefetch_threads)
@@ -38,6 +38,7 @@ void file_prefetcher::missed(const source_walk& here) {
     changed_.notify_all();
 }
 
+/// The import does not wait here for who lists a folder: it says it again soon.
 void file_prefetcher::reached(std::uint64_t position) {
   if (told_ >= until_) // which only this thread changes
     return;

@@ -37,7 +37,8 @@ private:
   std::optional<found> next_file();
   void work();
 
-  std::uint64_t told_ = 0; ///< of the import's thread: the last position that the others know
+  std::uint64_t reach_ = 0; ///< of the import's thread: names that the last miss asked for
+  std::uint64_t told_ = 0;  ///< of the import's thread: the last position that the others know
 
   std::mutex mutex_; ///< of what follows
   std::condition_variable changed_;

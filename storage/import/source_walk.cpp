@@ -21,13 +21,61 @@ source_walk::kind kind_of(int folder, const dirent& entry) {
   return type == DT_REG ? kind::file : type == DT_DIR ? kind::folder : kind::other;
 }
 
+bool is_entry(std::string_view name) {
+  return name != "." && name != "..";
+}
+
+using open_folder = std::unique_ptr<DIR, int (*)(DIR*)>;
+
+/// Gets what is no folder: by the descriptor of its folder and its name, and whether it or a folder above is hidden.
+using listed_visitor = std::function<void(int folder, const char* name, bool hidden)>;
+
+/// In any order and without paths, which is quicker than a `source_walk`; passes over what cannot be listed.
+void each_listed(int above, const char* name, std::size_t depth_left, bool hidden, const listed_visitor& visit) {
+  file_descriptor fd{::openat(above, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)};
+  const open_folder list{::fdopendir(fd.get()), ::closedir};
+  if (!list)
+    return;
+  const int here = fd.release();
+  while (const auto* entry = ::readdir(list.get())) {
+    if (!is_entry(entry->d_name))
+      continue;
+    const bool is_hidden = hidden || entry->d_name[0] == '.';
+    if (kind_of(here, *entry) != source_walk::kind::folder)
+      visit(here, entry->d_name, is_hidden);
+    else if (depth_left > 0)
+      each_listed(here, entry->d_name, depth_left - 1, is_hidden, visit);
+  }
+}
+
 } // namespace
+
+std::uint64_t measure_tree(const std::filesystem::path& source, const tree_import_options& options) {
+  std::uint64_t all = 0;
+  const auto add = [&](int folder, const char* name, bool hidden) {
+    struct stat info;
+    if ((options.hidden || !hidden) && ::fstatat(folder, name, &info, AT_SYMLINK_NOFOLLOW) == 0
+        && S_ISREG(info.st_mode))
+      all += static_cast<std::uint64_t>(info.st_size);
+  };
+  add(AT_FDCWD, source.c_str(), false);
+  each_listed(AT_FDCWD, source.c_str(), options.limits.depth, false, add);
+  return all;
+}
+
+std::uint64_t count_left_out(const std::filesystem::path& source, const tree_import_options& options) {
+  std::uint64_t count = 0;
+  if (!options.hidden)
+    each_listed(AT_FDCWD, source.c_str(), options.limits.depth, false,
+                [&](int, const char*, bool hidden) { count += hidden ? 1 : 0; });
+  return count;
+}
 
 source_walk::source_walk(std::string source, const tree_import_options& options)
     : options_{&options}, path_{std::move(source)}, source_size_{path_.size()} {}
 
 result<bool> source_walk::enter() {
-  const std::unique_ptr<DIR, int (*)(DIR*)> list{::opendir(path_.c_str()), ::closedir};
+  const open_folder list{::opendir(path_.c_str()), ::closedir};
   struct stat info;
   if (!list || ::fstat(::dirfd(list.get()), &info) < 0)
     return os_error(errno, "a folder could not be listed", path_);
@@ -35,7 +83,7 @@ result<bool> source_walk::enter() {
     return false;
   listing names;
   for (errno = 0; const auto* entry = ::readdir(list.get()); errno = 0)
-    if (const std::string_view name{entry->d_name}; name != "." && name != ".." && (options_->hidden || name[0] != '.'))
+    if (const std::string_view name{entry->d_name}; is_entry(name) && (options_->hidden || name[0] != '.'))
       names.emplace_back(name, kind_of(::dirfd(list.get()), *entry));
   if (errno != 0)
     return os_error(errno, "a folder could not be listed", path_);

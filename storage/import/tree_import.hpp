@@ -55,6 +55,12 @@ struct tree_import_options {
 result<unixfs::imported> import_tree(const std::filesystem::path& source, block_sink& sink,
                                      const tree_import_options& options = {});
 
+/// Bytes that an import would read, for a progress: each file is looked at, which costs a tenth of importing a small
+/// one. What cannot be looked at does not count, and is the import's to tell.
+std::uint64_t measure_tree(const std::filesystem::path& source, const tree_import_options& options);
+/// Files and links that it would leave out because they, or their folders, are hidden. Only folders are read.
+std::uint64_t count_left_out(const std::filesystem::path& source, const tree_import_options& options);
+
 /// One file out of a pipe or a socket, as it comes.
 result<unixfs::imported> import_stream(int fd, block_sink& sink, const tree_import_options& options = {});
 

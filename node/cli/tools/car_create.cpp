@@ -54,7 +54,7 @@ status into_file(context& c, tree_import_options options, progress& bar) {
   WEIR_TRY(auto folder, waiting_folder(out));
   WEIR_TRY(auto blocks, spilled_blocks::create(folder));
   options.memory = blocks.get();
-  bar.start("reading", c.argument(0) == "-" ? 0 : bytes_below(c, c.argument(0), options));
+  bar.start_unmeasured("reading", [&] { return c.argument(0) == "-" ? 0 : measure_tree(c.argument(0), options); });
   options.go_on = [&](const import_progress& p) {
     bar.update(p.bytes);
     return status{};
@@ -92,7 +92,7 @@ status into_pieces(context& c, tree_import_options import, progress& bar) {
     bar.update(p.bytes);
     return status{};
   };
-  bar.start("packing", bytes_below(c, c.argument(0), options.import));
+  bar.start_unmeasured("packing", [&] { return measure_tree(c.argument(0), options.import); });
   WEIR_TRY(auto made, import_to_pieces(c.argument(0), folder, options));
   bar.finish();
   if (made.resumed > 0)
@@ -113,6 +113,7 @@ int create(context& c) {
     return c.fail(fail(errc::usage, "Say where it goes: -o FILE.car, or -o DIR for pieces."));
   std::error_code hidden; // whoever may not look gets to know it when the file is made
   const bool pieces = g.has("piece-size") || out.back() == '/' || fs::is_directory(out, hidden);
+  say_left_out(c, c.argument(0), *options);
   progress bar{c.err(), error_is_terminal() && !c.json()};
   auto done = pieces ? into_pieces(c, std::move(*options), bar) : into_file(c, std::move(*options), bar);
   return done ? 0 : c.fail(done.error());

@@ -19,8 +19,7 @@ int cid_of_paths(context& c) {
     return c.fail(options.error());
   for (const auto& path : c.given().arguments) {
     no_blocks nowhere;
-    if (path != "-" && !options->hidden)
-      bytes_below(c, path, *options); // for what it says
+    say_left_out(c, path, *options);
     auto made = path == "-" ? import_stream(STDIN_FILENO, nowhere, *options) : import_tree(path, nowhere, *options);
     if (!made)
       return c.fail(made.error());

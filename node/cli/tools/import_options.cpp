@@ -1,6 +1,5 @@
 #include "node/cli/tools/import_options.hpp"
 
-#include "node/cli/tree_walk.hpp"
 #include "node/cli/units.hpp"
 #include "storage/hash/digest.hpp"
 
@@ -64,10 +63,6 @@ status take_inline(const parsed& given, unixfs::profile& how) {
   return take_number(given, "inline-limit", how.inline_limit);
 }
 
-bool is_hidden(const std::string& path) {
-  return path.starts_with('.') || path.find("/.") != path.npos;
-}
-
 } // namespace
 
 std::vector<option> import_option_table() {
@@ -122,19 +117,10 @@ result<tree_import_options> import_options_of(const parsed& given) {
   return out;
 }
 
-std::uint64_t bytes_below(context& c, const std::string& path, const tree_import_options& options) {
-  std::uint64_t all = 0, left_out = 0;
-  (void)walk_tree(path, [&](const found_file& f) -> status {
-    if (options.hidden || !is_hidden(f.path))
-      all += f.size;
-    else
-      ++left_out;
-    return {};
-  });
-  if (left_out > 0)
+void say_left_out(context& c, const std::string& path, const tree_import_options& options) {
+  if (const auto left_out = path == "-" ? 0 : count_left_out(path, options); left_out > 0)
     c.note(std::to_string(left_out) + (left_out == 1 ? " hidden file is" : " hidden files are")
            + " left out; --hidden takes them in.");
-  return all;
 }
 
 } // namespace weir::cli

@@ -160,6 +160,25 @@ TEST(progress, plain_lines_where_there_is_no_terminal) {
   EXPECT_EQ(to.str().find('\r'), std::string::npos);
 }
 
+TEST(progress, a_total_is_measured_once_and_only_for_a_line_that_needs_it) {
+  std::ostringstream to;
+  auto now = progress::clock::time_point{};
+  progress p{to, false, [&] { return now; }};
+  int measured = 0;
+  const auto measure = [&]() -> std::uint64_t { return ++measured * (100 << 20); };
+  p.start_unmeasured("short", measure);
+  p.update(50 << 20);
+  p.finish();
+  EXPECT_NE(to.str().find("50.0 MiB of 50.0 MiB\n"), std::string::npos) << to.str();
+  p.start_unmeasured("long", measure);
+  for (std::uint64_t done : {25 << 20, 50 << 20}) {
+    now += std::chrono::seconds{5};
+    p.update(done);
+  }
+  EXPECT_NE(to.str().find("50.0 MiB of 100 MiB  5.0 MiB/s  0:10 left\n"), std::string::npos) << to.str();
+  EXPECT_EQ(measured, 1);
+}
+
 TEST(table, columns_as_wide_as_their_cells) {
   table t{{"A", "B"}};
   t.row({"x…y", "1"});

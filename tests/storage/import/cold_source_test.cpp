@@ -18,7 +18,7 @@ struct watched_source : test::cold_file_system {
   std::mutex mutex;
   std::condition_variable changed;
   std::set<std::string> fetched, read;
-  std::size_t first_read_waits_for = 0; ///< fetched files
+  std::size_t tenth_read_waits_for = 0; ///< fetched files
   std::size_t fetched_by_then = 0;
 
   static bool is_source(std::string_view path) { return path.ends_with(".source"); }
@@ -32,8 +32,8 @@ struct watched_source : test::cold_file_system {
   }
   ssize_t pread(int fd, void* data, std::size_t size, std::uint64_t offset) override {
     const auto path = std::filesystem::read_symlink("/proc/self/fd/" + std::to_string(fd)).string();
-    if (std::unique_lock held{mutex}; is_source(path) && read.insert(path).second && read.size() == 1) {
-      changed.wait_for(held, std::chrono::minutes{1}, [this] { return fetched.size() >= first_read_waits_for; });
+    if (std::unique_lock held{mutex}; is_source(path) && read.insert(path).second && read.size() == 10) {
+      changed.wait_for(held, std::chrono::minutes{1}, [this] { return fetched.size() >= tenth_read_waits_for; });
       fetched_by_then = fetched.size();
     }
     return cold_file_system::pread(fd, data, size, offset);
@@ -67,13 +67,13 @@ TEST_F(cold_source, a_large_file_is_read_once_and_gives_the_same_piece) {
   }
 }
 
-TEST_F(cold_source, files_of_other_folders_are_fetched_while_the_first_is_waited_for_but_not_all) {
+TEST_F(cold_source, files_of_other_folders_are_fetched_while_one_is_waited_for_but_not_all) {
   put_files(2 * file_prefetcher::most_names, 10);
   const auto warm = *import_tree(folder / "in", blocks);
-  disk.first_read_waits_for = file_prefetcher::most_names * 9 / 10; // the other names are folders
+  disk.tenth_read_waits_for = file_prefetcher::most_names * 9 / 10; // the other names are folders
   file_system_scope use{disk};
   EXPECT_EQ(import_tree(folder / "in", blocks)->id, warm.id);
-  EXPECT_GE(disk.fetched_by_then, disk.first_read_waits_for);
+  EXPECT_GE(disk.fetched_by_then, disk.tenth_read_waits_for);
   EXPECT_LE(disk.fetched_by_then, file_prefetcher::most_names);
 }
 
@@ -83,6 +83,15 @@ TEST_F(cold_source, nothing_is_fetched_of_a_source_that_is_in_memory) {
   file_system_scope use{disk};
   ASSERT_TRUE(import_tree(folder / "in", blocks));
   EXPECT_TRUE(disk.fetched.empty());
+}
+
+TEST_F(cold_source, one_file_that_is_not_in_memory_has_few_others_fetched) {
+  put_files(200, 10);
+  test::put_file(folder / "in/0/0.source", test::noise(11, 1));
+  disk.cached = 10;
+  file_system_scope use{disk};
+  ASSERT_TRUE(import_tree(folder / "in", blocks));
+  EXPECT_LE(disk.fetched.size(), 16u);
 }
 
 TEST_F(cold_source, small_files_in_finished_pieces_are_not_read_again) {

@@ -90,6 +90,22 @@ TEST(import_tree, folders_symlinks_hidden_files) {
   EXPECT_NE(import_tree(folder / "in", blocks, o)->id, done->id);
 }
 
+TEST(measure_tree, counts_what_is_read_and_what_is_left_out_whatever_else_is_there) {
+  test::temp_dir folder;
+  put_file(folder / "in/a/b", "12345");
+  put_file(folder / "in/c", "12");
+  put_file(folder / "in/.keys/z", "123");
+  fs::create_symlink("c", folder / "in/link");
+  ::mkfifo((folder / "in/.keys/agent").c_str(), 0600);
+  EXPECT_EQ(count_left_out(folder / "in", {}), 2u);
+  EXPECT_EQ(count_left_out(folder / "in", {.hidden = true}), 0u);
+  EXPECT_EQ(measure_tree(folder / "in", {}), 7u);
+  EXPECT_EQ(measure_tree(folder / "in", {.hidden = true}), 10u);
+  EXPECT_EQ(measure_tree(folder / "in/c", {}), 2u);
+  EXPECT_EQ(measure_tree(folder / "in/link", {}), 0u);
+  EXPECT_EQ(measure_tree(folder / "none", {}), 0u);
+}
+
 TEST(import_tree, an_empty_file_in_a_folder_has_its_mode_and_time) {
   test::temp_dir folder;
   put_file(folder / "in/empty", "");
