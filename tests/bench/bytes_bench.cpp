@@ -21,16 +21,22 @@ using test::noise;
 
 WEIR_BENCH(bytes_hashing, "leaves one by one and sixteen together, and commP, against OpenSSL") {
   auto data = noise(16 << 20, 1);
-  double alone = 0, together = 0, tree = 0;
-  for (int round = 0; round < 5; ++round) {
-    alone += cpu_of([&] {
+  // A neighbour on the same core takes a quarter from code that fills the SHA unit and nothing from one stream, for
+  // seconds at a time. So the best of many short turns counts, and the middle one is said beside it.
+  double alone = 1e9, together = 1e9, tree = 1e9;
+  std::vector<double> turns(300);
+  for (auto& ratio : turns) {
+    const auto stream = cpu_of([&] {
       for (std::size_t at = 0; at < data.size(); at += 1 << 20)
         (void)sha2_256(bytes_view{data}.subspan(at, 1 << 20));
     });
-    together += cpu_of([&] { hash_together(data, 1 << 20); });
-    tree += cpu_of([&] { (void)commp_of(data); });
+    const auto ours = cpu_of([&] { (void)commp_of(data); });
+    together = std::min(together, cpu_of([&] { hash_together(data, 1 << 20); }));
+    alone = std::min(alone, stream);
+    tree = std::min(tree, ours);
+    ratio = stream / ours;
   }
-  const double gigabytes = 5.0 * static_cast<double>(data.size()) / 1e9;
+  const double gigabytes = static_cast<double>(data.size()) / 1e9;
   const auto& kernel = commp::best_kernel();
   report.add("kernel " + std::string{kernel.name} + ", leaves together", gigabytes / together, "GB/s");
   report.at_least("leaves together / one by one", alone / together, "x",
@@ -38,6 +44,7 @@ WEIR_BENCH(bytes_hashing, "leaves one by one and sixteen together, and commP, ag
   // Both kernels that want AVX-512 have it in their name.
   const bool wide = kernel.name.find("512") != kernel.name.npos;
   report.at_least("commP / one stream of SHA-256", alone / tree, "x", wide ? 0.60 : 0.48);
+  report.add("that in the middle of the turns", bench::median(turns), "x");
 }
 
 WEIR_BENCH(bytes_kernels, "commP by every kernel of this processor, against one stream of OpenSSL's SHA-256") {

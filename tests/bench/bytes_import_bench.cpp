@@ -35,35 +35,53 @@ status write_alone(const fs::path& path, bytes_view data) {
   return file->finish();
 }
 
+void stages(bytes_view data) {
+  bench::hash_together(data, 1 << 20);
+  (void)commp_of(data);
+}
+
+/// Processor time of the stages alone by that of the pass. They take turns every 64 MiB, so that both meet the same
+/// neighbours: from one second to the next these make a difference of a quarter.
+double share_of_stages(const test::temp_dir& folder, bytes_view data) {
+  constexpr std::size_t turn = 64 << 20;
+  double alone = 0;
+  std::size_t done = 0;
+  const auto catch_up = [&](const import_progress& p) {
+    for (; done + turn <= p.bytes; done += turn)
+      alone += cpu_of([&] { stages(data.subspan(done, turn)); }, CLOCK_THREAD_CPUTIME_ID);
+    return status{};
+  };
+  const auto both = cpu_of([&] { pack(folder, 1, {.go_on = catch_up}); });
+  fs::remove_all(folder / "out");
+  return alone / (both - alone);
+}
+
 WEIR_BENCH(bytes_import, "a file into CAR and commP in one pass, against its stages alone") {
   constexpr std::size_t size = 1 << 30;
   test::temp_dir folder;
   auto data = test::noise(size, 1);
   bench::write(folder / "in", data);
   ::sync(); // else the disk writes it beside the first rounds
-  // The best of the rounds: others only add to them. `stages` and `pass` are processor time; the rest is by the clock
-  // and compared among itself only, because who shares the cores makes all of it longer.
-  double pass = 1e9, stages = 1e9, alone = 1e9, wall = 1e9, two = 1e9, halves = 1e9, bare = 1e9, beside = 1e9;
+  // By the clock, the best of the rounds: others only add to them.
+  double alone = 1e9, wall = 1e9, two = 1e9, halves = 1e9, bare = 1e9, beside = 1e9;
+  std::vector<double> shares;
   bool written = true;
-  const auto hash = [](bytes_view part) {
-    bench::hash_together(part, 1 << 20);
-    (void)commp_of(part);
-  };
   const auto hash_halves = [&] {
-    std::jthread other{[&] { hash(bytes_view{data}.first(size / 2)); }};
-    hash(bytes_view{data}.subspan(size / 2));
+    std::jthread other{[&] { stages(bytes_view{data}.first(size / 2)); }};
+    stages(bytes_view{data}.subspan(size / 2));
   };
   for (int round = 0; round < 8; ++round) {
     auto start = bench::now();
-    stages = std::min(stages, cpu_of([&] { hash(data); }));
+    stages(data);
     alone = std::min(alone, bench::now() - start);
     start = bench::now();
     hash_halves();
     halves = std::min(halves, bench::now() - start);
     start = bench::now();
-    pass = std::min(pass, cpu_of([&] { pack(folder, 1); }));
+    pack(folder, 1);
     wall = std::min(wall, bench::now() - start);
     fs::remove_all(folder / "out"); // a GiB of it to free is not the import's work
+    shares.push_back(share_of_stages(folder, data));
     start = bench::now();
     pack(folder, 2);
     two = std::min(two, bench::now() - start);
@@ -81,8 +99,7 @@ WEIR_BENCH(bytes_import, "a file into CAR and commP in one pass, against its sta
     fs::remove(folder / "out.car");
   }
   report.add("one pass", size / 1e6 / wall, "MB/s");
-  report.add("one pass, of processor time", size / 1e6 / pass, "MB/s");
-  report.at_least("stages alone (hash and commP) / one pass", stages / pass, "x", 0.85);
+  report.at_least("stages alone (hash and commP) / one pass", bench::median(shares), "x", 0.85);
   report.add("with two workers", size / 1e6 / two, "MB/s");
   report.add("stages alone in two threads / in one", alone / halves, "x");
   report.add("writing as much, and nothing else", written ? size / 1e6 / bare : 0, "MB/s");

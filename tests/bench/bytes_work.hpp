@@ -5,21 +5,23 @@
 #include "tests/bench/bench.hpp"
 #include "tests/support/noise.hpp"
 
+#include <algorithm>
 #include <ctime>
 
 namespace weir::bench {
 
-/// Of all threads of the process, seconds.
-inline double cpu_now() {
-  timespec t{};
-  ::clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &t);
-  return static_cast<double>(t.tv_sec) + static_cast<double>(t.tv_nsec) * 1e-9;
+/// Processor seconds, of all threads unless told.
+inline double cpu_of(const std::function<void()>& work, clockid_t whose = CLOCK_PROCESS_CPUTIME_ID) {
+  timespec before{}, after{};
+  ::clock_gettime(whose, &before);
+  work();
+  ::clock_gettime(whose, &after);
+  return static_cast<double>(after.tv_sec - before.tv_sec) + static_cast<double>(after.tv_nsec - before.tv_nsec) * 1e-9;
 }
 
-inline double cpu_of(const std::function<void()>& work) {
-  auto before = cpu_now();
-  work();
-  return cpu_now() - before;
+inline double median(std::vector<double> values) {
+  std::ranges::sort(values);
+  return values[values.size() / 2];
 }
 
 inline void write(const std::filesystem::path& path, bytes_view data) {

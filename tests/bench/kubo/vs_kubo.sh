@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # The command line against Kubo and go-fil-commp-hashhash, in turns within one
 # run, best of the rounds: a large file to CAR and piece CID by the clock, commP
-# alone by processor time, and a folder of small files by both.
-# Usage: vs_kubo.sh BUILD_FOLDER [MIB] [ROUNDS]. Exit status 1 when a goal is
-# missed, 77 without a Go that can build them. KUBO and STREAM_COMMP name
-# binaries that exist.
+# alone by processor time, and folders of small files by both.
+# Usage: vs_kubo.sh BUILD_FOLDER [MIB] [ROUNDS] [FOLDERS of 1,000 files]. Exit status
+# 1 when a goal is missed, 77 without a Go that can build them. KUBO and
+# STREAM_COMMP name binaries that exist.
 set -euo pipefail
 build=$(readlink -f "${1:?a build folder}")
-size=${2:-1024} rounds=${3:-2} small_files=20000
+size=${2:-1024} rounds=${3:-2} folders=${4:-100}
 here=$(dirname "$(readlink -f "$0")") peers=$(dirname "$build")/interop
 weir=$build/weir kubo=${KUBO:-$peers/ipfs} commp=${STREAM_COMMP:-$peers/stream-commp}
 
@@ -51,6 +51,7 @@ expect_same() { # WHAT A B
 }
 word() { awk -v n="$2" '{ print $n }' "$dir/$1"; } # NAME N
 
+warm() { find "$1" -type f -exec cat {} + >/dev/null; } # both find it in memory
 begin_anew() {
   rm -rf "$IPFS_PATH" "$dir/pieces" "$dir/kubo.car"
   "$kubo" init --profile unixfs-v1-2025 >/dev/null
@@ -70,8 +71,9 @@ for ((i = 0; i < rounds; ++i)); do
   timed large-ours "$weir" car create "$dir/file" -o "$dir/pieces/"
   # The one pass puts leaves before what links to them, the export after it: two CARs of one DAG.
   piece=$(word large-ours 3)
-  cat "$piece" >/dev/null # both find it in memory
+  warm "$piece"
   timed commp-theirs "$commp" <"$piece"
+  warm "$piece"
   timed commp-ours "$weir" commp "$piece"
 done
 expect_same roots "$(word large-ours 1)" "$(word large-theirs 1)"
@@ -80,15 +82,19 @@ expect_same "piece CIDs" "$(word commp-ours 1)" "$(word commp-theirs 1)"
 compare "$size MiB to CAR and piece CID against Kubo's add and export and the Go commP" large-ours large-theirs wall 5
 compare "commP of that CAR against go-fil-commp-hashhash" commp-ours commp-theirs processor 4.5
 
-mkdir "$dir/small"
-head -c $((small_files * 4096)) /dev/urandom | split -b 4096 -a 5 -d - "$dir/small/"
+for ((i = 0; i < folders; ++i)); do
+  mkdir -p "$dir/small/$i"
+  head -c $((1000 * 4096)) /dev/urandom | split -b 4096 -a 3 -d - "$dir/small/$i/"
+done
 for ((i = 0; i < rounds; ++i)); do
   begin_anew
+  warm "$dir/small"
   timed small-theirs "$kubo" add --offline -Q -r "$dir/small"
+  warm "$dir/small"
   timed small-ours "$weir" car create "$dir/small" -o "$dir/pieces/"
 done
 expect_same roots "$(word small-ours 1)" "$(word small-theirs 1)"
 for clock in wall processor; do
-  compare "$small_files files of 4 KiB into a piece against ipfs add" small-ours small-theirs $clock 15
+  compare "$((folders * 1000)) files of 4 KiB into a piece against ipfs add" small-ours small-theirs $clock 15
 done
 exit $missed
