@@ -5,6 +5,8 @@
 #include "storage/pieces/place_proof.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
+#include <algorithm>
+
 using namespace weir;
 
 namespace {
@@ -71,7 +73,11 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   piece_node root{};
   auto size_of_segment = std::uint64_t{1} << in.small(64);
   auto proof = proof_of(in);
-  fuzz::require(!verify_places(proof, root, size_of_segment));
+  // Empty blocks lie in every segment: their proof is its root and nothing else.
+  const bool vacuous =
+      proof.shown.empty() && proof.nodes == std::vector{root}
+      && std::ranges::all_of(proof.blocks, [](auto& b) { return b.length == 0 && *cid_of({}, {}) == b.id; });
+  fuzz::require(vacuous || !verify_places(proof, root, size_of_segment));
   fuzz::require(!verify_places(proof, zero_root(128), size_of_segment | 1));
   if (size >= 8 && size <= 100'000)
     check_tampering(data, size);
