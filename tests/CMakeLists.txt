@@ -50,11 +50,13 @@ if(TARGET weir_actors)
 endif()
 # Whole processes: the main job by the command line, the buckets' rules, a quick selection of kills.
 if(TARGET weir)
-  foreach(name main_test cli_test flow_test faults_test faults_storage_test reference_test ffs_test ffs_jobs_test ffs_layers_test
-      ffs_index_test ffs_lasting_test ffs_more_test ffs_schedulers_test ffs_import_test ffs_webhooks_test ffs_timeouts_test
-      offline_test wallet_test crowd_test)
+  file(GLOB e2e_tests CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}/e2e" e2e/*_test.py)
+  list(TRANSFORM e2e_tests REPLACE "\\.py$" "")
+  list(REMOVE_ITEM e2e_tests kill_test ffs_kill_test years_test) # `./dev test long` runs these in full
+  foreach(name ${e2e_tests})
     add_test(NAME e2e_${name} COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/e2e/${name}.py")
-    set_tests_properties(e2e_${name} PROPERTIES LABELS quick TIMEOUT 600 ENVIRONMENT "WEIR_BINARY=$<TARGET_FILE:weir>")
+    set_tests_properties(e2e_${name} PROPERTIES LABELS quick TIMEOUT 600 SKIP_RETURN_CODE 77
+      ENVIRONMENT "WEIR_BINARY=$<TARGET_FILE:weir>")
   endforeach()
   add_test(NAME e2e_kill_test COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/e2e/kill_test.py" --quick)
   add_test(NAME e2e_ffs_kill_test COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/e2e/ffs_kill_test.py" --quick)
