@@ -33,6 +33,7 @@ struct open_file {
   upload_id upload;
   std::string path;
   bool car = false; ///< the bytes are a CAR whose one root becomes the content; the path is empty then
+  weir::cid root{}; ///< with `car`: the root that the caller chose; empty lets the blocks determine it
 };
 struct file_ticket {
   std::uint32_t file = 0;
@@ -70,6 +71,8 @@ struct add_folder { ///< an empty folder
 struct imported_file {
   weir::cid cid;
   std::uint64_t size = 0;
+  std::uint64_t unreachable = 0;    ///< of a CAR: blocks that its root does not reach, which are not kept
+  std::vector<std::string> notes{}; ///< of a CAR: warnings for the sender, such as a header with the wrong root
 };
 /// A file that stays where it is, on the node's machine: its bytes are read
 /// once, part by part, and later whenever they are asked for
@@ -102,6 +105,7 @@ struct directory_entry {
   enum class kind : std::uint8_t { file, directory, symlink } type = kind::file;
   std::uint64_t size = 0;
   weir::cid cid;
+  bool unixfs = true; ///< false for any other IPLD node, which reads as a file of its own block
 };
 /// What was found at the path.
 struct read_ticket {
