@@ -28,10 +28,15 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 WEIR = pathlib.Path(os.environ.get("WEIR_BINARY", ROOT / "build/release/weir"))
 DEADLINE = float(os.environ.get("WEIR_E2E_DEADLINE", "120"))
 CRASHED = 137
+SKIPPED = 77  # exit status that CTest reports as skipped
 
 
 class Failure(Exception):
     """What a test found wrong."""
+
+
+class Skipped(Exception):
+    """The test cannot run on this machine; the message says why."""
 
 
 def check(condition, message):
@@ -44,6 +49,9 @@ def scratch(keep_on_failure=True):
     folder = pathlib.Path(tempfile.mkdtemp(prefix="weir-e2e-"))
     try:
         yield folder
+    except Skipped:
+        shutil.rmtree(folder, ignore_errors=True)
+        raise
     except BaseException:
         if not keep_on_failure:
             shutil.rmtree(folder, ignore_errors=True)
@@ -330,7 +338,7 @@ def same_trees(a, b):
 def run_tests(tests):
     """Runs functions named on the command line, or all; prints a line each."""
     wanted = sys.argv[1:]
-    passed = failed = 0
+    passed = failed = skipped = 0
     for test in tests:
         if wanted and test.__name__ not in wanted:
             continue
@@ -340,8 +348,11 @@ def run_tests(tests):
                 test(folder)
             passed += 1
             print(f"ok   {test.__name__} ({time.monotonic() - begin:.1f} s)", flush=True)
+        except Skipped as reason:
+            skipped += 1
+            print(f"SKIP {test.__name__}: {reason}", flush=True)
         except (Failure, OSError, subprocess.SubprocessError, KeyError, IndexError) as problem:
             failed += 1
             print(f"FAIL {test.__name__}: {type(problem).__name__}: {problem}", flush=True)
-    print(f"{passed} passed, {failed} failed")
-    sys.exit(1 if failed else 0)
+    print(f"{passed} passed, {failed} failed" + (f", {skipped} skipped" if skipped else ""))
+    sys.exit(1 if failed or not passed + skipped else SKIPPED if skipped else 0)
