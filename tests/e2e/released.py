@@ -1,0 +1,170 @@
+#!/usr/bin/env python3
+"""Records what a released binary offers and writes, for released_test.py.
+
+usage: WEIR_BINARY=PATH released.py NAME
+
+Writes tests/data/released/NAME/: surface.json (commands, flags, routes and their schemas), node.tar.gz (a data
+folder) and node.json (what is in that folder, and what the release answered about it). A recording is never edited.
+The keys and tokens in it belong to its own devnet only.
+"""
+import json
+import os
+import random
+import re
+import sys
+import tarfile
+
+from faults import event, run_weir
+from ffs_tenant import BOTH, HOT, Tenant
+from harness import ROOT, check, devnet_node, scratch, test_tree, weir
+
+RELEASES = ROOT / "tests/data/released"
+PASSPHRASE = "the passphrase of a test fixture"
+# Nothing may expire, however old the recording is when it is opened.
+NODE_OPTIONS = ("--private-webhooks", "--journal", "0d", "--keep-jobs-for", "0d")
+UNVERSIONED_ROUTES = ("/", "/health", "/ready", "/metrics")
+
+
+def open_node(folder):
+    return devnet_node(folder, *NODE_OPTIONS, WEIR_WALLET_PASSPHRASE=PASSPHRASE)
+
+
+def files_of(name):
+    """The files of each content of the data folder, generated from its name."""
+    if name == "large":  # a loose block; compressible, to keep the archive small
+        return {"large.bin": bytes(range(251)) * 1200}
+    return test_tree(name, files=3, size=300)
+
+
+def tenant_bytes(name):
+    return random.Random(name).randbytes(2000)
+
+
+def flags_of(command):
+    """The flags in a command's help, or None if there is no such command."""
+    done = run_weir(*command.split(), "--help")
+    if done.returncode != 0 or f"weir {command}" not in done.stdout:
+        return None
+    return sorted(set(re.findall(r"(?<![\w-])(?:--[a-z][\w-]*|-[a-zA-Z](?= is short))", done.stdout)))
+
+
+def metric_names(api):
+    return sorted(re.findall(r"^# TYPE (\S+)", api.request("GET", "/metrics", raw=True).decode(), re.M))
+
+
+def record_surface(api):
+    commands = sorted(re.findall(r"^ +'([a-z -]+) '\*\)", run_weir("completion", "bash").stdout, re.M))
+    document = api.get("/api/v1/openapi.json")
+    routes = {f"{verb.upper()} {path}": {k: v for k, v in operation.items() if k not in ("summary", "security")}
+              for path, operations in document["paths"].items() for verb, operation in operations.items()}
+    for operation in routes.values():
+        del operation["responses"]["default"]
+    return {"commands": {command: flags_of(command) for command in commands}, "routes": routes,
+            "schemas": document["components"]["schemas"], "metrics": {"names": metric_names(api)}}
+
+
+def fill(api, watch):
+    """Creates one of everything that a data folder holds."""
+    weir(api, "bucket", "create", "pair", "--count", "2")
+    weir(api, "bucket", "create", "single", "--count", "1")
+    weir(api, "bucket", "create", "open", "--count", "3")
+    places = {"first": "pair", "second": "pair", "offloaded": "single", "large": "open"}
+    contents = {name: api.upload(name, files_of(name), bucket=bucket) for name, bucket in places.items()}
+    for name in ("first", "second", "offloaded"):
+        watch.wait_for(event("content.active", contents[name]["id"]))
+    weir(api, "offload", contents["offloaded"]["id"])
+    watch.wait_for(event("piece.offloaded"))
+    api.post("/api/v1/pins", {"cid": contents["first"]["cid"], "name": "pinned"})
+    tenant = Tenant(api, "tenant")
+    cids = {name: tenant.stage(tenant_bytes(name), name) for name in ("hot", "both")}
+    tenant.done(tenant.push(cids["hot"], HOT))
+    job = tenant.done(tenant.push(cids["both"], {**BOTH, "hot": {"enabled": True, "allowUnfreeze": True}}))["id"]
+    # Created last and for ends of jobs only: it calls nothing until the test has given it a receiver.
+    hook = tenant.call("POST", f"{tenant.base}/webhooks", {"url": "http://webhook.invalid/", "events": ["job.done"]})
+    wallet = next(w["addr"] for w in api.get("/api/v1/wallets")["items"] if w["isDefault"])
+    return {"contents": {name: {"id": c["id"], "cid": c["cid"]} for name, c in contents.items()},
+            "tenant": tenant.made, "cids": cids, "job": job, "webhook": hook, "wallet": wallet,
+            "token": api.post("/api/v1/tokens", {"name": "reader", "owner": "reader"})["token"],
+            "key": api.post(f"/api/v1/wallets/{wallet}/export", {"yes": True}),
+            "seed": api.post("/api/v1/wallets/seed/show", {"yes": True})}
+
+
+def queries(api, known):
+    """Read-only requests and commands about the data folder."""
+    first, instance = known["contents"]["first"], known["tenant"]["id"]
+    deal = api.get(f"/api/v1/contents/{first['id']}")["deals"][0]
+    piece, both = api.get("/api/v1/pieces")["items"][0]["cid"], known["cids"]["both"]
+    routes = ["node", "summary", "flow", "store", "buckets", "contents", "deals", "pieces", "pins", "providers",
+              "tokens", "wallets", "wallets/seed", "devnet", "devnet/providers", "events?from=0&limit=12",
+              f"wallets/{known['wallet']}", f"deals/{deal['uuid']}", f"providers/{deal['provider']}", f"pieces/{piece}"]
+    routes += [f"contents/{first['id']}{part}" for part in ("", "/explain", "/files", "/proof", "/dag")]
+    routes += [f"ffs/{part}" for part in ("config", "deals", "instances", "pinned", "schedulers", "usage")]
+    routes += [f"ffs/instances/{instance}{part}" for part in (
+        "", "/cids", f"/cids/{both}", f"/cids/{both}/log", "/config", "/jobs", "/tokens", "/wallets", "/webhooks")]
+    commands = ["version", "ls", "bucket ls", "bucket show pair", "deal ls", "piece ls", "pin ls", "provider ls",
+                "token ls", "wallet ls", "wallet balance", "store stat", "store check", "ffs ls", "ffs usage",
+                f"status {first['id']}", f"explain {first['id']}", f"dag stat {first['cid']}",
+                f"deal show {deal['uuid']}", f"piece show {piece}"]
+    commands += [f"ffs {words} --instance {instance}" for words in (
+        "show", "cids", "jobs", "deals", "wallet ls", "webhook ls", f"cid {both}", f"job {known['job']}")]
+    return [f"/api/v1/{route}" for route in routes] + commands
+
+
+def answer_to(api, query):
+    return api.get(query) if query.startswith("/") else weir(api, *query.split())
+
+
+def fields_of(value, path=""):
+    """The path and JSON type of every field that is not null, as in `.items[].id:str`."""
+    if isinstance(value, dict):
+        return {field for key, member in value.items() for field in fields_of(member, f"{path}.{key}")} | {f"{path}:object"}
+    if isinstance(value, list):
+        return {field for item in value for field in fields_of(item, f"{path}[]")} | {f"{path}:array"}
+    return set() if value is None else {f"{path}:{'number' if type(value) in (int, float) else type(value).__name__}"}
+
+
+def stored_records(api):
+    """The members of the stored records that no passing of time changes."""
+    members = {"contents": "id cid name size owner bucket copies", "buckets": "id name", "pins": "cid name",
+               "pieces": "cid paddedSize", "deals": "uuid id piece provider state start end",
+               "wallets": "addr name isDefault", "tokens": "name owner", "ffs/instances": "id name"}
+    return {table: sorted(" ".join(str(item[name]) for name in names.split()) for item in api.everything(f"/api/v1/{table}"))
+            for table, names in members.items()}
+
+
+def write_json(path, sections):
+    """One line for each entry of a section."""
+    def section(entries):
+        return ",\n".join(f"{json.dumps(key)}: {json.dumps(value, separators=(',', ':'))}" for key, value in entries.items())
+    path.write_text("{\n" + ",\n".join(f'"{name}": {{\n{section(entries)}\n}}' for name, entries in sections.items()) + "\n}\n")
+
+
+def archive(data, path):
+    def portable(member):
+        member.uid = member.gid = 0
+        member.uname = member.gname = ""
+        return None if os.path.basename(member.name) in ("reserve", "addresses.json", "LOG", "LOG.old") else member
+    with tarfile.open(path, "w:gz") as tar:
+        tar.add(data, "node", filter=portable)
+
+
+def record(target):
+    target.mkdir(parents=True)
+    with scratch() as folder:
+        with open_node(folder) as (_, api, watch):
+            known = fill(api, watch)
+            write_json(target / "surface.json", record_surface(api))
+        # The last run is killed, so that the newest content is only in the journal.
+        with open_node(folder) as (node, api, watch):
+            last = api.upload("last", files_of("last"), bucket="open")
+            watch.wait_for(event("content.assigned", last["id"]))
+            known["contents"]["last"] = {"id": last["id"], "cid": last["cid"]}
+            fields = {query: sorted(fields_of(answer_to(api, query))) for query in queries(api, known)}
+            write_json(target / "node.json", {"known": known, "records": stored_records(api), "fields": fields})
+            node.kill()
+        archive(folder / "node", target / "node.tar.gz")
+
+
+if __name__ == "__main__":
+    check(len(sys.argv) == 2, __doc__)
+    record(RELEASES / sys.argv[1])
