@@ -26,6 +26,10 @@ public:
   void at_least(std::string name, double value, std::string unit, double limit) {
     figures_.push_back({name, value, unit, limit, {}});
   }
+  /// A goal that holds on some machines only. Elsewhere the figure is reported without one.
+  void at_least_if(bool applies, std::string name, double value, std::string unit, double limit) {
+    figures_.push_back({std::move(name), value, std::move(unit), applies ? std::optional{limit} : std::nullopt, {}});
+  }
   void at_most(std::string name, double value, std::string unit, double limit) {
     figures_.push_back({name, value, unit, {}, limit});
   }

@@ -39,8 +39,7 @@ WEIR_BENCH(bytes_hashing, "leaves one by one and sixteen together, and commP, ag
   const double gigabytes = static_cast<double>(data.size()) / 1e9;
   const auto& kernel = commp::best_kernel();
   report.add("kernel " + std::string{kernel.name} + ", leaves together", gigabytes / together, "GB/s");
-  report.at_least("leaves together / one by one", alone / together, "x",
-                  kernel.worthwhile_lanes > commp::lanes ? 0 : 1);
+  report.at_least_if(kernel.worthwhile_lanes <= commp::lanes, "leaves together / one by one", alone / together, "x", 1);
   // Both kernels that want AVX-512 have it in their name.
   const bool wide = kernel.name.find("512") != kernel.name.npos;
   report.at_least("commP / one stream of SHA-256", alone / tree, "x", wide ? 0.60 : 0.48);

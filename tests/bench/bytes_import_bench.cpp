@@ -106,8 +106,8 @@ WEIR_BENCH(bytes_import, "a file into CAR and commP in one pass, against its sta
   report.add("that, and the stages in two threads beside it", written ? size / 1e6 / beside : 0, "MB/s");
   constexpr double goal = 1.7 * 0.85;
   const bool disk_allows = bare < alone / goal;
-  report.at_least("two workers / stages alone in one thread", alone / two, "x", disk_allows ? goal : 0);
-  report.at_least("two workers / writing alone", bare / two, "x", disk_allows ? 0 : 0.85);
+  report.at_least_if(disk_allows, "two workers / stages alone in one thread", alone / two, "x", goal);
+  report.at_least_if(!disk_allows, "two workers / writing alone", bare / two, "x", 0.85);
 }
 
 WEIR_BENCH(bytes_small_files, "files of 4 KiB that are in memory into a piece") {

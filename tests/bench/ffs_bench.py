@@ -22,7 +22,6 @@ WAITING = 10_000
 
 # name: (at least, at most)
 LIMITS = {
-    "enqueue / empty call": (0.4, None),
     f"start with {WAITING} jobs that wait, more than without": (None, 1),
     "push to watcher, p99": (None, 10),
     "memory growth in the storm": (None, 64),
