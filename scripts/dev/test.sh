@@ -13,5 +13,14 @@ dev_test_quick() {
   # The dashboard's tests want a browser; any Chromium that is there will do.
   command -v chromium chromium-browser google-chrome >/dev/null || install_missing chromium fonts-dejavu-core
   dev_build
-  ctest --test-dir build/release --output-on-failure -j2 "$@"
+  local status=0
+  ctest --test-dir build/release --output-on-failure -j2 "$@" || status=$?
+  report_skipped build/release/Testing/Temporary/LastTest.log
+  return $status
+}
+
+# CTest knows only whole programs. This names the single cases that a program skipped, with their reasons.
+report_skipped() {
+  awk '/: Skipped$/ { place = $1; getline; print "skipped: " place " " $0 }
+       sub(/^(SKIP|skipped:) /, "") { print "skipped: " $0 }' "$1"
 }

@@ -1,16 +1,18 @@
-# `./dev test interop`: against programs that nobody here wrote.
+# `./dev test interop`: against programs that nobody here wrote. Exit status 77: none failed, but some were skipped.
 
 dev_test_interop() {
   dev_build weir weir_client adapters_test
-  local failed=0 status test
+  local failed=() skipped=() status test
   for test in kubo_test flatfs_test peers_test provider_test remote_test clients_test hot_test; do
     status=0
     python3 "tests/interop/$test.py" || status=$?
     if [ $status -eq 77 ]; then
-      echo "interop: $test did not run"
+      skipped+=("$test")
     elif [ $status -ne 0 ]; then
-      failed=1
+      failed+=("$test")
     fi
   done
-  return $failed
+  echo "interop: failed: ${failed[*]:-none}; skipped in whole or in part: ${skipped[*]:-none}"
+  [ ${#failed[@]} -eq 0 ] || return 1
+  [ ${#skipped[@]} -eq 0 ] || return 77
 }

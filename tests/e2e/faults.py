@@ -5,7 +5,7 @@ import os
 import subprocess
 import urllib.error
 
-from harness import DEADLINE, WEIR, check, devnet_node, test_tree, weir
+from harness import DEADLINE, WEIR, Skipped, check, devnet_node, test_tree, weir
 
 
 def event(kind, subject=None):
@@ -54,14 +54,12 @@ def nothing_is_sent_twice(api):
 
 @contextlib.contextmanager
 def small_disk(folder, megabytes):
-    """A file system of its own; None where this user may not mount one."""
+    """A file system of its own; the test is skipped where this user may not mount one."""
     place = folder / "disk"
     place.mkdir()
     done = subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={megabytes}m", "weir-test", place], capture_output=True)
     if done.returncode != 0:
-        print("     skipped: no small file system can be mounted here")
-        yield None
-        return
+        raise Skipped("no small file system can be mounted here")
     try:
         yield place
     finally:

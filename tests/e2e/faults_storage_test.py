@@ -104,8 +104,6 @@ def fill(disk, leaving):
 
 def a_full_disk_refuses_and_goes_on(folder):
     with small_disk(folder, 48) as disk:
-        if disk is None:
-            return
         with devnet_node(disk) as (node, api, watch):
             kept = bucket_and_upload(api)
             watch.wait_for(event("content.active", kept))
@@ -131,8 +129,6 @@ def a_full_disk_refuses_and_goes_on(folder):
 
 def a_disk_that_is_full_while_packing_packs_later(folder):
     with small_disk(folder, 320) as disk:
-        if disk is None:
-            return
         with devnet_node(disk) as (node, api, watch):
             weir(api, "bucket", "create", "one")
             content = api.upload("tree", {"a.bin": os.urandom(10_000_000)}, bucket="one")["id"]
@@ -150,8 +146,6 @@ def a_disk_that_is_full_while_packing_packs_later(folder):
 def a_disk_that_is_full_in_the_middle_of_a_commit(folder):
     """Not one byte is left: a commit that was refused is not there, one that was taken stays."""
     with small_disk(folder, 48) as disk:
-        if disk is None:
-            return
         taken, problem = set(), None
         with devnet_node(disk) as (node, api, watch):
             kept = bucket_and_upload(api)

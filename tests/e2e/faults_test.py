@@ -5,8 +5,8 @@ import socket
 
 from faults import (answer, bucket_and_upload, event, nothing_is_sent_twice, peak_memory, refused, run_weir,
                     six_with_six)
-from harness import (DEADLINE, Api, Process, Watch, check, devnet_node, run_tests, same_trees, test_tree, weir,
-                     write_tree)
+from harness import (DEADLINE, Api, Process, Skipped, Watch, check, devnet_node, run_tests, same_trees, test_tree,
+                     weir, write_tree)
 
 
 # ---- what the caller gives
@@ -37,9 +37,8 @@ def an_unreadable_file_is_named(folder):
     with devnet_node(folder) as (_, api, _w):
         try:
             done = run_weir("add", secret.parent, "--api", api.base, **options)
-        except PermissionError:
-            print("     skipped: nobody but root can run the program here")
-            return
+        except PermissionError as denied:
+            raise Skipped("only root can run the program here") from denied
         check(done.returncode == 1 and "secret.bin" in done.stderr, f"{done}")
         check(api.get("/api/v1/contents")["items"] == [], "something was added all the same")
 

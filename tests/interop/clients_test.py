@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """The C++ and the Node program of docs/remote-clients.md, as they stand there,
 against a node on its devnet: store a file, watch its job until it is done.
-The one in Node goes by capnp-es, which nobody here wrote; it is left out, with a
-word, where that cannot be had.
+The one in Node goes by capnp-es, which nobody here wrote; it is skipped
+where that cannot be installed.
 """
 import pathlib
 import shutil
@@ -11,7 +11,7 @@ import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
 from document import lines_of
-from harness import ROOT, check, run_tests
+from harness import ROOT, Skipped, check, run_tests
 from programs import resumes, stored_and_done
 
 BUILD = ROOT / "build/release"
@@ -34,16 +34,14 @@ def the_documents_cpp_stores_and_watches_the_job(folder):
 
 
 def javascript(folder, program, source):
-    """The words of a program beside the schema's code and the document's transport; None where it cannot be had."""
+    """The words of a program beside the schema's code and the document's transport."""
     if not shutil.which("npm"):
-        print("left out: there is no Node here")
-        return None
+        raise Skipped("there is no Node here")
     PLACE.mkdir(parents=True, exist_ok=True)
     if not (PLACE / "node_modules/capnp-es").exists():
         got = run(["npm", "install", "--prefix", PLACE, "--no-audit", "--no-fund", *PACKAGES])
         if got.returncode != 0:
-            print(f"left out: {PACKAGES[0]} cannot be had: {got.stderr.strip()[-200:]}")
-            return None
+            raise Skipped(f"{PACKAGES[0]} cannot be installed: {got.stderr.strip()[-200:]}")
     schema = (ROOT / "messages/rpc/weir.capnp").read_text()
     schema = schema.replace("-> stream;", "-> ();").replace("\n  segment @", "\n  place @")
     (folder / "weir.capnp").write_text(schema)
@@ -58,14 +56,12 @@ def javascript(folder, program, source):
 
 def the_documents_javascript_stores_and_watches_the_job(folder):
     words = javascript(folder, "store.mjs", lines_of("javascript"))
-    if words:
-        stored_and_done(folder, lambda socket, token, file: [*words, socket, token, file])
+    stored_and_done(folder, lambda socket, token, file: [*words, socket, token, file])
 
 
 def a_javascript_watch_goes_on_after_a_restart(folder):
     words = javascript(folder, "resume.mjs", (ROOT / "tests/interop/clients/resume.mjs").read_text())
-    if words:
-        resumes(folder, lambda socket, token: [*words, socket, token])
+    resumes(folder, lambda socket, token: [*words, socket, token])
 
 
 run_tests([the_documents_cpp_stores_and_watches_the_job, the_documents_javascript_stores_and_watches_the_job,
