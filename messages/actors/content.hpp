@@ -148,6 +148,7 @@ struct change_content {
 struct offload_content {
   owner_id owner;
   content_id id;
+  bool force = false; ///< skips the retrieval check
 };
 struct remove_content {
   owner_id owner;
