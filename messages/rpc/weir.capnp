@@ -268,8 +268,9 @@ interface Storing {
   # "" and 0: as they are.
   removeContent @2 (id :Text) -> (content :Content);
   # Its deals are not renewed.
-  offloadContent @3 (id :Text) -> (content :Content);
+  offloadContent @3 (id :Text, force :Bool) -> (content :Content);
   # Drops the local copy of what has all its promised deals active; precondition otherwise.
+  # Two operators (or the only one) must pass a retrieval check first, unless `force` is set.
   restoreContent @4 (id :Text) -> (content :Content);
   # Brings the local copy back from a provider.
   createBucket @5 (name :Text, threshold :UInt64, maxCount :UInt64, every :Int64) -> (bucket :Bucket);
@@ -292,6 +293,8 @@ struct UploadWish {
   bucket @1 :Text;         # name of a bucket of one's own; "": the global one
   copies @2 :UInt32;       # 1 to 64; 0: the default, 6
   mayBeDropped @3 :Bool;   # the bytes may go if it cannot be placed for three months
+  providers @4 :List(Text); # only these may store it; empty: any provider
+  excludeProviders @5 :List(Text);
 }
 
 interface Upload {
@@ -934,6 +937,11 @@ struct Content {
   mayBeDropped @17 :Bool;
   life @18 :List(Moment);
   unverified @19 :Bool; # imported by a deal's label; nobody has read what its pieces hold
+  lost @20 :Bool; # neither this node nor a provider has all of it
+  atRisk @21 :Bool; # active, but too few copies are independent and retrievable
+  providers @22 :List(Text); # only these may store it; empty: any provider
+  excludeProviders @23 :List(Text);
+  allowPadding @24 :Bool;
 }
 
 enum BucketState {
@@ -968,6 +976,9 @@ struct Bucket {
   completeAt @14 :Int64;
   pieces @15 :List(Text);
   problem @16 :Problem;
+  providers @17 :List(Text); # only these may store it; empty: any provider
+  excludeProviders @18 :List(Text);
+  allowPadding @19 :Bool;
 }
 
 enum PieceState {
@@ -992,6 +1003,9 @@ struct Piece {
   created @11 :Int64;
   problem @12 :Problem;
   failingSince @13 :Int64;
+  providers @14 :List(Text); # only these may store it; empty: any provider
+  excludeProviders @15 :List(Text);
+  awaitsApproval @16 :Bool; # mostly padding: no deals until the operator approves it
 }
 
 struct Placement {
@@ -1043,6 +1057,14 @@ struct Deal {
   replaces @21 :Text;
   attempts @22 :UInt32;
   life @23 :List(Moment);
+  checkedAt @24 :Int64 = -1; # epoch of the last retrieval check
+  checkProblem @25 :Problem; # why that check failed
+  faultySince @26 :Int64 = -1;
+  sameOperatorAs @27 :Text;
+  alert @28 :Problem;
+  writtenOff @29 :Bool; # not counted as a copy
+  bytesServed @30 :UInt64;
+  fateUnknown @31 :Bool; # it may have been published; it is not replaced
 }
 
 struct Provider {
@@ -1069,6 +1091,8 @@ struct Provider {
   sectorsLive @20 :UInt64;
   sectorsActive @21 :UInt64;
   sectorsFaulty @22 :UInt64; # not proven at this time
+  owner @23 :Text;
+  worker @24 :Text;
 }
 
 # Of all providers that answered when they were last asked.

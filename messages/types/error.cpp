@@ -58,6 +58,9 @@ constexpr std::array catalogue{
     error_info{price_too_high, "price-too-high", 409, 1, failed, false, "The ask is over the price limit."},
     error_info{signature, "signature", 400, 1, failed, false, "The signature does not verify."},
     error_info{internal, "internal", 500, 1, failed, false, "This is a bug in Weir; please report it."},
+    error_info{needs_approval, "needs-approval", 409, 1, failed, false,
+               "The piece is mostly padding and needs approval."},
+    error_info{over_budget, "over-budget", 402, 1, failed, true, "The deals would exceed the node's budget."},
 };
 static_assert(catalogue.size() == static_cast<std::size_t>(errc_count), "a code without an entry");
 

@@ -57,6 +57,8 @@ enum class errc : std::uint8_t {
   price_too_high,     ///< the ask is over the price limit
   signature,          ///< a signature does not verify
   internal,           ///< a bug in Weir
+  needs_approval,     ///< a piece is mostly padding and waits for the operator
+  over_budget,        ///< the deals would exceed the node's budget
   errc_count          ///< not a code
 };
 

@@ -86,6 +86,13 @@ constexpr std::array kinds{
     event_info{retrieval_changed, "retrieval.changed", "An unfreeze began or ended."},
     event_info{webhook_changed, "webhook.changed", "A webhook was made, removed or its state changed."},
     event_info{job_stuck, "job.stuck", "A job that runs has made no progress for a day."},
+    event_info{piece_approved, "piece.approved", "The operator approved the padding of a piece."},
+    event_info{content_lost, "content.lost", "Neither this node nor a provider has a copy of a content."},
+    event_info{deal_checked, "deal.checked", "The result of the checks of a deal changed."},
+    event_info{deal_unhealthy, "deal.unhealthy",
+               "A copy stays unretrievable or faulty, or shares its operator with another."},
+    event_info{deal_unresolved, "deal.unresolved", "It is unknown whether a deal was published; it is not replaced."},
+    event_info{message_replaced, "message.replaced", "A stuck chain message was signed again with a higher fee."},
 };
 
 } // namespace listed
@@ -98,7 +105,7 @@ constexpr bool kinds_in_order() {
   return true;
 }
 static_assert(kinds_in_order(), "the kinds follow the order of the enumeration");
-static_assert(kinds.back().kind == event_kind::job_stuck, "a kind without an entry");
+static_assert(kinds.back().kind == event_kind::message_replaced, "a kind without an entry");
 
 } // namespace
 

@@ -88,6 +88,12 @@ enum class event_kind : std::uint16_t {
   retrieval_changed,
   webhook_changed,
   job_stuck,
+  piece_approved,
+  content_lost,
+  deal_checked,
+  deal_unhealthy,
+  deal_unresolved,
+  message_replaced,
 };
 
 struct event_info {

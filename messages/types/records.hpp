@@ -50,8 +50,16 @@ struct moment {
   }
 };
 
+/// Limits the providers that may store something.
+struct provider_filter {
+  std::vector<address> only;     ///< empty: any provider
+  std::vector<address> excluded; ///< takes precedence over `only`
+
+  friend auto operator<=>(const provider_filter&, const provider_filter&) = default;
+};
+
 struct content {
-  static constexpr std::uint32_t version = 3;
+  static constexpr std::uint32_t version = 4;
   content_id id;
   owner_id owner;
   std::string name;           ///< what its owner called it; UTF-8
@@ -74,6 +82,10 @@ struct content {
   content_use use = content_use::promise;
   deal_terms terms;
   bool unverified = false; ///< imported: what its pieces hold is known by the label of a deal alone, nobody has read it
+  bool lost = false;       ///< neither this node nor a provider has all of it
+  bool at_risk = false;    ///< active, but too few of its copies are independent and retrievable
+  provider_filter providers;  ///< from its upload, combined with its bucket's once it is assigned
+  bool allow_padding = false; ///< its piece needs no approval, however much of it is padding
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -99,11 +111,16 @@ struct content {
     v("use", s.use, 2);
     v("terms", s.terms, 2);
     v("unverified", s.unverified, 3);
+    v("lost", s.lost, 4);
+    v("atRisk", s.at_risk, 4);
+    v("providers", s.providers.only, 4);
+    v("excludeProviders", s.providers.excluded, 4);
+    v("allowPadding", s.allow_padding, 4);
   }
 };
 
 struct bucket {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 2;
   bucket_id id;
   owner_id owner;   ///< of a dedicated bucket; empty for the global one
   std::string name; ///< of a dedicated bucket, kept by its successors; empty is global
@@ -121,6 +138,8 @@ struct bucket {
   epoch complete_at = no_epoch;
   std::vector<weir::cid> pieces; ///< what it was packed into, once complete
   weir::problem problem;
+  provider_filter providers;  ///< applies to its contents; kept by its successors
+  bool allow_padding = false; ///< its pieces need no approval, however much of them is padding
 
   bool global() const { return name.empty(); }
   template <class Self, class V>
@@ -142,12 +161,15 @@ struct bucket {
     v("completeAt", s.complete_at);
     v("pieces", s.pieces);
     v("problem", s.problem);
+    v("providers", s.providers.only, 2);
+    v("excludeProviders", s.providers.excluded, 2);
+    v("allowPadding", s.allow_padding, 2);
   }
 };
 
 /// A piece: an FRC-0058 aggregate of CARs, filled with zeros to its padded size.
 struct piece {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 2;
   weir::cid cid;                  ///< piece CID v1
   std::uint64_t padded_size = 0;  ///< power of two, bytes
   std::uint64_t payload_size = 0; ///< bytes before the filling, without the index
@@ -163,6 +185,8 @@ struct piece {
   unix_ms created;
   weir::problem problem;
   epoch failing_since = no_epoch;
+  provider_filter providers;    ///< shared by all of its contents
+  bool awaits_approval = false; ///< mostly padding: it gets no deals until the operator approves it
 
   /// What a provider downloads: exactly the unpadded bytes.
   std::uint64_t unpadded_size() const { return padded_size / 128 * 127; }
@@ -182,6 +206,9 @@ struct piece {
     v("created", s.created);
     v("problem", s.problem);
     v("failingSince", s.failing_since);
+    v("providers", s.providers.only, 2);
+    v("excludeProviders", s.providers.excluded, 2);
+    v("awaitsApproval", s.awaits_approval, 2);
   }
 };
 
@@ -213,7 +240,7 @@ struct placement {
 /// One storage deal. Everything that the signed proposal holds is here, so
 /// that the same bytes are signed again after a crash.
 struct deal {
-  static constexpr std::uint32_t version = 2;
+  static constexpr std::uint32_t version = 3;
   deal_uuid uuid;
   weir::cid piece;
   std::uint64_t padded_size = 0;
@@ -243,6 +270,20 @@ struct deal {
   std::string round;         ///< of these terms, when it was made
   bool keep_unsealed = true; ///< the provider was asked to keep an unsealed copy
   bool imported = false;     ///< made by somebody else and taken over by its id
+
+  bool replaceable = false;             ///< made by a version that checks copies; older deals only raise alerts
+  epoch checked_at = no_epoch;          ///< of the last retrieval check
+  weir::problem check_problem;          ///< why the last retrieval check failed
+  epoch check_failing_since = no_epoch; ///< first of the current series of failed checks
+  epoch_delta check_failed_for = 0;     ///< the part of that series in which other providers answered
+  epoch faulty_since = no_epoch;        ///< when its sector was first seen faulty
+  address same_operator_as;             ///< provider of another copy that has the same operator
+  weir::problem alert;                  ///< a lasting defect of this copy, and what is done about it
+  bool written_off = false;             ///< active on chain, but not counted as a copy: it is replaced
+  epoch written_off_at = no_epoch;      ///< last write-off for failed checks or a fault; kept after a recovery
+  std::uint64_t bytes_served = 0;       ///< to its transfer token, repeated ranges included
+  bool transfer_stalled = false;        ///< failed because its download stood still
+  bool fate_unknown = false; ///< past its start, but part of the chain history that may have published it was not read
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -275,12 +316,25 @@ struct deal {
     v("round", s.round, 2);
     v("keepUnsealed", s.keep_unsealed, 2);
     v("imported", s.imported, 2);
+    v("replaceable", s.replaceable, 3);
+    v("checkedAt", s.checked_at, 3);
+    v("checkProblem", s.check_problem, 3);
+    v("checkFailingSince", s.check_failing_since, 3);
+    v("checkFailedFor", s.check_failed_for, 3);
+    v("faultySince", s.faulty_since, 3);
+    v("sameOperatorAs", s.same_operator_as, 3);
+    v("alert", s.alert, 3);
+    v("writtenOff", s.written_off, 3);
+    v("writtenOffAt", s.written_off_at, 3);
+    v("bytesServed", s.bytes_served, 3);
+    v("transferStalled", s.transfer_stalled, 3);
+    v("fateUnknown", s.fate_unknown, 3);
   }
 };
 
 /// What we know of a storage provider: its chain entry, its ask, our own results.
 struct provider {
-  static constexpr std::uint32_t version = 3;
+  static constexpr std::uint32_t version = 4;
   address id;
   std::vector<std::string> multiaddrs;
   std::string peer_id;
@@ -304,6 +358,11 @@ struct provider {
   std::uint64_t sectors_live = 0;
   std::uint64_t sectors_active = 0;
   std::uint64_t sectors_faulty = 0; ///< not proven at this time
+
+  epoch checks_failing_since = no_epoch; ///< it has passed no retrieval check since, while other providers did
+  epoch check_failed_at = no_epoch;      ///< the last of those failures
+  address owner;                         ///< of the miner actor; empty until the chain was asked
+  address worker;
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -330,6 +389,10 @@ struct provider {
     v("sectorsLive", s.sectors_live, 3);
     v("sectorsActive", s.sectors_active, 3);
     v("sectorsFaulty", s.sectors_faulty, 3);
+    v("checksFailingSince", s.checks_failing_since, 4);
+    v("checkFailedAt", s.check_failed_at, 4);
+    v("owner", s.owner, 4);
+    v("worker", s.worker, 4);
   }
 };
 

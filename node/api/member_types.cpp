@@ -23,7 +23,9 @@ constexpr std::array typed_members{
     typed_member{"yes", kind::boolean},          typed_member{"events", kind::array},
     typed_member{"importDeals", kind::array},    typed_member{"cold", kind::object},
     typed_member{"config", kind::object},        typed_member{"hot", kind::object},
-    typed_member{"limits", kind::object},
+    typed_member{"limits", kind::object},        typed_member{"force", kind::boolean},
+    typed_member{"providers", kind::array},      typed_member{"excludeProviders", kind::array},
+    typed_member{"allowPadding", kind::boolean},
 };
 
 std::string_view words_of(kind type) {

@@ -44,6 +44,7 @@ std::vector<named_shape> of_node() {
       {"Sum", "{count:int bytes:int}"},
       {"Summary",
        "{contents:Sum safe:Sum onTheirWay:Sum none:Sum "
+       "health:{replicated:Sum underReplicated:Sum inProgress:Sum lost:Sum unprotected:Sum} "
        "attention:[{kind:text subject:text name:text owner:text count:int pieces:int problem:Problem action:text}] "
        "needs:int unrepaired:int byState:{*:Sum} buckets:{open:int ready:int complete:int} deals:{*:int} "
        "revision:int}"},
@@ -83,7 +84,10 @@ std::vector<named_shape> of_deals() {
       {"PlacedContent", record<placement>("name:text size:int")},
       {"Deal", record<deal>()},
       {"DealBrief", "{uuid:text provider:text id:int state:" + json::names_of<deal_state>()
-                        + " piece:text start:int end:int replaces:text problem:Problem}"},
+                        + " piece:text start:int end:int replaces:text problem:Problem "
+                          "check:unchecked/passed/failed checkedAt:int checkProblem:Problem faultySince:int "
+                          "sameOperatorAs:text writtenOff:bool alert:Problem keepUnsealed:bool bytesServed:int "
+                          "fateUnknown:bool}"},
       {"Selection", record<selection>()},
       {"Rejection", record<rejection>()},
       {"Provider", record<provider>()},
