@@ -22,7 +22,14 @@ status into_role(node_role& role, text t) {
   return fail(errc::invalid_argument, "The role is api, core or both.", t);
 }
 
-constexpr std::array<setting, 31> all_settings{{
+status into_max_fee(token_amount& fee, text t) {
+  WEIR_CHECK(into_gift(fee, t));
+  if (fee.zero())
+    return fail(errc::invalid_argument, "The fee limit must be above zero, as in 0.07FIL.", t);
+  return {};
+}
+
+constexpr auto all_settings = std::to_array<setting>({
     {"data", "DIR", "folder of everything the node has", "",
      [](node_options& o, text t) { return into_path(o.data, t); }},
     {"api", "HOST:PORT", "dashboard and API; port 0 takes a free one", "127.0.0.1:3004",
@@ -58,9 +65,8 @@ constexpr std::array<setting, 31> all_settings{{
     {"tls-in-front", "", "a reverse proxy ends TLS before --api and --gateway: every request there needs a token",
      "off", [](node_options& o, text t) { return into_switch(o.tls_in_front, t); }},
     {"log-level", "LEVEL", "trace, debug, info, warn, error or off", "info",
-     [](node_options& o, text t) {
-       return into_choice(o.log_level, t, {"trace", "debug", "info", "warn", "error", "off"});
-     }},
+     [](node_options& o,
+        text t) { return into_choice(o.log_level, t, {"trace", "debug", "info", "warn", "error", "off"}); }},
     {"bucket-size", "BYTES", "threshold of buckets that name none", "16GiB",
      [](node_options& o, text t) { return into(o.bucket_size, cli::parse_size(t)); }},
     {"small-block", "BYTES", "blocks up to this share packs; 0: each is a file, as Kubo has them", "64KiB",
@@ -71,6 +77,10 @@ constexpr std::array<setting, 31> all_settings{{
      [](node_options& o, text t) { return into_piece_size(o.max_piece, t); }},
     {"max-price", "AMOUNT", "price limit for each GiB and epoch, as in 0.0000000005FIL", "0.00000005FIL",
      [](node_options& o, text t) { return into(o.max_price, token_amount::parse_fil(t)); }},
+    {"max-fee", "AMOUNT", "most that one chain message may spend on gas, also when a stuck one is replaced", "0.07FIL",
+     [](node_options& o, text t) { return into_max_fee(o.max_fee, t); }},
+    {"chain-rate", "NUMBER", "most calls per minute to --chain; 0: no limit until the endpoint answers 429", "0",
+     [](node_options& o, text t) { return into(o.chain_rate, cli::parse_number(t)); }},
     {"devnet-seed", "NUMBER", "seed of the devnet's randomness, for a new data folder", "1",
      [](node_options& o, text t) { return into(o.devnet_seed, cli::parse_number(t)); }},
     {"devnet-profile", "small|real", "limits of the devnet's providers: for small data, or the real ones", "small",
@@ -96,7 +106,7 @@ constexpr std::array<setting, 31> all_settings{{
      [](node_options& o, text t) { return into_switch(o.private_providers, t); }},
     {"journal", "DURATION", "how long every revision can be looked at; 0d: for ever", "for ever",
      [](node_options& o, text t) { return into(o.journal_epochs, cli::parse_duration(t)); }},
-}};
+});
 
 } // namespace
 
@@ -158,6 +168,8 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
       {"reference-root", o.reference_root},
       {"max-piece", size(o.max_piece, piece_options{}.max_piece)},
       {"max-price", (o.max_price.zero() ? selection_limits{}.max_price : o.max_price).fil()},
+      {"max-fee", o.max_fee.fil()},
+      {"chain-rate", std::to_string(o.chain_rate)},
       {"devnet-seed", std::to_string(o.devnet_seed)},
       {"devnet-profile", o.devnet_profile},
       {"journal", std::to_string(o.journal_epochs) + "epochs"}});
