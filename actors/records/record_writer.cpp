@@ -1,5 +1,6 @@
 #include "actors/records/record_writer.hpp"
 
+#include "messages/support/latency.hpp"
 #include "messages/support/log.hpp"
 
 namespace weir {
@@ -8,7 +9,10 @@ void record_writer_state::write(const group_slot_ptr& from, const write_listener
   auto group = from->take();
   if (!group)
     return;
-  self->send(asker, std::make_shared<const group_write>(group_write{store->journal_group(*group)}));
+  const auto start = latency_histogram::clock::now();
+  auto written = store->journal_group(*group);
+  journal_latency().observe_since(start);
+  self->send(asker, std::make_shared<const group_write>(group_write{std::move(written)}));
   store->apply_journaled();
   last_ = std::move(group);
   self->send(record_writer_impl{self}, from, asker);

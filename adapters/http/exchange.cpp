@@ -2,6 +2,8 @@
 
 #include "adapters/http/connection.hpp"
 
+#include <utility>
+
 namespace weir::http {
 
 exchange::exchange(connection& where, http::request what) : connection_{&where}, request_{std::move(what)} {}
@@ -36,13 +38,21 @@ void exchange::resume() {
     connection_->pause_body(false);
 }
 
+bool exchange::start_response() {
+  if (connection_ == nullptr || begun_)
+    return false;
+  if (auto notify = std::exchange(on_head_, nullptr))
+    notify();
+  return true;
+}
+
 void exchange::respond(response answer) {
-  if (connection_ != nullptr && !begun_)
+  if (start_response())
     connection_->respond(std::move(answer));
 }
 
 void exchange::begin(head what) {
-  if (connection_ != nullptr && !begun_)
+  if (start_response())
     connection_->begin(std::move(what));
 }
 
@@ -61,7 +71,7 @@ void exchange::abort() {
 }
 
 void exchange::send_file(head what, loop::owned_fd file, std::uint64_t offset, std::uint64_t length) {
-  if (connection_ != nullptr && !begun_)
+  if (start_response())
     connection_->send_file(std::move(what), std::move(file), offset, length);
 }
 

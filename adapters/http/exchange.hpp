@@ -66,6 +66,8 @@ public:
   void on_drain(std::function<void()> what);
   /// Called once, if the client leaves before the answer has ended; at once if it left before one had begun.
   void on_close(std::function<void()> what);
+  /// Called once, when the handler sends the response's head.
+  void on_head(std::function<void()> what) { on_head_ = std::move(what); }
   /// For endless answers: the client's end of sending counts as leaving.
   void close_on_eof();
 
@@ -79,11 +81,15 @@ public:
 
 private:
   friend class connection;
+  /// Whether a response can still be started; calls `on_head` if so.
+  bool start_response();
+
   connection* connection_; // null once answered or gone
   /// As `connection_ != nullptr`, for whoever lets go of it on another thread.
   std::atomic<bool> attached_{true};
   http::request request_;
   bool begun_ = false;
+  std::function<void()> on_head_;
 };
 
 using exchange_ptr = std::shared_ptr<exchange>;

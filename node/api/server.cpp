@@ -58,7 +58,11 @@ void serve(const endpoint& e, services& node, const http::exchange_ptr& x) {
 }
 
 void add_route(http::router& routes, services& node, const endpoint& e, const std::string& path) {
-  routes.add(e.verb, path, [&node, e](const http::exchange_ptr& x) { serve(e, node, x); });
+  auto& latency = node.request_latency[{std::string{e.verb}, path}];
+  routes.add(e.verb, path, [&node, &latency, e](const http::exchange_ptr& x) {
+    x->on_head([&latency, start = latency_histogram::clock::now()] { latency.observe_since(start); });
+    serve(e, node, x);
+  });
 }
 
 void dashboard(const http::exchange_ptr& x) {

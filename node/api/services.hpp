@@ -8,6 +8,7 @@
 #include "messages/actors/deals.hpp"
 #include "messages/actors/pieces.hpp"
 #include "messages/actors/store.hpp"
+#include "messages/support/latency.hpp"
 #include "node/api/access.hpp"
 #include "node/api/upload_owners.hpp"
 #include "node/config/options.hpp"
@@ -85,6 +86,9 @@ struct services {
   upload_owners uploads;
   /// Idempotency keys whose first request is still running.
   std::set<std::string> busy_keys;
+
+  /// Time until the response's head, by method and route pattern.
+  std::map<std::pair<std::string, std::string>, latency_histogram> request_latency;
 
   snapshot newest() const { return commits.records->snapshot(); }
 };
