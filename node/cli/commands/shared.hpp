@@ -82,6 +82,8 @@ std::vector<command> token_commands();
 std::vector<command> ffs_commands();
 std::vector<command> watch_commands();
 std::vector<command> devnet_commands();
+std::vector<command> demo_commands();
+std::vector<command> doctor_commands();
 std::vector<command> shell_commands();
 
 } // namespace weir::cli

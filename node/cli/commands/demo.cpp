@@ -1,0 +1,171 @@
+// weir demo: runs a temporary node with a devnet and takes one file or folder to six deals and back.
+// Every step is an ordinary command line, which is printed before it runs.
+#include "messages/support/log.hpp"
+#include "node/cli/commands/shared.hpp"
+#include "node/cli/interrupt.hpp"
+#include "node/cli/tree_compare.hpp"
+#include "node/json/writer.hpp"
+#include "node/runtime/open_files.hpp"
+#include "node/runtime/runtime.hpp"
+#include "storage/support/file.hpp"
+
+#include <csignal>
+#include <cstdlib>
+#include <ostream>
+#include <spdlog/sinks/stdout_color_sinks.h>
+#include <unistd.h>
+
+namespace weir::cli {
+
+namespace {
+
+/// Whether the folder is readable throughout and large enough to be interesting, yet quick to store.
+bool suits_demo(const std::filesystem::path& folder) {
+  constexpr std::uint64_t min_bytes = 4 << 20, max_bytes = 256 << 20, max_entries = 5000;
+  std::uint64_t size = 0, entries = 0;
+  try {
+    for (const auto& entry : std::filesystem::recursive_directory_iterator{folder}) {
+      if (entry.is_symlink())
+        continue;
+      if (++entries > max_entries || ::access(entry.path().c_str(), R_OK) != 0)
+        return false;
+      size += entry.is_regular_file() ? entry.file_size() : 0;
+    }
+  } catch (const std::filesystem::filesystem_error&) {
+    return false;
+  }
+  return size >= min_bytes && size <= max_bytes;
+}
+
+/// The path that was given, else a folder of the system, else this program.
+result<std::filesystem::path> demo_input(const parsed& given) {
+  if (given.arguments.empty())
+    for (const char* folder : {"/usr/lib/python3.11", "/usr/share/perl", "/usr/share/doc"})
+      if (suits_demo(folder))
+        return std::filesystem::path{folder};
+  const std::string named = given.arguments.empty() ? "/proc/self/exe" : given.arguments.front();
+  std::error_code failed;
+  auto path = std::filesystem::canonical(named, failed);
+  if (failed)
+    return os_error(failed.value(), "The input cannot be read", named);
+  return path;
+}
+
+/// A devnet node in a temporary folder. `close` stops the node and removes the folder.
+class demo_node {
+public:
+  demo_node() = default;
+  demo_node(const demo_node&) = delete;
+  demo_node& operator=(const demo_node&) = delete;
+  ~demo_node() { close(); }
+
+  status open() {
+    std::error_code failed;
+    auto pattern = (std::filesystem::temp_directory_path(failed) / "weir-demo-XXXXXX").string();
+    if (failed || ::mkdtemp(pattern.data()) == nullptr)
+      return os_error(failed ? failed.value() : errno, "No temporary folder can be created (check TMPDIR)", pattern);
+    folder_ = pattern;
+    node_options options;
+    options.data = folder_ / "node";
+    options.devnet = true;
+    options.api = options.gateway = options.pieces = "127.0.0.1:0";
+    WEIR_TRY(node_, runtime::start(std::move(options)));
+    api_ = node_->addresses().at("api");
+    return {};
+  }
+
+  void close() {
+    node_.reset();
+    std::error_code ignored;
+    if (!folder_.empty())
+      std::filesystem::remove_all(folder_, ignored);
+  }
+
+  const std::filesystem::path& folder() const { return folder_; }
+  const std::string& api() const { return api_; }
+
+private:
+  std::filesystem::path folder_;
+  std::unique_ptr<runtime> node_;
+  std::string api_;
+};
+
+status demo_step(context& c, const demo_node& node, std::vector<std::string> words) {
+  auto& out = c.json() ? c.err() : c.out();
+  std::string shown = "weir";
+  for (const auto& word : words)
+    shown += " " + word;
+  out << "\n$ " << printable(shown) << '\n' << std::flush;
+  words.insert(words.end(), {"--api", node.api()});
+  if (run(std::move(words), out, c.err()) != 0)
+    return fail(errc::precondition, "The demo stopped because this step failed.", shown);
+  return {};
+}
+
+/// Returns the CID once the copy from a provider has been compared with the input.
+result<std::string> store_and_retrieve(context& c, const demo_node& node, const std::filesystem::path& input) {
+  WEIR_CHECK(demo_step(c, node, {"bucket", "create", "demo", "--count", "1"}));
+  WEIR_CHECK(demo_step(c, node, {"add", input, "--bucket", "demo", "--wait", "active"}));
+  WEIR_TRY(auto contents, client(node.api(), "").get("/contents"));
+  if (contents["items"].items.empty())
+    return fail(errc::not_found, "The content was removed while the demo was running.");
+  auto id = contents["items"].items.front()["cid"].text;
+  const auto copy = node.folder() / "retrieved";
+  WEIR_CHECK(demo_step(c, node, {"offload", id}));
+  WEIR_CHECK(demo_step(c, node, {"get", id, "-o", copy, "--from", "provider"}));
+  WEIR_CHECK(compare_trees(input, copy));
+  WEIR_CHECK(demo_step(c, node, {"status", id}));
+  return id;
+}
+
+int run_demo(context& c) {
+  auto input = demo_input(c.given());
+  if (!input)
+    return c.fail(input.error());
+  ::unsetenv("WEIR_TOKEN"); // it belongs to another node
+  std::signal(SIGPIPE, SIG_IGN);
+  allow_open_files();
+  spdlog::set_default_logger(spdlog::stderr_color_mt("demo"));
+  spdlog::set_level(spdlog::level::warn);
+  demo_node node;
+  if (auto opened = node.open(); !opened)
+    return c.fail(opened.error());
+  const when_interrupted cleanup{[&node] { node.close(); }};
+  c.note("A temporary node is running with a simulated chain and providers. Dashboard: " + node.api());
+  auto id = store_and_retrieve(c, node, *input);
+  if (!id)
+    return c.fail(id.error());
+  if (c.json()) {
+    json::writer w;
+    c.object(w.begin_object()
+                 .member("path", input->string())
+                 .member("cid", *id)
+                 .member("api", node.api())
+                 .end_object()
+                 .take());
+  } else {
+    c.out() << '\n';
+    c.line("The copy retrieved from a provider equals " + input->string() + " byte for byte.");
+    c.out() << std::flush;
+  }
+  if (c.given().has("once"))
+    return 0;
+  c.note("Open " + node.api() + " in a browser. Ctrl-C stops the node and deletes its data.");
+  for (;;)
+    ::pause();
+}
+
+} // namespace
+
+std::vector<command> demo_commands() {
+  return {{"demo",
+           "[PATH]",
+           "Store PATH (or sample files) with simulated providers, retrieve it and compare it.",
+           "weir demo photos --once",
+           {{"once", "", "exit when done instead of keeping the dashboard running"}},
+           0,
+           1,
+           run_demo}};
+}
+
+} // namespace weir::cli

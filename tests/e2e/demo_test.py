@@ -1,0 +1,47 @@
+#!/usr/bin/env python3
+"""weir demo: the main job in one command, and the clean-up after it."""
+import json
+import os
+import signal
+import subprocess
+
+from harness import DEADLINE, WEIR, Api, check, run_tests, test_tree, weir, write_tree
+
+
+def demo_environment(folder):
+    (folder / "tmp").mkdir()
+    return dict(os.environ, TMPDIR=str(folder / "tmp"), WEIR_TOKEN="token-of-another-node")
+
+
+def once_reports_the_cid_and_leaves_nothing(folder):
+    write_tree(folder / "photos", test_tree(1))
+    done = subprocess.run([WEIR, "demo", folder / "photos", "--once", "--json"], env=demo_environment(folder),
+                          capture_output=True, text=True, timeout=DEADLINE, check=False)
+    check(done.returncode == 0, f"the demo failed: {done.stderr}")
+    check(json.loads(done.stdout)["cid"] == weir(None, "cid", folder / "photos")[0]["cid"], done.stdout)
+    check(not list((folder / "tmp").iterdir()), "the temporary folder is still there")
+
+
+def the_node_stays_until_it_is_interrupted(folder):
+    (folder / "note.txt").write_text("keep this")
+    with subprocess.Popen([WEIR, "demo", folder / "note.txt", "--json"], env=demo_environment(folder),
+                          stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as demo:
+        try:
+            api = Api(json.loads(demo.stdout.readline())["api"])
+            active = list(api.everything("/api/v1/deals", state="active"))
+            check(len({deal["provider"] for deal in active}) == 6, f"active deals: {active}")
+            demo.terminate()
+            check(demo.wait(DEADLINE) == -signal.SIGTERM, f"the demo exited with {demo.returncode}")
+        finally:
+            demo.kill()
+    check(not list((folder / "tmp").iterdir()), "the temporary folder is still there")
+
+
+def a_missing_path_is_named(folder):
+    done = subprocess.run([WEIR, "demo", folder / "absent"], capture_output=True, text=True, timeout=DEADLINE,
+                          check=False)
+    check(done.returncode == 1 and "absent" in done.stderr, f"{done.returncode}: {done.stderr}")
+
+
+if __name__ == "__main__":
+    run_tests([once_reports_the_cid_and_leaves_nothing, the_node_stays_until_it_is_interrupted, a_missing_path_is_named])
