@@ -2,6 +2,11 @@
 # below this folder is part of the room, but for rpc/: Cap'n Proto's code costs
 # a compiler much, and has targets of its own.
 
+add_subdirectory(rpc)
+if(NOT WEIR_BUILD_NODE)
+  return()
+endif()
+
 # llhttp: Debian ships its C sources (node-llhttp), not a library. Its headers
 # lie in a folder of their own outside /usr/include.
 find_path(LLHTTP_INCLUDE_DIR llhttp.h PATHS /usr/share/include/llhttp /usr/include/llhttp REQUIRED)
@@ -18,4 +23,3 @@ add_library(weir_adapters STATIC ${_adapter_sources})
 target_link_libraries(weir_adapters PUBLIC weir_messages weir_storage CAF::core PkgConfig::UV CURL::libcurl weir_llhttp
   nlohmann_json::nlohmann_json spdlog::spdlog)
 weir_precompile(weir_adapters REUSE_FROM weir_messages)
-add_subdirectory(rpc)

@@ -9,6 +9,11 @@
 option(WEIR_FUZZ "build the fuzzers of tests/fuzz with libFuzzer" OFF)
 set(WEIR_SANITIZE "" CACHE STRING "value of -fsanitize, empty for none")
 
+add_compile_definitions(CAF_ENABLE_TYPE_ID_CHECKS)
+if(NOT PROJECT_IS_TOP_LEVEL) # the including project chooses warnings, linker and build type
+  return()
+endif()
+
 set(CMAKE_CXX_FLAGS_RELEASE "-O1")
 set(CMAKE_C_FLAGS_RELEASE "-O2")
 set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g1")
@@ -20,7 +25,6 @@ endif()
 add_compile_options(
   $<$<COMPILE_LANGUAGE:CXX>:-Wall> $<$<COMPILE_LANGUAGE:CXX>:-Wextra> $<$<COMPILE_LANGUAGE:CXX>:-Werror>
   $<$<COMPILE_LANGUAGE:CXX>:-Wno-missing-field-initializers>)
-add_compile_definitions(CAF_ENABLE_TYPE_ID_CHECKS)
 add_link_options(-fuse-ld=lld)
 # A compile takes up to a GB: so the compiler looks for garbage among its templates seldom, which saves it a tenth of its time.
 add_compile_options($<$<COMPILE_LANG_AND_ID:CXX,GNU>:--param=ggc-min-heapsize=1000000>)
