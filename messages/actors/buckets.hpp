@@ -11,11 +11,14 @@ struct create_bucket {
   std::uint64_t threshold = 0; ///< bytes; 0: the node's default
   std::uint64_t max_count = 0;
   epoch_delta every = 0; ///< schedule, epochs
+  provider_filter providers{};
+  bool allow_padding = false;
 };
 struct close_bucket {
   owner_id owner;
   bucket_id id; ///< or, when empty, the open one of this name
   std::string name;
+  bool allow_padding = false; ///< for this bucket, not for its successors
 };
 
 } // namespace weir

@@ -53,11 +53,12 @@ struct provider_deal_status {
 
 struct selection_request {
   cid piece;
-  std::uint64_t padded_size = 0;
+  std::uint64_t padded_size = 0; ///< 0: not packed yet, so that size limits do not apply
   std::uint32_t wanted = 0;
   std::vector<address> exclude; ///< hold a good deal of this piece already, or just refused it
   bool verified = false;
-  deal_terms terms; ///< of the content, if it has its own
+  deal_terms terms;               ///< of the content, if it has its own
+  std::vector<address> holders{}; ///< hold a copy: no provider of the same operator is chosen
 };
 
 /// The chosen providers with their asks, and why the others are not.
