@@ -4,6 +4,7 @@
 #include "adapters/chain/lotus_calls.hpp"
 #include "adapters/chain/market_history.hpp"
 #include "adapters/chain/provider_list.hpp"
+#include "adapters/chain/sector_faults.hpp"
 #include "messages/actors/genesis.hpp"
 #include "messages/actors/signing.hpp"
 #include "messages/actors/wallets.hpp"
@@ -54,6 +55,7 @@ struct chain_actor_state {
     rpc_options calls{.url = o.url, .token = o.token, .read_timeout = o.call_timeout};
     rpc = std::make_unique<rpc_client>(loop, client, std::move(calls));
     history = std::make_unique<market_history>(*rpc);
+    faults = std::make_unique<sector_faults>(*rpc);
     feed_options how{.websocket_url = websocket_url(o),
                      .token = o.token,
                      .first_pause = o.first_pause,
@@ -88,6 +90,11 @@ struct chain_actor_state {
       self->send(listener, chain_health{feed->problem()});
     else if (feed->newest())
       self->send(listener, *feed->newest());
+  }
+
+  epoch head() const {
+    const auto& newest = feed->newest();
+    return newest && !newest->changes.empty() ? newest->changes.back().at.height : no_epoch;
   }
 
   void forget(const caf::actor_addr& gone) {
@@ -194,6 +201,7 @@ struct chain_actor_state {
   pointer self;
   std::vector<chain_listener> listeners;
   bool started = false;
+  std::unique_ptr<sector_faults> faults; // outlives the calls that rpc ends
   std::unique_ptr<rpc_client> rpc;
   std::unique_ptr<market_history> history;
   std::unique_ptr<head_feed> feed; // uses rpc, so it goes first
@@ -218,6 +226,9 @@ lotus_chain_impl::behavior_type lotus_chain(chain_actor_state::pointer self, loo
       },
       [&s](const chain::get_power& r) { return s.ask<miner_power>(call_of(r), read_miner_power); },
       [&s](const chain::get_sectors& r) { return s.ask<sector_counts>(call_of(r), read_sector_counts); },
+      [&s](const chain::get_sector_health& r) {
+        return s.walk_for<sector_health>([&s, r](auto done) { s.faults->read(r, s.head(), std::move(done)); });
+      },
       [&s](const chain::get_balance& r) { return s.ask_or_nothing<token_amount>(call_of(r), read_amount); },
       [&s](const chain::get_market_balance& r) {
         return s.ask_or_nothing<market_balance>(call_of(r), read_market_balance);

@@ -61,6 +61,10 @@ struct sector_counts {
   std::uint64_t faulty = 0;
 };
 
+struct sector_health {
+  bool faulty = false; ///< the provider is not proving the sector
+};
+
 struct market_balance {
   token_amount escrow;
   token_amount locked;
@@ -140,6 +144,11 @@ struct get_power {
 struct get_sectors {
   address miner;
 };
+/// errc::unsupported when the chain node offers no way to tell.
+struct get_sector_health {
+  address miner;
+  std::uint64_t sector = 0;
+};
 struct get_balance {
   address of;
 };
@@ -168,9 +177,12 @@ struct push_message {
 struct search_message {
   cid message;
 };
+/// `to` must be below the head. errc::out_of_sync: the node has not indexed the end of the range yet;
+/// errc::compacted: the start of the range is older than the node looks back.
 struct get_market_events {
   epoch from;
   epoch to;
+  std::vector<std::uint64_t> clients = {}; ///< actor ids; empty: every client
 };
 } // namespace chain
 
@@ -212,6 +224,8 @@ WEIR_MESSAGE(weir_chain, (weir::chain::estimate_gas))
 WEIR_MESSAGE(weir_chain, (weir::chain::push_message))
 WEIR_MESSAGE(weir_chain, (weir::chain::search_message))
 WEIR_MESSAGE(weir_chain, (weir::chain::get_market_events))
+WEIR_MESSAGE(weir_chain, (weir::chain::get_sector_health))
+WEIR_MESSAGE(weir_chain, (weir::sector_health))
 CAF_END_TYPE_ID_BLOCK(weir_chain)
 
 namespace weir {
@@ -227,7 +241,7 @@ using chain_actor = caf::typed_actor<
     caf::replies_to<chain::get_market_balance>::with<market_balance>, caf::replies_to<chain::lookup_id>::with<address>,
     caf::replies_to<chain::get_deal>::with<chain_deal>, caf::replies_to<chain::get_collateral>::with<collateral_bounds>,
     caf::replies_to<chain::get_nonce>::with<std::uint64_t>, caf::replies_to<chain::estimate_gas>::with<chain_call>,
-    caf::replies_to<chain::push_message>::with<cid>,
+    caf::replies_to<chain::push_message>::with<cid>, caf::replies_to<chain::get_sector_health>::with<sector_health>,
     // Nothing when the message has not landed (yet).
     caf::replies_to<chain::search_message>::with<std::optional<message_receipt>>,
     caf::replies_to<chain::get_market_events>::with<std::vector<market_event>>>;

@@ -4,8 +4,6 @@ namespace weir::test {
 
 namespace {
 
-constexpr epoch_delta gateway_looks_back = 2880; ///< for events: Lotus, gateway/node.go
-
 void move(std::map<address, token_amount>& accounts, const filecoin::message& m) {
   accounts[m.from] = accounts[m.from] - m.value;
   if (m.method == 0)
@@ -105,8 +103,8 @@ fake_chain_impl::behavior_type fake_chain(fake_chain_impl::pointer self, chain_w
         w->listeners.push_back(who);
         return nothing{};
       },
-      [](const chain::get_info&) {
-        return chain_info{"fake", 25, 0, epoch_seconds};
+      [w](const chain::get_info&) {
+        return chain_info{"fake", w->network_version, 0, epoch_seconds};
       },
       [w](const chain::get_head&) {
         w->list_now();
@@ -140,6 +138,11 @@ fake_chain_impl::behavior_type fake_chain(fake_chain_impl::pointer self, chain_w
         auto found = w->sectors.find(q.miner);
         return w->down || found == w->sectors.end() ? caf::result<sector_counts>{down()} : found->second;
       },
+      [w, down](const chain::get_sector_health& q) -> caf::result<sector_health> {
+        if (w->down)
+          return down();
+        return sector_health{w->faulty_sectors.contains({q.miner, q.sector})};
+      },
       [w, down, syncing](const chain::get_balance& q) -> caf::result<token_amount> {
         if (w->down || w->syncing)
           return w->down ? down() : syncing();
@@ -163,8 +166,11 @@ fake_chain_impl::behavior_type fake_chain(fake_chain_impl::pointer self, chain_w
         return address::from_id(100);
       },
       [w, down](const chain::get_deal& q) -> caf::result<chain_deal> {
+        w->deals_asked.push_back(q.id);
         if (w->down)
           return down();
+        if (w->deal_failures > 0 && w->deal_failures-- > 0)
+          return to_caf(fail(errc::overloaded, "the chain node wants fewer calls"));
         auto found = w->deals.find(q.id);
         if (found == w->deals.end())
           return to_caf(fail(errc::not_found, "no such deal"));
@@ -180,10 +186,11 @@ fake_chain_impl::behavior_type fake_chain(fake_chain_impl::pointer self, chain_w
           return to_caf(fail(errc::not_found, "actor not found"));
         return w->nonce + w->pool.size();
       },
-      [](const chain::estimate_gas& q) {
+      [w](const chain::estimate_gas& q) {
         auto call = q.call;
         call.gas_limit = 1000;
-        call.gas_fee_cap = token_amount{100};
+        call.gas_fee_cap = w->fee_cap;
+        call.gas_premium = w->premium;
         return call;
       },
       [w, down](const chain::push_message& m) -> caf::result<cid> {
@@ -195,7 +202,7 @@ fake_chain_impl::behavior_type fake_chain(fake_chain_impl::pointer self, chain_w
       [w](const chain::get_market_events& q) -> caf::result<std::vector<market_event>> {
         if (w->syncing)
           return to_caf(fail(errc::overloaded, "the chain node wants fewer calls"));
-        if (q.from < w->head - gateway_looks_back)
+        if (q.from < w->head - w->look_back)
           return to_caf(fail(errc::chain_error, "bad tipset height: lookbacks of more than 24h0m0s are disallowed"));
         std::vector<market_event> found;
         for (auto& e : w->events)

@@ -50,6 +50,13 @@ struct chain_world {
 
   std::map<address, miner_power> power; ///< who is not here has told nothing
   std::map<address, sector_counts> sectors;
+  std::set<std::pair<address, std::uint64_t>> faulty_sectors; ///< provider and sector number
+  std::uint32_t network_version = 25;
+  epoch_delta look_back = 2880; ///< for events: Lotus, gateway/node.go
+  bool no_events = false;       ///< events cannot be read in any way
+  unsigned deal_failures = 0;   ///< this many requests for a deal fail
+  std::vector<deal_id> deals_asked;
+  token_amount fee_cap{100}, premium; ///< of every gas estimate
 
   epoch finalized() const { return head - finality; }
 
