@@ -29,7 +29,8 @@ public:
   void begin(head what);
   bool write_body(owned_bytes data);
   void end();
-  void send_file(head what, loop::owned_fd file, std::uint64_t offset, std::uint64_t length);
+  void send_file(head what, loop::owned_fd file, std::uint64_t offset, std::uint64_t length,
+                 loop::file_observer observer = {});
   void abort(const error& why);
   void on_drain(std::function<void()> what);
   void on_close(std::function<void()> what) { closed_ = std::move(what); }

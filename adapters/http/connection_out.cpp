@@ -134,11 +134,12 @@ void connection::end() {
   finish();
 }
 
-void connection::send_file(head what, loop::owned_fd file, std::uint64_t offset, std::uint64_t length) {
+void connection::send_file(head what, loop::owned_fd file, std::uint64_t offset, std::uint64_t length,
+                           loop::file_observer observer) {
   what.length = length;
   send_head(what, coding::length);
   if (!bodiless(what.status))
-    stream_.send_file(std::move(file), offset, length);
+    stream_.send_file(std::move(file), offset, length, std::move(observer));
   finish();
 }
 

@@ -22,11 +22,11 @@ void send_queue::add(tcp_stream::part bytes) {
   items_.push_back({std::move(bytes.keep), bytes.view, owned_fd{}, 0, 0});
 }
 
-void send_queue::add_file(owned_fd file, std::uint64_t offset, std::uint64_t length) {
+void send_queue::add_file(owned_fd file, std::uint64_t offset, std::uint64_t length, file_observer observer) {
   if (length == 0)
     return;
   left_ += length;
-  items_.push_back({nullptr, {}, std::move(file), offset, length});
+  items_.push_back({nullptr, {}, std::move(file), offset, length, std::move(observer)});
 }
 
 void send_queue::clear() {
@@ -70,7 +70,15 @@ ssize_t send_queue::send_bytes(int socket) {
 ssize_t send_queue::send_file_part(int socket) {
   auto& front = items_.front();
   auto offset = static_cast<off_t>(front.offset);
-  return ::sendfile(socket, front.file.get(), &offset, std::min(front.length, one_turn));
+  const auto length = std::min(front.length, one_turn);
+  if (front.observer && !front.observer(front.offset, length, false)) {
+    errno = ECANCELED;
+    return -1;
+  }
+  const auto taken = ::sendfile(socket, front.file.get(), &offset, length);
+  if (front.observer && taken > 0)
+    front.observer(front.offset, static_cast<std::uint64_t>(taken), true);
+  return taken;
 }
 
 void send_queue::advance(std::uint64_t taken) {

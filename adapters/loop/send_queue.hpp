@@ -10,7 +10,7 @@ namespace weir::loop {
 class send_queue {
 public:
   void add(tcp_stream::part bytes);
-  void add_file(owned_fd file, std::uint64_t offset, std::uint64_t length);
+  void add_file(owned_fd file, std::uint64_t offset, std::uint64_t length, file_observer observer = {});
   void clear();
 
   /// Gives the socket what it takes now, but little more than 1 MiB: others have
@@ -28,6 +28,7 @@ private:
     owned_fd file;   ///< a file's range
     std::uint64_t offset = 0;
     std::uint64_t length = 0;
+    file_observer observer = {};
 
     bool is_file() const { return file.get() >= 0; }
   };

@@ -254,11 +254,11 @@ void tcp_stream::write_copy(std::string text) {
   write({std::move(kept), view});
 }
 
-void tcp_stream::send_file(owned_fd file, std::uint64_t offset, std::uint64_t length) {
+void tcp_stream::send_file(owned_fd file, std::uint64_t offset, std::uint64_t length, file_observer observer) {
   if (impl_ == nullptr)
     return;
   if (impl_->takes_more())
-    impl_->queue.add_file(std::move(file), offset, length);
+    impl_->queue.add_file(std::move(file), offset, length, std::move(observer));
   impl_->flush();
 }
 

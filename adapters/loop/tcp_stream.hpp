@@ -10,6 +10,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -18,6 +19,10 @@ struct uv_stream_s;
 namespace weir::loop {
 
 class uv_loop;
+
+/// Called before a part of a file is offered to the socket (`sent` false), and again with what the socket took.
+/// Returning false before a part breaks the connection.
+using file_observer = std::function<bool(std::uint64_t offset, std::uint64_t length, bool sent)>;
 
 /// Who owns a stream hears of it here. Nothing is called after `close`.
 class stream_events {
@@ -74,7 +79,7 @@ public:
   };
   void write(part first, part second = {}, part third = {});
   void write_copy(std::string text);
-  void send_file(owned_fd file, std::uint64_t offset, std::uint64_t length);
+  void send_file(owned_fd file, std::uint64_t offset, std::uint64_t length, file_observer observer = {});
 
   /// Bytes and file ranges that the socket has not taken yet.
   std::uint64_t queued() const;
