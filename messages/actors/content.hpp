@@ -25,6 +25,8 @@ struct open_upload {
   std::uint32_t copies = default_copies;
   bool may_be_dropped = false;
   content_use use = content_use::promise;
+  provider_filter providers{};
+  bool allow_padding = false;
 };
 
 /// Paths are relative, `/`-separated, UTF-8, without `.` and `..`; "" is a
