@@ -28,7 +28,7 @@ bool counts(const deal& d, const cold_store& wish, epoch now) {
 /// A problem of planning that waiting does not mend.
 bool is_final_problem(errc code) {
   return code == errc::no_providers || code == errc::insufficient_funds || code == errc::price_too_high
-         || code == errc::too_large || code == errc::signature || code == errc::no_network;
+         || code == errc::too_large || code == errc::signature || code == errc::no_network || code == errc::unsupported;
 }
 
 struct part_tally {
