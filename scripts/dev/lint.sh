@@ -1,6 +1,9 @@
-## lint [all]: one rule a script, all of tests/lint; those named slow_… only with "all"
+## lint [all]: the rules in tests/lint, including clang-tidy, ruff and shellcheck; "all" adds the slow_… rules
 dev_lint() {
-  install_missing clang-format-14
+  dev_setup
+  install_missing clang-tidy-19 clang-19 shellcheck python3-venv
+  configure release
+  cmake --build --preset release --target weir_wire >/dev/null # clang-tidy needs the generated schema header
   local failed=0 rule
   for rule in tests/lint/*.py tests/lint/*.sh; do
     case $rule in
@@ -10,8 +13,8 @@ dev_lint() {
     case $rule in
       *.py) python3 "$rule" ;;
       *) bash "$rule" ;;
-    esac || { failed=$((failed + 1)); echo "lint: $(basename "$rule") complains"; }
+    esac || { failed=$((failed + 1)); echo "lint: $(basename "$rule") failed"; }
   done
-  [ $failed -eq 0 ] && echo "lint: all rules hold"
+  [ $failed -eq 0 ] && echo "lint: all rules passed"
   return $failed
 }

@@ -4,6 +4,7 @@ import subprocess
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
+RELEASED = "a8d178b"  # files of this commit are exempt from clang-tidy, ruff and shellcheck
 
 
 def tracked(*suffixes):
@@ -15,6 +16,22 @@ def tracked(*suffixes):
         path = ROOT / line
         if path.suffix in suffixes and path.is_file():
             yield path
+
+
+def new_files(*suffixes):
+    """Like `tracked`, without the files of the released commit, wherever they were moved since."""
+    def git(*arguments):
+        done = subprocess.run(["git", *arguments], cwd=ROOT, capture_output=True, text=True)
+        if done.returncode != 0:
+            sys.exit(f"lint needs the history back to {RELEASED} (git fetch --unshallow): {done.stderr}")
+        return done.stdout.splitlines()
+
+    old = set(git("ls-tree", "-r", "--name-only", RELEASED))
+    renames = ["-M", "--diff-filter=R", "--name-status"]
+    for line in git("log", "--reverse", "--format=", *renames, f"{RELEASED}..HEAD") + git("diff", *renames, "HEAD"):
+        if line and line.split("\t")[1] in old:
+            old.add(line.split("\t")[2])
+    return [path for path in tracked(*suffixes) if relative(path) not in old]
 
 
 def relative(path):

@@ -1,0 +1,73 @@
+#!/usr/bin/env python3
+"""clang-tidy passes on new C++ files. Usage: clang_tidy.py [BUILD_FOLDER [PATH_PREFIX...]]
+
+Parsing CAF or GoogleTest costs far more than parsing a source file, so the new files of one folder are checked as one
+unity batch with the flags of the build. A clean result is cached under the hash of the preprocessed batch.
+"""
+import collections
+import concurrent.futures
+import hashlib
+import json
+import os
+import pathlib
+import re
+import shlex
+import subprocess
+import sys
+
+from common import ROOT, finish, new_files, relative
+
+CLANG, TIDY = "clang++-19", "clang-tidy-19"
+BUILD = ROOT / (sys.argv[1] if len(sys.argv) > 1 else "build/release")
+CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME", pathlib.Path.home() / ".cache")) / "weir/clang-tidy"
+SETUP = subprocess.run([TIDY, "--version"], capture_output=True, check=True).stdout + (ROOT / ".clang-tidy").read_bytes()
+
+
+def build_flags():
+    """Maps each compiled source to its macros and include paths."""
+    flags = {}
+    for entry in json.loads((BUILD / "compile_commands.json").read_text()):
+        command = entry["command"].replace("-isystem ", "-isystem")
+        kept = tuple(word for word in shlex.split(command) if word.startswith(("-D", "-I", "-isystem")))
+        source = pathlib.Path(entry["file"])
+        members = re.findall(r'#include "(.+)"', source.read_text()) if source.parent.name.endswith("_batches") else []
+        flags.update({path.resolve(): kept for path in [source, *(ROOT / member for member in members)]})
+    return flags
+
+
+def make_batches(files):
+    """Returns (flags, files) pairs. A file that the build does not compile gets the flags of its nearest neighbour."""
+    flags = build_flags()
+    batches = collections.defaultdict(list)
+    for path in files:
+        neighbour = path if path in flags else max(flags, key=lambda other: len(os.path.commonpath([path, other])))
+        is_program = re.search(r"\b(main|LLVMFuzzerTestOneInput)\(", path.read_text())
+        batches[flags[neighbour], path if is_program else path.parent].append(path)
+    return [(key[0], members) for key, members in batches.items()]
+
+
+def findings(number, flags, files):
+    names = [relative(path) for path in files]
+    batch = BUILD / f"lint/batch_{number}.cpp"
+    batch.write_text("".join(f'#include "{name}" // NOLINT(bugprone-suspicious-include)\n' for name in names))
+    flags = ["-std=c++20", "-w", *flags]
+    text = subprocess.run([CLANG, *flags, "-E", "-P", batch], capture_output=True, check=False).stdout
+    sources = b"".join(path.read_bytes() for path in files)  # NOLINT comments are not in the preprocessed text
+    passed = CACHE / hashlib.sha256(SETUP + sources + text.replace(bytes(ROOT), b"")).hexdigest()
+    if passed.exists():
+        return None
+    only_these = "/(" + "|".join(map(re.escape, names)) + ")$"
+    done = subprocess.run([TIDY, "--quiet", f"--config-file={ROOT}/.clang-tidy", f"--header-filter={only_these}", batch,
+                           "--", *flags], capture_output=True, text=True, check=False)
+    if done.returncode != 0:
+        return done.stdout or done.stderr
+    passed.touch()
+    return None
+
+
+CACHE.mkdir(parents=True, exist_ok=True)
+(BUILD / "lint").mkdir(exist_ok=True)
+selected = [path for path in new_files(".cpp", ".hpp") if relative(path).startswith(tuple(sys.argv[2:]) or "")]
+with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+    results = [pool.submit(findings, number, *batch) for number, batch in enumerate(make_batches(selected))]
+finish("clang-tidy", [result.result() for result in results if result.result()])
