@@ -42,6 +42,8 @@ add_library(weir::client ALIAS weir_client)
 
 if(WEIR_INSTALL)
   add_subdirectory(cmake/packaging)
+elseif(NOT PROJECT_IS_TOP_LEVEL) # build only what the including project links
+  set_property(DIRECTORY PROPERTY EXCLUDE_FROM_ALL TRUE)
 endif()
 if(WEIR_BUILD_TESTS)
   find_package(GTest CONFIG REQUIRED)

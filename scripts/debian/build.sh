@@ -1,0 +1,41 @@
+#!/usr/bin/env bash
+# build.sh BUILD_FOLDER OUTPUT_FOLDER: packs the built program as a .deb and prints the package's path.
+set -euo pipefail
+umask 022
+here=$(dirname "$(readlink -f "$0")")
+build=$(realpath "$1")
+output=$(realpath "$2")
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+stage=$work/debian/weir
+
+DESTDIR=$stage cmake --install "$build" --prefix /usr --component runtime --strip >/dev/null
+mv "$stage/usr/share/zsh/site-functions" "$stage/usr/share/zsh/vendor-completions" # where Debian's zsh looks
+mv "$stage/usr/lib" "$stage/lib"                                                   # Debian 12 keeps units in /lib
+install -D -m 644 "$stage/usr/share/weir/weir.toml" "$stage/etc/weir.toml"
+cp "$stage/usr/share/doc/weir/LICENSE" "$stage/usr/share/doc/weir/copyright"
+install -D -m 755 -t "$stage/DEBIAN" "$here"/{postinst,prerm,postrm}
+echo /etc/weir.toml >"$stage/DEBIAN/conffiles"
+(cd "$stage" && find lib usr -type f -print0 | sort -z | xargs -0 md5sum >DEBIAN/md5sums)
+
+echo "Source: weir" >"$work/debian/control" # dpkg-shlibdeps requires the file
+libraries=$(cd "$work" && dpkg-shlibdeps -O "$stage/usr/bin/weir" | sed 's/^shlibs:Depends=//')
+version=$("$build/weir" version | cut -d' ' -f2)
+architecture=$(dpkg --print-architecture)
+cat >"$stage/DEBIAN/control" <<CONTROL
+Package: weir
+Version: $version
+Architecture: $architecture
+Maintainer: ${DEBFULLNAME:-Local build} <${DEBEMAIL:-root@localhost}>
+Installed-Size: $(du -sk "$stage" | cut -f1)
+Depends: $libraries, adduser, ca-certificates
+Section: net
+Priority: optional
+Description: long-term storage node for IPFS formats and Filecoin
+ Weir stores files as IPFS blocks, places them with Filecoin storage providers,
+ replaces lost copies and verifies the bytes that it retrieves.
+CONTROL
+
+package=$output/weir_${version}_$architecture.deb
+dpkg-deb --root-owner-group -Zgzip --build "$stage" "$package" >/dev/null
+echo "$package"

@@ -1,0 +1,20 @@
+# shellcheck shell=bash disable=SC2154 # ./dev sets root and dev_caller
+
+## install [PREFIX]: build and install the program, its support files and the libraries (default: /usr/local)
+dev_install() {
+  local prefix parent
+  prefix=$(cd "$dev_caller" && realpath -m "${1:-/usr/local}")
+  dev_build weir weir_client
+  parent=${DESTDIR:-}$prefix
+  until [ -e "$parent" ]; do parent=$(dirname "$parent"); done
+  local command=(env "DESTDIR=${DESTDIR:-}" cmake --install build/release --prefix "$prefix")
+  if [ -w "$parent" ]; then "${command[@]}"; else as_root "${command[@]}"; fi >/dev/null
+  echo "installed ${DESTDIR:-}$prefix/bin/weir"
+}
+
+## package: build a Debian package in build/
+dev_package() {
+  install_missing dpkg-dev
+  dev_build weir
+  "$root/scripts/debian/build.sh" build/release build
+}
