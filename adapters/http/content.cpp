@@ -102,7 +102,7 @@ void respond_content(exchange& x, content what) {
   if (plan.answer)
     return x.respond(std::move(*plan.answer));
   if (from_file)
-    return x.send_file(std::move(plan.first), std::move(what.file), plan.offset, plan.length);
+    return x.send_file(std::move(plan.first), std::move(what.file), plan.offset, plan.length, std::move(what.observer));
   what.memory.view = what.memory.view.subspan(plan.offset, plan.length);
   x.respond({plan.first.status, std::move(plan.first.fields), std::move(what.memory)});
 }

@@ -19,6 +19,8 @@ struct content {
   loop::owned_fd file;  ///< an open file whose first `size` bytes are the thing, or
   std::uint64_t size = 0;
   owned_bytes memory; ///< … the bytes themselves (`file` not set)
+
+  loop::file_observer observer; ///< of `file`; may be null
 };
 
 void respond_content(exchange& x, content what);

@@ -70,9 +70,10 @@ void exchange::abort() {
     connection_->abort(fail(errc::cancelled));
 }
 
-void exchange::send_file(head what, loop::owned_fd file, std::uint64_t offset, std::uint64_t length) {
+void exchange::send_file(head what, loop::owned_fd file, std::uint64_t offset, std::uint64_t length,
+                         loop::file_observer observer) {
   if (start_response())
-    connection_->send_file(std::move(what), std::move(file), offset, length);
+    connection_->send_file(std::move(what), std::move(file), offset, length, std::move(observer));
 }
 
 void exchange::on_drain(std::function<void()> what) {

@@ -60,7 +60,8 @@ public:
   void end();
   /// Cuts the connection: the only way to say that a begun answer failed.
   void abort();
-  void send_file(head what, loop::owned_fd file, std::uint64_t offset, std::uint64_t length);
+  void send_file(head what, loop::owned_fd file, std::uint64_t offset, std::uint64_t length,
+                 loop::file_observer observer = {});
 
   /// Called once, when the queue is empty again (at once if it is now).
   void on_drain(std::function<void()> what);
