@@ -40,6 +40,7 @@ endpoints upload_endpoints();
 endpoints bucket_endpoints();
 endpoints piece_endpoints();
 endpoints deal_endpoints();
+endpoints deal_resolution_endpoints();
 endpoints provider_endpoints();
 endpoints store_endpoints();
 endpoints wallet_endpoints();

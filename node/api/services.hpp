@@ -20,6 +20,9 @@
 #include <set>
 #include <string>
 
+namespace weir::http {
+class client;
+}
 namespace weir::ffs {
 class desk;
 }
@@ -68,8 +71,11 @@ struct services {
   retriever_actor retriever;
   bucket_creator_actor buckets;
   wallet_actor wallet;
+  deal_tracker_actor tracker;
   piece_prover_actor prover;
   keeper_actor keeper;
+  miner_selector_actor selector;
+  http::client* http_client = nullptr; ///< on this loop
   std::function<unix_ms()> clock;
   std::function<std::string()> uuid;
   std::function<node_figures()> figures;

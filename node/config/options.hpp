@@ -2,6 +2,7 @@
 // What an operator can set, once for the command line, the configuration
 // file and the documentation: `settings()` is the whole list. The command
 // line wins over the file; the file over the defaults.
+#include "messages/types/address.hpp"
 #include "messages/types/ids.hpp"
 #include "messages/types/result.hpp"
 #include "messages/types/token_amount.hpp"
@@ -41,7 +42,12 @@ struct node_options {
   std::uint64_t small_block = 64 << 10;            ///< blocks up to it share packs, bytes; 0: each is a file
   token_amount max_price;                          ///< attoFIL per GiB and epoch; 0: the default
   token_amount max_fee{70'000'000'000'000'000ull}; ///< attoFIL of gas for one chain message
-  std::uint64_t chain_rate = 0; ///< calls per minute to the chain node; 0: no limit until it answers 429
+  std::uint64_t chain_rate = 0;           ///< calls per minute to the chain node; 0: no limit until it answers 429
+  std::vector<address> providers;         ///< only these are used; empty: any
+  std::vector<address> exclude_providers; ///< never used
+  token_amount budget;                    ///< for the deals made in `budget_period`
+  epoch_delta budget_period = 0;          ///< 0: no budget
+  bool allow_padding = false;             ///< pieces that are mostly padding need no approval
   std::uint64_t devnet_seed = 1;
   std::string devnet_profile = "small";  ///< small | real: the limits of its providers
   epoch_delta journal_epochs = 0;        ///< how long the journal is kept; 0: the default

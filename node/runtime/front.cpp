@@ -104,6 +104,7 @@ void front::impl::furnish(const node_options& options) {
   node.commits.store = parts.store;
   node.commits.records = parts.records;
   node.commits.timer = parts.timer;
+  node.http_client = client.get();
   node.clock = wall_clock;
   node.uuid = make_uuid;
   node.started = wall_clock();
@@ -144,8 +145,10 @@ void front::impl::meet(const tree& all, std::shared_ptr<ffs::desk> desk, const c
   node.retriever = domain.retriever;
   node.buckets = domain.bucket_creator;
   node.wallet = domain.wallet;
+  node.tracker = domain.deal_tracker;
   node.prover = domain.piece_prover;
   node.keeper = domain.keeper;
+  node.selector = domain.miner_selector;
   node.watches = std::make_shared<api::watch_service>(node, parts.hub, *host, loop);
   node.watches->follow_tally();
   if (domain.ffs)
@@ -221,8 +224,10 @@ void front::stop() {
     i.node.retriever = retriever_actor{};
     i.node.buckets = bucket_creator_actor{};
     i.node.wallet = wallet_actor{};
+    i.node.tracker = deal_tracker_actor{};
     i.node.prover = piece_prover_actor{};
     i.node.keeper = keeper_actor{};
+    i.node.selector = miner_selector_actor{};
     i.node.devnet.reset();
     i.node.own.reset();
     i.node.ffs.reset();

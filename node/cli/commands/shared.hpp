@@ -70,6 +70,7 @@ void show_members(context& c, const json::value& v, std::int64_t genesis = 0, co
 
 // The commands, one file each group.
 std::vector<command> process_commands();
+std::vector<command> deal_resolve_commands();
 std::vector<command> add_commands();
 std::vector<command> content_commands();
 std::vector<command> get_commands();
@@ -84,6 +85,7 @@ std::vector<command> watch_commands();
 std::vector<command> devnet_commands();
 std::vector<command> demo_commands();
 std::vector<command> doctor_commands();
+std::vector<command> estimate_commands();
 std::vector<command> shell_commands();
 
 } // namespace weir::cli
