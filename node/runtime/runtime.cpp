@@ -11,6 +11,7 @@
 #include "node/runtime/wall_clock.hpp"
 #include "node/version.hpp"
 #include "storage/blocks/block_store.hpp"
+#include "storage/records/repair.hpp"
 
 #include <caf/logger.hpp>
 #include <caf/send.hpp>
@@ -61,6 +62,8 @@ result<std::unique_ptr<runtime>> runtime::start(node_options options) {
 }
 
 status runtime::impl::open_storage() {
+  if (const auto discarded = records::incomplete_write(folder.records()); !discarded.empty())
+    spdlog::warn("{}", discarded);
   WEIR_TRY(auto opened, records::record_store::open(folder.records()));
   records = std::move(opened);
   uses = std::make_shared<api::token_uses>(records);

@@ -20,8 +20,16 @@ bool has_room(const std::filesystem::path& folder, std::size_t bytes) {
 
 status database::open() {
   std::lock_guard guard{lock_};
-  WEIR_TRY(engine_, open_());
+  WEIR_TRY(auto opened, open_());
+  use(std::move(opened));
   return {};
+}
+
+void database::use(std::shared_ptr<engine> opened) {
+  engine_ = std::move(opened);
+  failed_ = !engine_->writable();
+  if (failed_)
+    why_ = engine_->writable().error();
 }
 
 std::shared_ptr<engine> database::current() const {
@@ -52,8 +60,9 @@ result<std::shared_ptr<engine>> database::reopen() {
     why_ = opened.error();
     return why_;
   }
-  engine_ = *opened;
-  failed_ = false;
+  use(*std::move(opened));
+  if (failed_)
+    return why_;
   return engine_;
 }
 

@@ -34,6 +34,8 @@ public:
 
 private:
   result<std::shared_ptr<engine>> reopen();
+  /// A read-only engine is treated like one whose last write failed.
+  void use(std::shared_ptr<engine> opened);
 
   const std::filesystem::path folder_;
   const std::size_t room_;

@@ -1,6 +1,8 @@
 #include "storage/records/engine.hpp"
 
 #include "storage/records/layout.hpp"
+#include "storage/records/read_only_files.hpp"
+#include "storage/records/scan_bound.hpp"
 #include "storage/records/table_files.hpp"
 
 #include <cerrno>
@@ -27,6 +29,7 @@ result<std::shared_ptr<engine>> engine::open(const std::filesystem::path& folder
   made->cache_.reset(leveldb::NewLRUCache(options.block_cache));
   leveldb::Options how;
   how.env = options.mapped ? leveldb::Env::Default() : options.log ? table_files() : table_files_only();
+  how.comparator = key_comparator();
   how.create_if_missing = true;
   how.paranoid_checks = options.strict;
   how.write_buffer_size = options.write_buffer;
@@ -37,6 +40,14 @@ result<std::shared_ptr<engine>> engine::open(const std::filesystem::path& folder
   how.compression = leveldb::kNoCompression;
   leveldb::DB* db = nullptr;
   auto opened = leveldb::DB::Open(how, folder.string(), &db);
+  if (auto why = from_leveldb(opened, folder.string()); why.code == errc::disk_full) {
+    made->read_only_files_ = read_only_files(how.env);
+    how.env = made->read_only_files_.get();
+    how.create_if_missing = false;
+    made->writable_ = std::move(why);
+    if (leveldb::DB::Open(how, folder.string(), &db).ok())
+      opened = {};
+  }
   made->db_.reset(db);
   if (!opened.ok())
     return from_leveldb(opened, folder.string());
@@ -123,6 +134,7 @@ cursor::cursor(std::shared_ptr<engine> source, const leveldb::ReadOptions& how, 
 }
 
 void cursor::seek(const std::string& to, bool behind) {
+  const scan_bound bound{prefix_};
   at_->Seek(to);
   if (at_->status().IsCorruption() && how_.verify_checksums) {
     how_.verify_checksums = false;
@@ -137,6 +149,7 @@ void cursor::seek(const std::string& to, bool behind) {
 void cursor::next() {
   if (how_.verify_checksums)
     last_ = full_key();
+  const scan_bound bound{prefix_};
   at_->Next();
   if (how_.verify_checksums && at_->status().IsCorruption())
     seek(std::string{last_}, true);

@@ -8,6 +8,7 @@
 
 #include <leveldb/cache.h>
 #include <leveldb/db.h>
+#include <leveldb/env.h>
 #include <leveldb/filter_policy.h>
 #include <leveldb/write_batch.h>
 
@@ -36,6 +37,7 @@ struct engine_options {
 /// An open database. Whoever reads holds it, so that it outlives the read.
 class engine {
 public:
+  /// On a full disk an existing database is opened read-only.
   static result<std::shared_ptr<engine>> open(const std::filesystem::path& folder, const engine_options& options);
   explicit engine(std::size_t recent_bytes) : recent{recent_bytes} {}
 
@@ -43,6 +45,8 @@ public:
   key_filter keys;
 
   leveldb::DB& db() { return *db_; }
+  /// Why it is read-only, if it is. Writes to such a database succeed, but stay in memory.
+  const status& writable() const { return writable_; }
   /// Everything that was written is in tables, synced.
   void flush();
 
@@ -72,6 +76,8 @@ private:
   std::shared_ptr<group_changes> pending_;
   std::unique_ptr<const leveldb::FilterPolicy> filter_;
   std::unique_ptr<leveldb::Cache> cache_;
+  status writable_;
+  std::unique_ptr<leveldb::Env> read_only_files_;
   std::unique_ptr<leveldb::DB> db_; // goes before what it uses
 };
 

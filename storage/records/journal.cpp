@@ -1,5 +1,7 @@
 #include "storage/records/journal.hpp"
 
+#include "storage/records/journal_damage.hpp"
+
 #include <algorithm>
 #include <charconv>
 #include <cstdio>
@@ -27,6 +29,18 @@ std::optional<std::uint64_t> first_of(const std::string& name) {
 
 error damaged(std::uint64_t rev) {
   return fail(errc::corrupt, "the journal is damaged", "journal/" + std::to_string(rev));
+}
+
+/// Corrects a single wrong byte in the entry at `offset`; returns whether there was one.
+result<bool> correct_entry_at(const fs::path& path, std::uint64_t offset, revision rev) {
+  WEIR_TRY(auto source, open_descriptor(path, O_RDONLY));
+  bytes data(max_corrected_entry);
+  WEIR_TRY(auto size, read_at(source.get(), data, offset, path));
+  auto fix = find_correction(as_text(data).substr(0, size), rev);
+  if (!fix)
+    return false;
+  WEIR_CHECK(write_correction(path, {offset + fix->offset, fix->value}));
+  return true;
 }
 
 } // namespace
@@ -83,6 +97,10 @@ status journal::find_end(revision applied) {
   }
   if (last < applied.value)
     return {}; // its end is damaged, but the records have it: what comes next begins a file
+  // What follows is cut off as an interrupted write. One wrong byte must not make a committed entry look like one.
+  WEIR_TRY(bool corrected, correct_entry_at(path, end_, revision{last + 1}));
+  if (corrected)
+    return find_end(applied);
   last_ = last;
   WEIR_TRY(file_, open_descriptor(path, O_WRONLY));
   unsettled_ = true;

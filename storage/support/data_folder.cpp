@@ -119,10 +119,12 @@ status data_folder::make_subfolders() {
 void data_folder::keep_reserve() const {
   std::error_code problem;
   auto path = root_ / "reserve";
-  if (auto space = fs::space(root_, problem); problem || space.available < 2 * reserve_size)
+  const auto space = fs::space(root_, problem);
+  if (problem)
     return;
+  const auto size = static_cast<off_t>(std::min(reserve_size, space.available / 4 * 3));
   auto file = open_descriptor(path, O_WRONLY | O_CREAT, 0600);
-  if (file && ::fallocate(file->get(), 0, 0, reserve_size) < 0) // some file systems cannot
+  if (file && ::fallocate(file->get(), 0, 0, size) < 0) // some file systems cannot
     fs::remove(path, problem);
 }
 

@@ -37,8 +37,8 @@ public:
   status belong_to(std::string_view network, const cid& genesis = {});
 
   /// Puts space aside until the folder is opened again. Without it a node whose disk is full could
-  /// not start again, and nothing be removed: opening its records takes some space. A disk that has
-  /// little left keeps it for the node that runs.
+  /// start only read-only, and nothing be removed: opening its records takes some space. A quarter
+  /// of the free space always stays with the node that runs.
   void keep_reserve() const;
 
   const std::filesystem::path& root() const { return root_; }

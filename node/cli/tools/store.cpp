@@ -7,10 +7,11 @@
 #include "node/json/value.hpp"
 #include "node/json/writer.hpp"
 #include "storage/blocks/flatfs.hpp"
-#include "storage/records/mend.hpp"
+#include "storage/records/repair.hpp"
 #include "storage/support/data_folder.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <filesystem>
 
 namespace weir::cli {
@@ -125,18 +126,58 @@ int stat(context& c) {
   return 0;
 }
 
-result<json::value> report_of(context& c) {
-  bool repair = c.given().has("repair");
+bool repairs(context& c) {
+  return c.given().has("repair") || c.given().has("salvage");
+}
+
+result<std::unique_ptr<records::record_store>> open_records(context& c, const fs::path& folder,
+                                                            records::repair_report& repaired) {
+  if (!repairs(c)) {
+    if (auto discarded = records::incomplete_write(folder); !discarded.empty())
+      c.note(discarded);
+    return records::record_store::open(folder);
+  }
+  using enum records::repair_mode;
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  return records::repair(folder, c.given().has("salvage") ? salvage : keep_transactions,
+                         unix_ms{now / std::chrono::milliseconds{1}}, repaired);
+}
+
+/// The JSON of a check, with what the repair did and gave up.
+std::string with_repair(const json::value& checked, const records::repair_report& repaired) {
+  json::writer w;
+  w.begin_object();
+  for (const auto& [name, value] : checked.members)
+    w.key(name).raw(value.dump());
+  w.key("repaired").begin_array();
+  for (const auto& action : repaired.actions)
+    w.value(action);
+  w.end_array().key("lost").begin_array();
+  for (const auto& loss : repaired.losses) {
+    w.begin_object().member("kind", loss.kind).member("message", loss.message);
+    w.member("firstRevision", loss.first.value).member("lastRevision", loss.last.value).end_object();
+  }
+  w.end_array().end_object();
+  return w.take();
+}
+
+std::vector<std::string> lines_of(const records::repair_report& repaired) {
+  std::vector<std::string> lines;
+  for (const auto& action : repaired.actions)
+    lines.push_back("repaired  " + action);
+  for (const auto& loss : repaired.losses)
+    lines.push_back("lost  " + loss.message);
+  return lines;
+}
+
+result<json::value> report_of(context& c, records::repair_report& repaired) {
+  bool repair = repairs(c);
+  if (c.given().has("salvage") && !c.given().has("data"))
+    return fail(errc::usage, "--salvage needs --data DIR, the folder of a stopped node.");
   if (!c.given().has("data"))
     return c.node().send("POST", "/store/check", repair ? R"({"repair":true})" : "{}");
   WEIR_TRY(auto node, stopped_node::open(c, repair));
-  const auto folder = node.folder.records();
-  if (repair) {
-    WEIR_TRY(bool begun, records::begin_lost_journal(folder));
-    if (begun)
-      c.note("The journal was lost: the records are as they were written last, and their past is gone.");
-  }
-  WEIR_TRY(auto records, repair ? records::open_mended(folder) : records::record_store::open(folder));
+  WEIR_TRY(auto records, open_records(c, node.folder.records(), repaired));
   WEIR_TRY(auto found, check_whole_store(*node.blocks, *records, {.repair = repair}));
   return json::parse(json::to_json(found));
 }
@@ -146,7 +187,7 @@ void tell_records(context& c, const json::value& damaged) {
     return;
   for (const auto& d : damaged.items)
     c.line("damaged  " + d["where"].text + ": " + d["what"].text);
-  if (!c.given().has("data") || !c.given().has("repair"))
+  if (!c.given().has("data") || !repairs(c))
     c.line("Stop the node and run `weir store check --data DIR --repair`: it makes again what its journal still has.");
   else if (std::ranges::all_of(damaged.items, [](const auto& d) { return d["where"].text.starts_with("journal/"); }))
     c.line("The records are whole; what is damaged of the journal is folded away later.");
@@ -154,7 +195,7 @@ void tell_records(context& c, const json::value& damaged) {
     c.line("What is left cannot be made again from what is here: take the folder records/ from a backup.");
 }
 
-void tell(context& c, const json::value& r) {
+void tell(context& c, const json::value& r, const records::repair_report& repaired) {
   c.line(count_text(r, "copies of blocks read", "blocks"));
   for (auto name : {"damaged", "mended", "doubled", "unreadable"})
     for (const auto& item : r[name].items)
@@ -164,16 +205,27 @@ void tell(context& c, const json::value& r) {
   for (const auto& m : r["missing"].items)
     c.line("missing  " + m["cid"].text + "  of " + m["name"].text + " (" + m["content"].text + ")");
   tell_records(c, r["records"]);
-  c.line(r["whole"].boolean() ? "Nothing is missing." : "Not all is here.");
+  for (const auto& line : lines_of(repaired))
+    c.line(line);
+  if (!r["whole"].boolean())
+    c.line("Not all is here.");
+  else
+    c.line(repaired.losses.empty() ? "Nothing is missing." : "Nothing else is missing.");
 }
 
-/// Exit status 1 when something is still wrong.
+/// Exit status 1 when something is still wrong, or when transactions were given up.
 int check(context& c) {
-  auto r = report_of(c);
-  if (!r)
+  records::repair_report repaired;
+  auto r = report_of(c, repaired);
+  if (!r) {
+    for (const auto& line : lines_of(repaired))
+      c.note(line);
     return c.fail(r.error());
-  c.json() ? c.object(*r) : tell(c, *r);
-  return (*r)["whole"].boolean() ? 0 : 1;
+  }
+  c.json() ? c.object(with_repair(*r, repaired)) : tell(c, *r, repaired);
+  const bool gave_up =
+      std::ranges::any_of(repaired.losses, [](const auto& loss) { return loss.kind == "transactions"; });
+  return (*r)["whole"].boolean() && !gave_up ? 0 : 1;
 }
 
 int collect(context& c) {
@@ -259,7 +311,8 @@ std::vector<command> store_commands() {
        "weir store check --data ~/weir --repair",
        {data,
         {"repair", "",
-         "mend from other copies and from the journal, remove doubled ones, make the index of the packs anew"}},
+         "mend from other copies and from the journal, remove doubled ones, make the index of the packs anew"},
+        {"salvage", "", "like --repair, but also give up transactions that a damaged journal has lost, and list them"}},
        0,
        0,
        check},

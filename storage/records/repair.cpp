@@ -1,0 +1,218 @@
+#include "storage/records/repair.hpp"
+
+#include "storage/records/content_order.hpp"
+#include "storage/records/engine.hpp"
+#include "storage/records/journal_damage.hpp"
+#include "storage/records/mend.hpp"
+
+#include <algorithm>
+#include <array>
+#include <ctime>
+#include <map>
+#include <set>
+
+namespace weir::records {
+
+namespace {
+
+std::string revisions_text(revision first, revision last) {
+  return first == last ? "revision " + std::to_string(first.value)
+                       : "revisions " + std::to_string(first.value) + " to " + std::to_string(last.value);
+}
+
+std::string utc_text(unix_ms time) {
+  const auto seconds = static_cast<std::time_t>(time.value / 1000);
+  std::tm parts{};
+  std::array<char, 32> text{};
+  return {text.data(), std::strftime(text.data(), text.size(), "%FT%TZ", ::gmtime_r(&seconds, &parts))};
+}
+
+std::string gap_text(const journal_gap& gap) {
+  constexpr std::size_t max_events = 20;
+  auto text = revisions_text(gap.first, gap.last);
+  if (gap.after.value != 0)
+    text += ", committed at or after " + utc_text(gap.after);
+  if (gap.before.value != 0)
+    text += (gap.after.value != 0 ? " and by " : ", committed by ") + utc_text(gap.before);
+  for (std::size_t i = 0; i < std::min(gap.events.size(), max_events); ++i)
+    text += (i == 0 ? ", probably with " : ", ") + std::string{to_string(gap.events[i].kind)} + " "
+            + printable_key(gap.events[i].subject);
+  return text;
+}
+
+std::string incomplete_text(revision first) {
+  return "The last write of the journal, from revision " + std::to_string(first.value)
+         + " on, is incomplete and is discarded. If a crash or a full disk interrupted it, it was never acknowledged.";
+}
+
+/// What the tables know without the journal; zeros if they do not open.
+struct table_state {
+  revision head, oldest;
+
+  static table_state of(const std::filesystem::path& folder) {
+    std::error_code ignored;
+    if (!std::filesystem::exists(folder / "CURRENT", ignored))
+      return {};
+    auto tables = engine::open(folder, {.write_buffer = 1u << 20, .block_cache = 1u << 20, .log = false});
+    if (!tables)
+      return {};
+    return {revision{(*tables)->number("head").value_or(0)}, revision{(*tables)->number("oldest").value_or(0)}};
+  }
+};
+
+/// Keeps the damaged file in records/damaged and replaces it with one that has no gaps.
+status salvage_file(const std::filesystem::path& folder, const journal_file_damage& file, revision applied,
+                    repair_report& report) {
+  const auto copy = folder / "damaged" / file.path.filename();
+  WEIR_CHECK(make_folder(copy.parent_path()));
+  std::error_code failure;
+  std::filesystem::copy_file(file.path, copy, std::filesystem::copy_options::overwrite_existing, failure);
+  if (failure)
+    return os_error(failure.value(), "The damaged journal file could not be copied", copy);
+  report.actions.push_back("The damaged file is kept as " + copy.string() + "; remove it when you no longer need it.");
+  WEIR_CHECK(fill_gaps(file));
+  for (auto gap : file.gaps) {
+    if (gap.last <= applied)
+      continue;
+    if (gap.first <= applied)
+      gap = {revision{applied.value + 1}, gap.last, gap.after, gap.before, {}};
+    report.losses.push_back(
+        {"transactions", gap.first, gap.last,
+         "The changes of " + gap_text(gap) + " are lost, except in records that a later transaction wrote again."});
+  }
+  return {};
+}
+
+/// Returns the newest revision that was replaced by an empty transaction, or 0.
+result<revision> repair_journal_files(const std::filesystem::path& folder,
+                                      const std::vector<journal_file_damage>& files, revision applied, repair_mode mode,
+                                      repair_report& report) {
+  revision replaced;
+  for (const auto& file : files) {
+    for (const auto& [rev, fix] : file.corrections) {
+      WEIR_CHECK(write_correction(file.path, fix));
+      report.actions.push_back("One wrong byte in " + revisions_text(rev, rev)
+                               + " of the journal was corrected by its checksum. Nothing of it is lost.");
+    }
+    if (!file.gaps.empty() && file.gaps.back().last > applied) {
+      if (mode != repair_mode::salvage)
+        return fail(errc::corrupt,
+                    "The journal is damaged at " + gap_text(file.gaps.back())
+                        + ", and the records lack those changes. Restore the folder from a backup, or run `weir store "
+                          "check --data DIR --salvage`, which gives up the unreadable transactions and lists them.",
+                    file.path.string());
+      WEIR_CHECK(salvage_file(folder, file, applied, report));
+      replaced = file.gaps.back().last;
+    }
+    if (const auto first = file.incomplete; first && *first > applied)
+      report.losses.push_back({"incomplete-write", *first, *first, incomplete_text(*first)});
+  }
+  return replaced;
+}
+
+/// The index entries that the records call for, by table.
+result<std::map<table_id, std::set<std::string>>> expected_indexes(const reader& state) {
+  std::map<table_id, std::set<std::string>> expected;
+  for (auto table : {piece_contents::id, piece_deals::id, bucket_contents::id, cid_contents::id, content_order::id,
+                     ffs_cid_jobs::id, ffs_open_jobs::id, ffs_due::id})
+    expected.try_emplace(table);
+  auto collect = [&](const auto& record) {
+    for (auto& [table, key] : index_of(record.value))
+      expected[table].insert(std::move(key));
+  };
+#define WEIR_COLLECT_INDEX(R) WEIR_CHECK(state.each<R>(collect));
+  WEIR_EACH_RECORD(WEIR_COLLECT_INDEX)
+#undef WEIR_COLLECT_INDEX
+  return expected;
+}
+
+/// A transaction writes a record whole, but only the index entries that change. So the transactions after a lost one
+/// restore its records and not their index entries.
+status rebuild_indexes(record_store& store, unix_ms now, repair_report& report) {
+  std::vector<mutation> changes;
+  const auto state = store.snapshot();
+  WEIR_TRY(auto expected, expected_indexes(*state));
+  for (auto& index : expected) {
+    WEIR_CHECK(state->scan_raw(index.first, {}, [&](std::string_view key, std::string_view, revision) {
+      if (index.second.erase(std::string{key}) == 0)
+        changes.push_back({index.first, std::string{key}, std::nullopt});
+      return true;
+    }));
+    for (const auto& key : index.second)
+      changes.push_back({index.first, key, std::string{}});
+  }
+  constexpr std::ptrdiff_t per_transaction = 1000;
+  for (auto from = changes.begin(); from != changes.end();) {
+    const auto to = from + std::min(per_transaction, changes.end() - from);
+    WEIR_TRY([[maybe_unused]] auto done, store.commit({{}, {from, to}, {}}, now));
+    from = to;
+  }
+  if (!changes.empty())
+    report.actions.push_back(std::to_string(changes.size()) + " index entries were rebuilt from the records.");
+  return {};
+}
+
+/// Reports the history from `was_oldest` on that the store no longer has, and the webhooks that had not delivered it.
+void report_history(const record_store& store, revision was_oldest, repair_report& report) {
+  if (store.oldest() <= was_oldest)
+    return;
+  const revision last{store.oldest().value - 1};
+  report.losses.push_back({"history", was_oldest, last,
+                           "The history of " + revisions_text(was_oldest, last)
+                               + " is dropped from the journal: its events cannot be listed or watched, and earlier "
+                                 "states cannot be read. That does not change the current records."});
+  // Damaged webhook records are reported by `check`.
+  (void)store.snapshot()->each<ffs::webhook>([&](const stored<ffs::webhook>& hook) {
+    const auto first = std::max(revision{hook.value.told.value + 1}, was_oldest);
+    if (first <= last)
+      report.losses.push_back({"webhook-events", first, last,
+                               "Webhook " + hook.value.id + " of instance " + hook.value.instance.value
+                                   + " will not get the events of " + revisions_text(first, last)
+                                   + " that it has not got yet."});
+  });
+}
+
+} // namespace
+
+result<std::unique_ptr<record_store>> repair(const std::filesystem::path& folder, repair_mode mode, unix_ms now,
+                                             repair_report& report) {
+  const auto tables = table_state::of(folder);
+  WEIR_TRY(const auto files, inspect_journal(folder / "journal"));
+  const auto was_oldest = std::max(tables.oldest, files.empty() ? revision{1} : files.front().first);
+  WEIR_TRY(const auto replaced, repair_journal_files(folder, files, tables.head, mode, report));
+  WEIR_TRY(const bool journal_lost, begin_lost_journal(folder));
+  if (journal_lost)
+    report.losses.push_back({"journal",
+                             {},
+                             {},
+                             "The journal was lost. The records are those of "
+                                 + revisions_text(tables.head, tables.head)
+                                 + "; if the node did not stop cleanly, later transactions are gone."});
+  std::error_code ignored;
+  const auto set_aside = folder / "local.damaged";
+  const auto set_aside_at = std::filesystem::last_write_time(set_aside, ignored);
+  WEIR_TRY(auto store, open_mended(folder));
+  if (std::filesystem::last_write_time(set_aside, ignored) != set_aside_at)
+    report.losses.push_back({"local-tables",
+                             {},
+                             {},
+                             "The local tables did not open and were moved to " + set_aside.string()
+                                 + ". The next start rebuilds the references of contents and pins; unfinished uploads, "
+                                   "idempotency keys and the claims of external hot layers are gone."});
+  if (mode == repair_mode::salvage)
+    WEIR_CHECK(rebuild_indexes(*store, now, report));
+  // A watcher that resumes before a lost transaction must be told that it has missed something.
+  for (bool done = replaced.value == 0; !done;) {
+    WEIR_TRY(done, store->retain(revision{replaced.value + 1}));
+  }
+  report_history(*store, was_oldest, report);
+  return store;
+}
+
+std::string incomplete_write(const std::filesystem::path& folder) {
+  const auto newest = inspect_journal(folder / "journal", true);
+  const auto first = newest && !newest->empty() ? newest->back().incomplete : std::nullopt;
+  return first ? incomplete_text(*first) : std::string{};
+}
+
+} // namespace weir::records

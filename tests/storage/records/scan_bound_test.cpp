@@ -1,0 +1,76 @@
+// Scans next to deleted rows: they return the same rows, and do not pay for the rows beyond their prefix.
+#include "tests/storage/records/store_fixture.hpp"
+
+#include <ctime>
+#include <map>
+#include <random>
+
+namespace weir::records {
+namespace {
+
+struct scan_bound_test : test::store_test {
+  static constexpr int rows = 4000;
+
+  static std::string prefix_of(int number) { return std::to_string(100'000 + number) + "/"; }
+
+  void write_all(const std::optional<std::string>& value) {
+    transaction shared;
+    std::vector<local_mutation> local;
+    for (int i = 0; i < rows; ++i) {
+      shared.mutations.push_back({table, prefix_of(i) + "row", value});
+      local.push_back({"rows", prefix_of(i) + "row", value});
+    }
+    ASSERT_EQ(commit(std::move(shared)), errc::none);
+    ASSERT_TRUE(store->local_write(local, durability::lazy));
+  }
+
+  /// CPU time for one scan of each prefix, in a shared and in a local table.
+  std::clock_t cost_of_scans(int expected_rows) {
+    int found = 0;
+    auto count = [&](auto&&...) { return ++found > 0; };
+    const auto begin = std::clock();
+    for (int i = 0; i < rows; ++i) {
+      EXPECT_TRUE(store->snapshot()->scan_raw(table, {prefix_of(i), {}}, count));
+      EXPECT_TRUE(store->local_scan("rows", {prefix_of(i), {}}, count));
+    }
+    EXPECT_EQ(found, 2 * expected_rows);
+    return std::clock() - begin;
+  }
+};
+
+TEST_F(scan_bound_test, deleted_rows_beyond_the_prefix_cost_nothing) {
+  write_all("value");
+  const auto live = cost_of_scans(rows);
+  write_all(std::nullopt);
+  EXPECT_LT(cost_of_scans(0), 5 * live) << "deleted in memory";
+  reopen();
+  EXPECT_LT(cost_of_scans(0), 5 * live) << "deleted in a table file";
+}
+
+TEST_F(scan_bound_test, scans_return_exactly_the_live_rows) {
+  std::mt19937 dice{7}; // NOLINT(bugprone-random-generator-seed): reproducible
+  std::map<std::string, std::string> model;
+  auto any_key = [&](std::size_t size) {
+    std::string key;
+    while (key.size() < size)
+      key += "ab\xff"[dice() % 3];
+    return key;
+  };
+  for (int step = 0; step < 600; ++step) {
+    const auto key = any_key(1 + dice() % 4);
+    const bool puts = dice() % 2 == 0;
+    puts ? void(model[key] = std::to_string(step)) : void(model.erase(key));
+    ASSERT_EQ(commit(test::change({puts ? test::put(key, model[key]) : test::erase(key)})), errc::none);
+    if (step % 100 == 99)
+      reopen();
+    const scan_range range{any_key(dice() % 4), any_key(dice() % 4)};
+    std::string expected;
+    for (const auto& [name, value] : model)
+      if (name.starts_with(range.prefix) && name > range.after)
+        expected.append(expected.empty() ? "" : " ").append(name).append("=").append(value);
+    ASSERT_EQ(all(*store->snapshot(), range), expected) << "step " << step;
+  }
+}
+
+} // namespace
+} // namespace weir::records
