@@ -1,6 +1,7 @@
 #include "actors/ffs/webhook_rules.hpp"
 
 #include "actors/ffs/instances.hpp"
+#include "messages/actors/webhook_retry.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/records/key.hpp"
 
@@ -13,8 +14,9 @@ namespace {
 using records::fact;
 
 /// What somebody should look at.
-constexpr event_kind alert_kinds[] = {event_kind::wallet_low,       event_kind::deal_failed, event_kind::deal_slashed,
-                                      event_kind::content_degraded, event_kind::job_failed,  event_kind::job_stuck};
+constexpr event_kind alert_kinds[] = {event_kind::wallet_low,       event_kind::deal_failed,   event_kind::deal_slashed,
+                                      event_kind::content_degraded, event_kind::job_failed,    event_kind::job_stuck,
+                                      event_kind::content_lost,     event_kind::deal_unhealthy};
 
 /// Events of these things can concern an instance.
 constexpr std::string_view groups[] = {"content", "deal", "wallet", "config", "job", "retrieval", "token", "instance"};
@@ -108,7 +110,10 @@ result<transaction_builder> change_webhook(const records::reader& state, const i
   out = before.value;
   out.url = wish.url.value_or(out.url);
   out.events = wish.events.value_or(out.events);
-  if (out.url == before.value.url && out.events == before.value.events)
+  if (out.url != before.value.url || (wish.url && is_gone(out.err))) {
+    out.err.limit.clear();
+    out.next_try = {};
+  } else if (out.events == before.value.events)
     return t;
   t.update(before, out);
   say(t, out, "changed");
@@ -131,6 +136,10 @@ result<transaction_builder> note_webhook(const records::reader& state, const ins
     return t;
   auto after = before->value;
   after.told = std::max(after.told, now.told);
+  if (now.url != after.url) {
+    t.update(*before, after);
+    return t;
+  }
   after.failures = now.failures;
   after.err = now.err;
   after.last_try = std::max(after.last_try, now.tried);
@@ -141,7 +150,9 @@ result<transaction_builder> note_webhook(const records::reader& state, const ins
   else if (after.failing_since.value == 0)
     after.failing_since = now.tried;
   t.update(*before, after);
-  if ((before->value.failures == 0) != (after.failures == 0))
+  if (is_gone(after.err))
+    say(t, after, "stopped");
+  else if ((before->value.failures == 0) != (after.failures == 0))
     say(t, after, after.failures == 0 ? "delivers" : "fails");
   return t;
 }

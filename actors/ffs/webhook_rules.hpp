@@ -21,7 +21,7 @@ result<bool> concerns(const records::reader& state, const instance_id& of, const
 
 /// errc::not_found (the instance), errc::overloaded over max_webhooks.
 result<transaction_builder> create_webhook(const records::reader& state, const webhook& made);
-/// errc::not_found.
+/// errc::not_found. Setting the URL, even to the same one, resumes a webhook that 410 Gone has stopped.
 result<transaction_builder> change_webhook(const records::reader& state, const instance_id& of, const std::string& id,
                                            const webhook_change& wish, webhook& out);
 result<transaction_builder> remove_webhook(const records::reader& state, const instance_id& of, const std::string& id);
@@ -33,6 +33,7 @@ struct webhook_progress {
   unix_ms tried, succeeded; ///< 0: not now
   unix_ms next;             ///< when it is tried again; 0: it need not be
   err_cause err;            ///< none: the last try was good
+  std::string url;          ///< that was called; if the webhook has another one by now, only `told` is kept
 };
 result<transaction_builder> note_webhook(const records::reader& state, const instance_id& of, const std::string& id,
                                          const webhook_progress& now);

@@ -4,7 +4,9 @@
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "actors/support/timer.hpp"
+#include "messages/actors/webhook_retry.hpp"
 #include "messages/support/log.hpp"
+#include "storage/hash/digest.hpp"
 
 #include <caf/actor_cast.hpp>
 
@@ -19,8 +21,26 @@ constexpr std::size_t note_every = 20; ///< deliveries: what is delivered twice 
 /// Without deliveries: what is read again after a restart is little more. Each note is a revision itself.
 constexpr std::chrono::milliseconds note_at_least_every = std::chrono::hours{24};
 
+/// Revision and index alone would repeat after a restore from a backup, where new events get used revisions.
+std::string delivery_id(const committed& entry, std::size_t index) {
+  const auto& e = entry.events[index];
+  auto identity = std::to_string(entry.time.value) + '\0' + std::string{to_string(e.kind)} + '\0' + e.subject;
+  for (const auto& [name, value] : e.fields)
+    identity.append(1, '\0').append(name).append(1, '\0').append(value);
+  return std::to_string(entry.rev.value) + "-" + std::to_string(index) + "-"
+         + to_hex(sha2_256(as_bytes(identity))).substr(0, 16);
+}
+
 struct sender_state {
   explicit sender_state(webhook_sender_actor::pointer self) : self{self} {}
+
+  void start() {
+    const std::chrono::milliseconds left{now.next.value - d.world.wall().value};
+    const auto delay = std::min<std::chrono::milliseconds>(left, retry_after(now.err));
+    if (delay.count() > 0)
+      return run_after(self, d.commits.timer, delay, [this] { follow(); });
+    follow();
+  }
 
   void follow() {
     auto listener = caf::actor_cast<log_listener>(self);
@@ -79,8 +99,7 @@ struct sender_state {
   void post() {
     const auto& [entry, index] = waiting.front();
     const auto& e = entry->events[index];
-    auto message =
-        post_of(hook, std::to_string(entry->rev.value) + "-" + std::to_string(index), std::string{to_string(e.kind)});
+    auto message = post_of(hook, delivery_id(*entry, index), std::string{to_string(e.kind)});
     message.rev = entry->rev;
     message.time = entry->time;
     message.subject = e.subject;
@@ -111,9 +130,21 @@ struct sender_state {
     ++now.failures;
     now.tried = d.world.wall();
     now.err = cause_of(why);
-    auto pause = wait.next();
+    if (is_gone(now.err))
+      return stop();
+    auto pause = std::max<std::chrono::milliseconds>(wait.next(), retry_after(now.err));
     now.next = unix_ms{now.tried.value + pause.count()};
     note([this, pause] { run_after(self, d.commits.timer, pause, [this] { post(); }); });
+  }
+
+  /// Ends only when the record says why: otherwise a new sender would call the receiver again.
+  void stop() {
+    now.next = {};
+    note([this] {
+      if (saved)
+        return self->quit();
+      run_after(self, d.commits.timer, wait.next(), [this] { stop(); });
+    });
   }
 
   template <class Then>
@@ -126,6 +157,7 @@ struct sender_state {
     d.commits.commit(self, build, [this, then](const status& done) {
       if (!done && done.error().code != errc::shutting_down)
         spdlog::warn("webhook {}: its state could not be kept: {}", hook.id, to_string(done.error()));
+      saved = done.ok();
       then();
     });
   }
@@ -139,7 +171,8 @@ struct sender_state {
   std::deque<std::pair<committed_ptr, std::size_t>> waiting; ///< of one batch
   revision upto;
   std::size_t since_note = 0;
-  unix_ms noted; ///< not in this run yet: 0
+  unix_ms noted;      ///< not in this run yet: 0
+  bool saved = false; ///< the last note was committed
   webhook_progress now;
   backoff wait{std::chrono::seconds{5}, std::chrono::hours{1}};
 };
@@ -151,13 +184,14 @@ webhook_sender_actor::behavior_type sender(self_of<webhook_sender_actor, sender_
   state.d = std::move(d);
   state.poster = std::move(poster);
   state.hook = std::move(what);
+  state.now.url = state.hook.url;
   state.now.told = state.hook.told;
   state.now.failures = state.hook.failures;
   state.now.err = state.hook.err;
   state.now.next = state.hook.next_try;
   if (auto kinds = webhook_kinds(state.hook.events))
     state.kinds = *std::move(kinds);
-  state.follow();
+  state.start();
   return {[self](const log_batch& batch) { self->state.take(batch); }};
 }
 

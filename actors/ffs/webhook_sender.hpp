@@ -5,6 +5,7 @@
 // in:  batches of the log; out: posts, and the record's state
 // Survives a restart: the place in the journal. What could not be delivered is
 // tried again after 5 s, 10 s, … at most an hour; the log waits meanwhile.
+// A longer Retry-After is obeyed, also across a restart. After 410 Gone the sender ends.
 #include "actors/support/domain.hpp"
 #include "messages/actors/webhooks.hpp"
 

@@ -5,6 +5,7 @@
 #include "actors/support/self.hpp"
 #include "actors/support/subscription.hpp"
 #include "actors/support/types.hpp"
+#include "messages/actors/webhook_retry.hpp"
 #include "messages/support/log.hpp"
 
 #include <caf/send.hpp>
@@ -37,6 +38,8 @@ struct webhooks_state {
   void send_for(const webhook& w) {
     webhook_key key{w.instance, w.id};
     stop(key);
+    if (is_gone(w.err))
+      return;
     auto sender = spawn_webhook_sender(self->system(), d, poster, w);
     self->monitor(sender);
     senders.emplace(std::move(key), running{w, sender});

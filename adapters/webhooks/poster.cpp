@@ -1,5 +1,7 @@
 #include "adapters/webhooks/poster.hpp"
 
+#include "adapters/http/retry_after.hpp"
+#include "messages/actors/webhook_retry.hpp"
 #include "messages/types/base64.hpp"
 
 #include <caf/typed_response_promise.hpp>
@@ -85,10 +87,22 @@ struct poster_state {
     return r;
   }
 
-  /// `code` is 0 when no answer came.
-  static status verdict(int code, const status& end, const std::string& url) {
+  error refusal(const http::client_head& head, const std::string& url) const {
+    if (head.status == 410)
+      return fail(errc::protocol,
+                  "The receiver answered 410 Gone. Deliveries stop until the webhook's URL is set again.", url,
+                  std::string{ffs::retry_never});
+    const auto delay = http::retry_after_seconds(head.fields.get("Retry-After").value_or(""),
+                                                 options.wall().value / 1000, ffs::max_retry_after.count());
+    return fail(errc::protocol, "The receiver answered " + std::to_string(head.status) + ".", url,
+                delay > 0 ? std::to_string(delay) : std::string{});
+  }
+
+  /// `head.status` is 0 when no answer came.
+  status verdict(const http::client_head& head, const status& end, const std::string& url) const {
+    const int code = head.status;
     if (code != 0 && code / 100 != 2)
-      return fail(errc::protocol, "The receiver answered " + std::to_string(code) + ".", url);
+      return refusal(head, url);
     if (code != 0 && !end && end.error().code == errc::too_large)
       return {}; // it was said, and more than anybody reads
     return end;
@@ -104,18 +118,18 @@ struct poster_state {
       return answer;
     }
     auto number = next++;
-    auto code = std::make_shared<int>(0);
-    auto done = [this, number, answer, code, url = p.url, here = alive](const status& end) mutable {
+    auto head = std::make_shared<http::client_head>();
+    auto done = [this, number, answer, head, url = p.url, here = alive](const status& end) mutable {
       if (!*here)
         return;
       calls.erase(number);
-      auto said = verdict(*code, end, url);
+      auto said = verdict(*head, end, url);
       said ? answer.deliver(nothing{}) : answer.deliver(to_caf(said.error()));
     };
     calls[number] = nullptr; // `done` may come before the call is back
     auto call = client->stream(
         *std::move(request),
-        {.head = [code](const http::client_head& h) { *code = h.status; }, .data = {}, .done = std::move(done)});
+        {.head = [head](const http::client_head& h) { *head = h; }, .data = {}, .done = std::move(done)});
     if (auto mine = calls.find(number); mine != calls.end())
       mine->second = std::move(call);
     return answer;

@@ -83,6 +83,20 @@ def v3_a_restart_keeps_them_and_what_was_not_delivered(folder):
         check(a.get("/webhooks")["items"] == [], "it is still there")
 
 
+def gone_and_retry_after_are_obeyed(folder):
+    there = Receiver()
+    there.headers = {"Retry-After": "600"}
+    with devnet_node(folder, "--private-webhooks") as (_, api, watch):
+        for status, delay in ((410, None), (429, 600_000)):
+            there.status = status
+            a = Tenant(api, f"answers {status}")
+            hook = a.call("POST", f"{a.base}/webhooks", {"url": there.url, "events": ["job.done"]})["id"]
+            a.push(a.stage(b"once" * 500), HOT)
+            watch.wait_for(lambda e, hook=hook: e["subject"] == hook and e["fields"]["what"] in ("stopped", "fails"))
+            now = a.get(f"/webhooks/{hook}")
+            check(now["state"] == "failing" and now["nextTry"] == (now["lastTry"] + delay if delay else 0), f"{now}")
+
+
 def addresses_inside_are_not_called_unless_the_operator_says_so(folder):
     there = Receiver()
     with devnet_node(folder) as (_, api, _w):
@@ -95,4 +109,4 @@ def addresses_inside_are_not_called_unless_the_operator_says_so(folder):
 
 run_tests([v1_events_are_delivered_and_signed, v2_a_receiver_that_fails_is_tried_again,
            v3_a_restart_keeps_them_and_what_was_not_delivered,
-           addresses_inside_are_not_called_unless_the_operator_says_so])
+           gone_and_retry_after_are_obeyed, addresses_inside_are_not_called_unless_the_operator_says_so])

@@ -1,6 +1,7 @@
 // Webhooks over the whole domain: what concerns an instance is delivered in
 // order and at least once, whatever the receiver and the node do.
 #include "actors/ffs/webhook_rules.hpp"
+#include "messages/actors/webhook_retry.hpp"
 #include "tests/actors/ffs/ffs_fixture.hpp"
 
 namespace weir::test {
@@ -9,10 +10,12 @@ namespace {
 struct receiver {
   std::vector<ffs::post_webhook> heard;
   std::optional<error> down;
+  int calls = 0;
 };
 
 ffs::webhook_poster_actor::behavior_type fake_poster(ffs::webhook_poster_actor::pointer, std::shared_ptr<receiver> at) {
   return {[at](const ffs::post_webhook& p) -> caf::result<nothing> {
+    ++at->calls;
     if (at->down)
       return to_caf(*at->down);
     at->heard.push_back(p);
@@ -98,6 +101,37 @@ TEST_F(webhooks, deals_of_an_instance_concern_it) {
   EXPECT_EQ(types(), (std::vector<std::string>{"deal.proposed", "deal.active"}));
 }
 
+TEST_F(webhooks, retry_after_is_obeyed_across_a_restart) {
+  hook(a, {"job.done"});
+  at->down = fail(errc::protocol, "The receiver answered 429.", {}, "600");
+  push(a, stage(a, 5000), false);
+  EXPECT_EQ(state(a).next_try.value, state(a).last_try.value + 600'000);
+  at->down.reset();
+  advance(std::chrono::seconds{20});
+  restart();
+  advance(std::chrono::seconds{20});
+  EXPECT_EQ(at->calls, 1);
+  for (int i = 0; i < 20; ++i)
+    advance(std::chrono::seconds{30});
+  EXPECT_EQ(types(), std::vector<std::string>{"job.done"});
+}
+
+TEST_F(webhooks, gone_stops_deliveries_until_the_url_is_set_again) {
+  auto w = hook(a, {"job.done"});
+  at->down = fail(errc::protocol, "The receiver answered 410 Gone.", {}, std::string{ffs::retry_never});
+  push(a, stage(a, 5000), false);
+  at->down.reset();
+  advance(std::chrono::seconds{30});
+  restart();
+  push(a, stage(a, 6000), false);
+  advance(std::chrono::seconds{30});
+  EXPECT_EQ(at->calls, 1);
+  EXPECT_EQ(state(a).next_try.value, 0);
+  commit(ffs::change_webhook(*records->snapshot(), a, "hook", {w.url, std::nullopt}, w));
+  EXPECT_EQ(types(), (std::vector<std::string>{"job.done", "job.done"}));
+  EXPECT_EQ(state(a).failures, 0u);
+}
+
 TEST_F(webhooks, a_receiver_that_is_down_gets_everything_when_it_is_back) {
   hook(a, {"job"});
   at->down = fail(errc::protocol, "The receiver answered 500.");
@@ -181,7 +215,7 @@ TEST_F(webhooks, a_test_is_delivered_now_or_says_why_not) {
 
 TEST_F(webhooks, names_of_events_are_those_that_there_are) {
   EXPECT_TRUE(ffs::webhook_kinds({"job", "deal.failed", "alerts"}));
-  EXPECT_EQ(ffs::webhook_kinds({"alerts"})->size(), 6u);
+  EXPECT_EQ(ffs::webhook_kinds({"alerts"})->size(), 8u);
   for (auto* bad : {"jobs", "job.", "", "chain.reorg", "webhook.changed", "*"})
     EXPECT_EQ(ffs::webhook_kinds({bad}).error().code, errc::invalid_argument) << bad;
 }
