@@ -21,6 +21,7 @@ public:
   virtual error problem() const = 0;
 
   std::function<void()> more;
+  std::uint64_t expected_size = 0; ///< about how many bytes it has; 0: not known
 };
 using car_feed_ptr = std::shared_ptr<car_feed>;
 

@@ -35,6 +35,8 @@ public:
   result<std::optional<claim>> beside(const cid& id) const;
   status put(const cid& id, const instance_id& who, const claim& what);
   status remove(const cid& id, const instance_id& who);
+  /// The shared records of the store that holds the claims.
+  std::shared_ptr<const records::reader> state() const { return records_->snapshot(); }
 
 private:
   static std::string key(const std::string& layer, const cid& id, const instance_id& who);

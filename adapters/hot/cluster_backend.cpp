@@ -1,6 +1,7 @@
 // An ipfs-cluster as hot layer: a cluster pins when it has time; this waits until
 // as many peers have pinned as it promised.
 #include "adapters/hot/backend.hpp"
+#include "messages/support/log.hpp"
 
 #include <algorithm>
 
@@ -37,12 +38,15 @@ struct cluster_backend : backend {
 
   std::string_view kind() const override { return "cluster"; }
 
-  /// A pin that was there stays what it is, and gets no fewer copies than it has.
-  cluster_pin_options pin_options(const standing& before) const {
+  /// A pin that was there stays what it is, and gets no fewer copies than it has. A direct pin becomes recursive.
+  cluster_pin_options pin_options(const cid& id, const standing& before) const {
     cluster_pin_options ours{options.replication_min, options.replication_max, our_name};
     if (!before.pin)
       return ours;
     auto out = before.how;
+    if (const auto expiry = out.others.find("expire-at"); expiry != out.others.end())
+      spdlog::warn("The cluster's existing pin of {} expires at {}. The hot copy in the cluster ends with it.",
+                   id.text(), words(expiry->second));
     if (ours.replication_min < 0 || out.replication_min < 0) {
       out.replication_min = out.replication_max = -1;
       return out;
@@ -119,7 +123,7 @@ struct cluster_backend : backend {
     auto feed = source();
     hold->what = feed;
     auto deadline = end_of(timeout);
-    cluster->add_car(id, feed, pin_options(before), timeout, after_pinning(id, deadline, std::move(done)));
+    cluster->add_car(id, feed, pin_options(id, before), timeout, after_pinning(id, deadline, std::move(done)));
   }
   then_status after_pinning(const cid& id, loop::milliseconds deadline, then_status done) {
     return [weak = weak_self(), id, deadline, done = std::move(done)](const status& how) {
@@ -140,7 +144,7 @@ struct cluster_backend : backend {
       node->dag_size(id, done);
     };
     auto next = after_pinning(id, deadline, std::move(pinned));
-    cluster->pin(id, pin_options(before),
+    cluster->pin(id, pin_options(id, before),
                  [next](const result<cluster_pin>& got) { next(got ? status{} : status{got.error()}); });
   }
   void state_of(const cid& id, then<standing> done) override {
@@ -155,7 +159,9 @@ struct cluster_backend : backend {
         auto holders = got->count("pinned");
         standing out{holders > 0, holders >= wanted(pin, *got)};
         out.pin = out.held || pin.name != our_name;
-        out.how = {pin.replication_min, pin.replication_max, pin.name, 0, pin.metadata};
+        if (!pin.recursive) // it holds the root block only
+          out.held = out.promised = false;
+        out.how = {pin.replication_min, pin.replication_max, pin.name, 0, pin.metadata, pin.others};
         done(out);
       });
     });

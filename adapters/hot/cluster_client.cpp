@@ -32,6 +32,23 @@ int signed_of(const json& object, const char* name) {
   return at != object.end() && at->is_number_integer() ? at->get<int>() : 0;
 }
 
+/// Pinning again replaces all options of a pin, so those that Weir does not use have to be sent back.
+std::map<std::string, std::string> other_options(const json& pin) {
+  std::map<std::string, std::string> out;
+  if (auto expiry = text_of(pin, "expire_at"); !expiry.empty() && !expiry.starts_with("0001-")) // Go's zero time
+    out["expire-at"] = std::move(expiry);
+  if (const auto size = number_of(pin, "shard_size"); size != 0)
+    out["shard-size"] = std::to_string(size);
+  for (const auto& [member, parameter] : {std::pair{"user_allocations", "user-allocations"}, {"origins", "origins"}})
+    if (const auto list = pin.find(member); list != pin.end() && list->is_array())
+      for (const auto& item : *list)
+        if (item.is_string()) {
+          auto& joined = out[parameter];
+          joined += (joined.empty() ? "" : ",") + item.get<std::string>();
+        }
+  return out;
+}
+
 result<cluster_pin> read_pin(const json& object) {
   WEIR_TRY(auto id, cid_in(object));
   cluster_pin out{std::move(id),
@@ -39,7 +56,9 @@ result<cluster_pin> read_pin(const json& object) {
                   signed_of(object, "replication_factor_min"),
                   signed_of(object, "replication_factor_max"),
                   {},
-                  {}};
+                  {},
+                  other_options(object),
+                  text_of(object, "mode") != "direct"};
   if (auto list = object.find("allocations"); list != object.end() && list->is_array())
     for (const auto& one : *list)
       if (one.is_string())
@@ -71,6 +90,8 @@ http::query query_of(const cluster_pin_options& how) {
     out.add("expire-in", std::to_string(how.expire_in) + "s");
   for (const auto& [key, value] : how.metadata)
     out.add("meta-" + key, value);
+  for (const auto& [name, value] : how.others)
+    out.add(name, value);
   return out;
 }
 

@@ -27,6 +27,8 @@ struct cluster_pin_options {
   std::string name;
   std::int64_t expire_in = 0; ///< seconds; 0: never
   std::map<std::string, std::string> metadata;
+  /// Further options as query parameters: expire-at, shard-size, user-allocations, origins.
+  std::map<std::string, std::string> others;
 };
 
 struct cluster_pin {
@@ -35,6 +37,8 @@ struct cluster_pin {
   int replication_min = 0, replication_max = 0;
   std::vector<std::string> allocations; ///< peers; empty: all
   std::map<std::string, std::string> metadata;
+  std::map<std::string, std::string> others; ///< as in cluster_pin_options
+  bool recursive = true;
 };
 
 struct cluster_peer_status {

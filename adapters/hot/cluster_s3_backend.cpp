@@ -40,7 +40,9 @@ struct cluster_s3_backend : backend {
         return done(fail(errc::unsupported, "The bucket gets what the cluster finds from an IPFS node of the cluster: "
                                             "name one in the configuration of this hot layer (ipfs)."));
       auto source = std::make_shared<checked_reader>(std::move(inner), id);
-      hold->what = upload_s3(bucket, key_of(id), feed_of(source), [source, done](const status& how) {
+      auto feed = feed_of(source);
+      feed->expected_size = *pinned;
+      hold->what = upload_s3(bucket, key_of(id), std::move(feed), [source, done](const status& how) {
         done(how ? result<std::uint64_t>{source->block_bytes()} : result<std::uint64_t>{how.error()});
       });
     };

@@ -11,6 +11,15 @@ using ffs::hot_info;
 namespace {
 
 /// The layer may do better in a moment.
+/// The size of a content with this root; 0 if there is none.
+std::uint64_t content_size(const records::reader& state, const cid& root) {
+  const auto keys = state.keys<records::cid_contents>(root);
+  if (!keys || keys->empty())
+    return 0;
+  const auto found = state.get<content>(std::get<1>(keys->front()));
+  return found ? found->value.size : 0;
+}
+
 bool passing(errc code) {
   return code == errc::unreachable || code == errc::timeout || code == errc::overloaded;
 }
@@ -120,6 +129,7 @@ void layer_state::attempt(const keeping_ptr& k) {
   if (k->add) {
     auto source = [this, k]() -> car_feed_ptr {
       k->feed = std::make_shared<dag_feed>(self, alive, parts->node->retriever, options.part_time);
+      k->feed->expected_size = content_size(*parts->claims.state(), k->to->id);
       k->feed->open(k->to->id);
       return k->feed;
     };

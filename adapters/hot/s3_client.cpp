@@ -1,17 +1,21 @@
 #include "adapters/hot/s3_client.hpp"
 
+#include "adapters/hot/s3_rules.hpp"
 #include "adapters/hot/s3_xml.hpp"
 #include "adapters/hot/sigv4.hpp"
+#include "adapters/http/retry_after.hpp"
 #include "adapters/http/url.hpp"
 #include "storage/hash/digest.hpp"
 
 #include <charconv>
+#include <cstdlib>
 
 namespace weir::hot {
 
 namespace {
 
 constexpr const char* s3_peer = "The S3 server";
+constexpr std::string_view no_such_upload = "NoSuchUpload";
 
 struct order {
   std::string verb;
@@ -21,11 +25,9 @@ struct order {
   std::shared_ptr<const bytes> body = std::make_shared<const bytes>();
   std::string payload_hash;
   std::optional<http::byte_range> range;
+  s3_result wants = s3_result::none;
 };
 
-bool passing(int status) {
-  return status == 429 || status == 500 || status == 502 || status == 503 || status == 504;
-}
 bool no_answer(errc code) {
   return code == errc::unreachable || code == errc::timeout;
 }
@@ -38,7 +40,9 @@ error no_bucket(const std::string& name) {
 }
 
 bool nothing_there(const status& how) {
-  return !how && (how.error().code == errc::not_found || how.error().code == errc::precondition);
+  return !how
+         && (how.error().code == errc::not_found || how.error().code == errc::precondition
+             || how.error().value == no_such_upload);
 }
 
 error refusal(const http::client_response& got, const std::string& bucket) {
@@ -46,6 +50,14 @@ error refusal(const http::client_response& got, const std::string& bucket) {
   if (code == "NoSuchBucket")
     return no_bucket(bucket);
   auto why = code.empty() ? said : code + ": " + said;
+  if (got.status < 300)
+    return fail(errc::overloaded, "The S3 server answered " + std::to_string(got.status) + " without a result.",
+                words(why));
+  if (got.status < 500 && is_transient_s3_code(code))
+    return fail(errc::overloaded, "The S3 server asks for another attempt.", words(why));
+  // Also the answer to a repeated CompleteMultipartUpload whose first answer was lost. Uploading again settles both.
+  if (code == no_such_upload)
+    return fail(errc::unreachable, "The S3 server no longer knows the multipart upload.", code);
   if (got.status == 412)
     return fail(errc::changed, "The object became another one while it was read.");
   if (got.status == 403)
@@ -69,7 +81,7 @@ struct s3_client::core : std::enable_shared_from_this<core> {
     s.query = what.query;
     s.fields = what.fields;
     s.payload_hash = what.payload_hash;
-    signing how{options.who, options.region, "s3", amz_time(options.now())};
+    signing how{options.who, options.region, "s3", amz_time(options.now() + clock_offset)};
     s.fields.set("Host", at ? at->authority : std::string{});
     s.fields.set("x-amz-date", how.time);
     s.fields.set("x-amz-content-sha256", s.payload_hash);
@@ -84,14 +96,28 @@ struct s3_client::core : std::enable_shared_from_this<core> {
     r.max_body = 8 << 20;
     r.connect_timeout = options.connect_timeout;
     r.stall_timeout = options.quiet;
-    r.timeout = options.timeout;
+    r.timeout =
+        options.timeout * std::max<std::int64_t>(1, static_cast<std::int64_t>(what.body->size() / options.part_size));
     return r;
   }
 
+  /// S3 refuses a signature whose time is far from its own. Adopts the server's clock if that explains the refusal;
+  /// the error code cannot tell, because the answer to a HEAD has no body.
+  bool correct_clock(const http::client_response& got, std::int64_t signed_with_offset) {
+    constexpr std::int64_t tolerated_seconds = 240;
+    const auto server = http::parse_http_date(got.fields.get("Date").value_or(""));
+    if ((got.status != 400 && got.status != 403) || !server
+        || std::abs(*server - options.now() - signed_with_offset) <= tolerated_seconds)
+      return false;
+    clock_offset = *server - options.now();
+    return true;
+  }
+
   void send(const std::shared_ptr<const order>& what, int failures, then<http::client_response> done) {
-    client.fetch(request(*what), [self = shared_from_this(), what, failures,
+    client.fetch(request(*what), [self = shared_from_this(), what, failures, offset = clock_offset,
                                   done = std::move(done)](result<http::client_response> got) mutable {
-      bool again = got ? passing(got->status) : no_answer(got.error().code);
+      bool again =
+          got ? self->correct_clock(*got, offset) || is_retryable(*got, what->wants) : no_answer(got.error().code);
       auto later = self->later.lock();
       if (!again || failures + 1 >= self->options.again.attempts || !later)
         return done(std::move(got));
@@ -100,12 +126,13 @@ struct s3_client::core : std::enable_shared_from_this<core> {
     });
   }
 
-  /// Any answer of the 200s is one; the rest are errors.
+  /// An answer of the 200s with the wanted result is one; the rest are errors.
   void ask(order what, then<http::client_response> done) {
     what.payload_hash = to_hex(sha2_256(*what.body));
+    const auto wants = what.wants;
     send(std::make_shared<const order>(std::move(what)), 0,
-         [bucket = options.bucket, done = std::move(done)](result<http::client_response> got) {
-           if (got && got->status > 299)
+         [bucket = options.bucket, wants, done = std::move(done)](result<http::client_response> got) {
+           if (got && !is_success(*got, wants))
              return done(refusal(*got, bucket));
            done(std::move(got));
          });
@@ -126,6 +153,7 @@ struct s3_client::core : std::enable_shared_from_this<core> {
   std::weak_ptr<delays> later;
   http::client& client;
   s3_options options;
+  std::int64_t clock_offset = 0; ///< seconds by which the server's clock is ahead
 };
 
 s3_client::s3_client(std::shared_ptr<delays> later, http::client& client, s3_options options)
@@ -138,6 +166,7 @@ const s3_options& s3_client::options() const {
 void s3_client::put(const std::string& key, bytes body, then_status done) {
   order what{.verb = "PUT", .key = key, .query = {}, .fields = {{"Content-Type", "application/vnd.ipld.car"}}};
   what.body = std::make_shared<const bytes>(std::move(body));
+  what.wants = s3_result::etag_field;
   core_->ask(std::move(what), std::move(done));
 }
 
@@ -176,13 +205,11 @@ void s3_client::remove(const std::string& key, then_status done) {
 void s3_client::start_parts(const std::string& key, then<std::string> done) {
   order what{
       .verb = "POST", .key = key, .query = {{"uploads", ""}}, .fields = {{"Content-Type", "application/vnd.ipld.car"}}};
+  what.wants = s3_result::upload_id;
   core_->ask(std::move(what), [done = std::move(done)](const result<http::client_response>& got) {
     if (!got)
       return done(got.error());
-    auto id = xml_text(got->body, "UploadId");
-    if (id.empty())
-      return done(fail(errc::protocol, "The S3 server began an upload without naming it."));
-    done(std::move(id));
+    done(xml_text(got->body, "UploadId"));
   });
 }
 
@@ -190,13 +217,11 @@ void s3_client::put_part(const std::string& key, const std::string& upload, int 
                          then<std::string> etag) {
   order what{.verb = "PUT", .key = key, .query = {{"partNumber", std::to_string(number)}, {"uploadId", upload}}};
   what.body = std::make_shared<const bytes>(std::move(body));
+  what.wants = s3_result::etag_field;
   core_->ask(std::move(what), [etag = std::move(etag)](const result<http::client_response>& got) {
     if (!got)
       return etag(got.error());
-    auto tag = got->fields.get("ETag");
-    if (!tag)
-      return etag(fail(errc::protocol, "The S3 server took a part and does not name it."));
-    etag(std::string{*tag});
+    etag(std::string{got->fields.get("ETag").value_or("")});
   });
 }
 
@@ -210,14 +235,8 @@ void s3_client::finish_parts(const std::string& key, const std::string& upload, 
   order what{
       .verb = "POST", .key = key, .query = {{"uploadId", upload}}, .fields = {{"Content-Type", "application/xml"}}};
   what.body = std::make_shared<const bytes>(to_bytes(as_bytes(list)));
-  core_->ask(std::move(what), [done = std::move(done)](const result<http::client_response>& got) {
-    if (!got)
-      return done(got.error());
-    // S3 may say 200 before it knows.
-    if (auto code = xml_text(got->body, "Code"); !code.empty())
-      return done(fail(errc::overloaded, "The S3 server could not put the parts together.", words(code)));
-    done({});
-  });
+  what.wants = s3_result::completed_object;
+  core_->ask(std::move(what), std::move(done));
 }
 
 void s3_client::drop_parts(const std::string& key, const std::string& upload, then_status done) {

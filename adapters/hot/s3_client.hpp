@@ -1,7 +1,7 @@
 #pragma once
 // One bucket of an S3 server (path style), signed with SigV4. Each request is
-// repeated with back-off while the server says 500, 503 or 429, or is not there;
-// all of them can be: a body is in memory (a part of 16 MiB at most) and its
+// retried with back-off where AWS's SDKs retry it (see s3_rules.hpp), or if no answer comes;
+// all of them can be: a body is in memory (one part at most) and its
 // SHA-256 is signed, so the server takes nothing that is damaged.
 //
 // Errors: unreachable, timeout, overloaded (503 to the last), forbidden (wrong
@@ -23,10 +23,10 @@ struct s3_options {
   credentials who;
   loop::milliseconds connect_timeout{5'000};
   loop::milliseconds quiet{30'000};
-  loop::milliseconds timeout{300'000}; ///< for one request
+  loop::milliseconds timeout{300'000}; ///< for one request, and again for each `part_size` of its body
   back_off again;
   std::shared_ptr<parts_book> parts;       ///< null: what a stop leaves in the bucket stays there
-  std::size_t part_size = 16 << 20;        ///< bytes; 10,000 parts are the most that S3 takes
+  std::size_t part_size = 16 << 20;        ///< bytes, at least; large objects get larger parts
   std::function<std::int64_t()> now = [] { ///< Unix seconds
     return std::chrono::duration_cast<std::chrono::seconds>(std::chrono::system_clock::now().time_since_epoch())
         .count();

@@ -1,12 +1,11 @@
 // upload_s3: a feed into one object, in parts when it is large.
 #include "adapters/hot/car_reader.hpp"
+#include "adapters/hot/s3_rules.hpp"
 #include "messages/support/log.hpp"
 
 namespace weir::hot {
 
 namespace {
-
-constexpr std::size_t most_parts = 10'000;
 
 /// An entry that stays by mistake costs a request at the next start.
 void forget_parts(const s3_client& bucket, const begun_parts& what) {
@@ -26,9 +25,7 @@ void drop(const std::shared_ptr<s3_client>& bucket, const begun_parts& what, the
 struct upload : std::enable_shared_from_this<upload> {
   upload(std::shared_ptr<s3_client> b, std::string k, car_feed_ptr f, then_status d)
       : bucket{std::move(b)}, key{std::move(k)}, feed{std::move(f)}, done{std::move(d)},
-        size{bucket->options().part_size} {
-    part.resize(size);
-  }
+        size{first_part_size(bucket->options().part_size, feed->expected_size)} {}
 
   void begin() {
     feed->more = [weak = weak_from_this()] {
@@ -41,6 +38,7 @@ struct upload : std::enable_shared_from_this<upload> {
   /// Fills the part; goes on when the feed has more.
   void pull() {
     waiting = false;
+    part.resize(size);
     while (filled < size && !ended) {
       auto step = feed->read(std::span{part}.subspan(filled));
       if (step.what == http::upload_step::kind::wait) {
@@ -55,9 +53,9 @@ struct upload : std::enable_shared_from_this<upload> {
     send();
   }
   bytes take() {
-    bytes out{part.begin(), part.begin() + static_cast<std::ptrdiff_t>(filled)};
-    filled = 0;
-    return out;
+    sent += filled;
+    part.resize(std::exchange(filled, 0));
+    return std::exchange(part, {});
   }
   /// A callback that forgets what came too late.
   template <class F>
@@ -86,14 +84,14 @@ struct upload : std::enable_shared_from_this<upload> {
                                     forget_parts(*self.bucket, {self.key, self.id});
                                     self.end(how);
                                   }));
-    if (etags.size() == most_parts)
-      return give_up(fail(errc::too_large, "S3 takes no object of more than 10,000 parts.", key,
-                          std::to_string(most_parts * size)));
+    if (etags.size() == max_s3_parts)
+      return give_up(fail(errc::too_large, "S3 takes no object of more than 10,000 parts.", key, std::to_string(sent)));
     bucket->put_part(key, id, static_cast<int>(etags.size() + 1), take(),
                      guarded([](upload& self, result<std::string> etag) {
                        if (!etag)
                          return self.give_up(etag.error());
                        self.etags.push_back(*std::move(etag));
+                       self.size = next_part_size(self.size, self.etags.size(), self.sent);
                        self.ended ? self.send() : self.pull();
                      }));
   }
@@ -119,6 +117,7 @@ struct upload : std::enable_shared_from_this<upload> {
   std::size_t size;
   bytes part;
   std::size_t filled = 0;
+  std::uint64_t sent = 0;
   bool ended = false, waiting = false;
   std::string id;
   std::vector<std::string> etags;

@@ -31,6 +31,8 @@ struct cluster_layer : test::hot_fixture {
     how.who = {"key", "secret", ""};
     how.again = {loop::milliseconds{1}, loop::milliseconds{5}, 4};
     how.part_size = 1 << 20;
+    if (clock_is_unset)
+      how.now = [] { return std::int64_t{1000}; };
     how.parts = std::make_shared<hot::parts_book>(records, "test");
     bucket = std::make_shared<hot::s3_client>(later, *client, how);
     return hot::make_cluster_s3(there, bucket);
@@ -40,6 +42,7 @@ struct cluster_layer : test::hot_fixture {
   void change(F what) {
     loop.run(what);
   }
+  bool clock_is_unset = false;
   test::fake_cluster cluster;
   test::fake_kubo kubo;
   test::fake_s3 s3;
@@ -148,6 +151,66 @@ TEST_F(cluster_layer, what_somebody_else_had_pinned_stays_as_it_was) {
   ASSERT_TRUE(remove(id));
   EXPECT_TRUE(cluster.pins.contains(id.text()));
   EXPECT_TRUE(s3.objects.empty()) << "that was ours";
+}
+
+TEST_F(cluster_layer, pinning_again_keeps_every_option_of_the_existing_pin) {
+  start();
+  auto id = make_file(1000);
+  change([&] {
+    cluster.pins[id.text()] = 0;
+    cluster.name = "mine";
+    cluster.more_members = R"("expire_at":"2099-01-02T03:04:05+01:00","shard_size":7,"user_allocations":["p1","p2"],)"
+                           R"("origins":["/dns4/a/p2p/p1","/dns4/b/p2p/p2"],"metadata":{"team":"x y"},)";
+  });
+  for (const bool with_blocks : {true, false}) {
+    ASSERT_TRUE(with_blocks ? add(id) : pin(id));
+    const auto sent = *http::query::parse(cluster.options);
+    EXPECT_EQ(sent.get("expire-at"), "2099-01-02T03:04:05+01:00");
+    EXPECT_EQ(sent.get("shard-size"), "7");
+    EXPECT_EQ(sent.get("user-allocations"), "p1,p2");
+    EXPECT_EQ(sent.get("origins"), "/dns4/a/p2p/p1,/dns4/b/p2p/p2");
+    EXPECT_EQ(sent.get("meta-team"), "x y");
+  }
+  change([&] { cluster.more_members = R"("expire_at":"0001-01-01T00:00:00Z","origins":[],"user_allocations":null,)"; });
+  ASSERT_TRUE(pin(id));
+  EXPECT_EQ(cluster.options, "replication-min=2&replication-max=3&name=mine");
+}
+
+TEST_F(cluster_layer, s3_answers_that_aws_sdks_retry_are_retried) {
+  start(true, true);
+  const std::string empty = "<?xml version=\"1.0\"?>\n  ", timeout = "<Error><Code>RequestTimeout</Code></Error>";
+  change([&] {
+    s3.faults = {{"POST uploads=", {200, empty}},
+                 {"PUT partNumber=1&uploadId=u1", {400, timeout}},
+                 {"PUT partNumber=2&uploadId=u1", {200, ""}},
+                 {"POST uploadId=u1", {200, empty}},
+                 {"POST uploadId=u1", {200, "<Error><Code>InternalError</Code></Error>"}},
+                 {"PUT ", {200, ""}}};
+  });
+  for (const auto& id : {make_file(2'500'000), make_file(1000, 3)}) {
+    const auto added = add(id);
+    ASSERT_TRUE(added) << to_string(added.error());
+    EXPECT_TRUE(test::same(to_bytes(as_bytes(s3.objects[id.text() + ".car"])), test::car_of(blocks, id)));
+  }
+  EXPECT_TRUE(s3.faults.empty());
+}
+
+TEST_F(cluster_layer, an_upload_that_s3_never_confirms_fails) {
+  start(true, true);
+  change([&] {
+    for (int i = 0; i < 100; ++i)
+      s3.faults.insert({"POST uploadId=u1", {200, " "}});
+  });
+  const auto added = add(make_file(1'500'000));
+  ASSERT_FALSE(added);
+  EXPECT_NE(added.error().message.find("without a result"), std::string::npos) << added.error().message;
+  EXPECT_TRUE(s3.uploads.empty());
+}
+
+TEST_F(cluster_layer, requests_are_signed_with_the_clock_of_an_s3_server_that_refuses_ours) {
+  clock_is_unset = true;
+  start(true, true);
+  EXPECT_TRUE(add(make_file(1000)));
 }
 
 TEST_F(cluster_layer, parts_that_a_stop_left_in_the_bucket_are_dropped_at_the_next_start) {

@@ -22,8 +22,8 @@ void fake_cluster::allocation(const http::exchange_ptr& x) {
   auto id = std::string{x->request().capture("cid")};
   if (x->request().verb != http::method::del && !pins.contains(id))
     return missing(x);
-  x->respond(http::response::json(200, R"({"cid":")" + id + R"(","name":")" + name + R"(","replication_factor_min":)"
-                                           + std::to_string(least)
+  x->respond(http::response::json(200, "{" + more_members + R"("cid":")" + id + R"(","name":")" + name
+                                           + R"(","replication_factor_min":)" + std::to_string(least)
                                            + R"(,"replication_factor_max":2,"allocations":[]})"));
 }
 
@@ -71,6 +71,11 @@ void fake_s3::take(const http::exchange_ptr& x, std::string body) {
   const auto& r = x->request();
   if (busy > 0 && busy-- > 0)
     return x->respond(http::response::text(503, "<Error><Code>SlowDown</Code><Message>less</Message></Error>"));
+  const std::string verb = r.verb == http::method::put ? "PUT " : r.verb == http::method::post ? "POST " : "";
+  if (auto fault = faults.extract(verb + r.raw_query))
+    return x->respond(http::response::text(fault.mapped().first, fault.mapped().second));
+  if (r.header("x-amz-date").value_or("").starts_with("1970"))
+    return x->respond(http::response::text(403, "<Error><Code>RequestTimeTooSkewed</Code></Error>"));
   if (r.header("x-amz-content-sha256") != to_hex(sha2_256(as_bytes(body)))
       || !r.header("Authorization").value_or("").starts_with("AWS4-HMAC-SHA256 Credential=key/"))
     return x->respond(http::response::text(403, "<Error><Code>SignatureDoesNotMatch</Code></Error>"));

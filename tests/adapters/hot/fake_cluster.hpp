@@ -17,6 +17,7 @@ public:
   int looks_until = 2;                                           ///< before that they are "pinning"
   int least = 2;
   std::string name = "weir"; ///< of every pin
+  std::string more_members;  ///< of every pin, as JSON with a comma at its end
   bool refuse_add = false;
   std::string options;
 
@@ -37,6 +38,8 @@ public:
   std::map<std::string, std::map<int, std::string>> uploads;
   int busy = 0;   ///< so many requests get 503
   int short_ = 0; ///< so many bodies are cut off
+  /// Answers that come once each, instead of the real ones: by "VERB query", as in "POST uploadId=u1".
+  std::multimap<std::string, std::pair<int, std::string>> faults;
   int requests = 0;
   bool silent = false; ///< parts get no answer
   bool gone = false;   ///< the whole bucket
