@@ -82,7 +82,7 @@ void dropper_state::drop_contents(const std::vector<content_id>& ids) {
       if (auto seen = d.look()->each<placement>(note, {records::encode_prefix(id), {}}); !seen)
         spdlog::error("dropper: the placements of {} cannot be read: {}", id.value, to_string(seen.error()));
   for (auto& id : pieces)
-    drop_piece(id);
+    throttle.request(self, d, id, [this, id] { drop_piece(id); });
 }
 
 /// False when they are to stay here.

@@ -2,6 +2,7 @@
 // The dropper's logic (internal to actors/content; see dropper.hpp).
 #include "actors/content/dropper.hpp"
 #include "actors/pieces/losses.hpp"
+#include "actors/support/piece_throttle.hpp"
 
 namespace weir {
 
@@ -40,6 +41,7 @@ struct dropper_state {
   std::unique_ptr<piece_losses> losses;
   restorer_actor restorer;
   deal_policy policy;
+  piece_throttle throttle;
   bool completing = false;
 };
 
