@@ -3,7 +3,7 @@
 #include "actors/retrieval/retriever_state.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
-#include "storage/ipld/path.hpp"
+#include "storage/unixfs/any_node.hpp"
 
 namespace weir {
 
@@ -19,16 +19,11 @@ std::string last_name(const std::string& path, const content& c) {
   return base.empty() ? c.name : base;
 }
 
-/// Any other node counts as a file of its block's bytes.
-bool is_unixfs(const cid& id) {
-  return id.codec() == codec::raw || id.codec() == codec::dag_pb;
-}
-
 /// What is in one block: the target of a link, or a node that is no UnixFS.
-result<bytes> bytes_of_block(block_source& source, const cid& id) {
-  if (!is_unixfs(id))
-    return source.get(id);
-  WEIR_TRY(auto info, unixfs::tree_reader{source}.stat(id));
+result<bytes> bytes_of_block(block_source& source, const directory_entry& entry) {
+  if (!entry.unixfs)
+    return source.get(entry.cid);
+  WEIR_TRY(auto info, unixfs::tree_reader{source}.stat(entry.cid));
   return to_bytes(as_bytes(info.target));
 }
 
@@ -94,15 +89,7 @@ caf::typed_response_promise<read_ticket> retriever_state::open(const open_read& 
   }
   auto r = make_read(*c, wanted.from);
   auto resolve = [r, path = wanted.path]() -> status {
-    WEIR_TRY(auto at, ipld::follow_path(*r->source, r->what.cid, path));
-    if (at.rest.empty() && !is_unixfs(at.id)) {
-      bytes block;
-      WEIR_CHECK(r->source->get(at.id, block));
-      r->entry = {last_name(path, r->what), directory_entry::kind::file, block.size(), at.id};
-      return {};
-    }
-    unixfs::tree_reader tree{*r->source};
-    WEIR_TRY(auto info, tree.resolve(at.id, at.rest));
+    WEIR_TRY(auto info, unixfs::resolve_any(*r->source, r->what.cid, path));
     r->entry = entry_of(last_name(path, r->what), info);
     return {};
   };
@@ -141,8 +128,8 @@ caf::typed_response_promise<chunk> retriever_state::read(const read_bytes& wante
   auto data = std::make_shared<bytes>();
   auto take = [read = *r, wanted, data]() -> status {
     data->clear();
-    if (read->entry.type == directory_entry::kind::symlink || !is_unixfs(read->entry.cid)) {
-      WEIR_TRY(auto all, bytes_of_block(*read->source, read->entry.cid));
+    if (read->entry.type == directory_entry::kind::symlink || !read->entry.unixfs) {
+      WEIR_TRY(auto all, bytes_of_block(*read->source, read->entry));
       auto rest = bytes_view{all}.subspan(std::min<std::size_t>(wanted.offset, all.size()));
       auto part = rest.first(std::min<std::size_t>(wanted.length, rest.size()));
       data->assign(part.begin(), part.end());

@@ -2,6 +2,7 @@
 // waits for all of a long one. Blocks that are not here are fetched on the way, and
 // what was found stays found, however much more than its cache the folder takes.
 #include "actors/retrieval/retriever_state.hpp"
+#include "storage/unixfs/any_node.hpp"
 
 namespace weir {
 
@@ -25,20 +26,20 @@ directory_entry::kind kind_of(unixfs::node_kind k) {
 
 directory_entry entry_of(std::string name, const unixfs::node_info& info) {
   return {std::move(name), kind_of(info.kind), info.kind == unixfs::node_kind::symlink ? info.target.size() : info.size,
-          info.id};
+          info.id, info.unixfs};
 }
 
 namespace {
 
 /// A file of one block is as long as the block, which need not be here for that.
-result<directory_entry> look_at(const std::string& name, const cid& id, unixfs::tree_reader& tree,
+result<directory_entry> look_at(const std::string& name, const cid& id, block_source& source,
                                 const block_index& index) {
   if (id.codec() == codec::raw) {
     WEIR_TRY(auto places, index.find(id));
     if (!places.empty())
       return directory_entry{name, directory_entry::kind::file, places[0].length, id};
   }
-  WEIR_TRY(auto info, tree.stat(id));
+  WEIR_TRY(auto info, unixfs::stat_any(source, id));
   return entry_of(name, info);
 }
 
@@ -60,7 +61,7 @@ status folder_page::step(block_source& source, const block_index& index) {
   if (looked == names.size())
     WEIR_CHECK(find_names(tree));
   for (const auto end = std::min(looked + looks_of_part, names.size()); looked < end; ++looked) {
-    WEIR_TRY(auto entry, look_at(names[looked].name, names[looked].id, tree, index));
+    WEIR_TRY(auto entry, look_at(names[looked].name, names[looked].id, source, index));
     entries.push_back(std::move(entry));
   }
   done = left == 0 && looked == names.size();
@@ -68,12 +69,11 @@ status folder_page::step(block_source& source, const block_index& index) {
 }
 
 status attributes_page::step(block_source& source, const block_index&) {
-  unixfs::tree_reader tree{source};
   for (const auto end = std::min(entries.size() + looks_of_part, of.size()); entries.size() < end;) {
     const auto& id = of[entries.size()];
     file_attributes found;
     if (id.codec() == codec::dag_pb) {
-      WEIR_TRY(auto info, tree.stat(id));
+      WEIR_TRY(auto info, unixfs::stat_any(source, id));
       found.mode = info.attr.mode;
       if (const auto& time = info.attr.mtime)
         found.modified = file_time{time->seconds, time->nanoseconds};

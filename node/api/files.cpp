@@ -5,9 +5,18 @@
 #include "node/api/reading.hpp"
 #include "node/json/record.hpp"
 
+#include "adapters/http/url.hpp"
+#include "storage/ipld/utf8.hpp"
+
 namespace weir::api {
 
 namespace {
+
+/// JSON text cannot hold a name that is not UTF-8. Its exact bytes follow percent-encoded, ready for a URL.
+void write_encoded(json::writer& w, std::string_view member, std::string_view name) {
+  if (!ipld::valid_utf8(name))
+    w.member(member, http::percent_encode(name, true));
+}
 
 void write_attributes(json::writer& w, const file_attributes& a) {
   w.key("mode");
@@ -38,6 +47,8 @@ struct listing {
     }
     w.end_array().key("next");
     more && !entries.empty() ? w.value(entries.back().name) : w.null();
+    if (more && !entries.empty())
+      write_encoded(w, "encodedNext", entries.back().name);
     return w.end_object().take();
   }
 };
@@ -107,6 +118,10 @@ void begin_entry(json::writer& w, const directory_entry& e, std::string_view pat
     w.member("path", path);
   w.member("name", e.name).member("type", kind_name(e.type)).member("size", e.size).key("cid");
   json::write(w, e.cid);
+  write_encoded(w, "encodedName", e.name);
+  write_encoded(w, "encodedPath", path);
+  if (!e.unixfs)
+    w.member("unixfs", false);
 }
 
 std::string_view kind_name(directory_entry::kind k) {
@@ -161,7 +176,8 @@ endpoints file_endpoints() {
       {"GET", "/contents/{id}/files", access::user,
        "The entries of a folder inside a content, by name; of a sharded one by the names' hashes.",
        "path limit after from", "", 200,
-       "{name:text type:file/dir/symlink mode:int? mtime:FileTime? entries:[Entry] next:text?}", list_files},
+       "{name:text type:file/dir/symlink mode:int? mtime:FileTime? entries:[Entry] next:text? encodedNext?:text}",
+       list_files},
       {"GET", "/contents/{id}/search", access::user,
        "Looks for a part of a name in a folder and all below it, the upper ones first; `whole` or `why` not.",
        "q path limit from", "", 200, "{entries:[FoundEntry] names:int whole:bool why:text}", search_names},

@@ -20,7 +20,7 @@ bool key_before(std::string_view a, std::string_view b) {
 /// Reads items off the front of the input.
 class cbor_reader {
 public:
-  explicit cbor_reader(bytes_view data, bool any_text) : any_text_{any_text}, begin_{data}, rest_{data} {}
+  explicit cbor_reader(bytes_view data, bool lenient) : lenient_{lenient}, begin_{data}, rest_{data} {}
 
   struct head {
     std::uint8_t kind;
@@ -50,7 +50,7 @@ public:
     for (std::size_t i = 0; i < width; ++i)
       h.argument = h.argument << 8 | rest_[i];
     rest_ = rest_.subspan(width);
-    if (h.kind != simple && !shortest(h.argument, width))
+    if (!lenient_ && h.kind != simple && !shortest(h.argument, width))
       return wrong("a number is not in its shortest form");
     return h;
   }
@@ -66,7 +66,7 @@ public:
   result<std::string_view> take_text(std::uint64_t size) {
     WEIR_TRY(auto raw, take_bytes(size));
     auto text = as_text(raw);
-    if (!any_text_ && !valid_utf8(text))
+    if (!lenient_ && !valid_utf8(text))
       return wrong("text is not UTF-8");
     return text;
   }
@@ -81,6 +81,7 @@ public:
     return cid::from_bytes(raw.subspan(1));
   }
 
+  bool lenient() const { return lenient_; }
   bool done() const { return rest_.empty(); }
   std::size_t left() const { return rest_.size(); }
 
@@ -98,7 +99,7 @@ private:
     }
   }
 
-  bool any_text_;
+  bool lenient_;
   bytes_view begin_;
   bytes_view rest_;
 };
@@ -130,7 +131,7 @@ result<value> read_map(cbor_reader& in, std::uint64_t size, std::size_t depth) {
   map out;
   for (std::uint64_t i = 0; i < size; ++i) {
     WEIR_TRY(auto key, read_key(in));
-    if (!out.empty() && !key_before(out.back().first, key))
+    if (!in.lenient() && !out.empty() && !key_before(out.back().first, key))
       return in.wrong("keys are not sorted, or there is one twice");
     WEIR_TRY(auto v, read_value(in, depth + 1));
     out.emplace_back(std::move(key), std::move(v));
@@ -138,7 +139,23 @@ result<value> read_map(cbor_reader& in, std::uint64_t size, std::size_t depth) {
   return value{std::move(out)};
 }
 
+/// Converts a float of 16 bits (RFC 8949, appendix D).
+double half_float(std::uint64_t bits) {
+  const auto exponent = static_cast<int>(bits >> 10 & 31);
+  const auto fraction = static_cast<double>(bits & 1023);
+  const double size = exponent == 31  ? HUGE_VAL
+                      : exponent == 0 ? std::ldexp(fraction, -24)
+                                      : std::ldexp(fraction + 1024, exponent - 25);
+  return (bits & 0x8000) != 0 ? -size : size;
+}
+
 result<value> read_simple(cbor_reader& in, const cbor_reader::head& h) {
+  if (in.lenient() && h.info == 23) // undefined
+    return value{};
+  if (in.lenient() && h.info == 25)
+    return value{half_float(h.argument)};
+  if (in.lenient() && h.info == 26)
+    return value{double{std::bit_cast<float>(static_cast<std::uint32_t>(h.argument))}};
   switch (h.info) {
   case 20:
     return value{false};
@@ -148,7 +165,7 @@ result<value> read_simple(cbor_reader& in, const cbor_reader::head& h) {
     return value{};
   case 27: {
     auto number = std::bit_cast<double>(h.argument);
-    if (!std::isfinite(number))
+    if (!in.lenient() && !std::isfinite(number))
       return in.wrong("NaN and infinities are not allowed");
     return value{number};
   }
@@ -280,8 +297,8 @@ status write_value(bytes& out, const value& v, std::size_t depth) {
   return std::visit(cbor_writer{out, depth}, v.is);
 }
 
-result<value> decode(bytes_view data, bool any_text) {
-  cbor_reader in{data, any_text};
+result<value> decode(bytes_view data, bool lenient) {
+  cbor_reader in{data, lenient};
   WEIR_TRY(auto v, read_value(in, 0));
   if (!in.done())
     return in.wrong("there is more after the value");
@@ -292,6 +309,10 @@ result<value> decode(bytes_view data, bool any_text) {
 
 result<value> decode_dag_cbor(bytes_view data) {
   return decode(data, false);
+}
+
+result<value> decode_lenient_cbor(bytes_view data) {
+  return decode(data, true);
 }
 
 result<bytes> encode_dag_cbor(const value& v) {

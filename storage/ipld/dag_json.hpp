@@ -12,13 +12,23 @@
 
 namespace weir::ipld {
 
-/// errc::malformed names the offset. White space and any order of keys are accepted.
-result<value> decode_dag_json(std::string_view text);
+enum class json_dialect : std::uint8_t {
+  strict,
+  lenient, ///< as Kubo reads: keys keep their order, base64 may be padded, and another use of the key "/" is a map
+  plain    ///< JSON without links or bytes
+};
 
-/// The links of a block, in the order of the keys.
+/// errc::malformed names the offset. White space and any order of keys are accepted.
+result<value> decode_dag_json(std::string_view text, json_dialect dialect = json_dialect::strict);
+
+/// The links of a block, in the order of its text.
 status dag_json_links(bytes_view data, const std::function<void(const cid&)>& found);
 
 /// errc::invalid_argument: NaN, an infinity, a key twice, a map that would read back as a link.
 result<std::string> encode_dag_json(const value& v);
+
+/// Encodes for display, which need not decode to the same value: a byte that is not UTF-8 becomes U+FFFD, and a map
+/// with the lone key "/" is written as it is.
+result<std::string> display_dag_json(const value& v);
 
 } // namespace weir::ipld

@@ -11,7 +11,7 @@ namespace {
 
 class json_reader {
 public:
-  explicit json_reader(std::string_view text) : text_{text} {}
+  json_reader(std::string_view text, json_dialect dialect) : text_{text}, dialect_{dialect} {}
 
   result<value> whole() {
     WEIR_TRY(auto v, any(0));
@@ -113,13 +113,14 @@ private:
     } while (take(','));
     if (!take('}'))
       return wrong("a map does not end");
-    std::sort(out.begin(), out.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
+    if (dialect_ == json_dialect::strict)
+      std::sort(out.begin(), out.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
     return special(std::move(out));
   }
 
   /// Links and bytes are written as maps with the lone key "/".
   result<value> special(map out) {
-    if (out.size() != 1 || out[0].first != "/")
+    if (dialect_ == json_dialect::plain || out.size() != 1 || out[0].first != "/")
       return value{std::move(out)};
     const auto& inside = out[0].second;
     if (const auto* text = std::get_if<std::string>(&inside.is)) {
@@ -129,9 +130,12 @@ private:
     const auto* encoded = inside.find("bytes");
     if (encoded != nullptr && std::get<map>(inside.is).size() == 1)
       if (const auto* text = std::get_if<std::string>(&encoded->is)) {
-        WEIR_TRY(auto raw, base_decode(multibase::base64, *text));
+        const auto size = dialect_ == json_dialect::strict ? text->size() : text->find_last_not_of('=') + 1;
+        WEIR_TRY(auto raw, base_decode(multibase::base64, std::string_view{*text}.substr(0, size)));
         return value{std::move(raw)};
       }
+    if (dialect_ == json_dialect::lenient)
+      return value{std::move(out)};
     return wrong(R"(the lone key "/" is neither a link nor bytes)");
   }
 
@@ -254,17 +258,18 @@ private:
   }
 
   std::string_view text_;
+  json_dialect dialect_;
   std::size_t at_ = 0;
 };
 
 } // namespace
 
-result<value> decode_dag_json(std::string_view text) {
-  return json_reader{text}.whole();
+result<value> decode_dag_json(std::string_view text, json_dialect dialect) {
+  return json_reader{text, dialect}.whole();
 }
 
 status dag_json_links(bytes_view data, const std::function<void(const cid&)>& found) {
-  WEIR_TRY(auto v, decode_dag_json(as_text(data)));
+  WEIR_TRY(auto v, decode_dag_json(as_text(data), json_dialect::lenient));
   for_each_link(v, found);
   return {};
 }

@@ -49,11 +49,42 @@ std::string decimal(const integer& n) {
   return n.magnitude == UINT64_MAX ? "-18446744073709551616" : "-" + std::to_string(n.magnitude + 1);
 }
 
-status write_value(std::string& out, const value& v, std::size_t depth);
+std::string replace_invalid_utf8(std::string_view text) {
+  std::string out;
+  while (!text.empty()) {
+    const auto lead = static_cast<unsigned char>(text[0]);
+    const auto character = text.substr(0, lead < 0x80 ? 1 : lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : 4);
+    const bool valid = valid_utf8(character);
+    out += valid ? character : "\xef\xbf\xbd";
+    text.remove_prefix(valid ? character.size() : 1);
+  }
+  return out;
+}
+
+/// Formats as JavaScript and Go do: an exponent only below 1e-6 and from 1e21, and without a leading zero.
+std::string float_text(double d) {
+  const bool exponent = d != 0 && (std::abs(d) < 1e-6 || std::abs(d) >= 1e21);
+  char buffer[64];
+  std::string text{buffer, std::to_chars(buffer, buffer + sizeof buffer, d, std::chars_format::scientific).ptr};
+  const auto e = text.find('e');
+  if (exponent)
+    return text[e + 2] == '0' ? text.erase(e + 2, 1) : text;
+  const int whole_digits = std::stoi(text.substr(e + 1)) + 1;
+  text.erase(e);
+  std::erase_if(text, [](char c) { return c == '.' || c == '-'; });
+  if (whole_digits < 1)
+    text.insert(0, static_cast<std::size_t>(1 - whole_digits), '0');
+  const auto point = static_cast<std::size_t>(std::max(whole_digits, 1));
+  text.resize(std::max(text.size(), point + 1), '0'); // without a fraction it would read back as an integer
+  return (std::signbit(d) ? "-" : "") + text.insert(point, ".");
+}
+
+status write_value(std::string& out, const value& v, std::size_t depth, bool lossy);
 
 struct json_writer {
   std::string& out;
   std::size_t depth;
+  bool lossy;
 
   status operator()(std::monostate) const { return put("null"); }
   status operator()(bool b) const { return put(b ? "true" : "false"); }
@@ -61,18 +92,13 @@ struct json_writer {
   status operator()(double d) const {
     if (!std::isfinite(d))
       return fail(errc::invalid_argument, "DAG-JSON has no NaN and no infinities.");
-    char buffer[64];
-    auto end = std::to_chars(buffer, buffer + sizeof buffer, d).ptr;
-    std::string_view text{buffer, static_cast<std::size_t>(end - buffer)};
-    out += text;
-    if (text.find_first_of(".e") == std::string_view::npos)
-      out += ".0"; // else it would read back as an integer
-    return {};
+    return put(float_text(d));
   }
   status operator()(const std::string& s) const {
-    if (!valid_utf8(s))
+    const bool valid = valid_utf8(s);
+    if (!valid && !lossy)
       return fail(errc::invalid_argument, "DAG-JSON text is UTF-8.");
-    put_text(out, s);
+    put_text(out, valid ? s : replace_invalid_utf8(s));
     return {};
   }
   status operator()(const bytes& b) const {
@@ -84,12 +110,12 @@ struct json_writer {
     for (std::size_t i = 0; i < l.size(); ++i) {
       if (i > 0)
         out += ',';
-      WEIR_CHECK(write_value(out, l[i], depth + 1));
+      WEIR_CHECK(write_value(out, l[i], depth + 1, lossy));
     }
     return put("]");
   }
   status operator()(const map& m) const {
-    if (m.size() == 1 && m[0].first == "/")
+    if (!lossy && m.size() == 1 && m[0].first == "/")
       return fail(errc::invalid_argument, R"(A map whose only key is "/" would read back as a link or as bytes.)");
     std::vector<const map::value_type*> sorted;
     for (const auto& entry : m)
@@ -103,7 +129,7 @@ struct json_writer {
         out += ',';
       WEIR_CHECK((*this)(sorted[i]->first));
       out += ':';
-      WEIR_CHECK(write_value(out, sorted[i]->second, depth + 1));
+      WEIR_CHECK(write_value(out, sorted[i]->second, depth + 1, lossy));
     }
     return put("}");
   }
@@ -115,17 +141,23 @@ private:
   }
 };
 
-status write_value(std::string& out, const value& v, std::size_t depth) {
+status write_value(std::string& out, const value& v, std::size_t depth, bool lossy) {
   if (depth > max_depth)
     return fail(errc::too_large, "The value is nested too deeply.", {}, std::to_string(max_depth) + " levels");
-  return std::visit(json_writer{out, depth}, v.is);
+  return std::visit(json_writer{out, depth, lossy}, v.is);
 }
 
 } // namespace
 
 result<std::string> encode_dag_json(const value& v) {
   std::string out;
-  WEIR_CHECK(write_value(out, v, 0));
+  WEIR_CHECK(write_value(out, v, 0, false));
+  return out;
+}
+
+result<std::string> display_dag_json(const value& v) {
+  std::string out;
+  WEIR_CHECK(write_value(out, v, 0, true));
   return out;
 }
 

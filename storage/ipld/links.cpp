@@ -4,6 +4,7 @@
 #include "storage/ipld/dag_cbor.hpp"
 #include "storage/ipld/dag_json.hpp"
 #include "storage/ipld/dag_pb.hpp"
+#include "storage/ipld/plain_codecs.hpp"
 
 #include <cstring>
 #include <unordered_set>
@@ -13,6 +14,8 @@ namespace weir {
 status links_of(const cid& id, bytes_view block, std::vector<cid>& out) {
   switch (id.codec()) {
   case codec::raw:
+  case codec::cbor:
+  case codec::json:
     return {};
   case codec::dag_pb: {
     auto node = decode_dag_pb(block);
@@ -37,7 +40,7 @@ status links_of(const cid& id, bytes_view block, std::vector<cid>& out) {
 
 namespace {
 
-/// Remembers CIDs by 16 bytes of their digest and their codec: to forge an
+/// Remembers CIDs by 16 bytes of their digest, their codec and their version: to forge an
 /// equal pair is as hard as half of SHA-256.
 class cid_set {
 public:
@@ -55,7 +58,7 @@ private:
     std::uint64_t parts[2];
     if (id.hash_code() == hash_code::sha2_256) {
       std::memcpy(parts, id.digest().data(), sizeof parts);
-      return {parts[0] ^ id.codec(), parts[1]};
+      return {parts[0] ^ id.codec(), parts[1] ^ static_cast<std::uint64_t>(id.version())};
     }
     auto digest = sha2_256(id.data());
     std::memcpy(parts, digest.data(), sizeof parts);

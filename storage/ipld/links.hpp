@@ -7,12 +7,12 @@
 
 namespace weir {
 
-/// Appends the CIDs that `block` links to, in their order. Raw blocks have
+/// Appends the CIDs that `block` links to, in their order. Raw, CBOR and JSON blocks have
 /// none. errc::unsupported for a codec that Weir does not read.
 status links_of(const cid& id, bytes_view block, std::vector<cid>& out);
 
 struct walk_limits {
-  std::size_t depth = 1024;          ///< links on a way from the root
+  std::size_t depth = 1 << 20;       ///< links on a way from the root; a log is as deep as it is long
   std::size_t pending = 1 << 20;     ///< links on that way and beside it, about 100 bytes each
   std::uint64_t blocks = 1ull << 32; ///< different blocks
 };

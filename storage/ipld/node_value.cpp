@@ -3,6 +3,7 @@
 #include "storage/ipld/dag_cbor.hpp"
 #include "storage/ipld/dag_json.hpp"
 #include "storage/ipld/dag_pb.hpp"
+#include "storage/ipld/plain_codecs.hpp"
 
 namespace weir::ipld {
 
@@ -24,9 +25,12 @@ result<value> decode_node(const cid& id, bytes_view block) {
   case codec::raw:
     return value{to_bytes(block)};
   case codec::dag_cbor:
-    return decode_dag_cbor(block);
+  case codec::cbor:
+    return decode_lenient_cbor(block);
   case codec::dag_json:
-    return decode_dag_json(as_text(block));
+    return decode_dag_json(as_text(block), json_dialect::lenient);
+  case codec::json:
+    return decode_dag_json(as_text(block), json_dialect::plain);
   case codec::dag_pb: {
     WEIR_TRY(auto node, decode_dag_pb(block));
     map out;

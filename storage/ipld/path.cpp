@@ -1,6 +1,7 @@
 #include "storage/ipld/path.hpp"
 
 #include "storage/ipld/node_value.hpp"
+#include "storage/ipld/plain_codecs.hpp"
 
 #include <charconv>
 
@@ -11,25 +12,8 @@ namespace {
 constexpr std::size_t most_blocks_of_path = 256;
 
 bool is_tree_of_values(const cid& id) {
-  return id.codec() == codec::dag_cbor || id.codec() == codec::dag_json;
-}
-
-/// Empty at the end; empty names do not count.
-std::string_view take_name(std::string_view& rest) {
-  rest.remove_prefix(std::min(rest.find_first_not_of('/'), rest.size()));
-  auto name = rest.substr(0, rest.find('/'));
-  rest.remove_prefix(name.size());
-  return name;
-}
-
-const value* child_of(const value& v, std::string_view name) {
-  const auto* items = std::get_if<list>(&v.is);
-  if (items == nullptr)
-    return v.find(name);
-  std::size_t index = 0;
-  auto [end, problem] = std::from_chars(name.data(), name.data() + name.size(), index);
-  bool good = problem == std::errc{} && end == name.data() + name.size() && index < items->size();
-  return good ? &(*items)[index] : nullptr;
+  return id.codec() == codec::dag_cbor || id.codec() == codec::dag_json || id.codec() == codec::cbor
+         || id.codec() == codec::json;
 }
 
 /// The next link on the way.
@@ -47,6 +31,23 @@ result<cid> find_link(const value& block, std::string_view& rest, const cid& id)
 }
 
 } // namespace
+
+std::string_view take_name(std::string_view& rest) {
+  rest.remove_prefix(std::min(rest.find_first_not_of('/'), rest.size()));
+  auto name = rest.substr(0, rest.find('/'));
+  rest.remove_prefix(name.size());
+  return name;
+}
+
+const value* child_of(const value& v, std::string_view name) {
+  const auto* items = std::get_if<list>(&v.is);
+  if (items == nullptr)
+    return v.find(name);
+  std::size_t index = 0;
+  auto [end, problem] = std::from_chars(name.data(), name.data() + name.size(), index);
+  bool good = problem == std::errc{} && end == name.data() + name.size() && index < items->size();
+  return good ? &(*items)[index] : nullptr;
+}
 
 result<path_end> follow_path(block_source& source, const cid& root, std::string_view path) {
   path_end at{root, path};

@@ -2,10 +2,16 @@
 // Paths through blocks of DAG-CBOR and DAG-JSON, which are no folders: a name
 // is the key of a map or the index in a list, and links are followed.
 #include "storage/blocks/block_io.hpp"
+#include "storage/ipld/value.hpp"
 
 #include <string_view>
 
 namespace weir::ipld {
+
+/// Removes the next name from the front of a path and returns it; empty at the end. Empty names are skipped.
+std::string_view take_name(std::string_view& rest);
+/// The entry of a map with this key, or the item of a list with this index; null if there is none.
+const value* child_of(const value& v, std::string_view name);
 
 struct path_end {
   cid id;

@@ -46,8 +46,9 @@ using link_visitor = std::function<result<bool>(const directory_link&)>;
 class folder_list {
 public:
   folder_list(block_source& source, const tree_limits& limits, std::size_t& open, std::string_view after,
-              std::size_t limit, const link_visitor& visit)
-      : source_{source}, limits_{limits}, open_{open}, after_{after}, limit_{limit}, visit_{visit} {}
+              std::size_t limit, const link_visitor& visit, std::function<status(const error&)> lost_shard = {})
+      : source_{source}, limits_{limits}, open_{open}, after_{after}, limit_{limit}, visit_{visit},
+        lost_shard_{std::move(lost_shard)} {}
 
   status run(const cid& folder) {
     auto all = list(folder, nullptr, {});
@@ -57,7 +58,12 @@ public:
 private:
   /// `way` leads to the name after which the list begins, if that belongs below this shard.
   result<bool> list(const cid& id, const shard_place* above, std::optional<hamt_path> way) {
-    WEIR_TRY(auto n, load_node(source_, id, {.after = after_, .limit = limit_}));
+    auto loaded = load_node(source_, id, {.after = after_, .limit = limit_});
+    if (!loaded && above != nullptr && lost_shard_) {
+      WEIR_CHECK(lost_shard_(loaded.error()));
+      return true;
+    }
+    WEIR_TRY(auto n, std::move(loaded));
     auto& links = n.pb.links;
     if (!n.is_folder() || (above != nullptr && n.message.type != data_type::hamt_shard))
       return fail(above ? errc::malformed : errc::precondition, "this is not a folder", id.text());
@@ -133,16 +139,18 @@ private:
   std::string_view after_;
   std::size_t limit_;
   const link_visitor& visit_;
+  std::function<status(const error&)> lost_shard_;
 };
 
 } // namespace
 
-status tree_reader::list(const cid& folder, const std::function<status(const directory_link&)>& visit) {
+status tree_reader::list(const cid& folder, const std::function<status(const directory_link&)>& visit,
+                         const std::function<status(const error&)>& lost_shard) {
   const link_visitor take = [&](const directory_link& link) -> result<bool> {
     WEIR_CHECK(visit(link));
     return true;
   };
-  return folder_list{source_, limits_, open_links_, {}, std::size_t(-1), take}.run(folder);
+  return folder_list{source_, limits_, open_links_, {}, std::size_t(-1), take, lost_shard}.run(folder);
 }
 
 status tree_reader::page(const cid& folder, std::string_view after, std::size_t limit,

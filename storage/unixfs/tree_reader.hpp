@@ -19,6 +19,7 @@ struct node_info {
   std::uint64_t size = 0; ///< bytes of content of a file
   std::string target;     ///< of a symlink
   attributes attr;
+  bool unixfs = true; ///< false only from any_node.hpp
 };
 
 struct directory_link {
@@ -50,7 +51,9 @@ public:
   result<directory_link> find(const cid& folder, std::string_view name);
 
   /// Flat folders by name, sharded ones by the hash of the name.
-  status list(const cid& folder, const std::function<status(const directory_link&)>& visit);
+  /// With `lost_shard`, a missing or damaged shard is reported there and the listing continues.
+  status list(const cid& folder, const std::function<status(const directory_link&)>& visit,
+              const std::function<status(const error&)>& lost_shard = {});
 
   /// The next entries in that order, at most `limit`, behind the name `after` (empty: from the start), which need not
   /// be there. Reads the blocks on the way to them and no others. After an error `found` has what came before it:

@@ -71,9 +71,9 @@ struct bombs : testing::Test {
 
 TEST_F(bombs, a_dag_as_deep_as_it_has_blocks) {
   auto deep = folders(100'000, 1);
-  auto walked = for_each_block(deep, blocks, nothing);
+  auto walked = for_each_block(deep, blocks, nothing, {.depth = 1024});
   EXPECT_EQ(walked.error().code, errc::too_large) << to_string(walked.error());
-  EXPECT_LE(blocks.reads, walk_limits{}.depth + 2);
+  EXPECT_LE(blocks.reads, 1024u + 2);
   blocks.reads = 0;
   unixfs::tree_reader tree{blocks};
   auto seen = tree.walk(deep, [](const std::string&, const unixfs::node_info&) { return status{}; });

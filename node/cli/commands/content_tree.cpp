@@ -1,5 +1,6 @@
 #include "node/cli/commands/content_tree.hpp"
 
+#include "adapters/http/url.hpp"
 #include "node/cli/commands/first_block.hpp"
 #include "storage/blocks/memory_blocks.hpp"
 #include "storage/unixfs/tree_reader.hpp"
@@ -23,8 +24,18 @@ std::optional<unixfs::attributes> attributes_from(const json::value& e) {
   return out;
 }
 
+/// Prefers the percent-encoded form, which the node adds for a name that is not UTF-8.
+std::string exact_name(const json::value& text, const json::value& encoded) {
+  return encoded.is_string() ? http::percent_decode(encoded.text).value_or(text.string()) : text.string();
+}
+
 content_entry entry_from(const json::value& e) {
-  return {e["name"].text, e["type"].text, e["cid"].text, e["size"].u64().value_or(0), attributes_from(e)};
+  return {exact_name(e["name"], e["encodedName"]),
+          e["type"].text,
+          e["cid"].text,
+          e["size"].u64().value_or(0),
+          attributes_from(e),
+          !e.has("unixfs") || e["unixfs"].boolean()};
 }
 
 } // namespace
@@ -46,7 +57,7 @@ status content_tree::each(client& node, const std::string& path,
     WEIR_TRY(auto page, node.get(base_ + "/files" + query_text(wanted)));
     for (const auto& e : page["entries"].items)
       WEIR_CHECK(use(entry_from(e)));
-    after = page["next"].string();
+    after = exact_name(page["next"], page["encodedNext"]);
   } while (!after.empty());
   return {};
 }

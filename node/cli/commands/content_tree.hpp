@@ -16,6 +16,7 @@ struct content_entry {
   std::string cid;
   std::uint64_t size = 0;
   std::optional<unixfs::attributes> attr = {}; ///< if the node tells them with its lists
+  bool unixfs = true;                          ///< false: the bytes are those of one IPLD block
 };
 
 /// Errors of all: the node's. Each call is a thread's own that has a client of its own.

@@ -190,6 +190,10 @@ private:
     keep_attributes((*out)->descriptor(), attr, 0);
     WEIR_CHECK((*out)->finish_soon());
     std::lock_guard hold{lock_};
+    if (!e.unixfs)
+      c_.note((path.empty() ? e.cid : path)
+              + " is not UnixFS, so only its own block is written. `weir dag export` also writes the blocks that it "
+                "links to.");
     ++files_;
     return {};
   }
