@@ -3,6 +3,7 @@
 #include "node/cli/context.hpp"
 #include "node/json/writer.hpp"
 #include "storage/support/file.hpp"
+#include "storage/support/steady_file.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -69,6 +70,13 @@ result<std::string> link_target(const std::string& path) {
   return target;
 }
 
+bool is_unsized(const std::string& path, const struct stat& about) {
+  if (about.st_blocks != 0) // saves opening an ordinary file
+    return false;
+  const auto file = open_descriptor(path, O_RDONLY | O_NONBLOCK);
+  return file && has_wrong_size(file->get(), about);
+}
+
 struct visitors {
   const file_visitor& visit;
   const flaw_visitor& flaw;
@@ -100,9 +108,14 @@ status visit_one(const std::string& disk, const std::string& inside, std::size_t
   if (S_ISREG(about.st_mode) && who.flaw && ::faccessat(AT_FDCWD, disk.c_str(), R_OK, AT_EACCESS) != 0)
     return told(who.flaw, unreadable(errno, disk));
   if (S_ISREG(about.st_mode))
-    return who.visit({found_file::kind::file, disk, inside, static_cast<std::uint64_t>(about.st_size), {}});
+    return who.visit(
+        {found_file::kind::file, disk, inside, static_cast<std::uint64_t>(about.st_size), {}, is_unsized(disk, about)});
   if (S_ISLNK(about.st_mode)) {
     WEIR_TRY(auto target, link_target(disk));
+    if (!is_utf8(target))
+      return told(who.flaw, fail(errc::invalid_path,
+                                 "The target of this link is not UTF-8; use `weir car create` and `weir dag import`.",
+                                 printable(disk)));
     return who.visit({found_file::kind::link, disk, inside, 0, target});
   }
   return told(who.flaw, fail(errc::unsupported,

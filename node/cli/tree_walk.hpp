@@ -17,7 +17,8 @@ struct found_file {
   std::string disk_path; ///< to open it
   std::string path;      ///< inside the content; "" when the content is one file
   std::uint64_t size = 0;
-  std::string target; ///< of a link
+  std::string target;   ///< of a link
+  bool unsized = false; ///< `size` is wrong, as in /proc: read the file to its end
 };
 using file_visitor = std::function<status(const found_file&)>;
 

@@ -42,6 +42,12 @@ file_intake::file_intake(block_sink& sink, const tree_import_options& o, on_file
 }
 
 status file_intake::add(const source_file& file) {
+  if (has_wrong_size(file.fd, file.info)) {
+    WEIR_CHECK(flush());
+    WEIR_TRY(auto made, import_stream(file.fd, sink_, options_, file.path, attributes_of(file.info, options_)));
+    ++progress_.files;
+    return made_(file.path, made);
+  }
   if (small_ && file.size() <= *small_)
     return add_small(file);
   WEIR_CHECK(flush());

@@ -1,5 +1,6 @@
 #include "storage/import/source_walk.hpp"
 
+#include "storage/import/named_source.hpp"
 #include "storage/support/file.hpp"
 
 #include <algorithm>
@@ -50,7 +51,8 @@ void each_listed(int above, const char* name, std::size_t depth_left, bool hidde
 
 } // namespace
 
-std::uint64_t measure_tree(const std::filesystem::path& source, const tree_import_options& options) {
+std::uint64_t measure_tree(const std::filesystem::path& named, const tree_import_options& options) {
+  const auto source = resolve_source(named).value_or(named_source{}).path;
   std::uint64_t all = 0;
   const auto add = [&](int folder, const char* name, bool hidden) {
     struct stat info;
@@ -63,7 +65,8 @@ std::uint64_t measure_tree(const std::filesystem::path& source, const tree_impor
   return all;
 }
 
-std::uint64_t count_left_out(const std::filesystem::path& source, const tree_import_options& options) {
+std::uint64_t count_left_out(const std::filesystem::path& named, const tree_import_options& options) {
+  const auto source = resolve_source(named).value_or(named_source{}).path;
   std::uint64_t count = 0;
   if (!options.hidden)
     each_listed(AT_FDCWD, source.c_str(), options.limits.depth, false,

@@ -2,6 +2,7 @@
 
 #include "storage/import/file_intake.hpp"
 #include "storage/import/file_prefetcher.hpp"
+#include "storage/import/named_source.hpp"
 
 #include <cerrno>
 #include <climits>
@@ -83,6 +84,11 @@ private:
   status add(const source_name& at) {
     struct stat info;
     WEIR_TRY(auto file, look_at(at, walk_.type() == source_walk::kind::file, info));
+    if (options_.not_this == std::pair{info.st_dev, info.st_ino}) {
+      if (options_.on_passed_over)
+        options_.on_passed_over(at.path);
+      return {};
+    }
     if (file && S_ISREG(info.st_mode))
       return files_.add({file.get(), at.path, info});
     WEIR_CHECK(files_.flush());
@@ -112,14 +118,6 @@ private:
   file_intake files_;
 };
 
-result<unixfs::imported> import_symlink(const source_name& at, const struct stat& info, block_sink& sink,
-                                        const tree_import_options& options) {
-  WEIR_TRY(auto target, target_of(at));
-  unixfs::node_writer writer{sink, options.how};
-  WEIR_TRY(auto made, writer.put_symlink(target, attributes_of(info, options)));
-  return unixfs::imported{std::move(made.id), made.file_size, made.dag_size, writer.blocks()};
-}
-
 result<unixfs::imported> import_file(const source_name& at, block_sink& sink, const tree_import_options& options) {
   struct stat info;
   WEIR_TRY(auto file, look_at(at, true, info));
@@ -138,16 +136,20 @@ result<unixfs::imported> import_file(const source_name& at, block_sink& sink, co
 
 } // namespace
 
-result<unixfs::imported> import_tree(const fs::path& source, block_sink& sink, const tree_import_options& options) {
+result<unixfs::imported> import_tree(const fs::path& named, block_sink& sink, const tree_import_options& options) {
   WEIR_CHECK(unixfs::check(options.how));
+  WEIR_TRY(const auto resolved, resolve_source(named));
+  const auto& source = resolved.path;
+  if (resolved.is_stream) {
+    WEIR_TRY(auto stream, open_descriptor(source, O_RDONLY));
+    return import_stream(stream.get(), sink, options, source.string());
+  }
   struct stat info;
   if (::lstat(source.c_str(), &info) < 0)
     return os_error(errno, "the source could not be read", source);
   const source_name whole{AT_FDCWD, source.c_str(), source.native()};
   if (S_ISREG(info.st_mode))
     return import_file(whole, sink, options);
-  if (S_ISLNK(info.st_mode))
-    return import_symlink(whole, info, sink, options);
   return folder_importer{source, sink, options}.run(info);
 }
 

@@ -1,7 +1,7 @@
 #pragma once
 // Files and folders of this machine into a sink of blocks, each byte read
-// once. Folders in the order of their names; symlinks are stored, not
-// followed; sockets, devices and pipes are refused.
+// once. Folders in the order of their names; inside them symlinks are stored,
+// not followed, and sockets, devices and pipes are refused.
 //
 // A file that changes while it is read is errc::changed, with its path: never
 // half of the old and half of the new. Large files are read by a `bulk_reader`;
@@ -44,13 +44,14 @@ struct tree_import_options {
   unixfs::directory_limits limits;
   /// Asked after every file and every few MiB; its error stops and is returned.
   std::function<status(const import_progress&)> go_on;
-  /// A folder that is passed over wherever it is found, by device and inode: where the output goes.
+  /// A folder or file that is passed over wherever it is found, by device and inode: where the output goes.
   std::optional<std::pair<dev_t, ino_t>> not_this;
-  leaf_memory* memory = nullptr; ///< outlives the import
-  leaf_places* places = nullptr; ///< of the sink, if it has any
+  std::function<void(const std::string& path)> on_passed_over; ///< called where `not_this` is found
+  leaf_memory* memory = nullptr;                               ///< outlives the import
+  leaf_places* places = nullptr;                               ///< of the sink, if it has any
 };
 
-/// `source` is a file, a folder or a symlink. errc::not_found, errc::io,
+/// `source` is a file, a folder, a pipe or a symlink to one of them. errc::not_found, errc::io,
 /// errc::changed, errc::unsupported, those of UnixFS and of the sink.
 result<unixfs::imported> import_tree(const std::filesystem::path& source, block_sink& sink,
                                      const tree_import_options& options = {});
@@ -62,6 +63,7 @@ std::uint64_t measure_tree(const std::filesystem::path& source, const tree_impor
 std::uint64_t count_left_out(const std::filesystem::path& source, const tree_import_options& options);
 
 /// One file out of a pipe or a socket, as it comes.
-result<unixfs::imported> import_stream(int fd, block_sink& sink, const tree_import_options& options = {});
+result<unixfs::imported> import_stream(int fd, block_sink& sink, const tree_import_options& options = {},
+                                       const std::string& name = "-", const unixfs::attributes& attr = {});
 
 } // namespace weir

@@ -3,6 +3,7 @@
 #include <cerrno>
 
 #include <fcntl.h>
+#include <unistd.h>
 
 namespace weir {
 
@@ -31,6 +32,18 @@ bool is_unchanged(const struct stat& before, const struct stat& after) {
   return before.st_size == after.st_size && same(before.st_mtim, after.st_mtim) && same(before.st_ctim, after.st_ctim);
 }
 
+bool has_wrong_size(int fd, const struct stat& info) {
+  if (info.st_blocks != 0) // such files occupy no storage
+    return false;
+  // From the last byte on, a file of the reported size yields that byte alone.
+  const off_t expected = info.st_size > 0 ? 1 : 0;
+  char probe[2];
+  if (::pread(fd, probe, sizeof probe, info.st_size - expected) == expected)
+    return false;
+  struct stat now {};
+  return ::fstat(fd, &now) == 0 && is_unchanged(info, now); // otherwise it is being written, which the reader reports
+}
+
 result<steady_file> steady_file::open(const fs::path& path, int flags) {
   steady_file out;
   // Not to wait for a pipe; nothing to regular files.
@@ -39,6 +52,9 @@ result<steady_file> steady_file::open(const fs::path& path, int flags) {
     return unreadable(errno, path);
   if (!S_ISREG(out.before_.st_mode))
     return fail(errc::invalid_argument, "This is no regular file.", path.string());
+  if (has_wrong_size(out.fd_.get(), out.before_))
+    return fail(errc::unsupported, "This file does not report its real size. Copy it, then name the copy.",
+                path.string());
   out.path_ = path;
   out.reader_.begin(out.fd_.get(), 0, out.size(), path);
   return out;

@@ -11,6 +11,9 @@ namespace weir {
 /// time of modification again is known by the time of the inode's last change, which nobody can set.
 bool is_unchanged(const struct stat& before, const struct stat& after);
 
+/// Whether an open regular file yields more or fewer bytes than `info` reports, as files in /proc and /sys do.
+bool has_wrong_size(int fd, const struct stat& info);
+
 class steady_file {
 public:
   /// A regular file that lies under this very name: errc::invalid_argument for

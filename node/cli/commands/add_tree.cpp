@@ -8,7 +8,9 @@
 #include "node/cli/tree_walk.hpp"
 #include "node/cli/units.hpp"
 #include "node/json/writer.hpp"
+#include "storage/import/named_source.hpp"
 
+#include <fcntl.h>
 #include <filesystem>
 #include <unistd.h>
 
@@ -27,8 +29,10 @@ public:
 
   result<json::value> run(const std::string& path) {
     if (path == "-")
-      return run_input();
+      return run_input(path, "import");
     WEIR_TRY(auto name, content_name(path));
+    if (resolve_source(path).value_or({}).is_stream)
+      return run_input(path, name);
     totals all;
     WEIR_CHECK(look_at(path, all));
     WEIR_CHECK(upload_.open(wish(name)));
@@ -67,20 +71,32 @@ private:
   }
 
   /// What comes out of a pipe is one file.
-  result<json::value> run_input() {
+  result<json::value> run_input(const std::string& path, const std::string& name) {
     if (c_.given().has("reference") || is_preserved(c_.given()))
-      return fail(errc::usage, "Only files have a place, permissions and times; - is standard input.");
-    WEIR_CHECK(upload_.open(wish("import")));
+      return fail(errc::usage, "Only files have a place, permissions and times; this is standard input or a pipe.",
+                  path);
+    WEIR_CHECK(upload_.open(wish(name)));
     bar_.start("adding", 0);
-    WEIR_CHECK(c_.node().put(upload_.path() + "/files/", std::nullopt,
-                             [&](std::span<std::uint8_t> into) -> result<std::size_t> {
-                               WEIR_TRY(auto n, read_some(STDIN_FILENO, into, "-"));
-                               bar_.update(done_ += n);
-                               return n;
-                             }));
+    WEIR_CHECK(send_stream(path, ""));
     WEIR_TRY(auto made, upload_.commit());
     bar_.finish("1 file");
     return made;
+  }
+
+  /// Sends a file whose size is not known before its end. "-" is standard input.
+  status send_stream(const std::string& source, const std::string& path) {
+    file_descriptor file;
+    if (source != "-") {
+      WEIR_TRY(file, open_descriptor(source, O_RDONLY));
+    }
+    WEIR_CHECK(c_.node().put(upload_.path() + "/files/" + coded(path, true), std::nullopt,
+                             [&](std::span<std::uint8_t> into) -> result<std::size_t> {
+                               WEIR_TRY(auto n, read_some(file ? file.get() : STDIN_FILENO, into, source));
+                               if (path.empty()) // in a folder the bar belongs to the `file_sender`
+                                 bar_.update(done_ += n);
+                               return n;
+                             }));
+    return {};
   }
 
   std::string wish(const std::string& name) const {
@@ -102,6 +118,7 @@ private:
     WEIR_CHECK(walk_tree(path, [&](const found_file& f) {
       return f.type != found_file::kind::file ? send_name(f)
              : c_.given().has("reference")    ? refer_to(f)
+             : f.unsized                      ? send_stream(f.disk_path, f.path)
                                               : files.send(f);
     }));
     return files.finish();

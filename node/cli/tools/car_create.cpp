@@ -7,6 +7,7 @@
 #include "node/cli/units.hpp"
 #include "node/json/writer.hpp"
 #include "storage/import/dag_order.hpp"
+#include "storage/import/named_source.hpp"
 #include "storage/import/piece_set.hpp"
 #include "storage/pieces/piece_cid.hpp"
 
@@ -54,6 +55,8 @@ status into_file(context& c, tree_import_options options, progress& bar) {
   WEIR_TRY(auto folder, waiting_folder(out));
   WEIR_TRY(auto blocks, spilled_blocks::create(folder));
   options.memory = blocks.get();
+  if (struct stat info; (out == "-" ? ::fstat(STDOUT_FILENO, &info) : ::stat(out.c_str(), &info)) == 0)
+    options.not_this = {info.st_dev, info.st_ino};
   bar.start_unmeasured("reading", [&] { return c.argument(0) == "-" ? 0 : measure_tree(c.argument(0), options); });
   options.go_on = [&](const import_progress& p) {
     bar.update(p.bytes);
@@ -78,8 +81,9 @@ status into_file(context& c, tree_import_options options, progress& bar) {
 }
 
 status into_pieces(context& c, tree_import_options import, progress& bar) {
-  if (c.argument(0) == "-")
-    return fail(errc::usage, "Pieces are made of files and folders, which can be read again after an interruption.");
+  if (c.argument(0) == "-" || resolve_source(c.argument(0)).value_or({}).is_stream)
+    return fail(errc::usage, "Pieces are made of files and folders, which can be read again after an interruption. "
+                             "Write a pipe to one CAR with -o FILE.car.");
   const fs::path folder{c.given().get("output")};
   piece_set_options options{.import = std::move(import), .replace = c.given().has("force")};
   if (c.given().has("piece-size")) {
@@ -113,6 +117,7 @@ int create(context& c) {
     return c.fail(fail(errc::usage, "Say where it goes: -o FILE.car, or -o DIR for pieces."));
   std::error_code hidden; // whoever may not look gets to know it when the file is made
   const bool pieces = g.has("piece-size") || out.back() == '/' || fs::is_directory(out, hidden);
+  options->on_passed_over = [&c](const std::string& path) { c.note(path + " is the output and is left out."); };
   say_left_out(c, c.argument(0), *options);
   progress bar{c.err(), error_is_terminal() && !c.json()};
   auto done = pieces ? into_pieces(c, std::move(*options), bar) : into_file(c, std::move(*options), bar);

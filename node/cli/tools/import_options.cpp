@@ -2,6 +2,7 @@
 
 #include "node/cli/units.hpp"
 #include "storage/hash/digest.hpp"
+#include "storage/import/named_source.hpp"
 
 namespace weir::cli {
 
@@ -118,6 +119,8 @@ result<tree_import_options> import_options_of(const parsed& given) {
 }
 
 void say_left_out(context& c, const std::string& path, const tree_import_options& options) {
+  if (const auto source = resolve_source(path); path != "-" && source && source->is_link)
+    c.note(path + " is a symbolic link; its target " + source->path.string() + " is read.");
   if (const auto left_out = path == "-" ? 0 : count_left_out(path, options); left_out > 0)
     c.note(std::to_string(left_out) + (left_out == 1 ? " hidden file is" : " hidden files are")
            + " left out; --hidden takes them in.");

@@ -15,7 +15,7 @@ std::vector<option> import_option_table();
 /// leaves that are not raw. errc::usage.
 result<tree_import_options> import_options_of(const parsed& given);
 
-/// Says how many hidden files are left out, which `weir add` would take.
+/// Says that the path is a link which is followed, and how many hidden files are left out, which `weir add` would take.
 void say_left_out(context& c, const std::string& path, const tree_import_options& options);
 
 } // namespace weir::cli

@@ -6,6 +6,7 @@
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/pieces/piece_file.hpp"
 #include "storage/support/file.hpp"
+#include "storage/support/steady_file.hpp"
 
 #include <fcntl.h>
 #include <filesystem>
@@ -18,11 +19,8 @@ namespace {
 namespace fs = std::filesystem;
 
 result<segment_source> source_of(const std::string& path) {
-  std::error_code wrong;
-  auto size = fs::file_size(path, wrong);
-  if (wrong)
-    return os_error(wrong.value(), "the file could not be read", path);
-  return segment_source{size, [path](const byte_sink& sink) -> status {
+  WEIR_TRY(const auto opened, steady_file::open(path)); // the size decides the layout, so it must be known
+  return segment_source{opened.size(), [path](const byte_sink& sink) -> status {
                           WEIR_TRY(auto file, open_descriptor(path, O_RDONLY));
                           bytes buffer(1 << 20);
                           for (std::uint64_t at = 0;;) {

@@ -102,7 +102,7 @@ TEST(measure_tree, counts_what_is_read_and_what_is_left_out_whatever_else_is_the
   EXPECT_EQ(measure_tree(folder / "in", {}), 7u);
   EXPECT_EQ(measure_tree(folder / "in", {.hidden = true}), 10u);
   EXPECT_EQ(measure_tree(folder / "in/c", {}), 2u);
-  EXPECT_EQ(measure_tree(folder / "in/link", {}), 0u);
+  EXPECT_EQ(measure_tree(folder / "in/link", {}), 2u);
   EXPECT_EQ(measure_tree(folder / "none", {}), 0u);
 }
 
