@@ -84,7 +84,7 @@ status upload_session::claim(const std::string& path) {
   return {};
 }
 
-result<file_ticket> upload_session::open(const std::string& path, bool car) {
+result<file_ticket> upload_session::open(const std::string& path, bool car, const cid& root) {
   if (car && !path.empty())
     return fail(errc::invalid_path, "A CAR is a whole content, and has no path.", path);
   if (open_.size() >= limits_.open_files)
@@ -93,7 +93,7 @@ result<file_ticket> upload_session::open(const std::string& path, bool car) {
   WEIR_CHECK(claim(path));
   open_file_entry entry{path, {}, {}, {}, 0, {}, {}};
   if (car) {
-    entry.car = std::make_unique<car_intake>(sink_);
+    entry.car = std::make_unique<car_intake>(sink_, root);
   } else {
     entry.importer = std::make_unique<unixfs::file_importer>(sink_);
     entry.chunks = std::make_unique<chunk_queue>(*entry.importer);
@@ -130,7 +130,8 @@ result<imported_file> upload_session::close_car(car_intake& car) {
   if (only_file_ || (whole_ && whole_->cid != taken.root))
     return taken_by(only_file_ ? only_file_->id : whole_->cid);
   whole_ = uploaded{taken.root, taken.size, taken.dag_size, taken.blocks, taken.files};
-  return imported_file{taken.root, taken.size};
+  left_over_ = left_over_ || taken.unreachable > 0;
+  return imported_file{taken.root, taken.size, taken.unreachable, std::move(taken.warnings)};
 }
 
 result<imported_file> upload_session::close(std::uint32_t file) {

@@ -35,8 +35,8 @@ public:
   upload_session(block_ledger& ledger, content_id id, upload_limits limits = {});
 
   status start() { return ledger_.start_upload(id_); }
-  /// With `car` the bytes are a CAR, and its root is the content.
-  result<file_ticket> open(const std::string& path, bool car = false);
+  /// With `car` the bytes are a CAR, and its root, or `root`, is the content.
+  result<file_ticket> open(const std::string& path, bool car = false, const cid& root = {});
   status write(std::uint32_t file, const chunk& data);
   result<imported_file> close(std::uint32_t file);
   /// A file that stays where it is: its first part, then the next ones. The

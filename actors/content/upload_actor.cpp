@@ -124,7 +124,7 @@ upload_actor::behavior_type upload(self_of<upload_actor, upload_state> self, dom
                        state.order.limits.pack_after, state.order.limits.referred_at_once};
   state.session = std::make_unique<upload_session>(*state.ledger, state.order.id, limits);
   return {
-      [self](const open_file& f) { return reply(self->state.session->open(f.path, f.car)); },
+      [self](const open_file& f) { return reply(self->state.session->open(f.path, f.car, f.root)); },
       [self](const write_file& w) { return reply(self->state.session->write(w.file, w.data)); },
       [self](const close_file& f) { return reply(self->state.close(f)); },
       [self](const refer_file& f) { return reply(self->state.refer(f)); },

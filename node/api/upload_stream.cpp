@@ -10,9 +10,10 @@ class receiver : public std::enable_shared_from_this<receiver> {
 public:
   receiver(call c, upload_id upload) : call_{std::move(c)}, upload_{std::move(upload)} {}
 
-  void start(std::string path, bool car) {
+  void start(std::string path, bool car, const cid& root) {
+    car_ = car;
     auto me = shared_from_this();
-    call_.node->self->request(call_.node->contents, ask_time, open_file{upload_, std::move(path), car})
+    call_.node->self->request(call_.node->contents, ask_time, open_file{upload_, std::move(path), car, root})
         .then([me](const file_ticket& t) { me->opened(t); },
               [me](const caf::error& e) { me->call_.fail(from_caf(e)); });
   }
@@ -85,8 +86,14 @@ private:
     json::writer w;
     w.begin_object().key("cid");
     json::write(w, f.cid);
-    w.member("size", f.size).end_object();
-    call_.json(201, w);
+    w.member("size", f.size);
+    if (car_) {
+      w.member("unreachable", f.unreachable).key("warnings").begin_array();
+      for (const auto& note : f.notes)
+        w.value(note);
+      w.end_array();
+    }
+    call_.json(201, w.end_object());
   }
 
   void broke(const error& e) {
@@ -103,6 +110,7 @@ private:
   std::uint32_t file_ = 0;
   bytes buffer_;
   std::size_t flying_ = 0;
+  bool car_ = false;
   bool paused_ = false;
   bool ended_ = false;
   bool over_ = false;
@@ -127,9 +135,9 @@ bool whole_and_plain(const call& c) {
   return false;
 }
 
-void receive(const call& c, const upload_id& upload, std::string path, bool car) {
+void receive(const call& c, const upload_id& upload, std::string path, bool car, const cid& root = {}) {
   if (whole_and_plain(c) && runs(c, c.node->contents))
-    std::make_shared<receiver>(c, upload)->start(std::move(path), car);
+    std::make_shared<receiver>(c, upload)->start(std::move(path), car, root);
 }
 
 result<add_batch> batch_of(const upload_id& upload, std::string_view body) {
@@ -166,7 +174,10 @@ void receive_batch(const call& c, const upload_id& upload) {
 }
 
 void receive_car(const call& c, const upload_id& upload) {
-  receive(c, upload, {}, true);
+  const auto text = c.param("root");
+  const auto root = text.empty() ? result<cid>{cid{}} : cid::parse(text);
+  if (good(c, root))
+    receive(c, upload, {}, true, *root);
 }
 
 } // namespace weir::api

@@ -8,7 +8,7 @@ namespace weir::api {
 
 /// Answers 201 {"cid","size"}, or abandons the file and says why.
 void receive_file(const call& c, const upload_id& upload, std::string path);
-/// A CAR that is the whole content; the same answer.
+/// A CAR that is the whole content; ?root= chooses its root. The answer also has "unreachable" and "warnings".
 void receive_car(const call& c, const upload_id& upload);
 /// `[{"path":"a","size":3},…]`, a line feed, and the bytes of these files; within the limits of `add_batch`. Answers
 /// 201 {}.

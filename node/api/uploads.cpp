@@ -178,7 +178,9 @@ endpoints upload_endpoints() {
        "Small files of a folder at once: a line of JSON that lists them, then their bytes.", "", "bytes", 201, "{}",
        put_batch},
       {"PUT", "/uploads/{id}/car", access::user,
-       "A CAR with one root, which becomes the content; every block is checked.", "", "bytes", 201, "File", put_car},
+       "A CAR of any IPLD DAG, which becomes the content; every block is checked. The blocks determine the root, "
+       "unless `root` chooses it.",
+       "root", "bytes", 201, "{cid:text size:int unreachable:int warnings:[text]}", put_car},
       {"POST", "/uploads/{id}/references", access::admin,
        "A file that stays where it is on the node's machine. Of a large one a part is read: while the answer has "
        "`more`, "

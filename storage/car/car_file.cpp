@@ -6,7 +6,6 @@
 #include "storage/hash/block_cid.hpp"
 #include "storage/support/page_buffer.hpp"
 
-#include <set>
 #include <unordered_map>
 
 #include <fcntl.h>
@@ -200,9 +199,8 @@ struct car_file::position_map {
   std::unordered_map<std::string, position> by_multihash;
 };
 
-car_file::car_file(fs::path path, file_descriptor fd, car_index index)
-    : path_{std::move(path)}, fd_{std::move(fd)}, roots_{std::move(index.roots)},
-      positions_{std::make_unique<position_map>()} {
+car_file::car_file(fs::path path, file_descriptor fd, const car_index& index)
+    : path_{std::move(path)}, fd_{std::move(fd)}, roots_{index.roots}, positions_{std::make_unique<position_map>()} {
   for (const auto& entry : index.entries)
     positions_->by_multihash.try_emplace(std::string{as_text(entry.id.multihash())},
                                          position_map::position{entry.offset, entry.size});
@@ -211,22 +209,13 @@ car_file::car_file(fs::path path, file_descriptor fd, car_index index)
 car_file::~car_file() = default;
 
 result<std::unique_ptr<car_file>> car_file::open(const fs::path& path, const car_limits& limits) {
-  WEIR_TRY(auto where, locate_car_payload(path));
-  return open(path, {&where, 1}, limits);
+  WEIR_TRY(auto index, index_car(path, false, limits));
+  return open_indexed(path, index);
 }
 
-result<std::unique_ptr<car_file>> car_file::open(const fs::path& path, std::span<const car_payload> where,
-                                                 const car_limits& limits) {
-  car_index index;
-  std::set<cid> known;
-  for (const auto& car : where) {
-    WEIR_TRY(auto roots, scan_car(path, car, into(index.entries), limits));
-    for (auto& root : roots)
-      if (known.insert(root).second)
-        index.roots.push_back(std::move(root));
-  }
+result<std::unique_ptr<car_file>> car_file::open_indexed(const fs::path& path, const car_index& index) {
   WEIR_TRY(auto fd, open_descriptor(path, O_RDONLY));
-  return std::unique_ptr<car_file>{new car_file{path, std::move(fd), std::move(index)}};
+  return std::unique_ptr<car_file>{new car_file{path, std::move(fd), index}};
 }
 
 std::size_t car_file::count() const {

@@ -49,16 +49,15 @@ class car_file : public block_source {
 public:
   /// Indexes the file, without checking its blocks yet.
   static result<std::unique_ptr<car_file>> open(const std::filesystem::path& path, const car_limits& limits = {});
-  /// Several CARs version 1 of one file together, as pieces have them; each root once.
-  static result<std::unique_ptr<car_file>> open(const std::filesystem::path& path, std::span<const car_payload> where,
-                                                const car_limits& limits = {});
+  /// Uses an index that the caller has made.
+  static result<std::unique_ptr<car_file>> open_indexed(const std::filesystem::path& path, const car_index& index);
   ~car_file() override;
 
   const std::vector<cid>& roots() const { return roots_; }
   std::size_t count() const;
 
 private:
-  car_file(std::filesystem::path path, file_descriptor fd, car_index index);
+  car_file(std::filesystem::path path, file_descriptor fd, const car_index& index);
   status read(const cid& id, bytes& out) override;
   result<std::uint64_t> measure(const cid& id) override;
 

@@ -10,9 +10,6 @@ class car_set : public block_source {
 public:
   explicit car_set(std::vector<std::unique_ptr<car_file>> cars) : cars_{std::move(cars)} {}
 
-  /// Roots of the CARs that no block of the set links to: of the pieces of one tree that is the tree's own.
-  std::vector<cid> roots();
-
 private:
   status read(const cid& id, bytes& out) override;
   result<std::uint64_t> measure(const cid& id) override;

@@ -95,8 +95,6 @@ result<car_v2_header> decode_car_v2_header(bytes_view in) {
   constexpr std::uint64_t most = std::uint64_t{1} << 62; // sums of two do not overflow
   if (h.data_offset < car_v2_front_size || h.data_offset > most || h.data_size < 1 || h.data_size > most)
     return bad_v2_header("its data are in an impossible place");
-  if (h.index_offset != 0 && h.index_offset < h.data_offset + h.data_size)
-    return bad_v2_header("its index overlaps its data");
   return h;
 }
 
@@ -108,7 +106,7 @@ result<car_payload> locate_car_payload(const fs::path& path) {
   if (!is_car_v2(bytes_view{front}.first(n)))
     return car_payload{0, size, std::nullopt};
   WEIR_TRY(auto header, decode_car_v2_header(bytes_view{front}.first(n).subspan(car_v2_pragma_size)));
-  if (header.data_offset + header.data_size > size || header.index_offset > size)
+  if (header.data_offset + header.data_size > size)
     return fail(errc::malformed,
                 "the CAR is cut short before the end of its data at byte "
                     + std::to_string(header.data_offset + header.data_size),
@@ -123,6 +121,8 @@ result<std::optional<decoded_car_index>> read_car_v2_index(const fs::path& path,
   WEIR_TRY(auto fd, open_descriptor(path, O_RDONLY));
   WEIR_TRY(auto size, file_size(fd.get(), path));
   const auto at = where.v2->index_offset;
+  if (at < where.offset + where.size || at > size)
+    return bad_v2_header("its index overlaps its data, or lies beyond the end of the file");
   if (size - std::min(size, at) > limit)
     return fail(errc::too_large, "the index of the CAR is too large", std::to_string(size - at), std::to_string(limit));
   bytes data(size - std::min(size, at));

@@ -31,7 +31,8 @@ struct car_v2_header {
 bool is_car_v2(bytes_view front);
 /// Pragma and header.
 bytes car_v2_front(const car_v2_header& header);
-/// The header, which follows the pragma. errc::malformed when its parts overlap.
+/// The header, which follows the pragma. errc::malformed when its data are in an impossible place.
+/// The place of the index is checked by `read_car_v2_index`, so that a wrong one does not hide the blocks.
 result<car_v2_header> decode_car_v2_header(bytes_view header);
 
 /// How an index is written, by its multicodec: sorted by digest only, or by

@@ -1,10 +1,8 @@
 #include "storage/import/car_intake.hpp"
 
 #include "storage/ipld/links.hpp"
-#include "storage/unixfs/tree_reader.hpp"
+#include "storage/unixfs/any_node.hpp"
 
-#include <algorithm>
-#include <cstring>
 #include <map>
 
 namespace weir {
@@ -19,7 +17,7 @@ struct counted {
 /// so that a few folders that name each other often are no endless work.
 class tree_count {
 public:
-  explicit tree_count(block_source& blocks) : tree_{blocks} {}
+  explicit tree_count(block_source& blocks) : blocks_{blocks}, tree_{blocks} {}
 
   result<counted> below(const cid& id, std::size_t depth = 0) {
     if (auto known = known_.find(id); known != known_.end())
@@ -27,7 +25,7 @@ public:
     if (depth > limits_.depth)
       return fail(errc::too_large, "the tree has too many folders in folders", id.text(),
                   std::to_string(limits_.depth));
-    WEIR_TRY(auto info, tree_.stat(id));
+    WEIR_TRY(auto info, unixfs::stat_any(blocks_, id));
     counted all;
     if (info.kind == unixfs::node_kind::file)
       all = {1, info.size};
@@ -48,6 +46,7 @@ private:
     return {};
   }
 
+  block_source& blocks_;
   unixfs::tree_reader tree_;
   unixfs::tree_limits limits_;
   std::map<cid, counted> known_;
@@ -55,17 +54,9 @@ private:
 
 } // namespace
 
-car_intake::key car_intake::key_of(const cid& id) {
-  std::uint64_t parts[2] = {};
-  auto digest = id.digest();
-  std::memcpy(parts, digest.data(), std::min(digest.size(), sizeof parts));
-  return {parts[0], parts[1]};
-}
-
-car_intake::car_intake(block_sink& sink)
-    : parser_{[this, &sink](const cid& id, bytes_view block, const car_position&) -> status {
-        if (id.hash_code() != hash_code::identity)
-          seen_.insert(key_of(id));
+car_intake::car_intake(block_sink& sink, cid root)
+    : wanted_root_{std::move(root)}, parser_{[this, &sink](const cid& id, bytes_view block, const car_position&) {
+        graph_.add_block(id, block);
         return sink.put(id, block);
       }} {}
 
@@ -78,7 +69,7 @@ status car_intake::measure(block_source& blocks, taken_car& out) const {
   bytes block;
   return walk_dag(out.root, [&](const cid& id, std::vector<cid>& links) -> status {
     const bool inside = id.hash_code() == hash_code::identity;
-    if (!inside && !seen_.contains(key_of(id)))
+    if (!graph_.has(id))
       return fail(errc::malformed, "The CAR does not have this block of its DAG.", id.text());
     WEIR_CHECK(blocks.get(id, block));
     out.blocks += inside ? 0 : 1;
@@ -89,15 +80,22 @@ status car_intake::measure(block_source& blocks, taken_car& out) const {
 
 result<taken_car> car_intake::finish(block_source& blocks) {
   WEIR_CHECK(parser_.finish());
-  if (!parser_.roots() || parser_.roots()->size() != 1)
-    return fail(errc::malformed, "A content has one root, this CAR has another number of them.",
-                std::to_string(parser_.roots() ? parser_.roots()->size() : 0), "1");
-  taken_car out;
-  out.root = parser_.roots()->front();
+  graph_.end_car(*parser_.roots());
+  auto choice = graph_.select_root(blocks, wanted_root_);
+  if (!choice) {
+    auto problem = choice.error();
+    problem.code = problem.code == errc::too_large ? problem.code : errc::malformed;
+    return problem;
+  }
+  taken_car out{.root = choice->root, .unreachable = choice->unreachable, .warnings = std::move(choice->warnings)};
   WEIR_CHECK(measure(blocks, out));
-  WEIR_TRY(auto all, tree_count{blocks}.below(out.root));
-  out.files = all.files;
-  out.size = all.size;
+  WEIR_TRY(auto top, unixfs::stat_any(blocks, out.root));
+  auto all = tree_count{blocks}.below(out.root);
+  if (!all && !unixfs::is_not_unixfs(all.error()))
+    return all.error();
+  const bool is_tree = all && top.unixfs;
+  out.files = is_tree ? all->files : 1;
+  out.size = is_tree ? all->size : out.dag_size;
   return out;
 }
 

@@ -15,6 +15,7 @@
 #include "storage/car/dag_stream.hpp"
 #include "storage/ipld/dag_json.hpp"
 #include "storage/ipld/node_value.hpp"
+#include "storage/ipld/path.hpp"
 #include "storage/support/file.hpp"
 
 #include <fcntl.h>
@@ -37,19 +38,39 @@ wanted_dag dag_of(const context& c) {
   return {"/contents/" + coded(named.name), {{"path", named.path}, {"from", c.given().get("from")}}};
 }
 
-int get_block(context& c) {
+/// Gets the block in which a path ends. `inside` receives the rest of the path, which names a value in that block.
+result<block_of_dag> block_at(context& c, std::string& inside) {
   auto dag = dag_of(c);
-  auto block = first_block(c.node(), dag.base, dag.where);
+  auto& path = dag.where.front().second;
+  for (;;) {
+    auto block = first_block(c.node(), dag.base, dag.where);
+    if (block || block.error().code != errc::invalid_path || path.empty() || c.given().has("raw"))
+      return block;
+    const auto slash = path.rfind('/');
+    inside.insert(0, "/" + path.substr(slash + 1));
+    path.erase(slash == path.npos ? 0 : slash);
+  }
+}
+
+int get_block(context& c) {
+  std::string inside;
+  auto block = block_at(c, inside);
   if (!block)
     return c.fail(block.error());
   if (c.given().has("raw")) {
     c.out() << as_text(block->data) << std::flush;
     return 0;
   }
-  auto value = ipld::decode_node(block->id, block->data);
-  if (!value)
-    return c.fail(value.error());
-  auto text = ipld::encode_dag_json(*value);
+  auto decoded = ipld::decode_node(block->id, block->data);
+  if (!decoded)
+    return c.fail(decoded.error());
+  const auto* value = &*decoded;
+  std::string_view rest = inside;
+  for (auto name = ipld::take_name(rest); value != nullptr && !name.empty(); name = ipld::take_name(rest))
+    value = ipld::child_of(*value, name);
+  if (value == nullptr)
+    return c.fail(fail(errc::invalid_path, "The block " + block->id.text() + " has no value at this path.", inside));
+  auto text = ipld::display_dag_json(*value);
   if (!text)
     return c.fail(text.error());
   c.object(*text);
@@ -130,43 +151,55 @@ result<std::string> import_wish(const context& c) {
 /// The bytes of a CAR, or of the one that a folder's CARs make together.
 class car_bytes {
 public:
-  status open(const std::string& path, const std::string& root) {
+  status open(context& c, const std::string& path) {
     path_ = path;
+    WEIR_TRY(root_, root_option(c));
     std::error_code unknown;
     if (path == "-")
       return {};
     if (fs::is_directory(path, unknown) || has_several(path))
-      return join(root);
+      return join(c);
     WEIR_TRY(file_, open_descriptor(path, O_RDONLY));
     if (auto bytes = fs::file_size(path, unknown); !unknown)
       size_ = bytes;
     return {};
   }
+  /// Empty if the node is to determine it.
+  const cid& root() const { return root_; }
   const std::optional<std::uint64_t>& size() const { return size_; }
   result<std::size_t> read(std::span<std::uint8_t> into) {
     return joined_ ? joined_->read(into) : read_some(path_ == "-" ? STDIN_FILENO : file_.get(), into, path_);
   }
 
 private:
-  /// A piece: one of its contents is meant.
+  /// A piece: one of its contents is meant. A piece whose index is damaged is searched for its blocks.
   static bool has_several(const std::string& path) {
     std::error_code unknown;
     if (!fs::is_regular_file(path, unknown))
       return false;
     auto cars = cars_in(path);
-    return cars && cars->size() > 1;
+    return cars && (cars->size() > 1 || !scan_car(path, cars->front(), [](const car_entry&) { return status{}; }));
   }
 
-  status join(const std::string& wanted) {
-    WEIR_TRY(pieces_, open_cars(path_, {}));
-    WEIR_TRY(auto root, root_of(pieces_, wanted));
-    WEIR_TRY(auto whole, measure_car(root, *pieces_.blocks));
-    size_ = whole.bytes;
+  status join(context& c) {
+    WEIR_TRY(pieces_, open_cars(c, path_, {}));
+    WEIR_TRY(auto root, root_of(c, pieces_));
+    auto whole = measure_car(root, *pieces_.blocks);
+    if (!whole && whole.error().code == errc::not_found)
+      return fail(errc::not_found,
+                  "A block of the DAG is in none of the CARs. Add the missing CAR, or salvage the whole files with "
+                  "`weir car extract`.",
+                  whole.error().value);
+    if (!whole)
+      return whole.error();
+    size_ = whole->bytes;
+    root_ = root;
     joined_.emplace(root, *pieces_.blocks);
     return {};
   }
 
   std::string path_;
+  cid root_;
   file_descriptor file_;
   opened_cars pieces_;
   std::optional<dag_stream> joined_;
@@ -175,7 +208,7 @@ private:
 
 result<json::value> send_car(context& c, const std::string& wish, progress& bar) {
   car_bytes car;
-  WEIR_CHECK(car.open(c.argument(0), c.given().get("root")));
+  WEIR_CHECK(car.open(c, c.argument(0)));
   upload sent{c.node()};
   WEIR_CHECK(sent.open(wish));
   bar.start("importing", car.size().value_or(0));
@@ -185,7 +218,12 @@ result<json::value> send_car(context& c, const std::string& wish, progress& bar)
     bar.update(done += n);
     return n;
   };
-  WEIR_CHECK(c.node().put(sent.path() + "/car", car.size(), source));
+  const auto root = car.root().empty() ? std::string{} : car.root().text();
+  WEIR_TRY(auto taken, c.node().put(sent.path() + "/car" + query_text({{"root", root}}), car.size(), source));
+  if (!root.empty() && cid::parse(taken["cid"].text).value_or({}) != car.root())
+    return fail(errc::unsupported, "The node is too old to obey --root, and chose another root.", taken["cid"].text);
+  for (const auto& warning : taken["warnings"].items)
+    c.note(warning.text);
   return sent.commit();
 }
 
@@ -238,7 +276,7 @@ std::vector<command> dag_commands() {
        {{"name", "NAME", "what the content is called; the file's name otherwise"},
         {"bucket", "NAME", "into this bucket of yours; the global one otherwise"},
         {"copies", "N", "how many copies on distinct providers; 6 otherwise"},
-        {"root", "CID", "of a piece or folder whose CARs have several roots, the one that is meant"}},
+        {"root", "CID", "the root to import; needed when the blocks do not determine one"}},
        1,
        1,
        import_dag},

@@ -4,6 +4,8 @@
 #include "node/cli/tools/tools.hpp"
 #include "node/cli/tools/tree_writer.hpp"
 #include "node/json/writer.hpp"
+#include "storage/import/dag_order.hpp"
+#include "storage/unixfs/any_node.hpp"
 
 #include <filesystem>
 
@@ -13,75 +15,107 @@ namespace {
 
 namespace fs = std::filesystem;
 
-result<written_tree> extract_to(context& c, const fs::path& out) {
+/// Writes one node and reports it: each lost path on standard error, then the result. Returns the exit status.
+int write_and_report(context& c, block_source& blocks, const unixfs::node_info& node, const std::string& name,
+                     const fs::path& out) {
+  constexpr std::size_t max_json_paths = 1000;
+  std::vector<std::string> lost_paths;
+  const auto made =
+      write_tree(blocks, node, name, out, c.given().has("force"), [&](const fs::path& at, const error& e) {
+        c.note("lost " + at.string() + "  " + to_string(e));
+        if (lost_paths.size() < max_json_paths)
+          lost_paths.push_back(at.string());
+      });
+  if (!made)
+    return c.fail(made.error());
+  const bool beside = out == "-"; // standard output has the file itself
+  if (c.json()) {
+    json::writer w;
+    w.begin_object().member("root", made->root.text()).member("path", made->at.string());
+    w.member("files", made->files).member("bytes", made->bytes).member("lost", made->lost);
+    w.key("lostPaths").begin_array();
+    for (const auto& path : lost_paths)
+      w.value(path);
+    w.end_array().end_object();
+    beside ? c.note(w.take()) : c.object(w.take());
+  } else if (!beside) {
+    c.line(made->root.text() + "  " + made->at.string());
+  }
+  if (made->lost == 0)
+    return 0;
+  return c.fail(fail(errc::corrupt, "Not everything could be extracted. Lost paths: " + std::to_string(made->lost)
+                                        + ". Whole files written: " + std::to_string(made->files) + "."));
+}
+
+result<int> extract_one(context& c, const fs::path& out) {
   WEIR_TRY(auto folder, waiting_folder(out.string()));
-  WEIR_TRY(auto car, open_cars(c.argument(0), folder));
-  auto wanted = root_of(car, c.given().get("root"));
-  if (!wanted && car.roots.size() > 1)
-    return fail(wanted.error().code, wanted.error().message + " --all takes all of them.", wanted.error().value);
-  WEIR_TRY(auto root, std::move(wanted));
-  auto path = c.given().arguments.size() > 1 ? c.argument(1) : std::string{};
-  unixfs::tree_reader tree{*car.blocks};
-  WEIR_TRY(auto node, tree.resolve(root, path));
+  WEIR_TRY(auto cars, open_cars(c, c.argument(0), folder));
+  auto root = root_of(c, cars);
+  if (!root && root.error().code == errc::usage)
+    root.error().message += " --all takes all of them.";
+  if (!root) {
+    const int exit_status = c.fail(root.error());
+    return cars.damage.empty() ? exit_status : 1;
+  }
+  const auto path = c.given().arguments.size() > 1 ? c.argument(1) : std::string{};
+  WEIR_TRY(auto node, unixfs::resolve_any(*cars.blocks, *root, path));
+  if (!node.unixfs)
+    return fail(errc::unsupported,
+                "This DAG is not UnixFS, so it has no files. Name a path to a file in it, or use `weir dag import`.",
+                node.id.text());
   if (out == "-" && node.kind == unixfs::node_kind::directory)
     return fail(errc::usage, "A folder does not fit into standard output; name a file in it, or a folder with -o.");
-  auto slash = path.find_last_not_of('/');
-  auto name = slash == path.npos ? root.text() : fs::path{path.substr(0, slash + 1)}.filename().string();
-  return write_tree(*car.blocks, node, name, out, c.given().has("force"));
+  const auto slash = path.find_last_not_of('/');
+  const auto name = slash == path.npos ? root->text() : fs::path{path.substr(0, slash + 1)}.filename().string();
+  const int exit_status = write_and_report(c, *cars.blocks, node, name, out);
+  // Damage may have destroyed data that no intact block names, unless the user chose a part and got all of it.
+  const bool chose_part = !path.empty() || c.given().has("root");
+  return exit_status == 0 && !chose_part && !cars.damage.empty() ? 1 : exit_status;
 }
 
-/// On standard output there may be the file itself.
-void say_written(context& c, const written_tree& made, bool beside) {
-  if (!c.json()) {
-    beside ? void() : c.line(made.root.text() + "  " + made.at.string());
-    return;
-  }
+result<int> extract_root(context& c, block_source& blocks, const cid& root, const fs::path& folder) {
+  WEIR_TRY(auto node, unixfs::stat_any(blocks, root));
+  if (node.unixfs)
+    return write_and_report(c, blocks, node, {}, folder / root.text());
+  const auto path = folder / (root.text() + ".car");
+  WEIR_TRY(auto file, whole_output::inside(path, c.given().has("force")));
+  WEIR_TRY(auto car, export_car(root, blocks, file->part()));
+  WEIR_CHECK(file->finish());
   json::writer w;
-  w.begin_object().member("root", made.root.text()).member("path", made.at.string());
-  w.member("files", made.files).member("bytes", made.bytes).end_object();
-  beside ? c.note(w.take()) : c.object(w.take());
-}
-
-result<written_tree> extract_root(const opened_cars& car, const cid& root, const fs::path& out, bool force) {
-  unixfs::tree_reader tree{*car.blocks};
-  WEIR_TRY(auto node, tree.resolve(root, {}));
-  return write_tree(*car.blocks, node, {}, out / root.text(), force);
+  w.begin_object().member("root", root.text()).member("path", path.string());
+  w.member("files", std::uint64_t{1}).member("bytes", car.size).end_object();
+  c.json() ? c.object(w.take()) : c.line(root.text() + "  " + path.string());
+  return 0;
 }
 
 /// Of a piece that comes from a provider nobody may know what is in it. One that is damaged does not hold up the
 /// others.
-int extract_all(context& c, const fs::path& out) {
+result<int> extract_all(context& c, const fs::path& out) {
   if (out == "-" || c.given().arguments.size() > 1 || c.given().has("root"))
-    return c.fail(fail(errc::usage, "--all writes everything into a folder: it goes with -o DIR alone."));
+    return fail(errc::usage, "--all writes everything into a folder: it goes with -o DIR alone.");
   std::error_code failed;
-  fs::create_directories(out, failed);
-  auto folder = waiting_folder((out / "car").string());
-  auto car = folder ? open_cars(c.argument(0), *folder) : result<opened_cars>{folder.error()};
-  if (failed || !car)
-    return c.fail(failed ? fail(errc::io, "The folder cannot be made: " + failed.message(), out.string())
-                         : car.error());
-  int status = 0;
-  for (const auto& root : car->roots) {
-    auto made = extract_root(*car, root, out, c.given().has("force"));
-    if (made)
-      say_written(c, *made, false);
-    else
-      status = c.fail(made.error());
+  if (fs::create_directories(out, failed); failed)
+    return fail(errc::io, "The folder cannot be made: " + failed.message(), out.string());
+  WEIR_TRY(auto cars, open_cars(c, c.argument(0), out));
+  const auto roots = cars.graph.all_roots();
+  if (roots.empty())
+    return fail(errc::not_found, "The CAR has no blocks, so nothing was written.", c.argument(0));
+  int worst = cars.damage.empty() ? 0 : 1;
+  for (const auto& root : roots) {
+    auto written = extract_root(c, *cars.blocks, root, out);
+    if (!written)
+      written.error().message = (out / root.text()).string() + ": " + written.error().message;
+    worst = std::max(worst, written ? *written : c.fail(written.error()));
   }
-  return status;
+  return worst;
 }
 
 int extract(context& c) {
   const fs::path out{output_name(c.given())};
   if (out.empty())
     return c.fail(fail(errc::usage, "Say where it goes: -o OUT."));
-  if (c.given().has("all"))
-    return extract_all(c, out);
-  auto made = extract_to(c, out);
-  if (!made)
-    return c.fail(made.error());
-  say_written(c, *made, out == "-");
-  return 0;
+  const auto outcome = c.given().has("all") ? extract_all(c, out) : extract_one(c, out);
+  return outcome ? *outcome : c.fail(outcome.error());
 }
 
 } // namespace
@@ -93,8 +127,8 @@ std::vector<command> car_extract_commands() {
        "Write the files of a CAR or piece (or of a folder's CARs), or what is at a path in it, every block verified.",
        "weir car extract data.car photos/2024 -o photos",
        {{"output", "OUT", "-o: file or folder to write, - for standard output"},
-        {"root", "CID", "of a CAR with several roots, the one that is meant"},
-        {"all", "", "all roots, each into OUT under its CID"},
+        {"root", "CID", "the root to write; needed when the blocks do not determine one"},
+        {"all", "", "all roots, each into OUT under its CID; as CID.car if it is not UnixFS"},
         {"force", "", "over files that are there"}},
        1,
        2,

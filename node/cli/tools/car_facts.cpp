@@ -3,9 +3,9 @@
 #include "node/cli/tools/input.hpp"
 #include "node/cli/units.hpp"
 #include "storage/blocks/pack_manifest.hpp"
-#include "storage/ipld/links.hpp"
 #include "storage/pieces/piece_tree.hpp"
 
+#include <algorithm>
 #include <filesystem>
 
 namespace weir::cli {
@@ -22,48 +22,29 @@ status check_readable(const std::string& path) {
   return fail(errc::unsupported, "This is no file.", path);
 }
 
-std::uint64_t hash_of(const cid& id) {
-  return std::hash<std::string_view>{}(as_text(id.multihash()));
+/// The part of `data`, which lies at `offset` of the file, that is inside `range`.
+bytes_view overlap(bytes_view data, std::uint64_t offset, const car_payload& range) {
+  const auto clamped = [&](std::uint64_t at) { return std::clamp(at, offset, offset + data.size()) - offset; };
+  return data.first(clamped(range.offset + range.size)).subspan(clamped(range.offset));
 }
 
 } // namespace
 
-void linked_blocks::add(const cid& id, bytes_view block, const std::string& car) {
-  const auto hash = hash_of(id);
-  here_.insert(hash);
-  wanted_.erase(hash);
-  std::vector<cid> links;
-  if (auto read = links_of(id, block, links); !read && unread_++ == 0)
-    why_unread_ = fail(read.error().code, read.error().message, id.text());
-  for (const auto& link : links)
-    need(link, car);
-}
-
-void linked_blocks::need(const cid& id, const std::string& car) {
-  if (id.hash_code() == hash_code::identity)
-    return add(id, id.digest(), car); // it brings its bytes along
-  if (const auto hash = hash_of(id); here_.count(hash) == 0)
-    wanted_.try_emplace(hash, missing{id, car});
-}
-
-std::optional<linked_blocks::missing> linked_blocks::example() const {
-  return wanted_.empty() ? std::nullopt : std::optional{wanted_.begin()->second};
-}
-
 result<car_facts> read_car_facts(const std::string& path, const std::function<void(std::uint64_t done)>& done,
-                                 linked_blocks* links) {
+                                 car_graph* all) {
   WEIR_CHECK(check_readable(path));
   car_facts car;
+  const auto payload = path == "-" ? car_payload{} : locate_car_payload(path).value_or({});
+  car.is_v2 = payload.v2.has_value();
   commp_stream commp;
   car_parser parser{[&](const cid& id, bytes_view block, const car_position&) {
-    const auto& roots = *parser.roots();
-    car.has_root = car.has_root || (!roots.empty() && as_text(id.multihash()) == as_text(roots[0].multihash()));
-    if (links != nullptr)
-      links->add(id, block, path);
+    car.graph.add_block(id, block);
+    if (all != nullptr)
+      all->add_block(id, block);
     return status{};
   }};
   WEIR_CHECK(each_part(path, [&](bytes_view data) -> status {
-    commp.update(data);
+    commp.update(car.is_v2 ? overlap(data, car.size, payload) : data);
     car.size += data.size();
     if (car.good)
       car.good = parser.feed(data); // the piece CID is of interest even so
@@ -75,7 +56,9 @@ result<car_facts> read_car_facts(const std::string& path, const std::function<vo
     car.good = parser.finish();
   if (parser.roots())
     car.roots = *parser.roots();
-  car.has_root = car.has_root || (!car.roots.empty() && car.roots[0].hash_code() == hash_code::identity);
+  car.graph.end_car(car.roots);
+  if (all != nullptr)
+    all->end_car(car.roots);
   car.commp = commp.finish();
   return car;
 }
@@ -112,12 +95,6 @@ result<car_summary> read_cars(const std::string& path, const car_parser::on_bloc
     all.payload_size += car.payload_size;
   }
   return all;
-}
-
-result<cid> only_root(const car_facts& car) {
-  if (car.roots.size() == 1)
-    return car.roots[0];
-  return fail(errc::unsupported, "This CAR does not have one root.", std::to_string(car.roots.size()));
 }
 
 status fit_piece_size(const parsed& given, commitment& made) {

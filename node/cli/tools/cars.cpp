@@ -24,7 +24,9 @@ int list(context& c) {
     return {};
   };
   auto read = read_cars(c.argument(0), show, {.verify = false});
-  return read ? 0 : c.fail(read.error());
+  if (read && read->blocks == 0)
+    return c.fail(fail(errc::not_found, "The CAR has a header but no blocks.", c.argument(0)));
+  return c.done(read);
 }
 
 status index_to(const parsed& given, const std::string& out, car_index_format format) {
@@ -49,7 +51,11 @@ int index(context& c) {
 
 int commp(context& c) {
   commp_stream stream;
+  bool first = true;
   auto read = each_part(c.argument(0), [&](bytes_view data) {
+    if (std::exchange(first, false) && is_car_v2(data))
+      c.note("This is a CAR version 2, and the piece CID is that of the whole file. `weir offline manifest` gives the "
+             "one of its version 1 payload.");
     stream.update(data);
     return status{};
   });

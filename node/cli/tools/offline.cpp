@@ -15,6 +15,7 @@
 #include <filesystem>
 #include <optional>
 #include <ostream>
+#include <set>
 
 namespace weir::cli {
 
@@ -50,36 +51,69 @@ error in_file(error e, const std::string& name) {
   return e;
 }
 
-result<manifest_entry> entry_of(const parsed& given, const found_car& found, linked_blocks* links, progress& bar) {
-  std::error_code ignored;
-  bar.start(found.name, fs::file_size(found.path, ignored));
-  WEIR_TRY(auto car, read_car_facts(
-                         found.path, [&](std::uint64_t done) { bar.update(done); }, links));
-  if (!car.good)
-    return in_file(car.good.error(), found.name);
-  auto root = only_root(car);
-  if (!root)
-    return in_file(root.error(), found.name);
-  if (!car.has_root)
-    return in_file(fail(errc::corrupt, "the block of its root is not in it", root->text()), found.name);
-  WEIR_CHECK(fit_piece_size(given, car.commp));
-  return manifest_entry{found.name, *root, piece_cid_v1(car.commp.root), car.size, car.commp.padded_size};
+/// The root of a CAR's blocks, or the first block that one piece of a set names in its header.
+result<root_choice> payload_root(const car_facts& car) {
+  auto choice = car.graph.choose_root();
+  if (!choice && car.roots.size() == 1 && car.graph.header_roots() == car.roots && car.graph.has(car.roots[0]))
+    return root_choice{car.roots[0], {}};
+  if (!choice && choice.error().code == errc::usage)
+    return fail(errc::unsupported, "A manifest needs one root for each CAR, and this one has several.",
+                choice.error().value);
+  return choice;
 }
 
-/// Pieces of one set link to each other's blocks.
-status check_links(const linked_blocks& links) {
-  if (links.unread() > 0)
-    return fail(links.why_unread().error().code, links.why_unread().error().message + "; --partial takes it as it is",
-                links.why_unread().error().value);
-  auto missing = links.example();
-  if (!missing)
+/// What the CARs of a manifest hold together. Pieces of one set link to each other's blocks.
+struct manifest_set {
+  car_graph graph;
+  std::set<cid> roots;    ///< of the entries
+  bool has_parts = false; ///< the blocks of some CAR do not determine a root
+};
+
+result<manifest_entry> entry_of(context& c, const found_car& found, manifest_set& set, progress& bar) {
+  std::error_code ignored;
+  if (fs::equivalent(found.path, output_name(c.given()), ignored))
+    return fail(errc::usage, "The manifest would replace one of its own CARs. Name another file with -o.", found.path);
+  bar.start(found.name, fs::file_size(found.path, ignored));
+  const auto show_progress = [&](std::uint64_t done) { bar.update(done); };
+  WEIR_TRY(auto car, read_car_facts(found.path, show_progress, c.given().has("partial") ? nullptr : &set.graph));
+  bar.finish();
+  if (!car.good)
+    return in_file(car.good.error(), found.name);
+  auto choice = payload_root(car);
+  if (!choice)
+    return in_file(choice.error(), found.name);
+  for (const auto& warning : choice->warnings)
+    c.note(found.name + ": " + warning);
+  if (car.is_v2)
+    c.note(found.name + " is a CAR version 2. Its piece CID is that of the version 1 payload inside it.");
+  set.roots.insert(choice->root);
+  set.has_parts = set.has_parts || !car.graph.choose_root();
+  WEIR_CHECK(fit_piece_size(c.given(), car.commp));
+  return manifest_entry{found.name, choice->root, piece_cid_v1(car.commp.root), car.size, car.commp.padded_size};
+}
+
+status check_set(context& c, const manifest_set& set, const std::vector<found_car>& cars) {
+  if (const auto& decoded = set.graph.first_decode_error(); !decoded)
+    return fail(decoded.error().code, decoded.error().message + "; --partial takes it as it is", decoded.error().value);
+  if (const auto missing = set.graph.any_missing()) {
+    const auto count = set.graph.missing();
+    return fail(
+        errc::corrupt,
+        cars[missing->car].path + ": " + std::to_string(count) + (count == 1 ? " block is" : " blocks are")
+            + " linked to and in none of these CARs; get a whole one, or say --partial if the others are elsewhere",
+        missing->id.text());
+  }
+  auto unlisted = set.graph.top_blocks();
+  std::erase_if(unlisted, [&](const cid& top) { return set.roots.contains(top); });
+  if (unlisted.empty())
     return {};
-  auto count = links.lacking();
-  return fail(
-      errc::corrupt,
-      missing->car + ": " + std::to_string(count) + (count == 1 ? " block is" : " blocks are")
-          + " linked to and in none of these CARs; get a whole one, or say --partial if the others are elsewhere",
-      missing->id.text());
+  if (set.has_parts)
+    return fail(errc::corrupt,
+                "Some blocks are not reachable from any listed root, so the piece with the root is probably missing. "
+                "Add it, or pass --partial.",
+                list_cids(unlisted));
+  c.note("Some blocks are not reachable from any listed root: " + list_cids(unlisted) + ".");
+  return {};
 }
 
 /// A manifest on its way to where it was asked for.
@@ -138,14 +172,12 @@ status write_manifest(context& c) {
   manifest_output out{c};
   WEIR_CHECK(out.open());
   progress bar{c.err(), error_is_terminal() && !c.json()};
-  linked_blocks links;
-  const bool partial = c.given().has("partial");
+  manifest_set set;
   for (const auto& car : cars) {
-    WEIR_TRY(auto entry, entry_of(c.given(), car, partial ? nullptr : &links, bar));
-    bar.finish();
+    WEIR_TRY(auto entry, entry_of(c, car, set, bar));
     WEIR_CHECK(out.add(entry));
   }
-  WEIR_CHECK(check_links(links));
+  WEIR_CHECK(check_set(c, set, cars));
   return out.finish();
 }
 
@@ -186,7 +218,16 @@ std::vector<mismatch> mismatches_of(const manifest_entry& e, const std::string& 
   std::vector<mismatch> found;
   auto commp = as_wanted(car->commp, e.piece_size);
   compare(found, "size", std::to_string(car->size), std::to_string(e.car_size));
-  compare(found, "root", roots_text(car->roots), e.payload.text());
+  // The manifests of other tools, and of a damaged CAR, have the root of the header.
+  const auto choice = car->good ? payload_root(*car) : car->good.error();
+  const bool in_header = car->roots == std::vector{e.payload} && (!choice || !car->graph.header_roots().empty())
+                         && (!car->good || car->graph.has(e.payload));
+  if (!in_header)
+    compare(found, "root",
+            choice      ? choice->root.text()
+            : car->good ? "unclear"
+                        : roots_text(car->roots),
+            e.payload.text());
   compare(found, "piece CID", piece_cid_v1(commp.root).text(), e.piece.text());
   compare(found, "piece size", std::to_string(commp.padded_size), std::to_string(e.piece_size));
   if (!car->good)

@@ -21,9 +21,16 @@ namespace {
 
 constexpr std::size_t slice = 1 << 20;
 
+/// Whether the data are at fault, as opposed to the disk or a limit.
+bool is_loss(const error& e) {
+  return e.code == errc::not_found || e.code == errc::corrupt || e.code == errc::malformed
+         || e.code == errc::unsupported || e.code == errc::invalid_path || e.code == errc::precondition;
+}
+
 class tree_writer {
 public:
-  tree_writer(block_source& blocks, bool force) : blocks_{blocks}, tree_{blocks}, force_{force} {}
+  tree_writer(block_source& blocks, bool force, const lost_visitor& on_lost)
+      : blocks_{blocks}, tree_{blocks}, force_{force}, on_lost_{on_lost} {}
 
   /// Before the first file is written into a folder that is there.
   status check(const unixfs::node_info& folder, const fs::path& out) {
@@ -36,7 +43,8 @@ public:
   /// `folder` is open; `path` is only for messages.
   status entry(int folder, const std::string& name, const unixfs::node_info& info, const fs::path& path,
                std::size_t depth) {
-    WEIR_CHECK(count(name, path, depth));
+    if (!unixfs::is_safe_name(name))
+      return fail(errc::invalid_path, "A name in the CAR cannot be a file here.", printable(name));
     switch (info.kind) {
     case unixfs::node_kind::directory:
       return enter(folder, name, info, path, depth);
@@ -50,17 +58,22 @@ public:
   /// Links come last in their folder: nothing is written through one.
   status fill(int folder, const unixfs::node_info& info, const fs::path& path, std::size_t depth) {
     std::vector<std::pair<std::string, cid>> links; // without their targets, of which a few blocks can make many
-    WEIR_CHECK(tree_.list(info.id, [&](const unixfs::directory_link& l) -> status {
+    const auto write_child = [&](const unixfs::directory_link& l) -> status {
+      WEIR_CHECK(count(path, depth + 1));
       WEIR_TRY(auto child, tree_.stat(l.id));
       if (child.kind == unixfs::node_kind::symlink) {
         links.emplace_back(l.name, l.id);
         return check_target_size(child.target.size(), path / l.name);
       }
       return entry(folder, l.name, child, path / l.name, depth + 1);
-    }));
+    };
+    WEIR_CHECK(tree_.list(
+        info.id,
+        [&](const unixfs::directory_link& l) { return report_loss(path.native() + "/" + l.name, write_child(l)); },
+        [&](const error& shard) { return report_loss(path / "*", shard); }));
     for (const auto& [name, id] : links) {
       WEIR_TRY(auto child, tree_.stat(id));
-      WEIR_CHECK(entry(folder, name, child, path / name, depth + 1));
+      WEIR_CHECK(report_loss(path / name, entry(folder, name, child, path / name, depth + 1)));
     }
     keep_attributes(folder, info.attr, S_IRWXU);
     return {};
@@ -79,13 +92,20 @@ public:
     return out->finish_soon();
   }
 
+  std::uint64_t lost() const { return lost_; }
   std::uint64_t files() const { return files_; }
   std::uint64_t bytes_written() const { return bytes_; }
 
 private:
-  status count(const std::string& name, const fs::path& path, std::size_t depth) {
-    if (!unixfs::is_safe_name(name))
-      return fail(errc::invalid_path, "A name in the CAR cannot be a file here.", printable(name));
+  status report_loss(const fs::path& path, const status& written) {
+    if (written || !is_loss(written.error()))
+      return written;
+    ++lost_;
+    on_lost_(path, written.error());
+    return count(path, 0);
+  }
+
+  status count(const fs::path& path, std::size_t depth) {
     if (++entries_ > limits_.entries || depth > limits_.depth)
       return fail(errc::too_large, "The tree has too many entries, or is too deep.", path.string());
     return {};
@@ -95,15 +115,20 @@ private:
     WEIR_TRY(auto look, places.folder(at));
     if (!look)
       return {};
-    return tree_.list(folder.id, [&](const unixfs::directory_link& l) -> status {
+    const auto check_child = [&](const unixfs::directory_link& l) -> status {
       const auto to = at / l.name;
-      WEIR_CHECK(count(l.name, to, depth + 1));
+      WEIR_CHECK(count(to, depth + 1));
+      if (!unixfs::is_safe_name(l.name))
+        return {};
       WEIR_TRY(auto child, tree_.stat(l.id));
       if (child.kind == unixfs::node_kind::symlink)
         WEIR_CHECK(check_target_size(child.target.size(), to));
       return child.kind == unixfs::node_kind::directory ? check(child, to, depth + 1, places)
                                                         : places.file(to, child.size);
-    });
+    };
+    const auto skip_loss = [](const status& s) { return s || is_loss(s.error()) ? status{} : s; }; // `fill` reports it
+    return tree_.list(
+        folder.id, [&](const unixfs::directory_link& l) { return skip_loss(check_child(l)); }, skip_loss);
   }
 
   status enter(int folder, const std::string& name, const unixfs::node_info& info, const fs::path& path,
@@ -126,15 +151,18 @@ private:
     file_descriptor fd{::openat(folder, part.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644)};
     if (!fd)
       return os_error(errno, "The file cannot be made.", path);
+    const auto bytes_before = bytes_;
     auto written = copy(fd.get(), info, path);
     if (written) {
       keep_attributes(fd.get(), info.attr, 0);
       written = give_name(folder, part, name, force_);
     }
-    if (!written)
-      ::unlinkat(folder, part.c_str(), 0);
-    else
+    if (written) {
       ++files_;
+    } else {
+      ::unlinkat(folder, part.c_str(), 0);
+      bytes_ = bytes_before;
+    }
     return written;
   }
 
@@ -173,8 +201,9 @@ private:
   block_source& blocks_;
   unixfs::tree_reader tree_;
   bool force_;
+  const lost_visitor& on_lost_;
   unixfs::tree_limits limits_;
-  std::uint64_t entries_ = 0, files_ = 0, bytes_ = 0;
+  std::uint64_t entries_ = 0, files_ = 0, bytes_ = 0, lost_ = 0;
 };
 
 result<file_descriptor> open_folder(const fs::path& path) {
@@ -184,8 +213,8 @@ result<file_descriptor> open_folder(const fs::path& path) {
 } // namespace
 
 result<written_tree> write_tree(block_source& blocks, const unixfs::node_info& node, const std::string& name,
-                                const fs::path& out, bool force) {
-  tree_writer writer{blocks, force};
+                                const fs::path& out, bool force, const lost_visitor& on_lost) {
+  tree_writer writer{blocks, force, on_lost};
   written_tree made{node.id, out, 0, 0};
   std::error_code ignored;
   const bool into = fs::is_directory(out, ignored);
@@ -204,6 +233,7 @@ result<written_tree> write_tree(block_source& blocks, const unixfs::node_info& n
     WEIR_TRY(auto folder, open_folder(made.at.parent_path()));
     WEIR_CHECK(writer.entry(folder.get(), made.at.filename().string(), node, made.at, 0));
   }
+  made.lost = writer.lost();
   made.files = writer.files();
   made.bytes = writer.bytes_written();
   return made;

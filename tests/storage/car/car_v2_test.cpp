@@ -162,8 +162,8 @@ TEST(car_v2, header) {
   };
   car_v2_header h{true, 60, 1000, 2000};
   EXPECT_EQ(*round(h), h);
-  for (auto bad : {car_v2_header{false, 50, 10, 0}, car_v2_header{false, 51, 0, 0}, car_v2_header{false, 51, 10, 60},
-                   car_v2_header{false, 51, ~0ull, 0}, car_v2_header{false, ~0ull, 10, 0}})
+  for (auto bad : {car_v2_header{false, 50, 10, 0}, car_v2_header{false, 51, 0, 0}, car_v2_header{false, 51, ~0ull, 0},
+                   car_v2_header{false, ~0ull, 10, 0}})
     EXPECT_EQ(round(bad).error().code, errc::malformed);
 }
 

@@ -87,7 +87,7 @@ TEST_F(intake, every_block_of_the_dag_must_be_in_it) {
   EXPECT_EQ(refused.error().value, leaf().text());
 }
 
-TEST_F(intake, a_content_has_one_root_that_is_unixfs) {
+TEST_F(intake, a_content_has_one_root_of_any_codec) {
   bytes two;
   car_writer w{[&](bytes_view part) {
     two.insert(two.end(), part.begin(), part.end());
@@ -98,11 +98,11 @@ TEST_F(intake, a_content_has_one_root_that_is_unixfs) {
   bytes map{0xa0};
   auto cbor = *cid_of({1, codec::dag_cbor}, map);
   ASSERT_TRUE(blocks.put(cbor, map));
-  EXPECT_EQ(take(car(cbor)).error().code, errc::unsupported);
+  EXPECT_EQ(take(car(cbor))->root, cbor);
   auto bare = encode_dag_pb({{{leaf(), "", 1}}, {}});
   auto no_unixfs = *cid_of({1, codec::dag_pb}, bare);
   ASSERT_TRUE(blocks.put(no_unixfs, bare));
-  EXPECT_EQ(take(car(no_unixfs)).error().code, errc::malformed);
+  EXPECT_EQ(take(car(no_unixfs))->blocks, 2u);
 }
 
 } // namespace
