@@ -141,7 +141,7 @@ result<unixfs::imported> import_tree(const fs::path& named, block_sink& sink, co
   WEIR_TRY(const auto resolved, resolve_source(named));
   const auto& source = resolved.path;
   if (resolved.is_stream) {
-    WEIR_TRY(auto stream, open_descriptor(source, O_RDONLY));
+    WEIR_TRY(auto stream, open_stream(source));
     return import_stream(stream.get(), sink, options, source.string());
   }
   struct stat info;

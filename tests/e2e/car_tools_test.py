@@ -181,6 +181,9 @@ def the_named_path_gives_its_data(folder):
     check(same_trees(folder / "in", folder / "out"), "other files")
     run("cid", folder / "dangling", expect=1)
     run("cid", os.devnull, expect=1)
+    os.mkfifo(folder / "fifo")
+    check("No program writes" in run("cid", folder / "fifo", expect=1)[1], "a pipe without a writer")
+    check(cid("/dev/stdin") == text(block(RAW, b"")[0]), "a pipe whose writer has finished")
     check(run("car", "create", "/dev/stdin", "-o", folder / "p.car", piped=A[1])[0].startswith(text(A[0])), "a pipe")
     run("car", "create", "/dev/stdin", "-o", f"{folder}/pieces/", piped=A[1], expect=2)
     for unsized in map(pathlib.Path, ("/proc/sys/kernel/ostype", "/sys/devices/system/cpu/possible")):

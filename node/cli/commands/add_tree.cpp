@@ -10,7 +10,6 @@
 #include "node/json/writer.hpp"
 #include "storage/import/named_source.hpp"
 
-#include <fcntl.h>
 #include <filesystem>
 #include <unistd.h>
 
@@ -87,7 +86,7 @@ private:
   status send_stream(const std::string& source, const std::string& path) {
     file_descriptor file;
     if (source != "-") {
-      WEIR_TRY(file, open_descriptor(source, O_RDONLY));
+      WEIR_TRY(file, open_stream(source));
     }
     WEIR_CHECK(c_.node().put(upload_.path() + "/files/" + coded(path, true), std::nullopt,
                              [&](std::span<std::uint8_t> into) -> result<std::size_t> {
