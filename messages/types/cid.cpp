@@ -7,9 +7,6 @@ namespace weir {
 namespace {
 
 constexpr std::size_t v0_size = 34;
-constexpr std::size_t v0_text_size = 46;
-/// More than any CID needs: 128 byte of digest in base 16, with its codes.
-constexpr std::size_t text_limit = 320;
 
 error bad_cid(std::string why, std::string value = {}) {
   return fail(errc::invalid_cid, "not a CID: " + std::move(why), std::move(value));
@@ -121,30 +118,6 @@ result<cid> cid::from_bytes(bytes_view data) {
   WEIR_TRY(auto c, take(data));
   if (!data.empty())
     return bad_cid("bytes follow it", std::to_string(data.size()));
-  return c;
-}
-
-result<cid> cid::parse(std::string_view text) {
-  if (text.empty())
-    return bad_cid("empty text");
-  if (text.size() > text_limit)
-    return fail(errc::invalid_cid, "not a CID: the text is too long", std::to_string(text.size()),
-                std::to_string(text_limit));
-  if (text.size() == v0_text_size && text.starts_with("Qm")) {
-    auto data = base_decode(multibase::base58btc, text);
-    if (!data || data->size() != v0_size || !is_v0(*data))
-      return bad_cid("it starts as version 0 but is not", std::string{text});
-    return from_bytes(*data);
-  }
-  auto decoded = multibase_decode(text);
-  if (!decoded)
-    return bad_cid(decoded.error().message, std::string{text});
-  // Version 0 has one text only: a multibase prefix before it is an error.
-  if (is_v0(decoded->data))
-    return bad_cid("version 0 takes no multibase prefix", std::string{text});
-  auto c = from_bytes(decoded->data);
-  if (!c)
-    c.error().value = text;
   return c;
 }
 

@@ -1,6 +1,10 @@
 #include "messages/types/token_amount.hpp"
 
+#include "messages/types/text.hpp"
+
 #include <algorithm>
+#include <array>
+#include <optional>
 
 namespace weir {
 
@@ -91,17 +95,34 @@ error not_an_amount(std::string_view text) {
               std::string{text.substr(0, max_digits)});
 }
 
-/// "<decimal> FIL" without its unit to the digits of attoFIL; empty when it is not one.
-std::string fil_to_atto(std::string_view text) {
-  bool negative = text.starts_with('-');
-  text.remove_prefix(negative ? 1 : 0);
-  auto dot = text.find('.');
-  auto whole = text.substr(0, dot);
-  auto fraction = dot == std::string_view::npos ? std::string_view{"0"} : text.substr(dot + 1);
-  if (!all_digits(whole) || !all_digits(fraction) || fraction.size() > fil_digits)
-    return {};
-  auto out = std::string{negative ? "-" : ""}.append(whole).append(fraction);
-  return out.append(fil_digits - fraction.size(), '0');
+/// The power of ten that turns a unit into attoFIL. Lotus reads FIL and attoFIL, and prints the short forms.
+std::optional<std::size_t> unit_exponent(std::string_view unit) {
+  struct prefix {
+    std::string_view name;
+    std::size_t exponent;
+  };
+  constexpr std::array<prefix, 15> prefixes{{{"", fil_digits},
+                                             {"milli", 15},
+                                             {"m", 15},
+                                             {"micro", 12},
+                                             {"u", 12},
+                                             {"\u03BC", 12},
+                                             {"\u00B5", 12},
+                                             {"nano", 9},
+                                             {"n", 9},
+                                             {"pico", 6},
+                                             {"p", 6},
+                                             {"femto", 3},
+                                             {"f", 3},
+                                             {"atto", 0},
+                                             {"a", 0}}};
+  const auto lower = ascii_lower(unit);
+  if (unit.starts_with('M') && lower == "mfil") // would be mega
+    return std::nullopt;
+  for (const auto& p : prefixes)
+    if (lower == std::string{p.name} + "fil")
+      return p.exponent;
+  return std::nullopt;
 }
 
 } // namespace
@@ -134,18 +155,29 @@ result<token_amount> token_amount::parse(std::string_view decimal) {
 }
 
 result<token_amount> token_amount::parse_fil(std::string_view text) {
-  auto without = [](std::string_view t, std::string_view unit) {
-    t.remove_suffix(unit.size());
-    return t.ends_with(' ') ? t.substr(0, t.size() - 1) : t;
-  };
-  if (text.ends_with("attoFIL"))
-    return parse(without(text, "attoFIL"));
-  if (!text.ends_with("FIL"))
-    return parse(text);
-  auto digits = fil_to_atto(without(text, "FIL"));
-  if (digits.empty())
+  auto refuse = [&](const char* why) { return fail(errc::malformed, why, std::string{text.substr(0, max_digits)}); };
+  auto rest = trim_spaces(text);
+  const std::string sign = rest.starts_with('-') ? "-" : "";
+  rest.remove_prefix(sign.size());
+  const auto number = rest.substr(0, rest.find_first_not_of("0123456789.,"));
+  const auto unit = trim_spaces(rest.substr(number.size()));
+  if (number.find(',') != number.npos)
+    return refuse("A comma in an amount is ambiguous. Use a decimal point and no thousands separator, as in 1.5FIL.");
+  const auto dot = std::min(number.find('.'), number.size());
+  const auto whole = number.substr(0, dot);
+  auto fraction = number.substr(std::min(dot + 1, number.size()));
+  if (!all_digits(std::string{whole}.append(fraction)))
     return not_an_amount(text);
-  return parse(digits);
+  if (unit.empty() && dot != number.size())
+    return refuse("An amount with a decimal point needs a unit, as in 1.5FIL.");
+  const auto exponent = unit.empty() ? std::optional<std::size_t>{0} : unit_exponent(unit);
+  if (!exponent)
+    return refuse("The unit of an amount is FIL, milliFIL, microFIL, nanoFIL, picoFIL, femtoFIL or attoFIL.");
+  fraction = fraction.substr(0, fraction.find_last_not_of('0') + 1);
+  if (fraction.size() > *exponent)
+    return refuse("An amount must be a whole number of attoFIL.");
+  auto digits = std::string{whole.empty() ? "0" : whole}.append(fraction).append(*exponent - fraction.size(), '0');
+  return parse(sign + digits);
 }
 
 result<token_amount> token_amount::from_chain(bytes_view data) {

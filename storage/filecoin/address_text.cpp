@@ -1,6 +1,7 @@
 #include "storage/filecoin/address_text.hpp"
 
 #include "messages/types/multibase.hpp"
+#include "messages/types/text.hpp"
 #include "storage/filecoin/chain_hash.hpp"
 
 #include <algorithm>
@@ -61,13 +62,34 @@ result<address> parse_delegated(std::string_view whole, std::string_view rest) {
   return with_checksum(whole, std::move(head), rest.substr(letter + 1));
 }
 
+/// As in Lotus: 0xff, eleven zero bytes and an id stand for that id, and all others for an f410 address (FIP-0055).
+result<address> parse_ethereum(std::string_view text) {
+  constexpr std::uint8_t ethereum_address_manager = 10;
+  const auto digits = ascii_lower(text.substr(2));
+  auto payload = from_hex(digits);
+  if (!payload || payload->size() != 20)
+    return refused(text, "a 0x address has 40 hexadecimal digits");
+  if (constexpr std::string_view id_mask = "ff0000000000000000000000"; digits.starts_with(id_mask)) {
+    std::int64_t id = 0;
+    if (std::from_chars(digits.data() + id_mask.size(), digits.data() + digits.size(), id, 16).ec != std::errc{})
+      return refused(text, "its id is too large");
+    return address::from_id(static_cast<std::uint64_t>(id));
+  }
+  payload->insert(payload->begin(),
+                  {static_cast<std::uint8_t>(address::protocol::delegated), ethereum_address_manager});
+  return address::from_bytes(*payload);
+}
+
 } // namespace
 
 result<address> parse_address(std::string_view text) {
+  text = trim_spaces(text);
+  if (text.starts_with("0x") || text.starts_with("0X"))
+    return parse_ethereum(text);
   if (text.size() < 3 || text.size() > max_text)
     return refused(text, "it is too short or too long");
   if (text[0] != static_cast<char>(network_letter::main) && text[0] != static_cast<char>(network_letter::test))
-    return refused(text, "it starts with neither f nor t");
+    return refused(text, "it starts with none of f, t and 0x");
   auto rest = text.substr(2);
   switch (text[1]) {
   case '0':

@@ -50,8 +50,7 @@ TEST(token_amount, people_write_fil) {
   EXPECT_EQ(token_amount::parse_fil("-0.5 FIL")->decimal(), "-500000000000000000");
   EXPECT_EQ(token_amount::parse_fil("20 attoFIL")->decimal(), "20");
   EXPECT_EQ(token_amount::parse_fil("20")->decimal(), "20");
-  for (auto bad :
-       {"", "FIL", ".5 FIL", "1. FIL", "1.5", "1.5 attoFIL", "0.0000000000000000001 FIL", "1  FIL", "1 fil", "1 mFIL"})
+  for (auto bad : {"", "FIL", ". FIL", "1.5", "1.5 attoFIL", "0.0000000000000000001 FIL", "1 BTC"})
     EXPECT_FALSE(token_amount::parse_fil(bad)) << bad;
 }
 
