@@ -14,6 +14,8 @@ struct blocking_client::impl {
 
   /// Until the call has ended, was cancelled, or libcurl gave up.
   status drive(curl_call& transfer, const bool& refused) {
+    if (!transfer.headers_valid())
+      return fail(errc::invalid_argument, "A request header has a line break or NUL; nothing was sent.");
     int running = 1;
     while (running > 0) {
       if (cancelled || refused)

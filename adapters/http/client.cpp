@@ -36,6 +36,14 @@ public:
       unpause();
   }
 
+  /// Ends the call in the next turn, because the caller does not expect its callback while it starts the call.
+  void refuse_headers() {
+    if (auto core = core_.lock())
+      core->loop.wake([self = shared_from_this(), core] {
+        core->end(self, fail(errc::invalid_argument, "A request header has a line break or NUL; nothing was sent."));
+      });
+  }
+
   curl_call transfer;
   bool added = false;
 
@@ -192,6 +200,8 @@ void client::core::add(const std::shared_ptr<running_call>& what) {
   outside([this, what] {
     if (multi == nullptr || what->transfer.finished())
       return;
+    if (!what->transfer.headers_valid())
+      return what->refuse_headers();
     what->added = true;
     curl_multi_add_handle(multi, what->transfer.easy());
   });

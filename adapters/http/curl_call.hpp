@@ -5,6 +5,8 @@
 
 #include <curl/curl.h>
 
+#include <algorithm>
+
 namespace weir::http {
 
 class curl_call {
@@ -20,6 +22,12 @@ public:
   /// Calls `done` once; a head that had no body is told first.
   void finish(const status& how);
   bool finished() const { return finished_; }
+  /// False when a header cannot be sent. Leaving it out could drop the caller's credentials.
+  bool headers_valid() const {
+    return std::none_of(request_.fields.begin(), request_.fields.end(), [](const auto& field) {
+      return (field.name + field.value).find_first_of(std::string_view{"\r\n\0", 3}) != std::string::npos;
+    });
+  }
 
   bool receive_paused = false; ///< data is held back
   bool upload_waits = false;   ///< the source had nothing yet

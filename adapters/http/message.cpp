@@ -1,5 +1,7 @@
 #include "adapters/http/message.hpp"
 
+#include "messages/types/safe_text.hpp"
+
 #include <nlohmann/json.hpp>
 
 namespace weir::http {
@@ -171,9 +173,9 @@ response response::problem(const error& why, int status) {
                               {"title", entry.title},
                               {"status", code},
                               {"code", entry.name},
-                              {"detail", why.message.empty() ? std::string{entry.title} : why.message}};
+                              {"detail", why.message.empty() ? std::string{entry.title} : redact_secrets(why.message)}};
   if (!why.value.empty())
-    body["value"] = why.value;
+    body["value"] = redact_secrets(why.value);
   if (!why.limit.empty())
     body["limit"] = why.limit;
   // Values come from callers and need not be UTF-8.

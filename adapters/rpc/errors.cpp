@@ -1,5 +1,7 @@
 #include "adapters/rpc/errors.hpp"
 
+#include "messages/types/safe_text.hpp"
+
 #include <string_view>
 
 namespace weir::rpc {
@@ -47,7 +49,7 @@ void take_details(error& e) {
 } // namespace
 
 kj::Exception to_exception(const error& e) {
-  return kj::Exception{type_of(e.code), "weir", 0, kj::str(to_string(e).c_str())};
+  return kj::Exception{type_of(e.code), "weir", 0, kj::str(redact_secrets(to_string(e)).c_str())};
 }
 
 error from_exception(const kj::Exception& e) {

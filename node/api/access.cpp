@@ -82,6 +82,8 @@ result<caller> caller_of_hash(const std::string& hash, const records::reader& re
 result<caller> identify(const http::request& r, const records::reader& records, const access_rules& rules,
                         unix_ms now) {
   auto token = bearer_of(r);
+  if (r.fields.count("authorization") > (token.empty() ? 0 : 1))
+    return fail(errc::unauthenticated, "The Authorization header is empty or repeated. Send one, as Bearer TOKEN.");
   if (token.empty())
     token = cookie_value(r.header("cookie").value_or(""), rules.cookie);
   if (!token.empty())

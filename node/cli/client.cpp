@@ -3,6 +3,7 @@
 #include "adapters/http/blocking_client.hpp"
 #include "adapters/http/sse.hpp"
 #include "messages/types/ids.hpp"
+#include "messages/types/text.hpp"
 #include "node/json/problem.hpp"
 
 #include <optional>
@@ -50,19 +51,20 @@ struct split_answer {
 
 struct client::impl {
   http::blocking_client http;
-  std::string token;
+  result<std::string> token = std::string{}; ///< an error fails every request, so that none goes out without it
 
   http::client_request request(std::string verb, const std::string& url) const {
     http::client_request r;
     r.verb = std::move(verb);
     r.url = url;
     r.stall_timeout = answer_time;
-    if (!token.empty())
-      r.fields.add("Authorization", "Bearer " + token);
+    if (token && !token->empty())
+      r.fields.add("Authorization", "Bearer " + *token);
     return r;
   }
 
   result<json::value> answer(http::client_request r, const std::string& base) {
+    WEIR_CHECK(token);
     auto got = http.fetch(std::move(r));
     if (!got)
       return explained(got.error(), base);
@@ -100,13 +102,15 @@ std::string coded(std::string_view text, bool keep_slash) {
 
 client::client(std::string api, std::string token, std::string_view below)
     : base_{base_of(std::move(api))}, root_{base_ + std::string{below}}, impl_{std::make_unique<impl>()} {
-  impl_->token = std::move(token);
+  impl_->token = token.empty() ? std::move(token) : parse_bearer_token(token);
 }
 
 client::~client() = default;
 
 client::client(const client& other)
-    : client{other.base_, other.impl_->token, std::string_view{other.root_}.substr(other.base_.size())} {}
+    : client{other.base_, {}, std::string_view{other.root_}.substr(other.base_.size())} {
+  impl_->token = other.impl_->token;
+}
 
 result<json::value> client::get(const std::string& path) {
   return impl_->answer(impl_->request("GET", root_ + path), base_);
@@ -147,6 +151,7 @@ result<json::value> client::put(const std::string& path, std::optional<std::uint
 }
 
 status client::download(const std::string& path, const byte_sink& sink) {
+  WEIR_CHECK(impl_->token);
   for (std::uint64_t done = 0;;) {
     const auto from = done;
     split_answer split;
@@ -170,6 +175,7 @@ status client::download(const std::string& path, const byte_sink& sink) {
 }
 
 status client::watch(const std::string& path, const event_sink& sink, const std::function<void()>& opened) {
+  WEIR_CHECK(impl_->token);
   bool enough = false;
   http::sse_reader events{[&](const http::sse_event& e) { enough = enough || !sink(e.event, e.data); }};
   split_answer split;

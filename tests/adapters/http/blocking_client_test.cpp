@@ -27,6 +27,15 @@ TEST_F(blocking, fetches_over_one_connection) {
   EXPECT_EQ(client.fetch({.url = base + "/none"})->status, 404);
 }
 
+TEST_F(blocking, a_request_is_not_sent_without_a_header_that_has_a_line_break) {
+  connect();
+  http::client_request request{.url = base + "/none"};
+  request.fields.add("Authorization", "Bearer abc\r");
+  auto answer = client.fetch(std::move(request));
+  ASSERT_FALSE(answer);
+  EXPECT_EQ(answer.error().code, errc::invalid_argument);
+}
+
 TEST_F(blocking, uploads_a_stream_with_continue) {
   routes.add("PUT", "/up", [](const exchange_ptr& x) {
     auto seen = std::make_shared<std::uint64_t>(0);

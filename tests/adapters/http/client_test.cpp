@@ -42,6 +42,15 @@ std::string pattern(std::size_t size) {
 
 } // namespace
 
+TEST_F(http_client, a_header_with_a_line_break_fails_the_request) {
+  connect();
+  http::client_request request{.url = base + "/none"};
+  request.fields.add("Authorization", "Bearer abc\r");
+  auto answer = fetch(std::move(request));
+  ASSERT_FALSE(answer);
+  EXPECT_EQ(answer.error().code, errc::invalid_argument);
+}
+
 TEST_F(http_client, fetches_sends_and_sees_status_and_fields) {
   routes.add("POST", "/up", [](const exchange_ptr& x) {
     x->read_all(1 << 20, [x](result<std::string> body) {
