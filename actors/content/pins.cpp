@@ -4,6 +4,7 @@
 #include "messages/support/log.hpp"
 #include "messages/types/ffs.hpp"
 #include "messages/types/varint.hpp"
+#include "storage/hash/cid_names.hpp"
 #include "storage/ipld/links.hpp"
 #include "storage/records/local_mark.hpp"
 
@@ -237,10 +238,12 @@ status pin_set::undo(const pin& made, const std::optional<pin>& before) {
 }
 
 status pin_set::remove(const remove_pin& wanted) {
-  WEIR_TRY(auto known, find_pin(*records_, wanted.owner, wanted.cid));
-  if (!known)
-    return fail(errc::not_found, "There is no such pin.", wanted.cid.text());
-  return take_away(wanted.owner, wanted.cid);
+  for (const auto& name : names_of(wanted.cid)) { // the pin may have been made with the other version of the CID
+    WEIR_TRY(auto known, find_pin(*records_, wanted.owner, name));
+    if (known)
+      return take_away(wanted.owner, name);
+  }
+  return fail(errc::not_found, "There is no such pin.", wanted.cid.text());
 }
 
 status pin_set::take_away(const owner_id& owner, const cid& id) {

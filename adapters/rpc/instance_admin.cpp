@@ -49,7 +49,7 @@ protected:
   }
   kj::Promise<void> send(SendContext c) override {
     auto p = c.getParams();
-    auto amount = token_amount::parse(text(p.getAmount()));
+    auto amount = token_amount::parse_fil(text(p.getAmount()));
     if (!amount)
       return to_exception(amount.error());
     return at_desk<cid>(session_->node(),

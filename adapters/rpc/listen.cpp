@@ -1,7 +1,9 @@
 #include "adapters/rpc/listen.hpp"
 
 #include "messages/support/log.hpp"
+#include "messages/types/text.hpp"
 #include "storage/support/file.hpp"
+#include "storage/support/text_file.hpp"
 
 #include <cerrno>
 #include <cstring>
@@ -41,9 +43,11 @@ status bind_in_folder(int fd, const std::filesystem::path& path) {
 }
 
 result<std::string> pem(const std::string& file) {
-  auto text = read_small_file(file);
+  auto raw = read_secret_file(file, "PEM file", 1 << 20);
+  auto text = raw ? decode_text(*raw) : raw;
   if (!text)
-    return fail(errc::invalid_argument, "The certificate or key cannot be read: " + text.error().message, file);
+    return fail(errc::invalid_argument, "The certificate or key cannot be read: " + text.error().message,
+                raw ? file : raw.error().value);
   return *std::move(text);
 }
 

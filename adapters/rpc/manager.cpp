@@ -123,7 +123,7 @@ kj::Promise<void> manager::setDefaultConfig(SetDefaultConfigContext c) {
 kj::Promise<void> manager::fund(FundContext c) {
   auto p = c.getParams();
   instance_id of{text(p.getInstance())};
-  auto amount = token_amount::parse(text(p.getAmount()));
+  auto amount = token_amount::parse_fil(text(p.getAmount()));
   auto known = desk().find(*look(), of);
   if (!amount || !known)
     return to_exception(known ? amount.error() : known.error());

@@ -74,7 +74,7 @@ protected:
   }
   kj::Promise<void> fund(FundContext c) override {
     auto p = c.getParams();
-    auto amount = token_amount::parse(text(p.getAmount()));
+    auto amount = token_amount::parse_fil(text(p.getAmount()));
     if (!amount)
       return to_exception(amount.error());
     return order([&](auto done) { own().devnet_fund(asker(), text(p.getAddress()), *amount, done); });

@@ -49,7 +49,7 @@ protected:
     auto p = c.getParams();
     std::optional<token_amount> some;
     if (p.getAmount().size() > 0) {
-      auto amount = token_amount::parse(text(p.getAmount()));
+      auto amount = token_amount::parse_fil(text(p.getAmount()));
       if (!amount)
         return to_exception(amount.error());
       some = *amount;
@@ -73,7 +73,7 @@ private:
   /// What an address pays is a chain message; the answer is its CID.
   template <class Context, class What>
   kj::Promise<void> pay(Context c, What what) {
-    auto amount = token_amount::parse(text(c.getParams().getAmount()));
+    auto amount = token_amount::parse_fil(text(c.getParams().getAmount()));
     if (!amount)
       return to_exception(amount.error());
     return at_desk<cid>(session_->node(), [&](auto done) { what(*amount, done); }).then([c](cid message) mutable {

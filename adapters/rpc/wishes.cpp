@@ -14,7 +14,7 @@ struct text_taker {
 
   void operator()(const char* name, capnp::Text::Reader from, token_amount& out) {
     if (from.size() != 0)
-      keep(token_amount::parse(text(from)), out, name, " has to be an amount of attoFIL in decimal digits.", from);
+      keep(token_amount::parse_fil(text(from)), out, name, " has to be an amount of attoFIL in decimal digits.", from);
   }
   void operator()(const char* name, capnp::Text::Reader from, address& out) {
     if (from.size() != 0)

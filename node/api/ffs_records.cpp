@@ -2,6 +2,7 @@
 #include "node/api/endpoints.hpp"
 #include "node/api/ffs_door.hpp"
 #include "node/api/past_summaries.hpp"
+#include "node/cli/times.hpp"
 #include "node/cli/units.hpp"
 #include "node/ffs/retrieval_page.hpp"
 #include "node/json/ffs.hpp"
@@ -21,8 +22,8 @@ result<Filter> record_filter_of(const call& c) {
   }
   WEIR_CHECK(f.only(c.param("state")));
   if (auto since = c.param("since"); !since.empty()) {
-    WEIR_TRY(auto number, cli::parse_number(since));
-    f.since = unix_ms{static_cast<std::int64_t>(number)};
+    WEIR_TRY(auto number, cli::parse_api_time(since, c.node->clock().value));
+    f.since = unix_ms{number};
   }
   f.ascending = c.param("ascending") == "1" || !c.param("since").empty(); // also a feed from 0 on
   return f;

@@ -1,10 +1,12 @@
 #include "node/cli/context.hpp"
 
+#include "messages/types/safe_text.hpp"
 #include "node/cli/interrupt.hpp"
 #include "node/json/writer.hpp"
 
 #include <algorithm>
 #include <cstdlib>
+#include <filesystem>
 #include <ostream>
 #include <poll.h>
 #include <unistd.h>
@@ -37,7 +39,7 @@ void context::line(const std::string& text) {
 }
 
 void context::object(const std::string& json) {
-  out_ << json << '\n';
+  out_ << escape_controls_in_json(json) << '\n';
   out_.flush();
 }
 
@@ -47,28 +49,17 @@ void context::note(const std::string& text) {
 
 int context::fail(const error& e) {
   end_if_interrupted();
-  err_ << "weir " << command_.name << ": " << printable(to_string(e)) << '\n';
+  // The name of a file that exists is no secret, even when it is a hash.
+  std::error_code ignored;
+  const auto text = std::filesystem::exists(e.value, ignored)
+                        ? to_string(error{e.code, redact_secrets(e.message), e.value, e.limit})
+                        : redact_secrets(to_string(e));
+  err_ << "weir " << command_.name << ": " << printable(text) << '\n';
   return info(e.code).exit;
 }
 
 std::string printable(std::string_view text) {
-  // The writer knows UTF-8: what it replaces is not.
-  std::string out;
-  for (std::size_t i = 0; i < text.size();) {
-    auto c = static_cast<unsigned char>(text[i]);
-    std::size_t length = c < 0x80 ? 1 : c < 0xE0 ? 2 : c < 0xF0 ? 3 : 4;
-    auto one = text.substr(i, length);
-    bool good = c >= 0x20 && c != 0x7F && (c < 0x80 || json::quoted(one) == '"' + std::string{one} + '"');
-    if (good) {
-      out += one;
-      i += length;
-      continue;
-    }
-    constexpr std::string_view digits = "0123456789abcdef";
-    out += c == '\t' ? std::string{"\t"} : std::string{"\\x"} + digits[c >> 4] + digits[c & 15];
-    ++i;
-  }
-  return out;
+  return escape_controls(text);
 }
 
 namespace {
@@ -130,12 +121,12 @@ int run_command(std::vector<std::string> words, std::ostream& out, std::ostream&
   if (!which) {
     if (tell_several(words, out))
       return 0;
-    err << "weir: " << printable(which.error().message) << '\n';
+    err << "weir: " << printable(redact_secrets(which.error().message)) << '\n';
     return 2;
   }
   auto p = parse_arguments(*which->which, std::span{words}.subspan(which->words));
   if (!p) {
-    err << "weir " << which->which->name << ": " << printable(p.error().message) << '\n';
+    err << "weir " << which->which->name << ": " << printable(redact_secrets(p.error().message)) << '\n';
     return 2;
   }
   if (p->has("help")) {

@@ -30,7 +30,7 @@ public:
   std::ostream& out() { return out_; }
   std::ostream& err() { return err_; }
 
-  /// Tells the error and gives its exit status.
+  /// Tells the error, without anything that looks like a secret, and gives its exit status.
   int fail(const error& e);
   template <class T>
   int done(const result<T>& r) {
@@ -53,7 +53,7 @@ int run(std::vector<std::string> words, std::ostream& out, std::ostream& err);
 /// All commands, in the order of the overview.
 std::span<const command> commands();
 
-/// Control characters and bytes that are not UTF-8 as \xNN: safe on a terminal.
+/// Control characters (C0, C1, bidirectional overrides) and bytes that are not UTF-8 as \xNN: safe on a terminal.
 std::string printable(std::string_view text);
 
 } // namespace weir::cli

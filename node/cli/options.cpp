@@ -1,5 +1,8 @@
 #include "node/cli/options.hpp"
 
+#include "messages/types/cid_text.hpp"
+#include "messages/types/text.hpp"
+#include "messages/types/token_amount.hpp"
 #include "node/cli/table.hpp"
 #include "node/cli/units.hpp"
 
@@ -57,34 +60,66 @@ status check_choice(const option& o, const std::string& v) {
   return fail(errc::usage, "--" + std::string{o.name} + " is one of " + all + ".", v);
 }
 
-/// What a value has to look like, by the word that the help has for it: found before anything is done.
-status check_form(std::string_view form, const std::string& v) {
-  auto parsed = [](const auto& r) { return r ? status{} : status{r.error()}; };
-  if (form == "N" || form == "NUMBER" || form == "REV" || form == "SECONDS")
-    return parsed(parse_number(v));
-  if (form == "SIZE" || form == "BYTES")
-    return parsed(parse_size(v));
-  if (form == "DURATION" && v != "0") // which is as long in every unit
-    return parsed(parse_duration(v));
-  if (form == "AMOUNT" && v != "0" && v != "all" && !v.ends_with("FIL"))
+status check_amount(std::string_view text) {
+  if (text == "0" || text == "all")
+    return {};
+  if (!ascii_lower(text).ends_with("fil"))
     return fail(errc::usage, "An amount has a unit, as in 2FIL or 500attoFIL.");
+  WEIR_CHECK(token_amount::parse_fil(text));
   return {};
 }
 
-status check_value(const option& o, const std::string& v) {
-  WEIR_CHECK(check_choice(o, v));
-  auto form = check_form(o.argument, v);
-  return form ? form : status{fail(errc::usage, "--" + std::string{o.name} + " " + v + ": " + form.error().message)};
+/// "CID" or "CID/path", so that no command has to know the other forms.
+std::string bare_cid(std::string_view text) {
+  const auto rest = strip_ipfs_prefix(text);
+  const auto id = cid::parse(rest);
+  return id && rest.find('/') != rest.npos ? id->text() : std::string{rest}; // base 64 and paths both have slashes
 }
 
-/// "ADDRESS AMOUNT": the second one is an amount.
-status check_arguments(const command& c, const std::vector<std::string>& given) {
+/// Checks a value by the word that the help has for it, before anything is done. Returns it as commands read it.
+result<std::string> checked_form(std::string_view form, const std::string& v) {
+  std::string trimmed{trim_spaces(v)};
+  if (form == "N" || form == "NUMBER" || form == "REV") {
+    WEIR_TRY(auto number, parse_number(v));
+    return std::to_string(number);
+  }
+  if (form == "SECONDS") {
+    WEIR_TRY(auto seconds, parse_seconds(v));
+    return std::to_string(seconds);
+  }
+  if (form == "SIZE" || form == "BYTES") {
+    WEIR_CHECK(parse_size(v));
+  } else if (form == "DURATION") {
+    WEIR_CHECK(parse_duration(v));
+  } else if (form == "AMOUNT") {
+    WEIR_CHECK(check_amount(trimmed));
+  } else if (form.starts_with("CID") || form == "PIECE" || form == "BY") {
+    return bare_cid(v);
+  } else if (form != "ADDRESS") {
+    return v;
+  }
+  return trimmed;
+}
+
+result<std::string> checked_value(const option& o, const std::string& v) {
+  WEIR_CHECK(check_choice(o, v));
+  if (o.argument == "TOKEN" && v.empty()) // as from "$(cat FILE)" of a missing file
+    return fail(errc::usage, "--" + std::string{o.name} + " is empty. Give a token, or leave the option out.");
+  auto form = checked_form(o.argument, v);
+  return form ? form : fail(errc::usage, "--" + std::string{o.name} + " " + v + ": " + form.error().message);
+}
+
+/// "ADDRESS AMOUNT": the second one is an amount. A word that ends with "…" stands for all the rest.
+status check_arguments(const command& c, std::vector<std::string>& given) {
   auto rest = c.arguments;
-  for (const auto& v : given) {
+  for (auto& v : given) {
     auto word = rest.substr(0, rest.find(' '));
-    rest.remove_prefix(std::min(rest.size(), word.size() + 1));
-    if (auto form = check_form(word, v); !form)
+    if (!word.ends_with("…"))
+      rest.remove_prefix(std::min(rest.size(), word.size() + 1));
+    auto form = checked_form(word, v);
+    if (!form)
       return fail(errc::usage, v + ": " + form.error().message);
+    v = *std::move(form);
   }
   return {};
 }
@@ -181,7 +216,7 @@ result<parsed> parse_arguments(const command& c, std::span<const std::string> wo
     if (equals == name.npos && i + 1 == words.size())
       return fail(errc::usage, "--" + std::string{bare} + " needs a value: " + std::string{o->argument} + ".");
     values.push_back(equals == name.npos ? words[++i] : std::string{name.substr(equals + 1)});
-    WEIR_CHECK(check_value(*o, values.back()));
+    WEIR_TRY(values.back(), checked_value(*o, values.back()));
   }
   if (out.has("help"))
     return out;

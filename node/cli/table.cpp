@@ -1,5 +1,7 @@
 #include "node/cli/table.hpp"
 
+#include "messages/types/safe_text.hpp"
+
 #include <algorithm>
 
 namespace weir::cli {
@@ -11,14 +13,16 @@ std::size_t width(const std::string& text) {
 
 std::vector<std::string> table::lines() const {
   std::vector<std::size_t> widths;
-  for (const auto& row : rows_)
+  auto rows = rows_;
+  for (auto& row : rows)
     for (std::size_t i = 0; i < row.size(); ++i) {
+      row[i] = escape_controls(row[i]);
       if (widths.size() <= i)
         widths.push_back(0);
       widths[i] = std::max(widths[i], width(row[i]));
     }
   std::vector<std::string> out;
-  for (const auto& row : rows_) {
+  for (const auto& row : rows) {
     std::string line;
     for (std::size_t i = 0; i < row.size(); ++i) {
       line += row[i];

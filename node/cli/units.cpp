@@ -1,30 +1,113 @@
 #include "node/cli/units.hpp"
 
+#include "messages/types/text.hpp"
+
+#include <algorithm>
 #include <array>
 #include <charconv>
-#include <cmath>
 #include <cstdio>
 #include <optional>
+#include <span>
 
 namespace weir::cli {
 
 namespace {
 
-struct scaled {
-  double number = 0;
-  std::string_view unit;
+using wide = unsigned __int128;
+
+/// A decimal number, kept exact: 4.1 is not a double.
+struct decimal_number {
+  std::uint64_t whole = 0;
+  std::uint64_t numerator = 0;
+  std::uint64_t denominator = 1;
+
+  /// Rounded down.
+  wide times(std::uint64_t factor) const { return wide{whole} * factor + wide{numerator} * factor / denominator; }
 };
 
-/// A decimal number at the front, then whatever follows, without spaces between.
-std::optional<scaled> take_number(std::string_view text) {
-  scaled out;
-  auto [end, wrong] = std::from_chars(text.data(), text.data() + text.size(), out.number, std::chars_format::fixed);
-  if (wrong != std::errc{} || out.number < 0 || !std::isfinite(out.number))
+/// Removes "12", "1.5" or ".5" and the spaces after it from the front of `text`.
+std::optional<decimal_number> take_number(std::string_view& text) {
+  const auto number = text.substr(0, text.find_first_not_of("0123456789."));
+  const auto whole = number.substr(0, number.find('.'));
+  const auto fraction = number.substr(std::min(whole.size() + 1, number.size()));
+  decimal_number out;
+  if (!is_decimal(std::string{whole}.append(fraction))
+      || (!whole.empty() && std::from_chars(whole.data(), whole.data() + whole.size(), out.whole).ec != std::errc{}))
     return std::nullopt;
-  out.unit = text.substr(static_cast<std::size_t>(end - text.data()));
-  while (out.unit.starts_with(' '))
-    out.unit.remove_prefix(1);
+  for (char digit : fraction.substr(0, 18)) {
+    out.numerator = out.numerator * 10 + static_cast<std::uint64_t>(digit - '0');
+    out.denominator *= 10;
+  }
+  text = trim_spaces(text.substr(number.size()));
   return out;
+}
+
+struct unit_names {
+  std::string_view names; ///< lower case, each between spaces
+  std::uint64_t factor;
+};
+
+constexpr std::array<unit_names, 11> size_units{{{"  b byte bytes ", 1},
+                                                 {" k ki kib kibibyte kibibytes ", 1ULL << 10},
+                                                 {" m mi mib mebibyte mebibytes ", 1ULL << 20},
+                                                 {" g gi gib gibibyte gibibytes ", 1ULL << 30},
+                                                 {" t ti tib tebibyte tebibytes ", 1ULL << 40},
+                                                 {" p pi pib pebibyte pebibytes ", 1ULL << 50},
+                                                 {" kb kilobyte kilobytes ", 1'000},
+                                                 {" mb megabyte megabytes ", 1'000'000},
+                                                 {" gb gigabyte gigabytes ", 1'000'000'000},
+                                                 {" tb terabyte terabytes ", 1'000'000'000'000},
+                                                 {" pb petabyte petabytes ", 1'000'000'000'000'000}}};
+
+constexpr std::uint64_t second_ns = 1'000'000'000;
+constexpr std::uint64_t epoch_ns = second_ns * epoch_seconds;
+constexpr std::array<unit_names, 8> duration_units{{{" ms millisecond milliseconds ", second_ns / 1000},
+                                                    {" s sec secs second seconds ", second_ns},
+                                                    {" e epoch epochs ", epoch_ns},
+                                                    {" m min mins minute minutes ", second_ns * 60},
+                                                    {" h hr hrs hour hours ", second_ns * 3600},
+                                                    {" d day days ", second_ns * 86400},
+                                                    {" w wk week weeks ", second_ns * 86400 * 7},
+                                                    {" y yr year years ", second_ns * 86400 * 365}}};
+
+/// 0 for a unit that is not in the table.
+std::uint64_t factor_of(std::span<const unit_names> units, std::string_view unit) {
+  const auto word = " " + ascii_lower(unit) + " ";
+  const auto found = std::ranges::find_if(units, [&](const auto& u) { return u.names.find(word) != word.npos; });
+  return found == units.end() || unit.find(' ') != unit.npos ? 0 : found->factor;
+}
+
+status refuse_comma(std::string_view text) {
+  const auto comma = text.find(',');
+  if (comma == text.npos || comma == 0 || !is_decimal(text.substr(comma - 1, 1)))
+    return {};
+  return fail(errc::invalid_argument,
+              "A comma in a number is ambiguous. Use a decimal point and no thousands separator.", std::string{text});
+}
+
+/// The duration in units of `unit_ns`, rounded up.
+result<std::uint64_t> duration_in(std::uint64_t unit_ns, std::string_view text) {
+  auto refuse = [&](const char* why) { return fail(errc::invalid_argument, why, std::string{text}); };
+  WEIR_CHECK(refuse_comma(text));
+  auto rest = trim_spaces(text);
+  if (rest == "0")
+    return std::uint64_t{0};
+  wide total = 0;
+  do {
+    const auto number = take_number(rest);
+    const auto unit = rest.substr(0, rest.find_first_of("0123456789., "));
+    if (number && (unit == "M" || ascii_lower(unit).starts_with("mo")))
+      return refuse("Months differ in length, and M may mean months or minutes. Write 30d or 30min.");
+    const auto factor = factor_of(duration_units, unit);
+    if (!number || factor == 0)
+      return refuse("A duration has a unit, as in 90s, 1h30m, 12 hours, 2d or 10epochs.");
+    total += number->times(factor);
+    if (total >= wide{second_ns} * 1'000'000'000'000)
+      return refuse("A duration must be shorter than 31,000 years.");
+    rest.remove_prefix(unit.size());
+    rest = trim_spaces(rest.substr(rest.starts_with(',') ? 1 : 0));
+  } while (!rest.empty());
+  return static_cast<std::uint64_t>((total + unit_ns - 1) / unit_ns);
 }
 
 std::string formatted(const char* format, double number) {
@@ -36,54 +119,32 @@ std::string formatted(const char* format, double number) {
 } // namespace
 
 result<std::uint64_t> parse_size(std::string_view text) {
-  auto bad = fail(errc::invalid_argument, "A size is a number of bytes or has a unit, as in 4096, 64MiB or 1.5GiB.",
-                  std::string{text});
-  auto read = take_number(text);
-  if (!read)
-    return bad;
-  constexpr std::string_view letters = "KMGTP";
-  double factor = 1;
-  auto unit = read->unit;
-  if (!unit.empty() && unit != "B") {
-    auto power = letters.find(unit[0]);
-    auto rest = unit.substr(1);
-    if (power == letters.npos || (!rest.empty() && rest != "iB" && rest != "i" && rest != "B"))
-      return bad;
-    factor = std::pow(rest == "B" ? 1000.0 : 1024.0, static_cast<double>(power + 1));
-  }
-  auto bytes = read->number * factor;
-  if (bytes >= 9.0e18 || bytes != std::floor(bytes))
-    return bad;
-  return static_cast<std::uint64_t>(bytes);
+  auto refuse = [&](const char* why) { return fail(errc::invalid_argument, why, std::string{text}); };
+  WEIR_CHECK(refuse_comma(text));
+  auto unit = trim_spaces(text);
+  const auto number = take_number(unit);
+  const auto factor = factor_of(size_units, unit);
+  if (!number || factor == 0)
+    return refuse("A size is a number of bytes or has a unit, as in 4096, 64MiB or 1.5GiB.");
+  if (factor == 1 && number->numerator != 0)
+    return refuse("A number of bytes has no fraction. Add a unit, as in 1.5GiB.");
+  if (number->times(factor) >= 9'000'000'000'000'000'000ULL)
+    return refuse("A size must be less than 9000 PB.");
+  return static_cast<std::uint64_t>(number->times(factor));
 }
 
 result<epoch_delta> parse_duration(std::string_view text) {
-  auto read = take_number(text);
-  if (read) {
-    struct unit {
-      std::string_view name;
-      double seconds;
-    };
-    constexpr std::array<unit, 12> units{{{"s", 1},
-                                          {"sec", 1},
-                                          {"m", 60},
-                                          {"min", 60},
-                                          {"h", 3600},
-                                          {"d", 86400},
-                                          {"day", 86400},
-                                          {"days", 86400},
-                                          {"w", 604800},
-                                          {"epoch", epoch_seconds},
-                                          {"epochs", epoch_seconds},
-                                          {"e", epoch_seconds}}};
-    for (const auto& u : units)
-      if (u.name == read->unit && read->number * u.seconds < 1e12)
-        return static_cast<epoch_delta>(std::ceil(read->number * u.seconds / static_cast<double>(epoch_seconds)));
-  }
-  return fail(errc::invalid_argument, "A duration has a unit, as in 90s, 30m, 2h, 2d or 10epochs.", std::string{text});
+  WEIR_TRY(auto epochs, duration_in(epoch_ns, text));
+  return static_cast<epoch_delta>(epochs);
+}
+
+result<std::uint64_t> parse_seconds(std::string_view text) {
+  return is_decimal(trim_spaces(text)) ? parse_number(text) : duration_in(second_ns, text);
 }
 
 result<std::uint64_t> parse_number(std::string_view text) {
+  text = trim_spaces(text);
+  text.remove_suffix(text.ends_with(".0") ? 2 : 0);
   std::uint64_t out = 0;
   auto [end, wrong] = std::from_chars(text.data(), text.data() + text.size(), out);
   if (wrong != std::errc{} || end != text.data() + text.size())

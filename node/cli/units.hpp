@@ -1,7 +1,7 @@
 #pragma once
-// Sizes, durations and times as people write and read them. A size is bytes,
-// with an optional binary unit: "64MiB", "1 GiB", "4096". A duration has a
-// unit: "90s", "30m", "2h", "2d", or "10epochs".
+// Sizes and durations as people write and read them. These are the only parsers
+// for both: commands, routes and the configuration use them. Case and
+// surrounding spaces do not count.
 #include "messages/types/ids.hpp"
 #include "messages/types/result.hpp"
 
@@ -10,10 +10,13 @@
 
 namespace weir::cli {
 
-/// errc::invalid_argument says what is understood. K and KiB are 1024, KB is 1000, and so on.
+/// "4096", "4.1GB", "8g", "8 gib". K and KiB are 1024, KB is 1000, and so on. A fraction of a byte is dropped.
+/// errc::invalid_argument names the cause.
 result<std::uint64_t> parse_size(std::string_view text);
-/// In epochs of 30 seconds, rounded up.
+/// "90s", "1h30m", "12 hours", "10epochs", "0"; in epochs of 30 seconds, rounded up. A year has 365 days.
 result<epoch_delta> parse_duration(std::string_view text);
+/// The same texts, or a bare number of seconds; in seconds, rounded up.
+result<std::uint64_t> parse_seconds(std::string_view text);
 /// Digits only, no sign.
 result<std::uint64_t> parse_number(std::string_view text);
 

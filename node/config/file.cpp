@@ -1,8 +1,11 @@
+// The configuration file, TOML or JSON, as the texts of its settings.
+#include "messages/types/text.hpp"
 #include "node/config/options.hpp"
-#include "node/json/value.hpp"
+#include "node/json/document.hpp"
+
+#include <toml++/toml.h>
 
 #include <algorithm>
-#include <cctype>
 #include <set>
 
 namespace weir {
@@ -11,144 +14,187 @@ namespace {
 
 using key_values = std::map<std::string, std::string>;
 
-status known(std::string_view key, const std::string& where) {
-  node_options ignored;
-  auto tried = apply_setting(ignored, key, "");
-  if (tried || tried.error().code != errc::usage)
-    return {};
-  auto e = tried.error();
-  e.message += " (" + where + ")";
-  return e;
+constexpr std::string_view config_file = "configuration";
+
+/// What the text of a list setting has between its items, or 0 for a setting with one value.
+char list_separator(std::string_view key) {
+  if (key == "providers" || key == "exclude-providers" || key.ends_with(".miners"))
+    return ',';
+  const auto found = std::ranges::find(settings(), key, &setting::name);
+  if (found == settings().end() || found->argument.find("…") == key.npos)
+    return 0;
+  return found->argument.find("[:") == key.npos ? ',' : ':';
 }
+
+/// Adds one setting, after trying it: only here is its line known.
+status add_setting(key_values& out, const std::string& key, const std::vector<std::string>& items, bool is_array) {
+  const char separator = list_separator(key);
+  std::string text;
+  for (const auto& item : items)
+    text += (text.empty() ? std::string{} : std::string{separator}) + item;
+  node_options scratch;
+  const auto tried = apply_setting(scratch, key, text);
+  const bool unknown = !tried && tried.error().code == errc::usage;
+  // A key or token file that is given as the configuration can look like `name =`.
+  if (unknown && key.size() > 24 && key != ascii_lower(key))
+    return fail(errc::usage, "There is no such setting. Is this the right file?");
+  if (!unknown && is_array && separator == 0)
+    return fail(errc::malformed, "This setting takes one value, not an array.", key);
+  WEIR_CHECK(tried);
+  if (!out.emplace(key, text).second)
+    return fail(errc::malformed, "A setting is given twice.", key);
+  return {};
+}
+
+error not_a_value(const std::string& key) {
+  return fail(errc::malformed, "A setting is a text, a number, true, false, or an array of texts.", key);
+}
+
+// ---- JSON
 
 /// An object is a section: its members are named with it.
 status take_members(const json::value& object, const std::string& section, key_values& out) {
   for (const auto& [name, value] : object.members) {
-    auto key = section + name;
+    const auto key = section + name;
     if (value.is_object() && !value.members.empty()) {
       WEIR_CHECK(take_members(value, key + ".", out));
       continue;
     }
-    WEIR_CHECK(known(key, "in the configuration"));
-    if (value.is_object() || value.is_array() || value.is_null())
-      return fail(errc::malformed, "A setting is a text, a number, true or false.", key);
-    out[key] = value.string();
+    std::vector<std::string> items;
+    for (const auto& item : value.is_array() ? std::span{value.items} : std::span{&value, 1}) {
+      if (item.is_object() || item.is_array() || item.is_null())
+        return not_a_value(key);
+      items.push_back(item.string());
+    }
+    WEIR_CHECK(add_setting(out, key, items, value.is_array()));
   }
   return {};
 }
 
 result<key_values> from_json(std::string_view text) {
-  WEIR_TRY(auto document, json::parse(text));
+  WEIR_TRY(auto document, json::parse_document(text, config_file));
   key_values out;
   WEIR_CHECK(take_members(document, {}, out));
   return out;
 }
 
-std::string_view trim(std::string_view s) {
-  while (!s.empty() && (s.front() == ' ' || s.front() == '\t'))
-    s.remove_prefix(1);
-  while (!s.empty() && (s.back() == ' ' || s.back() == '\t' || s.back() == '\r'))
-    s.remove_suffix(1);
-  return s;
+// ---- TOML
+//
+// Released versions read three things that TOML forbids, and such files must still open: numbers of any size and form
+// (10^19 attoFIL, 007), a section for a table that a dotted key has begun, and bytes that are not UTF-8. So numbers
+// are quoted, each section is parsed alone, and other bytes pass through toml++ as Latin-1.
+
+/// Turns `key = 1_000` into `key = "1000"`.
+std::string with_quoted_number(std::string_view line) {
+  const auto equals = line.find('=');
+  if (equals == line.npos || line.find('#') < equals)
+    return std::string{line};
+  const auto rest = line.substr(equals + 1);
+  std::string number{trim_spaces(rest.substr(0, rest.find('#')))};
+  if (number.empty() || number.find_first_not_of("0123456789_.-") != number.npos)
+    return std::string{line};
+  std::erase(number, '_');
+  return std::string{line.substr(0, equals)} + "= \"" + number + '"';
 }
 
-/// The escapes of a TOML basic string that make sense in a setting.
-result<std::string> basic_string(std::string_view& rest, const std::string& where) {
-  std::string out;
-  for (rest.remove_prefix(1); !rest.empty() && rest[0] != '"'; rest.remove_prefix(1)) {
-    if (rest[0] != '\\') {
-      out += rest[0];
-      continue;
+class toml_reader {
+public:
+  result<key_values> read(std::string_view text) {
+    latin1_ = !is_utf8(text);
+    const auto utf8 = latin1_ ? latin1_to_utf8(text) : std::string{text};
+    std::string section;
+    std::set<std::string_view> headers;
+    std::size_t number = 1;
+    for (std::size_t at = 0; at < utf8.size(); ++number) {
+      const auto end = std::min(utf8.find('\n', at), utf8.size());
+      const auto line = trim_spaces(std::string_view{utf8}.substr(at, end - at));
+      at = end + 1;
+      if (line.starts_with('[')) {
+        WEIR_CHECK(read_section(std::exchange(section, {})));
+        lines_before_ = number - 1;
+        if (const auto name = trim_spaces(line.substr(1, line.find(']') - 1)); !headers.insert(name).second)
+          return fail(errc::malformed, "A section is given twice.",
+                      std::string{name} + ", line " + std::to_string(number));
+      }
+      section += with_quoted_number(line) + '\n';
     }
-    rest.remove_prefix(1);
-    auto c = rest.empty() ? '\0' : rest[0];
-    constexpr std::string_view codes = "nt\"\\";
-    auto which = codes.find(c);
-    if (which == codes.npos)
-      return fail(errc::malformed, "This escape is not known; use single quotes for text as it is.", where);
-    out += "\n\t\"\\"[which];
+    WEIR_CHECK(read_section(section));
+    return std::move(out_);
   }
-  if (rest.empty())
-    return fail(errc::malformed, "The quote is not closed.", where);
-  rest.remove_prefix(1);
-  return out;
-}
 
-result<std::string> toml_value(std::string_view rest, const std::string& where) {
-  std::string value;
-  if (rest.starts_with('"')) {
-    WEIR_TRY(value, basic_string(rest, where));
-  } else if (rest.starts_with('\'')) {
-    auto end = rest.find('\'', 1);
-    if (end == rest.npos)
-      return fail(errc::malformed, "The quote is not closed.", where);
-    value = rest.substr(1, end - 1);
-    rest.remove_prefix(end + 1);
-  } else {
-    auto bare = trim(rest.substr(0, rest.find('#')));
-    bool number = !bare.empty() && std::all_of(bare.begin(), bare.end(), [](unsigned char c) {
-      return std::isdigit(c) || c == '_' || c == '.' || c == '-';
-    });
-    if (!number && bare != "true" && bare != "false")
-      return fail(errc::malformed, "A value is a quoted text, a number, true or false.", where);
-    value = bare;
-    std::erase(value, '_');
-    return value;
-  }
-  rest = trim(rest);
-  if (!rest.empty() && rest[0] != '#')
-    return fail(errc::malformed, "There is something behind the value.", where);
-  return value;
-}
-
-/// "[a.b]" → "a.b."
-result<std::string> section_of(std::string_view line, const std::string& where) {
-  auto end = line.find(']');
-  auto name = end == line.npos ? std::string_view{} : trim(line.substr(1, end - 1));
-  auto rest = end == line.npos ? std::string_view{} : trim(line.substr(end + 1));
-  bool good = !name.empty() && name.find_first_of("[]\"' ") == name.npos && (rest.empty() || rest[0] == '#');
-  if (!good)
-    return fail(errc::malformed, "A section is [NAME] or [NAME.NAME].", where);
-  return std::string{name} + ".";
-}
-
-result<key_values> from_toml(std::string_view text) {
-  key_values out;
-  std::string section;
-  std::set<std::string> sections;
-  for (int number = 1; !text.empty(); ++number) {
-    auto end = std::min(text.find('\n'), text.size());
-    auto line = trim(text.substr(0, end));
-    text.remove_prefix(std::min(text.size(), end + 1));
-    if (line.empty() || line[0] == '#')
-      continue;
-    auto where = "line " + std::to_string(number);
-    if (line[0] == '[') {
-      WEIR_TRY(section, section_of(line, where));
-      if (!sections.insert(section).second)
-        return fail(errc::malformed, "A section is given twice.", section.substr(0, section.size() - 1) + ", " + where);
-      continue;
+private:
+  status read_section(const std::string& text) {
+    try {
+      return take_table(toml::parse(text), {});
+    } catch (const toml::parse_error& e) {
+      if (e.description().find("cannot redefine") != std::string_view::npos)
+        return fail(errc::malformed, "A setting is given twice.",
+                    "line " + std::to_string(lines_before_ + e.source().begin.line));
+      // What toml++ saw is left out: it may be part of a secret.
+      auto why = e.description().substr(0, e.description().find(", saw "));
+      return fail(errc::malformed,
+                  std::string{why} + ". A setting is written as `name = \"text\"`." + where(e.source()));
     }
-    auto equals = line.find('=');
-    if (equals == line.npos)
-      return fail(errc::malformed, "A line of the configuration is `key = value` or [section].", where);
-    std::string key{trim(line.substr(0, equals))};
-    if (key.size() > 1 && key.front() == '"' && key.back() == '"')
-      key = key.substr(1, key.size() - 2);
-    key = section + key;
-    WEIR_CHECK(known(key, where));
-    if (out.count(key))
-      return fail(errc::malformed, "A setting is given twice.", key + ", " + where);
-    WEIR_TRY(out[key], toml_value(trim(line.substr(equals + 1)), where));
   }
-  return out;
-}
+
+  std::string where(const toml::source_region& source) const {
+    return " (line " + std::to_string(lines_before_ + source.begin.line) + " of the configuration)";
+  }
+
+  status take_table(const toml::table& table, const std::string& section) {
+    for (const auto& [name, node] : table) {
+      const auto key = section + std::string{name.str()};
+      if (const auto* inner = node.as_table()) {
+        WEIR_CHECK(take_table(*inner, key + "."));
+      } else if (auto taken = take_value(key, node); !taken) {
+        auto e = taken.error();
+        e.message += where(node.source());
+        return e;
+      }
+    }
+    return {};
+  }
+
+  status take_value(const std::string& key, const toml::node& node) {
+    std::vector<std::string> items;
+    const auto* array = node.as_array();
+    for (std::size_t i = 0; i < (array != nullptr ? array->size() : 1); ++i) {
+      const auto& item = array != nullptr ? (*array)[i] : node;
+      if (const auto* text = item.as_string())
+        items.push_back(original_bytes(text->get()));
+      else if (const auto* number = item.as_integer())
+        items.push_back(std::to_string(number->get()));
+      else if (const auto* flag = item.as_boolean())
+        items.emplace_back(flag->get() ? "true" : "false");
+      else
+        return not_a_value(key);
+    }
+    return add_setting(out_, key, items, array != nullptr);
+  }
+
+  /// Undoes latin1_to_utf8.
+  std::string original_bytes(const std::string& text) const {
+    std::string out;
+    for (std::size_t i = 0; i < text.size(); ++i)
+      if (latin1_ && (text[i] == '\xC2' || text[i] == '\xC3')) {
+        out += static_cast<char>(text[i + 1] + (text[i] == '\xC3' ? 0x40 : 0));
+        ++i;
+      } else {
+        out += text[i];
+      }
+    return out;
+  }
+
+  key_values out_;
+  std::size_t lines_before_ = 0; ///< of the section that is being read
+  bool latin1_ = false;
+};
 
 } // namespace
 
 result<key_values> parse_config(std::string_view text) {
-  auto first = text.find_first_not_of(" \t\r\n");
-  return first != text.npos && text[first] == '{' ? from_json(text) : from_toml(text);
+  WEIR_TRY(auto decoded, decode_text(text));
+  return trim_spaces(decoded).starts_with('{') ? from_json(decoded) : toml_reader{}.read(decoded);
 }
 
 } // namespace weir

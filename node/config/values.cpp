@@ -1,6 +1,7 @@
 #include "node/config/values.hpp"
 
 #include "adapters/http/url.hpp"
+#include "messages/types/text.hpp"
 #include "node/cli/options.hpp"
 #include "node/cli/units.hpp"
 #include "storage/pieces/piece_tree.hpp"
@@ -12,9 +13,10 @@
 namespace weir {
 
 status into_switch(bool& flag, const std::string& t) {
-  if (t != "true" && t != "false")
+  const auto word = ascii_lower(trim_spaces(t));
+  if (word != "true" && word != "false")
     return fail(errc::invalid_argument, "A switch is true or false.", t);
-  flag = t == "true";
+  flag = word == "true";
   return {};
 }
 
@@ -25,14 +27,19 @@ status into_address(std::string& where, const std::string& t) {
   WEIR_TRY(auto port, cli::parse_number(std::string_view{t}.substr(colon + 1)));
   if (port > 65535)
     return fail(errc::invalid_argument, "There is no such port.", t, "65535");
-  where = t;
+  where = trim_spaces(t);
   return {};
 }
 
 status into_choice(std::string& value, const std::string& t, std::initializer_list<std::string_view> choices) {
-  if (std::find(choices.begin(), choices.end(), t) == choices.end())
-    return fail(errc::invalid_argument, "This is not one of the choices.", t);
-  value = t;
+  const auto word = ascii_lower(trim_spaces(t));
+  if (std::find(choices.begin(), choices.end(), word) == choices.end()) {
+    std::string all;
+    for (auto choice : choices)
+      all += (all.empty() ? "" : ", ") + std::string{choice};
+    return fail(errc::invalid_argument, "This is not one of the choices: " + all + ".", t);
+  }
+  value = word;
   return {};
 }
 
@@ -70,7 +77,7 @@ status into_small_block(std::uint64_t& size, const std::string& t) {
 
 status into_folders(std::string& folders, const std::string& t) {
   folders.clear();
-  for (std::size_t at = 0; at <= t.size();) {
+  for (std::size_t at = 0; !t.empty() && at <= t.size();) {
     const auto end = std::min(t.find(':', at), t.size());
     const auto name = t.substr(at, end - at);
     std::error_code code;

@@ -1,5 +1,8 @@
 #include "node/json/ffs.hpp"
 
+#include "messages/types/text.hpp"
+#include "node/cli/units.hpp"
+#include "node/json/powergate_config.hpp"
 #include "node/json/visitor.hpp"
 #include "storage/filecoin/address_text.hpp"
 
@@ -32,6 +35,9 @@ private:
     return fail(errc::invalid_argument, name + " has to be " + what + ".", v.dump());
   }
 
+  /// Text such as "180d" or "8GiB" in place of a number.
+  static bool has_unit(const value& v) { return v.is_string() && !is_decimal(v.text); }
+
   static status take(const std::string& name, const value& v, bool& out) {
     if (v.type != value::kind::boolean)
       return bad(name, v, "true or false");
@@ -41,6 +47,9 @@ private:
   template <std::unsigned_integral T>
   requires(!std::same_as<T, bool>) static status take(const std::string& name, const value& v, T& out) {
     auto number = v.u64();
+    if (has_unit(v) && (name == "bytes" || name == "hot.addTimeout"))
+      if (auto parsed = name == "bytes" ? cli::parse_size(v.text) : cli::parse_seconds(v.text))
+        number = *parsed;
     if (!number || *number > std::numeric_limits<T>::max())
       return bad(name, v, "a number that is not negative");
     out = static_cast<T>(*number);
@@ -48,8 +57,10 @@ private:
   }
   static status take(const std::string& name, const value& v, std::int64_t& out) {
     auto number = v.i64();
+    if (auto epochs = cli::parse_duration(v.text); has_unit(v) && epochs) // all signed members are epochs
+      number = *epochs;
     if (!number)
-      return bad(name, v, "a whole number");
+      return bad(name, v, "a whole number of epochs or a duration such as 180d");
     out = *number;
     return {};
   }
@@ -60,9 +71,9 @@ private:
     return {};
   }
   static status take(const std::string& name, const value& v, token_amount& out) {
-    auto amount = token_amount::parse(v.string());
+    auto amount = token_amount::parse_fil(v.string());
     if (!amount)
-      return bad(name, v, "an amount of attoFIL in decimal digits");
+      return bad(name, v, "an amount of attoFIL in decimal digits, or one with a unit such as 0.5FIL");
     out = *amount;
     return {};
   }
@@ -141,7 +152,10 @@ void members(writer& w, const ffs::quota& r) {
 }
 
 result<ffs::cid_config> config_from(const value& from, ffs::cid_config preset) {
-  return taken(from, std::move(preset));
+  if (from.is_null())
+    return preset;
+  WEIR_TRY(auto config, from_powergate_shape(from));
+  return taken(config, std::move(preset));
 }
 result<ffs::quota> quota_from(const value& from, ffs::quota preset) {
   return taken(from, std::move(preset));

@@ -88,8 +88,9 @@ std::optional<T> whole_number(const value& v) {
   if (v.type != value::kind::number)
     return std::nullopt;
   T out{};
-  auto [end, wrong] = std::from_chars(v.text.data(), v.text.data() + v.text.size(), out);
-  if (wrong != std::errc{} || end != v.text.data() + v.text.size())
+  const auto* last = v.text.data() + v.text.size() - (v.text.ends_with(".0") ? 2 : 0); // as Python writes a float
+  auto [end, wrong] = std::from_chars(v.text.data(), last, out);
+  if (wrong != std::errc{} || end != last)
     return std::nullopt;
   return out;
 }

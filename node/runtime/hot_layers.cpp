@@ -2,8 +2,9 @@
 
 #include "adapters/hot/layer.hpp"
 #include "adapters/http/url.hpp"
+#include "messages/types/text.hpp"
 #include "node/runtime/wall_clock.hpp"
-#include "storage/support/file.hpp"
+#include "storage/support/text_file.hpp"
 
 namespace weir {
 
@@ -25,13 +26,15 @@ namespace {
 result<hot::credentials> read_secret(const std::string& layer, const std::string& file) {
   if (file.empty())
     return hot::credentials{};
-  auto text = read_small_file(file);
+  auto raw = read_secret_file(file, "credentials file");
+  auto text = raw ? single_line(*raw, "A credentials file") : raw;
   auto parsed = text ? hot::parse_credentials(*text) : result<hot::credentials>{text.error()};
   if (parsed)
     return parsed;
   auto e = parsed.error();
   e.message = "Hot layer '" + layer + "': " + e.message;
-  e.value = file;
+  if (raw)
+    e.value = file;
   return e;
 }
 

@@ -1,6 +1,8 @@
 #include "storage/filecoin/key_lock.hpp"
 
+#include "messages/types/text.hpp"
 #include "storage/support/file.hpp"
+#include "storage/support/text_file.hpp"
 
 #include <openssl/evp.h>
 #include <openssl/rand.h>
@@ -74,6 +76,30 @@ status only_mine(const fs::path& file) {
   return {};
 }
 
+key_secret without_line_ends(const key_secret& given) {
+  return key_secret{given.words.substr(0, given.words.find_last_not_of("\r\n") + 1)};
+}
+
+/// What seals a store. Text is the same secret in every encoding, with any line ends and surrounding spaces.
+key_secret canonical_secret(const key_secret& given) {
+  const key_secret text{decode_text(given.words).value_or({})};
+  if (is_utf8(text.words) && !trim_spaces(text.words).empty())
+    return key_secret{std::string{trim_spaces(text.words)}};
+  auto binary = without_line_ends(given);
+  return binary.words.empty() ? given : binary;
+}
+
+/// What may have sealed a store. Released versions used a file's bytes up to the last line end, byte-order mark
+/// included, and the environment variable as it was.
+std::vector<key_secret> candidate_secrets(const key_secret& given) {
+  const auto canonical = canonical_secret(given);
+  std::vector<key_secret> all;
+  for (const auto& one : {canonical, without_line_ends(given), given, key_secret{"\xEF\xBB\xBF" + canonical.words}})
+    if (std::ranges::find(all, one.words, &key_secret::words) == all.end())
+      all.push_back(one);
+  return all;
+}
+
 result<sealing_key> stretched(const key_secret& given, bytes_view salt) {
   sealing_key key;
   if (EVP_PBE_scrypt(given.words.data(), given.words.size(), salt.data(), salt.size(), scrypt_n, scrypt_r, scrypt_p,
@@ -87,9 +113,7 @@ result<sealing_key> stretched(const key_secret& given, bytes_view salt) {
 result<sealing_key> own_key(const fs::path& own) {
   WEIR_CHECK(only_mine(own));
   WEIR_TRY(auto text, read_small_file(own, max_lock_file));
-  while (!text.empty() && text.back() == '\n')
-    text.pop_back();
-  auto raw = from_hex(text);
+  auto raw = from_hex(canonical_secret(key_secret{text}).words); // it may be restored from a copy in an editor
   wipe_memory(text.data(), text.size());
   if (!raw || raw->size() != key_size)
     return fail(errc::corrupt, "the key file is damaged; restore it from a backup", own.string());
@@ -129,7 +153,7 @@ status wrap(const fs::path& path, const sealing_key& data_key, const fs::path& o
   if (!given.words.empty()) {
     bytes salt(16);
     fill(salt);
-    WEIR_TRY(auto outer, stretched(given, salt));
+    WEIR_TRY(auto outer, stretched(canonical_secret(given), salt));
     return write_lock(path, {"scrypt", to_hex(salt), to_hex(encrypt(outer, "lock", data_key.view()))});
   }
   auto mine = own_key(own);
@@ -173,8 +197,12 @@ result<sealing_key> opened(const lock_file& lock, const fs::path& folder, const 
                   "The keys are sealed with a passphrase or key file: give --wallet-key-file FILE, or "
                   "WEIR_WALLET_PASSPHRASE.",
                   folder.string());
-    WEIR_TRY(auto outer, stretched(given, from_hex(lock.salt).value_or(bytes{})));
-    return unwrap(lock, outer, folder);
+    for (const auto& secret : candidate_secrets(given)) {
+      WEIR_TRY(auto outer, stretched(secret, from_hex(lock.salt).value_or(bytes{})));
+      if (auto key = unwrap(lock, outer, folder))
+        return key;
+    }
+    return other_secret(folder);
   }
   auto outer = own_key(own);
   if (!outer && outer.error().code == errc::not_found)
@@ -190,10 +218,9 @@ result<sealing_key> opened(const lock_file& lock, const fs::path& folder, const 
 
 result<key_secret> read_key_file(const fs::path& file) {
   WEIR_CHECK(only_mine(file));
-  WEIR_TRY(auto text, read_small_file(file, max_lock_file));
-  while (!text.empty() && (text.back() == '\n' || text.back() == '\r'))
-    text.pop_back();
-  if (text.empty())
+  WEIR_TRY(auto text, read_secret_file(file.string(), "key file", max_lock_file));
+  const auto decoded = decode_text(text);
+  if (decoded && decoded->find_first_not_of('\n') == text.npos)
     return fail(errc::invalid_argument, "The key file is empty.", file.string());
   return key_secret{std::move(text)};
 }

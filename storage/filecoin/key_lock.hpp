@@ -21,8 +21,8 @@ struct key_secret {
   ~key_secret() { wipe_memory(words.data(), words.size()); }
 };
 
-/// A key file, or one with a passphrase: all its bytes but the newline at the
-/// end. errc::precondition when others can read it, errc::invalid_argument when it is empty.
+/// A key file, or one with a passphrase. In text, the encoding, line ends and surrounding spaces do not count.
+/// errc::precondition when others can read it, errc::invalid_argument when it is empty.
 result<key_secret> read_key_file(const std::filesystem::path& file);
 
 class key_lock {

@@ -1,5 +1,6 @@
 #include "storage/filecoin/mnemonic.hpp"
 
+#include "messages/types/text.hpp"
 #include "storage/hash/digest.hpp"
 
 #include <openssl/crypto.h>
@@ -28,17 +29,26 @@ bool is_size(std::size_t entropy) {
   return entropy >= 16 && entropy <= 32 && entropy % 4 == 0;
 }
 
-bool is_space(char c) {
-  return c == ' ' || c == '\t' || c == '\n' || c == '\r';
+/// Spaces, and the punctuation of a list that a wallet or a person wrote.
+bool is_separator(char c) {
+  return std::string_view{" \t\n\r,;.:)\"'[]"}.find(c) != std::string_view::npos;
 }
 
 /// The numbers of the words.
 result<std::vector<std::size_t>> numbers_of(std::string_view words) {
+  words = trim_spaces(words);
   std::vector<std::size_t> numbers;
   std::string word;
   auto end_word = [&]() -> status {
     if (word.empty())
       return {};
+    if (is_decimal(word)) { // of a numbered list; one in two columns would be read in the wrong order
+      const bool in_order = word.substr(word.starts_with('0') ? 1 : 0) == std::to_string(numbers.size() + 1);
+      word.clear();
+      return in_order ? status{}
+                      : fail(errc::malformed, "The words are not numbered 1, 2, 3 and so on. Put them in that order.",
+                             "word " + std::to_string(numbers.size() + 1));
+    }
     auto number = number_of_word(word);
     wipe_memory(word.data(), word.size());
     word.clear();
@@ -47,8 +57,11 @@ result<std::vector<std::size_t>> numbers_of(std::string_view words) {
                   : fail(errc::malformed, "A word is not in the list of BIP-39.",
                          "word " + std::to_string(numbers.size()));
   };
-  for (char c : words) {
-    if (is_space(c))
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const bool no_break_space = words.substr(i).starts_with("\xC2\xA0");
+    i += no_break_space ? 1 : 0;
+    const char c = no_break_space ? ' ' : words[i];
+    if (is_separator(c))
       WEIR_CHECK(end_word());
     else
       word.push_back(c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c);

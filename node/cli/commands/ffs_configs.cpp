@@ -1,11 +1,12 @@
 // ffs config, push: what an instance wants of its CIDs.
+#include "messages/types/text.hpp"
 #include "node/cli/commands/ffs_shared.hpp"
+#include "node/json/document.hpp"
+#include "node/json/powergate_config.hpp"
 #include "node/json/writer.hpp"
+#include "storage/support/text_file.hpp"
 
 #include <algorithm>
-#include <fstream>
-#include <iostream>
-#include <iterator>
 
 namespace weir::cli {
 
@@ -34,16 +35,10 @@ void put(json::value& into, std::string_view path, const std::string& text) {
 result<json::value> config_of(context& c) {
   json::value config;
   if (auto file = c.given().get("config"); !file.empty()) {
-    std::string text;
-    if (file == "-") {
-      text.assign(std::istreambuf_iterator<char>{std::cin}, {});
-    } else {
-      std::ifstream in{file};
-      if (!in)
-        return fail(errc::io, "The file cannot be read.", file);
-      text.assign(std::istreambuf_iterator<char>{in}, {});
-    }
-    WEIR_TRY(config, json::parse(text));
+    WEIR_TRY(auto raw, read_user_file(file));
+    WEIR_TRY(auto text, decode_text(raw));
+    WEIR_TRY(auto document, json::parse_document(text, "config"));
+    WEIR_TRY(config, json::from_powergate_shape(document)); // before --set, which has Weir's names
   }
   for (const auto& set : c.given().all("set")) {
     auto equals = set.find('=');

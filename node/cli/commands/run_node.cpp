@@ -1,6 +1,8 @@
 // node and devnet: the commands that are processes of their own.
 #include "adapters/devnet/devnet.hpp"
 #include "messages/support/log.hpp"
+#include "messages/types/safe_text.hpp"
+#include "messages/types/text.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/units.hpp"
 #include "node/json/writer.hpp"
@@ -10,29 +12,56 @@
 #include "node/runtime/runtime.hpp"
 #include "node/runtime/signals.hpp"
 #include "storage/support/data_folder.hpp"
-#include "storage/support/file.hpp"
+#include "storage/support/text_file.hpp"
 
+#include <spdlog/pattern_formatter.h>
 #include <spdlog/sinks/stdout_color_sinks.h>
 
 namespace weir::cli {
 
 namespace {
 
+/// The message of a log line, without secrets or control characters. Messages hold text from users and peers.
+class safe_message_flag : public spdlog::custom_flag_formatter {
+public:
+  void format(const spdlog::details::log_msg& message, const std::tm&, spdlog::memory_buf_t& out) override {
+    const auto text = escape_controls(redact_secrets({message.payload.data(), message.payload.size()}));
+    out.append(text.data(), text.data() + text.size());
+  }
+  std::unique_ptr<custom_flag_formatter> clone() const override { return std::make_unique<safe_message_flag>(); }
+};
+
 void log_to_stderr(const std::string& level) {
   auto log = spdlog::stderr_color_mt("weir");
-  log->set_pattern("%Y-%m-%dT%H:%M:%S.%e %^%l%$ %v");
+  auto format = std::make_unique<spdlog::pattern_formatter>();
+  format->add_flag<safe_message_flag>('*').set_pattern("%Y-%m-%dT%H:%M:%S.%e %^%l%$ %*");
+  log->set_formatter(std::move(format));
   log->set_level(spdlog::level::from_str(level));
   spdlog::set_default_logger(std::move(log));
 }
 
+/// Lotus reads a bare amount as FIL, which is 10^18 times as much.
+void warn_of_bare_amount(context& c, const std::string& name, const std::string& value) {
+  const auto known = std::ranges::find(settings(), name, &setting::name);
+  const bool is_amount = known != settings().end() ? known->argument == "AMOUNT" : name.ends_with(".max-price");
+  if (const auto amount = token_amount::parse(trim_spaces(value)); is_amount && amount && !amount->zero())
+    c.note("warning: " + name + " has no unit, so it is " + amount->decimal() + " attoFIL (" + amount->fil()
+           + "). Write the unit in the configuration, as in \"" + amount->decimal() + "attoFIL\" or \"0.5FIL\".");
+}
+
 /// The file, then the command line over it.
-result<node_options> options_of(const parsed& p) {
+result<node_options> options_of(context& c) {
+  const auto& p = c.given();
   node_options o;
   if (p.has("config")) {
-    WEIR_TRY(auto text, read_small_file(p.get("config")));
+    WEIR_TRY(auto text, read_user_file(p.get("config")));
     WEIR_TRY(auto values, parse_config(text));
-    for (const auto& [name, value] : values)
+    if (values.empty())
+      c.note("warning: the configuration has no settings.");
+    for (const auto& [name, value] : values) {
       WEIR_CHECK(apply_setting(o, name, value));
+      warn_of_bare_amount(c, name, value);
+    }
   }
   for (const auto& s : settings())
     if (p.has(s.name))
@@ -58,7 +87,7 @@ void tell(context& c, const std::map<std::string, std::string>& addresses) {
 }
 
 int run_node(context& c) {
-  auto options = options_of(c.given());
+  auto options = options_of(c);
   if (!options)
     return c.fail(options.error());
   if (auto whole = check_options(*options); !whole)

@@ -1,12 +1,12 @@
 // wallet ls, new, import, export, default, balance, send, add-escrow, withdraw, seed, restore.
+#include "messages/types/text.hpp"
 #include "messages/types/token_amount.hpp"
 #include "node/cli/commands/shared.hpp"
+#include "node/cli/secret_input.hpp"
 #include "node/cli/units.hpp"
 #include "node/json/writer.hpp"
 #include "storage/filecoin/address_text.hpp"
-
-#include <fstream>
-#include <iostream>
+#include "storage/support/text_file.hpp"
 
 namespace weir::cli {
 
@@ -33,20 +33,7 @@ int make(context& c) {
 result<std::string> read_secret(const std::string& from) {
   if (auto addr = filecoin::parse_address(from); addr && addr->kind() == address::protocol::bls)
     return from;
-  std::string secret;
-  if (from == "-") {
-    std::getline(std::cin, secret);
-  } else {
-    std::ifstream file{from};
-    if (!file)
-      return fail(errc::io, "The key file cannot be read.", from);
-    std::getline(file, secret);
-  }
-  while (!secret.empty() && (secret.back() == '\r' || secret.back() == ' '))
-    secret.pop_back();
-  if (secret.empty())
-    return fail(errc::invalid_argument, "There is no key in the first line.", from);
-  return secret;
+  return read_secret_text(from, "key file");
 }
 
 int import(context& c) {
@@ -55,7 +42,11 @@ int import(context& c) {
     return c.fail(secret.error());
   json::writer w;
   w.begin_object().member("name", c.given().get("name")).member("secret", *secret).end_object();
-  return show_answer(c, c.node().send("POST", "/wallets/import", w.take()), "addr");
+  auto imported = c.node().send("POST", "/wallets/import", w.take());
+  if (imported && ascii_lower(*secret).starts_with("0x"))
+    c.note("This is the key's f1 address. Funds that a browser wallet shows for the same key are at its 0x (f410) "
+           "address; send them here to use them.");
+  return show_answer(c, imported, "addr");
 }
 
 int choose_default(context& c) {
@@ -142,10 +133,9 @@ int export_one(context& c) {
 
 /// Words never stand in the arguments, where other users could read them.
 result<std::string> read_words() {
-  std::string words, line;
-  while (words.size() < 1024 && std::getline(std::cin, line))
-    words += (words.empty() ? "" : " ") + line;
-  if (words.find_first_not_of(" \t\r") == words.npos)
+  WEIR_TRY(auto raw, read_secret_file("-", "seed"));
+  WEIR_TRY(auto words, decode_text(raw));
+  if (trim_spaces(words).empty())
     return fail(errc::invalid_argument, "There are no words in the standard input.");
   return words;
 }
@@ -194,7 +184,8 @@ std::vector<command> wallet_commands() {
        make},
       {"wallet import",
        "FILE|ADDRESS",
-       "Take a key over: hex or Lotus' export, in a file or '-'; or an f3 address whose key the Lotus node of --chain "
+       "Take a key over: hex, base64 or Lotus' export, in a file or '-'; or an f3 address whose key the Lotus node of "
+       "--chain "
        "has.",
        "weir wallet import key.txt",
        {{"name", "NAME", "what to call it"}},

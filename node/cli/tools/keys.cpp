@@ -1,10 +1,10 @@
 // wallet passphrase: what seals the keys of a node that does not run.
+#include "messages/types/text.hpp"
+#include "node/cli/secret_input.hpp"
 #include "node/cli/tools/tools.hpp"
 #include "node/runtime/first_start.hpp"
 #include "storage/filecoin/keystore.hpp"
 #include "storage/support/data_folder.hpp"
-
-#include <iostream>
 
 namespace weir::cli {
 
@@ -21,12 +21,11 @@ result<key_secret> new_secret(const parsed& given) {
     return key_secret{};
   if (from != "-")
     return filecoin::read_key_file(from);
-  key_secret typed;
-  std::getline(std::cin, typed.words);
-  while (!typed.words.empty() && typed.words.back() == '\r')
-    typed.words.pop_back();
+  WEIR_TRY(auto raw, read_secret_input(from, "passphrase"));
+  WEIR_TRY(auto line, single_line(raw, "A passphrase on standard input"));
+  key_secret typed{std::move(line)};
   if (typed.words.empty())
-    return fail(errc::invalid_argument, "There is no passphrase in the first line of the standard input.");
+    return fail(errc::invalid_argument, "There is no passphrase in the standard input.");
   return typed;
 }
 

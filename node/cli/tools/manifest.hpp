@@ -26,14 +26,17 @@ struct manifest_entry {
 };
 
 std::string csv_head();
-/// errc::invalid_path for a name with control characters, which no line can hold.
+/// errc::invalid_path for a name that no line can hold safely (csv_file_name).
 result<std::string> csv_line(const manifest_entry& e);
 std::string json_line(const manifest_entry& e);
 
 /// Where the CAR lies: under its name, or, as go-graphsplit names files, under its root or its piece CID.
 std::filesystem::path find_car(const std::filesystem::path& folder, const manifest_entry& e);
 
-/// Of a file, or "-". errc::malformed names the line; errc::io. Nothing in it is malformed, too.
-status each_entry(const std::string& path, const std::function<status(const manifest_entry&)>& take);
+/// Reads a file, or "-", also after a spreadsheet or an editor saved it: with ';' or tabs, title rows, another case in
+/// the header, indented JSON or an array. `warn` is told of each title row and column that is not used.
+/// errc::malformed names the line; errc::io. A manifest without entries is malformed, too.
+status each_entry(const std::string& path, const std::function<status(const manifest_entry&)>& take,
+                  const std::function<void(const std::string&)>& warn = {});
 
 } // namespace weir::cli

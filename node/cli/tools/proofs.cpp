@@ -1,11 +1,13 @@
 // piece prove, verify: that something lies in a piece. Proofs are made of a
 // piece's file, or asked of a node; checking needs neither.
+#include "messages/types/text.hpp"
 #include "node/cli/commands/shared.hpp"
-#include "node/cli/tools/input.hpp"
 #include "node/cli/tools/tools.hpp"
+#include "node/json/document.hpp"
 #include "node/json/proof.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/pieces/piece_file.hpp"
+#include "storage/support/text_file.hpp"
 
 #include <filesystem>
 #include <set>
@@ -145,12 +147,13 @@ status check_all(context& c, tally& all) {
     WEIR_TRY(auto given, cid::parse(c.given().get("piece")));
     WEIR_TRY(piece, to_piece_cid_v1(given));
   }
-  WEIR_CHECK(each_line(c.argument(0), json::max_text, [&](const std::string& line) -> status {
-    if (line.empty())
-      return {};
-    WEIR_TRY(auto v, json::parse(line));
-    return check_proof(v, piece, all);
-  }));
+  json::object_splitter proofs{"proofs", [&](const json::value& v, std::size_t line) {
+                                 auto checked = check_proof(v, piece, all);
+                                 return checked ? checked : at_line(checked.error(), line, "proofs");
+                               }};
+  WEIR_CHECK(each_text_line(c.argument(0), json::max_text,
+                            [&](std::string_view line, std::size_t number) { return proofs.add_line(line, number); }));
+  WEIR_CHECK(proofs.finish());
   return all.proofs > 0 ? status{} : status{fail(errc::malformed, "There is no proof in it.", c.argument(0))};
 }
 

@@ -103,7 +103,7 @@ TEST(schedulers, each_wrong_value_has_its_own_error) {
     EXPECT_EQ(e.value, value) << section;
   }
   EXPECT_EQ(problem_of("[schedulers.Big]\nparallel = 5\n").message,
-            "The name of a scheduler is made of a-z, 0-9 and '-'.");
+            "The name of a scheduler is made of a-z, 0-9 and '-'. (line 2 of the configuration)");
 }
 
 TEST(schedulers, what_does_not_fit_together_is_refused) {

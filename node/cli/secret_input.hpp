@@ -1,0 +1,17 @@
+#pragma once
+// Secrets that a command reads from a file or from standard input ("-"). They are never arguments, which other users
+// of the machine can read, and no error repeats them.
+#include "messages/types/result.hpp"
+
+#include <string>
+#include <string_view>
+
+namespace weir::cli {
+
+/// Returns the bytes of the whole file. At a terminal, the input ends with the first line.
+result<std::string> read_secret_input(const std::string& path, std::string_view what);
+
+/// Returns the file as decoded, trimmed text. errc::invalid_argument when it is empty.
+result<std::string> read_secret_text(const std::string& path, std::string_view what);
+
+} // namespace weir::cli

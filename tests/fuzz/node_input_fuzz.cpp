@@ -1,0 +1,30 @@
+#include "actors/deals/secret_text.hpp"
+#include "node/cli/times.hpp"
+#include "node/cli/tools/csv.hpp"
+#include "node/cli/units.hpp"
+#include "node/config/options.hpp"
+#include "node/json/document.hpp"
+#include "node/json/ffs.hpp"
+#include "tests/fuzz/fuzz.hpp"
+
+using namespace weir;
+
+int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const auto text = fuzz::text_of(data, size);
+  (void)cli::parse_size(text);
+  (void)cli::parse_time(text, 0);
+  (void)cli::csv_fields(text, ';');
+  (void)parse_config(text);
+  (void)parse_secret(text);
+  if (const auto field = cli::csv_file_name(std::string{text})) {
+    const auto back = cli::csv_fields(*field, ',');
+    fuzz::require(back && back->size() == 1 && back->front().ends_with(text));
+  }
+  json::object_splitter objects{"input", [](const json::value& object, std::size_t) {
+                                  (void)json::config_from(object, {});
+                                  return status{};
+                                }};
+  (void)objects.add_line(text, 1);
+  (void)objects.finish();
+  return 0;
+}
