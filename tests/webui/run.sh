@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The dashboard's tests: words without a browser, then pages in a real headless
 # Chromium over a mock of the API, then over a real node where one is built.
-# run.sh [BUILD_FOLDER]; exit status 77 says that there is no Chromium here.
+# run.sh [BUILD_FOLDER]; exit status 77 says that a part was skipped: there is no Chromium here, or no weir.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")"
 root=$(cd ../.. && pwd)
@@ -20,4 +20,5 @@ if [ -x "$build/weir" ]; then
   WEIR="$build/weir" node --test node.test.mjs nodeffs.test.mjs
 else
   echo "skipped: no weir is built in $build, so no real node was looked at"
+  exit 77
 fi
