@@ -16,9 +16,9 @@ test('the last events are seen, however many revisions without one came after th
   const world = scenes.done()
   quiet(world, 500)
   await show(world, '/')
-  await says('section[aria-label="Last events"]', 'are active and final')
+  await says('section[aria-label="Recent events"]', 'Deal active')
   await goTo('/events')
-  await says('.stream', 'is safe')
+  await says('.stream', 'Content fully replicated')
 })
 
 test('what is searched for is found further back', async () => {
@@ -26,9 +26,9 @@ test('what is searched for is found further back', async () => {
   world.addContent('needle.txt', 1000)
   for (let i = 0; i < 700; i++) world.addContent(`hay ${i}.txt`, 1000)
   await show(world, '/events?q=needle')
-  await reads('.empty', /No event since r[\d,]+ matches/)
+  await reads('.empty', /No matching events since r[\d,]+/)
   assert.doesNotMatch(await text('main'), /needle\.txt/)
-  await press('Older')
+  await press('Load older events')
   await says('.stream', 'needle.txt')
 })
 
@@ -41,14 +41,14 @@ test('while it is paused nothing comes, and what is older does', async () => {
   await press('Pause')
   const newest = world.revision
   world.addContent('later.txt', 1000)
-  await page.getByRole('button', { name: 'Go on (1 more)' }).waitFor()
+  await page.getByRole('button', { name: 'Resume (1 new)' }).waitFor()
   for (let i = 0; i < 2; i++) {
     const before = (await revisions()).length
-    await press('Older')
+    await press('Load older events')
     await soon(async () => (await revisions()).length > before, true)
   }
   assert.equal((await revisions())[0], newest)
-  await page.getByRole('button', { name: 'Go on (1 more)' }).click()
+  await page.getByRole('button', { name: 'Resume (1 new)' }).click()
   await says('.stream li', 'later.txt')
 })
 
@@ -57,6 +57,6 @@ test('a content’s own page tells all that happened to it, also what was commit
   const id = scenes.idOf(world, 'photographs')
   await goTo(`/contents/${id}`)
   const events = 'section[aria-label=Events]'
-  await says(events, 'packed into a piece')
-  await says(events, 'was built, with its commitment')
+  await says(events, 'Content packed')
+  await says(events, 'Piece built')
 })

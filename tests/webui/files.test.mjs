@@ -22,7 +22,7 @@ test('new rows wait while the pointer is over the list', async () => {
   world.addContent('late-one.bin', MiB)
   world.addContent('late-two.bin', MiB)
   await page.waitForSelector('.fresh')
-  await until(() => document.querySelector('.fresh').textContent.startsWith('2 new contents'))
+  await until(() => document.querySelector('.fresh').textContent.startsWith('Show 2 new contents'))
   await soon(() => text('.grid .body .tr:first-child .file-name'), first)
   await page.locator('.fresh').click()
   await until(() => document.querySelector('.grid .body').textContent.includes('late-two.bin'))
@@ -41,7 +41,7 @@ test('files that are dropped become contents', async () => {
   await until(() => document.querySelectorAll('.job.done').length === 3)
   const names = [...world.tables.contents.values()].map((c) => `${c.name} ${c.size}`).sort()
   assert.deepEqual(names, ['dropped-0.txt 1000', 'dropped-1.txt 1001', 'dropped-2.txt 1002'])
-  await until(() => document.querySelector('h1').textContent.includes('safe'))
+  await until(() => document.querySelector('h1').textContent.includes('in 3 contents'))
 })
 
 test('a folder that is chosen becomes one content with its paths', async () => {
@@ -51,13 +51,13 @@ test('a folder that is chosen becomes one content with its paths', async () => {
     mkdirSync(join(dir, year), { recursive: true })
     for (let i = 0; i < 4; i++) writeFileSync(join(dir, year, `page ${i} ü.txt`), 'words '.repeat(i + 1))
   }
-  const [chooser] = await Promise.all([page.waitForEvent('filechooser'), page.getByRole('button', { name: 'Add a folder' }).click()])
+  const [chooser] = await Promise.all([page.waitForEvent('filechooser'), page.getByRole('button', { name: 'Add folder' }).click()])
   await chooser.setFiles(dir)
   await page.waitForSelector('.job.done')
   const [c] = world.tables.contents.values()
   assert.deepEqual([c.name, c.files], ['journal', 8])
   await page.locator('.job.done a').click()
-  await page.getByRole('link', { name: 'Open its files' }).click()
+  await page.getByRole('link', { name: 'Browse files' }).click()
   await page.getByRole('link', { name: '1999' }).click()
   await page.getByRole('button', { name: 'page 2 ü.txt', exact: true }).click()
   await page.waitForSelector('.preview pre')
@@ -68,7 +68,7 @@ test('a folder inside a content has its own CID, and says what it is a part of',
   const world = await show(scenes.done(), '/')
   await goTo(`/files/${scenes.idOf(world, 'photographs')}/2024`)
   await page.waitForSelector(`.answer .more [data-cid="bafybei${'b'.repeat(52)}"]`)
-  await reads('.answer .more', /a folder in the content photographs, 102 MiB in all/)
+  await reads('.answer .more', /Part of photographs \(102 MiB\)/)
   assert.equal(await page.locator('.answer .opener').count(), 0)
 })
 
@@ -79,10 +79,10 @@ test('a folder is downloaded as an archive, also one that holds a single file', 
   await show(world, '/files')
   await page.waitForSelector(`.grid .file-name a[href="#/files/${id}"]`)
   const choose = async (name) => {
-    await page.getByRole('button', { name: 'What to do with' }).first().click()
+    await page.getByRole('button', { name: 'Actions for' }).first().click()
     await page.getByRole('menuitem', { name, exact: true }).click()
   }
-  const [archive] = await Promise.all([page.waitForEvent('download'), choose('Download as an archive')])
+  const [archive] = await Promise.all([page.waitForEvent('download'), choose('Download as .tar')])
   assert.equal(archive.suggestedFilename(), 'letters.tar')
   await goTo(`/files/${id}`)
   await page.waitForSelector('.grid .file-name button')
@@ -98,7 +98,7 @@ test('deleting says what is lost and what stays, and needs the name typed', asyn
   const world = await show(scenes.done(), '/files')
   await page.locator('.tr', { hasText: 'photographs' }).locator('.opener').click()
   await page.getByRole('menuitem', { name: 'Delete…' }).click()
-  await reads('dialog', /What will be lost[\s\S]*102 MiB[\s\S]*What will still exist[\s\S]*6 active deals/)
+  await reads('dialog', /What will be lost[\s\S]*102 MiB[\s\S]*What will be kept[\s\S]*6 active deals/)
   await says('dialog', `weir rm ${scenes.idOf(world, 'photographs')}`) // a CID would mean its twins, too
   const button = page.getByRole('button', { name: 'Delete' })
   assert.ok(await button.isDisabled())
@@ -113,7 +113,7 @@ test('deleting says what is lost and what stays, and needs the name typed', asyn
 test('a content that is not safe cannot be offloaded, and says why', async () => {
   await show(scenes.working(), '/files')
   await page.locator('.tr', { hasText: 'thesis.pdf' }).locator('.opener').click()
-  const item = page.getByRole('menuitem', { name: 'Drop the local copy…' })
+  const item = page.getByRole('menuitem', { name: 'Offload…' })
   assert.equal(await item.getAttribute('aria-disabled'), 'true')
   assert.match(await item.getAttribute('title'), /may be the only one/)
 })
@@ -139,7 +139,7 @@ test('where the rest of a long list got an error, it can be asked for again', as
   await show(world, '/')
   await page.route('**/contents?*after=*', (route) => (broken ? route.fulfill({ status: 500, json: { code: 'io', detail: 'A record could not be read.' } }) : route.continue()))
   await goTo('/files')
-  await reads('.table .foot', /200|The rest was not loaded\. A record could not be read\./)
+  await reads('.table .foot', /200|The remaining rows could not be loaded\. A record could not be read\./)
   broken = false
   await page.locator('.table .foot').getByRole('button', { name: 'Try again' }).click()
   await reads('.table .foot', /^450 contents$/)
@@ -150,7 +150,7 @@ test('contents that come into a filtered list together are asked for together', 
   for (let i = 0; i < 300; i++) world.addContent(`page-${i}.txt`, 1000)
   world.assign()
   await show(world, '/files?state=packed')
-  await says('main', 'Nothing matches.')
+  await says('main', 'No matching contents.')
   const asked = []
   page.on('request', (r) => /contents(\/|\?id=)/.test(r.url()) && asked.push(r.url()))
   world.close([...world.tables.buckets.values()][0].id)
@@ -178,7 +178,7 @@ test('a list of many contents draws only what is seen, and loads as it is scroll
   })
   assert.equal(await page.locator('p.part').count(), 0)
   assert.ok((await page.locator('.grid .body .tr').count()) < 80)
-  await page.getByLabel('First').selectOption({ label: 'the largest' })
+  await page.getByLabel('Sort').selectOption({ label: 'Largest first' })
   await reads('.grid .body .tr:first-child', /file-3000/)
 })
 
@@ -229,8 +229,8 @@ test('a command with the name of a file in it can be pasted', async () => {
   const world = scenes.empty()
   const id = world.addContent('odd', 60, { files: 2, tree: [{ name: ';semi $(x).txt', type: 'file', size: 60, cid: 'bafkrei' + 'x'.repeat(52) }] })
   await show(world, `/files/${id}`, { permissions: ['clipboard-read', 'clipboard-write'] })
-  await page.getByRole('button', { name: 'What to do with ;semi $(x).txt' }).click()
-  await page.getByRole('menuitem', { name: 'Copy the command' }).click()
+  await page.getByRole('button', { name: 'Actions for ;semi $(x).txt' }).click()
+  await page.getByRole('menuitem', { name: 'Copy download command' }).click()
   await page.waitForSelector('.toast')
   const { cid } = world.tables.contents.get(id)
   assert.equal(await page.evaluate(() => navigator.clipboard.readText()), `weir get '${cid}/;semi $(x).txt' -o ';semi $(x).txt'`)
@@ -287,7 +287,7 @@ test('in a folder of thousands a file is found by its name, and all are in order
   const tree = Array.from({ length: 5000 }, (_, i) => ({ name: `page ${(i * 2017) % 5000}.txt`, type: 'file', size: 60, cid: make.rawCid() }))
   const id = world.addContent('Family archive', 300_000, { files: 5000, tree: [...tree, { name: 'read me.txt', type: 'file', size: 60, cid: make.rawCid() }] })
   await show(world, '/files?q=read+me')
-  await reads('.empty', /not into folders: open one to search/)
+  await reads('.empty', /To search inside a folder, open it first/)
   await goTo(`/files/${id}`)
   await says('p.foot', '5,001 entries')
   const names = () => page.locator('.grid .body .file-name').allInnerTexts()
@@ -298,7 +298,7 @@ test('in a folder of thousands a file is found by its name, and all are in order
   await says('dialog .preview pre', 'the bytes of read me.txt')
   await page.keyboard.press('Escape')
   await page.locator('[data-search]').fill('nothing')
-  await says('.empty', 'Nothing in this folder matches.')
+  await says('.empty', 'No matches in this folder.')
 })
 
 test('a dialog does not stay over another page', async () => {
@@ -317,7 +317,7 @@ test('a long name fits into the dialog that deletes it, and only its beginning i
   await show(world, `/contents/${id}`, { viewport: { width: 390, height: 800 } })
   await page.locator('.answer .opener').click()
   await page.getByRole('menuitem', { name: 'Delete…' }).click()
-  await says('dialog', 'Nothing: no provider holds a copy of it.')
+  await says('dialog', 'Nothing. No provider has a copy.')
   await soon(() => page.locator('dialog ul').last().locator('li').count(), 1)
   assert.ok(await page.evaluate(() => document.querySelector('dialog').scrollWidth <= document.querySelector('dialog').clientWidth))
   await page.locator('dialog input').fill('n'.repeat(20))
@@ -332,10 +332,10 @@ test('a menu is seen whole, at the foot of a list and on a narrow screen', async
     const { width, height } = page.viewportSize()
     return box.x >= 0 && box.y >= 0 && box.x + box.width <= width && box.y + box.height <= height
   }
-  await page.getByRole('button', { name: 'What to do with field-notes-2019' }).click()
+  await page.getByRole('button', { name: 'Actions for field-notes-2019' }).click()
   await soon(whole, true)
   await page.setViewportSize({ width: 360, height: 800 })
   await goTo(`/contents/${scenes.idOf(world, 'photographs')}`)
-  await page.getByRole('button', { name: 'What to do with photographs' }).click()
+  await page.getByRole('button', { name: 'Actions for photographs' }).click()
   await soon(whole, true)
 })

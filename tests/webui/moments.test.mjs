@@ -20,7 +20,7 @@ test('money is sent once, however often the button is pressed', async () => {
   const [wallet] = world.ffs.wallets.get(world.of.id)
   const before = BigInt(wallet.balance)
   await goTo(`/ffs/${world.of.id}/wallets`)
-  await choose('What to do with deals', 'Send from it…')
+  await choose('Actions for deals', 'Send funds…')
   await page.locator('dialog input').first().fill('f1somebody')
   await page.locator('dialog input').last().fill('0.5 FIL')
   const keys = []
@@ -69,11 +69,11 @@ test('a row that went and came back under the pointer stays', async () => {
 
 test('what is read out is that the stream broke, not each second since', async () => {
   await show(scenes.done(), '/')
-  assert.equal(await page.locator('.state [role=status]').innerText(), 'live')
+  assert.equal(await page.locator('.state [role=status]').innerText(), 'Live')
   mock.refuseStream = true
   mock.breakStreams()
-  await says('.banner.away [role=alert]', 'Nothing is lost by that')
-  assert.doesNotMatch(await page.locator('[role=alert]').innerText(), /next try|trying now/)
+  await says('.banner.away [role=alert]', 'Live updates stopped')
+  assert.doesNotMatch(await page.locator('[role=alert]').innerText(), /Retrying/)
 })
 
 test('what comes to be of a state while it is looked at has its copies', async () => {
@@ -89,18 +89,18 @@ test('what comes to be of a state while it is looked at has its copies', async (
   await soon(labels, full)
   const { ffs, of, cids } = scenes.tenant(world)
   await goTo(`/ffs/${of.id}?stands=wanted`)
-  await says('h1', '1 CID: as wanted')
+  await says('h1', '1 matching CID')
   ffs.addDeal(ffs.entry(of.id, cids.behind), 't01005', 'active')
   ffs.addDeal(ffs.entry(of.id, cids.behind), 't01006', 'active')
   const entry = ffs.entry(of.id, cids.behind)
   world.commit([], [{ table: 'ffs-cids', key: `${of.id}/${entry.cid}`, record: structuredClone(entry) }])
-  await says('h1', '2 CIDs: as wanted')
+  await says('h1', '2 matching CIDs')
 })
 
 test('what was asked while the node started is asked again', async () => {
   const world = await show(scenes.done(), '/')
   const [deal] = world.tables.deals.keys()
-  for (const [hash, words] of Object.entries({ '/files': 'photographs', [`/deals/${deal}`]: 'Deal id', '/providers': 't01001' })) {
+  for (const [hash, words] of Object.entries({ '/files': 'photographs', [`/deals/${deal}`]: 'Deal ID', '/providers': 't01001' })) {
     mock.starting = true
     mock.breakStreams()
     await page.waitForSelector('.banner.away')

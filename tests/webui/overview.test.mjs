@@ -9,15 +9,15 @@ onStage()
 
 test('an empty node teaches: what to do, and the command that does the same', async () => {
   await show(scenes.empty(), '/')
-  await reads('h1', /Nothing\s*is stored here yet/)
+  await reads('h1', /No data\s*is stored on this node yet/)
   await reads('.empty', /weir add PATH/)
   assert.equal(await page.locator('[role=alert]').count(), 0)
 })
 
 test('the overview says how much is safe, in one sentence', async () => {
   await show(scenes.working(), '/')
-  await reads('h1', /551 MiB\s*safe/)
-  await reads('.answer .more', /on their way.*1 thing needs you/)
+  await reads('[data-health=replicated]', /Fully replicated 551 MiB/)
+  await reads('.answer .more', /contents are being replicated\. 1 item needs attention\./)
   await reads('.attention', /Only 6 of 7 providers are eligible/)
   await soon(() => page.locator('.levels .level').count(), 3)
 })
@@ -27,8 +27,8 @@ test('without a chain nobody is told to wait: no copies will be made', async () 
   world.addContent('letters.tar', 9 * 2 ** 20)
   world.assign()
   await show(world, '/')
-  await reads('.banner.wait', /no chain: no copies will be made[\s\S]*weir node --data DIR --chain URL/)
-  await says('section[aria-label="Needs attention"]', 'waits for a chain')
+  await reads('.banner.wait', /No chain is configured, so no deals will be made[\s\S]*weir node --data DIR --chain URL/)
+  await says('section[aria-label="Needs attention"]', 'until the node is connected to a chain')
 })
 
 test('a lost copy that nothing replaces is named as such, with the button that mends it', async () => {
@@ -38,11 +38,11 @@ test('a lost copy that nothing replaces is named as such, with the button that m
   const film = world.tables.contents.get(id)
   world.put('contents', { ...film, state: 'degraded' }, { ...world.event('content.degraded', id, { name: 'film.mp4' }), owner })
   await show(world, '/')
-  await reads('.answer .more', /1 content lost copies that nothing replaces/)
-  assert.doesNotMatch(await text('main'), /being replaced|will be replaced/)
+  await reads('.answer .more', /1 content will not be repaired automatically/)
+  assert.doesNotMatch(await text('main'), /being replicated|Weir replaces/)
   const item = page.locator('.attention li', { hasText: 'film.mp4' })
   assert.match(await item.innerText(), /No provider has a copy of it any more/)
-  assert.equal(await item.getByRole('link', { name: 'Push a config' }).getAttribute('href'), `#/${owner}/push/${film.cid}`)
+  assert.equal(await item.getByRole('link', { name: 'Push config' }).getAttribute('href'), `#/${owner}/push/${film.cid}`)
 })
 
 test('one cause is one thing that needs somebody, however many contents it holds up; all can be seen', async () => {
@@ -54,7 +54,7 @@ test('one cause is one thing that needs somebody, however many contents it holds
   for (let i = 0; i < 30; i++) held(`note ${i}`, 'Only 5 of 6 providers are eligible.')
   for (let i = 0; i < 13; i++) held(`film ${i}`, `Block ${i} is damaged.`)
   await show(world, '/')
-  await reads('.answer .more', /14 things need you/)
+  await reads('.answer .more', /14 items need attention/)
   const items = page.locator('.attention li')
   await soon(() => items.filter({ hasText: 'Only 5 of 6' }).locator('b').allInnerTexts(), ['30 contents'])
   assert.equal(await items.count(), 12)
@@ -89,7 +89,7 @@ test('a long name takes no room from the others', async () => {
 
 test('the hour of the flow goes on where nothing happens', async () => {
   await show(scenes.working(), '/')
-  await says('section[aria-label=Flow]', 'Flow of the last')
+  await says('section[aria-label="Data flow"]', 'Since')
   const asked = []
   page.on('request', (r) => r.url().includes('/flow') && asked.push(r.url()))
   mock.sendNode()

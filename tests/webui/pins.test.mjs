@@ -12,24 +12,24 @@ const rows = (n) => until((k) => document.querySelectorAll('.grid .body .tr').le
 test('without a pin the page says what one is, and the command that makes it', async () => {
   await show(scenes.empty(), '/files')
   await page.getByRole('link', { name: 'Pins', exact: true }).click()
-  await says('.empty', 'also when its content is deleted')
+  await says('.empty', 'even if its content is deleted')
   await reads('.empty', /weir pin add CID/)
 })
 
 test('pins are listed with what they keep; one is made, what is refused is said', async () => {
   const world = await show(scenes.pinned(), '/pins')
   await rows(4)
-  await says('h1', 'pins keep blocks on this node')
-  await reads('.grid .body', /this block alone/)
+  await says('h1', '4 pins')
+  await reads('.grid .body', /Direct/)
   await press('New pin')
   await page.locator('dialog input[type=text]').first().fill('bafybeinothere')
-  await press('Pin it')
+  await press('Pin')
   await says('dialog .problem', 'A block is not here.')
   await page.locator('dialog input[type=text]').first().fill('bafybei' + 'n'.repeat(52))
   await page.locator('dialog input[type=text]').last().fill('night sky')
   await reads('dialog .command', /weir pin add bafybein+ --name 'night sky'/)
-  await press('Pin it')
-  await says('.toast', '34 blocks are kept here until the pin is taken away.')
+  await press('Pin')
+  await says('.toast', 'Pinned 34 blocks.')
   await page.mouse.move(5, 5)
   await rows(5)
   assert.equal(world.pins.size, 5)
@@ -38,22 +38,22 @@ test('pins are listed with what they keep; one is made, what is refused is said'
 test('the page of a content says what keeps it here, whatever becomes of it', async () => {
   const world = await show(scenes.done(), '/')
   await goTo(`/contents/${scenes.idOf(world, 'photographs')}`)
-  await reads('section[aria-label=Facts]', /Pins\s+none/)
-  await choose('What to do with photographs', 'Pin its blocks here…')
-  await press('Pin it')
-  await reads('section[aria-label=Facts]', /Pins\s+1 pin keeps it on this node/)
+  await reads('section[aria-label=Details]', /Pins\s+None/)
+  await choose('Actions for photographs', 'Pin…')
+  await press('Pin')
+  await reads('section[aria-label=Details]', /Pins\s+1 pin/)
 })
 
 test('a pin is taken away, also somebody else’s', async () => {
   const world = await show(scenes.pinned(), '/pins')
-  await choose('What to do with survey.parquet', 'Take the pin away…')
-  await reads('dialog', /What will be lost[\s\S]*88 MiB[\s\S]*What will still exist[\s\S]*weir pin rm/)
-  await press('Take it away')
+  await choose('Actions for survey.parquet', 'Unpin…')
+  await reads('dialog', /What will be lost[\s\S]*88 MiB[\s\S]*What will be kept[\s\S]*weir pin rm/)
+  await press('Unpin')
   await page.mouse.move(5, 5)
   await rows(3)
   const other = [...world.pins.values()].find((p) => p.owner !== 'local')
-  await choose(`What to do with ${other.cid}`, 'Take the pin away…')
-  await press('Take it away')
+  await choose(`Actions for ${other.cid}`, 'Unpin…')
+  await press('Unpin')
   await page.mouse.move(5, 5)
   await rows(2)
   assert.ok([...world.pins.values()].every((p) => p.owner === 'local'))
@@ -61,16 +61,16 @@ test('a pin is taken away, also somebody else’s', async () => {
 
 test('a content is pinned from its own menu', async () => {
   const world = await show(scenes.done(), '/files')
-  await choose('What to do with photographs', 'Pin its blocks here…')
-  await press('Pin it')
-  await says('.toast', 'are kept here')
+  await choose('Actions for photographs', 'Pin…')
+  await press('Pin')
+  await says('.toast', 'Pinned')
   assert.deepEqual([...world.pins.values()].map((p) => p.name), ['photographs'])
 })
 
 test('a disk that is nearly full is told of, with what to do', async () => {
   await show(scenes.scarce(), '/node')
-  await says('.banner', 'The disk is nearly full: 3 GiB are free.')
-  await reads('section[aria-label=Store]', /To make room[\s\S]*weir store gc/)
+  await says('.banner', 'Disk space is low: 3 GiB free.')
+  await reads('section[aria-label=Store]', /To free disk space[\s\S]*weir store gc/)
 })
 
 test('a disk that fills up is told of on every page as it happens, and no more when there is room again', async () => {
@@ -81,11 +81,11 @@ test('a disk that fills up is told of on every page as it happens, and no more w
     mock.sendNode()
   }
   tell(9 * 2 ** 30)
-  await says('.banner', 'The disk is nearly full: 9 GiB are free.')
+  await says('.banner', 'Disk space is low: 9 GiB free.')
   tell(700 * 2 ** 20)
-  await says('.banner', '700 MiB are free.')
+  await says('.banner', '700 MiB free.')
   await page.locator('.banner a').click()
-  await says('section[aria-label=Store] .facts', '700 MiB · nearly full')
+  await says('section[aria-label=Store] .facts', '700 MiB · Low')
   tell(2 ** 40)
   await until(() => !document.querySelector('.banner') && !document.querySelector('section[aria-label=Store] .words'))
 })
@@ -103,13 +103,13 @@ test('pins that others make or take are seen without a reload; they are found by
   await rows(4)
   await page.locator('[data-search]').fill('ELSE')
   await rows(1)
-  await says('h1', 'pin that matches keeps blocks')
+  await says('h1', '1 pin')
   await page.locator('[data-search]').fill('')
   await page.locator('.filter select').selectOption('ffs')
   await rows(1)
-  await reads('.grid .body', /hot copy of/)
-  await choose(/^What to do with/, 'Take the pin away…')
-  await reads('dialog', /still says that a hot copy is wanted/)
+  await reads('.grid .body', /Hot copy for/)
+  await choose(/^Actions for/, 'Unpin…')
+  await reads('dialog', /still requests a hot copy/)
 })
 
 test('what an instance pinned itself is its own, and no hot copy', async () => {
@@ -121,15 +121,15 @@ test('what an instance pinned itself is its own, and no hot copy', async () => {
   await page.locator('.filter select').selectOption('tenant')
   await rows(1)
   await says('.grid .body a', 'observatory')
-  assert.doesNotMatch(await text('.grid .body'), /hot copy|tenant/)
-  await choose(/^What to do with/, 'Take the pin away…')
+  assert.doesNotMatch(await text('.grid .body'), /Hot copy|tenant/)
+  await choose(/^Actions for/, 'Unpin…')
   await reads('dialog', /weir pin rm bafkreit+ --owner tenant/)
   assert.doesNotMatch(await text('dialog'), /config/)
 })
 
 test('a wallet with nothing on it is told of, with what that means', async () => {
   await show(Object.assign(scenes.done(), { balance: '0' }), '/node')
-  await says('section[aria-label=Wallets] .words', 'no deal can be proposed until one of them is funded')
+  await says('section[aria-label=Wallets] .words', 'no deals can be proposed until an address is funded')
 })
 
 test('the DataCap of a verified client stands beside its address', async () => {
@@ -139,14 +139,14 @@ test('the DataCap of a verified client stands beside its address', async () => {
 
 test('what the chain does not tell is unknown, not nothing', async () => {
   await show(Object.assign(scenes.done(), { chainSilent: true }), '/node')
-  await says('section[aria-label=Wallets] .words', 'unknown. The chain node does not answer.')
-  assert.doesNotMatch(await text('section[aria-label=Wallets]'), /0 FIL|Nothing is on/)
+  await says('section[aria-label=Wallets] .words', 'unavailable. The chain node does not answer.')
+  assert.doesNotMatch(await text('section[aria-label=Wallets]'), /0 FIL|are empty/)
 })
 
 test('on a narrow screen a pin can be taken away too', async () => {
   await show(scenes.pinned(), '/pins', { viewport: { width: 360, height: 740 } })
   await soon(() => page.locator('.rail [aria-current]').innerText(), 'Files')
-  await choose('What to do with survey.parquet', 'Take the pin away…')
+  await choose('Actions for survey.parquet', 'Unpin…')
   await says('dialog', 'What will be lost')
 })
 

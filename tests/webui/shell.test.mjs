@@ -16,7 +16,7 @@ test('a broken stream is said at once, what is shown is kept and greyed, and it 
   mock.refuseStream = true
   mock.breakStreams()
   await page.waitForSelector('.banner.away')
-  await reads('.banner.away', /The stream broke at [\s\S]*Nothing is lost/)
+  await reads('.banner.away', /Live updates stopped at [\s\S]*It will resume from revision/)
   await page.waitForSelector('main.stale')
   assert.equal(await top(), before, 'nothing that is read moves')
   assert.ok(await page.evaluate(() => document.querySelector('.banner.away').getBoundingClientRect().bottom <= innerHeight), 'and it is in sight')
@@ -25,7 +25,7 @@ test('a broken stream is said at once, what is shown is kept and greyed, and it 
   world.advance(3)
   mock.refuseStream = false
   // On a slow machine it has tried by itself before the button is pressed.
-  await page.getByRole('button', { name: 'Try now' }).click({ timeout: 3000 }).catch(() => {})
+  await page.getByRole('button', { name: 'Retry now' }).click({ timeout: 3000 }).catch(() => {})
   await page.waitForSelector('.state.live')
   await until((n) => document.querySelector('.stream li').dataset.revision === String(n), world.revision)
   const revisions = (await page.locator('.stream li').evaluateAll((all) => all.map((li) => Number(li.dataset.revision)))).filter((r) => r > seen)
@@ -35,15 +35,15 @@ test('a broken stream is said at once, what is shown is kept and greyed, and it 
 test('what was opened while the node was away is there as soon as the node is', async () => {
   const world = await show(scenes.tenant(scenes.done()), '/')
   const deal = [...world.tables.deals.keys()][0]
-  const pages = { '/files': 'photographs', '/providers': 't01001', [`/deals/${deal}`]: 'Deal id', '/events': 'revision', [`/ffs/${world.of.id}/push`]: 'Cold: with' }
+  const pages = { '/files': 'photographs', '/providers': 't01001', [`/deals/${deal}`]: 'Deal ID', '/events': 'revision', [`/ffs/${world.of.id}/push`]: 'Cold storage' }
   for (const [hash, words] of Object.entries(pages)) {
     mock.away = true
     mock.breakStreams()
     await page.waitForSelector('.banner.away')
     await goTo(hash)
-    if (hash !== '/events') await says('main', 'The node does not answer')
+    if (hash !== '/events') await says('main', 'The node is unreachable')
     mock.away = false
-    await page.getByRole('button', { name: 'Try now' }).click({ timeout: 3000 }).catch(() => {})
+    await page.getByRole('button', { name: 'Retry now' }).click({ timeout: 3000 }).catch(() => {})
     await says('main', words)
     await until(() => !document.querySelector('main .trouble'))
     await page.waitForSelector('.state.live')
@@ -90,7 +90,7 @@ test('everything is reached from the keyboard', async () => {
 test('what is opened over the page gives the focus back when it is closed', async () => {
   await show(scenes.done(), '/files')
   const focused = () => page.evaluate(() => document.activeElement.getAttribute('aria-label') ?? document.activeElement.textContent.trim())
-  const opener = page.getByRole('button', { name: 'What to do with photographs' })
+  const opener = page.getByRole('button', { name: 'Actions for photographs' })
   await opener.focus()
   await page.keyboard.press('Enter')
   await page.waitForSelector('[role=menu]')
@@ -101,13 +101,13 @@ test('what is opened over the page gives the focus back when it is closed', asyn
   await page.waitForSelector('dialog[open]')
   await page.locator('dialog').getByRole('button', { name: 'close' }).click()
   await until(() => !document.querySelector('dialog'))
-  await soon(() => focused(), 'What to do with photographs')
+  await soon(() => focused(), 'Actions for photographs')
   await page.keyboard.press('Enter')
   await page.getByRole('menuitem', { name: 'Delete…' }).click()
   await page.waitForSelector('dialog[open]')
   await page.keyboard.press('Escape')
   await until(() => !document.querySelector('dialog'))
-  await soon(() => focused(), 'What to do with photographs')
+  await soon(() => focused(), 'Actions for photographs')
 })
 
 test('a list is one stop of the Tab key, and what is in its row the next ones', async () => {
@@ -126,7 +126,7 @@ test('a list is one stop of the Tab key, and what is in its row the next ones', 
 
   await goTo('/events')
   await page.waitForSelector('.stream li')
-  await page.getByRole('button', { name: 'See that moment' }).focus()
+  await page.getByRole('button', { name: 'View revision' }).focus()
   const line = () => page.evaluate(() => [...document.querySelectorAll('.stream li')].indexOf(document.activeElement.closest('li')))
   await page.keyboard.press('Tab')
   await soon(() => line(), 0)
@@ -152,12 +152,12 @@ test('every page shows the revision that is chosen, and comes back to now', asyn
   const world = await show(scenes.done(), '/events')
   const early = world.journal.find((t) => t.events.some((e) => e.kind === 'content.stored')).revision
   await page.locator('input[name=r]').fill(String(early))
-  await page.getByRole('button', { name: 'See that moment' }).click()
+  await page.getByRole('button', { name: 'View revision' }).click()
   await page.waitForSelector('.banner.past')
   await goTo('/files')
   await until(() => document.querySelectorAll('.grid .body .tr').length === 1)
   assert.equal(await page.getByRole('button', { name: 'Add files' }).count(), 0)
-  await page.getByRole('button', { name: 'One revision later' }).click()
+  await page.getByRole('button', { name: 'Next revision' }).click()
   await until(() => document.querySelectorAll('.grid .body .tr').length === 2)
   await page.keyboard.press('Escape')
   await until(() => document.querySelectorAll('.grid .body .tr').length === 5)
@@ -170,10 +170,10 @@ test('a moment long ago has its events and its date', async () => {
   await show(world, '/events')
   const early = world.journal.find((t) => t.events.some((e) => e.kind === 'content.stored')).revision
   await page.locator('input[name=r]').fill(String(early))
-  await page.getByRole('button', { name: 'See that moment' }).click()
+  await page.getByRole('button', { name: 'View revision' }).click()
   await until((n) => document.querySelector('.stream li')?.dataset.revision === String(n), early)
-  await reads('.banner.past', /You look at revision \d+, 21 Nov/)
-  await page.getByRole('button', { name: 'One revision later' }).click()
+  await reads('.banner.past', /Viewing revision \d+ \(21 Nov/)
+  await page.getByRole('button', { name: 'Next revision' }).click()
   await until((n) => document.querySelector('.stream li')?.dataset.revision === String(n), early + 1)
   await page.keyboard.press('Escape')
   await says('.stream li:first-child', 'newest.bin')
@@ -183,10 +183,10 @@ test('a node that wants its token gets it once, as a session', async () => {
   await show(scenes.done(), '/', { token: 'right' })
   await says('.login', 'to the file admin-token in its data folder')
   await page.locator('input[name=token]').fill('wrong')
-  await page.getByRole('button', { name: 'Open' }).click()
+  await page.getByRole('button', { name: 'Sign in' }).click()
   await page.waitForSelector('.login .problem')
   await page.locator('input[name=token]').fill('right')
-  await page.getByRole('button', { name: 'Open' }).click()
+  await page.getByRole('button', { name: 'Sign in' }).click()
   await page.waitForSelector('.state.live')
   await until(() => document.querySelector('h1').textContent.includes('791 MiB'))
   forgive('401')
@@ -234,7 +234,7 @@ test('no number is said before the node has answered', async () => {
   const held = []
   const later = (handler) => async (request) => (await new Promise((go) => held.push(go)), handler.call(mock, request))
   Object.assign(mock, { get_providers: later(get_providers), get_pieces: later(get_pieces) })
-  for (const [hash, before, after] of [['/providers', '… providers', '7 of 8 providers can'], ['/pieces', '… pieces', '3 pieces']]) {
+  for (const [hash, before, after] of [['/providers', '… providers', '7 of 8 providers available'], ['/pieces', '… pieces', '3 pieces']]) {
     await goTo(hash)
     await says('h1', before)
     await until(() => document.querySelector('.waiting'))
@@ -254,9 +254,9 @@ test('another data folder at the same address is noticed, and nothing of the one
   }
   const start = async (world) => {
     mock.become(world)
-    await says('.banner', 'Another node answers here')
+    await says('.banner', 'was replaced or restored')
     await page.waitForSelector('.state.live')
-    await press('I see')
+    await press('Dismiss')
   }
   await says('.stream', 'of-the-first.bin')
   // One that has come further, one that has not come so far.

@@ -87,7 +87,7 @@ const shots = [
   ['ffs-webhook-new', 'watched', tenant('/webhooks'), {}, async (page) => {
     await page.getByRole('button', { name: 'New webhook' }).click()
     await page.locator('dialog input[type=url]').fill('https://example.org/hook')
-    await page.locator('dialog label.check', { hasText: 'some' }).locator('input').check()
+    await page.locator('dialog label.check', { hasText: 'Selected events' }).locator('input').check()
     await page.locator('dialog input[type=text]').fill('jobs')
     await page.getByRole('button', { name: 'Create', exact: true }).click()
   }],
@@ -98,7 +98,7 @@ const shots = [
   ['ffs-overview', 'watched', '#/'],
   ['ffs-schedulers', 'watched', '#/ffs/schedulers'],
   ['ffs-schedulers-narrow', 'watched', '#/ffs/schedulers', narrow],
-  ['ffs-move', 'watched', tenant('/settings'), {}, (page) => page.getByRole('button', { name: 'Move to another…' }).click()],
+  ['ffs-move', 'watched', tenant('/settings'), {}, (page) => page.getByRole('button', { name: 'Change scheduler…' }).click()],
   ['ffs-tokens-ends', 'watched', tenant('/tokens')],
   ['ffs-tokens-narrow', 'watched', tenant('/tokens'), narrow],
   ['narrow-deals', 'hurt', '#/deals', narrow],

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { isDeepStrictEqual } from 'node:util'
 
 /// ms, and only a failure waits for so long: a busy machine is slow, not broken.
-export const patience = 120_000
+export const patience = Number(process.env.WEIR_UI_TIMEOUT_MS ?? 120_000)
 
 /// The first answer that will do, or the last one.
 export async function settled(ask, willDo) {

@@ -49,7 +49,7 @@ test('a node that goes away while many files are added gets them all, once, when
   }
   await drop(names)
   await page.waitForSelector('.job.held')
-  await says('.job.held', 'it goes on by itself')
+  await says('.job.held', 'will resume automatically')
   await page.waitForSelector('.banner.away')
   assert.equal(await page.locator('.job.failed').count(), 0)
   mock.away = false
@@ -64,11 +64,11 @@ test('what failed is all there to see and to try again, and the list is not clos
   await drop(many(60))
   await says('.uploads h2', '60 failed')
   await soon(() => page.locator('.job.failed').count(), 60)
-  await press('close')
-  await says('dialog', 'Close the list with 60 contents that failed?')
-  await press('Keep it')
+  await press('Close')
+  await says('dialog', 'Dismiss 60 failed uploads?')
+  await press('Cancel')
   mock.post_uploads = post_uploads
-  await press('try all failed again')
+  await press('Retry all')
   await says('.uploads h2', '60 contents added')
   assert.equal(world.tables.contents.size, 60)
 })
@@ -80,7 +80,7 @@ test('nothing is kept of what was cancelled, also while its upload is being open
   await drop(['unwanted.txt', 'second.txt', 'third.txt'])
   const go = await opened
   await press('Cancel unwanted.txt')
-  await says('.job.cancelled', 'nothing of it was kept')
+  await says('.job.cancelled', 'Nothing was stored')
   go()
   ;(await taken)()
   await says('.uploads h2', '2 contents added')
@@ -93,7 +93,7 @@ test('all that waits can be cancelled at once', async () => {
   const opened = gate('post_uploads')
   await drop(many(5))
   const go = await opened
-  await press('cancel all')
+  await press('Cancel all')
   go()
   await until(() => document.querySelectorAll('.job.cancelled').length === 5)
   assert.equal(await text('.uploads h2'), '0 contents added')
@@ -123,7 +123,7 @@ test('two tabs that upload leave the pages their connections', async () => {
         HTMLInputElement.prototype.click = click
         this.dispatchEvent(new Event('change'))
       }
-      ;[...document.querySelectorAll('button')].find((b) => b.textContent === 'Add a folder').click()
+      ;[...document.querySelectorAll('button')].find((b) => b.textContent === 'Add folder').click()
     })
   await folder(page)
   await folder(second)
@@ -150,7 +150,7 @@ test('what is dropped on the page of an instance is staged for it, and the page 
     return d
   })
   await page.dispatchEvent('body', 'dragenter', { dataTransfer: data })
-  await says('.veil', 'stage it for the instance observatory')
+  await says('.veil', 'stage for instance observatory')
   await page.dispatchEvent('body', 'drop', { dataTransfer: data })
   await says('.uploads h2', '1 content added')
   const [c] = [...world.tables.contents.values()].filter((one) => one.name === 'plate.fits')
@@ -169,7 +169,7 @@ test('a folder that takes long to read is seen at once, and a reload would ask',
     Object.defineProperty(drop, 'dataTransfer', { value: { types: ['Files'], items: [{ webkitGetAsEntry: () => entry }], files: [] } })
     document.body.dispatchEvent(drop)
   })
-  await says('.job.reading', 'is being read')
+  await says('.job.reading', 'Scanning')
   assert.ok(await page.evaluate(() => !dispatchEvent(new Event('beforeunload', { cancelable: true }))), 'the browser asks before it leaves')
   for (let i = 0; i < 3; i++) await page.evaluate(() => window.goOn())
   await says('.uploads h2', '1 content added')

@@ -45,7 +45,7 @@ test('a stream that says nothing any more has ended, however open it looks', asy
   const heard = []
   const open = (ends) => new ReadableStream({ start: (c) => (c.enqueue(new TextEncoder().encode('event: node\ndata: {}\n\n')), ends && c.close()) })
   await readEvents(open(true), (e) => heard.push(e.kind))
-  await assert.rejects(readEvents(open(false), (e) => heard.push(e.kind), 1), /nothing came from the node/)
+  await assert.rejects(readEvents(open(false), (e) => heard.push(e.kind), 1), /No data was received/)
   assert.deepEqual(heard, ['node', 'node'])
 })
 
@@ -64,7 +64,7 @@ test('each promised copy has its mark: good ones first, then lost, then wanted',
   assert.equal(marks(4, [deal('a', 'published'), deal('b', 'active'), deal('c', 'rejected')]), 'active published wanted wanted')
   assert.equal(marks(2, [deal('a', 'slashed'), deal('b', 'active')]), 'active struck')
   assert.equal(marks(2, [deal('a', 'slashed'), deal('b', 'active'), deal('c', 'proposed', 'a')]), 'active turning')
-  assert.equal(sentenceOf(marksOf(2, [deal('b', 'active')])), '1 of 2 copies active, 1 wanted')
+  assert.equal(sentenceOf(marksOf(2, [deal('b', 'active')])), '1 of 2 copies active, 1 missing')
 })
 
 test('amounts and times are written into a field so that they are read back as they were', async () => {
@@ -92,7 +92,7 @@ test('what differs from what is wanted, and only that, is marked', async () => {
   const two = [deal('t01', 'active'), deal('t02', 'active')]
   assert.deepEqual(differing(entry(config(), { proposals: two })), [])
   assert.deepEqual(differing(entry(config(), { proposals: [two[0], deal('t02', 'published')] })), ['Deals'])
-  assert.deepEqual(differing(entry(config({}, { excludedMiners: ['t01'], maxPrice: '9', dealMinDuration: 600000, verifiedDeal: true }), { proposals: two })), ['Providers', 'Length', 'Price per GiB and epoch', 'DataCap'])
+  assert.deepEqual(differing(entry(config({}, { excludedMiners: ['t01'], maxPrice: '9', dealMinDuration: 600000, verifiedDeal: true }), { proposals: two })), ['Providers', 'Duration', 'Price per GiB per epoch', 'DataCap'])
   assert.deepEqual(differing(entry(config({ enabled: false }, { enabled: false }))), ['Hot copy', 'Cold storage'])
 })
 
@@ -163,7 +163,7 @@ test('an alert says what happened and leads to where something can be done', asy
   const { alertKinds, alertRoute, alertWords } = await load('words/alerts.ts')
   for (const kind of alertKinds) assert.ok(alertWords({ kind, subject: 's', owner: '', fields: {} }).what, kind)
   const failed = { kind: 'job.failed', subject: 'j1', owner: 'ffs/i1', fields: { cid: 'bafybeibwzif4shmsvimqgvsrb7r6vkxk', message: 'No provider is left. t01: it is full.' } }
-  assert.deepEqual(alertWords(failed), { what: 'job for bafybeib…vkxk failed', said: 'No provider is left.', tone: 'wait' })
+  assert.deepEqual(alertWords(failed), { what: 'Job for bafybeib…vkxk failed', said: 'No provider is left.', tone: 'wait' })
   assert.equal(alertRoute(failed), '/ffs/i1/jobs/j1')
   const low = { kind: 'wallet.low', subject: 'f1abc', owner: '', fields: {} }
   assert.deepEqual([alertRoute(low), alertRoute(low, 'i1')], ['/node', '/ffs/i1/wallets'])
@@ -171,7 +171,7 @@ test('an alert says what happened and leads to where something can be done', asy
 
 test('long names are short, and those that begin alike are told apart by their ends', async () => {
   const { bucketTitle, shortId, withShort } = await load('words/names.ts')
-  assert.deepEqual(['', 'rare', 'own/a5cdefa6-473d-4c90-a95e-f227d4d64955'].map(bucketTitle), ['global', 'rare', "one content's own"])
+  assert.deepEqual(['', 'rare', 'own/a5cdefa6-473d-4c90-a95e-f227d4d64955'].map(bucketTitle), ['global', 'rare', 'dedicated'])
   assert.equal(shortId('a5cdefa6-473d-4c90-a95e-f227d4d64955'), 'a5cdefa6')
   assert.deepEqual(['01a2011e-57de-7000-98fd-9a4714ce167f', '01a2011e-5416-7000-b1a6-5a6ee8527405'].map(shortId), ['14ce167f', 'e8527405'])
   assert.equal(withShort('The wallet f17b737eemj76ji4saqcfdkgwbidut3oh3paja56a lacks 2 FIL.'), 'The wallet f17b737e…a56a lacks 2 FIL.')
@@ -209,11 +209,30 @@ test('red is for what is lost, amber for what waits on somebody', async () => {
   assert.deepEqual(['job.failed', 'provider.lost', 'chain.lost', 'message.failed', 'retrieval.failed', 'wallet.low'].map(kindTone), Array(6).fill('wait'))
 })
 
-test('what happened to many is told of many', async () => {
-  const { kindWordsOfMany } = await load('words/names.ts')
-  assert.deepEqual(['job.queued', 'deal.active', 'bucket.ready', 'chain.lost', 'node.started'].map(kindWordsOfMany), [
-    'wait for their turn', 'are active and final', 'take no more and wait to be packed', 'do not answer, lag, or are another one', 'run',
-  ])
+test('every event has a title', async () => {
+  const { kindWords } = await load('words/names.ts')
+  assert.deepEqual(['deal.slashed', 'chain.back', 'piece.approved'].map(kindWords), ['Deal slashed', 'Chain connection restored', 'Piece approved'])
+})
+
+test('an alert is resolved by its own repair and by nothing else', async () => {
+  const { alertTarget, repairTargets, resolutions } = await load('words/repairs.ts')
+  const event = (kind, subject, fields = {}, owner = '') => ({ kind, subject, owner, fields })
+  // The positions of the resolved alerts, for a history that starts with an alert.
+  const resolved = (...events) => {
+    const target = alertTarget(events[0])
+    const history = events.map((e, key) => ({ key, time: key, event: e })).filter(({ event: e }) => e.kind === events[0].kind || repairTargets(e).includes(target))
+    return [...resolutions(target, history).keys()]
+  }
+  const deal = (state, uuid, piece = 'p') => event(`deal.${state}`, uuid, { piece })
+  assert.deepEqual(resolved(deal('slashed', 'a'), deal('active', 'older'), event('piece.placed', 'other')), [])
+  assert.deepEqual(resolved(deal('slashed', 'a'), deal('slashed', 'b'), deal('intended', 'c'), deal('active', 'c')), [0])
+  assert.deepEqual(resolved(deal('slashed', 'a'), deal('slashed', 'b'), event('piece.placed', 'p'), deal('slashed', 'c')), [0, 1])
+  const job = (state, id, owner) => event(`job.${state}`, id, { cid: 'x' }, owner)
+  assert.deepEqual(resolved(job('failed', 'j1', 'ffs/a'), job('done', 'j2', 'ffs/b'), job('cancelled', 'j3', 'ffs/a')), [])
+  assert.deepEqual(resolved(job('failed', 'j1', 'ffs/a'), job('done', 'j2', 'ffs/a')), [0])
+  assert.deepEqual(resolved(job('stuck', 'j1', 'ffs/a'), job('failed', 'j1', 'ffs/a')), [0])
+  const landed = (purpose) => event('message.landed', 'm', { from: 'f1a', purpose })
+  assert.deepEqual([resolved(event('wallet.low', 'f1a'), landed('send')), resolved(event('wallet.low', 'f1a'), landed('add-escrow'))], [[], [0]])
 })
 
 test('a name neither hides what it is nor turns its sentence around', async () => {

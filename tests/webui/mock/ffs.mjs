@@ -187,7 +187,7 @@ export class Ffs {
       start: this.world.epoch + 2880, end: this.world.epoch + 2880 + 518400, pricePerEpoch: '2500000', providerCollateral: '0', clientCollateral: '0', state, proposal: make.messageCid(), id: this.world.nextDeal++, publishMessage: '',
       sector: 0, sectorStart: -1, createdAt: this.world.epoch, created: this.world.clock, problem: { code: 'none', message: '' }, replaces: '', attempts: 1, life: [{ state, at: this.world.epoch, time: this.world.clock }], ...more,
     }
-    this.world.commit([{ kind: `deal.${state}`, subject: d.uuid, owner: '', fields: { provider } }], [{ table: 'deals', key: d.uuid, record: d }])
+    this.world.commit([{ kind: `deal.${state}`, subject: d.uuid, owner: '', fields: { provider, piece: d.piece } }], [{ table: 'deals', key: d.uuid, record: d }])
     return d
   }
 

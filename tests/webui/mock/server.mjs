@@ -62,6 +62,8 @@ export class Mock {
     /// It listens, and has not read its records yet.
     this.starting = false
     this.puts = 0
+    /// {text, instance}: a token that signs in as that instance.
+    this.tenantToken = null
     this.server = createServer((req, res) => this.serve(req, res).catch((e) => this.fail(res, e)))
     this.hear = (t) => this.streams.forEach((s) => this.write(s, t))
     world.listeners.add(this.hear)
@@ -113,7 +115,8 @@ export class Mock {
     if (this.starting) throw new Problem(503, 'overloaded', 'The node is starting; try again in a moment.')
     const parts = url.pathname.slice('/api/v1/'.length).split('/').map(decodeURIComponent)
     const cookie = req.headers.cookie ?? ''
-    if (parts[0] !== 'session' && (cookie.includes('session=revoked') || (this.token && !cookie.includes('session=yes')))) throw new Problem(401, 'unauthenticated', 'A valid token is needed.')
+    if (cookie.includes('session=yes') && this.tenantToken) this.world.ffs.tenant = this.tenantToken.instance
+    if ((parts[0] !== 'session' || req.method === 'GET') && (cookie.includes('session=revoked') || (this.token && !cookie.includes('session=yes')))) throw new Problem(401, 'unauthenticated', 'A valid token is needed.')
     if (parts[0] === 'ffs') return this.ffs.serve({ req, res, parts: parts.slice(1), query: url.searchParams })
     const handler = this[`${req.method.toLowerCase()}_${parts[0]}`]
     if (!handler) throw new Problem(404, 'not-found', 'There is no such thing.')
@@ -131,12 +134,19 @@ export class Mock {
 
   async post_session({ req, res }) {
     const { token } = JSON.parse(await bodyOf(req))
-    if (token !== this.token) throw new Problem(401, 'unauthenticated', 'A valid token is needed.')
+    if (token !== (this.tenantToken?.text ?? this.token)) throw new Problem(401, 'unauthenticated', 'A valid token is needed.')
     res.writeHead(204, { 'Set-Cookie': 'session=yes; HttpOnly; SameSite=Strict; Path=/' })
     res.end()
   }
 
+  get_session({ req, res }) {
+    const instance = this.world.tables['ffs-instances'].get(this.world.ffs.tenant)
+    const signedIn = !!instance || (req.headers.cookie ?? '').includes('session=yes')
+    json(res, { owner: instance?.owner ?? 'local', admin: !instance, signedIn, tokenName: signedIn ? 'first' : '', instance: instance?.id ?? '', instanceName: instance?.name ?? '' })
+  }
+
   delete_session({ res }) {
+    if (this.tenantToken) this.world.ffs.tenant = ''
     res.writeHead(204, { 'Set-Cookie': 'session=; Max-Age=0; Path=/' })
     res.end()
   }
@@ -150,8 +160,12 @@ export class Mock {
     json(res, views.summary(tables))
   }
 
-  get_flow({ res }) {
-    json(res, views.flow(this.world))
+  get_flow({ res, query }) {
+    json(res, views.flow(this.world, Number(query.get('window'))))
+  }
+
+  get_estimate({ res, query, tables }) {
+    json(res, views.estimate(this.one(tables.buckets, query.get('bucket'))))
   }
 
   get_wallets({ res }) {
@@ -162,9 +176,9 @@ export class Mock {
 
   get_events({ res, query }) {
     const from = Number(query.get('from') ?? 0)
-    const [subject, kind, instance] = [query.get('subject'), query.get('kind'), query.get('instance')]
+    const [subject, kinds, instance] = [query.get('subject'), query.getAll('kind').flatMap((k) => (k === 'alerts' ? alertKinds : k)), query.get('instance')]
     const of = (e) => !instance || (e.owner ? e.owner === `ffs/${instance}` : this.world.tables.deals.get(e.subject)?.instance === instance || (this.world.ffs.wallets.get(instance) ?? []).some((w) => w.addr === e.subject))
-    const wanted = (e) => (!subject || e.subject === subject) && (!kind || e.kind === kind || (kind === 'alerts' && alertKinds.includes(e.kind))) && of(e)
+    const wanted = (e) => (!subject || e.subject === subject) && (kinds.length === 0 || kinds.includes(e.kind)) && of(e)
     const found = this.world.journal.filter((t) => t.revision > from).map(({ changes, ...t }) => ({ ...t, events: t.events.filter(wanted) })).filter((t) => t.events.length > 0)
     const items = found.slice(0, Number(query.get('limit') ?? 100))
     json(res, { items, next: found.length > items.length ? items.at(-1).revision : null, oldest: 1, revision: this.world.revision })
@@ -233,8 +247,11 @@ export class Mock {
     res.end(`These are the bytes of ${path}.\n`)
   }
 
-  post_contents({ res, parts }) {
+  async post_contents({ req, res, parts }) {
     const c = this.one(this.world.tables.contents, parts[0])
+    const { force } = JSON.parse((await bodyOf(req)).toString() || '{}')
+    const failing = views.dealsOfContent(this.world.tables, c).filter((d) => d.checkProblem.code !== 'none')
+    if (failing.length > 4 && !force) throw new Problem(409, 'precondition', 'Fewer than two operators passed a retrieval check.')
     this.world.put('contents', { ...c, local: false }, this.world.event('content.offloaded', c.id, { name: c.name }))
     json(res, {})
   }
@@ -309,7 +326,10 @@ export class Mock {
   }
 
   async post_buckets({ req, res, parts }) {
-    if (parts[1] === 'close') return this.world.close(parts[0]), json(res, {})
+    if (parts[1] === 'close') {
+      this.closedWith = JSON.parse((await bodyOf(req)).toString() || '{}')
+      return this.world.close(parts[0]), json(res, {})
+    }
     const { name, threshold } = JSON.parse(await bodyOf(req))
     if (threshold) this.world.threshold = Number(threshold)
     json(res, this.world.openBucket(name))
@@ -322,6 +342,12 @@ export class Mock {
     const ids = [...tables.placements.values()].filter((x) => x.piece === p.cid).map((x) => x.content)
     const contentList = ids.map((id, segment) => ({ name: tables.contents.get(id)?.name ?? '', size: tables.contents.get(id)?.size ?? 0, content: id, part: 0, parts: 1, segment }))
     json(res, { ...p, contentList, selection: tables.selections.get(p.cid) ?? null })
+  }
+
+  post_pieces({ res, parts }) {
+    const piece = { ...this.one(this.world.tables.pieces, parts[0]), problem: { code: 'none', message: '' } }
+    this.world.put('pieces', piece, this.world.event('piece.approved', piece.cid))
+    json(res, piece)
   }
 
   get_deals({ res, parts, query, tables }) {

@@ -3,7 +3,7 @@ const lost = ['failed', 'slashed', 'expired', 'rejected']
 
 export function dealsOfContent(t, c) {
   const pieces = piecesOf(t, c)
-  return [...t.deals.values()].filter((d) => pieces.includes(d.piece)).map(({ uuid, provider, id, state, piece, replaces, start, end, problem }) => ({ uuid, provider, id, state, piece, replaces, start, end, problem }))
+  return [...t.deals.values()].filter((d) => pieces.includes(d.piece)).map(({ life, attempts, created, ...brief }) => brief)
 }
 
 export function piecesOf(t, c) {
@@ -48,17 +48,15 @@ function unrepaired(t) {
 
 export function summary(t) {
   const all = [...t.contents.values()].filter((c) => c.state !== 'removed')
-  const has = (c, states) => dealsOfContent(t, c).some((d) => states.includes(d.state))
-  const safe = all.filter((c) => c.state === 'active')
-  const rest = all.filter((c) => c.state !== 'active')
-  const way = rest.filter((c) => has(c, ['proposed', 'published', 'activated', 'active']))
+  const partOf = (c) => (c.lost ? 'lost' : c.state === 'degraded' || c.atRisk ? 'underReplicated' : c.state === 'active' ? 'replicated' : c.use === 'stage' || c.state === 'failed' ? 'unprotected' : 'inProgress')
+  const health = Object.fromEntries(['replicated', 'underReplicated', 'inProgress', 'lost', 'unprotected'].map((part) => [part, sum(all.filter((c) => partOf(c) === part))]))
   const byState = {}
   for (const c of new Map(all.map((o) => [o.state, o])).values()) byState[c.state] = sum(all.filter((o) => o.state === c.state))
   const deals = {}
   for (const d of t.deals.values()) deals[d.state] = (deals[d.state] ?? 0) + 1
   const buckets = [...t.buckets.values()]
   return {
-    contents: sum(all), safe: sum(safe), onTheirWay: sum(way), none: sum(rest.filter((c) => !way.includes(c))), attention: attention(t), needs: attention(t).length, unrepaired: unrepaired(t).length, byState, deals,
+    contents: sum(all), health, attention: attention(t), needs: attention(t).length, unrepaired: unrepaired(t).length, byState, deals,
     buckets: {
       open: buckets.filter((b) => b.state === 'init' && b.ready === 'open').length,
       ready: buckets.filter((b) => b.state === 'init' && b.ready !== 'open').length,
@@ -88,9 +86,16 @@ export function explain(world, t, c) {
   return { sentences, safe, next, rejections }
 }
 
-export function flow(world) {
-  const step = 60
+export function estimate(bucket) {
+  const paddedSize = Math.max(2 ** 28, 2 ** Math.ceil(Math.log2(bucket.size)))
+  const paddingPercent = Math.floor(100 - (100 * bucket.size) / paddedSize)
+  const providers = [0, 1, 2, 3, 4, 5].map((i) => ({ id: `t0100${i}` }))
+  return { size: bucket.size, copies: 6, paddedSize, paddingPercent, uploadBytes: 6 * paddedSize, cost: '6500000000000000000', duration: 518400, needsApproval: paddingPercent > 90, providers, problem: null, budget: null }
+}
+
+export function flow(world, window) {
   const slots = 60
+  const step = window / slots
   const from = Math.floor(world.clock / 1000) - step * slots
   const series = {}
   for (const [name, points] of Object.entries(world.flow)) {

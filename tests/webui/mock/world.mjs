@@ -182,7 +182,7 @@ export class World {
     const d = {
       uuid: make.uuid(), piece: piece.cid, paddedSize: piece.paddedSize, client: 't3client', provider, label: piece.root, verified: false, start: this.epoch + 2 * day, end: this.epoch + 520 * day,
       pricePerEpoch: '2500000', providerCollateral: '1200000000000000', clientCollateral: '0', state: 'intended', proposal: make.messageCid(), id: 0, publishMessage: '', sector: 0, sectorStart: -1,
-      createdAt: this.epoch, created: this.clock, problem: noProblem(), replaces, attempts: 1, life: [{ state: 'intended', at: this.epoch, time: this.clock }],
+      createdAt: this.epoch, created: this.clock, problem: noProblem(), replaces, attempts: 1, checkedAt: -1, checkProblem: noProblem(), faultySince: -1, life: [{ state: 'intended', at: this.epoch, time: this.clock }],
     }
     this.put('deals', d, this.event('deal.intended', d.uuid, { provider, piece: piece.cid }))
   }
@@ -200,7 +200,8 @@ export class World {
     next.life.push({ state, at: this.epoch, time: this.clock })
     if (state === 'published') Object.assign(next, { id: this.nextDeal++, publishMessage: make.messageCid() })
     if (state === 'activated') Object.assign(next, { sector: 0, sectorStart: this.epoch })
-    this.put('deals', next, this.event(`deal.${state}`, d.uuid, { provider: d.provider, ...(next.id ? { id: String(next.id) } : {}) }))
+    if (state === 'active') next.checkedAt = this.epoch
+    this.put('deals', next, this.event(`deal.${state}`, d.uuid, { provider: d.provider, piece: d.piece, ...(next.id ? { id: String(next.id) } : {}) }))
   }
 
   slash(uuid) {

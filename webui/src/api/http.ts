@@ -25,7 +25,7 @@ export class ApiError extends Error {
   }
 }
 
-const unreachable = 'The node does not answer. It may have stopped; the data on its disk is not touched by that.'
+const unreachable = 'The node is unreachable.'
 
 export async function errorOf(response: Response): Promise<ApiError> {
   if (response.status === 401) locked.value = true
@@ -36,7 +36,7 @@ export async function errorOf(response: Response): Promise<ApiError> {
     // not every proxy in between speaks problem+json
   }
   const text = (key: string) => (body[key] === undefined || body[key] === null ? '' : String(body[key]))
-  const words = text('detail') || text('title') || `The node answered ${response.status}.`
+  const words = text('detail') || text('title') || `The node returned HTTP ${response.status}.`
   return new ApiError(response.status, text('code') || `http-${response.status}`, words, text('value'), text('limit'))
 }
 

@@ -10,7 +10,24 @@ export interface Problem { code: string; message: string }
 export interface Moment { state: string; at: number; time: number }
 export interface Sum { count: number; bytes: number }
 
-export interface DealBrief { uuid: string; provider: string; id: number; state: DealState; replaces?: string; piece?: string; end?: number }
+export interface DealBrief {
+  uuid: string
+  provider: string
+  id: number
+  state: DealState
+  replaces?: string
+  piece?: string
+  end?: number
+  /// The epoch and the error of the last retrieval check.
+  checkedAt?: number
+  checkProblem?: Problem
+  faultySince?: number
+  sameOperatorAs?: string
+  /// The deal is still active on chain but no longer counts as a copy.
+  writtenOff?: boolean
+  fateUnknown?: boolean
+  alert?: Problem
+}
 
 export interface Content {
   id: string
@@ -31,6 +48,8 @@ export interface Content {
   problem: Problem
   failingSince: number
   mayBeDropped: boolean
+  lost?: boolean
+  atRisk?: boolean
   /// Staged: of an instance, until a config that is pushed for its CID promises something.
   use?: 'promise' | 'stage'
   life: Moment[]
@@ -109,6 +128,8 @@ export interface Deal extends DealBrief {
   problem: Problem
   replaces: string
   attempts: number
+  /// Set when the deal was made for one FFS content.
+  content?: string
   life: Moment[]
 }
 
@@ -120,6 +141,11 @@ export interface Provider {
   multiaddrs: string[]
   peerId: string
   country?: string
+  /// The lowest ID among the providers that one operator runs.
+  operator?: string
+  owner?: string
+  worker?: string
+  checksFailingSince?: number
   sectorSize: number
   reachable: boolean
   price: string
@@ -181,11 +207,28 @@ export interface Attention {
   action: string
 }
 
+export interface Health { replicated: Sum; underReplicated: Sum; inProgress: Sum; unprotected: Sum; lost: Sum }
+
+export interface Session { owner: string; admin: boolean; signedIn: boolean; tokenName: string; instance: string; instanceName: string }
+
+/// Amounts are attoFIL and durations are epochs.
+export interface Estimate {
+  size: number
+  copies: number
+  paddedSize: number
+  paddingPercent: number
+  uploadBytes: number
+  cost: string
+  duration: number
+  needsApproval: boolean
+  providers: { id: string }[]
+  problem: Problem | null
+  budget: { limit: string; period: number; remaining: string } | null
+}
+
 export interface Summary {
   contents: Sum
-  safe: Sum
-  onTheirWay: Sum
-  none: Sum
+  health: Health
   /// The worst first, and not all where there are very many: `needs` counts them.
   attention: Attention[]
   needs: number

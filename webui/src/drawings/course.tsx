@@ -8,7 +8,7 @@ import { stationMeaning, stationNames, stations } from '../words/names'
 export function Course({ summary }: { summary: Summary }) {
   const hurt = summary.byState.degraded ?? { count: 0, bytes: 0 }
   return (
-    <ol class="course" aria-label="Contents at each station">
+    <ol class="course" aria-label="Contents by status">
       {stations.map((station) => {
         const sum = summary.byState[station] ?? { count: 0, bytes: 0 }
         const some = sum.count > 0

@@ -1,19 +1,23 @@
-// The flow: how many bytes passed each gate since the window began, as four
-// steps that climb. What lies between two lines is on its way between them.
-import { useEffect, useMemo, useRef } from 'preact/hooks'
+// Plots the bytes that were added, packed, proposed and activated over a time
+// range, either as running totals or as rates.
+import { useEffect, useRef } from 'preact/hooks'
 import uPlot from 'uplot'
 import type { Flow } from '../api/types'
+import { chosenRange, flow, flowRange, flowRanges } from '../live/summary'
 import { scheme } from '../parts/theme'
-import { bytes } from '../words/amounts'
+import { bytes, rate } from '../words/amounts'
+import { absolute } from '../words/time'
+
+type Mode = 'total' | 'rate'
 
 const lines = [
-  { key: 'in', name: 'in', dash: undefined, width: 1.5, colour: '--ink-2' },
-  { key: 'packed', name: 'packed', dash: [2, 3], width: 1.5, colour: '--ink-2' },
-  { key: 'proposed', name: 'proposed', dash: [7, 3], width: 1.5, colour: '--ink-2' },
-  { key: 'active', name: 'active', dash: undefined, width: 2.5, colour: '--water-fill' },
+  { key: 'in', name: 'Added', dash: undefined, width: 1.5, colour: '--ink-2' },
+  { key: 'packed', name: 'Packed', dash: [2, 3], width: 1.5, colour: '--ink-2' },
+  { key: 'proposed', name: 'Proposed', dash: [7, 3], width: 1.5, colour: '--ink-2' },
+  { key: 'active', name: 'Active', dash: undefined, width: 2.5, colour: '--water-fill' },
 ] as const
 
-const labelRoom = 11 // widths of a letter's size
+const labelRoom = 12 // widths of a letter's size
 const leastWidth = 240
 
 function colour(name: string): string {
@@ -23,21 +27,26 @@ function colour(name: string): string {
 /// Seconds between the names of times, none shorter than the minute that is shown.
 const timeSteps = [60, 120, 300, 600, 900, 1800, 3600, 7200, 14400, 21600]
 
+/// Axis steps that are round numbers in binary units.
+const byteSteps = [0, 1, 2, 3, 4, 5].flatMap((power) => [1, 2, 5, 10, 20, 50, 100, 200, 512].map((n) => n * 1024 ** power))
+
+const sum = (values: number[]) => values.reduce((a, b) => a + b, 0)
+
 /// Of a label, in pixels: it grows on a wall.
 function labelSize(): number {
   return innerWidth >= 3200 ? 17 : 12
 }
 
 /// Taller on a tall screen.
-const heightNow = () => Math.max(labelSize() * 14, Math.round(innerHeight * 0.16))
+const heightNow = () => Math.max(labelSize() * 15, Math.round(innerHeight * 0.16))
 
-/// Names and totals at the line's ends, moved apart where they would cover each other.
+/// Labels the end of each line with its name and total, moved apart where they would overlap.
 function drawNames(u: uPlot): void {
   const ratio = devicePixelRatio
   const last = u.data[0].length - 1
   const rows = lines.map((line, i) => {
     const total = (u.data[i + 1][last] as number) ?? 0
-    return { text: `${bytes(total)} ${line.name}`, colour: line.colour, y: u.valToPos(total, 'y', true) }
+    return { text: `${line.name}: ${bytes(total)}`, colour: line.colour, y: u.valToPos(total, 'y', true) }
   })
   rows.sort((a, b) => a.y - b.y)
   const gap = (labelSize() + 3) * ratio
@@ -64,20 +73,20 @@ function drawNames(u: uPlot): void {
   u.ctx.restore()
 }
 
-function options(width: number): uPlot.Options {
+function options(width: number, mode: Mode): uPlot.Options {
   const axis = { stroke: () => colour('--ink-2'), grid: { show: false }, font: `${labelSize()}px system-ui, sans-serif` }
   const ticks = { stroke: () => colour('--line-2'), width: 1, size: 4 }
   const stepped = uPlot.paths.stepped!({ align: 1 })
   return {
     width,
     height: heightNow(),
-    padding: [labelSize(), labelRoom * labelSize(), 0, 1.5 * labelSize()],
+    padding: [labelSize(), (mode === 'total' ? labelRoom : 2) * labelSize(), 0, 0],
     legend: { show: false },
     cursor: { show: false },
     scales: { y: { range: (_u, _min, max) => [0, Math.max(1, max * 1.02)] } },
     axes: [
       { ...axis, ticks, size: 2.2 * labelSize(), space: 7.5 * labelSize(), incrs: timeSteps, values: (_u, times) => times.map((t) => new Date(t * 1000).toTimeString().slice(0, 5)) },
-      { show: false },
+      { ...axis, ticks, grid: { stroke: () => colour('--line'), width: 1 }, size: 6.5 * labelSize(), space: 2.5 * labelSize(), incrs: byteSteps, values: (_u, values) => values.map(mode === 'total' ? bytes : rate) },
     ],
     series: [
       {},
@@ -90,47 +99,29 @@ function options(width: number): uPlot.Options {
         paths: stepped,
       })),
     ],
-    hooks: { draw: [drawNames] },
+    hooks: mode === 'total' ? { draw: [drawNames] } : {},
   }
 }
 
-const leastSlots = 10
-
-/// Without the time before anything flowed, which says nothing.
-export function cropped(flow: Flow): Flow {
-  const all = Object.values(flow.series)
-  const n = flow.series.in.length
-  const first = Math.min(...all.map((v) => v.findIndex((x) => x > 0)).map((i) => (i < 0 ? n : i)))
-  const cut = first === n ? 0 : Math.max(0, Math.min(first - 2, n - leastSlots))
-  const cutOff = (v: number[]) => v.slice(cut)
-  const { series } = flow
-  return {
-    step: flow.step,
-    from: flow.from + cut * flow.step * (flow.from > 1e11 ? 1000 : 1),
-    series: { in: cutOff(series.in), packed: cutOff(series.packed), proposed: cutOff(series.proposed), active: cutOff(series.active) },
-  }
-}
-
-function dataOf(flow: Flow): uPlot.AlignedData {
+function dataOf(flow: Flow, mode: Mode): uPlot.AlignedData {
   const n = flow.series.in.length
   const start = flow.from > 1e11 ? flow.from / 1000 : flow.from
   const xs = Array.from({ length: n }, (_, i) => start + (i + 1) * flow.step)
-  const climbing = (values: number[]) => {
-    let sum = 0
-    return Array.from({ length: n }, (_, i) => (sum += values[i] ?? 0))
+  const points = (values: number[]) => {
+    let total = 0
+    return values.map((value) => (mode === 'total' ? (total += value) : value / flow.step))
   }
-  return [xs, ...lines.map((line) => climbing(flow.series[line.key]))]
+  return [xs, ...lines.map((line) => points(flow.series[line.key]))]
 }
 
-function Plot({ flow: whole }: { flow: Flow }) {
-  const flow = useMemo(() => cropped(whole), [whole])
+function Plot({ flow, mode }: { flow: Flow; mode: Mode }) {
   const box = useRef<HTMLDivElement>(null)
   const plot = useRef<uPlot | null>(null)
   const theme = scheme.value
   useEffect(() => {
     const element = box.current!
     const widthNow = () => Math.max(leastWidth, element.clientWidth)
-    const u = new uPlot(options(widthNow()), dataOf(flow), element)
+    const u = new uPlot(options(widthNow(), mode), dataOf(flow, mode), element)
     plot.current = u
     const observer = new ResizeObserver(() => u.setSize({ width: widthNow(), height: heightNow() }))
     observer.observe(element)
@@ -139,14 +130,37 @@ function Plot({ flow: whole }: { flow: Flow }) {
       u.destroy()
     }
   }, [theme])
-  useEffect(() => plot.current?.setData(dataOf(flow)), [flow])
-  const total = (key: keyof Flow['series']) => flow.series[key].reduce((a, b) => a + b, 0)
-  const words = lines.map((l) => `${bytes(total(l.key))} ${l.name}`).join(', ')
-  return <div class="plot" ref={box} role="img" aria-label={`Bytes that passed each gate: ${words}`} />
+  useEffect(() => plot.current?.setData(dataOf(flow, mode)), [flow])
+  const totals = lines.map((line) => `${line.name}: ${bytes(sum(flow.series[line.key]))}`).join(', ')
+  return <div class="plot" ref={box} role="img" aria-label={totals} />
 }
 
-/// A plot of nothing would be an empty room.
-export function FlowPlot({ flow }: { flow: Flow | null }) {
-  const some = !!flow && Object.values(flow.series).some((values) => values.some((n) => n > 0))
-  return some ? <Plot flow={flow} /> : <p class="quiet">Nothing came in, and nothing moved on.</p>
+function Legend() {
+  return (
+    <p class="row plot-legend">
+      {lines.map((line) => (
+        <span key={line.key}>
+          <svg width="22" height="8" aria-hidden="true"><path d="M0 4h22" stroke={`var(${line.colour})`} stroke-width={line.width} stroke-dasharray={line.dash?.join(' ')} /></svg> {line.name}
+        </span>
+      ))}
+    </p>
+  )
+}
+
+export function FlowSection({ title, mode }: { title: string; mode: Mode }) {
+  const data = flow.value
+  const active = !!data && Object.values(data.series).some((values) => sum(values) > 0)
+  const from = data ? dataOf(data, mode)[0][0] : 0
+  return (
+    <section aria-label={title}>
+      <header class="row plot-head">
+        <h2>{title}</h2>
+        {data && <span class="quiet">Since {absolute((from - data.step) * 1000)}</span>}
+        <select aria-label="Time range" value={flowRange.value} onChange={(e) => (chosenRange.value = Number(e.currentTarget.value))}>
+          {flowRanges.map(([seconds, label]) => <option key={seconds} value={seconds}>{label}</option>)}
+        </select>
+      </header>
+      {active ? <><Plot flow={data} mode={mode} /><Legend /></> : <p class="quiet">There was no activity in this time range.</p>}
+    </section>
+  )
 }

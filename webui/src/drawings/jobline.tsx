@@ -1,9 +1,11 @@
 // A job's way, in the shape of a content's life: the same six stations, the
 // current one breathing, what was not needed said so.
 import { isFinal, type Job } from '../api/ffs'
-import { absolute, duration, exact } from '../words/time'
+import { When } from '../parts/text'
+import { jobStates } from '../words/ffs'
+import { duration } from '../words/time'
 
-const stations = ['queued', 'hot copy', 'unfreeze', 'deals', 'finish', 'done'] as const
+const stations = ['Queued', 'Hot storage', 'Unfreeze', 'Deals', 'Finalizing', 'Done'] as const
 const stepAt = { waiting: 0, hot: 1, unfreeze: 2, cold: 3, finish: 4 } as const
 
 function notNeeded(j: Job, station: number): boolean {
@@ -18,7 +20,7 @@ export function JobLine({ job: j }: { job: Job }) {
   const tone = { done: 'active', failed: 'failed job', cancelled: 'removed', queued: '', in_progress: '' }[j.state]
   const next = stations.findIndex((_, i) => i > current && !notNeeded(j, i))
   return (
-    <ol class={`life ${tone}`} aria-label={`Its way: ${j.state.replace('_', ' ')}`}>
+    <ol class={`life ${tone}`} aria-label={`Job progress: ${jobStates[j.state]}`}>
       {stations.map((name, i) => {
         const kind = i > current ? (i === next && !ended ? 'next' : 'later') : i === current ? 'current' : 'past'
         const time = i === 0 ? j.created : i === current && isFinal(j.state) ? j.ended : 0
@@ -28,11 +30,11 @@ export function JobLine({ job: j }: { job: Job }) {
             <span class="dot" aria-hidden="true" />
             <span class="name">{name}</span>
             <span class="when">
-              {time > 0 && <time title={exact(time)}>{absolute(time)}</time>}
+              {time > 0 && <When ms={time} />}
               {i === current && j.ended > 0 && j.started > 0 && <span class="took">+{duration((j.ended - j.started) / 1000)}</span>}
-              {skipped && kind !== 'current' && <span class="took">not needed</span>}
-              {kind === 'next' && <span class="took">next</span>}
-              {ended && i === current && <b class="quiet">{j.state}</b>}
+              {skipped && kind !== 'current' && <span class="took">Skipped</span>}
+              {kind === 'next' && <span class="took">Next</span>}
+              {ended && i === current && <b class="quiet">{jobStates[j.state]}</b>}
             </span>
           </li>
         )

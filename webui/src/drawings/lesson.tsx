@@ -25,7 +25,7 @@ function Sign({ station }: { station: Station }) {
 
 export function Lesson() {
   return (
-    <ol class="life lesson" aria-label="The way of a content">
+    <ol class="life lesson" aria-label="Content lifecycle">
       {stations.map((station) => (
         <li key={station} class="later">
           <span class="dot" aria-hidden="true" />

@@ -67,7 +67,7 @@ function Age({ part }: { part: number }) {
 function describe(bucket: Bucket, age: number | null): string {
   const name = `Bucket ${bucketTitle(bucket.name)}`
   if (bucket.state === 'complete') return `${name}: complete, ${bytes(bucket.size)} packed`
-  const full = bucket.threshold > 0 ? `, ${share(bucket.size, bucket.threshold)} of its threshold` : ''
-  const time = age === null ? '' : `, ${share(age, 1)} of its time passed`
+  const full = bucket.threshold > 0 ? `, ${share(bucket.size, bucket.threshold)} of the size threshold` : ''
+  const time = age === null ? '' : `, ${share(age, 1)} of the maximum age`
   return `${name}: ${bytes(bucket.size)}${full}${time}`
 }

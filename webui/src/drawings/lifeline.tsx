@@ -1,8 +1,9 @@
 // A content's life: always the same line of stations, with the time at each,
 // the current one breathing, the next one named.
 import type { ContentState, Moment } from '../api/types'
-import { stationMeaning, stationNames, stationOf, stations } from '../words/names'
-import { absolute, duration, exact } from '../words/time'
+import { When } from '../parts/text'
+import { contentStates, stationMeaning, stationNames, stationOf, stations } from '../words/names'
+import { duration } from '../words/time'
 
 /// `staged`: it stays where it is, so no station is the next.
 export interface LifeProps { state: ContentState; life: Moment[]; staged?: boolean }
@@ -16,7 +17,7 @@ export function LifeLine({ state, life, staged = false }: LifeProps) {
   const goesOn = !ended && !staged
   let before: number | null = null
   return (
-    <ol class={`life ${state}`} aria-label={`Life line: ${staged ? 'staged' : state.replace('_', ' ')}`}>
+    <ol class={`life ${state}`} aria-label={`Lifecycle: ${staged ? 'Staged' : contentStates[state]}`}>
       {stations.map((station, i) => {
         const reached = i <= current
         const time = times.get(station)?.time ?? null
@@ -25,15 +26,15 @@ export function LifeLine({ state, life, staged = false }: LifeProps) {
         const hurt = state === 'degraded' && i === current
         const kind = !reached ? (i === current + 1 && goesOn ? 'next' : 'later') : i === current ? 'current' : 'past'
         return (
-          <li key={station} class={kind} aria-current={kind === 'current' ? 'step' : undefined} title={staged && i === 0 ? 'Its bytes are on this node until a cleanup.' : stationMeaning[station]}>
+          <li key={station} class={kind} aria-current={kind === 'current' ? 'step' : undefined} title={staged && i === 0 ? 'The data stays on this node until the next cleanup.' : stationMeaning[station]}>
             <span class="dot" aria-hidden="true" />
-            <span class="name">{staged && i === 0 ? 'staged' : stationNames[station]}</span>
+            <span class="name">{staged && i === 0 ? 'Staged' : stationNames[station]}</span>
             <span class="when">
-              {reached && time !== null && <time title={exact(time)}>{absolute(time)}</time>}
+              {reached && time !== null && <When ms={time} />}
               {reached && took !== null && <span class="took">+{duration(took / 1000)}</span>}
-              {kind === 'next' && <span class="took">next</span>}
-              {hurt && <b class="loss">a copy was lost</b>}
-              {ended && i === current && <b class={state === 'failed' ? 'loss' : ''}>{state}</b>}
+              {kind === 'next' && <span class="took">Next</span>}
+              {hurt && <b class="loss">Under-replicated</b>}
+              {ended && i === current && <b class={state === 'failed' ? 'loss' : ''}>{contentStates[state]}</b>}
             </span>
           </li>
         )

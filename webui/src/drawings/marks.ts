@@ -6,14 +6,19 @@ export type Mark = 'wanted' | 'intended' | 'proposed' | 'published' | 'activated
 const rank: Record<string, number> = { active: 0, activated: 1, published: 2, proposed: 3, intended: 4 }
 const lost = new Set(['failed', 'slashed', 'expired'])
 
+/** Whether a deal is a copy or is on its way to become one. Only one copy per operator counts. */
+export function countsAsCopy(d: DealBrief): boolean {
+  return d.state in rank && !d.writtenOff && !d.sameOperatorAs
+}
+
 export interface MarkedCopy { mark: Mark; deal: DealBrief | null }
 
 /// Good deals first, the furthest along first; then what was lost and has no
 /// successor yet; then what is still wanted. A successor on its way turns.
 export function marksOf(copies: number, deals: DealBrief[]): MarkedCopy[] {
-  const good = deals.filter((d) => d.state in rank).sort((a, b) => rank[a.state] - rank[b.state])
+  const good = deals.filter(countsAsCopy).sort((a, b) => rank[a.state] - rank[b.state])
   const replaced = new Set(good.map((d) => d.replaces).filter(Boolean))
-  const struck = deals.filter((d) => lost.has(d.state) && !replaced.has(d.uuid))
+  const struck = deals.filter((d) => (lost.has(d.state) || d.writtenOff) && !replaced.has(d.uuid))
   const marks: MarkedCopy[] = good.slice(0, Math.max(copies, 0)).map((deal) => ({ mark: markOf(deal), deal }))
   for (const deal of struck) if (marks.length < copies) marks.push({ mark: 'struck', deal })
   while (marks.length < copies) marks.push({ mark: 'wanted', deal: null })
@@ -22,7 +27,7 @@ export function marksOf(copies: number, deals: DealBrief[]): MarkedCopy[] {
 
 /// A piece of FFS promises nothing itself: its deals are those of its contents, and all that are good count.
 export function promisedOf(copies: number, deals: DealBrief[]): number {
-  return copies > 0 ? copies : deals.filter((d) => d.state in rank).length
+  return copies > 0 ? copies : deals.filter(countsAsCopy).length
 }
 
 function markOf(deal: DealBrief): Mark {
@@ -32,11 +37,11 @@ function markOf(deal: DealBrief): Mark {
 }
 
 export const markWords: Record<Mark, string> = {
-  wanted: 'wanted',
-  intended: 'about to be proposed',
+  wanted: 'missing',
+  intended: 'pending',
   proposed: 'proposed',
   published: 'published',
-  activated: 'activated, not final',
+  activated: 'awaiting finality',
   active: 'active',
   struck: 'lost',
   turning: 'being replaced',

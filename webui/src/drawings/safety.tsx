@@ -1,32 +1,31 @@
-// One bar for all bytes: safe, on their way, none. Filled, hatched, hollow.
-import type { Summary } from '../api/types'
+// One bar for all bytes, divided by replication health, with a figure for each part.
+import type { Health, Summary } from '../api/types'
 import { bytes, plural, share } from '../words/amounts'
 
-const parts = [
-  { key: 'safe', name: 'safe', title: 'All promised deals are active and final.' },
-  { key: 'onTheirWay', name: 'on their way', title: 'Some promised deals are active, or are being made.' },
-  { key: 'none', name: 'only here', title: 'No deal yet, or none that is renewed: this node holds the only copy that lasts.' },
-] as const
+export const healthParts: { key: keyof Health; name: string; title: string }[] = [
+  { key: 'replicated', name: 'Fully replicated', title: 'All desired copies are active with independent providers, and none is failing its retrieval checks.' },
+  { key: 'underReplicated', name: 'Under-replicated', title: 'Some desired copies are missing or at risk.' },
+  { key: 'inProgress', name: 'In progress', title: 'The first copies are being made.' },
+  { key: 'unprotected', name: 'Local only', title: 'The data is on this node, and no copies are being made or maintained.' },
+  { key: 'lost', name: 'Lost', title: 'Neither this node nor any provider has a copy.' },
+]
 
-export function Safety({ summary }: { summary: Summary }) {
-  const all = summary.contents.bytes
-  const shown = parts.filter((p) => summary[p.key].count > 0)
+export function Safety({ summary: { health, contents } }: { summary: Summary }) {
+  const filled = healthParts.filter((p) => health[p.key].count > 0)
+  const listed = healthParts.filter((p) => p.key !== 'unprotected' || filled.includes(p))
   return (
     <div class="safety">
-      <div class="bar" role="img" aria-label={shown.map((p) => `${bytes(summary[p.key].bytes)} ${p.name}`).join(', ') || 'empty'}>
-        {shown.map((p) => (
-          <span key={p.key} class={p.key} style={{ flexGrow: Math.max(summary[p.key].bytes / Math.max(1, all), 0.004) }} title={p.title} />
+      <div class="bar" role="img" aria-label={filled.map((p) => `${p.name}: ${bytes(health[p.key].bytes)}`).join(', ')}>
+        {filled.map((p) => (
+          <span key={p.key} class={p.key} style={{ flexGrow: 1000 * Math.max(health[p.key].bytes / Math.max(1, contents.bytes), 0.004) }} title={p.title} />
         ))}
       </div>
       <ul>
-        {shown.map((p) => (
-          <li key={p.key} title={p.title}>
+        {listed.map((p) => (
+          <li key={p.key} title={p.title} data-health={p.key} class={filled.includes(p) ? '' : 'quiet'}>
             <i class={`key ${p.key}`} aria-hidden="true" />
-            <b>{bytes(summary[p.key].bytes)}</b> {p.name}
-            <span class="quiet">
-              {' '}
-              {share(summary[p.key].bytes, all)}, {plural(summary[p.key].count, 'content')}
-            </span>
+            {p.name} <b>{bytes(health[p.key].bytes)}</b>
+            <span class="quiet line">{plural(health[p.key].count, 'content')}, {share(health[p.key].bytes, contents.bytes)}</span>
           </li>
         ))}
       </ul>

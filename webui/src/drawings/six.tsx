@@ -1,6 +1,6 @@
 // The six: a small mark for each promised copy. Shape carries the meaning.
 import type { DealBrief } from '../api/types'
-import { marksOf, promisedOf, sentenceOf, type Mark } from './marks'
+import { countsAsCopy, marksOf, promisedOf, sentenceOf, type Mark } from './marks'
 
 const middle = 8
 const radius = 5.25
@@ -83,9 +83,9 @@ const mostMarks = 8
 /// The six in a row of a list: in words where there are too many of them, or none.
 export function SixInRow({ copies, deals }: { copies: number; deals: DealBrief[] }) {
   const promised = promisedOf(copies, deals)
-  if (promised === 0) return <span class="quiet">none</span>
+  if (promised === 0) return <span class="quiet">None</span>
   if (promised <= mostMarks) return <Six copies={promised} deals={deals} />
-  return <span title={sentenceOf(marksOf(promised, deals))}>{deals.filter((d) => d.state === 'active').length} of {promised} active</span>
+  return <span title={sentenceOf(marksOf(promised, deals))}>{deals.filter((d) => d.state === 'active' && countsAsCopy(d)).length} of {promised} active</span>
 }
 
 /// One mark by itself, in a legend or beside the name of a deal's state.

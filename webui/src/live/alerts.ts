@@ -4,14 +4,16 @@
 import { computed, signal } from '@preact/signals'
 import { useEffect, useState } from 'preact/hooks'
 import { ApiError, asError } from '../api/http'
-import type { Transaction, WeirEvent } from '../api/types'
+import type { Transaction } from '../api/types'
 import { alertKinds } from '../words/alerts'
+import type { LoggedEvent } from '../words/repairs'
 import { eventsOf, eventsSince } from './events'
 import { useReturn } from './again'
 import { generation, onTransaction, otherSince, revision } from './feed'
+import { loadRepairs, loggedEvents, resolvedAt, watchRepairs } from './repairs'
 import { throttle } from './throttle'
 
-export interface Alert { key: string; revision: number; time: number; event: WeirEvent }
+export type Alert = LoggedEvent
 
 export interface FoundAlerts { found: Alert[] | null; error: ApiError | null }
 
@@ -20,9 +22,14 @@ const kept = 200
 const look = 20_000
 
 function alertsIn(items: Transaction[]): Alert[] {
-  // The stream tells all events of a transaction, the journal's page those that were asked for: no place is a name.
-  const one = (t: Transaction, event: WeirEvent): Alert => ({ key: `${t.revision} ${event.kind} ${event.subject}`, revision: t.revision, time: t.time, event })
-  return items.flatMap((t) => t.events.filter((e) => alertKinds.includes(e.kind)).map((e) => one(t, e)))
+  return loggedEvents(items).filter((a) => alertKinds.includes(a.event.kind))
+}
+
+/// The newest alerts of a journal page, once it is known which of them are resolved.
+async function withRepairs(items: Transaction[]): Promise<Alert[]> {
+  const found = merged([], alertsIn(items))
+  await loadRepairs(found)
+  return found
 }
 
 function merged(old: Alert[], more: Alert[]): Alert[] {
@@ -36,13 +43,14 @@ export const alerts = signal<Alert[]>([])
 export function followAlerts(): void {
   onTransaction((t) => {
     const more = alertsIn([t])
+    watchRepairs(more)
     if (more.length) alerts.value = merged(alerts.peek(), more)
   })
   otherSince.subscribe((since) => {
     if (since) alerts.value = []
   })
   generation.subscribe((n) => {
-    if (n > 0) eventsOf('alerts').then((all) => (alerts.value = merged(alerts.peek(), alertsIn(all)))).catch(() => {})
+    if (n > 0) eventsOf('alerts').then(withRepairs).then((all) => (alerts.value = merged(alerts.peek(), all))).catch(() => {})
   })
 }
 
@@ -59,16 +67,16 @@ export function useAlerts(instance: string): FoundAlerts {
     let over = false
     let upTo = revision.peek() - look
     let all: Alert[] = []
-    const take = (items: Transaction[], asked: number) => {
+    const take = (items: Alert[], asked: number) => {
       upTo = Math.max(upTo, asked)
-      all = merged(all, alertsIn(items))
+      all = merged(all, items)
       if (over) return
       setFound(all)
       setError(null)
     }
     const ask = throttle(1000, () => {
       const asked = revision.peek()
-      eventsSince(upTo, 'alerts', { instance }).then((items) => take(items, asked)).catch((e) => !over && setError(asError(e)))
+      eventsSince(upTo, 'alerts', { instance }).then(withRepairs).then((items) => take(items, asked)).catch((e) => !over && setError(asError(e)))
     })
     ask()
     const release = onTransaction((t) => {
@@ -98,8 +106,13 @@ const seen = signal(stored())
 const seenHere = computed(() => (seen.value > revision.value ? 0 : seen.value))
 addEventListener('storage', (e) => e.key === key && (seen.value = stored()))
 
+export function isOpen(a: Alert): boolean {
+  return !resolvedAt.value.has(a.key)
+}
+
+/// Open and not yet marked as read.
 export function isNew(a: Alert): boolean {
-  return a.revision > seenHere.value
+  return a.revision > seenHere.value && isOpen(a)
 }
 
 export function haveSeen(): void {

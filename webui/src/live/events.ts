@@ -32,13 +32,13 @@ async function eventsFrom(from: number, limit: number, extra: Params): Promise<A
 }
 
 /// After `first` and before `end`, newest first.
-async function eventsBetween(first: number, end = Infinity, extra: Params = {}): Promise<Transaction[]> {
+async function eventsBetween(first: number, end = Infinity, extra: Params = {}, wanted = (_: Transaction) => true): Promise<Transaction[]> {
   let found: Transaction[] = []
   // The journal is read forwards, page by page.
   for (let from: number | null = Math.max(0, first); from !== null && from < end - 1; ) {
     const page: Answer = await eventsFrom(from, Math.min(1000, end - 1 - from), extra)
     oldest.value = page.oldest
-    found = [...page.items.filter((t) => t.revision < end).reverse(), ...found].slice(0, keep)
+    found = [...page.items.filter((t) => t.revision < end && wanted(t)).reverse(), ...found].slice(0, keep)
     from = page.next
   }
   return found
@@ -91,8 +91,8 @@ const looks = [5_000, 50_000]
 const enough = 200
 
 /// Of one kind after a revision, newest first, without the others of their transactions.
-export async function eventsSince(first: number, kind: string, extra: Params = {}): Promise<Transaction[]> {
-  return eventsBetween(first, Infinity, { kind, ...extra })
+export async function eventsSince(first: number, kind: string | string[], extra: Params = {}, wanted?: (t: Transaction) => boolean): Promise<Transaction[]> {
+  return eventsBetween(first, Infinity, { kind, ...extra }, wanted)
 }
 
 export async function eventsOf(kind: string): Promise<Transaction[]> {

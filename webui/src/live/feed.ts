@@ -117,17 +117,18 @@ function useOwn(): void {
   document.addEventListener('visibilitychange', () => post({ type: document.hidden ? 'rest' : 'wake' }))
 }
 
-function useWorker(): void {
-  const worker = new SharedWorker(WORKER_URL, { type: 'module', name: 'weir' })
+function useWorker(identity: string): void {
+  const worker = new SharedWorker(WORKER_URL, { type: 'module', name: `stream:${identity}` })
   worker.onerror = useOwn
   connect(worker.port)
 }
 
 /// Begins to listen after revision `from`. Lists are loaded after this call.
-export function listen(from: number): void {
+/// Each identity has its own worker, because an open stream keeps the rights that it started with.
+export function listen(from: number, identity: string): void {
   revision.value = heard = from
   if (typeof SharedWorker === 'undefined') useOwn()
-  else useWorker()
+  else useWorker(identity)
   addEventListener('pagehide', () => post({ type: 'bye' }))
   addEventListener('pageshow', (e) => {
     if (!e.persisted) return

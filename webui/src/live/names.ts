@@ -5,7 +5,7 @@ import { getNow } from '../api/http'
 import { onTransaction, otherSince } from './feed'
 import { redraw } from './redraw'
 
-const most = 20_000
+const most = 40_000
 const asksAtOnce = 4
 const asksInAll = 400
 
@@ -26,6 +26,8 @@ function learn(id: string, name: string): void {
   if (missed.delete(id)) redraw(tell)
 }
 
+const ownerKey = (id: string) => `${id} owner`
+
 function tell(): void {
   learnt.value++
 }
@@ -33,6 +35,7 @@ function tell(): void {
 onTransaction((t) => {
   for (const { table, key, record } of t.changes ?? []) {
     if (!record) continue
+    if (table === 'contents' || table === 'buckets') learn(ownerKey(key), String(record.owner))
     if (table === 'contents') learn(key, String(record.name))
     else if (table === 'buckets') learn(key, String(record.name) || 'global')
     else if (table === 'ffs-instances') learn(key, String(record.name))
@@ -54,8 +57,13 @@ function takeContents(): string[] {
 }
 
 async function learnContents(ids: string[]): Promise<void> {
-  const { items } = await getNow<{ items: { id: string; name: string }[] }>('/contents', { id: ids, removed: 1 })
-  for (const { id, name } of items) learn(id, name)
+  const { items } = await getNow<{ items: { id: string; name: string; owner: string }[] }>('/contents', { id: ids, removed: 1 })
+  for (const item of items) learnRecord(item.id, item)
+}
+
+function learnRecord(id: string, { name, owner }: { name: string; owner: string }, unnamed = ''): void {
+  learn(ownerKey(id), owner)
+  learn(id, name || unnamed)
 }
 
 async function work(): Promise<void> {
@@ -65,12 +73,18 @@ async function work(): Promise<void> {
     const [id, table] = next
     try {
       if (table === 'contents') await learnContents([id, ...takeContents()])
-      else learn(id, (await getNow<{ name: string }>(`/${table}/${encodeURIComponent(id)}`)).name || 'global')
+      else learnRecord(id, await getNow(`/${table}/${encodeURIComponent(id)}`), 'global')
     } catch {
       // removed meanwhile, or somebody else's: it stays an id
     }
   }
   running--
+}
+
+/// The owner of a content or bucket; undefined while it is not known.
+export function ownerOf(thing: string, id: string): string | undefined {
+  nameOf(thing, id)
+  return names.get(ownerKey(id))
 }
 
 /// The name of a content, bucket or instance; "" while it is not known.

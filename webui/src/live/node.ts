@@ -1,7 +1,6 @@
 // The node itself: loaded once, kept fresh by the stream's `node` events.
 import { computed, signal } from '@preact/signals'
 import { getNow } from '../api/http'
-import type { Instance } from '../api/ffs'
 import type { NodeInfo } from '../api/types'
 import { onNode } from './feed'
 
@@ -9,11 +8,6 @@ export const node = signal<NodeInfo | null>(null)
 
 /// The instance whose token this browser has; "" for everybody else.
 export const tenant = signal('')
-
-/// Once for a token: only who is no admin can be one, and those are not told the configuration.
-export async function loadTenant(info: NodeInfo): Promise<void> {
-  tenant.value = info.config ? '' : await getNow<Instance>('/ffs/instances/me').then((i) => i.id, () => '')
-}
 
 export async function loadNode(): Promise<NodeInfo> {
   const info = await getNow<NodeInfo>('/node')

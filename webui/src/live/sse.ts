@@ -24,7 +24,7 @@ export async function readEvents(body: ReadableStream<Uint8Array>, take: (event:
     let silent = false
     const timer = setTimeout(() => ((silent = true), void reader.cancel()), patience)
     const { done, value } = await reader.read().finally(() => clearTimeout(timer))
-    if (silent) throw new Error(`nothing came from the node for ${patience / 1000} s`)
+    if (silent) throw new Error(`No data was received for ${patience / 1000} s.`)
     if (done) return
     rest += decoder.decode(value, { stream: true })
     const blocks = rest.split(/\r?\n\r?\n/)

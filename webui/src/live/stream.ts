@@ -74,15 +74,15 @@ export class Stream {
       if (response.status === 401) return this.lock()
       if (response.status === 410) return this.compacted(response)
       if (response.status === 400) this.meetOther(newestOf(response)) // it has not come so far
-      if (!response.ok || !response.body) throw new Error(`the node answered ${response.status}`)
+      if (!response.ok || !response.body) throw new Error(`The node returned HTTP ${response.status}.`)
       this.pause = firstPause
       this.brokenSince = 0
       this.say({ state: 'live' })
       if (!this.mark) void this.learnMark(options).catch(() => {})
       await readEvents(response.body, (e) => this.take(e))
-      throw new Error('the node closed the stream')
+      throw new Error('The node closed the connection.')
     } catch (e) {
-      if (this.abort === abort) this.broken(e instanceof TypeError ? 'the node does not answer' : String((e as Error).message))
+      if (this.abort === abort) this.broken(e instanceof TypeError ? 'The node is unreachable.' : String((e as Error).message))
     }
   }
 
@@ -127,7 +127,7 @@ export class Stream {
     const newest = newestOf(response)
     if (newest > 0) this.revision = newest
     this.deliver({ type: 'reload' })
-    this.broken('the revision is no longer kept')
+    this.broken('The last received revision has been compacted.')
   }
 
   private take({ kind, data }: ServerEvent): void {
@@ -140,7 +140,7 @@ export class Stream {
 
   private onTransaction(t: Transaction): void {
     if (t.revision <= this.revision) return // seen before a break
-    if (t.previous !== undefined && t.previous > this.revision) throw new Error('a part of the stream is missing')
+    if (t.previous !== undefined && t.previous > this.revision) throw new Error('Some events were missed.')
     this.revision = t.revision
     if (t.events.length) this.mark = { revision: t.revision, time: t.time }
     this.deliver({ type: 'transaction', data: t })

@@ -1,6 +1,6 @@
 // The totals that the overview and the counters show. Asked for again when
 // something was committed, at most once a second.
-import { effect, signal } from '@preact/signals'
+import { computed, effect, signal } from '@preact/signals'
 import { ApiError, asError, at, get } from '../api/http'
 import type { Flow, Summary } from '../api/types'
 import { onReturn } from './again'
@@ -30,14 +30,18 @@ async function loadSummary(): Promise<void> {
   }
 }
 
-const hour = 3600
-/// A node that is up for less than this is shown on a shorter window.
-const young = 600
+/// The time ranges of the plots, in seconds. The node keeps one day.
+export const flowRanges: [seconds: number, label: string][] = [[600, 'Last 10 minutes'], [3600, 'Last hour'], [21_600, 'Last 6 hours'], [86_400, 'Last 24 hours']]
+export const chosenRange = signal(0)
+
+/// Until a range is chosen, a node that just started gets the shortest one.
+export const flowRange = computed(() => chosenRange.value || flowRanges[(node.value?.uptimeSeconds ?? Infinity) < flowRanges[0][0] ? 0 : 1][0])
 
 async function loadFlow(): Promise<void> {
   try {
-    const up = node.peek()?.uptimeSeconds ?? hour
-    flow.value = await get<Flow>('/flow', { window: up < young ? young : hour })
+    const window = flowRange.peek()
+    const answer = await get<Flow>('/flow', { window })
+    if (window === flowRange.peek()) flow.value = answer
   } catch {
     // the plot keeps what it has; the summary's error is what a person needs to read
   }
@@ -56,6 +60,7 @@ export function followSummary(): void {
   onReturn(() => summaryError.peek(), totals)
   effect(() => {
     void at.value
+    void flowRange.value
     if (generation.value === 0) return
     void loadSummary()
     void loadFlow()

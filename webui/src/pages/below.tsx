@@ -23,8 +23,8 @@ export function Below({ id, path, q, open }: { id: string; path: string[]; q: st
   const rows = found?.entries.map((e) => ({ e, names: e.path.split('/') })).filter((r) => r.names.length > path.length + 1) ?? []
   if (!found || (!rows.length && found.whole)) return null
   return (
-    <section class="below" aria-label="In the folders below">
-      <h2>In the folders below</h2>
+    <section class="below" aria-label="Matches in subfolders">
+      <h2>Matches in subfolders</h2>
       <table class="small">
         <tbody>
           {rows.map(({ e, names }) => (
@@ -41,7 +41,7 @@ export function Below({ id, path, q, open }: { id: string; path: string[]; q: st
           ))}
         </tbody>
       </table>
-      {!found.whole && <p class="quiet">This is not all. {found.why}</p>}
+      {!found.whole && <p class="quiet">The results are incomplete. {found.why}</p>}
     </section>
   )
 }

@@ -8,29 +8,30 @@ import { summary } from '../live/summary'
 import { Answer } from '../parts/answer'
 import { agePart, dueWords, fillWords } from '../parts/bucketage'
 import { ask } from '../parts/dialog'
+import { Owner, withOwner } from '../parts/owner'
 import { Filter } from '../parts/search'
-import { Table, type Column } from '../parts/table'
+import { Table } from '../parts/table'
 import { When } from '../parts/text'
 import { Empty } from '../parts/trouble'
 import { link, route } from '../routes'
-import { count, plural } from '../words/amounts'
+import { count } from '../words/amounts'
 import { bucketTitle, shortId } from '../words/names'
 import { NewBucket } from './newbucket'
 
 /// What every bucket takes says nothing of one.
 const mostInAny = 2048
 
-const columns: Column<Bucket>[] = [
+const columns = withOwner<Bucket>([
   {
     key: 'level', head: '', width: '56px',
     cell: (b) => <Level bucket={b} age={agePart(b)} />,
   },
   { key: 'name', head: 'Bucket', width: 'minmax(140px, 1.5fr)', narrow: 'main', cell: (b) => <a href={link('buckets', b.id)} title={b.name}>{bucketTitle(b.name)} <span class="quiet">{shortId(b.id)}</span></a> },
-  { key: 'fill', head: 'Level', width: 'minmax(150px, 1fr)', narrow: 'side', cell: fillWords },
+  { key: 'fill', head: 'Size', width: 'minmax(150px, 1fr)', narrow: 'side', cell: fillWords },
   { key: 'count', head: 'Contents', width: '108px', right: true, cell: (b) => count(b.count) + (b.maxCount < mostInAny ? ` of ${count(b.maxCount)}` : '') },
-  { key: 'due', head: 'State', width: 'minmax(180px, 1.5fr)', narrow: 'sub', cell: dueWords },
-  { key: 'created', head: 'Opened', width: '190px', narrow: 'end', cell: (b) => <When ms={b.created} brief /> },
-]
+  { key: 'due', head: 'Status', width: 'minmax(180px, 1.5fr)', narrow: 'sub', cell: dueWords },
+  { key: 'created', wide: true, head: 'Created', width: '212px', narrow: 'end', cell: (b) => <When ms={b.created} /> },
+], (b) => <Owner owner={b.owner} />)
 
 const rank = (b: Bucket) => (b.state === 'complete' ? 2 : b.ready === 'open' ? 0 : 1)
 
@@ -49,24 +50,24 @@ export function BucketsPage() {
     <>
       <Answer
         big={totals ? count(totals.open) : '…'}
-        sentence={totals?.open === 1 ? 'bucket takes contents' : 'buckets take contents'}
-        more={totals && `${plural(totals.ready, 'bucket')} waiting to be packed, ${count(totals.complete)} complete.`}
+        sentence={totals?.open === 1 ? 'open bucket' : 'open buckets'}
+        more={totals && `Waiting to be packed: ${count(totals.ready)} · Packed: ${count(totals.complete)}`}
       >
         {at.value === null && !tenant.value && <button type="button" class="primary" onClick={() => ask(<NewBucket />)}>New bucket</button>}
       </Answer>
       <div class="tools row">
-        <Filter label="State" field="state" values={[['init', 'not yet complete'], ['complete', 'complete']]} />
+        <Filter label="Status" field="state" values={[['init', 'Not packed'], ['complete', 'Packed']]} />
       </div>
       <Table
         list={list}
-        columns={columns}
+        columns={columns.value}
         label="Buckets"
         href={(b) => link('buckets', b.id)}
         tone={(b) => (b.state === 'complete' ? 'done' : '')}
-        empty={tenant.value ? <Empty title="There is no bucket yet.">What you add is staged outside of buckets; the configs that you push say what is packed.</Empty> :
-          <Empty title="There is no bucket yet." command="weir bucket create NAME --size 4GiB">
-            The global bucket opens by itself with the first content. A bucket of your own gathers what belongs together, and has
-            its own threshold, count and schedule.
+        empty={tenant.value ? <Empty title="No buckets yet.">Your uploads are staged outside buckets. They are packed when you push a storage config for them.</Empty> :
+          <Empty title="No buckets yet." command="weir bucket create NAME --size 4GiB">
+            The global bucket is created with the first upload. Create a named bucket to pack related contents together, with its own
+            size threshold, count limit and schedule.
           </Empty>
         }
         command="weir bucket ls"

@@ -23,32 +23,32 @@ export function ChangeContent({ content }: { content: Content }) {
         ...(copies !== content.copies ? { copies } : {}),
       })
       closeDialog()
-      say(`${shown(name)} was changed.`)
+      say(`${shown(name)} was updated.`)
     } catch (problem) {
       setError(problem instanceof ApiError ? problem.message : String(problem))
     }
   })
   const same = name === content.name && copies === content.copies
   return (
-    <Dialog title={`Change ${shown(content.name)}`}>
+    <Dialog title={`Edit ${shown(content.name)}`}>
       <form onSubmit={submit}>
         <label>
           Name
           <input type="text" required value={name} onInput={(e) => setName(e.currentTarget.value)} />
         </label>
         {!isStaged(content) && <label>
-          Promised copies, each with another provider
+          Desired copies, each with a different provider
           <input type="number" min={1} max={mostCopies} value={copies} onInput={(e) => setCopies(Number(e.currentTarget.value))} />
         </label>}
         {!isStaged(content) && <p class="quiet">
           {fewer
-            ? 'Deals that are on chain go on until their end; those too many are not replaced or renewed.'
-            : 'More copies mean more deals for every piece that it is in, which are proposed at once.'}
+            ? 'Existing deals run until they expire. Surplus deals are not replaced or renewed.'
+            : 'Raising the number proposes new deals immediately for every piece that holds this content.'}
         </p>}
         {error && <p class="problem" role="alert">{error}</p>}
         <footer>
           <button type="submit" class="primary" disabled={busy || same || !name.trim() || !(copies >= 1 && copies <= mostCopies)}>
-            Change
+            Save
           </button>
         </footer>
       </form>

@@ -7,10 +7,10 @@ import { CopiesLine } from '../drawings/copies'
 import { LifeLine } from '../drawings/lifeline'
 import { promisedOf } from '../drawings/marks'
 import { useIsFolder } from '../live/folders'
-import { nameOf } from '../live/names'
 import { useRecord } from '../live/record'
 import { Answer, Crumbs } from '../parts/answer'
 import { Menu } from '../parts/menu'
+import { Owner } from '../parts/owner'
 import { Rejections } from '../parts/rejections'
 import { History } from '../parts/history'
 import { Bytes, Cid, Command, EpochTime, Facts, Said, When } from '../parts/text'
@@ -20,6 +20,7 @@ import { count, plural } from '../words/amounts'
 import { bucketTitle, isRemoved, isStaged, shortId } from '../words/names'
 import { weir } from '../words/shell'
 import { shown } from '../words/shown'
+import { ApproveButton } from './approve'
 import { choicesFor } from './contentactions'
 import { DealRows } from './dealtable'
 import { Pinned } from './pinned'
@@ -41,19 +42,19 @@ function Explained({ content }: { content: Content }) {
     pace: 400,
   })
   return (
-    <section aria-label="Explained">
-      <h2>{value?.safe ? 'Why it is safe' : isRemoved(content) ? 'What became of it' : isStaged(content) ? 'What becomes of it' : 'Why it is not yet safe'}</h2>
+    <section aria-label="Status details">
+      <h2>Status details</h2>
       {error && <p class="quiet">{error.message}</p>}
       {value && <ul class="sentences">{value.sentences.map((s) => <li key={s}><Told text={s} /></li>)}</ul>}
       {value?.next?.what && (
         <p class="next-step">
-          <b>Next:</b> <Told text={value.next.what} />{' '}
-          <span class="quiet">{value.next.atEpoch > 0 ? <EpochTime epoch={value.next.atEpoch} /> : value.next.when}</span>
+          <b>Next step:</b> <Told text={value.next.what} />
+          {(value.next.atEpoch > 0 || value.next.when) && <span class="quiet line">When: {value.next.atEpoch > 0 ? <EpochTime epoch={value.next.atEpoch} /> : value.next.when}</span>}
         </p>
       )}
       {value && value.rejections.length > 0 && (
         <details open={!value.safe}>
-          <summary>{plural(value.rejections.length, 'provider')} turned down, each with its reason</summary>
+          <summary>Providers not selected ({count(value.rejections.length)})</summary>
           <Rejections rows={value.rejections} />
         </details>
       )}
@@ -69,48 +70,49 @@ function Told({ text }: { text: string }) {
 
 function Copies({ content }: { content: Content }) {
   const deals = (content.deals ?? []) as (Deal | (typeof content.deals & object)[number])[]
-  if (isStaged(content)) return <section aria-label="Copies"><h2>Copies</h2><Empty title="None is promised.">A config that is pushed for its CID says how many there will be.</Empty></section>
-  if (isRemoved(content)) return deals.length > 0 ? <section aria-label="Copies"><h2>Its deals</h2><DealRows deals={deals} /></section> : null
+  if (isStaged(content)) return <section aria-label="Copies"><h2>Copies</h2><Empty title="No copies requested.">Push a storage config for this CID to set the number of copies.</Empty></section>
+  if (isRemoved(content)) return deals.length > 0 ? <section aria-label="Copies"><h2>Deals</h2><DealRows deals={deals} /></section> : null
   return (
     <section aria-label="Copies">
       <h2>Copies</h2>
       <CopiesLine copies={promisedOf(content.copies, deals)} deals={deals} />
-      {deals.length > 0 ? <DealRows deals={deals} /> : <Empty title="No deal yet.">{content.pieces?.length ? 'It is packed; why no provider has it is explained below.' : 'Deals are made once it is packed into a piece.'}</Empty>}
+      {deals.length > 0 ? <DealRows deals={deals} /> : <Empty title="No deals yet.">{content.pieces?.length ? 'The content is packed. The status details below explain why no provider has it yet.' : 'Deals are proposed after the content is packed into a piece.'}</Empty>}
     </section>
   )
 }
 
 /// That it lies in its pieces, for anyone to check without this node.
 function ProofLink({ c }: { c: Content }) {
-  return <a href={`${base}/contents/${c.id}/proof`} download={`${c.cid}.proof.json`} title="Anyone can check it with weir piece verify and the piece's CID alone">Download the inclusion proof</a>
+  return <a href={`${base}/contents/${c.id}/proof`} download={`${c.cid}.proof.json`} title="Anyone can verify the proof with weir piece verify, given only the piece CID">Download inclusion proof</a>
 }
 
 /// Whether it could be had again without this node: a content in several pieces needs a deal of each.
 function whereItIs(c: Content): string {
-  if (isRemoved(c)) return 'deleted'
-  if (c.local) return 'on this node'
+  if (isRemoved(c)) return 'Deleted'
+  if (c.lost) return 'Lost: neither this node nor any provider has a copy'
+  if (c.local) return 'On this node'
   const held = (piece: string) => c.deals?.some((d) => d.state === 'active' && (d.piece ?? piece) === piece)
-  return c.pieces?.length && c.pieces.every(held) ? 'dropped; the providers hold it' : 'dropped, and not all of it is held by providers'
+  return c.pieces?.length && c.pieces.every(held) ? 'Offloaded to providers' : 'Offloaded, and some parts have no active deal'
 }
 
 function Place({ c }: { c: Content }) {
   const pieces = c.pieces ?? []
-  const none = isStaged(c) || isRemoved(c) ? 'none' : 'none yet'
+  const none = isStaged(c) || isRemoved(c) ? 'None' : 'None yet'
   return (
-    <section aria-label="Facts">
-      <h2>What and where</h2>
+    <section aria-label="Details">
+      <h2>Details</h2>
       <Facts
         rows={[
           ['CID', <Cid cid={c.cid} head={16} />],
           ['Size', <><Bytes n={c.size} /> in {isRemoved(c) ? plural(c.files, 'file') : <a href={link('files', c.id)}>{plural(c.files, 'file')}</a>}</>],
-          ['Blocks', <>{count(c.blocks)}, <Bytes n={c.dagSize} /> with each counted once</>],
+          ['Blocks', <>{count(c.blocks)} (<Bytes n={c.dagSize} /> deduplicated)</>],
           ['Local copy', whereItIs(c)],
           ...(at.value === null ? [['Pins', <Pinned cid={c.cid} />] as [string, ComponentChildren]] : []),
-          ['Promise', isStaged(c) ? 'none: it is staged' : isRemoved(c) ? 'ended when it was deleted' : c.copies === 0 ? 'none any more: cold storage was switched off, its deals run out' : plural(c.copies, 'copy', 'copies')],
+          ['Desired copies', isStaged(c) ? 'None (staged)' : isRemoved(c) ? 'None (deleted)' : c.copies === 0 ? 'None (cold storage disabled)' : count(c.copies)],
           ['Bucket', c.bucket ? <a href={link('buckets', c.bucket)}>{bucketTitle(c.bucketName)} <span class="quiet">{shortId(c.bucket)}</span></a> : none],
           [pieces.length > 1 ? 'Pieces' : 'Piece', pieces.length ? pieces.map((p) => <Cid key={p} cid={p} href={link('pieces', p)} head={12} />) : none],
           ...(pieces.length ? [['Proof', <ProofLink c={c} />] as [string, ComponentChildren]] : []),
-          ['Owner', c.owner.startsWith('ffs/') ? <>the instance <a href={link('ffs', c.owner.slice(4))}>{nameOf('instance', c.owner.slice(4)) || shortId(c.owner.slice(4))}</a></> : c.owner || 'the node'],
+          ['Owner', <Owner owner={c.owner} />],
           ['Added', <When ms={c.created} />],
         ]}
       />
@@ -119,20 +121,21 @@ function Place({ c }: { c: Content }) {
 }
 
 function OpenButton({ c }: { c: Content }) {
-  return <a class="button" href={link('files', c.id)}>{useIsFolder(c) ? 'Open its files' : 'Show its file'}</a>
+  return <a class="button" href={link('files', c.id)}>{useIsFolder(c) ? 'Browse files' : 'View file'}</a>
 }
 
 export function ContentPage({ id }: { id: string }) {
   const { value: c, error, reload } = useRecord<Content>({ path: `/contents/${id}`, concerns: concerns(id) })
   if (!c && error?.status === 404 && /^(baf|Qm)/.test(id))
-    return <Empty title="This is a CID, and several contents may have it."><a href={`${link('files')}?q=${id}`}>Look for them</a>.</Empty>
+    return <Empty title="Several contents can share this CID."><a href={`${link('files')}?q=${id}`}>Search for this CID</a></Empty>
   if (!c) return error ? <Trouble error={error} command="weir ls" retry={reload} /> : <Waiting />
   return (
     <article>
       <Crumbs trail={[['Files', link('files')]]} here={shown(c.name)} />
       <Answer big={shown(c.name)} sentence="">
+        {c.pieces?.length === 1 && <ApproveButton piece={c.pieces[0]} problem={c.problem} />}
         {!isRemoved(c) && <OpenButton c={c} />}
-        <Menu label={`What to do with ${shown(c.name)}`} choices={() => choicesFor(c, () => go('/files'))} text="More ⋯" />
+        <Menu label={`Actions for ${shown(c.name)}`} choices={() => choicesFor(c, () => go('/files'))} text="More ⋯" />
       </Answer>
       <LifeLine state={c.state} life={c.life} staged={isStaged(c)} />
       {isStaged(c) && <StagedLine c={c} />}

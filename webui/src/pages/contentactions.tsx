@@ -24,8 +24,8 @@ export function activeDeals(c: Content): number {
 function elsewhere(c: Content): string {
   const n = activeDeals(c)
   return n > 0
-    ? `${plural(n, 'active deal')}: the providers keep their copies until the deals end, and anyone with the CID can ask them.`
-    : 'Nothing: no provider holds a copy of it.'
+    ? `${plural(n, 'active deal')}. Providers keep their copies until the deals expire, and anyone who knows the CID can retrieve the data.`
+    : 'Nothing. No provider has a copy.'
 }
 
 /// What a deletion leaves with others.
@@ -33,7 +33,7 @@ function keptOf(c: Content): string[] {
   const coming = (c.deals ?? []).filter((d) => d.state === 'published' || d.state === 'activated').length
   return [
     ...(coming === 0 || activeDeals(c) > 0 ? [elsewhere(c)] : []),
-    ...(coming > 0 ? [`${plural(coming, 'deal')} on chain that ${coming === 1 ? 'is' : 'are'} not active yet: nobody can take ${coming === 1 ? 'it' : 'them'} back.`] : []),
+    ...(coming > 0 ? [`${plural(coming, 'published deal')} awaiting activation. Published deals cannot be cancelled.`] : []),
   ]
 }
 
@@ -41,20 +41,23 @@ function keptOf(c: Content): string[] {
 export function askOffload(c: Content): void {
   ask(
     <Confirm
-      title={`Drop the local copy of ${shown(c.name)}?`}
-      lost={[`The local copy: ${bytes(c.size)} in ${plural(c.files, 'file')} on this node's disk.`]}
-      kept={[elsewhere(c), 'Its record, its place in its pieces and its promise. It can be brought back from a provider at any time.']}
-      verb="Drop the local copy"
+      title={`Offload ${shown(c.name)}?`}
+      lost={[`The local copy (${bytes(c.size)} in ${plural(c.files, 'file')}) is removed from this node.`]}
+      kept={[elsewhere(c), 'The content record and its replication target. You can restore the local copy from a provider.']}
+      verb="Offload"
       command={weir('offload', [c.id])}
-      run={() => send('POST', `/contents/${c.id}/offload`)}
-      done={`The local copy of ${shown(c.name)} was dropped.`}
-    />,
+      force={{ label: 'Offload anyway. I accept that the data may be unrecoverable.', command: weir('offload', [c.id], { force: true }) }}
+      run={(force) => send('POST', `/contents/${c.id}/offload`, force ? { force } : undefined)}
+      done={`${shown(c.name)} was offloaded.`}
+    >
+      <p>Weir first checks that providers can return the data. This can take a few seconds.</p>
+    </Confirm>,
   )
 }
 
 function restore(c: Content): void {
   send('POST', `/contents/${c.id}/restore`).then(
-    () => say(`${shown(c.name)} is brought back from a provider.`),
+    () => say(`${shown(c.name)} is being restored from a provider.`),
     (e) => say((e as Error).message, true),
   )
 }
@@ -64,8 +67,8 @@ export function askRemove(c: Content, then?: () => void): void {
     <Confirm
       title={`Delete ${shown(c.name)}?`}
       lost={[
-        `${bytes(c.size)} in ${plural(c.files, 'file')} on this node, unless another content shares the blocks.`,
-        ...(isStaged(c) ? [] : [`The promise of ${plural(c.copies, 'copy', 'copies')}: lost deals are not replaced and ending ones not renewed.`]),
+        `The local copy (${bytes(c.size)} in ${plural(c.files, 'file')}) is removed, except for blocks that other contents share.`,
+        ...(isStaged(c) ? [] : ['Lost deals are no longer replaced, and expiring deals are no longer renewed.']),
       ]}
       kept={keptOf(c)}
       name={c.name}
@@ -89,33 +92,33 @@ export function shareLink(cid: string): string | null {
 }
 
 function whyNotOffload(c: Content): string | undefined {
-  if (!c.local) return 'There is no local copy any more.'
-  return c.state === 'active' ? undefined : 'Not before all its promised deals are active: the local copy may be the only one.'
+  if (!c.local) return 'This content is already offloaded.'
+  return c.state === 'active' ? undefined : 'All desired copies must be active first, because the local copy may be the only one.'
 }
 
 /// What was staged has no config yet, as a rule; the form begins with the one that there is.
 function instanceChoice(c: Content): Choice[] {
   if (!c.owner.startsWith('ffs/')) return []
   const of = c.owner.slice(4)
-  return [isStaged(c) ? { name: 'Push a config for it', href: link('ffs', of, 'push', c.cid) } : { name: 'What its instance wants of it', href: link('ffs', of, 'cids', c.cid) }]
+  return [isStaged(c) ? { name: 'Push config', href: link('ffs', of, 'push', c.cid) } : { name: 'View storage config', href: link('ffs', of, 'cids', c.cid) }]
 }
 
 export function choicesFor(c: Content, then?: () => void): Choice[] {
-  const past = at.value !== null ? 'This is the past; come back to now first.' : undefined
+  const past = at.value !== null ? 'Not available while viewing a past revision.' : undefined
   const share = shareLink(c.cid)
   // Of what was deleted there is the record alone.
   if (isRemoved(c)) return [{ name: 'Copy CID', run: () => void copy(c.cid) }]
   return [
-    { name: 'Life and deals', href: link('contents', c.id) },
-    { name: isFolder(c) ? 'Open its files' : 'Show its file', href: link('files', c.id) },
-    { name: isFolder(c) ? 'Download as an archive' : 'Download', run: () => void download(c.id) },
+    { name: 'Details and deals', href: link('contents', c.id) },
+    { name: isFolder(c) ? 'Browse files' : 'View file', href: link('files', c.id) },
+    { name: isFolder(c) ? 'Download as .tar' : 'Download', run: () => void download(c.id) },
     ...instanceChoice(c),
     { name: 'Copy CID', run: () => void copy(c.cid) },
-    ...(share ? [{ name: 'Copy link at the gateway', run: () => void copy(share) }] : []),
-    { name: 'Rename, or change its promise…', run: () => ask(<ChangeContent content={c} />), not: past },
-    ...(c.local ? [] : [{ name: 'Bring the local copy back', run: () => restore(c), not: past }]),
-    { name: 'Pin its blocks here…', run: () => ask(<NewPin cid={c.cid} name={c.name} />), not: past ?? (c.local ? undefined : 'There is no local copy that could be kept.') },
-    { name: 'Drop the local copy…', run: () => askOffload(c), not: past ?? whyNotOffload(c) },
+    ...(share ? [{ name: 'Copy gateway link', run: () => void copy(share) }] : []),
+    { name: 'Edit name or copies…', run: () => ask(<ChangeContent content={c} />), not: past },
+    ...(c.local ? [] : [{ name: 'Restore local copy', run: () => restore(c), not: past }]),
+    { name: 'Pin…', run: () => ask(<NewPin cid={c.cid} name={c.name} />), not: past ?? (c.local ? undefined : 'There is no local copy to pin.') },
+    { name: 'Offload…', run: () => askOffload(c), not: past ?? whyNotOffload(c) },
     { name: 'Delete…', run: () => askRemove(c, then), loss: true, not: past },
   ]
 }

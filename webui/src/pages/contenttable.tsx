@@ -2,7 +2,7 @@ import type { Content } from '../api/types'
 import { SixInRow } from '../drawings/six'
 import { useIsFolder } from '../live/folders'
 import { Menu } from '../parts/menu'
-import type { Column } from '../parts/table'
+import { Owner, withOwner } from '../parts/owner'
 import { Bytes, Cid, When } from '../parts/text'
 import { hasProblem } from '../parts/trouble'
 import { link } from '../routes'
@@ -28,15 +28,16 @@ function Name({ c }: { c: Content }) {
 function State({ c }: { c: Content }) {
   const wrong = hasProblem(c.problem)
   return (
-    <span class={`state-word ${c.state} ${wrong ? 'wait' : ''}`} title={wrong ? c.problem.message : isStaged(c) ? 'Nothing is promised until a config is pushed for its CID.' : undefined}>
-      {isStaged(c) ? 'staged' : (contentStates[c.state] ?? c.state)}
-      {wrong ? ' · waits' : ''}
-      {c.local ? '' : ' · offloaded'}
+    <span class={`state-word ${c.state} ${wrong ? 'wait' : ''}`} title={wrong ? c.problem.message : isStaged(c) ? 'No deals are made until a storage config is pushed for this CID.' : undefined}>
+      {c.lost ? <b class="loss">Lost</b> : isStaged(c) ? 'Staged' : (contentStates[c.state] ?? c.state)}
+      {c.atRisk && <span class="wait"> · At risk</span>}
+      {wrong && !c.lost && (c.problem.code === 'needs-approval' ? ' · Needs approval' : ' · Blocked')}
+      {c.local || c.lost ? '' : ' · Offloaded'}
     </span>
   )
 }
 
-export const contentColumns: Column<Content>[] = [
+export const contentColumns = withOwner<Content>([
   { key: 'name', head: 'Name', width: 'minmax(160px, 3fr)', cell: (c) => <Name c={c} />, narrow: 'main' },
   {
     key: 'six', head: 'Copies', width: '112px', narrow: 'side',
@@ -46,10 +47,10 @@ export const contentColumns: Column<Content>[] = [
       </a>
     ),
   },
-  { key: 'state', head: 'State', width: 'minmax(96px, 1fr)', cell: (c) => <State c={c} />, narrow: 'sub' },
+  { key: 'state', head: 'Status', width: 'minmax(130px, 1.6fr)', cell: (c) => <State c={c} />, narrow: 'sub' },
   { key: 'size', head: 'Size', width: '84px', right: true, cell: (c) => <Bytes n={c.size} />, narrow: 'end' },
-  { key: 'files', head: 'Files', width: '64px', right: true, cell: (c) => count(c.files) },
+  { key: 'files', wide: true, head: 'Files', width: '64px', right: true, cell: (c) => count(c.files) },
   { key: 'cid', wide: true, head: 'CID', width: '132px', cell: (c) => <Cid cid={c.cid} /> },
-  { key: 'created', head: 'Added', width: '188px', cell: (c) => <When ms={c.created} /> },
-  { key: 'menu', head: '', width: '36px', right: true, cell: (c) => <Menu label={`What to do with ${shown(c.name)}`} choices={() => choicesFor(c)} /> },
-]
+  { key: 'created', head: 'Added', width: '212px', cell: (c) => <When ms={c.created} /> },
+  { key: 'menu', head: '', width: '36px', right: true, cell: (c) => <Menu label={`Actions for ${shown(c.name)}`} choices={() => choicesFor(c)} /> },
+], (c) => <Owner owner={c.owner} />)

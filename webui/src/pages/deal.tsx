@@ -5,14 +5,15 @@ import type { Deal, Moment } from '../api/types'
 import { markOfState, OneMark } from '../drawings/six'
 import { useRecord } from '../live/record'
 import { Answer, Crumbs } from '../parts/answer'
+import { checkOf, warningsOf } from '../parts/dealhealth'
 import { History } from '../parts/history'
-import { Bytes, Cid, Command, EpochTime, Facts } from '../parts/text'
-import { hasProblem, Trouble, Waiting } from '../parts/trouble'
+import { Bytes, Cid, Command, EpochTime, Facts, When } from '../parts/text'
+import { hasProblem, ProblemLine, Trouble, Waiting } from '../parts/trouble'
 import { link } from '../routes'
 import { count, fil } from '../words/amounts'
 import { dealStates, shortId } from '../words/names'
 import { weir } from '../words/shell'
-import { absolute, duration, exact } from '../words/time'
+import { duration } from '../words/time'
 import { cameToNothing, priceOf } from './dealtable'
 
 const line = ['intended', 'proposed', 'published', 'activated', 'active'] as const
@@ -24,7 +25,7 @@ function Way({ deal }: { deal: Deal }) {
   const states = reached < 0 ? [...line.filter((state) => times.has(state)), deal.state] : line
   let before = 0
   return (
-    <ol class="way" aria-label="Its way through the states">
+    <ol class="way" aria-label="Deal status history">
       {states.map((state, i) => {
         const moment = times.get(state)
         const took = moment && before ? (moment.time - before) / 1000 : 0
@@ -34,7 +35,7 @@ function Way({ deal }: { deal: Deal }) {
           <li key={state} class={`${past ? 'past' : 'later'} ${state === deal.state ? 'current' : ''}`}>
             <OneMark mark={markOfState(state)} size={18} />
             <b>{dealStates[state as Deal['state']]}</b>
-            {moment ? <time title={exact(moment.time)}>{absolute(moment.time)}</time> : <span class="quiet">{past ? '' : 'to come'}</span>}
+            {moment ? <When ms={moment.time} /> : <span class="quiet">{past ? '' : 'Not reached'}</span>}
             <span class="quiet">{[took >= 1 && `+${duration(took)}`, moment && moment.at >= 0 && `epoch ${count(moment.at)}`].filter(Boolean).join(' · ')}</span>
           </li>
         )
@@ -48,30 +49,47 @@ function DealFacts({ d }: { d: Deal }) {
     <Facts
       rows={[
         ['Provider', <a href={link('providers', d.provider)}>{d.provider}</a>],
-        ['Deal id', d.id > 0 ? count(d.id) : cameToNothing(d) ? 'none' : 'none until it is published'],
+        ['Deal ID', d.id > 0 ? count(d.id) : cameToNothing(d) ? 'None' : 'Assigned when published'],
         ['Piece', <Cid cid={d.piece} href={link('pieces', d.piece)} head={16} />],
         ['Size', <Bytes n={d.paddedSize} />],
         ['Starts', <EpochTime epoch={d.start} />],
         ['Ends', <EpochTime epoch={d.end} />],
-        ['Price', `${fil(d.pricePerEpoch)} per epoch${d.end > d.start ? `, ${fil(priceOf(d))} in all` : ''}`],
-        ['Collateral', `${fil(d.providerCollateral)} of the provider's`],
-        ['Verified', d.verified ? 'yes' : 'no'],
-        ['Sector', d.sectorStart >= 0 ? <>{count(d.sector)}, since <EpochTime epoch={d.sectorStart} brief /></> : cameToNothing(d) ? 'none' : 'not yet'],
+        ['Price per epoch', fil(d.pricePerEpoch)],
+        ['Total price', fil(priceOf(d))],
+        ['Provider collateral', fil(d.providerCollateral)],
+        ['Verified', d.verified ? 'Yes' : 'No'],
+        ['Sector', d.sectorStart >= 0 ? count(d.sector) : cameToNothing(d) ? 'None' : 'Not sealed yet'],
+        ['Sector start', <EpochTime epoch={d.sectorStart} />],
         ['Publish message', <Cid cid={d.publishMessage} head={12} />],
         ['Proposal', <Cid cid={d.proposal} head={12} />],
         ['Client', <Cid cid={d.client} head={12} />],
-        ['Sent', d.attempts > 1 ? `${count(d.attempts)} times` : d.attempts === 1 || cameToNothing(d) ? 'once' : 'not yet'],
+        ['Proposal attempts', count(Math.max(d.attempts, cameToNothing(d) ? 1 : 0))],
         ...(d.replaces ? ([['Replaces', <a href={link('deals', d.replaces)}>{shortId(d.replaces)}</a>]] as [string, ComponentChildren][]) : []),
       ]}
     />
   )
 }
 
+function HealthSection({ d }: { d: Deal }) {
+  const warnings = warningsOf(d)
+  if (d.state !== 'active' && warnings.length === 0) return null
+  const rows: [string, ComponentChildren][] = [['Retrieval', <span class={checkOf(d).tone}>{checkOf(d).label}</span>], ['Last checked', <EpochTime epoch={d.checkedAt ?? -1} />]]
+  if ((d.faultySince ?? -1) >= 0) rows.push(['Faulty since', <EpochTime epoch={d.faultySince!} />])
+  return (
+    <section aria-label="Health">
+      <h2>Health</h2>
+      {warnings.map((w) => <p key={w.label} class="words"><b>{w.label}.</b> {w.detail}</p>)}
+      <ProblemLine problem={d.alert} />
+      <Facts rows={rows} />
+    </section>
+  )
+}
+
 function meaning({ state }: Deal): string {
-  if (state === 'active') return 'It counts as a promised copy: active and final on the chain.'
-  if (state === 'rejected') return 'It never was a copy. Another provider is asked for its place as long as the promise stands.'
-  if (state === 'slashed' || state === 'failed' || state === 'expired') return 'This copy no longer counts. Another provider is asked for its place as long as the promise stands.'
-  return 'It does not count as a copy yet.'
+  if (state === 'active') return 'The deal is active and final on chain.'
+  if (state === 'rejected') return 'The provider rejected the proposal. If the copy is still needed, Weir selects another provider.'
+  if (state === 'slashed' || state === 'failed' || state === 'expired') return 'This deal no longer counts as a copy. If the copy is still needed, Weir selects another provider.'
+  return 'The deal counts as a copy once it is active and final on chain.'
 }
 
 export function DealPage({ uuid }: { uuid: string }) {
@@ -82,22 +100,23 @@ export function DealPage({ uuid }: { uuid: string }) {
       <Crumbs trail={[['Deals', link('deals')]]} here={d.id > 0 ? String(d.id) : shortId(d.uuid)} />
       <Answer
         big={dealStates[d.state]}
-        sentence={`with ${d.provider}`}
+        sentence={`deal with ${d.provider}`}
         more={meaning(d)}
       />
       {hasProblem(d.problem) && (
         <blockquote class="words">
           <p>“{d.problem.message}”</p>
-          <footer class="quiet">{d.state === 'rejected' ? `the words of ${d.provider}` : d.problem.code}</footer>
+          <footer class="quiet">{d.state === 'rejected' ? `Response from ${d.provider}` : d.problem.code}</footer>
         </blockquote>
       )}
       <div class="halves">
         <div>
-          <section aria-label="Its way"><h2>Its way</h2><Way deal={d} /></section>
+          <HealthSection d={d} />
+          <section aria-label="History"><h2>History</h2><Way deal={d} /></section>
           <History subject={uuid} />
         </div>
         <div>
-          <section aria-label="Facts">
+          <section aria-label="Details">
             <h2>Terms</h2>
             <DealFacts d={d} />
             <p><Command line={weir('deal show', [d.uuid])} /></p>

@@ -37,24 +37,23 @@ export function DealsPage() {
     <>
       <Answer
         big={summary.value ? count(counts.active ?? 0) : '…'}
-        sentence={counts.active === 1 ? 'deal active' : 'deals active'}
-        more={summary.value && `${count(sum(onTheWay))} on their way, ${count(sum(ended))} ended or refused.`}
+        sentence={counts.active === 1 ? 'active deal' : 'active deals'}
+        more={summary.value && `In progress: ${count(sum(onTheWay))} · Ended or rejected: ${count(sum(ended))}`}
       />
       <div class="tools row">
-        <Search label="Provider, such as f01000" field="provider" />
-        <Filter label="State" field="state" values={Object.entries(dealStates)} />
+        <Search label="Provider ID, such as f01000" field="provider" />
+        <Filter label="Status" field="state" values={Object.entries(dealStates)} />
       </div>
       <Table
         list={list}
-        columns={dealColumns}
+        columns={dealColumns.value}
         label="Deals"
         href={(d) => link('deals', d.uuid)}
         only={typed && !provider ? (d) => d.provider.includes(typed.toLowerCase().replace(/^[ft]/, '')) : undefined}
         tone={(d) => (d.state === 'slashed' || d.state === 'failed' ? 'hurt' : '')}
         empty={
-          <Empty title={state || typed ? 'No deal matches.' : 'No deal yet.'} command="weir deal ls">
-            A deal is a provider's promise on chain to keep a piece. Deals are proposed as soon as a piece is built; each is
-            committed here before it is sent.
+          <Empty title={state || typed ? 'No matching deals.' : 'No deals yet.'} command="weir deal ls">
+            A deal is a provider's on-chain commitment to store a piece. Weir proposes deals as soon as a piece is built.
           </Empty>
         }
         command="weir deal ls"

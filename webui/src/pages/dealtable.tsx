@@ -1,7 +1,8 @@
 import type { Deal, DealBrief } from '../api/types'
 import { markOfState, OneMark } from '../drawings/six'
-import type { Column } from '../parts/table'
-import { Bytes, Cid, EpochTime, When } from '../parts/text'
+import { DealHealth } from '../parts/dealhealth'
+import { OwnerOf, withOwner } from '../parts/owner'
+import { Bytes, Cid, EpochTime } from '../parts/text'
 import { hasProblem } from '../parts/trouble'
 import { link } from '../routes'
 import { fil } from '../words/amounts'
@@ -36,20 +37,22 @@ export function priceOf(d: Deal): string {
   return String(BigInt(d.pricePerEpoch || '0') * BigInt(Math.max(0, d.end - d.start)))
 }
 
-export const dealColumns: Column<Deal>[] = [
-  { key: 'state', head: 'State', width: 'minmax(150px, 1fr)', cell: (d) => <a class="plain" href={link('deals', d.uuid)}><DealState deal={d} /></a>, narrow: 'main' },
-  { key: 'provider', head: 'Provider', width: 'minmax(100px, 0.7fr)', cell: (d) => <a href={link('providers', d.provider)}>{d.provider}</a>, narrow: 'side' },
-  { key: 'id', head: 'Deal id', width: '80px', right: true, cell: (d) => <><span class="n-in">deal </span>{dealNumber(d)}</>, narrow: 'sub' },
-  { key: 'piece', head: 'Piece', width: 'minmax(150px, 0.7fr)', cell: (d) => <Cid cid={d.piece} href={link('pieces', d.piece)} /> },
-  { key: 'size', head: 'Size', width: '84px', right: true, cell: (d) => <Bytes n={d.paddedSize} />, narrow: 'end' },
-  { key: 'price', wide: true, head: 'Price in all', width: '124px', right: true, cell: (d) => <span title={`${fil(d.pricePerEpoch)} per epoch`}>{fil(priceOf(d))}</span> },
-  { key: 'ends', head: 'Ends', width: '190px', cell: (d) => <EpochTime epoch={termOf(d, d.end)} bare /> },
-  { key: 'created', wide: true, head: 'Begun', width: '120px', cell: (d) => <When ms={d.created} brief /> },
-  {
-    key: 'problem', wide: true, head: 'Problem', width: 'minmax(80px, 1.5fr)',
-    cell: (d) => hasProblem(d.problem) && <span class="wait" title={d.problem.message}>{d.problem.message}</span>,
-  },
-]
+/** The error of a deal that has one, and its health otherwise. */
+export function Health({ deal }: { deal: DealBrief & Partial<Deal> }) {
+  if (hasProblem(deal.problem) && !deal.fateUnknown) return <span class="wait" title={deal.problem.message}>{deal.problem.message}</span>
+  return <DealHealth deal={deal} />
+}
+
+export const dealColumns = withOwner<Deal>([
+  { key: 'state', head: 'Status', width: 'minmax(140px, 1fr)', cell: (d) => <a class="plain" href={link('deals', d.uuid)}><DealState deal={d} /></a>, narrow: 'main' },
+  { key: 'provider', head: 'Provider', width: 'minmax(76px, 0.7fr)', cell: (d) => <a href={link('providers', d.provider)}>{d.provider}</a>, narrow: 'side' },
+  { key: 'id', head: 'Deal ID', width: '80px', right: true, cell: (d) => <><span class="n-in">Deal </span>{dealNumber(d)}</>, narrow: 'sub' },
+  { key: 'health', head: 'Health', width: 'minmax(110px, 1.5fr)', cell: (d) => <Health deal={d} />, narrow: 'end' },
+  { key: 'piece', head: 'Piece', width: 'minmax(124px, 0.7fr)', cell: (d) => <Cid cid={d.piece} href={link('pieces', d.piece)} /> },
+  { key: 'size', wide: true, head: 'Size', width: '76px', right: true, cell: (d) => <Bytes n={d.paddedSize} /> },
+  { key: 'price', wide: true, head: 'Total price', width: '124px', right: true, cell: (d) => <span title={`${fil(d.pricePerEpoch)} per epoch`}>{fil(priceOf(d))}</span> },
+  { key: 'ends', head: 'Ends', width: '212px', cell: (d) => <EpochTime epoch={termOf(d, d.end)} bare /> },
+], (d) => <OwnerOf thing="content" id={d.content} />)
 
 /// The deals of one piece or content, few enough for a plain table.
 export function DealRows({ deals }: { deals: (DealBrief & Partial<Deal>)[] }) {
@@ -60,10 +63,10 @@ export function DealRows({ deals }: { deals: (DealBrief & Partial<Deal>)[] }) {
     <table class="small">
       <thead>
         <tr>
-          <th>State</th>
+          <th>Status</th>
           <th>Provider</th>
-          <th class="right">Deal id</th>
-          {dates && <th class="n-out">Starts</th>}
+          <th class="right">Deal ID</th>
+          <th>Health</th>
           {dates && <th class="n-out">Ends</th>}
         </tr>
       </thead>
@@ -73,7 +76,7 @@ export function DealRows({ deals }: { deals: (DealBrief & Partial<Deal>)[] }) {
             <td><a class="plain" href={link('deals', d.uuid)}><DealState deal={d} /></a></td>
             <td><a href={link('providers', d.provider)}>{d.provider}</a></td>
             <td class="right">{dealNumber(d)}</td>
-            {dates && <td class="n-out"><EpochTime epoch={termOf(d, d.start)} brief bare /></td>}
+            <td><DealHealth deal={d} /></td>
             {dates && <td class="n-out"><EpochTime epoch={termOf(d, d.end)} bare /></td>}
           </tr>
         ))}

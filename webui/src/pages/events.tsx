@@ -9,12 +9,13 @@ import { Answer } from '../parts/answer'
 import { EventWords } from '../parts/eventline'
 import { park } from '../parts/roving'
 import { Filter, Search } from '../parts/search'
+import { When } from '../parts/text'
 import { say } from '../parts/toast'
 import { Empty, Trouble, Waiting } from '../parts/trouble'
 import { route } from '../routes'
-import { count, plural } from '../words/amounts'
+import { count } from '../words/amounts'
+import { capitalized } from '../words/names'
 import { alertKinds } from '../words/alerts'
-import { absolute, exact } from '../words/time'
 
 const things = ['alerts', 'content', 'bucket', 'piece', 'deal', 'provider', 'wallet', 'message', 'chain', 'retrieval', 'instance', 'config', 'job', 'token', 'webhook', 'store', 'node']
 const stepSize = 200
@@ -38,9 +39,9 @@ function filterOf(thing: string, words: string): Filtered {
 }
 
 function travel(to: number): void {
-  if (!Number.isInteger(to) || to < 1) return say('A revision is a whole number from 1.', true)
-  if (to > revision.peek()) return say(`The newest revision is ${count(revision.peek())}.`, true)
-  if (to < oldest.peek()) return say(`The journal begins at revision ${count(oldest.peek())}; what was before is folded together.`, true)
+  if (!Number.isInteger(to) || to < 1) return say('The revision must be a positive whole number.', true)
+  if (to > revision.peek()) return say(`The latest revision is ${count(revision.peek())}.`, true)
+  if (to < oldest.peek()) return say(`The journal starts at revision ${count(oldest.peek())}. Earlier revisions have been compacted.`, true)
   at.value = to
 }
 
@@ -49,10 +50,10 @@ function Line({ t, active }: { t: Transaction; active: boolean }) {
   useLayoutEffect(() => park([line.current!], active ? line.current : null))
   return (
     <li ref={line} class={at.value === t.revision ? 'chosen' : ''} tabIndex={active ? 0 : -1} data-revision={t.revision}>
-      <button type="button" class="text revision" title="See all pages as of this revision" onClick={() => travel(t.revision)}>
+      <button type="button" class="text revision" title="View the dashboard as of this revision" onClick={() => travel(t.revision)}>
         r{count(t.revision)}
       </button>
-      <time class="quiet" title={exact(t.time)}>{absolute(t.time)}</time>
+      <When ms={t.time} seconds />
       <span class="lines">
         {t.events.map((event, i) => <EventWords key={i} event={event} />)}
       </span>
@@ -76,7 +77,7 @@ function Jump() {
         <span>Revision</span>
         <input type="number" name="r" min={Math.max(1, oldest.value)} max={revision.value} placeholder={String(revision.value)} />
       </label>
-      <button type="submit">See that moment</button>
+      <button type="submit">View revision</button>
     </form>
   )
 }
@@ -123,10 +124,10 @@ const looksBack = 10
 async function lookBack(filter: Filtered): Promise<string> {
   const before = filter(upToThen.peek()).length
   for (let i = 0; i < looksBack; i++) {
-    if (!(await loadOlder().catch(() => false))) return upToThen.peek().length < keep ? 'The journal has nothing older.' : `A page holds ${count(keep)} transactions: see an older moment, and those before it are here.`
+    if (!(await loadOlder().catch(() => false))) return upToThen.peek().length < keep ? 'There are no older events.' : `This page is limited to ${count(keep)} transactions. View an older revision to see earlier events.`
     if (filter(upToThen.peek()).length > before) return ''
   }
-  return 'Nothing yet: press again to look further back.'
+  return 'No matches so far. Load older events again to continue the search.'
 }
 
 export function EventsPage() {
@@ -151,20 +152,20 @@ export function EventsPage() {
     <>
       <Answer
         big={<Newest />}
-        sentence="is the newest revision"
-        more={oldest.value > 0 ? `The journal begins at r${count(oldest.value)}. Press a revision to see every page as it was then.` : 'Press a revision to see every page as it was then.'}
+        sentence="is the latest revision"
+        more={oldest.value > 0 ? `The journal starts at r${count(oldest.value)}. Select a revision to view the dashboard as it was at that time.` : 'Select a revision to view the dashboard as it was at that time.'}
       />
       <div class="tools row">
         <Search label="Search events" />
-        <Filter label="About" field="kind" values={things.map((t) => [t, t])} />
-        <button type="button" aria-pressed={paused !== null} onClick={() => setPaused(paused === null ? revision.peek() : null)}>{paused !== null ? `Go on${waiting > 0 ? ` (${plural(waiting, 'more', 'more')})` : ''}` : 'Pause'}</button>
+        <Filter label="Type" field="kind" values={things.map((t) => [t, capitalized(t)])} />
+        <button type="button" aria-pressed={paused !== null} onClick={() => setPaused(paused === null ? revision.peek() : null)}>{paused !== null ? `Resume${waiting > 0 ? ` (${count(waiting)} new)` : ''}` : 'Pause'}</button>
         <Jump />
       </div>
       {logError.value && <Trouble error={logError.value} command="weir watch --from 0" />}
       {oldest.value === 0 && !logError.value && <Waiting />}
-      {shown.length === 0 && oldest.value > 0 && !logError.value && <Empty title={searched && loaded.length > 0 ? `No event since r${count(loaded.at(-1)!.revision)} matches.` : 'There is no event yet.'} command="weir watch --from 0">Every change of a shared record is an event with a revision; they appear here as they are committed.</Empty>}
+      {shown.length === 0 && oldest.value > 0 && !logError.value && <Empty title={searched && loaded.length > 0 ? `No matching events since r${count(loaded.at(-1)!.revision)}.` : 'No events yet.'} command="weir watch --from 0">Every change is recorded as an event with a revision number. Events appear here as they are committed.</Empty>}
       <Lines items={shown.slice(0, room)} />
-      {loaded.length > 0 && <p class="foot"><button type="button" onClick={() => void older()}>Older</button></p>}
+      {loaded.length > 0 && <p class="foot"><button type="button" onClick={() => void older()}>Load older events</button></p>}
     </>
   )
 }

@@ -10,7 +10,7 @@ import { Filter, Search } from '../parts/search'
 import { Table } from '../parts/table'
 import { Empty } from '../parts/trouble'
 import { link, route } from '../routes'
-import { bytes, count, plural } from '../words/amounts'
+import { bytes, count } from '../words/amounts'
 import { contentStates } from '../words/names'
 import { AddButtons } from '../upload/drop'
 import { contentList } from './contentlist'
@@ -22,16 +22,14 @@ const states = Object.entries(contentStates).filter(([s]) => s !== 'removed')
 function NothingHere({ searched }: { searched: boolean }) {
   if (searched)
     return (
-      <Empty title="Nothing matches." command="weir ls">
-        The search looks at the names of contents and at the beginnings of CIDs, not into folders: open one to search the names
-        in it and below. What was removed is not shown.
+      <Empty title="No matching contents." command="weir ls">
+        Search matches content names and CID prefixes. To search inside a folder, open it first. Deleted contents are not shown.
       </Empty>
     )
   if (tenant.value) return <FirstStaged />
   return (
-    <Empty title="Nothing has been added yet." command="weir add PATH…">
-      Drop files or folders anywhere on this page. Each becomes a content: its bytes are stored here first, and the promised
-      copies are then made with six different providers.
+    <Empty title="No files yet." command="weir add PATH…">
+      Drop files or folders anywhere on this page. Weir stores each one on this node first, then replicates it to storage providers.
     </Empty>
   )
 }
@@ -47,24 +45,24 @@ export function FilesPage() {
       <Answer
         big={all ? count(all.count) : '…'}
         sentence={all && all.count === 1 ? 'content' : 'contents'}
-        more={all && <>{bytes(all.bytes)}{at.value === null ? '' : ' at that moment'}; {plural(summary.value?.byState.active?.count ?? 0, 'content')} with all promised copies active</>}
+        more={all && `Total size: ${bytes(all.bytes)}`}
       >
-        {at.value === null && <a class="button" href={link('pins')} title="Blocks that stay here whatever becomes of their contents">Pins</a>}
+        {at.value === null && <a class="button" href={link('pins')} title="Pinned blocks stay on this node when their content is deleted or offloaded">Pins</a>}
         <AddButtons />
       </Answer>
       <div class="tools row">
         <Search label="Search names and CIDs" />
-        <Filter label="State" field="state" values={states} />
-        <Filter label="First" field="sort" values={[['size', 'the largest'], ['name', 'by name']]} none="the newest" />
+        <Filter label="Status" field="state" values={states} />
+        <Filter label="Sort" field="sort" values={[['size', 'Largest first'], ['name', 'Name']]} none="Newest first" />
         {filter.bucket && (
           <a class="chip" href={link('files')}>
-            in one bucket <span aria-hidden="true">×</span><span class="hidden">: show all</span>
+            Filtered by bucket <span aria-hidden="true">×</span><span class="hidden">Clear filter</span>
           </a>
         )}
       </div>
       <Table
         list={list}
-        columns={contentColumns}
+        columns={contentColumns.value}
         label="Contents"
         href={(c) => (isFolder(c) ? link('files', c.id) : link('contents', c.id))}
         tone={(c) => (list.gone.has(c.id) ? 'gone' : c.state === 'degraded' || c.state === 'failed' ? 'hurt' : '')}

@@ -43,9 +43,9 @@ function columnsFor(content: Content | null, id: string, path: string[]): Column
     )
   const choices = (e: FileEntry) => [
     ...(e.type === 'file' ? [{ name: 'Preview', run: () => show(id, path, e) }] : []),
-    { name: e.type === 'dir' ? 'Download as an archive' : 'Download', run: () => void download(id, [...path, e.name]) },
+    { name: e.type === 'dir' ? 'Download as .tar' : 'Download', run: () => void download(id, [...path, e.name]) },
     { name: 'Copy CID', run: () => void copy(e.cid) },
-    ...(content ? [{ name: 'Copy the command', run: () => void copy(weir('get', [[content.cid, ...path, e.name].join('/')], { o: fileHere(e.name) })) }] : []),
+    ...(content ? [{ name: 'Copy download command', run: () => void copy(weir('get', [[content.cid, ...path, e.name].join('/')], { o: fileHere(e.name) })) }] : []),
   ]
   return [
     {
@@ -59,7 +59,7 @@ function columnsFor(content: Content | null, id: string, path: string[]): Column
     },
     { key: 'size', head: 'Size', width: '96px', right: true, cell: (e) => (e.type === 'dir' && e.size === 0 ? <span class="quiet">—</span> : <Bytes n={e.size} />), narrow: 'side' },
     { key: 'cid', head: 'CID', width: '160px', cell: (e) => <Cid cid={e.cid} />, narrow: 'sub' },
-    { key: 'menu', head: '', width: '36px', right: true, cell: (e) => <Menu label={`What to do with ${shown(e.name)}`} choices={() => choices(e)} />, narrow: 'end' },
+    { key: 'menu', head: '', width: '36px', right: true, cell: (e) => <Menu label={`Actions for ${shown(e.name)}`} choices={() => choices(e)} />, narrow: 'end' },
   ]
 }
 
@@ -92,7 +92,7 @@ function Within({ content, path }: { content: Content; path: string[] }) {
   return (
     <span class="row">
       {cid && <Cid cid={cid} />}
-      <span>a folder in the content <a href={link('files', content.id)}>{shown(content.name)}</a>, <Bytes n={content.size} /> in all</span>
+      <span>Part of <a href={link('files', content.id)}>{shown(content.name)}</a> (<Bytes n={content.size} />)</span>
       <Copies content={content} />
     </span>
   )
@@ -102,7 +102,7 @@ function Copies({ content }: { content: Content }) {
   return (
     <>
       <a class="plain" href={link('contents', content.id)}><SixInRow copies={isStaged(content) ? 0 : content.copies} deals={content.deals ?? []} /></a>
-      <a href={link('contents', content.id)}>life and deals</a>
+      <a href={link('contents', content.id)}>Details and deals</a>
     </>
   )
 }
@@ -136,18 +136,18 @@ export function FolderPage({ id, path }: { id: string; path: string[] }) {
         ))}
       >
         {content && !isRemoved(content) && <button type="button" onClick={() => void download(id, path)}>Download</button>}
-        {content && path.length === 0 && <Menu label={`What to do with ${shown(content.name)}`} choices={() => choicesFor(content, () => go('/files'))} text="More ⋯" />}
+        {content && path.length === 0 && <Menu label={`Actions for ${shown(content.name)}`} choices={() => choicesFor(content, () => go('/files'))} text="More ⋯" />}
       </Answer>
-      {(q || list.order.length > 1 || list.items.get(list.order[0])?.type === 'dir') && <div class="tools row"><Search label="Search names in this folder and below" /></div>}
+      {(q || list.order.length > 1 || list.items.get(list.order[0])?.type === 'dir') && <div class="tools row"><Search label="Search this folder and subfolders" /></div>}
       <Table
         list={list}
         only={q ? (e) => e.name.toLowerCase().includes(q) : undefined}
-        part=", in their order; scroll to load the others, in no order"
+        part="Scroll to load the remaining entries, which are unsorted."
         columns={columnsFor(content, id, path)}
         label={`Files in ${names[names.length - 1]}`}
         href={(e) => (e.type === 'dir' ? link('files', id, ...path, e.name) : '')}
         open={(e) => show(id, path, e)}
-        empty={q ? <Empty title="Nothing in this folder matches.">What the folders below have is shown under this.</Empty> : <Empty title="This folder is empty." />}
+        empty={q ? <Empty title="No matches in this folder.">Matches in subfolders are listed below.</Empty> : <Empty title="This folder is empty." />}
         command={content ? weir('get', [[content.cid, ...path].join('/')], { o: 'OUT' }) : undefined}
         things={['entry', 'entries']}
       />

@@ -1,8 +1,10 @@
-// Asked for once where the node is reached other than over loopback. The
-// token becomes a cookie that scripts cannot read.
+// The sign-in form. It is shown when the node requires a token, and on request
+// otherwise. The token becomes a cookie that scripts cannot read.
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { ApiError, base, errorOf } from '../api/http'
+import { base, errorOf, locked } from '../api/http'
+import { announceSessionChange } from '../live/session'
 import { Command } from '../parts/text'
+import { go, link, route } from '../routes'
 import { begin } from '../shell/begin'
 
 async function logIn(token: string): Promise<void> {
@@ -12,7 +14,11 @@ async function logIn(token: string): Promise<void> {
     credentials: 'same-origin',
     body: JSON.stringify({ token }),
   })
+  // Not errorOf: a mistyped token must not lock a page that has a valid session.
+  if (response.status === 401) throw new Error('This token is invalid, expired or revoked.')
   if (!response.ok) throw await errorOf(response)
+  announceSessionChange()
+  if (route.peek().parts[0] === 'signin') history.replaceState(null, '', '#/')
 }
 
 /// A session that no longer holds would stand in the way where no token is needed.
@@ -23,11 +29,11 @@ async function forgetSession(): Promise<void> {
 
 export function LoginPage() {
   const [error, setError] = useState('')
-  const [busy, setBusy] = useState(true)
+  const [busy, setBusy] = useState(locked.value)
   const field = useRef<HTMLInputElement>(null)
   useEffect(() => {
     field.current?.focus()
-    void forgetSession().then(() => setBusy(false))
+    if (locked.peek()) void forgetSession().then(() => setBusy(false))
   }, [])
   const submit = async (e: SubmitEvent) => {
     e.preventDefault()
@@ -36,26 +42,28 @@ export function LoginPage() {
     try {
       await logIn(token)
       await begin()
+      go(location.hash, true)
     } catch (problem) {
-      const known = problem instanceof ApiError
-      setError(known && problem.status === 401 ? 'The node does not know this token, or it was revoked.' : String((problem as Error).message))
+      setError((problem as Error).message)
     }
     setBusy(false)
   }
   return (
     <form class="login" onSubmit={submit}>
-      <h1>This node asks for its token</h1>
-      <p>The node wrote it to the file <code>admin-token</code> in its data folder when it first started. This browser keeps it as a session, not as text.</p>
+      <h1>Sign in to Weir</h1>
+      <p><b>Tenants:</b> enter a token of your FFS instance. The dashboard then shows only the data of that instance.</p>
+      <p><b>Operators:</b> enter an admin token. A node that requires tokens writes the first one to the file <code>admin-token</code> in its data folder.</p>
       <label>
         Token
         <input ref={field} type="password" name="token" autocomplete="current-password" required />
       </label>
       {error && <p class="problem" role="alert">{error}</p>}
       <button type="submit" class="primary" disabled={busy}>
-        Open
+        Sign in
       </button>
+      {!locked.value && <a href={link()}>Cancel</a>}
       <p class="quiet">
-        The command line takes the same token: <Command line="WEIR_TOKEN=… weir ls" />
+        The same token works on the command line: <Command line="WEIR_TOKEN=… weir ls" />
       </p>
     </form>
   )

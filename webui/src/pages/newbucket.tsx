@@ -9,9 +9,9 @@ import { go, link } from '../routes'
 import { weir } from '../words/shell'
 
 const sizes: [string, number][] = [
-  ['as the node has it', 0], ['16 MiB', 2 ** 24], ['256 MiB', 2 ** 28], ['1 GiB', 2 ** 30], ['4 GiB', 2 ** 32], ['16 GiB', 2 ** 34],
+  ['Node default', 0], ['16 MiB', 2 ** 24], ['256 MiB', 2 ** 28], ['1 GiB', 2 ** 30], ['4 GiB', 2 ** 32], ['16 GiB', 2 ** 34],
 ]
-const schedules: [string, number][] = [['none', 0], ['every hour', 3600], ['every day', 86400], ['every week', 7 * 86400]]
+const schedules: [string, number][] = [['None', 0], ['Every hour', 3600], ['Every day', 86400], ['Every week', 7 * 86400]]
 
 export function NewBucket() {
   const [name, setName] = useState('')
@@ -38,12 +38,12 @@ export function NewBucket() {
   return (
     <Dialog title="New bucket">
       <form onSubmit={submit}>
-        <p>It is packed as soon as any of these holds: over its size, count full, schedule come, two days old, or closed by hand.</p>
+        <p>A bucket is packed when it exceeds its size threshold, reaches its maximum count, is due by its schedule, is two days old, or is closed manually.</p>
         <label>Name <input type="text" required value={name} maxLength={255} onInput={(e) => setName(e.currentTarget.value)} /></label>
-        <label>Threshold
+        <label>Size threshold
           <select onChange={(e) => setSize(Number(e.currentTarget.value))}>{sizes.map(([n, v]) => <option key={v} value={v}>{n}</option>)}</select>
         </label>
-        <label>Most contents <span class="quiet">0 is as many as one can take: 2,048</span>
+        <label>Max contents <span class="quiet">0 uses the limit of 2,048</span>
           <input type="number" min={0} value={limit} onInput={(e) => setLimit(Math.max(0, Number(e.currentTarget.value) || 0))} />
         </label>
         <label>Schedule

@@ -22,7 +22,7 @@ export function NewPin({ cid: known = '', name: usual = '', made }: { cid?: stri
       made?.(p)
       pinChanges.value++
       closeDialog()
-      say(`${plural(p.blocks, 'block')} ${p.blocks === 1 ? 'is' : 'are'} kept here until the pin is taken away.`)
+      say(`Pinned ${plural(p.blocks, 'block')}.`)
     } catch (problem) {
       setError(wordsOf(problem))
     }
@@ -30,14 +30,14 @@ export function NewPin({ cid: known = '', name: usual = '', made }: { cid?: stri
   return (
     <Dialog title="New pin">
       <form onSubmit={submit}>
-        <p>Keeps what is on this node already, whatever becomes of its contents. It fetches nothing and makes no deals.</p>
+        <p>A pin keeps local blocks on this node even if their content is deleted or offloaded. It does not fetch blocks or make deals.</p>
         <label>CID <input type="text" required value={cid} autocomplete="off" spellcheck={false} aria-invalid={!!error} onInput={(e) => (setCid(e.currentTarget.value), setError(''))} /></label>
-        <label>Name <span class="quiet">for people; may be empty</span> <input type="text" value={name} maxLength={255} onInput={(e) => setName(e.currentTarget.value)} /></label>
-        <label class="check"><input type="checkbox" checked={direct} onChange={(e) => setDirect(e.currentTarget.checked)} /> This block alone, not what is below it</label>
+        <label>Name <span class="quiet">Optional</span> <input type="text" value={name} maxLength={255} onInput={(e) => setName(e.currentTarget.value)} /></label>
+        <label class="check"><input type="checkbox" checked={direct} onChange={(e) => setDirect(e.currentTarget.checked)} /> Direct pin (this block only, without linked blocks)</label>
         {error && <p class="problem" role="alert">{error}</p>}
         <footer>
           <Command line={line} />
-          <button type="submit" class="primary" disabled={busy || !cid.trim()}>Pin it</button>
+          <button type="submit" class="primary" disabled={busy || !cid.trim()}>Pin</button>
         </footer>
       </form>
     </Dialog>

@@ -3,11 +3,10 @@
 import { useEffect, useState } from 'preact/hooks'
 import { asError, getNow, type ApiError } from '../api/http'
 import type { NodeInfo, Wallet } from '../api/types'
-import { cropped, FlowPlot } from '../drawings/flowplot'
+import { FlowSection } from '../drawings/flowplot'
 import { useReturn } from '../live/again'
 import { onTransaction } from '../live/feed'
 import { hasChain, node, scarce } from '../live/node'
-import { flow } from '../live/summary'
 import { throttle } from '../live/throttle'
 import { Answer } from '../parts/answer'
 import { Bytes, Cid, Command, Facts, When } from '../parts/text'
@@ -20,7 +19,7 @@ function Queues({ info }: { info: NodeInfo }) {
   return (
     <section aria-label="Queues">
       <h2>Queues</h2>
-      {info.queues.length === 0 && <p class="quiet">None is reported.</p>}
+      {info.queues.length === 0 && <p class="quiet">No queues reported.</p>}
       <ul class="queues">
         {info.queues.map((q) => (
           <li key={q.name} class={q.limit > 0 && q.length / q.limit > 0.8 ? 'wait' : ''}>
@@ -53,15 +52,15 @@ function Wallets() {
     <section aria-label="Wallets">
       <h2>Wallets</h2>
       {error && <p class="quiet">{error.message}</p>}
-      {wallets?.length === 0 && <Empty title="There is no address." command="weir wallet new">Without one no deal can be proposed.</Empty>}
+      {wallets?.length === 0 && <Empty title="No wallet addresses." command="weir wallet new">Weir needs a funded address to propose deals.</Empty>}
       {untold && (
         <div class="words">
-          <p><b>What is on the addresses is unknown.</b> {untold.message}</p>
+          <p><b>Balances are unavailable.</b> {untold.message}</p>
         </div>
       )}
       {wallets && wallets.length > 0 && wallets.every(isEmpty) && (
         <div class="words">
-          <p><b>Nothing is on any address.</b> What is stored stays stored; no deal can be proposed until one of them is funded.</p>
+          <p><b>All addresses are empty.</b> Stored data is not affected, but no deals can be proposed until an address is funded.</p>
         </div>
       )}
       {wallets && wallets.length > 0 && (
@@ -71,9 +70,9 @@ function Wallets() {
             {wallets.map((w) => (
               <tr key={w.addr}>
                 <td class="first"><Cid cid={w.addr} head={10} /> <span class="quiet">{[w.name, w.isDefault && w.name !== 'default' ? 'default' : '', dataCap(w.datacap)].filter(Boolean).join(', ')}</span></td>
-                <td class="right" data-label="balance">{held(w.balance)}</td>
-                <td class="right" data-label="escrow">{held(w.escrow)}</td>
-                <td class="right" data-label="locked">{held(w.locked)}</td>
+                <td class="right" data-label="Balance">{held(w.balance)}</td>
+                <td class="right" data-label="Escrow">{held(w.escrow)}</td>
+                <td class="right" data-label="Locked">{held(w.locked)}</td>
               </tr>
             ))}
           </tbody>
@@ -98,7 +97,7 @@ function NearlyFull({ info }: { info: NodeInfo }) {
   if (!scarce(info.store)) return null
   return (
     <div class="words">
-      <p><b>To make room</b>, drop local copies of what is safe, or let go of blocks that nothing needs: <Command line="weir store gc" /></p>
+      <p><b>To free disk space</b>, offload fully replicated contents or run garbage collection: <Command line="weir store gc" /></p>
     </div>
   )
 }
@@ -107,15 +106,15 @@ function StoreFacts({ info }: { info: NodeInfo }) {
   const s = info.store
   return (
     <section aria-label="Store">
-      <h2>Store and process</h2>
+      <h2>Storage and process</h2>
       <NearlyFull info={info} />
       <Facts
         rows={[
-          ['Blocks of contents', count(s.blocks)],
+          ['Content blocks', count(s.blocks)],
           ['Loose blocks', <Bytes n={s.blockBytes} />],
           ['Pieces', <Bytes n={s.pieceBytes} />],
-          ['Free', <><Bytes n={s.freeBytes} />{scarce(s) && <span class="wait"> · nearly full</span>}</>],
-          ['Pins', <a href={link('pins')}>what is kept whatever becomes of its content</a>],
+          ['Free disk space', <><Bytes n={s.freeBytes} />{scarce(s) && <span class="wait"> · Low</span>}</>],
+          ['Pins', <a href={link('pins')}>View pins</a>],
           ['Memory', <Bytes n={info.memory.rss} />],
           ['Version', info.version],
           ['Role', info.role],
@@ -129,15 +128,15 @@ function StoreFacts({ info }: { info: NodeInfo }) {
 }
 
 function ChainFacts({ info }: { info: NodeInfo }) {
-  if (!hasChain.value) return <section><h2>Chain</h2><Empty title="There is no chain." command="weir node --data DIR --chain URL">Without a chain, contents are stored and packed, and wait for their deals. With --devnet, in a data folder of its own, a made-up chain shows how it goes.</Empty></section>
+  if (!hasChain.value) return <section><h2>Chain</h2><Empty title="No chain is configured." command="weir node --data DIR --chain URL">Without a chain, contents are stored and packed but get no deals. To try a simulated chain, start a node with --devnet in a separate data folder.</Empty></section>
   return (
     <section aria-label="Chain">
       <h2>Chain</h2>
       <Facts
         rows={[
-          ['Connection', info.chain.connected ? 'answers' : 'does not answer'],
+          ['Connection', info.chain.connected ? 'Connected' : 'Unreachable'],
           ['Epoch', count(info.epoch)],
-          ['Final up to', info.finalizedEpoch >= 0 ? `${count(info.finalizedEpoch)}, ${plural(Math.max(0, info.epoch - info.finalizedEpoch), 'epoch')} behind` : '—'],
+          ['Finalized epoch', info.finalizedEpoch >= 0 ? `${count(info.finalizedEpoch)} (${plural(Math.max(0, info.epoch - info.finalizedEpoch), 'epoch')} behind)` : '—'],
         ]}
       />
       {info.network.includes('devnet') && <p><Command line="weir devnet advance 2d" /></p>}
@@ -152,12 +151,12 @@ export function NodePage() {
   const started = info.startedAt > 0 ? (now.value - info.startedAt) / 1000 : info.uptimeSeconds
   return (
     <>
-      <Answer big={duration(started < minute ? started : started - (started % minute))} sentence="up" more={`${info.version} on ${info.network}, role ${info.role}.`}>
-        <button type="button" onClick={() => saveDiagnostics(info)}>Save diagnostics</button>
+      <Answer big={duration(started < minute ? started : started - (started % minute))} sentence="uptime" more={`Version: ${info.version} · Network: ${info.network} · Role: ${info.role}`}>
+        <button type="button" onClick={() => saveDiagnostics(info)}>Download diagnostics</button>
       </Answer>
       <div class="halves">
         <div>
-          <section aria-label="Throughput"><h2>Throughput of the last {flow.value ? duration(flow.value.step * cropped(flow.value).series.in.length) : 'hour'}</h2><FlowPlot flow={flow.value} /></section>
+          <FlowSection title="Throughput" mode="rate" />
           <Queues info={info} />
           <Wallets />
         </div>
@@ -166,8 +165,8 @@ export function NodePage() {
           <ChainFacts info={info} />
           {info.config && (
             <section aria-label="Configuration">
-              <h2>Configuration in force</h2>
-              <details><summary>Show all {plural(Object.keys(info.config).length, 'entry', 'entries')}</summary><pre tabIndex={0}>{JSON.stringify(info.config, null, 2)}</pre></details>
+              <h2>Effective configuration</h2>
+              <details><summary>Show all {plural(Object.keys(info.config).length, 'setting')}</summary><pre tabIndex={0}>{JSON.stringify(info.config, null, 2)}</pre></details>
               <p><Command line="weir node --help" /></p>
             </section>
           )}

@@ -3,46 +3,46 @@ import { useEffect, useState } from 'preact/hooks'
 import type { Attention as AttentionItem, Bucket, Summary, WeirEvent } from '../api/types'
 import { at, send } from '../api/http'
 import { Course } from '../drawings/course'
-import { cropped, FlowPlot } from '../drawings/flowplot'
+import { FlowSection } from '../drawings/flowplot'
 import { Lesson } from '../drawings/lesson'
 import { Level } from '../drawings/level'
 import { Safety } from '../drawings/safety'
 import { followEvents, upToThen } from '../live/events'
 import { useList } from '../live/list'
 import { hasChain, tenant } from '../live/node'
-import { flow, summary, summaryError } from '../live/summary'
+import { session } from '../live/session'
+import { summary, summaryError } from '../live/summary'
 import { Answer } from '../parts/answer'
 import { agePart, dueWords, fillWords } from '../parts/bucketage'
 import { grouped, GroupWords } from '../parts/eventline'
-import { Command, Said } from '../parts/text'
+import { Owner } from '../parts/owner'
+import { Command, Said, When } from '../parts/text'
 import { say } from '../parts/toast'
 import { Empty, Trouble, Waiting } from '../parts/trouble'
 import { link } from '../routes'
 import { bytes, count, plural } from '../words/amounts'
 import { firstSentence } from '../words/ffs'
-import { bucketTitle, shortCid, subjectRoute } from '../words/names'
+import { bucketTitle, capitalized, shortCid, subjectRoute } from '../words/names'
 import { shortName } from '../words/shown'
-import { duration, exact, timeOfDay } from '../words/time'
+import { ApproveButton } from './approve'
 import { LookAt } from './ffs/lookat'
 import { FirstStaged, Staged } from './staged'
 import { AddButtons } from '../upload/drop'
 
 function Sentence({ s }: { s: Summary }) {
-  const { needs } = s
-  if (s.contents.count === 0) return <Answer big="Nothing" sentence="is stored here yet"><AddButtons /></Answer>
-  const replaced = (s.byState.degraded?.count ?? 0) - s.unrepaired
-  const failed = s.byState.failed?.count ?? 0
-  const more = [
-    s.unrepaired > 0 ? `${plural(s.unrepaired, 'content')} lost copies that nothing replaces` : '',
-    replaced > 0 ? `${plural(replaced, 'content')} lost a copy that is being replaced` : '',
-    failed > 0 ? `${plural(failed, 'content')} found no providers` : '',
-    s.onTheirWay.count > 0 ? `${bytes(s.onTheirWay.bytes)} on their way` : '',
-    s.none.count > 0 ? `${bytes(s.none.bytes)} only here so far` : '',
-    needs > 0 ? `${plural(needs, 'thing')} ${needs === 1 ? 'needs' : 'need'} you` : '',
-    s.safe.count === s.contents.count ? 'Every promised copy is active' : '',
-  ].filter(Boolean)
+  if (s.contents.count === 0) return <Answer big="No data" sentence="is stored on this node yet"><AddButtons /></Answer>
+  const { replicated, underReplicated, lost } = s.health
+  const has = (n: number, one: string, many: string) => n > 0 && (n === 1 ? one : `${count(n)} ${many}`)
+  const sentences = [
+    replicated.count === s.contents.count && 'All data is fully replicated.',
+    has(lost.count, '1 content is lost.', 'contents are lost.'),
+    has(underReplicated.count, '1 content is under-replicated.', 'contents are under-replicated.'),
+    has(s.unrepaired, '1 content will not be repaired automatically.', 'contents will not be repaired automatically.'),
+    has(s.health.inProgress.count, '1 content is being replicated.', 'contents are being replicated.'),
+    has(s.needs, '1 item needs attention.', 'items need attention.'),
+  ]
   return (
-    <Answer big={bytes(s.safe.bytes)} sentence="safe" more={more.join(', ') + '.'}>
+    <Answer big={bytes(s.contents.bytes)} sentence={`in ${plural(s.contents.count, 'content')}`} more={sentences.filter(Boolean).join(' ')}>
       <AddButtons />
     </Answer>
   )
@@ -53,8 +53,8 @@ function First() {
   return (
     <>
       <Empty title="Drop files or folders anywhere on this page." command="weir add PATH…">
-        Each of them becomes a content and goes the way below. It is safe when all its promised copies, six of them unless you
-        choose otherwise, are active with different storage providers. Every step shows here as it happens.
+        Each file or folder becomes a content and moves through the stages below. It is fully replicated when all its copies (six by
+        default) are active with different storage providers.
       </Empty>
       <Lesson />
     </>
@@ -75,7 +75,7 @@ function Buckets() {
     <section aria-label="Buckets">
       <h2><a href={link('buckets')}>Buckets</a></h2>
       {list.error && <Trouble error={list.error} />}
-      {shown.length === 0 && list.complete && <p class="quiet">No bucket is open. {tenant.value ? 'One opens when a config needs it.' : 'One opens with the next content.'}</p>}
+      {shown.length === 0 && list.complete && <p class="quiet">No buckets are open. {tenant.value ? 'A bucket opens when a storage config needs one.' : 'A bucket opens with the next upload.'}</p>}
       <ul class="levels">
         {shown.map((b) => (
           <li key={b.id}>
@@ -97,23 +97,24 @@ function Remedy({ item, to }: { item: AttentionItem; to: string | null }) {
   if (item.action === 'push' && item.count === 1)
     return (
       <p class="row">
-        <a class="button" href={link(...item.owner.split('/'), 'push', item.subject)}>Push a config</a>
-        {to && <a class="button" href={'#' + to}>Look at it</a>}
+        <a class="button" href={link(...item.owner.split('/'), 'push', item.subject)}>Push config</a>
+        {to && <a class="button" href={'#' + to}>View</a>}
       </p>
     )
   const restore = () =>
     send('POST', `/contents/${item.subject}/restore`).then(
-      () => say('It is brought back from a provider.'),
+      () => say('The content is being restored from a provider.'),
       (e) => say((e as Error).message, true),
     )
   const line = item.action === 'add-escrow' ? 'weir wallet add-escrow 2FIL' : item.action.startsWith('weir ') ? item.action : ''
-  const plain = line || ['show', 'explain', 'restore', 'push', ''].includes(item.action) ? '' : item.action
+  const plain = line || ['show', 'explain', 'restore', 'push', 'approve', ''].includes(item.action) ? '' : item.action
   return (
     <p class="row">
+      {item.kind === 'piece' && item.pieces === 1 && <ApproveButton piece={item.subject} problem={item.problem} />}
       {plain && <span class="act">{plain}</span>}
       {line && <Command line={line} />}
-      {item.action === 'restore' && item.count === 1 && <button type="button" onClick={() => void restore()}>Bring it back</button>}
-      {to && <a class="button" href={'#' + to}>{item.count > 1 && item.pieces !== 1 ? 'Look at them' : item.action === 'explain' ? 'Explain' : 'Look at it'}</a>}
+      {item.action === 'restore' && item.count === 1 && <button type="button" onClick={() => void restore()}>Restore</button>}
+      {to && <a class="button" href={'#' + to}>{item.count > 1 && item.pieces !== 1 ? 'View all' : 'View details'}</a>}
     </p>
   )
 }
@@ -124,7 +125,7 @@ const kindNames: Record<string, string> = { config: 'content' }
 function placeOf({ kind, subject, owner, count, pieces }: AttentionItem): string | null {
   if (pieces > 1) return '/pieces'
   if (pieces === 1 || count <= 1) return subjectRoute(`${kind}.problem`, subject, owner)
-  return kind === 'config' ? `/${owner}` : kind === 'bucket' ? '/buckets' : '/files'
+  return kind === 'config' ? `/${owner}` : kind === 'bucket' || kind === 'deal' ? `/${kind}s` : '/files'
 }
 
 function AttentionRow({ item }: { item: AttentionItem }) {
@@ -132,24 +133,24 @@ function AttentionRow({ item }: { item: AttentionItem }) {
   const kind = kindNames[item.kind] ?? item.kind
   const many = item.pieces > 1 ? plural(item.pieces, 'piece') : item.pieces === 0 && item.count > 1 ? plural(item.count, kind) : ''
   const [first] = firstSentence(item.problem.message)
-  const said = many ? first.replace(/^It has/, 'Each has') : first
+  const facts = [!many && capitalized(kind), item.pieces > 0 && item.count > 0 && plural(item.count, 'content')].filter(Boolean)
   const name = many || (item.name ? shortName(item.name, 30) : shortCid(item.subject, 14))
   return (
     <li>
       <p>
         <b>{to ? <a href={'#' + to} title={many ? undefined : item.subject}>{name}</a> : name}</b>{' '}
-        <span class="quiet">{!many && kind}{item.pieces > 0 && item.count > 0 && ` with ${plural(item.count, 'content')}`}</span>
+        <span class="quiet">{facts.join(' · ')}</span>
+        {session.value?.admin && item.count === 1 && item.owner && <span class="quiet"> · Owner: <Owner owner={item.owner} /></span>}
       </p>
-      <p title={item.problem.message}><Said text={said} /></p>
+      <p title={item.problem.message}><Said text={first} /></p>
       <Remedy item={item} to={to} />
     </li>
   )
 }
 
 function Nothing({ s }: { s: Summary }) {
-  const waits = s.safe.count < s.contents.count
-  if (waits && !hasChain.value) return <p>What is stored waits for a chain: without one no copies will be made, however long it takes.</p>
-  return <p class="quiet">Nothing does.{waits && ' What is on its way needs only time.'}</p>
+  if (s.health.replicated.count < s.contents.count && !hasChain.value) return <p>No deals can be made until the node is connected to a chain.</p>
+  return <p class="quiet">Nothing needs your attention.</p>
 }
 
 const firstShown = 12
@@ -159,10 +160,10 @@ function Attention({ s }: { s: Summary }) {
   const items = all ? s.attention : s.attention.slice(0, firstShown)
   return (
     <section aria-label="Needs attention" class={s.attention.length ? 'needs' : ''}>
-      <h2>Needs you</h2>
+      <h2>Needs attention</h2>
       {items.length > 0 && <ul class="attention">{items.map((a) => <AttentionRow key={a.kind + a.subject + a.problem.message} item={a} />)}</ul>}
       {items.length < s.attention.length && <p><button type="button" onClick={() => setAll(true)}>Show all {count(s.attention.length)}</button></p>}
-      {all && s.needs > items.length && <p class="quiet">These are the worst {count(items.length)} of {count(s.needs)}.</p>}
+      {all && s.needs > items.length && <p class="quiet">Showing the {count(items.length)} most serious of {count(s.needs)} items.</p>}
       <Staged summary={s} none={s.attention.length ? null : <Nothing s={s} />} />
     </section>
   )
@@ -193,12 +194,12 @@ function LastEvents() {
   useEffect(followEvents, [])
   const lines = grouped(upToThen.value, useLines(), isNews)
   return (
-    <section aria-label="Last events">
-      <h2><a href={link('events')}>Last events</a></h2>
-      {lines.length === 0 && <p class="quiet">Nothing has happened yet.</p>}
+    <section aria-label="Recent events">
+      <h2><a href={link('events')}>Recent events</a></h2>
+      {lines.length === 0 && <p class="quiet">No events yet.</p>}
       <ol class="ticker">
         {lines.map((group) => (
-          <li key={group.key}><time class="quiet" title={exact(group.time)}>{timeOfDay(group.time)}</time> <GroupWords group={group} /></li>
+          <li key={group.key}><GroupWords group={group} /> <When ms={group.time} /></li>
         ))}
       </ol>
     </section>
@@ -219,12 +220,7 @@ export function OverviewPage() {
           <div>
             <Buckets />
             {/* It is of now: in the past it would say what had not happened yet. */}
-            {at.value === null && (
-              <section aria-label="Flow">
-                <h2>Flow of the last {flow.value ? duration(flow.value.step * cropped(flow.value).series.in.length) : 'hour'}</h2>
-                <FlowPlot flow={flow.value} />
-              </section>
-            )}
+            {at.value === null && <FlowSection title="Data flow" mode="total" />}
           </div>
           <div>
             <Attention s={s} />

@@ -4,14 +4,15 @@ import { promisedOf } from '../drawings/marks'
 import { useRecord } from '../live/record'
 import { Answer, Crumbs } from '../parts/answer'
 import { History } from '../parts/history'
-import { Rejections } from '../parts/rejections'
-import { Bytes, Cid, Command, EpochTime, Facts, When } from '../parts/text'
+import { Rejections, Selected } from '../parts/rejections'
+import { Bytes, Cid, Command, Facts, When } from '../parts/text'
 import { ProblemLine, Trouble, Waiting } from '../parts/trouble'
 import { link } from '../routes'
-import { bytes, count, plural } from '../words/amounts'
-import { shortCid, shortId } from '../words/names'
+import { bytes, count } from '../words/amounts'
+import { pieceStates, shortCid, shortId } from '../words/names'
 import { weir } from '../words/shell'
 import { shown } from '../words/shown'
+import { ApproveButton } from './approve'
 import { DealRows } from './dealtable'
 
 interface Inside { content: string; name: string; size: number; part: number; parts: number; segment: number }
@@ -22,7 +23,7 @@ function ContentsIn({ piece }: { piece: Full }) {
   if (list.length === 0) return null
   return (
     <section aria-label="Contents">
-      <h2>Contents in it</h2>
+      <h2>Contents</h2>
       <ul class="plain-list">
         {list.slice(0, 200).map((c) => (
           <li key={`${c.content}/${c.part}`} class="row">
@@ -33,7 +34,7 @@ function ContentsIn({ piece }: { piece: Full }) {
           </li>
         ))}
       </ul>
-      {list.length > 200 && <p class="quiet">and {count(list.length - 200)} more</p>}
+      {list.length > 200 && <p class="quiet">{count(list.length - 200)} more are not shown.</p>}
     </section>
   )
 }
@@ -43,10 +44,8 @@ function Chosen({ piece }: { piece: Full }) {
   if (!s) return null
   return (
     <section aria-label="Selection">
-      <h2>Who was chosen, and why not the others</h2>
-      <p>
-        {plural(s.wanted, 'provider')} wanted, <EpochTime epoch={s.at} />: {s.chosen.length ? s.chosen.map((a) => <a key={a} class="spaced" href={link('providers', a)}>{a}</a>) : 'nobody was chosen'}
-      </p>
+      <h2>Provider selection</h2>
+      <Selected selection={s} />
       <Rejections rows={s.rejections} />
     </section>
   )
@@ -62,28 +61,30 @@ export function PiecePage({ cid }: { cid: string }) {
   return (
     <article>
       <Crumbs trail={[['Pieces', link('pieces')]]} here={shortCid(cid, 12)} />
-      <Answer big={bytes(p.paddedSize)} sentence="piece" more={`${plural(p.contents, 'content')} in ${plural(p.segments, 'segment')}; ${p.state === 'built' ? 'deals are wanted' : p.state}.`} />
+      <Answer big={bytes(p.paddedSize)} sentence="piece" more={`Status: ${pieceStates[p.state]} · Contents: ${count(p.contents)} · Segments: ${count(p.segments)}`}>
+        <ApproveButton piece={cid} problem={p.problem} />
+      </Answer>
       <ProblemLine problem={p.problem} />
       <div class="halves">
         <div>
           <section aria-label="Copies">
             <h2>Copies</h2>
             <CopiesLine copies={promisedOf(p.copies, deals)} deals={deals} />
-            {p.copies === 0 && <p class="quiet">It promises no copies itself: its deals are those that an instance of FFS wants for its content.</p>}
+            {p.copies === 0 && <p class="quiet">This piece has no replication target of its own. Its deals follow the storage config of an FFS instance.</p>}
             {deals.length > 0 && <DealRows deals={deals} />}
           </section>
           <Chosen piece={p} />
         </div>
         <div>
-          <section aria-label="Facts">
-            <h2>What and where</h2>
+          <section aria-label="Details">
+            <h2>Details</h2>
             <Facts
               rows={[
                 ['Piece CID', <Cid cid={p.cid} head={16} />],
-                ['Root', <Cid cid={p.root} head={16} />],
-                ['Padded', <Bytes n={p.paddedSize} />],
-                ['Payload', <Bytes n={p.payloadSize} />],
-                ['Local file', p.local ? 'on this node, hosted for providers' : 'dropped'],
+                ['Root CID', <Cid cid={p.root} head={16} />],
+                ['Padded size', <Bytes n={p.paddedSize} />],
+                ['Payload size', <Bytes n={p.payloadSize} />],
+                ['Local file', p.local ? 'On this node, available to providers' : 'Offloaded'],
                 ['Bucket', p.bucket ? <a href={link('buckets', p.bucket)}>{shortId(p.bucket)}</a> : '—'],
                 ['Built', <When ms={p.created} />],
               ]}

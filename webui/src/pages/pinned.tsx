@@ -18,6 +18,6 @@ export function Pinned({ cid }: { cid: string }) {
     return () => void (over = true)
   }, [cid, pinChanges.value, generation.value])
   if (!pins) return <span class="quiet">…</span>
-  if (pins.length === 0) return <>none</>
-  return <><a href={`${link('pins')}?q=${cid}`}>{plural(pins.length, 'pin')}</a> {pins.length === 1 ? 'keeps' : 'keep'} it on this node</>
+  if (pins.length === 0) return <>None</>
+  return <a href={`${link('pins')}?q=${cid}`}>{plural(pins.length, 'pin')}</a>
 }

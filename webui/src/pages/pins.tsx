@@ -35,34 +35,34 @@ const instanceOf = (p: Pin) => (whoseOf(p) === 'own' ? '' : p.owner.slice(p.owne
 function Owner({ p }: { p: Pin }) {
   const of = instanceOf(p)
   const hot = whoseOf(p) === 'ffs'
-  if (of) return <a href={hot ? link('ffs', of, 'cids', p.cid) : link('ffs', of)} title={`${p.owner}: ${hot ? 'its hot copy' : 'pinned by the instance itself'}`}>{nameOf('instance', of) || shortId(of)}</a>
-  return <span title={p.owner}>{p.owner === 'local' ? "this node's own" : shortCid(p.owner, 12)}</span>
+  if (of) return <a href={hot ? link('ffs', of, 'cids', p.cid) : link('ffs', of)} title={`${p.owner}: ${hot ? 'hot copy' : 'pinned by the instance'}`}>{nameOf('instance', of) || shortId(of)}</a>
+  return <span title={p.owner}>{p.owner === 'local' ? 'Operator' : shortCid(p.owner, 12)}</span>
 }
 
 function Name({ p }: { p: Pin }) {
   if (p.name) return <span title={p.name}>{shown(p.name)}</span>
   const of = whoseOf(p) === 'ffs' ? instanceOf(p) : ''
-  return <span class="quiet">{of ? `hot copy of ${nameOf('instance', of) || shortId(of)}` : 'no name'}</span>
+  return <span class="quiet">{of ? `Hot copy for ${nameOf('instance', of) || shortId(of)}` : 'Unnamed'}</span>
 }
 
 function askUnpin(p: Pin, list: LiveList<Pin>): void {
   const owner = p.owner === 'local' ? '' : p.owner
   ask(
     <Confirm
-      title={`Take the pin of ${p.name || shortCid(p.cid)} away?`}
-      lost={[`What keeps ${plural(p.blocks, 'block')}, ${bytes(p.bytes)}, on this node: what no content and no other pin needs goes with the next collection of garbage.`]}
+      title={`Unpin ${p.name || shortCid(p.cid)}?`}
+      lost={[`The pin on ${plural(p.blocks, 'block')} (${bytes(p.bytes)}). The next garbage collection removes the blocks that nothing else references.`]}
       kept={[
-        ...(whoseOf(p) === 'ffs' ? ['The config of the instance: it still says that a hot copy is wanted, and a repair would bring it back.'] : []),
-        'Blocks that contents or other pins hold.',
-        'Copies with providers, which pins do not concern.',
+        ...(whoseOf(p) === 'ffs' ? ['The storage config of the instance. It still requests a hot copy, so a repair job would restore it.'] : []),
+        'Blocks that are referenced by contents or other pins.',
+        'All copies stored with providers.',
       ]}
-      verb="Take it away"
+      verb="Unpin"
       command={weir('pin rm', [p.cid], { owner })}
       run={async () => {
         await send('DELETE', `/pins/${p.cid}${owner ? `?owner=${encodeURIComponent(owner)}` : ''}`)
         list.take({ table: 'pins', key: keyOf(p), record: null })
       }}
-      done="The pin was taken away."
+      done="The pin was removed."
     />,
   )
 }
@@ -71,20 +71,20 @@ function columnsOf(list: () => LiveList<Pin>): Column<Pin>[] {
   return [
     { key: 'name', head: 'Name', width: 'minmax(140px, 1.2fr)', narrow: 'main', cell: (p) => <Name p={p} /> },
     { key: 'cid', head: 'CID', width: 'minmax(190px, 1fr)', narrow: 'sub', cell: (p) => <Cid cid={p.cid} head={14} /> },
-    { key: 'mode', head: 'Keeps', width: 'minmax(130px, 0.6fr)', cell: (p) => (p.mode === 'recursive' ? 'it and all below it' : 'this block alone') },
-    { key: 'blocks', head: 'Blocks', width: '70px', right: true, cell: (p) => count(p.blocks) },
+    { key: 'mode', head: 'Type', width: '80px', cell: (p) => (p.mode === 'recursive' ? 'Recursive' : 'Direct') },
+    { key: 'blocks', wide: true, head: 'Blocks', width: '70px', right: true, cell: (p) => count(p.blocks) },
     { key: 'bytes', head: 'Size', width: '84px', right: true, narrow: 'end', cell: (p) => <span title={exactBytes(p.bytes)}>{bytes(p.bytes)}</span> },
-    { key: 'owner', head: 'Whose', width: 'minmax(110px, 0.6fr)', cell: (p) => <Owner p={p} /> },
-    { key: 'created', head: 'Since', width: '116px', cell: (p) => <When ms={p.created} brief /> },
+    { key: 'owner', head: 'Owner', width: 'minmax(110px, 0.6fr)', cell: (p) => <Owner p={p} /> },
+    { key: 'created', head: 'Created', width: '212px', cell: (p) => <When ms={p.created} /> },
     {
       key: 'menu', head: '', width: '40px', right: true, narrow: 'side',
       cell: (p) => (
         <Menu
-          label={`What to do with ${p.name || p.cid}`}
+          label={`Actions for ${p.name || p.cid}`}
           choices={() => [
-            { name: 'Contents with this CID', href: `${link('files')}?q=${p.cid}` },
+            { name: 'Find contents with this CID', href: `${link('files')}?q=${p.cid}` },
             { name: 'Copy CID', run: () => void copy(p.cid) },
-            { name: 'Take the pin away…', run: () => askUnpin(p, list()), loss: true },
+            { name: 'Unpin…', run: () => askUnpin(p, list()), loss: true },
           ]}
         />
       ),
@@ -108,7 +108,7 @@ function useFresh(list: LiveList<Pin>): void {
   }, [list])
 }
 
-const owners: [Whose, string][] = [['own', "this node's own"], ['ffs', 'hot copies of FFS'], ['tenant', 'pinned by instances']]
+const owners: [Whose, string][] = [['own', 'Operator and users'], ['ffs', 'FFS hot copies'], ['tenant', 'FFS instances']]
 
 export function PinsPage() {
   const { query } = route.value
@@ -123,7 +123,7 @@ export function PinsPage() {
   })
   useFresh(list)
   if (at.value !== null)
-    return <Empty title="Pins have no past."><button type="button" class="as-link" onClick={() => (at.value = null)}>Come back to now</button> to see those that there are.</Empty>
+    return <Empty title="Pins are not available for past revisions."><button type="button" class="as-link" onClick={() => (at.value = null)}>Return to the present</button></Empty>
   const sum = [...list.items.values()].reduce((n, p) => n + p.bytes, 0)
   const add = () => ask(<NewPin made={(p) => list.take({ table: 'pins', key: keyOf(p), record: p as unknown as Record<string, unknown> })} />)
   return (
@@ -131,15 +131,15 @@ export function PinsPage() {
       <Crumbs trail={[['Files', link('files')]]} here="Pins" />
       <Answer
         big={list.unknown ? '…' : count(list.order.length) + (list.complete ? '' : '+')}
-        sentence={`${list.order.length === 1 ? 'pin' : 'pins'}${q || whose ? ` that match${list.order.length === 1 ? 'es' : ''}` : ''} ${list.order.length === 1 ? 'keeps' : 'keep'} blocks on this node`}
-        more={list.order.length > 0 && `${bytes(sum)}, with what several of them share counted for each.`}
+        sentence={list.order.length === 1 ? 'pin' : 'pins'}
+        more={list.order.length > 0 && `The total size is ${bytes(sum)}. Shared blocks are counted once for each pin.`}
       >
         <button type="button" class="primary" onClick={add}>New pin</button>
       </Answer>
       {(list.order.length > 0 || q || whose) && (
         <div class="tools row">
           <Search label="Search names and CIDs" />
-          <Filter label="Whose" field="owner" values={owners} />
+          <Filter label="Owner" field="owner" values={owners} />
         </div>
       )}
       <Table
@@ -149,8 +149,8 @@ export function PinsPage() {
         href={(p) => `${link('files')}?q=${p.cid}`}
         tone={(p) => (list.gone.has(keyOf(p)) ? 'gone' : '')}
         empty={
-          q || whose ? <Empty title="No pin matches." command="weir pin ls" /> : <Empty title="Nothing is pinned." command="weir pin add CID">
-            A pin keeps a block, or a whole DAG, on this node, also when its content is deleted or its local copy dropped. It makes no deals.
+          q || whose ? <Empty title="No matching pins." command="weir pin ls" /> : <Empty title="No pins yet." command="weir pin add CID">
+            A pin keeps a block or a whole DAG on this node even if its content is deleted or offloaded. Pins do not make deals.
           </Empty>
         }
         command="weir pin ls"

@@ -23,7 +23,7 @@ async function look(name: string, size: number, path: string): Promise<Shown> {
   }
   if (size === 0) return { kind: 'none', why: 'The file is empty.' }
   const body = new Uint8Array(await (await getBytes(path, [0, Math.min(size, textLimit) - 1])).arrayBuffer())
-  if (body.includes(0)) return { kind: 'none', why: 'It is not text; download it to look at it.' }
+  if (body.includes(0)) return { kind: 'none', why: 'No preview is available for this file type. Download the file to open it.' }
   return { kind: 'text', text: new TextDecoder().decode(body) }
 }
 
@@ -44,7 +44,7 @@ export function Preview({ name, size, path }: { name: string; size: number; path
   return (
     <Dialog title={asShown(name)} wide>
       <div class="preview">
-        {shown === null && <p class="waiting">Reading…</p>}
+        {shown === null && <p class="waiting">Loading…</p>}
         {shown?.kind === 'text' && <pre tabIndex={0}>{shown.text}</pre>}
         {shown?.kind === 'picture' && <img src={shown.url} alt={name} />}
         {shown?.kind === 'none' && <p>{shown.why}</p>}
@@ -52,7 +52,7 @@ export function Preview({ name, size, path }: { name: string; size: number; path
       <footer>
         <span class="quiet">
           {bytes(size)}
-          {shown?.kind === 'text' && size > textLimit ? `, the first ${bytes(textLimit)} are shown` : ''}
+          {shown?.kind === 'text' && size > textLimit ? ` (showing the first ${bytes(textLimit)})` : ''}
         </span>
         <a class="button" href={`${base}${path}`} download>
           Download

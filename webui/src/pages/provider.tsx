@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { at, send } from '../api/http'
 import type { Provider, Rejection } from '../api/types'
@@ -11,7 +12,7 @@ import { ProblemLine, Trouble, Waiting } from '../parts/trouble'
 import { link } from '../routes'
 import { bytes, fil, plural } from '../words/amounts'
 import { weir } from '../words/shell'
-import { avoided, Score, standing } from './providers'
+import { avoided, Operator, providerStatuses, Score, standing } from './providers'
 
 /// Only a person knows it; configs of FFS may ask for some countries.
 function Country({ p }: { p: Provider }) {
@@ -20,16 +21,16 @@ function Country({ p }: { p: Provider }) {
     e.preventDefault()
     try {
       await send('PATCH', `/providers/${p.id}`, { country: code.trim().toUpperCase() })
-      say(code.trim() ? `${p.id} is in ${code.trim().toUpperCase()}.` : `Where ${p.id} is, is not known any more.`)
+      say(code.trim() ? `The country of ${p.id} was set to ${code.trim().toUpperCase()}.` : `The country of ${p.id} was cleared.`)
     } catch (problem) {
       say((problem as Error).message, true)
     }
   }
-  if (at.value !== null) return <>{p.country || 'not known'}</>
+  if (at.value !== null) return <>{p.country || 'Unknown'}</>
   return (
     <form class="row" onSubmit={save}>
-      <input type="text" class="code-field" aria-label="Country, two letters" placeholder="–" maxLength={2} value={code} onInput={(e) => setCode(e.currentTarget.value)} />
-      <button type="submit" class="text" disabled={code.trim().toUpperCase() === (p.country ?? '')}>Set</button>
+      <input type="text" class="code-field" aria-label="Two-letter country code" placeholder="–" maxLength={2} value={code} onInput={(e) => setCode(e.currentTarget.value)} />
+      <button type="submit" class="text" disabled={code.trim().toUpperCase() === (p.country ?? '')}>Save</button>
     </form>
   )
 }
@@ -46,34 +47,38 @@ export function ProviderPage({ id }: { id: string }) {
   return (
     <article>
       <Crumbs trail={[['Providers', link('providers')]]} here={id} />
-      <Answer big={id} sentence={standing(p)[0]} more={avoided(p) ? <>Not asked again before <EpochTime epoch={p.avoidUntil} />.</> : undefined}>
-        <a class="button" href={`${link('deals')}?provider=${encodeURIComponent(id)}`}>Its deals</a>
+      <Answer big={id} sentence={providerStatuses[standing(p)]} more={avoided(p) ? <>Skipped until: <EpochTime epoch={p.avoidUntil} /></> : undefined}>
+        <a class="button" href={`${link('deals')}?provider=${encodeURIComponent(id)}`}>View deals</a>
       </Answer>
       <ProblemLine problem={p.problem} />
       <div class="halves">
         <div>
           <section aria-label="Selections">
-            <h2>Chosen, and why not</h2>
-            <p>{plural(chosen.length, 'time')} chosen in the last {plural(selections.length, 'selection')}.</p>
+            <h2>Recent selections</h2>
+            <p>{selections.length === 0 ? 'This provider has not been part of a selection yet.' : `This provider was chosen in ${chosen.length} of ${plural(selections.length, 'recent selection')}.`}</p>
             {refused.length > 0 && <Rejections rows={refused} subject />}
           </section>
           <History subject={id} />
         </div>
         <div>
-          <section aria-label="Facts">
-            <h2>What it offers</h2>
+          <section aria-label="Details">
+            <h2>Details</h2>
             <Facts
               rows={[
-                ['Ask', `${fil(p.price)} per GiB and epoch`],
-                ['Verified ask', `${fil(p.verifiedPrice)} per GiB and epoch`],
-                ['Pieces', `${bytes(p.minPiece)} to ${bytes(p.maxPiece)}`],
-                ['Sector', bytes(p.sectorSize)],
-                ['Ask read', <EpochTime epoch={p.askedAt} />],
-                ['Ask ends', <EpochTime epoch={p.askExpiry} />],
-                ['Deals kept', <Score ok={p.dealsMade} bad={p.dealsFailed} />],
-                ['Retrievals', <Score ok={p.retrievalsOk} bad={p.retrievalsFailed} />],
+                ['Price', `${fil(p.price)} per GiB per epoch`],
+                ['Verified price', `${fil(p.verifiedPrice)} per GiB per epoch`],
+                ['Piece sizes', `${bytes(p.minPiece)} to ${bytes(p.maxPiece)}`],
+                ['Sector size', bytes(p.sectorSize)],
+                ['Ask updated', <EpochTime epoch={p.askedAt} />],
+                ['Ask expires', <EpochTime epoch={p.askExpiry} />],
+                ['Deal success', <Score ok={p.dealsMade} bad={p.dealsFailed} />],
+                ['Retrieval success', <Score ok={p.retrievalsOk} bad={p.retrievalsFailed} />],
+                ...((p.checksFailingSince ?? -1) >= 0 ? [['Checks failing since', <EpochTime epoch={p.checksFailingSince!} />] as [string, ComponentChildren]] : []),
+                ['Operator', <Operator provider={p} />],
+                ['Owner address', p.owner || '—'],
+                ['Worker address', p.worker || '—'],
                 ['Country', <Country p={p} />],
-                ['Peer', p.peerId || '—'],
+                ['Peer ID', p.peerId || '—'],
                 ['Addresses', p.multiaddrs.length ? p.multiaddrs.map((m) => <code key={m} class="line">{m}</code>) : '—'],
               ]}
             />

@@ -4,7 +4,6 @@ import { chainNow, epochTime } from '../live/node'
 import { Answer } from '../parts/answer'
 import { Filter, Search } from '../parts/search'
 import { Table, type Column } from '../parts/table'
-import { EpochTime } from '../parts/text'
 import { Empty, hasProblem } from '../parts/trouble'
 import { link, route } from '../routes'
 import { bytes, count, fil, plural, share } from '../words/amounts'
@@ -13,18 +12,21 @@ export function avoided(p: Provider): boolean {
   return p.avoidUntil >= 0 && epochTime.value(p.avoidUntil) > chainNow.value
 }
 
-export function standing(p: Provider): [word: string, tone: string] {
-  if (!p.reachable) return ['does not answer', 'wait']
-  if (avoided(p)) return ['avoided for now', 'wait']
-  return hasProblem(p.problem) ? ['has a problem', 'wait'] : ['answers', 'good']
+export const providerStatuses = { available: 'Available', unreachable: 'Unreachable', avoided: 'Temporarily skipped', failing: 'Failing checks', problem: 'Needs attention' }
+
+export function standing(p: Provider): keyof typeof providerStatuses {
+  if (!p.reachable) return 'unreachable'
+  if (avoided(p)) return 'avoided'
+  if ((p.checksFailingSince ?? -1) >= 0) return 'failing'
+  return hasProblem(p.problem) ? 'problem' : 'available'
 }
 
 /// Made against failed, as a thin bar with its numbers.
 export function Score({ ok, bad }: { ok: number; bad: number }) {
   const all = ok + bad
-  if (all === 0) return <span class="quiet">none yet</span>
+  if (all === 0) return <span class="quiet">No data</span>
   return (
-    <span class="score" title={`${count(ok)} good, ${count(bad)} failed`}>
+    <span class="score" title={`${count(ok)} succeeded, ${count(bad)} failed`}>
       <svg viewBox="0 0 40 6" aria-hidden="true" preserveAspectRatio="none">
         <rect class="all" width="40" height="6" />
         <rect class="ok" width={(40 * ok) / all} height="6" />
@@ -34,17 +36,21 @@ export function Score({ ok, bad }: { ok: number; bad: number }) {
   )
 }
 
+/** Providers that share a peer ID, host, owner or worker have one operator, named after the lowest of their IDs. */
+export function Operator({ provider: { id, operator } }: { provider: Provider }) {
+  if (!operator || operator === id) return <span class="quiet">{id}</span>
+  return <a class="wait" href={link('providers', operator)} title={`Same operator as ${operator}. Only one copy per operator counts.`}>{operator}</a>
+}
+
 const columns: Column<Provider>[] = [
   { key: 'id', head: 'Provider', width: 'minmax(96px, 1fr)', cell: (p) => <a href={link('providers', p.id)}>{p.id}</a>, narrow: 'main' },
-  { key: 'standing', head: 'Standing', width: 'minmax(130px, 1fr)', narrow: 'side', cell: (p) => <span class={standing(p)[1]} title={hasProblem(p.problem) ? p.problem.message : ''}>{standing(p)[0]}</span> },
-  { key: 'price', head: 'Ask per GiB and epoch', width: '160px', right: true, cell: (p) => fil(p.price), narrow: 'sub' },
-  { key: 'pieces', head: 'Piece sizes', width: '150px', right: true, cell: (p) => `${bytes(p.minPiece)} – ${bytes(p.maxPiece)}` },
-  { key: 'deals', head: 'Deals kept', width: 'minmax(130px, 1fr)', cell: (p) => <Score ok={p.dealsMade} bad={p.dealsFailed} />, narrow: 'end' },
-  { key: 'retrievals', head: 'Retrievals', width: 'minmax(130px, 1fr)', cell: (p) => <Score ok={p.retrievalsOk} bad={p.retrievalsFailed} /> },
-  { key: 'asked', wide: true, head: 'Ask read', width: '190px', cell: (p) => <EpochTime epoch={p.askedAt} bare /> },
+  { key: 'standing', head: 'Status', width: 'minmax(130px, 1fr)', narrow: 'side', cell: (p) => <span class={standing(p) === 'available' ? 'good' : 'wait'} title={hasProblem(p.problem) ? p.problem.message : ''}>{providerStatuses[standing(p)]}</span> },
+  { key: 'operator', head: 'Operator', width: '76px', cell: (p) => <Operator provider={p} /> },
+  { key: 'price', head: 'Price per GiB per epoch', width: '160px', right: true, cell: (p) => fil(p.price), narrow: 'sub' },
+  { key: 'pieces', wide: true, head: 'Piece sizes', width: '150px', right: true, cell: (p) => `${bytes(p.minPiece)} – ${bytes(p.maxPiece)}` },
+  { key: 'deals', head: 'Deal success', width: 'minmax(130px, 1fr)', cell: (p) => <Score ok={p.dealsMade} bad={p.dealsFailed} />, narrow: 'end' },
+  { key: 'retrievals', head: 'Retrieval success', width: 'minmax(130px, 1fr)', cell: (p) => <Score ok={p.retrievalsOk} bad={p.retrievalsFailed} /> },
 ]
-
-const standings: [string, string][] = ['answers', 'does not answer', 'avoided for now', 'has a problem'].map((s) => [s, s])
 
 export function ProvidersPage() {
   const { query } = route.value
@@ -54,7 +60,7 @@ export function ProvidersPage() {
     path: '/providers',
     table: 'providers',
     key: (p) => p.id,
-    keep: (p) => p.id.includes(q.toLowerCase()) && (!wanted || standing(p)[0] === wanted),
+    keep: (p) => p.id.includes(q.toLowerCase()) && (!wanted || standing(p) === wanted),
     named: `${q} ${wanted}`,
     compare: (a, b) => a.id.localeCompare(b.id, undefined, { numeric: true }),
   })
@@ -64,19 +70,19 @@ export function ProvidersPage() {
     <>
       <Answer
         big={list.unknown ? '…' : count(good)}
-        sentence={list.unknown ? 'providers' : `of ${plural(items.length, 'provider')}${q || wanted ? ' that match' + (items.length === 1 ? 'es' : '') : ''} can be chosen now`}
-        more="Why one was not chosen for a piece is on its page, each time with the value that decided."
+        sentence={list.unknown ? 'providers' : `of ${plural(items.length, 'provider')} available`}
+        more="Open a provider to see why it was not selected for a piece."
       />
       <div class="tools row">
         <Search label="Search providers" />
-        <Filter label="Standing" field="standing" values={standings} />
+        <Filter label="Status" field="standing" values={Object.entries(providerStatuses)} />
       </div>
       <Table
         list={list}
         columns={columns}
         label="Providers"
         href={(p) => link('providers', p.id)}
-        empty={q || wanted ? <Empty title="No provider matches." command="weir provider ls" /> : <Empty title="No provider is known." command="weir node --data DIR --devnet">Providers come from the node's configuration; with --devnet there are eight simulated ones.</Empty>}
+        empty={q || wanted ? <Empty title="No matching providers." command="weir provider ls" /> : <Empty title="No providers yet." command="weir node --data DIR --devnet">Providers come from the chain and from the node's configuration. A node started with --devnet has eight simulated providers.</Empty>}
         command="weir provider ls"
         things={['provider', 'providers']}
       />

@@ -2,7 +2,6 @@
 // nobody can take back.
 import type { Content, DealBrief } from '../api/types'
 import { EpochTime, When } from '../parts/text'
-import { plural } from '../words/amounts'
 
 const onChain = ['published', 'activated', 'active']
 
@@ -17,10 +16,10 @@ export function RemovedLine({ c }: { c: Content }) {
   return (
     <p class="row staged over">
       <span>
-        <b>Deleted</b>{time > 0 && <> <When ms={time} /></>}.{' '}
-        {deals.length === 0
-          ? 'No provider has a copy of it.'
-          : <>{plural(deals.length, 'deal')} still {deals.length === 1 ? 'runs' : 'run'}: so long the providers keep their copies, and anyone with the CID can ask them.{last >= 0 && <> The last one ends <EpochTime epoch={last} />.</>}</>}
+        <b>This content was deleted.</b>{' '}
+        {deals.length === 0 ? 'No provider has a copy.' : 'Providers keep their copies until the deals expire, and anyone who knows the CID can retrieve the data.'}
+        {time > 0 && <span class="line">Deleted: <When ms={time} /></span>}
+        {last >= 0 && <span class="line">Last deal ends: <EpochTime epoch={last} /></span>}
       </span>
     </p>
   )

@@ -9,8 +9,7 @@ import { useList } from '../live/list'
 import { useRecord } from '../live/record'
 import { Empty } from '../parts/trouble'
 import { link } from '../routes'
-import { plural } from '../words/amounts'
-import { standing, standings } from '../words/ffs'
+import { count } from '../words/amounts'
 import { isStaged } from '../words/names'
 import { shortName } from '../words/shown'
 import { contentList } from './contentlist'
@@ -24,7 +23,7 @@ export function pushLink(c: Content): string {
 }
 
 function Push({ c }: { c: Content }) {
-  return at.value === null ? <a class="button" href={pushLink(c)}>Push a config</a> : null
+  return at.value === null ? <a class="button" href={pushLink(c)}>Push config</a> : null
 }
 
 /// On its own page: a config may be there already, whose job has not come to it.
@@ -34,15 +33,15 @@ export function StagedLine({ c }: { c: Content }) {
   if (!entry || at.value !== null)
     return (
       <p class="row staged">
-        <span><b>Staged: nothing is promised until you push a config.</b> No bucket takes it, and a cleanup deletes it.</span>
+        <span><b>This content is staged.</b> Push a storage config to keep it. Otherwise the next cleanup deletes it.</span>
         <Push c={c} />
       </p>
     )
   const kept = entry.running || entry.queued
   return (
     <p class="row staged">
-      <span><b>Staged: a config was pushed, {standings[standing(entry)]}.</b> {kept ? 'The job says what becomes of it.' : 'Until a job succeeds nothing is promised, and a cleanup deletes it.'}</span>
-      <a class="button" href={link('ffs', of, 'cids', c.cid)}>What its instance wants of it</a>
+      <span><b>This content is staged and has a storage config.</b> {kept ? 'A job is queued or running to apply it.' : 'Until a job succeeds, a cleanup can delete the content.'}</span>
+      <a class="button" href={link('ffs', of, 'cids', c.cid)}>View storage config</a>
     </p>
   )
 }
@@ -56,7 +55,8 @@ function StagedOnes({ none }: { none: VNode | null }) {
   if (all.length === 0) return list.complete || list.error ? none : null
   return (
     <>
-      <p><b>{plural(all.length, 'content')}{list.complete ? '' : ' and more'} {all.length === 1 ? 'is' : 'are'} staged: nothing is promised until a config is pushed.</b></p>
+      <p><b>Staged contents ({count(all.length)}{list.complete ? '' : '+'})</b></p>
+      <p>Staged contents get no deals until you push a storage config.</p>
       <ul class="attention">
         {all.slice(0, most).map((c) => (
           <li key={c.id}>
@@ -64,7 +64,7 @@ function StagedOnes({ none }: { none: VNode | null }) {
           </li>
         ))}
       </ul>
-      {all.length > most && <p><a href={`${link('files')}?state=stored`}>All of them</a></p>}
+      {all.length > most && <p><a href={`${link('files')}?state=stored`}>View all</a></p>}
     </>
   )
 }
@@ -80,7 +80,7 @@ export function Staged({ summary, none }: { summary: Summary; none: VNode | null
 export function FirstStaged() {
   return (
     <Empty title="Drop files or folders anywhere on this page." command="weir ffs stage FILE">
-      They are staged: nothing is promised until you push a config. It says what is wanted of a CID, a hot copy here, deals with providers, or both.
+      Uploads are staged until you push a storage config. The config requests a hot copy on this node, deals with providers, or both.
     </Empty>
   )
 }

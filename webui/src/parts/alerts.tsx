@@ -1,11 +1,13 @@
 // Alerts as lines: what happened to what, the words of whoever refused or
 // failed, and the way to where something can be done.
 import type { Alert } from '../live/alerts'
-import { haveSeen, isNew } from '../live/alerts'
+import { haveSeen, isNew, isOpen } from '../live/alerts'
 import { nameOf } from '../live/names'
+import { resolvedAt } from '../live/repairs'
 import { alertRoute, alertWords, manyAlerts, manyRoute } from '../words/alerts'
 import { shortCid } from '../words/names'
-import { absolute, exact } from '../words/time'
+import { shown } from '../words/shown'
+import { When } from './text'
 
 /// ms
 const together = 60_000
@@ -13,9 +15,9 @@ const together = 60_000
 /// A provider that loses a sector ends many deals: what came with one cause is one line.
 function grouped(list: Alert[]): Alert[][] {
   const groups: Alert[][] = []
-  for (const a of list) {
+  for (const a of [...list.filter(isOpen), ...list.filter((one) => !isOpen(one))]) {
     const same = ([b]: Alert[]) =>
-      b.event.kind === a.event.kind && b.event.owner === a.event.owner && b.event.fields?.provider === a.event.fields?.provider && b.time - a.time < together
+      isOpen(b) === isOpen(a) && b.event.kind === a.event.kind && b.event.owner === a.event.owner && b.event.fields?.provider === a.event.fields?.provider && b.time - a.time < together
     const group = manyAlerts(a.event.kind, 2) && groups.find(same)
     if (group) group.push(a)
     else groups.push([a])
@@ -30,13 +32,16 @@ function Line({ group, of }: { group: Alert[]; of?: string }) {
   const { what, said, tone } = alertWords(a.event, kind.startsWith('content.') ? nameOf('content', subject) : '')
   const many = group.length > 1
   const to = many ? manyRoute(a.event) : alertRoute(a.event, of)
+  const resolved = Math.max(...group.map((one) => resolvedAt.value.get(one.key) ?? 0))
   return (
-    <li class={group.some(isNew) ? 'new' : ''}>
-      <time class="quiet" title={exact(a.time)}>{absolute(a.time)}</time>
+    <li class={resolved ? 'resolved' : group.some(isNew) ? 'new' : ''}>
       <span class="event">
-        {instance && instance !== of && <><a href={`#/ffs/${instance}`}>{nameOf('instance', instance) || shortCid(instance)}</a>{' '}</>}
-        <a class={tone} href={'#' + to} title={kind}>{many ? manyAlerts(kind, group.length, fields?.provider) : what}</a> {said && <span title={fields?.message}>{said}</span>}
+        {instance && instance !== of && <><a href={`#/ffs/${instance}`}>{shown(nameOf('instance', instance)) || shortCid(instance)}</a>{' · '}</>}
+        <a class={resolved ? '' : tone} href={'#' + to} title={kind}>{many ? manyAlerts(kind, group.length, fields?.provider) : what}</a>
+        {!resolved && said && <span class="line" title={fields?.message}>{said}</span>}
+        {resolved > 0 && <span class="line"><b class="good">Resolved</b> <When ms={resolved} /></span>}
       </span>
+      <When ms={a.time} />
     </li>
   )
 }
@@ -48,5 +53,5 @@ export function AlertLines({ list, of, most = Infinity }: { list: Alert[]; of?: 
 
 export function SeenButton({ list }: { list: Alert[] }) {
   if (!list.some(isNew)) return null
-  return <button type="button" class="text" onClick={haveSeen} title="Their number leaves the pages' names, in this browser">all seen</button>
+  return <button type="button" class="text" onClick={haveSeen} title="Clears the unread count in this browser">Mark all as read</button>
 }

@@ -26,7 +26,7 @@ export function Answer({ big, sentence, more, children }: AnswerProps) {
 
 export function Crumbs({ trail, here }: { trail: [name: string, href: string][]; here: string }) {
   return (
-    <nav class="crumbs" aria-label="Where this is">
+    <nav class="crumbs" aria-label="Breadcrumb">
       {trail.map(([name, href]) => (
         <span key={href}>
           <a href={href}>{name}</a>

@@ -13,12 +13,12 @@ export function agePart(bucket: Bucket): number | null {
 }
 
 export function dueWords(bucket: Bucket): string {
-  if (bucket.state === 'complete') return bucket.pieces.length ? `complete, ${plural(bucket.pieces.length, 'piece')}` : 'complete'
+  if (bucket.state === 'complete') return bucket.pieces.length ? `Packed into ${plural(bucket.pieces.length, 'piece')}` : 'Packed'
   if (bucket.ready !== 'open') return readyReasons[bucket.ready] ?? bucket.ready
   const epoch = node.value?.epoch ?? -1
   if (bucket.dueAt < 0 || epoch < 0) return readyReasons.open
   const left = (epochTime.value(bucket.dueAt) - epochTime.value(epoch)) / 1000
-  return left > 0 ? `ready in ${duration(left)} at the latest` : 'due now'
+  return left > 0 ? `Open, closes within ${duration(left)}` : 'Closing'
 }
 
 export function fillWords(bucket: Bucket): string {

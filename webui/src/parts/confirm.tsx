@@ -1,7 +1,8 @@
 // Before something is given up: what will be lost, what will still exist, the
 // command that does the same. What cannot be undone needs the name typed.
+import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
-import { wordsOf } from '../api/http'
+import { asError, wordsOf } from '../api/http'
 import { firstOf, typable } from '../words/shown'
 import { closeDialog, Dialog } from './dialog'
 import { useSubmit } from './submit'
@@ -10,19 +11,24 @@ import { say } from './toast'
 
 export interface ConfirmProps {
   title: string
-  lost: string[]
-  kept: string[]
+  lost?: string[]
+  kept?: string[]
+  children?: ComponentChildren
+  /// Offered after the node has refused the action as unsafe.
+  force?: { label: string; command: string }
   /// To be typed; left out when the act can be undone.
   name?: string
   verb: string
   command: string
-  run: () => Promise<void>
+  run: (force: boolean) => Promise<void>
   done: string
 }
 
-export function Confirm({ title, lost, kept, name, verb, command, run, done }: ConfirmProps) {
+export function Confirm({ title, lost, kept, children, force, name, verb, command, run, done }: ConfirmProps) {
   const [typed, setTyped] = useState('')
   const [error, setError] = useState('')
+  const [refused, setRefused] = useState(false)
+  const [forced, setForced] = useState(false)
   // Nobody can type what cannot be seen.
   const wanted = name === undefined ? undefined : firstOf(name) || verb
   const part = !!wanted && wanted.length < typable(name!).length
@@ -30,33 +36,34 @@ export function Confirm({ title, lost, kept, name, verb, command, run, done }: C
   const { busy, submit } = useSubmit(async () => {
     if (!ready) return
     try {
-      await run()
+      await run(forced)
       closeDialog()
       say(done)
     } catch (problem) {
       setError(wordsOf(problem))
+      if (asError(problem).code === 'precondition') setRefused(true)
     }
   })
   return (
     <Dialog title={title}>
       <form onSubmit={submit}>
-        <h3>What will be lost</h3>
-        <ul class="loss">{lost.map((l) => <li key={l}>{l}</li>)}</ul>
-        <h3>What will still exist</h3>
-        <ul>{kept.map((k) => <li key={k}>{k}</li>)}</ul>
+        {children}
+        {lost && <><h3>What will be lost</h3><ul class="loss">{lost.map((l) => <li key={l}>{l}</li>)}</ul></>}
+        {kept && <><h3>What will be kept</h3><ul>{kept.map((k) => <li key={k}>{k}</li>)}</ul></>}
         {wanted !== undefined && (
           <label>
             <span>
-              Type {part && 'the beginning of its name, '}<b class="name"><bdi>{wanted}</bdi></b>{part && ','} to go on
+              {part ? 'To confirm, type the start of the name:' : 'To confirm, type'} <b class="name"><bdi>{wanted}</bdi></b>
             </span>
             <input type="text" value={typed} autocomplete="off" spellcheck={false} onInput={(e) => setTyped(e.currentTarget.value)} />
           </label>
         )}
         {error && <p class="problem" role="alert">{error}</p>}
+        {force && refused && <label class="check"><input type="checkbox" checked={forced} onChange={(e) => setForced(e.currentTarget.checked)} /> {force.label}</label>}
         <footer>
-          <Command line={command} />
-          <button type="button" onClick={closeDialog}>Keep it</button>
-          <button type="submit" class={wanted === undefined ? 'primary' : 'danger'} disabled={busy || !ready}>{verb}</button>
+          <Command line={force && forced ? force.command : command} />
+          <button type="button" onClick={closeDialog}>Cancel</button>
+          <button type="submit" class={wanted === undefined && !forced ? 'primary' : 'danger'} disabled={busy || !ready}>{verb}</button>
         </footer>
       </form>
     </Dialog>

@@ -67,7 +67,7 @@ export function Dialog({ title, children, wide = false, once = false }: DialogPr
           <h2>{title}</h2>
           {!once && (
             <button type="button" class="text" aria-label="Close" onClick={closeDialog}>
-              close
+              Close
             </button>
           )}
         </header>

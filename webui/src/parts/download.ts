@@ -9,7 +9,7 @@ export async function download(content: string, path: string[] = []): Promise<vo
     await getNow(`/contents/${content}/files`, { path: inside, limit: 1 })
   } catch (e) {
     const gone = at.value !== null && e instanceof ApiError && e.status === 404
-    return say(gone ? 'It was deleted since then: its bytes are not here any more.' : wordsOf(e), true)
+    return say(gone ? 'This content was deleted after the revision that you are viewing and cannot be downloaded.' : wordsOf(e), true)
   }
   const link = document.createElement('a')
   link.href = `${base}/contents/${content}/data/${escapePath(inside)}?folder=tar`

@@ -5,22 +5,17 @@ import { nameOf } from '../live/names'
 import { EpochTime } from './text'
 import { bytes, fil } from '../words/amounts'
 import { firstSentence } from '../words/ffs'
-import { bucketTitle, kindTone, kindWords, kindWordsOfMany, shortCid, shortId, subjectRoute, withShort } from '../words/names'
+import { bucketTitle, kindTone, kindWords, shortCid, shortId, subjectRoute, withShort } from '../words/names'
 import { shortName } from '../words/shown'
 
 export function subjectName(event: WeirEvent): string {
   if (event.fields?.name) return event.kind.startsWith('bucket.') ? bucketTitle(event.fields.name) : shortName(event.fields.name)
-  if (event.kind.startsWith('deal.') && event.fields?.provider) return `with ${event.fields.provider}`
+  if (event.kind.startsWith('deal.') && event.fields?.provider) return event.fields.provider
   const s = event.subject
   if (!s) return ''
   const known = nameOf(event.kind.split('.')[0], s)
   if (known) return event.kind.startsWith('bucket.') ? bucketTitle(known) : shortName(known)
   return /^[0-9a-f]{8}-/.test(s) ? shortId(s) : withShort(s) // names of tokens are names
-}
-
-/// Providers are chosen for a piece: it is the piece that the event is about.
-function thingOf(event: WeirEvent): string {
-  return event.kind === 'provider.selected' ? 'piece' : event.kind.split('.')[0]
 }
 
 export interface Group { key: string; time: number; events: WeirEvent[] }
@@ -42,18 +37,19 @@ export function grouped(transactions: Transaction[], most: number, wanted: (e: W
 export function GroupWords({ group }: { group: Group }) {
   const [first, ...rest] = group.events
   if (rest.length === 0) return <EventWords event={first} facts={false} />
-  const thing = thingOf(first)
   const names = [...new Set(group.events.map(subjectName))].slice(0, 8).join(', ')
   return (
     <span class="event" title={names}>
-      <b>{group.events.length}</b> <span class="thing">{thing}s:</span> <span class={`did ${kindTone(first.kind)}`}>{kindWordsOfMany(first.kind)}</span>
+      <span class={`did ${kindTone(first.kind)}`}>{kindWords(first.kind)}</span> <span class="quiet">× {group.events.length}</span>
     </span>
   )
 }
 
+const factLabels: Record<string, string> = { why: 'reason', wanted: 'needed', chosen: 'selected', what: 'change', by: 'successor', dealId: 'deal ID', cid: 'CID' }
+
 /// "paddedSize" → "padded size".
 function factName(key: string): string {
-  return key.replace(/[A-Z]/g, (c) => ' ' + c.toLowerCase())
+  return factLabels[key] ?? key.replace(/[A-Z]/g, (c) => ' ' + c.toLowerCase())
 }
 
 /// Of these 0 says that there is none to tell of.
@@ -65,7 +61,7 @@ const amounts = new Set(['value', 'price', 'verifiedPrice', 'amount', 'paid'])
 function factValue(key: string, value: string): ComponentChildren {
   if (key === 'message') return withShort(firstSentence(value)[0])
   if (/(size|threshold|bytes)$/i.test(key) && /^\d+$/.test(value)) return bytes(Number(value))
-  if ((key === 'start' || key === 'end') && /^\d+$/.test(value)) return <EpochTime epoch={Number(value)} brief bare />
+  if ((key === 'start' || key === 'end') && /^\d+$/.test(value)) return <EpochTime epoch={Number(value)} bare />
   if (key === 'state' || key === 'step') return value.replaceAll('_', ' ')
   if (amounts.has(key) && /^\d+$/.test(value)) return fil(value)
   if (key === 'bucket') {
@@ -77,21 +73,19 @@ function factValue(key: string, value: string): ComponentChildren {
 
 export function EventWords({ event, facts = true }: { event: WeirEvent; facts?: boolean }) {
   const to = subjectRoute(event.kind, event.subject, event.owner)
-  const thing = thingOf(event)
   const subject = subjectName(event)
-  const name = subject === thing ? '' : subject // the node is the node
+  const name = subject === event.kind.split('.')[0] ? '' : subject // the node is the node
   const said = event.kind.startsWith('deal.') ? 'provider' : 'name'
   const rest = Object.entries(event.fields ?? {}).filter(([k, v]) => k !== said && !(v === '0' && noNews.has(k)))
   return (
     <span class="event">
-      <span class="thing">{thing}</span>{' '}
+      <span class={`did ${kindTone(event.kind)}`} title={event.kind}>{kindWords(event.kind)}</span>{name && ': '}
       {name && (to ? <a href={'#' + to} title={event.subject}>{name}</a> : <span title={event.subject}>{name}</span>)}{' '}
-      <span class={`did ${kindTone(event.kind)}`} title={event.kind}>{kindWords(event.kind)}</span>{' '}
       {facts && rest.length > 0 && (
         <span class="quiet facts-line">
           {rest.map(([k, v]) => (
             <span key={k} title={v}>
-              {k === 'message' ? '' : factName(k) + ' '}{factValue(k, v)}
+              {k === 'message' ? '' : factName(k) + ': '}{factValue(k, v)}
             </span>
           ))}
         </span>

@@ -5,8 +5,8 @@ import { at } from '../api/http'
 import { eventsSince } from '../live/events'
 import { onTransaction, revision } from '../live/feed'
 import { count } from '../words/amounts'
-import { absolute, exact } from '../words/time'
 import { grouped, GroupWords } from './eventline'
+import { When } from './text'
 
 /// Revisions that are looked through: further back for a thing that was long quiet.
 const looks = [5_000, 50_000]
@@ -67,12 +67,12 @@ export function History({ subject, others = [] }: { subject: string; others?: st
   const visible = lines.filter((t) => past === null || t.revision <= past)
   return (
     <section aria-label="Events">
-      <h2>Its events</h2>
-      {visible.length === 0 && looked > 0 && <p class="quiet">None among the last {count(looked)} revisions.</p>}
+      <h2>Events</h2>
+      {visible.length === 0 && looked > 0 && <p class="quiet">No events in the last {count(looked)} revisions.</p>}
       <ol class="ticker">
         {grouped(visible, shown).map((group) => (
           <li key={group.key}>
-            <time class="quiet" title={`revision ${group.key.split('.')[0]}, ${exact(group.time)}`}>{absolute(group.time)}</time> <GroupWords group={group} />
+            <GroupWords group={group} /> <When ms={group.time} />
           </li>
         ))}
       </ol>

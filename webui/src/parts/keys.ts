@@ -17,14 +17,14 @@ export const places: [letter: string, path: string, name: string][] = [
 ]
 
 export const others: [keys: string, what: string][] = [
-  ['/', 'search'],
-  ['↑ ↓', 'move in a list; Home, End, Page Up and Page Down too'],
-  ['Enter', 'open what is marked'],
-  ['c', 'copy the CID that is marked, or that of the page'],
-  ['u', 'add files'],
-  ['t', 'light or dark'],
-  ['Esc', 'close, leave a field, come back from the past'],
-  ['?', 'this list'],
+  ['/', 'Search'],
+  ['↑ ↓', 'Move through a list (also Home, End, Page Up and Page Down)'],
+  ['Enter', 'Open the selected row'],
+  ['c', 'Copy the CID of the selected row or of the page'],
+  ['u', 'Add files'],
+  ['t', 'Switch between light and dark themes'],
+  ['Esc', 'Close a dialog, leave a field or return to the present'],
+  ['?', 'Show keyboard shortcuts'],
 ]
 
 export const helpOpen = signal(false)
@@ -51,7 +51,7 @@ function copyCid(): void {
   const found = row?.matches('[data-cid]') ? row : row?.querySelector('[data-cid]')
   const cid = (found ?? document.querySelector('main [data-cid]'))?.getAttribute('data-cid')
   if (cid) void copy(cid)
-  else say('There is no CID here to copy.')
+  else say('This page has no CID to copy.')
 }
 
 /// Into the first row of the page's list, when an arrow is pressed outside of one.

@@ -1,9 +1,9 @@
 // Why not the others: each rejection with its reason and the value that decided.
-import type { Rejection } from '../api/types'
+import type { Rejection, Selection } from '../api/types'
 import { link } from '../routes'
 import { bytes, fil } from '../words/amounts'
 import { shortCid } from '../words/names'
-import { Said } from './text'
+import { EpochTime, Facts, Said } from './text'
 
 /// What decided, in the unit of what it was about.
 function amount(r: Rejection, value: string): string {
@@ -20,15 +20,21 @@ function Amount({ text }: { text: string }) {
   return <td class={`value n-out ${text.length < 20 ? 'whole' : ''}`}>{text}</td>
 }
 
+/** When a provider selection ran, how many providers it needed and which ones it chose. */
+export function Selected({ selection: s }: { selection: Selection }) {
+  const links = s.chosen.map((id) => <a key={id} href={link('providers', id)}>{id}</a>)
+  return <Facts rows={[['Time', <EpochTime epoch={s.at} />], ['Needed', s.wanted], ['Selected', links.length ? <span class="row">{links}</span> : 'None']]} />
+}
+
 export function Rejections({ rows, subject = false }: { rows: (Rejection & { piece?: string })[]; subject?: boolean }) {
-  if (rows.length === 0) return <p class="quiet">Nobody was turned down.</p>
+  if (rows.length === 0) return <p class="quiet">No provider was passed over.</p>
   const [values, limits] = [rows.some((r) => amount(r, r.value) !== '—'), rows.some((r) => amount(r, r.limit) !== '—')]
   return (
     <table class="small">
       <thead>
         <tr>
           <th>{subject ? 'Piece' : 'Provider'}</th>
-          <th>Reason</th>
+          <th>Reason not selected</th>
           {values && <th class="n-out">Value</th>}
           {limits && <th class="n-out">Limit</th>}
         </tr>

@@ -30,7 +30,7 @@ export function Search({ label, field = 'q' }: { label: string; field?: string }
   )
 }
 
-export function Filter({ label, field, values, none = 'all' }: { label: string; field: string; values: [value: string, name: string][]; none?: string }) {
+export function Filter({ label, field, values, none = 'All' }: { label: string; field: string; values: [value: string, name: string][]; none?: string }) {
   const chosen = route.value.query.get(field) ?? ''
   return (
     <label class={`filter ${chosen ? 'on' : ''}`}>

@@ -21,13 +21,13 @@ export function SecretShown({ title, what, text, why, then, children }: SecretPr
   return (
     <Dialog title={title} once>
       <p>
-        <b>This is its {what}. It is not shown again:</b> {why}
+        <b>Copy this {what} now. It will not be shown again.</b> {why}
       </p>
       <pre class="secret" tabIndex={0} aria-label={`The ${what}`}>{text}</pre>
       {children}
       <footer>
-        <button type="button" onClick={() => void copy(text, `the ${what}`)}>Copy it</button>
-        <button type="button" class="primary" onClick={close}>I have it</button>
+        <button type="button" onClick={() => void copy(text, `the ${what}`)}>Copy</button>
+        <button type="button" class="primary" onClick={close}>Done</button>
       </footer>
     </Dialog>
   )

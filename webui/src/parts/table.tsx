@@ -220,7 +220,7 @@ export function Table<T>(props: TableProps<T>) {
       <Fresh list={list} things={props.things} />
       {!list.complete && !!list.spec.compare && (
         <p class="quiet part" role="status">
-          {count(rows)}{props.total && props.total > rows ? ` of ${count(props.total)}` : ''} {props.things[1]} are shown{props.part ?? ', and the newest may be among the others: search to find them'}.
+          Showing {count(rows)}{props.total && props.total > rows ? ` of ${count(props.total)}` : ''} {props.things[1]}. {props.part ?? 'The newest may not be loaded yet. Use search to find them.'}
         </p>
       )}
       <div role="grid" class="grid" aria-label={props.label} aria-rowcount={list.complete ? rows + 1 : -1} ref={(e) => e?.style.setProperty('--columns', tracks(columns, grow))}>
@@ -241,7 +241,7 @@ export function Table<T>(props: TableProps<T>) {
         </div>
       </div>
       <p class="quiet foot" role="status">
-        {list.error ? <>The rest was not loaded. {list.error.message} <button type="button" onClick={() => void list.load()}>Try again</button></> : list.complete ? plural(rows, ...props.things) : `${count(rows)} loaded, more as you scroll${list.spec.compare ? ', in no order' : ''}`}
+        {list.error ? <>The remaining rows could not be loaded. {list.error.message} <button type="button" onClick={() => void list.load()}>Try again</button></> : list.complete ? plural(rows, ...props.things) : `${count(rows)} loaded. ${list.spec.compare ? 'Scroll to load more (unsorted).' : 'Scroll to load more.'}`}
       </p>
     </div>
   )
@@ -251,7 +251,7 @@ function Fresh<T>({ list, things }: { list: LiveList<T>; things: [string, string
   if (list.fresh.length === 0) return null
   return (
     <button type="button" class="fresh" onClick={() => list.showFresh()}>
-      {plural(list.fresh.length, 'new ' + things[0], 'new ' + things[1])}: show
+      Show {plural(list.fresh.length, 'new ' + things[0], 'new ' + things[1])}
     </button>
   )
 }

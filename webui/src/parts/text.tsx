@@ -11,12 +11,11 @@ export function Bytes({ n }: { n: number }) {
 }
 
 /// A moment of the wall clock: absolute, with the relative beside it.
-export function When({ ms, brief = false }: { ms: number; brief?: boolean }) {
+export function When({ ms, seconds = false }: { ms: number; seconds?: boolean }) {
   if (!ms || ms <= 0) return <span class="quiet">—</span>
   return (
     <time title={exact(ms)} dateTime={new Date(ms).toISOString()}>
-      {brief ? '' : absolute(ms)}
-      <span class="quiet">{brief ? '' : ' · '}{relative(ms, now.value)}</span>
+      {absolute(ms, seconds)} <span class="quiet">({relative(ms, now.value)})</span>
     </time>
   )
 }
@@ -24,16 +23,14 @@ export function When({ ms, brief = false }: { ms: number; brief?: boolean }) {
 const dayInMs = 86_400_000
 
 /// An epoch of the chain as a date of the chain's clock; `bare` in a column of nothing else.
-export function EpochTime({ epoch, brief = false, bare = false }: { epoch: number; brief?: boolean; bare?: boolean }) {
+export function EpochTime({ epoch, bare = false }: { epoch: number; bare?: boolean }) {
   if (epoch === undefined || epoch < 0) return <span class="quiet">—</span>
   const ms = epochTime.value(epoch)
-  // Where the chain's clock is far from the wall's, as on a devnet, its dates would only mislead.
-  const ownTime = Math.abs(chainNow.value - now.value) > dayInMs
+  // A devnet's clock can be far from the wall clock. The label explains a date that would otherwise look wrong.
+  const label = !bare && Math.abs(chainNow.value - now.value) > dayInMs ? ', chain time' : ''
   return (
-    <time title={`epoch ${epoch}, ${exact(ms)} by the chain's clock`} dateTime={new Date(ms).toISOString()}>
-      {ownTime ? relative(ms, chainNow.value) : absolute(ms)}
-      {ownTime && !bare && <span class="quiet"> (chain time)</span>}
-      {!brief && !ownTime && <span class="quiet"> · {relative(ms, chainNow.value)}</span>}
+    <time title={`Epoch ${epoch}: ${exact(ms)} (chain time)`} dateTime={new Date(ms).toISOString()}>
+      {absolute(ms)} <span class="quiet">({relative(ms, chainNow.value)}{label})</span>
     </time>
   )
 }
@@ -49,7 +46,7 @@ export function Said({ text }: { text: string }) {
   return (
     <>
       {text.slice(0, found.index)}
-      {epoch ? <>{all}{hasChain.value && <> (<EpochTime epoch={Number(epoch)} brief bare />)</>}</> : <Bytes n={Number(size)} />}
+      {epoch ? <>{all}{hasChain.value && <> [<EpochTime epoch={Number(epoch)} bare />]</>}</> : <Bytes n={Number(size)} />}
       {whole && <> of <Bytes n={Number(whole)} /></>}
       <Said text={text.slice(found.index + all.length)} />
     </>
@@ -66,7 +63,7 @@ export function Cid({ cid, href, head = 8 }: { cid: string; href?: string; head?
           {shortCid(cid, head)}
         </a>
       ) : (
-        <button type="button" title={`${cid}: press to copy`} data-cid={cid} onClick={() => void copy(cid)}>
+        <button type="button" title={`Copy ${cid}`} data-cid={cid} onClick={() => void copy(cid)}>
           {shortCid(cid, head)}
         </button>
       )}
@@ -81,7 +78,7 @@ export function Command({ line }: { line: string }) {
     <span class="command">
       <code title={line}>{line}</code>
       <button type="button" class="text" onClick={() => void copy(line)} aria-label={`Copy the command ${line}`}>
-        copy
+        Copy
       </button>
     </span>
   )

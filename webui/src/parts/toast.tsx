@@ -19,7 +19,7 @@ export async function copy(text: string, called = ''): Promise<void> {
     await navigator.clipboard.writeText(text)
     say(`Copied ${called || (text.length > 40 ? text.slice(0, 40) + '…' : text)}`)
   } catch {
-    say('The browser does not allow copying here; select the text instead.', true)
+    say('The browser blocked clipboard access. Select the text and copy it manually.', true)
   }
 }
 

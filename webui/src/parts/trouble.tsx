@@ -7,12 +7,12 @@ import { firstSentence } from '../words/ffs'
 import { Command, Said } from './text'
 
 const meanings: Record<string, string> = {
-  unreachable: 'Nothing is lost: the node keeps its data on disk, and this page goes on when it answers again.',
-  'not-found': 'It may have been removed, or the address has a typing error.',
-  compacted: 'The journal is kept for a limited time; older moments were folded into a checkpoint.',
-  'disk-full': 'What is stored stays stored. New data cannot be taken until space is free.',
-  'shutting-down': 'The node is stopping in order; nothing is lost.',
-  overloaded: 'Nothing is lost; the node asks to wait a moment.',
+  unreachable: 'Stored data is not affected. This page resumes when the node is back.',
+  'not-found': 'It may have been deleted, or the link may be wrong.',
+  compacted: 'The journal is kept for a limited time. Older revisions have been compacted.',
+  'disk-full': 'Stored data is not affected. New data is rejected until disk space is freed.',
+  'shutting-down': 'The node is shutting down. Stored data is not affected.',
+  overloaded: 'The node is busy. Try again in a moment.',
   forbidden: 'Nothing was changed.',
 }
 
@@ -68,7 +68,7 @@ export function ProblemLine({ problem }: { problem: Problem | undefined | null }
   return (
     <div class="problem">
       <span class="code">{problem.code}</span> <Said text={first} />
-      {rest && <details><summary>All that was said</summary><Said text={rest} /></details>}
+      {rest && <details><summary>Full message</summary><Said text={rest} /></details>}
     </div>
   )
 }
@@ -76,7 +76,7 @@ export function ProblemLine({ problem }: { problem: Problem | undefined | null }
 export function Waiting() {
   return (
     <p class="waiting" role="status">
-      Asking the node…
+      Loading…
     </p>
   )
 }

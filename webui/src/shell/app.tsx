@@ -47,11 +47,12 @@ function Page() {
     case 'providers': return id ? <ProviderPage key={id} id={id} /> : <ProvidersPage />
     case 'ffs': return !id ? <InstancesPage /> : id === 'default' ? <NodeDefaultPage /> : id === 'schedulers' ? <SchedulersPage /> : <InstancePage key={id} id={id} tab={rest[0] ?? ''} rest={rest.slice(1)} />
     case 'events': return <EventsPage />
+    case 'signin': return <LoginPage />
     case 'node': return <NodePage />
     default:
       return (
-        <Empty title="There is no such page.">
-          The address has a typing error, or comes from another version. <a href={link()}>Go to the overview</a>.
+        <Empty title="Page not found.">
+          The link is wrong or comes from another version of Weir. <a href={link()}>Go to the overview</a>.
         </Empty>
       )
   }
@@ -73,7 +74,7 @@ export function App() {
   return (
     <>
       <a class="skip" href="#main" onClick={(e) => (e.preventDefault(), document.querySelector<HTMLElement>('main')?.focus())}>
-        Skip to the page
+        Skip to main content
       </a>
       <Rail />
       <div class="page">

@@ -25,13 +25,12 @@ export function Broken() {
       <p>
         {/* Without the seconds: they would be read out one by one. */}
         <span role="alert">
-          <b>The stream broke at {timeOfDay(s.since)}: {s.why}.</b> What you see is from then. Nothing is lost by that: it goes on
-          from revision {count(revision.value)}
-        </span>
-        , {left > 0 ? `next try in ${duration(left)}` : 'trying now'}.
+          <b>Live updates stopped at {timeOfDay(s.since)}.</b> {s.why} This page may be out of date. It will resume from revision {count(revision.value)}.
+        </span>{' '}
+        {left > 0 ? `Retrying in ${duration(left)}.` : 'Retrying now.'}
       </p>
       <button type="button" onClick={retry}>
-        Try now
+        Retry now
       </button>
     </div>
   )
@@ -45,14 +44,14 @@ function Past() {
   return (
     <div class="banner past" role="status">
       <b>
-        You look at revision {count(past)}
-        {time ? `, ${absolute(time)}` : ''}.
+        Viewing revision {count(past)}
+        {time ? ` (${absolute(time)})` : ''}.
       </b>{' '}
-      Every page but FFS, Node and the pins shows that moment.
+      All pages except FFS, Node and Pins show the state at that time.
       <span class="row">
-        <button type="button" onClick={() => step(-1)} aria-label="One revision earlier">←</button>
-        <button type="button" onClick={() => step(1)} aria-label="One revision later">→</button>
-        <button type="button" class="primary" onClick={() => (at.value = null)}>Back to now</button>
+        <button type="button" onClick={() => step(-1)} aria-label="Previous revision">←</button>
+        <button type="button" onClick={() => step(1)} aria-label="Next revision">→</button>
+        <button type="button" class="primary" onClick={() => (at.value = null)}>Return to the present</button>
       </span>
     </div>
   )
@@ -63,8 +62,8 @@ function Other() {
   if (!otherSince.value) return null
   return (
     <div class="banner wait" role="status">
-      <b>Another node answers here since {timeOfDay(otherSince.value)}, or this one was put back to an earlier state.</b> Everything on this page was loaded again.
-      <button type="button" onClick={() => (otherSince.value = 0)}>I see</button>
+      <b>The node at this address was replaced or restored from a backup.</b> The dashboard reloaded its data at {timeOfDay(otherSince.value)}.
+      <button type="button" onClick={() => (otherSince.value = 0)}>Dismiss</button>
     </div>
   )
 }
@@ -75,12 +74,12 @@ function NoChain() {
   if (config?.chain)
     return (
       <div class="banner wait" role="status">
-        <b>The chain node has not answered since this node started: no copies are made until it does.</b> It is asked again and again at {String(config.chain)}.
+        <b>The chain node has been unreachable since startup.</b> No deals can be made until it responds. Weir keeps retrying {String(config.chain)}.
       </div>
     )
   return (
     <div class="banner wait" role="status">
-      <b>This node has no chain: no copies will be made.</b> What is added stays on its disk alone until it is started with one.
+      <b>No chain is configured, so no deals will be made.</b> Data stays on this node only until you restart it with a chain.
       {config && <Command line={weir('node', [], { data: String(config.data || 'DIR'), chain: 'URL' })} />}
     </div>
   )
@@ -94,8 +93,8 @@ function Chain() {
   const words = typeof problem === 'string' ? problem : problem?.message
   return (
     <div class="banner wait" role="status">
-      <b>The chain node does not answer, or lags behind.</b>{' '}
-      {words} Stored data is not touched; deals go on when it is back.
+      <b>The chain node is unreachable or out of sync.</b>{' '}
+      {words} Stored data is not affected. Deals resume when the chain node is back.
     </div>
   )
 }
@@ -106,8 +105,8 @@ function Disk() {
   if (!store || !scarce(store)) return null
   return (
     <div class="banner wait" role="status">
-      <b>The disk is nearly full: {bytes(store.freeBytes)} are free.</b> What is stored stays stored; new data and pieces are refused when nothing is left.
-      <a href={link('node')}>What can be done</a>
+      <b>Disk space is low: {bytes(store.freeBytes)} free.</b> Stored data is not affected, but new data and pieces are rejected once the disk is full.
+      <a href={link('node')}>How to free space</a>
     </div>
   )
 }

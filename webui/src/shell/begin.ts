@@ -2,7 +2,8 @@
 import { signal } from '@preact/signals'
 import { ApiError, asError, at, locked } from '../api/http'
 import { generation, listen, onTransaction, otherSince, retry, status } from '../live/feed'
-import { loadNode, loadTenant, node } from '../live/node'
+import { loadNode, node } from '../live/node'
+import { identityOf, loadSession, session } from '../live/session'
 import { throttle } from '../live/throttle'
 
 export const startError = signal<ApiError | null>(null)
@@ -13,8 +14,8 @@ let timer = 0
 
 export async function begin(): Promise<void> {
   try {
+    await loadSession()
     const info = await loadNode()
-    await loadTenant(info)
     startError.value = null
     locked.value = false
     if (listening) {
@@ -22,14 +23,14 @@ export async function begin(): Promise<void> {
       return retry()
     }
     listening = true
-    listen(info.revision)
+    listen(info.revision, identityOf(session.peek()))
     generation.value++
   } catch (e) {
     const error = asError(e)
     startError.value = error
     // One at a time, however often somebody asks for it.
     clearTimeout(timer)
-    if (error.status !== 401) timer = setTimeout(() => void begin(), pause) as unknown as number
+    if (error.status !== 401 && error.status !== 403) timer = setTimeout(() => void begin(), pause) as unknown as number
   }
 }
 
@@ -40,7 +41,7 @@ onTransaction(refresh)
 otherSince.subscribe((since) => {
   if (!since) return
   at.value = null
-  void loadNode().then(loadTenant).catch(() => {})
+  void loadSession().then(loadNode).catch(() => {})
 })
 
 // A node that came back may be another version of itself.

@@ -1,5 +1,6 @@
 import { helpOpen, others, places } from '../parts/keys'
 import { useEffect, useRef } from 'preact/hooks'
+import { capitalized } from '../words/names'
 import { OneMark } from '../drawings/six'
 import { markWords, type Mark } from '../drawings/marks'
 
@@ -30,7 +31,7 @@ function Legend() {
     <ul class="legend">
       {(Object.keys(markWords) as Mark[]).map((mark) => (
         <li key={mark}>
-          <OneMark mark={mark} size={18} /> {markWords[mark]}
+          <OneMark mark={mark} size={18} /> {capitalized(markWords[mark])}
         </li>
       ))}
     </ul>
@@ -47,16 +48,16 @@ export function Help() {
   // By the browser's own way, which gives the focus back.
   const close = () => element.current?.close()
   return (
-    <dialog ref={element} class="wide" aria-label="Keyboard and marks" onClose={() => (helpOpen.value = false)} onClick={(e) => e.target === element.current && close()}>
+    <dialog ref={element} class="wide" aria-label="Keyboard shortcuts and legend" onClose={() => (helpOpen.value = false)} onClick={(e) => e.target === element.current && close()}>
       <div class="sheet">
         <header>
-          <h2>Keyboard</h2>
+          <h2>Keyboard shortcuts</h2>
           <button type="button" class="text" onClick={close}>
-            close
+            Close
           </button>
         </header>
         <Keys />
-        <h2>The marks: one for each promised copy</h2>
+        <h2>Copy status legend</h2>
         <Legend />
       </div>
     </dialog>

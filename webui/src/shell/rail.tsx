@@ -11,6 +11,7 @@ import { showCurrent } from '../parts/strip'
 import { route } from '../routes'
 import { count, plural } from '../words/amounts'
 import { choose } from '../upload/drop'
+import { Account } from './account'
 
 actions.t = turnScheme
 actions.u = () => choose(false)
@@ -29,7 +30,7 @@ function Badge({ path }: { path: string }) {
   const needs = needsAt(path)
   if (needs === 0) return null
   return (
-    <span class="badge" title={path === '/' ? `${needs} need attention` : `${plural(needs, 'alert')} not seen yet`}>
+    <span class="badge" title={path === '/' ? `Needs attention: ${needs}` : plural(needs, 'unread alert')}>
       {needs > 99 ? '99+' : needs}
     </span>
   )
@@ -46,20 +47,20 @@ function Mark() {
 
 function Live() {
   const state = status.value.state
-  const words = locked.value ? 'locked' : at.value !== null ? 'the past' : state === 'live' ? 'live' : state === 'connecting' ? 'connecting' : 'broken'
+  const words = locked.value ? 'Signed out' : at.value !== null ? 'History' : state === 'live' ? 'Live' : state === 'connecting' ? 'Connecting' : 'Offline'
   const info = node.value
   return (
     <p class={`state ${state}`}>
       {/* The state alone: revisions would be read out as they come. */}
       <span class="pulse" aria-hidden="true" /> <span role="status" aria-label={`Event stream: ${words}`}>{words}</span>
       {!locked.value && (
-        <span class="quiet" title="The last revision heard of">
+        <span class="quiet" title="Latest revision">
           {' '}r{count(at.value ?? revision.value)}
         </span>
       )}
       {info && info.epoch > 0 && (
-        <span class="quiet epoch" title={`Chain epoch; final up to ${info.finalizedEpoch}`}>
-          epoch {count(info.epoch)}
+        <span class="quiet epoch" title={`Finalized epoch: ${info.finalizedEpoch}`}>
+          Epoch {count(info.epoch)}
         </span>
       )}
     </p>
@@ -93,14 +94,15 @@ export function Rail() {
       <p class="hidden" aria-live="polite">
         {here}
       </p>
+      <Account />
       <div class="foot">
         <Live />
         <p class="row">
-          <button type="button" class="text" onClick={turnScheme} aria-label={scheme.value === 'dark' ? 'Use light colours' : 'Use dark colours'}>
-            {scheme.value === 'dark' ? 'light' : 'dark'}
+          <button type="button" class="text" onClick={turnScheme} aria-label={scheme.value === 'dark' ? 'Light theme' : 'Dark theme'}>
+            {scheme.value === 'dark' ? 'Light' : 'Dark'}
           </button>
-          <button type="button" class="text" onClick={() => (helpOpen.value = true)} aria-label="Keyboard help">
-            keys <kbd>?</kbd>
+          <button type="button" class="text" onClick={() => (helpOpen.value = true)} aria-label="Shortcuts">
+            Shortcuts <kbd aria-hidden="true">?</kbd>
           </button>
         </p>
       </div>

@@ -35,7 +35,7 @@ function onDrop(e: DragEvent): void {
   e.preventDefault()
   depth = 0
   over.value = false
-  if (at.peek() !== null) return say('This is a past revision. Come back to now to add files.', true)
+  if (at.peek() !== null) return say('Files cannot be added while you are viewing a past revision.', true)
   enqueue(parcelsOfDrop(e.dataTransfer!), dropTarget.peek())
 }
 
@@ -58,8 +58,8 @@ export function DropVeil() {
   const { bucket, instance } = dropTarget.value
   return (
     <div class="veil" aria-hidden="true">
-      <p>Let go to {instance ? `stage it for the instance ${shown(targetName.value)}` : `add it${bucket ? ` to the bucket ${shown(bucket)}` : ''}`}</p>
-      <p class="quiet">Each file or folder becomes one content.{(instance || tenant.value) && ' Nothing is promised until a config is pushed for it.'}</p>
+      <p>{instance ? `Drop to stage for instance ${shown(targetName.value)}` : bucket ? `Drop to add to bucket ${shown(bucket)}` : 'Drop to add'}</p>
+      <p class="quiet">Each file or folder becomes one content.{(instance || tenant.value) && ' No deals are made until you push a storage config.'}</p>
     </div>
   )
 }
@@ -78,7 +78,7 @@ export function AddButtons() {
   return (
     <span class="add">
       <button type="button" class="primary" onClick={() => choose(false)}>Add files</button>
-      <button type="button" onClick={() => choose(true)}>Add a folder</button>
+      <button type="button" onClick={() => choose(true)}>Add folder</button>
     </span>
   )
 }

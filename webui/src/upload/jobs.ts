@@ -68,7 +68,7 @@ function queue(key: number): void {
 function contentsOf({ files }: Parcel): Pick<Job, 'files' | 'bytes' | 'state' | 'problem'> {
   const bytes = files.reduce((sum, f) => sum + f.file.size, 0)
   if (files.length > 0) return { files: files.length, bytes, state: 'waiting', problem: '' }
-  return { files: 0, bytes, state: 'failed', problem: 'There is no file in it, and an empty folder holds nothing to keep.' }
+  return { files: 0, bytes, state: 'failed', problem: 'The folder contains no files.' }
 }
 
 const drawEvery = 100
@@ -89,7 +89,7 @@ async function read(key: number): Promise<void> {
     change(key, contentsOf(parcel))
     queue(key)
   } catch (e) {
-    if (!abort.signal.aborted) change(key, { files: 0, state: 'failed', problem: `The browser could not read it: ${(e as Error).message}` })
+    if (!abort.signal.aborted) change(key, { files: 0, state: 'failed', problem: `The browser could not read the folder: ${(e as Error).message}` })
   }
 }
 

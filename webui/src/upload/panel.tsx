@@ -17,12 +17,12 @@ function heading(all: Job[]): string {
 function wordsOf(job: Job): string {
   const files = job.files === 1 ? '' : `, ${job.filesDone} of ${plural(job.files, 'file')}`
   switch (job.state) {
-    case 'reading': return job.files > 0 ? `is being read, ${plural(job.files, 'file')} so far` : 'is being read'
-    case 'waiting': return `waits, ${bytes(job.bytes)}`
-    case 'held': return 'the node does not answer or asks to wait; it goes on by itself'
-    case 'closing': return 'all bytes are there; the node writes its record'
-    case 'done': return `stored, ${bytes(job.bytes)} in ${plural(job.files, 'file')}`
-    case 'cancelled': return 'cancelled; nothing of it was kept'
+    case 'reading': return job.files > 0 ? `Scanning (${plural(job.files, 'file')} so far)` : 'Scanning'
+    case 'waiting': return `Queued (${bytes(job.bytes)})`
+    case 'held': return 'The node is busy or unreachable. The upload will resume automatically.'
+    case 'closing': return 'Finalizing'
+    case 'done': return `Stored ${bytes(job.bytes)} in ${plural(job.files, 'file')}`
+    case 'cancelled': return 'Cancelled. Nothing was stored.'
     case 'failed': return job.problem
     default: {
       const seconds = Math.max(0.5, (now.value - job.startedAt) / 1000)
@@ -39,10 +39,10 @@ function JobRow({ job }: { job: Job }) {
     <li class={`job ${job.state}`}>
       <div class="row">
         <span class="name">{job.content ? <a href={link('contents', job.content)}>{shown(job.name)}</a> : shown(job.name)}</span>
-        {canCancel(job) && <button type="button" class="text" onClick={() => cancel([job])} aria-label={`Cancel ${job.name}`}>cancel</button>}
-        {canTryAgain(job) && <button type="button" class="text" onClick={() => again([job])} aria-label={`Try ${job.name} again`}>try again</button>}
+        {canCancel(job) && <button type="button" class="text" onClick={() => cancel([job])} aria-label={`Cancel ${job.name}`}>Cancel</button>}
+        {canTryAgain(job) && <button type="button" class="text" onClick={() => again([job])} aria-label={`Retry ${job.name}`}>Retry</button>}
       </div>
-      <progress max={1} value={part} aria-label={`${job.name}, sent`} />
+      <progress max={1} value={part} aria-label={`Upload progress of ${job.name}`} />
       <p class={job.state === 'failed' ? 'wait' : 'quiet'}>{wordsOf(job)}</p>
     </li>
   )
@@ -60,7 +60,7 @@ function Rows({ all }: { all: Job[] }) {
   return (
     <>
       <ul>{[...now, ...failed, ...waiting.slice(0, most), ...over.slice(-most).reverse()].map((j) => <JobRow key={j.key} job={j} />)}</ul>
-      {hidden > 0 && <p class="quiet">and {count(hidden)} more that wait or are over</p>}
+      {hidden > 0 && <p class="quiet">{count(hidden)} more queued or finished uploads are not shown.</p>}
     </>
   )
 }
@@ -69,13 +69,13 @@ function close(failed: Job[]): void {
   if (failed.length === 0) return clearEnded()
   ask(
     <Confirm
-      title={`Close the list with ${plural(failed.length, 'content')} that failed?`}
-      lost={['The list of what is missing here, and the way to try it again.']}
-      kept={['What was added, and the files on your disk.']}
-      verb="Close the list"
+      title={`Dismiss ${plural(failed.length, 'failed upload')}?`}
+      lost={['The list of failed uploads and the option to retry them.']}
+      kept={['Completed uploads and the original files on your disk.']}
+      verb="Dismiss"
       command="weir add PATH…"
       run={async () => clearEnded()}
-      done="The list was closed."
+      done="The failed uploads were dismissed."
     />,
   )
 }
@@ -86,13 +86,13 @@ export function UploadPanel() {
   const failed = all.filter(canTryAgain)
   const running = all.filter(canCancel)
   return (
-    <section class="uploads" aria-label="Being added">
+    <section class="uploads" aria-label="Uploads">
       <header>
         <h2>{heading(all)}</h2>
         <p class="row acts">
-          {failed.length > 1 && <button type="button" class="text" onClick={() => again(failed)}>try all failed again</button>}
-          {running.length > 1 && <button type="button" class="text" onClick={() => cancel(running)}>cancel all</button>}
-          {!all.some(isUnderWay) && <button type="button" class="text" onClick={() => close(failed)}>close</button>}
+          {failed.length > 1 && <button type="button" class="text" onClick={() => again(failed)}>Retry all</button>}
+          {running.length > 1 && <button type="button" class="text" onClick={() => cancel(running)}>Cancel all</button>}
+          {!all.some(isUnderWay) && <button type="button" class="text" onClick={() => close(failed)}>Close</button>}
         </p>
       </header>
       <Rows all={all} />

@@ -5,8 +5,8 @@ import { ApiError, errorOf, locked } from '../api/http'
 async function whyNot(file: File): Promise<ApiError> {
   const readable = await file.slice(0, 1).arrayBuffer().then(() => true, () => false)
   return readable
-    ? new ApiError(0, 'unreachable', `${file.name} could not be sent: the node did not answer.`)
-    : new ApiError(0, 'io', `${file.name} could not be sent: it changed, or cannot be read.`)
+    ? new ApiError(0, 'unreachable', `${file.name} could not be uploaded because the node is unreachable.`)
+    : new ApiError(0, 'io', `${file.name} could not be uploaded because it changed or is unreadable.`)
 }
 
 /// PUT with progress: only XMLHttpRequest tells how much has gone out.

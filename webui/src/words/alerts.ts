@@ -15,14 +15,16 @@ const lost: Tone = 'loss'
 /// `name`: what its subject is called, where the event does not say it.
 export function alertWords({ kind, subject, owner, fields = {} }: WeirEvent, name = ''): AlertWords {
   const said = withShort(firstSentence(fields.message || '')[0])
-  const cid = fields.cid ? ` for ${shortCid(fields.cid)}` : ''
+  const job = fields.cid ? `Job for ${shortCid(fields.cid)}` : 'Job'
+  const deal = fields.provider ? `Deal with ${fields.provider}` : 'Deal'
+  const content = shortName(fields.name || name) || 'A content'
   switch (kind) {
-    case 'wallet.low': return { what: `balance or escrow of ${shortCid(subject)} is low`, said, tone: 'wait' }
-    case 'deal.failed': return { what: `deal with ${fields.provider ?? 'a provider'} failed`, said, tone: lost }
-    case 'deal.slashed': return { what: `deal with ${fields.provider ?? 'a provider'} was slashed`, said, tone: lost }
-    case 'content.degraded': return { what: `${shortName(fields.name || name) || 'a content'} lost a copy`, said: said || (owner?.startsWith('ffs/') ? 'It is replaced if its config says so.' : 'It will be replaced.'), tone: lost }
-    case 'job.stuck': return { what: `job${cid} has not moved for a day`, said: fields.step ? `It ${jobSteps[fields.step as JobStep] ?? fields.step}.` : said, tone: 'wait' }
-    default: return { what: `job${cid} failed`, said: said || 'It said no reason.', tone: 'wait' }
+    case 'wallet.low': return { what: `Low balance on ${shortCid(subject)}`, said, tone: 'wait' }
+    case 'deal.failed': return { what: `${deal} failed`, said, tone: lost }
+    case 'deal.slashed': return { what: `${deal} was slashed`, said, tone: lost }
+    case 'content.degraded': return { what: `${content} lost a copy`, said: said || (owner?.startsWith('ffs/') ? 'Lost copies are replaced if the storage config enables repair.' : 'Weir replaces lost copies automatically.'), tone: lost }
+    case 'job.stuck': return { what: `${job} has made no progress for a day`, said: fields.step ? `Current step: ${jobSteps[fields.step as JobStep] ?? fields.step}` : said, tone: 'wait' }
+    default: return { what: `${job} failed`, said, tone: 'wait' }
   }
 }
 

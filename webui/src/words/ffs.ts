@@ -2,40 +2,41 @@
 // differ. Plain logic, so that it can be tested without a page.
 import type { CidConfig, CidEntry, CidShown, FfsDeal, JobCause, JobState, JobStep } from '../api/ffs'
 import type { DealBrief } from '../api/types'
+import { countsAsCopy } from '../drawings/marks'
 import { bytes, fil, plural } from './amounts'
 import { shortCid } from './names'
 import { exactSpan } from './time'
 
 export const jobStates: Record<JobState, string> = {
-  queued: 'waits',
-  in_progress: 'runs',
-  failed: 'failed',
-  cancelled: 'cancelled',
-  done: 'done',
+  queued: 'Queued',
+  in_progress: 'Running',
+  failed: 'Failed',
+  cancelled: 'Cancelled',
+  done: 'Done',
 }
 
 export const jobCauses: Record<JobCause, string> = {
-  push: 'a pushed config',
-  replace: 'a replacement',
-  import: 'an import',
-  renew: 'a renewal',
-  repair: 'a repair',
-  move: 'followed its instance to another scheduler',
+  push: 'Push',
+  replace: 'Replace',
+  import: 'Import',
+  renew: 'Renewal',
+  repair: 'Repair',
+  move: 'Move',
 }
 
 export const jobSteps: Record<JobStep, string> = {
-  waiting: 'waits for its turn',
-  hot: 'sees to the hot copy',
-  unfreeze: 'brings the bytes back from a provider',
-  cold: 'makes deals',
-  finish: 'finishes',
+  waiting: 'Starting',
+  hot: 'Updating hot storage',
+  unfreeze: 'Retrieving from a provider',
+  cold: 'Making deals',
+  finish: 'Finalizing',
 }
 
 export const layers: Record<string, string> = {
-  store: "the node's block store",
-  ipfs: 'a Kubo node',
-  cluster: 'an IPFS cluster',
-  'cluster-s3': 'an IPFS cluster with a bucket',
+  store: 'Local block store',
+  ipfs: 'Kubo node',
+  cluster: 'IPFS Cluster',
+  'cluster-s3': 'IPFS Cluster with S3',
 }
 
 export type Standing = 'running' | 'queued' | 'wanted' | 'stored' | 'behind' | 'short' | 'lost'
@@ -57,17 +58,17 @@ function hadOne(e: CidEntry): boolean {
 }
 
 export function activeOf(deals: DealBrief[]): number {
-  return deals.filter((d) => d.state === 'active').length
+  return deals.filter((d) => d.state === 'active' && countsAsCopy(d)).length
 }
 
 export const standings: Record<Standing, string> = {
-  running: 'a job runs',
-  queued: 'a job waits',
-  wanted: 'as wanted',
-  stored: 'config stored, without a job',
-  behind: 'last job did not succeed',
-  short: 'too few active deals',
-  lost: 'no active deal any more',
+  running: 'Job running',
+  queued: 'Job queued',
+  wanted: 'In sync',
+  stored: 'Config not applied',
+  behind: 'Last job unsuccessful',
+  short: 'Under-replicated',
+  lost: 'No active deals',
 }
 
 export interface Side {
@@ -82,24 +83,22 @@ export interface Side {
   later?: string
 }
 
-const good = new Set(['intended', 'proposed', 'published', 'activated', 'active'])
-
 function hotSides(e: CidShown): Side[] {
   const { hot } = e.config
   const rows: Side[] = [
     {
       name: 'Hot copy',
-      wanted: hot.enabled ? 'kept' : 'not kept',
-      is: e.hot.enabled ? `kept in ${layers[e.hot.layer] ?? e.hot.layer}, ${bytes(e.hot.size)}` : 'not kept',
+      wanted: hot.enabled ? 'Enabled' : 'Disabled',
+      is: e.hot.enabled ? `${layers[e.hot.layer] ?? e.hot.layer} (${bytes(e.hot.size)})` : 'Not stored',
       differs: hot.enabled !== e.hot.enabled,
     },
   ]
   if (!hot.enabled) return rows
-  const price = hot.unfreezeMaxPrice === '0' ? 'allowed when it is free' : `allowed, up to ${fil(hot.unfreezeMaxPrice)}`
+  const price = hot.unfreezeMaxPrice === '0' ? 'Allowed if free' : `Allowed up to ${fil(hot.unfreezeMaxPrice)}`
   return [
     ...rows,
-    { name: 'Unfreeze', wanted: hot.allowUnfreeze ? price : 'not allowed', is: '', later: 'for the next job' },
-    { name: 'Finding its blocks', wanted: `within ${exactSpan(hot.addTimeout)}`, is: '', later: 'for the next job' },
+    { name: 'Unfreeze', wanted: hot.allowUnfreeze ? price : 'Not allowed', is: '', later: 'Applies to the next job' },
+    { name: 'Fetch timeout', wanted: exactSpan(hot.addTimeout), is: '', later: 'Applies to the next job' },
   ]
 }
 
@@ -112,19 +111,19 @@ function copies(e: CidShown, active: FfsDeal[], onTheWay: number): Side {
   const n = e.config.cold.repFactor
   return {
     name: 'Deals',
-    wanted: `${plural(n, 'active deal')}${n > 1 ? ', each with another provider' : ''}`,
-    is: `${active.length} active${onTheWay ? `, ${onTheWay} on the way` : ''}`,
+    wanted: `${plural(n, 'active deal')}${n > 1 ? ' with different providers' : ''}`,
+    is: `${active.length} active${onTheWay ? `, ${onTheWay} in progress` : ''}`,
     differs: active.length < n,
   }
 }
 
 function providers(e: CidShown, held: FfsDeal[]): Side {
   const { trustedMiners, excludedMiners } = e.config.cold
-  const wishes = [trustedMiners.length ? `first ${trustedMiners.join(', ')}` : '', excludedMiners.length ? `not ${excludedMiners.join(', ')}` : '']
+  const wishes = [trustedMiners.length ? `Prefer ${trustedMiners.join(', ')}` : '', excludedMiners.length ? `Exclude ${excludedMiners.join(', ')}` : '']
   return {
     name: 'Providers',
-    wanted: wishes.filter(Boolean).join('; ') || 'any that fits',
-    is: held.map((d) => d.provider).join(', ') || 'none',
+    wanted: wishes.filter(Boolean).join('; ') || 'Any eligible',
+    is: held.map((d) => d.provider).join(', ') || 'None',
     differs: held.some((d) => excludedMiners.includes(d.provider)),
   }
 }
@@ -133,9 +132,9 @@ function price(e: CidShown, held: FfsDeal[]): Side {
   const most = BigInt(e.config.cold.maxPrice || '0')
   const paid = held.map(pricePerGiB).reduce((a, b) => (a > b ? a : b), 0n)
   return {
-    name: 'Price per GiB and epoch',
-    wanted: most > 0n ? `up to ${fil(String(most))}` : "the operator's limit",
-    is: held.length ? `${held.length > 1 ? 'at most ' : ''}${fil(String(paid))}` : '',
+    name: 'Price per GiB per epoch',
+    wanted: most > 0n ? `Up to ${fil(String(most))}` : 'Node limit',
+    is: held.length ? `${held.length > 1 ? 'Up to ' : ''}${fil(String(paid))}` : '',
     differs: most > 0n && paid > most,
   }
 }
@@ -146,36 +145,36 @@ function terms(e: CidShown, held: FfsDeal[], epochSeconds: number): Side[] {
   const shortest = Math.min(...held.map((d) => d.end - d.start))
   const verified = held.filter((d) => d.verified).length
   return [
-    { name: 'Length', wanted: `at least ${span(cold.dealMinDuration)}`, is: held.length ? span(shortest) : '', differs: held.length > 0 && shortest < cold.dealMinDuration },
+    { name: 'Duration', wanted: `At least ${span(cold.dealMinDuration)}`, is: held.length ? span(shortest) : '', differs: held.length > 0 && shortest < cold.dealMinDuration },
     price(e, held),
-    { name: 'Paid from', wanted: cold.address ? shortCid(cold.address, 12) : 'the default address', is: [...new Set(held.map((d) => shortCid(d.client, 12)))].join(', ') },
-    { name: 'DataCap', wanted: cold.verifiedDeal ? 'verified deals' : 'not used', is: verified ? plural(verified, 'verified deal') : held.length ? 'not used' : '', differs: cold.verifiedDeal && verified < held.length },
+    { name: 'Wallet', wanted: cold.address ? shortCid(cold.address, 12) : 'Default address', is: [...new Set(held.map((d) => shortCid(d.client, 12)))].join(', ') },
+    { name: 'DataCap', wanted: cold.verifiedDeal ? 'Verified deals' : 'Not used', is: verified ? plural(verified, 'verified deal') : held.length ? 'Not used' : '', differs: cold.verifiedDeal && verified < held.length },
   ]
 }
 
 function onlyWanted({ cold }: CidConfig, epochSeconds: number): Side[] {
   const span = (epochs: number) => exactSpan(epochs * epochSeconds)
   return [
-    { name: 'Countries', wanted: cold.countryCodes.join(', ') || 'any', is: '' },
-    { name: 'Unsealed copy', wanted: cold.fastRetrieval ? 'asked for' : 'not asked for', is: '' },
-    { name: 'Active within', wanted: span(cold.dealStartOffset), is: '' },
-    { name: 'Piece', wanted: cold.sharePiece ? 'may be shared with others' : 'its own', is: '' },
+    { name: 'Countries', wanted: cold.countryCodes.join(', ') || 'Any', is: '' },
+    { name: 'Unsealed copy', wanted: cold.fastRetrieval ? 'Requested' : 'Not requested', is: '' },
+    { name: 'Start offset', wanted: span(cold.dealStartOffset), is: '' },
+    { name: 'Piece', wanted: cold.sharePiece ? 'Shared' : 'Dedicated', is: '' },
   ]
 }
 
 /// What is wanted of a CID and what is, side by side.
 export function sides(e: CidShown, epochSeconds: number): Side[] {
   const { cold } = e.config
-  const held = e.proposals.filter((d) => good.has(d.state))
+  const held = e.proposals.filter(countsAsCopy)
   const active = held.filter((d) => d.state === 'active')
   const kept: Side = {
     name: 'Cold storage',
-    wanted: cold.enabled ? 'kept with providers' : 'not kept',
-    is: e.cold.enabled ? `kept, ${bytes(e.cold.pieceSize)} with its padding` : active.length ? 'let go; its deals run to their end' : 'not kept',
+    wanted: cold.enabled ? 'Enabled' : 'Disabled',
+    is: e.cold.enabled ? `Stored (${bytes(e.cold.pieceSize)} padded)` : active.length ? 'Released, deals run until they expire' : 'Not stored',
     differs: cold.enabled !== e.cold.enabled,
   }
-  const renewal: Side = { name: 'Renewal', wanted: cold.renew ? `${exactSpan(cold.renewThreshold * epochSeconds)} before the end` : 'no', is: '', epoch: e.renewAt }
-  const repair: Side = { name: 'Repair', wanted: e.config.repairable ? 'by itself' : 'no', is: '', epoch: e.repairAt }
+  const renewal: Side = { name: 'Renewal', wanted: cold.renew ? `${exactSpan(cold.renewThreshold * epochSeconds)} before expiry` : 'Disabled', is: '', epoch: e.renewAt }
+  const repair: Side = { name: 'Repair', wanted: e.config.repairable ? 'Automatic' : 'Disabled', is: '', epoch: e.repairAt }
   const rest = cold.enabled ? [copies(e, active, held.length - active.length), providers(e, held), ...terms(e, held, epochSeconds), renewal, ...onlyWanted(e.config, epochSeconds)] : []
   return [...hotSides(e), kept, ...rest, repair]
 }

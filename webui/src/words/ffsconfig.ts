@@ -16,32 +16,32 @@ export interface Field {
 }
 
 export const hotFields: Field[] = [
-  { path: 'hot.enabled', label: 'Keep a hot copy', kind: 'flag', help: 'On this node, or in the hot layer that it is set up with.' },
-  { path: 'hot.addTimeout', label: 'Time to find its blocks', kind: 'seconds', needs: 'hot.enabled' },
-  { path: 'hot.allowUnfreeze', label: 'May be fetched back', kind: 'flag', needs: 'hot.enabled', help: 'From a provider, when the hot layer does not have it.' },
-  { path: 'hot.unfreezeMaxPrice', label: 'Highest price of that', kind: 'fil', needs: 'hot.allowUnfreeze', help: '0: only what is free.' },
-  { path: 'repairable', label: 'Repair by itself', kind: 'flag', help: 'It is looked at again, and brought back to what is wanted.' },
+  { path: 'hot.enabled', label: 'Enable hot storage', kind: 'flag', help: 'Keeps a copy on this node or in the configured hot layer.' },
+  { path: 'hot.addTimeout', label: 'Fetch timeout', kind: 'seconds', needs: 'hot.enabled' },
+  { path: 'hot.allowUnfreeze', label: 'Allow unfreeze', kind: 'flag', needs: 'hot.enabled', help: 'Retrieves the data from a provider if the hot layer does not have it.' },
+  { path: 'hot.unfreezeMaxPrice', label: 'Max unfreeze price', kind: 'fil', needs: 'hot.allowUnfreeze', help: '0 allows free retrievals only.' },
+  { path: 'repairable', label: 'Repair automatically', kind: 'flag', help: 'Checks the CID periodically and restores the desired state.' },
 ]
 
 export const coldFields: Field[] = [
-  { path: 'cold.enabled', label: 'Make deals', kind: 'flag' },
-  { path: 'cold.repFactor', label: 'Copies', kind: 'count', needs: 'cold.enabled', help: 'Active deals, each with another provider.' },
-  { path: 'cold.dealMinDuration', label: 'Length of a deal', kind: 'epochs', needs: 'cold.enabled' },
-  { path: 'cold.dealStartOffset', label: 'Active within', kind: 'epochs', needs: 'cold.enabled' },
-  { path: 'cold.dealTimeout', label: 'A job waits for its deals', kind: 'epochs', needs: 'cold.enabled', help: '0: until they have to start.' },
-  { path: 'cold.acceptTimeout', label: 'For a provider to accept', kind: 'epochs', needs: 'cold.enabled', help: '0: no limit of its own.' },
-  { path: 'cold.publishTimeout', label: 'For a provider to publish', kind: 'epochs', needs: 'cold.enabled', help: '0: no limit of its own.' },
-  { path: 'cold.sealTimeout', label: 'For a provider to seal', kind: 'epochs', needs: 'cold.enabled', help: '0: no limit of its own.' },
-  { path: 'cold.renew', label: 'Renew', kind: 'flag', needs: 'cold.enabled', help: 'A deal near its end gets a successor, made from the hot copy.' },
-  { path: 'cold.renewThreshold', label: 'Before the end', kind: 'epochs', needs: 'cold.renew' },
-  { path: 'cold.maxPrice', label: 'Highest price', kind: 'fil', needs: 'cold.enabled', help: "Per GiB and epoch. 0: the operator's limit alone." },
-  { path: 'cold.address', label: 'Paid from', kind: 'address', needs: 'cold.enabled' },
+  { path: 'cold.enabled', label: 'Enable cold storage', kind: 'flag' },
+  { path: 'cold.repFactor', label: 'Copies', kind: 'count', needs: 'cold.enabled', help: 'The number of active deals, each with a different provider.' },
+  { path: 'cold.dealMinDuration', label: 'Deal duration', kind: 'epochs', needs: 'cold.enabled' },
+  { path: 'cold.dealStartOffset', label: 'Start offset', kind: 'epochs', needs: 'cold.enabled' },
+  { path: 'cold.dealTimeout', label: 'Deal timeout', kind: 'epochs', needs: 'cold.enabled', help: '0 waits until the start epoch of the deal.' },
+  { path: 'cold.acceptTimeout', label: 'Accept timeout', kind: 'epochs', needs: 'cold.enabled', help: '0 disables this timeout.' },
+  { path: 'cold.publishTimeout', label: 'Publish timeout', kind: 'epochs', needs: 'cold.enabled', help: '0 disables this timeout.' },
+  { path: 'cold.sealTimeout', label: 'Sealing timeout', kind: 'epochs', needs: 'cold.enabled', help: '0 disables this timeout.' },
+  { path: 'cold.renew', label: 'Renew deals', kind: 'flag', needs: 'cold.enabled', help: 'Makes a new deal from the hot copy before the current one expires.' },
+  { path: 'cold.renewThreshold', label: 'Renew before expiry', kind: 'epochs', needs: 'cold.renew' },
+  { path: 'cold.maxPrice', label: 'Max price', kind: 'fil', needs: 'cold.enabled', help: "Per GiB per epoch. 0 applies only the node's limit." },
+  { path: 'cold.address', label: 'Wallet', kind: 'address', needs: 'cold.enabled' },
   { path: 'cold.verifiedDeal', label: 'Use DataCap', kind: 'flag', needs: 'cold.enabled' },
-  { path: 'cold.fastRetrieval', label: 'Unsealed copy', kind: 'flag', needs: 'cold.enabled', help: 'The provider can give it back at once.' },
-  { path: 'cold.sharePiece', label: 'May share a piece', kind: 'flag', needs: 'cold.enabled', help: "With others, on the node's own terms." },
-  { path: 'cold.trustedMiners', label: 'Providers to ask first', kind: 'list', needs: 'cold.enabled', help: 'Such as f01000, f01003.' },
-  { path: 'cold.excludedMiners', label: 'Providers to leave out', kind: 'list', needs: 'cold.enabled' },
-  { path: 'cold.countryCodes', label: 'Only in these countries', kind: 'list', needs: 'cold.enabled', help: 'Such as CH, DE. Empty: everywhere.' },
+  { path: 'cold.fastRetrieval', label: 'Fast retrieval', kind: 'flag', needs: 'cold.enabled', help: 'Asks providers to keep an unsealed copy.' },
+  { path: 'cold.sharePiece', label: 'Allow shared pieces', kind: 'flag', needs: 'cold.enabled', help: "Packs the data with other contents, under the node's deal terms." },
+  { path: 'cold.trustedMiners', label: 'Preferred providers', kind: 'list', needs: 'cold.enabled', help: 'For example: f01000, f01003.' },
+  { path: 'cold.excludedMiners', label: 'Excluded providers', kind: 'list', needs: 'cold.enabled' },
+  { path: 'cold.countryCodes', label: 'Allowed countries', kind: 'list', needs: 'cold.enabled', help: 'For example: CH, DE. Leave empty to allow all countries.' },
 ]
 
 export const allFields = [...hotFields, ...coldFields]
@@ -77,13 +77,13 @@ export function read(text: string | boolean, kind: Kind, epochSeconds: number): 
   const words = text.trim()
   if (kind === 'address') return { value: words }
   if (kind === 'list') return { value: words.split(/[\s,]+/).filter(Boolean) }
-  if (kind === 'count') return /^\d+$/.test(words) ? { value: Number(words) } : { error: 'A whole number is needed.' }
+  if (kind === 'count') return /^\d+$/.test(words) ? { value: Number(words) } : { error: 'Enter a whole number.' }
   if (kind === 'fil') {
     const atto = parseFil(words)
-    return atto === null ? { error: 'An amount is needed, such as 0.5 FIL or 20 nanoFIL.' } : { value: atto }
+    return atto === null ? { error: 'Enter an amount such as 0.5 FIL or 20 nanoFIL.' } : { value: atto }
   }
   const seconds = parseSpan(words, epochSeconds)
-  if (seconds === null) return { error: 'A time with its unit is needed, such as 180 d, 72 h or 30 epochs.' }
+  if (seconds === null) return { error: 'Enter a duration with a unit, such as 180 d, 72 h or 30 epochs.' }
   return { value: kind === 'seconds' ? Math.round(seconds) : Math.round(seconds / epochSeconds) }
 }
 

@@ -20,13 +20,13 @@ export interface Limit {
 /// From here on somebody should know.
 export const nearPart = 0.8
 
-export const limitNames: Record<LimitKind, string> = { bytes: 'bytes', jobs: 'waiting jobs', spend: 'spend' }
+export const limitNames: Record<LimitKind, string> = { bytes: 'stored', jobs: 'queued jobs', spend: 'spent' }
 
 /// What is over a limit is refused; what that means for its owner.
 export const atLimit: Record<LimitKind, string> = {
-  bytes: 'nothing more is taken until something is removed',
-  jobs: 'pushes are refused until a job begins',
-  spend: 'no deal is made and nothing sent any more',
+  bytes: 'Uploads are rejected until data is removed.',
+  jobs: 'Pushes are rejected until a job starts.',
+  spend: 'New deals and transfers are rejected.',
 }
 
 function partOf(used: string | number, most: string | number): number {

@@ -1,54 +1,65 @@
 // The system's own terms, in the words of a sentence.
-import type { Content, ContentState, DealState } from '../api/types'
+import type { Content, ContentState, DealState, Piece } from '../api/types'
 import { shortName } from './shown'
 
 export const stations = ['stored', 'in_bucket', 'packed', 'proposed', 'published', 'active'] as const
 export type Station = (typeof stations)[number]
 
 export const stationNames: Record<Station, string> = {
-  stored: 'stored',
-  in_bucket: 'in bucket',
-  packed: 'packed',
-  proposed: 'proposed',
-  published: 'published',
-  active: 'active',
+  stored: 'Stored',
+  in_bucket: 'In bucket',
+  packed: 'Packed',
+  proposed: 'Proposed',
+  published: 'Published',
+  active: 'Active',
 }
 
 export const stationMeaning: Record<Station, string> = {
-  stored: 'Its bytes are durable on this node.',
-  in_bucket: 'It waits in a bucket for company.',
-  packed: 'It is part of a piece with a commitment.',
-  proposed: 'Providers have accepted every promised copy.',
-  published: 'Every promised copy is published on chain.',
-  active: 'Every promised copy is active and final.',
+  stored: 'The data is stored on this node.',
+  in_bucket: 'The content waits in a bucket to be packed with others.',
+  packed: 'The content is packed into a piece.',
+  proposed: 'Providers have accepted all deals.',
+  published: 'All deals are published on chain.',
+  active: 'All deals are active and final.',
 }
 
 export const contentStates: Record<ContentState, string> = {
   ...stationNames,
-  degraded: 'degraded',
-  failed: 'failed',
-  removed: 'removed',
+  degraded: 'Degraded',
+  failed: 'Failed',
+  removed: 'Deleted',
+}
+
+export const pieceStates: Record<Piece['state'], string> = {
+  built: 'In progress',
+  placed: 'Fully replicated',
+  degraded: 'Degraded',
+  retired: 'Retired',
 }
 
 export const dealStates: Record<DealState, string> = {
-  intended: 'intended',
-  proposed: 'proposed',
-  published: 'published',
-  activated: 'activated, not final',
-  active: 'active',
-  rejected: 'refused',
-  failed: 'failed',
-  slashed: 'slashed',
-  expired: 'expired',
+  intended: 'Pending',
+  proposed: 'Proposed',
+  published: 'Published',
+  activated: 'Awaiting finality',
+  active: 'Active',
+  rejected: 'Rejected',
+  failed: 'Failed',
+  slashed: 'Slashed',
+  expired: 'Expired',
 }
 
 export const readyReasons: Record<string, string> = {
-  open: 'takes contents',
-  size: 'full: over its threshold',
-  age: 'ready: two days old',
-  schedule: 'ready: its schedule came',
-  count: 'ready: its count is full',
-  closed: 'closed by hand',
+  open: 'Open',
+  size: 'Closed (size threshold)',
+  age: 'Closed (maximum age)',
+  schedule: 'Closed (schedule)',
+  count: 'Closed (maximum count)',
+  closed: 'Closed manually',
+}
+
+export function capitalized(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1)
 }
 
 /// Where a content is on the line: its last good station.
@@ -85,95 +96,47 @@ export function withShort(words: string): string {
 /// One that was made for a content with a piece of its own is named after its id, which says nothing to a person.
 export function bucketTitle(name: string): string {
   if (name === '') return 'global'
-  return /^own\/[0-9a-f-]{36}$/.test(name) ? "one content's own" : shortName(name)
+  return /^own\/[0-9a-f-]{36}$/.test(name) ? 'dedicated' : shortName(name)
 }
 
-const kinds: Record<string, string> = {
-  'content.stored': 'stored',
-  'content.assigned': 'put in a bucket',
-  'content.packed': 'packed into a piece',
-  'content.proposed': 'accepted by all its providers',
-  'content.published': 'published with all its deals',
-  'content.active': 'is safe: all its promised copies are active',
-  'content.degraded': 'lost a copy',
-  'content.failed': 'left the queue without success',
-  'content.problem': 'has a problem, or is rid of one',
-  'content.offloaded': 'dropped its local copy',
-  'content.restored': 'got its local copy back',
-  'content.removed': 'removed by its owner',
-  'content.changed': 'got a new name or promise',
-  'content.requeued': 'went back among the unassigned',
-  'bucket.created': 'takes contents',
-  'bucket.filled': 'changed its level',
-  'bucket.ready': 'takes no more and waits to be packed',
-  'bucket.complete': 'is packed: all of it is in pieces',
-  'bucket.problem': 'cannot be packed, or can again',
-  'bucket.collected': 'was old and left the records',
-  'piece.built': 'was built, with its commitment',
-  'piece.placed': 'is placed: all its deals are active',
-  'piece.degraded': 'lost a deal',
-  'piece.problem': 'cannot be placed, or can again',
-  'piece.offloaded': 'dropped its local file',
-  'piece.restored': 'was brought back from a provider',
-  'piece.retired': 'is needed by no promise any more',
-  'deal.intended': 'is about to be proposed',
-  'deal.proposed': 'was accepted',
-  'deal.rejected': 'was refused',
-  'deal.published': 'is on chain',
-  'deal.activated': 'started its sector, not yet final',
-  'deal.active': 'is active and final',
-  'deal.failed': 'did not become active in time',
-  'deal.slashed': 'was ended early by the chain',
-  'deal.expired': 'reached its end',
-  'deal.reverted': 'went a step back by a reorganisation',
-  'deal.renewed': 'nears its end and has a successor',
-  'provider.seen': 'became known',
-  'provider.changed': 'changed its ask or addresses',
-  'provider.lost': 'does not answer',
-  'provider.selected': 'had its providers chosen',
-  'wallet.created': 'was made',
-  'wallet.low': 'has too little balance or escrow',
-  'message.intended': 'is about to be sent',
-  'message.sent': 'is in the pool of the chain',
-  'message.landed': 'was executed by the chain',
-  'message.failed': 'failed on the chain',
-  'chain.lost': 'does not answer, lags, or is another one',
-  'chain.back': 'answers again',
-  'chain.reorg': 'was reorganised',
-  'retrieval.done': 'was fetched from a provider and verified',
-  'retrieval.failed': 'a provider could not give it back',
-  'store.damaged': 'had damaged bytes',
-  'store.repaired': 'has its damaged bytes replaced',
-  'instance.created': 'was made',
-  'instance.changed': 'changed its name, limits or defaults',
-  'instance.deleted': 'was deleted with its data',
-  'config.pushed': 'got a config',
-  'config.removed': 'was let go of',
-  'content.wanted': 'got wishes for its deals',
-  'job.queued': 'waits for its turn',
-  'job.started': 'began',
-  'job.progress': 'came a step further',
-  'job.done': 'is done',
-  'job.failed': 'failed',
-  'job.cancelled': 'was cancelled',
-  'job.stuck': 'has not moved for a day',
-  'retrieval.changed': 'began or ended',
-  'webhook.changed': 'changed',
-  'token.created': 'was made',
-  'token.revoked': 'was revoked',
-  'node.started': 'runs',
-  'node.stopped': 'stopped in order',
+/** Event titles that cannot be derived from the event's name. */
+const eventTitles: Record<string, string> = {
+  'content.assigned': 'Content added to bucket',
+  'content.proposed': 'Content accepted by providers',
+  'content.active': 'Content fully replicated',
+  'content.degraded': 'Content lost a copy',
+  'content.problem': 'Content problem updated',
+  'content.removed': 'Content deleted',
+  'content.wanted': 'Content deal terms changed',
+  'bucket.filled': 'Bucket size changed',
+  'bucket.ready': 'Bucket closed',
+  'bucket.complete': 'Bucket packed',
+  'bucket.problem': 'Bucket problem updated',
+  'bucket.collected': 'Bucket record removed',
+  'piece.placed': 'Piece fully replicated',
+  'piece.degraded': 'Piece lost a copy',
+  'piece.problem': 'Piece problem updated',
+  'deal.intended': 'Deal pending',
+  'deal.activated': 'Deal awaiting finality',
+  'deal.reverted': 'Deal reverted by a reorg',
+  'provider.seen': 'Provider discovered',
+  'provider.lost': 'Provider unreachable',
+  'provider.selected': 'Providers selected',
+  'wallet.low': 'Wallet balance low',
+  'message.intended': 'Message pending',
+  'message.landed': 'Message executed',
+  'chain.lost': 'Chain connection lost',
+  'chain.back': 'Chain connection restored',
+  'retrieval.done': 'Retrieval completed',
+  'retrieval.changed': 'Retrieval updated',
+  'store.damaged': 'Damaged data found',
+  'store.repaired': 'Damaged data repaired',
+  'job.stuck': 'Job stalled',
 }
 
+/** The title of an event kind: "deal.slashed" becomes "Deal slashed". */
 export function kindWords(kind: string): string {
-  return kinds[kind] ?? kind.split('.').pop() ?? kind
-}
-
-const many: Record<string, string> = { is: 'are', was: 'were', has: 'have', does: 'do', its: 'their' }
-
-/// "is active" of one is "are active" of many, "waits for its turn" is "wait for their turn".
-export function kindWordsOfMany(kind: string): string {
-  return kindWords(kind).replace(/\b(is|was|has|does|its|nears|takes|waits|runs|lags|answers)\b/g, (word) => many[word] ?? word.slice(0, -1))
+  return eventTitles[kind] ?? capitalized(kind.replace(/[._-]/g, ' '))
 }
 
 export type Tone = 'good' | 'wait' | 'loss' | ''

@@ -11,13 +11,11 @@ const day = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' })
 const dayAndYear = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short', year: 'numeric' })
 const full = new Intl.DateTimeFormat('en-GB', { dateStyle: 'full', timeStyle: 'long' })
 
-/// "10:02:11" today, "20 Nov 10:02" this year, "20 Nov 2027" otherwise.
-export function absolute(ms: number): string {
+/// "20 Nov 10:02" this year, "20 Nov 2027" otherwise. Logs ask for `seconds`.
+export function absolute(ms: number, seconds = false): string {
   const date = new Date(ms)
-  const today = new Date(now.peek())
-  if (date.toDateString() === today.toDateString()) return clock.format(date)
-  if (date.getFullYear() === today.getFullYear()) return `${day.format(date)} ${clock.format(date).slice(0, 5)}`
-  return dayAndYear.format(date)
+  if (date.getFullYear() !== new Date(now.peek()).getFullYear()) return dayAndYear.format(date)
+  return `${day.format(date)} ${clock.format(date).slice(0, seconds ? 8 : 5)}`
 }
 
 export function timeOfDay(ms: number): string {
@@ -52,7 +50,9 @@ export function duration(seconds: number): string {
 export function relative(ms: number, from: number): string {
   const seconds = (from - ms) / 1000
   if (Math.abs(seconds) < 2) return 'now'
-  return seconds > 0 ? `${duration(seconds)} ago` : `in ${duration(-seconds)}`
+  const span = Math.abs(seconds)
+  const text = duration(span < 60 ? span : span - (span % 60))
+  return seconds > 0 ? `${text} ago` : `in ${text}`
 }
 
 const spans: [unit: string, seconds: number][] = [['d', 86400], ['h', 3600], ['min', 60], ['s', 1]]

@@ -1,7 +1,7 @@
 // How a webhook stands, and what it is told of, in words. Plain logic, so that
 // it can be tested without a page.
 import type { Webhook } from '../api/ffs'
-import { count, plural } from './amounts'
+import { count } from './amounts'
 import { duration } from './time'
 
 export type HookState = 'new' | 'delivering' | 'failing'
@@ -12,20 +12,11 @@ export function hookState(h: Webhook): HookState {
 }
 
 /// All events of a thing go by the thing's name.
-export const hookGroups: [name: string, what: string][] = [
-  ['job', 'jobs: queued, each step, their end'],
-  ['deal', 'deals of its contents'],
-  ['content', 'contents: packed, active, degraded'],
-  ['config', 'configs that are pushed or let go of'],
-  ['retrieval', 'unfreezes'],
-  ['wallet', 'its addresses'],
-  ['token', 'tokens made and revoked'],
-  ['instance', 'the instance itself'],
-]
+export const hookGroups = ['job', 'deal', 'content', 'config', 'retrieval', 'wallet', 'token', 'instance']
 
 export function toldOf(events: string[]): string {
-  if (events.length === 0) return 'everything that concerns the instance'
-  return events.map((e) => (e === 'alerts' ? 'what somebody should look at (alerts)' : e.includes('.') ? e : `all ${e} events`)).join(', ')
+  if (events.length === 0) return 'all'
+  return events.map((e) => (e === 'alerts' || e.includes('.') ? e : `all ${e} events`)).join(', ')
 }
 
 /// Names as somebody writes them: job.done, deal wallet.low
@@ -40,10 +31,6 @@ export function nextWords(h: Webhook, now: number): string {
 }
 
 export function upToWords(h: Webhook): string {
-  if (hookState(h) === 'new') return `It is told of what comes after r${count(h.told)}; nothing did so far.`
-  return `Everything up to r${count(h.told)} was delivered.`
-}
-
-export function failuresWords(h: Webhook): string {
-  return `${plural(h.failures, 'try', 'tries')} in a row`
+  if (hookState(h) === 'new') return `No deliveries yet. Events after r${count(h.told)} will be sent.`
+  return `All events up to r${count(h.told)} were delivered.`
 }

@@ -7,8 +7,8 @@ import { node } from '../../live/node'
 import { useRecord } from '../../live/record'
 import { Answer, Crumbs } from '../../parts/answer'
 import { Menu } from '../../parts/menu'
-import { Rejections } from '../../parts/rejections'
-import { Cid, Command, EpochTime, When } from '../../parts/text'
+import { Rejections, Selected } from '../../parts/rejections'
+import { Cid, Command, When } from '../../parts/text'
 import { Empty, Trouble, Waiting } from '../../parts/trouble'
 import { link } from '../../routes'
 import { plural } from '../../words/amounts'
@@ -28,7 +28,7 @@ function Deals({ e }: { e: CidShown }) {
     <section aria-label="Deals">
       <h2>Deals</h2>
       {copies > 0 && <CopiesLine copies={copies} deals={e.proposals} />}
-      {e.proposals.length > 0 ? <DealRows deals={e.proposals} /> : <p class="quiet">{copies > 0 ? 'No provider was asked yet.' : 'None is wanted.'}</p>}
+      {e.proposals.length > 0 ? <DealRows deals={e.proposals} /> : <p class="quiet">{copies > 0 ? 'No deals have been proposed yet.' : 'Cold storage is disabled.'}</p>}
     </section>
   )
 }
@@ -37,9 +37,9 @@ function Selection({ s, open }: { s: FfsSelection; open: boolean }) {
   return (
     <details open={open}>
       <summary>
-        <EpochTime epoch={s.at} brief />: {s.chosen.length} of {plural(s.wanted, 'provider')} chosen{s.rejections.length > 0 && `, ${s.rejections.length} turned down`}
+        {s.chosen.length} of {plural(s.wanted, 'provider')} selected
       </summary>
-      {s.chosen.length > 0 && <p>Chosen: {s.chosen.map((a) => <a key={a} class="spaced" href={link('providers', a)}>{a}</a>)}</p>}
+      <Selected selection={s} />
       <Rejections rows={s.rejections} />
     </details>
   )
@@ -50,7 +50,7 @@ function Selections({ e }: { e: CidShown }) {
   const newest = [...e.selections].sort((a, b) => b.at - a.at)
   return (
     <section aria-label="Selection">
-      <h2>Who was chosen, and why not the others</h2>
+      <h2>Provider selection</h2>
       {newest.map((s, i) => <Selection key={s.piece + i} s={s} open={i === 0} />)}
       {e.cold.content && <p><Command line={weir('explain', [e.cid])} /></p>}
     </section>
@@ -61,8 +61,7 @@ function answerOf(e: CidShown): [big: string, sentence: string] {
   const differs = sides(e, node.value?.epochSeconds || 30).filter((s) => s.differs).length
   const now = standing(e)
   const job = now === 'running' || now === 'queued' ? standings[now] : ''
-  if (differs === 0) return ['As wanted', job && `and ${job}`]
-  return [String(differs), `${differs === 1 ? 'point is' : 'points are'} not as wanted${job && `; ${job}`}`]
+  return differs === 0 ? ['In sync', job] : ['Out of sync', [plural(differs, 'difference'), job].filter(Boolean).join(' · ')]
 }
 
 export function CidPage({ of, cid, trail }: { of: Instance; cid: string; trail: [string, string][] }) {
@@ -75,8 +74,8 @@ export function CidPage({ of, cid, trail }: { of: Instance; cid: string; trail: 
   const open = [...jobs.items.values()].find((j) => j.id === e?.running || j.id === e?.queued)
   if (error?.status === 404)
     return (
-      <Empty title="The instance does not keep this CID." command={weir('ffs push', [cid], { instance: of.id })}>
-        It was let go of, or never pushed. <a href={link('ffs', of.id, 'push', cid)}>Push a config for it</a>, or go back to <a href={link('ffs', of.id)}>the others</a>.
+      <Empty title="This instance has no storage config for this CID." command={weir('ffs push', [cid], { instance: of.id })}>
+        The config was removed or never pushed. You can <a href={link('ffs', of.id, 'push', cid)}>push a config</a> or <a href={link('ffs', of.id)}>view all CIDs</a>.
       </Empty>
     )
   if (!e) return error ? <Trouble error={error} command={weir('ffs cids', [], { instance: of.id })} retry={reload} /> : <Waiting />
@@ -84,21 +83,21 @@ export function CidPage({ of, cid, trail }: { of: Instance; cid: string; trail: 
   return (
     <article>
       <Crumbs trail={trail} here={shortCid(cid)} />
-      <Answer big={big} sentence={sentence} more={<><ContentName entry={e} /> <Cid cid={cid} head={16} /> Config pushed <When ms={e.pushed} />; its state is as of <When ms={e.infoTime} />.</>}>
-        <a class="button" href={link('ffs', of.id, 'push', cid)}>Change the config</a>
-        {open && <button type="button" onClick={() => askCancel(open)}>Cancel the job</button>}
-        <Menu label="What to do with this CID" choices={() => cidChoices(e)} text="More ⋯" />
+      <Answer big={big} sentence={sentence} more={<><ContentName entry={e} /> <Cid cid={cid} head={16} /><span class="line">Config pushed: <When ms={e.pushed} /></span><span class="line">Status updated: <When ms={e.infoTime} /></span></>}>
+        <a class="button" href={link('ffs', of.id, 'push', cid)}>Edit config</a>
+        {open && <button type="button" onClick={() => askCancel(open)}>Cancel job</button>}
+        <Menu label="Actions for this CID" choices={() => cidChoices(e)} text="More ⋯" />
       </Answer>
       <div class="halves">
         <div>
-          <section aria-label="Wanted and is">
-            <h2>Wanted, and what is</h2>
+          <section aria-label="Desired and actual state">
+            <h2>Desired and actual state</h2>
             <SideBySide entry={e} />
             <p><Command line={weir('ffs cid', [cid], { instance: of.id })} /></p>
           </section>
           <section aria-label="Jobs">
             <h2>Jobs</h2>
-            <JobTable list={jobs} ofCid none="No job of it yet." command={weir('ffs jobs', [], { cid, instance: of.id })} />
+            <JobTable list={jobs} ofCid none="No jobs for this CID yet." command={weir('ffs jobs', [], { cid, instance: of.id })} />
           </section>
         </div>
         <div>

@@ -9,6 +9,7 @@ import { useSubmit } from '../../parts/submit'
 import { Command } from '../../parts/text'
 import { say } from '../../parts/toast'
 import { go, link } from '../../routes'
+import { plural } from '../../words/amounts'
 import { shortCid } from '../../words/names'
 import { weir } from '../../words/shell'
 
@@ -20,7 +21,7 @@ function Replace({ entry: e }: { entry: CidShown }) {
       const { job } = await send<{ job: string | null }>('POST', at(e.instance, 'cids', e.cid, 'replace'), { by: by.trim() })
       closeDialog()
       if (job) go(link('ffs', e.instance, 'jobs', job))
-      else say('It was replaced.')
+      else say('The CID was replaced.')
     } catch (problem) {
       setError(problem instanceof ApiError ? problem.message : String(problem))
     }
@@ -28,9 +29,9 @@ function Replace({ entry: e }: { entry: CidShown }) {
   return (
     <Dialog title={`Replace ${shortCid(e.cid)}`}>
       <form onSubmit={submit}>
-        <p>Another CID takes its config and its place. This one stays until the job of the other has succeeded.</p>
+        <p>The new CID takes over this storage config. The current CID is kept until the job for the new one succeeds.</p>
         <label>
-          The other CID
+          New CID
           <input type="text" required value={by} spellcheck={false} aria-invalid={!!error} onInput={(i) => (setBy(i.currentTarget.value), setError(''))} />
         </label>
         {error && <p class="problem" role="alert">{error}</p>}
@@ -47,17 +48,17 @@ function askRemove(e: CidShown): void {
   const active = e.proposals.filter((d) => d.state === 'active').length
   ask(
     <Confirm
-      title={`Let go of ${shortCid(e.cid)}?`}
-      lost={['Its config, its place in the instance, its log and the history of its jobs.']}
-      kept={[active ? `${active} active deals: the providers keep their copies until the deals end.` : 'Nothing: no provider holds a copy for this instance.']}
+      title={`Remove ${shortCid(e.cid)}?`}
+      lost={['The storage config, log and job history of this CID.']}
+      kept={[active ? `${plural(active, 'active deal')}. Providers keep their copies until the deals expire.` : 'Nothing. No provider has a copy for this instance.']}
       name={e.cid.slice(-8)}
-      verb="Let go"
+      verb="Remove"
       command={weir('ffs remove', [e.cid], { instance: e.instance })}
       run={async () => {
         await send('DELETE', at(e.instance, 'cids', e.cid))
         go(link('ffs', e.instance))
       }}
-      done="The instance let go of it."
+      done="The CID was removed from the instance."
     />,
   )
 }
@@ -65,9 +66,9 @@ function askRemove(e: CidShown): void {
 export function cidChoices(e: CidShown): Choice[] {
   const on = e.config.hot.enabled || e.config.cold.enabled
   return [
-    { name: 'Download the hot copy', href: `${base}${at(e.instance, 'cids', e.cid, 'data')}/`, download: true, not: e.hot.enabled ? undefined : 'There is no hot copy.' },
-    ...(e.cold.content ? [{ name: 'Its life and deals', href: link('contents', e.cold.content) }] : []),
-    { name: 'Replace by another CID…', run: () => ask(<Replace entry={e} />) },
-    { name: 'Let go of it…', run: () => askRemove(e), loss: true, not: on ? 'Push a config with hot and cold off first.' : undefined },
+    { name: 'Download hot copy', href: `${base}${at(e.instance, 'cids', e.cid, 'data')}/`, download: true, not: e.hot.enabled ? undefined : 'There is no hot copy.' },
+    ...(e.cold.content ? [{ name: 'Content details', href: link('contents', e.cold.content) }] : []),
+    { name: 'Replace with another CID…', run: () => ask(<Replace entry={e} />) },
+    { name: 'Remove…', run: () => askRemove(e), loss: true, not: on ? 'First push a config that disables hot and cold storage.' : undefined },
   ]
 }

@@ -23,8 +23,8 @@ export function StandingWords({ entry }: { entry: CidEntry }) {
 }
 
 function hotWords(e: CidEntry): string {
-  if (e.config.hot.enabled) return e.hot.enabled ? bytes(e.hot.size) : 'wanted'
-  return e.hot.enabled ? `${bytes(e.hot.size)}, not wanted` : 'no'
+  if (e.config.hot.enabled) return e.hot.enabled ? bytes(e.hot.size) : 'Missing'
+  return e.hot.enabled ? `${bytes(e.hot.size)} (disabled)` : 'Disabled'
 }
 
 /// What its bytes were called when they came; known once deals were wanted of it.
@@ -36,7 +36,7 @@ export function ContentName({ entry: e }: { entry: CidEntry }) {
 function Cold({ entry: e }: { entry: CidEntry }) {
   const n = e.config.cold.repFactor
   if (e.config.cold.enabled) return <SixInRow copies={n} deals={e.deals ?? []} />
-  return <span class="quiet">{activeOf(e.deals ?? []) ? 'not wanted any more' : 'no'}</span>
+  return <span class="quiet">{activeOf(e.deals ?? []) ? 'Disabled, deals remain' : 'Disabled'}</span>
 }
 
 /// The deals of its content, as the stream tells of them.
@@ -53,11 +53,11 @@ function absorb({ table, record }: Change, list: LiveList<CidEntry>): void {
 function columnsOf(id: string): Column<CidEntry>[] {
   return [
     { key: 'cid', head: 'CID', width: 'minmax(190px, 2fr)', narrow: 'main', cell: (e) => <span class="file-name"><Cid cid={e.cid} href={link('ffs', id, 'cids', e.cid)} head={10} /> <ContentName entry={e} /></span> },
-    { key: 'standing', head: 'Stands', width: 'minmax(200px, 1.5fr)', narrow: 'sub', cell: (e) => <StandingWords entry={e} /> },
-    { key: 'hot', head: 'Hot', width: 'minmax(110px, 0.6fr)', narrow: 'side', cell: (e) => <><span class="n-in quiet">hot: </span>{hotWords(e)}</> },
+    { key: 'standing', head: 'Status', width: 'minmax(200px, 1.5fr)', narrow: 'sub', cell: (e) => <StandingWords entry={e} /> },
+    { key: 'hot', head: 'Hot', width: 'minmax(110px, 0.6fr)', narrow: 'side', cell: (e) => <><span class="n-in quiet">Hot: </span>{hotWords(e)}</> },
     { key: 'cold', head: 'Cold', width: 'minmax(130px, 0.8fr)', narrow: 'end', cell: (e) => <Cold entry={e} /> },
-    { key: 'pushed', head: 'Config pushed', width: '190px', cell: (e) => <When ms={e.pushed} /> },
-    { key: 'info', wide: true, head: 'State as of', width: '190px', cell: (e) => <When ms={e.infoTime} /> },
+    { key: 'pushed', head: 'Config pushed', width: '212px', cell: (e) => <When ms={e.pushed} /> },
+    { key: 'info', wide: true, head: 'Status updated', width: '212px', cell: (e) => <When ms={e.infoTime} /> },
   ]
 }
 
@@ -82,26 +82,19 @@ export function CidsTab({ of }: { of: Instance }) {
   })
   const items = [...list.items.values()]
   const number = (s: Standing) => items.filter((e) => standing(e) === s).length
-  const none = list.complete && list.order.length === 0 && !q && !wanted
-  const rest = [
-    number('running') ? `${plural(number('running'), 'job')} run${number('running') === 1 ? 's' : ''}` : '',
-    number('queued') ? `${count(number('queued'))} wait${number('queued') === 1 ? 's' : ''}` : '',
-    number('behind') ? `the last job of ${count(number('behind'))} did not succeed` : '',
-    number('lost') ? `${count(number('lost'))} ${number('lost') === 1 ? 'has' : 'have'} no active deal any more` : '',
-    number('short') ? `${count(number('short'))} ${number('short') === 1 ? 'has' : 'have'} too few active deals` : '',
-  ].filter(Boolean)
+  const rest = (Object.keys(standings) as Standing[]).filter((s) => s !== 'wanted' && number(s) > 0).map((s) => `${standings[s]}: ${count(number(s))}`)
   return (
     <>
       <Answer
-        big={list.unknown ? '…' : none ? 'Nothing' : count(wanted ? list.order.length : number('wanted'))}
-        sentence={list.unknown ? 'CIDs' : none ? 'is wanted of any CID yet' : wanted ? `${list.order.length === 1 ? 'CID' : 'CIDs'}: ${standings[wanted as Standing]}` : `of ${plural(list.order.length, 'CID')}${list.complete ? '' : ' and more'} ${number('wanted') === 1 ? 'is' : 'are'} as wanted`}
-        more={!wanted && rest.length > 0 && rest.join(', ') + '.'}
+        big={list.unknown ? '…' : count(wanted ? list.order.length : number('wanted'))}
+        sentence={list.order.length === 0 ? 'CIDs' : wanted ? (list.order.length === 1 ? 'matching CID' : 'matching CIDs') : `of ${list.complete ? '' : 'at least '}${plural(list.order.length, 'CID')} in sync`}
+        more={!wanted && rest.join(' · ')}
       >
-        <a class="button primary" href={link('ffs', of.id, 'push')}>Push a config</a>
+        <a class="button primary" href={link('ffs', of.id, 'push')}>Push config</a>
       </Answer>
       <div class="tools row">
-        <Search label="How the CID begins" />
-        <Filter label="Stands" field="stands" values={Object.entries(standings)} />
+        <Search label="CID prefix" />
+        <Filter label="Status" field="stands" values={Object.entries(standings)} />
       </div>
       <Table
         list={list}
@@ -110,8 +103,8 @@ export function CidsTab({ of }: { of: Instance }) {
         href={(e) => link('ffs', of.id, 'cids', e.cid)}
         tone={(e) => (['wait', 'loss'].includes(tones[standing(e)]) ? 'waits' : '')}
         empty={
-          <Empty title={q || wanted ? 'No CID matches.' : 'No config was pushed yet.'} command={weir('ffs push', ['CID'], { instance: of.id })}>
-            A pushed config says what is wanted of a CID: a hot copy here, deals with providers, or both. A job makes it so.
+          <Empty title={q || wanted ? 'No matching CIDs.' : 'No storage configs yet.'} command={weir('ffs push', ['CID'], { instance: of.id })}>
+            A storage config declares the desired state of a CID: a hot copy, deals with providers, or both. A job then applies it.
           </Empty>
         }
         command={weir('ffs cids', [], { instance: of.id })}

@@ -8,6 +8,7 @@ import type { Page } from '../../api/types'
 import { node } from '../../live/node'
 import { Command } from '../../parts/text'
 import { fieldOf } from '../../words/ffs'
+import { capitalized } from '../../words/names'
 import { allFields, coldFields, configOf, draftOf, hotFields, setFlags, shown, valueAt, type Draft, type Field } from '../../words/ffsconfig'
 
 export interface ConfigFormProps {
@@ -41,11 +42,11 @@ function Input({ field, room, id }: { field: Field; room: Room; id: string }) {
   if (field.kind === 'address' && room.wallets.length > 0)
     return (
       <select id={id} value={String(value)} onChange={onInput} {...wrong}>
-        <option value="">the default address</option>
+        <option value="">Default address</option>
         {room.wallets.map((w) => <option key={w.addr} value={w.addr}>{w.name} {w.addr.slice(0, 10)}…</option>)}
       </select>
     )
-  const placeholder = field.kind === 'address' ? 'the default address' : field.kind === 'list' ? 'none' : ''
+  const placeholder = field.kind === 'address' ? 'Default address' : field.kind === 'list' ? 'None' : ''
   return <input id={id} type="text" inputMode={field.kind === 'count' ? 'numeric' : undefined} value={String(value)} placeholder={placeholder} autocomplete="off" spellcheck={false} onInput={onInput} {...wrong} />
 }
 
@@ -71,11 +72,10 @@ function Part({ title, fields, room }: { title: string; fields: Field[]; room: R
   )
 }
 
-/// "cold.dealMinDuration is too short." beside that field: "It is too short."
-function withoutPath(message: string, path: string): string {
+/// Replaces the JSON path that starts a validation error with the label of its field.
+function withoutPath(message: string, { path, label }: Field): string {
   const rest = message.slice(path.length)
-  if (rest.startsWith(':')) return rest.slice(1).trim().replace(/^./, (c) => c.toUpperCase())
-  return (rest.startsWith(' are ') ? 'They' : 'It') + rest
+  return rest.startsWith(':') ? capitalized(rest.slice(1).trim()) : label + rest
 }
 
 /// The node's words, at the field that they are about.
@@ -85,7 +85,7 @@ function refused(problem: unknown, epochSeconds: number): { errors: Record<strin
   const field = allFields.find((f) => f.path === fieldOf(message))
   if (!field) return { errors: {}, rest: wordsOf(problem) }
   const bound = /^\d+$/.test(limit) ? String(shown(limit, field.kind, epochSeconds)) : limit
-  return { errors: { [field.path]: withoutPath(message, field.path) + (bound ? ` Limit: ${bound}.` : '') }, rest: '' }
+  return { errors: { [field.path]: withoutPath(message, field) + (bound ? ` Limit: ${bound}.` : '') }, rest: '' }
 }
 
 /// What contradicts a flag that is off, and is not seen any more.
@@ -149,8 +149,8 @@ export function ConfigForm(props: ConfigFormProps) {
   return (
     <form class="config" ref={form} onSubmit={submit} noValidate>
       <div class="parts">
-        <Part title="Hot: here" fields={hotFields} room={room} />
-        <Part title="Cold: with providers" fields={coldFields} room={room} />
+        <Part title="Hot storage" fields={hotFields} room={room} />
+        <Part title="Cold storage" fields={coldFields} room={room} />
       </div>
       {props.children}
       {rest && <p class="problem" role="alert">{rest}</p>}

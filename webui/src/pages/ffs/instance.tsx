@@ -39,9 +39,9 @@ const tabs: [path: string, name: string][] = [
 function Tabs({ id, here, fresh }: { id: string; here: string; fresh: number }) {
   useEffect(() => showCurrent('.tabs'), [here, fresh > 0])
   return (
-    <nav class="tabs" aria-label="Of this instance">
+    <nav class="tabs" aria-label="Instance sections">
       {tabs.map(([path, name]) => (
-        <a key={path} href={path ? link('ffs', id, path) : link('ffs', id)} aria-current={path === here ? 'page' : undefined}>{name}{path === 'alerts' && fresh > 0 && <> <span class="badge" title={`${fresh} not seen yet`}>{count(fresh)}</span></>}</a>
+        <a key={path} href={path ? link('ffs', id, path) : link('ffs', id)} aria-current={path === here ? 'page' : undefined}>{name}{path === 'alerts' && fresh > 0 && <> <span class="badge" title={`Unread alerts: ${fresh}`}>{count(fresh)}</span></>}</a>
       ))}
     </nav>
   )

@@ -28,17 +28,17 @@ import { NoPast } from './nopast'
 function Nearest({ of }: { of: Instance }) {
   const use = useOf(of.id)
   const [nearest] = limitsOf(of.limits, use ?? { bytes: 0, jobs: 0, spend: '0' })
-  if (!nearest) return <span class="quiet">no limit</span>
-  return use ? <Used limit={nearest} named /> : <span class="quiet">{nearest.most} {nearest.name}</span>
+  if (!nearest) return <span class="quiet">No limit</span>
+  return use ? <Used limit={nearest} named /> : <span class="quiet">Limit: {nearest.most}</span>
 }
 
 const columns: Column<Instance>[] = [
-  { key: 'name', head: 'Instance', width: 'minmax(160px, 2fr)', narrow: 'main', cell: (i) => <><a href={link('ffs', i.id)}>{shown(i.name)} {i.name !== i.id && <span class="quiet">{shortId(i.id)}</span>}</a>{i.deleting && <span class="wait"> being deleted</span>}</> },
-  { key: 'jobs', head: 'Jobs that wait or run', width: '150px', right: true, narrow: 'side', cell: (i) => (i.openJobs ? <span class="good">{count(i.openJobs)}</span> : <span class="quiet">none</span>) },
+  { key: 'name', head: 'Instance', width: 'minmax(160px, 2fr)', narrow: 'main', cell: (i) => <><a href={link('ffs', i.id)}>{shown(i.name)} {i.name !== i.id && <span class="quiet">{shortId(i.id)}</span>}</a>{i.deleting && <span class="wait"> Deleting</span>}</> },
+  { key: 'jobs', head: 'Open jobs', width: '90px', right: true, narrow: 'side', cell: (i) => (i.openJobs ? <span class="good">{count(i.openJobs)}</span> : <span class="quiet">0</span>) },
   { key: 'limit', head: 'Nearest limit', width: 'minmax(270px, 1.4fr)', narrow: 'sub', cell: (i) => <Nearest of={i} /> },
-  { key: 'wallet', wide: true, head: 'Pays from', width: 'minmax(150px, 1fr)', cell: (i) => (i.wallet ? <Cid cid={i.wallet} /> : <span class="quiet">the node's address</span>) },
+  { key: 'wallet', wide: true, head: 'Wallet', width: 'minmax(150px, 1fr)', cell: (i) => (i.wallet ? <Cid cid={i.wallet} /> : <span class="quiet">Node default</span>) },
   { key: 'scheduler', wide: true, head: 'Scheduler', width: '110px', cell: (i) => <a href={link('ffs', 'schedulers')}>{i.scheduler}</a> },
-  { key: 'created', head: 'Made', width: '190px', narrow: 'end', cell: (i) => <When ms={i.created} /> },
+  { key: 'created', head: 'Created', width: '212px', narrow: 'end', cell: (i) => <When ms={i.created} /> },
 ]
 
 const steps: Record<string, number> = { 'job.queued': 1, 'job.done': -1, 'job.failed': -1, 'job.cancelled': -1 }
@@ -56,7 +56,7 @@ function countJobs(t: Transaction, list: LiveList<Instance>): void {
   }
 }
 
-const limitFilters: [value: string, name: string][] = [['near', 'near or reached'], ['set', 'set'], ['none', 'not set']]
+const limitFilters: [value: string, name: string][] = [['near', 'Near or reached'], ['set', 'Set'], ['none', 'Not set']]
 
 function instanceList(q: string, scheduler: string, limits: string, near: Set<string>): ListSpec<Instance> {
   const fits: Record<string, (i: Instance) => boolean> = { near: (i) => near.has(i.id), set: hasSome, none: (i) => !hasSome(i) }
@@ -121,9 +121,9 @@ function NearLimit({ near }: { near: Usage[] }) {
 
 function First() {
   return (
-    <Empty title="There is no instance yet." command="weir ffs create NAME">
-      An instance is a tenant of this node: it says what it wants of each CID, hot here and cold with providers, and jobs make it so.
-      It works with a token of its own over HTTP, Cap'n Proto and the command line.
+    <Empty title="No instances yet." command="weir ffs create NAME">
+      An instance is a tenant of the Filecoin File System (FFS) API. It declares a storage config for each CID, and jobs apply it.
+      Each instance has its own tokens for HTTP, Cap'n Proto and the command line.
     </Empty>
   )
 }
@@ -146,8 +146,8 @@ export function InstancesPage() {
     <>
       <Answer
         big={list.unknown ? '…' : count(list.order.length) + (list.complete ? '' : '+')}
-        sentence={(list.order.length === 1 ? 'instance' : 'instances') + (q ? ` with “${q}”` : '') + (scheduler ? ` of the scheduler ${scheduler}` : '')}
-        more={items.length > 0 && (jobs ? `${plural(jobs, 'job')} of ${plural(busy, 'instance')} wait or run.` : 'No job waits or runs.')}
+        sentence={(list.order.length === 1 ? 'instance' : 'instances')}
+        more={items.length > 0 && (jobs ? `Open jobs: ${count(jobs)} · Instances with open jobs: ${count(busy)}` : 'No jobs are queued or running.')}
       >
         <a class="button" href={link('ffs', 'schedulers')}>Schedulers</a>
         <a class="button" href={link('ffs', 'default')}>Default config</a>
@@ -156,9 +156,9 @@ export function InstancesPage() {
       {!q && !limits && <NearLimit near={near} />}
       {!q && <LookAt />}
       <div class="tools row">
-        <Search label="Search instances by name or id" />
+        <Search label="Search instances by name or ID" />
         <Filter label="Limits" field="limits" values={limitFilters} />
-        {scheduler && <a class="chip" href={link('ffs')} title="Show those of all schedulers">scheduler {scheduler} ✕</a>}
+        {scheduler && <a class="chip" href={link('ffs')} title="Clear the scheduler filter">Scheduler: {scheduler} ✕</a>}
       </div>
       {/* The first time, what is near a limit comes above the list: both together, so that no row moves. */}
       {known || usageError.value ? <Table
@@ -166,7 +166,7 @@ export function InstancesPage() {
         columns={columns}
         label="Instances"
         href={(i) => link('ffs', i.id)}
-        empty={q ? <Empty title="No instance matches.">Its name has to have “{q}”, or its id to begin so.</Empty> : limits ? <Empty title={limits === 'near' ? 'Nobody is near a limit.' : 'No instance matches.'} command="weir ffs usage" /> : scheduler ? <Empty title={`No instance is wired to ${scheduler}.`} command={weir('ffs move', ['ID', scheduler])} /> : <First />}
+        empty={q ? <Empty title="No matching instances.">Search matches instance names and ID prefixes.</Empty> : limits ? <Empty title={limits === 'near' ? 'No instance is near a limit.' : 'No matching instances.'} command="weir ffs usage" /> : scheduler ? <Empty title={`No instance uses the scheduler ${scheduler}.`} command={weir('ffs move', ['ID', scheduler])} /> : <First />}
         command="weir ffs ls"
         things={['instance', 'instances']}
       /> : <Waiting />}

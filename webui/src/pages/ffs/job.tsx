@@ -45,9 +45,9 @@ function Ended({ j }: { j: Job }) {
   return (
     <div class="words">
       <p>{first}</p>
-      {rest && <details><summary>All that it said</summary><p>{rest}</p></details>}
+      {rest && <details><summary>Full message</summary><p>{rest}</p></details>}
       {(j.err.value || j.err.limit) && <p class="quiet">{[j.err.value && `Value: ${j.err.value}.`, j.err.limit && `Limit: ${j.err.limit}.`].filter(Boolean).join(' ')}</p>}
-      {j.state === 'failed' && <p class="quiet">What it had done until then stays. Push the config again for another try; <a href={link('ffs', j.instance, 'cids', j.cid)}>the page of its CID</a> says why providers were not chosen.</p>}
+      {j.state === 'failed' && <p class="quiet">Completed steps are kept. Push the config again to retry. The <a href={link('ffs', j.instance, 'cids', j.cid)}>CID page</a> shows why providers were not selected.</p>}
     </div>
   )
 }
@@ -55,10 +55,10 @@ function Ended({ j }: { j: Job }) {
 function DealErrors({ j }: { j: Job }) {
   if (j.dealErrors.length === 0) return null
   return (
-    <section aria-label="Deals that came to nothing">
-      <h2>{plural(j.dealErrors.length, 'deal')} came to nothing</h2>
+    <section aria-label="Failed deals">
+      <h2>{plural(j.dealErrors.length, 'failed deal')}</h2>
       <table class="small">
-        <thead><tr><th>Provider</th><th>In its own words, or the chain's</th><th class="n-out">Deal</th></tr></thead>
+        <thead><tr><th>Provider</th><th>Error</th><th class="n-out">Deal</th></tr></thead>
         <tbody>
           {j.dealErrors.map((d) => (
             <tr key={d.deal + d.provider}>
@@ -76,13 +76,13 @@ function DealErrors({ j }: { j: Job }) {
 export function JobPage({ of, job: id, trail }: { of: Instance; job: string; trail: [string, string][] }) {
   const { job: j, error } = useJob(of.id, id)
   if (!j) return error ? <Trouble error={error} command={weir('ffs jobs', [], { instance: of.id })} /> : <Waiting />
-  const more = j.state === 'in_progress' ? `It ${jobSteps[j.step]}.` : j.state === 'queued' ? 'It runs when it is the turn of its instance.' : undefined
+  const more = j.state === 'in_progress' ? `Current step: ${jobSteps[j.step]}` : j.state === 'queued' ? 'The job starts when the scheduler has a free slot for this instance.' : undefined
   return (
     <article>
       <Crumbs trail={trail} here={shortId(j.id)} />
-      <Answer big={jobStates[j.state]} sentence={`because of ${jobCauses[j.why]}, for ${shortCid(j.cid)}`} more={more}>
-        <a class="button" href={link('ffs', of.id, 'cids', j.cid)}>Its CID</a>
-        {!isFinal(j.state) && <button type="button" onClick={() => askCancel(j)}>Cancel</button>}
+      <Answer big={jobStates[j.state]} sentence={`${jobCauses[j.why]} job for ${shortCid(j.cid)}`} more={more}>
+        <a class="button" href={link('ffs', of.id, 'cids', j.cid)}>View CID</a>
+        {!isFinal(j.state) && <button type="button" onClick={() => askCancel(j)}>Cancel job</button>}
       </Answer>
       <JobLine job={j} />
       <Ended j={j} />
@@ -92,22 +92,22 @@ export function JobPage({ of, job: id, trail }: { of: Instance; job: string; tra
           <JobLog instance={of.id} cid={j.cid} job={j.id} />
         </div>
         <div>
-          <section aria-label="Facts">
-            <h2>What it is</h2>
+          <section aria-label="Details">
+            <h2>Details</h2>
             <Facts
               rows={[
-                ['Job', <code>{j.id}</code>],
+                ['Job ID', <code>{j.id}</code>],
                 ['CID', <Cid cid={j.cid} href={link('ffs', of.id, 'cids', j.cid)} head={16} />],
                 ...(j.replaces ? [['Replaces', <Cid cid={j.replaces} head={16} />] as [string, preact.ComponentChildren]] : []),
                 ['Queued', <When ms={j.created} />],
-                ['Began', <When ms={j.started} />],
+                ['Started', <When ms={j.started} />],
                 ['Ended', <When ms={j.ended} />],
-                ['Took', <JobTime job={j} />],
+                ['Duration', <JobTime job={j} />],
                 ['Scheduler', j.scheduler],
               ]}
             />
             <p><Command line={weir('ffs job', [j.id], { watch: true, instance: of.id })} /></p>
-            <details><summary>The config that it enforces</summary><pre tabIndex={0}>{JSON.stringify(j.config, null, 2)}</pre></details>
+            <details><summary>Storage config</summary><pre tabIndex={0}>{JSON.stringify(j.config, null, 2)}</pre></details>
           </section>
         </div>
       </div>

@@ -6,11 +6,10 @@ import type { Page } from '../../api/types'
 import { useReturn } from '../../live/again'
 import { follow, generation } from '../../live/feed'
 import { forgetRedraw, redraw } from '../../live/redraw'
-import { Said } from '../../parts/text'
+import { Said, When } from '../../parts/text'
 import { Trouble, Waiting } from '../../parts/trouble'
 import { link } from '../../routes'
 import { shortId, withShort } from '../../words/names'
-import { absolute, exact } from '../../words/time'
 import { count } from '../../words/amounts'
 
 const kept = 2000
@@ -70,18 +69,18 @@ export function JobLog({ instance, cid, job }: { instance: string; cid: string; 
   return (
     <section aria-label="Log">
       <h2>Log</h2>
-      {error ? <Trouble error={error} /> : !known ? <Waiting /> : lines.length === 0 && <p class="quiet">Nothing was said yet.</p>}
+      {error ? <Trouble error={error} /> : !known ? <Waiting /> : lines.length === 0 && <p class="quiet">No log entries yet.</p>}
       <ol class="ticker log">
         {lines.slice(0, room).map((l) => (
           <li key={l.time + '/' + l.number}>
-            <time class="quiet" title={exact(l.time)}>{absolute(l.time)}</time>
             <span class="event">
               {!job && <a class="quiet" href={link('ffs', instance, 'jobs', l.job)} title={`job ${l.job}`}>{shortId(l.job)}</a>} <span title={l.message}><Said text={withShort(l.message.replaceAll(l.job, shortId(l.job)))} /></span>
             </span>
+            <When ms={l.time} seconds />
           </li>
         ))}
       </ol>
-      {lines.length > room && <p><button type="button" onClick={() => setRoom(room + 200)}>{count(lines.length - room)} older</button></p>}
+      {lines.length > room && <p><button type="button" onClick={() => setRoom(room + 200)}>Show older entries ({count(lines.length - room)})</button></p>}
     </section>
   )
 }

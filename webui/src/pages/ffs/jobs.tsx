@@ -12,7 +12,7 @@ import { Cid, When } from '../../parts/text'
 import { copy } from '../../parts/toast'
 import { Empty } from '../../parts/trouble'
 import { link, route } from '../../routes'
-import { count, plural } from '../../words/amounts'
+import { count } from '../../words/amounts'
 import { firstSentence, jobCauses, jobStates, jobSteps } from '../../words/ffs'
 import { shortId, withShort } from '../../words/names'
 import { weir } from '../../words/shell'
@@ -22,9 +22,9 @@ export function askCancel(j: Job): void {
   ask(
     <Confirm
       title="Cancel this job?"
-      lost={['What it has not done yet. Deals that are not proposed are not made any more.']}
-      kept={['What it has done: a hot copy, and every deal that a provider accepted.', 'The config of the CID; push it again for another job.']}
-      verb="Cancel the job"
+      lost={['The remaining steps of the job. No further deals are proposed.']}
+      kept={['Completed steps, including the hot copy and every deal that a provider accepted.', 'The storage config. Push it again to start a new job.']}
+      verb="Cancel job"
       command={weir('ffs cancel', [j.id], { instance: j.instance })}
       run={() => send('POST', at(j.instance, 'jobs', j.id, 'cancel'))}
       done="The job was cancelled."
@@ -41,7 +41,7 @@ export function JobWords({ job: j }: { job: Job }) {
 
 /// How long it waited or ran.
 export function JobTime({ job: j }: { job: Job }) {
-  if (!j.started) return <span class="quiet">{isFinal(j.state) ? 'never began' : `${duration((now.value - j.created) / 1000)} so far`}</span>
+  if (!j.started) return <span class="quiet">{isFinal(j.state) ? 'Not started' : `${duration((now.value - j.created) / 1000)} so far`}</span>
   const end = j.ended || now.value
   return <>{duration((end - j.started) / 1000)}{j.ended ? '' : <span class="quiet"> so far</span>}</>
 }
@@ -61,22 +61,22 @@ export function jobList(of: string, filter: { cid?: string; state?: string }): L
 
 function choices(j: Job): Choice[] {
   return [
-    { name: 'What it does, and its log', href: link('ffs', j.instance, 'jobs', j.id) },
-    { name: 'Its CID', href: link('ffs', j.instance, 'cids', j.cid) },
-    { name: 'Copy its id', run: () => void copy(j.id) },
-    { name: 'Cancel…', run: () => askCancel(j), loss: true, not: isFinal(j.state) ? 'It has ended already.' : undefined },
+    { name: 'Details and log', href: link('ffs', j.instance, 'jobs', j.id) },
+    { name: 'View CID', href: link('ffs', j.instance, 'cids', j.cid) },
+    { name: 'Copy ID', run: () => void copy(j.id) },
+    { name: 'Cancel…', run: () => askCancel(j), loss: true, not: isFinal(j.state) ? 'The job has already finished.' : undefined },
   ]
 }
 
 function columnsOf(ofCid: boolean): Column<Job>[] {
   const all: (Column<Job> | null)[] = [
-    { key: 'state', head: 'State', width: ofCid ? 'minmax(120px, 2fr)' : 'minmax(220px, 2fr)', narrow: 'main', cell: (j) => <a class="plain" href={link('ffs', j.instance, 'jobs', j.id)}><JobWords job={j} /></a> },
+    { key: 'state', head: 'Status', width: ofCid ? 'minmax(96px, 2fr)' : 'minmax(220px, 2fr)', narrow: 'main', cell: (j) => <a class="plain" href={link('ffs', j.instance, 'jobs', j.id)}><JobWords job={j} /></a> },
     ofCid ? null : { key: 'cid', head: 'CID', width: 'minmax(160px, 1fr)', narrow: 'sub', cell: (j) => <Cid cid={j.cid} href={link('ffs', j.instance, 'cids', j.cid)} head={10} /> },
-    { key: 'why', head: 'Because of', width: 'minmax(124px, 0.6fr)', narrow: ofCid ? 'sub' : undefined, cell: (j) => jobCauses[j.why] },
-    { key: 'took', head: 'Took', width: '110px', right: true, narrow: 'end', cell: (j) => <JobTime job={j} /> },
-    { key: 'created', head: 'Queued', width: ofCid ? '116px' : '190px', cell: (j) => <When ms={j.created} brief={ofCid} /> },
+    { key: 'why', head: 'Type', width: 'minmax(64px, 0.6fr)', narrow: ofCid ? 'sub' : undefined, cell: (j) => jobCauses[j.why] },
+    { key: 'took', head: 'Duration', width: '96px', right: true, narrow: 'end', cell: (j) => <JobTime job={j} /> },
+    { key: 'created', head: 'Queued', width: '212px', cell: (j) => <When ms={j.created} /> },
     ofCid ? null : { key: 'id', wide: true, head: 'Job', width: '110px', cell: (j) => <code title={j.id}>{shortId(j.id)}</code> },
-    { key: 'menu', head: '', width: '32px', narrow: 'side', cell: (j) => <Menu label={`What to do with job ${shortId(j.id)}`} choices={() => choices(j)} /> },
+    { key: 'menu', head: '', width: '32px', narrow: 'side', cell: (j) => <Menu label={`Actions for job ${shortId(j.id)}`} choices={() => choices(j)} /> },
   ]
   return all.filter((c): c is Column<Job> => c !== null)
 }
@@ -89,32 +89,32 @@ export function JobTable({ list, ofCid = false, none, command }: { list: LiveLis
       label="Jobs"
       href={(j) => link('ffs', j.instance, 'jobs', j.id)}
       tone={(j) => (j.state === 'failed' ? 'waits' : isFinal(j.state) ? 'done' : '')}
-      empty={<Empty title={none} command={command}>A job brings a CID to what its config wants: hot copy, then deals. Each step shows here as it happens.</Empty>}
+      empty={<Empty title={none} command={command}>A job applies the storage config of a CID: first the hot copy, then the deals. Its progress appears here.</Empty>}
       command={command}
       things={['job', 'jobs']}
     />
   )
 }
 
-const states: [string, string][] = [...Object.entries(jobStates), ['final', 'ended']]
+const states: [string, string][] = [...Object.entries(jobStates), ['final', 'Finished']]
 
 export function JobsTab({ of }: { of: Instance }) {
   const state = route.value.query.get('state') ?? ''
   const list = useList<Job>(jobList(of.id, { state }))
   const items = [...list.items.values()]
   const number = (s: Job['state']) => items.filter((j) => j.state === s).length
-  const more = [number('queued') ? `${plural(number('queued'), 'job')} wait${number('queued') === 1 ? 's' : ''}` : '', number('failed') ? `${count(number('failed'))} failed` : ''].filter(Boolean)
+  const more = [`Queued: ${count(number('queued'))}`, `Failed: ${count(number('failed'))}`, of.limits.jobs > 0 && `Queue limit: ${count(of.limits.jobs)}`].filter(Boolean)
   return (
     <>
       <Answer
         big={list.unknown ? '…' : count(number('in_progress'))}
-        sentence={`job${number('in_progress') === 1 ? ' runs' : 's run'} now`}
-        more={(more.length > 0 || of.limits.jobs > 0) && [more.join(', '), of.limits.jobs ? `at most ${count(of.limits.jobs)} may wait or run` : ''].filter(Boolean).join('; ') + '.'}
+        sentence={number('in_progress') === 1 ? 'running job' : 'running jobs'}
+        more={!list.unknown && more.join(' · ')}
       />
       <div class="tools row">
-        <Filter label="State" field="state" values={states} />
+        <Filter label="Status" field="state" values={states} />
       </div>
-      <JobTable list={list} none={state ? 'No job is in this state.' : 'No job yet.'} command={weir('ffs jobs', [], { instance: of.id })} />
+      <JobTable list={list} none={state ? 'No matching jobs.' : 'No jobs yet.'} command={weir('ffs jobs', [], { instance: of.id })} />
     </>
   )
 }

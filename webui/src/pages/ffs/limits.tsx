@@ -28,9 +28,9 @@ export function useUse(of: Instance): Loaded<Instance> {
 type Draft = Record<LimitKind, string>
 
 const fields: { kind: LimitKind; label: string; help: string; wrong: string }[] = [
-  { kind: 'bytes', label: 'Bytes that it keeps', help: 'Of each CID that it keeps or has staged, once, hot or cold. What is over it is refused, what is kept stays.', wrong: 'A size is needed, such as 10 GiB or 500 MB; 0 is no limit.' },
-  { kind: 'jobs', label: 'Jobs that wait', help: 'At a time. A push over it is refused; repairs and renewals are not.', wrong: 'A whole number is needed; 0 is no limit.' },
-  { kind: 'spend', label: 'Spend, in all', help: 'What its deals promise to pay and what it sends to others, since it was made.', wrong: 'An amount is needed, such as 5 FIL or 20 nanoFIL; 0 is no limit.' },
+  { kind: 'bytes', label: 'Storage limit', help: 'Each stored or staged CID counts once, whether hot or cold. Uploads over the limit are rejected. Existing data is kept.', wrong: 'Enter a size such as 10 GiB or 500 MB, or 0 for no limit.' },
+  { kind: 'jobs', label: 'Queued job limit', help: 'Pushes over the limit are rejected. Repairs and renewals are exempt.', wrong: 'Enter a whole number, or 0 for no limit.' },
+  { kind: 'spend', label: 'Spending limit', help: 'The total of deal payments and transfers since the instance was created.', wrong: 'Enter an amount such as 5 FIL or 20 nanoFIL, or 0 for no limit.' },
 ]
 
 function draftOf(limits: Quota): Draft {
@@ -48,7 +48,7 @@ function read(kind: LimitKind, text: string): number | string | null {
 
 function UseLine({ kind, limit, use }: { kind: LimitKind; limit?: Limit; use?: Quota }) {
   if (!use) return <p class="help">…</p>
-  if (!limit) return <p class="help use">{amount(kind, use[kind])} {kind === 'jobs' ? 'wait' : 'used'}, no limit</p>
+  if (!limit) return <p class="help use">{amount(kind, use[kind])} {kind === 'jobs' ? 'queued' : 'used'} (no limit)</p>
   return <p class="help use"><Used limit={limit} /> {fullness(limit.part) === 'full' && <span class="wait">{atLimit[kind]}</span>}</p>
 }
 
@@ -68,7 +68,7 @@ export function LimitsForm({ of }: { of: Instance }) {
     if (bad || same || !name.trim()) return
     try {
       await send('PATCH', at(of.id), { ...(name !== of.name ? { name } : {}), ...(other ? { limits: wished } : {}) })
-      say('The instance was changed.')
+      say('The instance was updated.')
       setError('')
     } catch (problem) {
       setError(wordsOf(problem))
@@ -88,7 +88,7 @@ export function LimitsForm({ of }: { of: Instance }) {
         {fields.map(({ kind, label, help, wrong }) => (
           <div key={kind} class={`field ${now[kind] === null ? 'wrong' : ''}`}>
             <label for={`instance-${kind}`}>{label}</label>
-            <input id={`instance-${kind}`} type="text" disabled={theirs} inputMode={kind === 'jobs' ? 'numeric' : undefined} placeholder="no limit" autocomplete="off" spellcheck={false} value={draft[kind]} aria-invalid={now[kind] === null} aria-describedby={`instance-${kind}-help`} onInput={(e) => setDraft({ ...draft, [kind]: e.currentTarget.value })} />
+            <input id={`instance-${kind}`} type="text" disabled={theirs} inputMode={kind === 'jobs' ? 'numeric' : undefined} placeholder="No limit" autocomplete="off" spellcheck={false} value={draft[kind]} aria-invalid={now[kind] === null} aria-describedby={`instance-${kind}-help`} onInput={(e) => setDraft({ ...draft, [kind]: e.currentTarget.value })} />
             <UseLine kind={kind} limit={used.find((l) => l.kind === kind)} use={use} />
             <p class="help" id={`instance-${kind}-help`}>{help}</p>
             {now[kind] === null && <p class="no" role="alert">{wrong}</p>}
@@ -97,7 +97,7 @@ export function LimitsForm({ of }: { of: Instance }) {
         {error && <p class="problem" role="alert">{error}</p>}
         {!theirs && (
           <footer class="row">
-            <button type="submit" class="primary" disabled={same || bad || !name.trim()}>Change</button>
+            <button type="submit" class="primary" disabled={same || bad || !name.trim()}>Save</button>
             {other && <Command line={weir('ffs limit', [of.id], flags)} />}
           </footer>
         )}
@@ -112,8 +112,8 @@ function Near({ of }: { of: Instance }) {
   if (!near) return null
   const full = fullness(near.part) === 'full'
   return (
-    <a class="plain near" href={link('ffs', of.id, 'settings')} title={full ? atLimit[near.kind] : 'Its limits are in its settings'}>
-      <Used limit={near} named /> <span class="wait">{full ? 'at its limit' : 'near its limit'}</span>
+    <a class="plain near" href={link('ffs', of.id, 'settings')} title={full ? atLimit[near.kind] : 'View limits in Settings'}>
+      <Used limit={near} named /> <span class="wait">{full ? 'Limit reached' : 'Near limit'}</span>
     </a>
   )
 }

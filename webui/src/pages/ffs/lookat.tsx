@@ -15,7 +15,7 @@ export function LookAt({ all = false }: { all?: boolean }) {
     <section aria-label="Alerts" class="lookat">
       <h2 class="row">
         <a href="#/events?kind=alerts">Alerts</a>
-        {fresh > 0 && <span class="badge" title={`${count(fresh)} not seen yet`}>{count(fresh)}</span>}
+        {fresh > 0 && <span class="badge" title={`Unread alerts: ${count(fresh)}`}>{count(fresh)}</span>}
         <SeenButton list={list} />
       </h2>
       <AlertLines list={list} most={shown} />

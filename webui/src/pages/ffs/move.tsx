@@ -9,7 +9,7 @@ import { useSubmit } from '../../parts/submit'
 import { Command, Facts } from '../../parts/text'
 import { say } from '../../parts/toast'
 import { link } from '../../routes'
-import { layerWords, rowsOf, selectorWords } from '../../words/schedulers'
+import { rowsOf } from '../../words/schedulers'
 import { weir } from '../../words/shell'
 
 /// Every job that comes or goes is a change of a CID of FFS.
@@ -36,27 +36,27 @@ function Move({ of, all }: { of: Instance; all: Scheduler[] }) {
     <Dialog title={`Move ${of.name} to another scheduler`}>
       <form onSubmit={submit}>
         <label>
-          To
+          Scheduler
           <select value={to} onChange={(e) => (setTo(e.currentTarget.value), setError(''))}>
-            {others.map((s) => <option key={s.name} value={s.name}>{s.name}: {selectorWords(s)}, hot in {layerWords(s.hot)}</option>)}
+            {others.map((s) => <option key={s.name} value={s.name}>{s.name}</option>)}
           </select>
         </label>
         {chosen && <Facts rows={rowsOf(chosen)} />}
         <h3>What changes</h3>
         <ul>
-          <li>Pushes are its jobs from now on, and what waits goes over with its place.</li>
-          <li>What is hot follows: the new layer gets the blocks before the old one lets go.</li>
-          <li>Renewals and repairs are made by its selector and under its price cap.</li>
+          <li>The new scheduler runs all future jobs. Queued jobs move and keep their order.</li>
+          <li>Hot copies are copied to the new hot layer before the old layer releases them.</li>
+          <li>Renewals and repairs use the provider selector and price cap of the new scheduler.</li>
         </ul>
-        <h3>What stays</h3>
+        <h3>What stays the same</h3>
         <ul>
-          <li>What runs ends where it began.</li>
-          <li>Deals, configs, addresses and tokens stay as they are.</li>
+          <li>Running jobs finish on the current scheduler.</li>
+          <li>Deals, configs, addresses and tokens are not affected.</li>
         </ul>
         {error && <p class="problem" role="alert">{error}</p>}
         <footer>
           <Command line={weir('ffs move', [of.id, to])} />
-          <button type="submit" class="primary" disabled={busy || !to}>Move it</button>
+          <button type="submit" class="primary" disabled={busy || !to}>Move</button>
         </footer>
       </form>
     </Dialog>
@@ -70,15 +70,15 @@ export function SchedulerSection({ of }: { of: Instance }) {
   const others = schedulers?.filter((s) => s.name !== of.scheduler).length ?? 0
   return (
     <section aria-label="Scheduler">
-      <h2>Scheduler: who runs its jobs</h2>
-      {of.movedFrom && <p class="words">It was moved here from <b>{of.movedFrom}</b>, which still has CIDs of it: they are being taken over.</p>}
-      {schedulers && !mine && <p class="words lost">The configuration has no <b>{of.scheduler}</b> any more: pushes are refused until it is there again, or the instance is moved.</p>}
-      <Facts rows={[['Wired to', <b>{of.scheduler}</b>], ...(mine ? rowsOf(mine) : [])]} />
+      <h2>Scheduler</h2>
+      {of.movedFrom && <p class="words">This instance was moved from <b>{of.movedFrom}</b>. Some of its CIDs are still being migrated.</p>}
+      {schedulers && !mine && <p class="words lost">The scheduler <b>{of.scheduler}</b> is no longer configured. Pushes are rejected until you configure it again or move the instance.</p>}
+      <Facts rows={[['Name', <b>{of.scheduler}</b>], ...(mine ? rowsOf(mine) : [])]} />
       {error && error.status !== 403 && <p class="quiet">{error.message}</p>}
       {schedulers && (
         <p class="row">
-          <button type="button" disabled={others === 0} onClick={() => ask(<Move of={of} all={schedulers} />)}>Move to another…</button>
-          {others === 0 && <span class="quiet">The configuration names no other.</span>} <a href={link('ffs', 'schedulers')}>All schedulers</a>
+          <button type="button" disabled={others === 0} onClick={() => ask(<Move of={of} all={schedulers} />)}>Change scheduler…</button>
+          {others === 0 && <span class="quiet">No other scheduler is configured.</span>} <a href={link('ffs', 'schedulers')}>All schedulers</a>
         </p>
       )}
     </section>

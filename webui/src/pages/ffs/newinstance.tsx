@@ -12,8 +12,8 @@ import { weir } from '../../words/shell'
 /// The text of a token, the only time that anybody sees it.
 export function TokenShown({ title, token, then }: { title: string; token: string; then?: () => void }) {
   return (
-    <SecretShown title={title} what="token" text={token} why="the node keeps only a hash of it." then={then}>
-      <p class="quiet">Whoever has it acts for the instance. Another one can be made, and this one revoked, at any time.</p>
+    <SecretShown title={title} what="token" text={token} why="The node stores only its hash." then={then}>
+      <p class="quiet">Anyone with this token can act as the instance. You can revoke it and create another at any time.</p>
       <p><Command line="WEIR_TOKEN=… weir ffs stage FILE" /></p>
     </SecretShown>
   )
@@ -25,7 +25,7 @@ export function NewInstanceDialog() {
   const { busy, submit } = useSubmit(async () => {
     try {
       const made = await send<NewInstance>('POST', '/ffs/instances', { name })
-      ask(<TokenShown title={`${made.name} was made`} token={made.token} then={() => go(link('ffs', made.id))} />)
+      ask(<TokenShown title={`Instance ${made.name} created`} token={made.token} then={() => go(link('ffs', made.id))} />)
     } catch (problem) {
       setError(problem instanceof ApiError ? problem.message : String(problem))
     }
@@ -33,7 +33,7 @@ export function NewInstanceDialog() {
   return (
     <Dialog title="New instance">
       <form onSubmit={submit}>
-        <p>An instance is a tenant: its own CIDs, addresses, tokens and limits. What it stores is paid from its own addresses, and nobody else sees it.</p>
+        <p>An instance is a tenant with its own CIDs, addresses, tokens and limits. Other tenants cannot list its data.</p>
         <label>
           Name
           <input type="text" required value={name} maxLength={100} aria-invalid={!!error} onInput={(e) => (setName(e.currentTarget.value), setError(''))} />

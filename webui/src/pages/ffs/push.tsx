@@ -36,10 +36,10 @@ export function PushPage({ of, cid: given, trail }: { of: Instance; cid: string;
   if (!state) return error ? <Trouble error={error} command={weir('ffs config', [], { instance: of.id })} /> : <Waiting />
   const run = async (config: CidConfig) => {
     setWrongCid('')
-    if (!cid.trim()) return setWrongCid('Which CID? It has to be stored here, or found by the hot layer.')
+    if (!cid.trim()) return setWrongCid('Enter a CID that is stored on this node or available to the hot layer.')
     try {
       const { job } = await send<{ job: string | null }>('PUT', at(of.id, 'cids', cid.trim()), { config, override: state.known, noExec })
-      say(job ? 'A job makes it so.' : 'The config was stored, without a job.')
+      say(job ? 'The config was pushed and a job was queued.' : 'The config was saved. No job was started.')
       go(job ? link('ffs', of.id, 'jobs', job) : link('ffs', of.id, 'cids', cid.trim()))
     } catch (e) {
       if (e instanceof ApiError && e.code === 'invalid-cid') return setWrongCid(e.message)
@@ -48,11 +48,11 @@ export function PushPage({ of, cid: given, trail }: { of: Instance; cid: string;
   }
   return (
     <article>
-      <Crumbs trail={trail} here={given ? shortCid(given) : 'Push a config'} />
+      <Crumbs trail={trail} here={given ? shortCid(given) : 'Push config'} />
       <Answer
-        big={state.known ? 'Change' : 'Push'}
-        sentence={given ? `what is wanted of ${shortCid(given)}` : 'what is wanted of a CID'}
-        more={state.known ? 'It takes the place of the config that it has; a job of it that still waits gives way.' : "The fields begin with the default of the instance; a job makes them so."}
+        big={state.known ? 'Edit' : 'Push'}
+        sentence={given ? `the storage config for ${shortCid(given)}` : 'a storage config'}
+        more={state.known ? 'The new config replaces the current one and cancels any queued job for this CID.' : 'The form starts with the default config of the instance. Pushing it queues a job that applies it.'}
       />
       {!given && (
         <div class={`field cid-field ${wrongCid ? 'wrong' : ''}`}>
@@ -61,9 +61,9 @@ export function PushPage({ of, cid: given, trail }: { of: Instance; cid: string;
           {wrongCid && <p class="no" id="field-cid-no" role="alert">{wrongCid}</p>}
         </div>
       )}
-      <ConfigForm preset={state.preset} instance={of.id} verb={noExec ? 'Store the config' : 'Push'} command={(set) => weir('ffs push', [cid.trim() || 'CID'], { instance: of.id, override: state.known, 'no-exec': noExec, set })} run={run} unchanged>
+      <ConfigForm preset={state.preset} instance={of.id} verb={noExec ? 'Save config' : 'Push'} command={(set) => weir('ffs push', [cid.trim() || 'CID'], { instance: of.id, override: state.known, 'no-exec': noExec, set })} run={run} unchanged>
         <label class="check">
-          <input type="checkbox" checked={noExec} onChange={(e) => setNoExec(e.currentTarget.checked)} /> Only store it: no job begins
+          <input type="checkbox" checked={noExec} onChange={(e) => setNoExec(e.currentTarget.checked)} /> Save the config without starting a job
         </label>
       </ConfigForm>
     </article>

@@ -8,22 +8,21 @@ import { Answer } from '../../parts/answer'
 import { Filter } from '../../parts/search'
 import { Table, type Column } from '../../parts/table'
 import { Bytes, Cid, EpochTime, When } from '../../parts/text'
-import { Empty, hasProblem } from '../../parts/trouble'
+import { Empty } from '../../parts/trouble'
 import { link, route } from '../../routes'
 import { count, fil, plural } from '../../words/amounts'
-import { DealState, dealNumber, priceOf, termOf } from '../dealtable'
+import { DealState, dealNumber, Health, priceOf, termOf } from '../dealtable'
 
 function dealColumns(id: string): Column<FfsDeal>[] {
   return [
-    { key: 'state', head: 'State', width: 'minmax(140px, 1fr)', narrow: 'main', cell: (d) => <a class="plain" href={link('deals', d.uuid)}><DealState deal={d} /></a> },
+    { key: 'state', head: 'Status', width: 'minmax(140px, 1fr)', narrow: 'main', cell: (d) => <a class="plain" href={link('deals', d.uuid)}><DealState deal={d} /></a> },
     { key: 'cid', head: 'CID', width: 'minmax(150px, 1fr)', narrow: 'sub', cell: (d) => <Cid cid={d.cid ?? ''} href={link('ffs', id, 'cids', d.cid ?? '')} head={10} /> },
     { key: 'provider', head: 'Provider', width: '100px', narrow: 'side', cell: (d) => <a href={link('providers', d.provider)}>{d.provider}</a> },
-    { key: 'id', head: 'Deal id', width: '76px', right: true, cell: dealNumber },
-    { key: 'price', head: 'Price in all', width: '130px', right: true, cell: (d) => <span title={`${fil(d.pricePerEpoch)} per epoch`}>{fil(priceOf(d))}</span> },
-    { key: 'size', wide: true, head: 'Size', width: '84px', right: true, cell: (d) => <Bytes n={d.paddedSize} /> },
-    { key: 'ends', wide: true, head: 'Ends', width: '190px', cell: (d) => <EpochTime epoch={termOf(d, d.end)} bare /> },
-    { key: 'updated', head: 'Changed', width: '190px', narrow: 'end', cell: (d) => <When ms={d.updated ?? 0} /> },
-    { key: 'problem', wide: true, head: 'Problem', width: 'minmax(80px, 1.5fr)', cell: (d) => hasProblem(d.problem) && <span class="wait" title={d.problem.message}>{d.problem.message}</span> },
+    { key: 'id', head: 'Deal ID', width: '76px', right: true, cell: dealNumber },
+    { key: 'health', head: 'Health', width: 'minmax(110px, 1.5fr)', cell: (d) => <Health deal={d} /> },
+    { key: 'price', wide: true, head: 'Total price', width: '130px', right: true, cell: (d) => <span title={`${fil(d.pricePerEpoch)} per epoch`}>{fil(priceOf(d))}</span> },
+    { key: 'ends', wide: true, head: 'Ends', width: '212px', cell: (d) => <EpochTime epoch={termOf(d, d.end)} bare /> },
+    { key: 'updated', head: 'Updated', width: '212px', narrow: 'end', cell: (d) => <When ms={d.updated ?? 0} /> },
   ]
 }
 
@@ -57,7 +56,7 @@ function follower(path: string, state: string): (change: Change, list: LiveList<
   }
 }
 
-const dealStates: [string, string][] = [['pending', 'on their way'], ['active', 'active'], ['failed', 'ended or refused']]
+const dealStates: [string, string][] = [['pending', 'In progress'], ['active', 'Active'], ['failed', 'Ended or rejected']]
 
 function DealRecords({ of }: { of: Instance }) {
   const state = route.value.query.get('state') ?? ''
@@ -75,10 +74,10 @@ function DealRecords({ of }: { of: Instance }) {
   const number = (s: string) => items.filter((d) => stateOf(d) === s).length
   return (
     <>
-      <Answer big={list.unknown ? '…' : count(number('active'))} sentence={`deal${number('active') === 1 ? '' : 's'} active${list.complete ? '' : ' among the newest'}`} more={items.length > 0 && `${count(number('pending'))} on their way, ${count(number('failed'))} ended or refused.`} />
+      <Answer big={list.unknown ? '…' : count(number('active'))} sentence={`${number('active') === 1 ? 'active deal' : 'active deals'}${list.complete ? '' : ' (newest only)'}`} more={items.length > 0 && `In progress: ${count(number('pending'))} · Ended or rejected: ${count(number('failed'))}`} />
       <div class="tools row">
         <Kinds of={of} here="deals" />
-        <Filter label="State" field="state" values={dealStates} />
+        <Filter label="Status" field="state" values={dealStates} />
       </div>
       <Table
         list={list}
@@ -86,7 +85,7 @@ function DealRecords({ of }: { of: Instance }) {
         label="Deal records"
         href={(d) => link('deals', d.uuid)}
         tone={(d) => (d.state === 'slashed' || d.state === 'failed' ? 'hurt' : '')}
-        empty={<Empty title={state ? 'No deal is in this state.' : 'No deal was made for it yet.'}>Deals are made by jobs of CIDs whose config has cold storage on. Those of shared pieces are the node's own, and among <a href={link('deals')}>its deals</a>.</Empty>}
+        empty={<Empty title={state ? 'No matching deals.' : 'No deals yet.'}>Jobs make deals for CIDs that have cold storage enabled. Deals for shared pieces belong to the node and are listed under <a href={link('deals')}>Deals</a>.</Empty>}
         things={['deal', 'deals']}
       />
     </>
@@ -96,15 +95,15 @@ function DealRecords({ of }: { of: Instance }) {
 function retrievalColumns(id: string): Column<Retrieval>[] {
   return [
     { key: 'cid', head: 'CID', width: 'minmax(160px, 1fr)', narrow: 'main', cell: (r) => <Cid cid={r.cid} href={link('ffs', id, 'cids', r.cid)} head={12} /> },
-    { key: 'state', head: 'State', width: 'minmax(200px, 2fr)', narrow: 'sub', cell: (r) => (r.pending ? <span class="good">under way</span> : r.err.code === 'none' ? 'came back' : <span class="wait" title={r.err.message}>did not come back: {r.err.message}</span>) },
-    { key: 'bytes', head: 'Bytes', width: '100px', right: true, narrow: 'side', cell: (r) => <Bytes n={r.bytesReceived} /> },
+    { key: 'state', head: 'Status', width: 'minmax(200px, 2fr)', narrow: 'sub', cell: (r) => (r.pending ? <span class="good">In progress</span> : r.err.code === 'none' ? 'Completed' : <span class="wait" title={r.err.message}>Failed: {r.err.message}</span>) },
+    { key: 'bytes', head: 'Received', width: '100px', right: true, narrow: 'side', cell: (r) => <Bytes n={r.bytesReceived} /> },
     { key: 'paid', head: 'Paid', width: '120px', right: true, cell: (r) => fil(r.paid) },
-    { key: 'started', head: 'Began', width: '190px', narrow: 'end', cell: (r) => <When ms={r.started} /> },
-    { key: 'ended', wide: true, head: 'Ended', width: '190px', cell: (r) => <When ms={r.ended} /> },
+    { key: 'started', head: 'Started', width: '212px', narrow: 'end', cell: (r) => <When ms={r.started} /> },
+    { key: 'ended', wide: true, head: 'Ended', width: '212px', cell: (r) => <When ms={r.ended} /> },
   ]
 }
 
-const retrievalStates: [string, string][] = [['pending', 'under way'], ['done', 'came back'], ['failed', 'did not come back']]
+const retrievalStates: [string, string][] = [['pending', 'In progress'], ['done', 'Completed'], ['failed', 'Failed']]
 
 function stateOfRetrieval(r: Retrieval): 'pending' | 'done' | 'failed' {
   if (r.pending) return 'pending'
@@ -125,10 +124,10 @@ function RetrievalRecords({ of }: { of: Instance }) {
   const back = items.filter((r) => stateOfRetrieval(r) === 'done')
   return (
     <>
-      <Answer big={list.unknown ? '…' : count(back.length)} sentence={list.unknown ? 'retrievals' : `of ${plural(items.length, 'retrieval')} came back`} more="An unfreeze: a hot copy that was gone and came back from a provider." />
+      <Answer big={list.unknown ? '…' : count(back.length)} sentence={list.unknown ? 'retrievals' : `of ${plural(items.length, 'retrieval')} completed`} more="A retrieval (unfreeze) restores a missing hot copy from a provider." />
       <div class="tools row">
         <Kinds of={of} here="retrievals" />
-        <Filter label="State" field="state" values={retrievalStates} />
+        <Filter label="Status" field="state" values={retrievalStates} />
       </div>
       <Table
         list={list}
@@ -136,7 +135,7 @@ function RetrievalRecords({ of }: { of: Instance }) {
         label="Retrieval records"
         href={(r) => link('ffs', of.id, 'jobs', r.id)}
         tone={(r) => (!r.pending && r.err.code !== 'none' ? 'hurt' : '')}
-        empty={<Empty title={state ? 'No retrieval is in this state.' : 'Nothing had to be brought back yet.'}>When a config wants a hot copy that is not here and allows to unfreeze, a job fetches it from a provider; it is recorded here with its bytes and its price.</Empty>}
+        empty={<Empty title={state ? 'No matching retrievals.' : 'No retrievals yet.'}>If a hot copy is missing and its config allows unfreezing, a job retrieves the data from a provider. Each retrieval is listed here with its size and cost.</Empty>}
         things={['retrieval', 'retrievals']}
       />
     </>

@@ -11,7 +11,6 @@ import { Command, Facts, When } from '../../parts/text'
 import { say } from '../../parts/toast'
 import { Trouble, Waiting } from '../../parts/trouble'
 import { go, link } from '../../routes'
-import { plural } from '../../words/amounts'
 import { amount, hasLimit, type LimitKind } from '../../words/limits'
 import { weir } from '../../words/shell'
 import { shown } from '../../words/shown'
@@ -22,9 +21,9 @@ import { SchedulerSection } from './move'
 function askDelete(of: Instance): void {
   ask(
     <Confirm
-      title={`Delete the instance ${shown(of.name)}?`}
-      lost={['All its tokens: whoever uses one is shut out at once, also on open watches.', 'Its CIDs, configs, jobs and logs, and what it stored here, unless somebody else stores the same bytes.']}
-      kept={['Deals that are on chain: the providers keep their copies until the deals end.', 'Its addresses, with what is on them: the keys stay with the node.']}
+      title={`Delete instance ${shown(of.name)}?`}
+      lost={['All tokens of the instance. Clients that use them are disconnected immediately.', 'All CIDs, configs, jobs and logs of the instance, and its local data unless another owner stores the same blocks.']}
+      kept={['On-chain deals. Providers keep their copies until the deals expire.', 'The addresses of the instance and their funds. The node keeps the keys.']}
       name={of.name}
       verb="Delete"
       command={weir('ffs rm', [of.id])}
@@ -47,21 +46,15 @@ export function DefaultConfig({ path, instance, command }: { path: string; insta
   if (!config) return error ? <Trouble error={error} command={command?.([])} /> : <Waiting />
   const run = async (wished: CidConfig) => {
     setConfig(await send<CidConfig>('PUT', path, wished))
-    say('The default was changed. What was pushed before keeps its own config.')
+    say('The default config was saved. Existing CIDs keep their current config.')
   }
-  return <ConfigForm key={JSON.stringify(config)} preset={config} instance={instance} verb="Change the default" command={command} run={run} />
+  return <ConfigForm key={JSON.stringify(config)} preset={config} instance={instance} verb="Save default config" command={command} run={run} />
 }
 
-/// "It may keep 10 GiB and let 5 jobs wait."
 function limitWords({ limits }: Instance): string {
-  const words: Record<LimitKind, string> = {
-    bytes: `keep ${amount('bytes', limits.bytes)}`,
-    jobs: `let ${plural(limits.jobs, 'job')} wait`,
-    spend: `spend ${amount('spend', limits.spend)}`,
-  }
-  const set = (Object.keys(words) as LimitKind[]).filter((k) => hasLimit(limits, k)).map((k) => words[k])
-  if (set.length === 0) return 'It has no limit.'
-  return `It may ${set.length > 1 ? set.slice(0, -1).join(', ') + ' and ' : ''}${set.at(-1)}; more is refused.`
+  const labels: Record<LimitKind, string> = { bytes: 'Storage limit', jobs: 'Queued job limit', spend: 'Spending limit' }
+  const set = (Object.keys(labels) as LimitKind[]).filter((kind) => hasLimit(limits, kind))
+  return set.map((kind) => `${labels[kind]}: ${amount(kind, limits[kind])}`).join(' · ') || 'This instance has no limits.'
 }
 
 export function SettingsTab({ of }: { of: Instance }) {
@@ -77,15 +70,15 @@ export function SettingsTab({ of }: { of: Instance }) {
             <SchedulerSection of={of} />
           </div>
           <div>
-            <section aria-label="Facts">
-              <h2>What it is</h2>
-              <Facts rows={[['Id', <code>{of.id}</code>], ['Owner of its contents', <code>{of.owner ?? `ffs/${of.id}`}</code>], ['Made', <When ms={of.created} />]]} />
+            <section aria-label="Details">
+              <h2>Details</h2>
+              <Facts rows={[['Instance ID', <code>{of.id}</code>], ['Owner ID', <code>{of.owner ?? `ffs/${of.id}`}</code>], ['Created', <When ms={of.created} />]]} />
               <p><Command line={weir('ffs show', [], { instance: of.id })} /></p>
             </section>
           </div>
         </div>
         <section aria-label="Default config">
-          <h2>Default config: of what is pushed without one</h2>
+          <h2>Default storage config</h2>
           <DefaultConfig path={at(of.id, 'config')} instance={of.id} command={(set) => weir('ffs config', [], { instance: of.id, set })} />
         </section>
       </div>
@@ -98,7 +91,7 @@ export function NodeDefaultPage() {
   return (
     <article>
       <Crumbs trail={[['FFS', link('ffs')]]} here="Default config" />
-      <Answer big="Default" sentence="that new instances begin with" more="Each instance may change its own; what was made before keeps what it has." />
+      <Answer big="Default" sentence="storage config for new instances" more="Each instance can change its own default. Existing instances are not affected." />
       <DefaultConfig path="/ffs/config" />
     </article>
   )

@@ -13,19 +13,19 @@ import { ask, Dialog } from '../../parts/dialog'
 import { useSubmit } from '../../parts/submit'
 import { Command, When } from '../../parts/text'
 import { Empty, Trouble, Waiting } from '../../parts/trouble'
-import { count, plural } from '../../words/amounts'
+import { count } from '../../words/amounts'
 import { weir } from '../../words/shell'
 import { now } from '../../words/time'
 import { TokenShown } from './newinstance'
 
 const meanings: Record<Scope, string> = {
-  read: 'look and watch',
-  store: 'upload, push, replace, cancel',
-  wallet: 'addresses, balances, send, sign',
-  admin: 'tokens and defaults of the instance',
+  read: 'View and watch',
+  store: 'Upload, push, replace and cancel',
+  wallet: 'Manage addresses, send funds and sign',
+  admin: 'Manage tokens, webhooks and defaults',
 }
 
-const ends: [name: string, text: string][] = [['never', ''], ['in a day', '1d'], ['in 30 days', '30d'], ['in a year', '365d']]
+const ends: [name: string, text: string][] = [['Never', ''], ['In 1 day', '1d'], ['In 30 days', '30d'], ['In 1 year', '365d']]
 
 function NewToken({ of }: { of: Instance }) {
   const [name, setName] = useState('')
@@ -36,7 +36,7 @@ function NewToken({ of }: { of: Instance }) {
   const { busy, submit } = useSubmit(async () => {
     try {
       const made = await send<Token>('POST', at(of.id, 'tokens'), { name, scopes, ...(expires ? { expires } : {}) })
-      ask(<TokenShown title={`The token ${made.name} was made`} token={made.token ?? ''} />)
+      ask(<TokenShown title={`Token ${made.name} created`} token={made.token ?? ''} />)
     } catch (problem) {
       setError(problem instanceof ApiError ? problem.message : String(problem))
     }
@@ -49,7 +49,7 @@ function NewToken({ of }: { of: Instance }) {
           <input type="text" required value={name} maxLength={100} aria-invalid={!!error} onInput={(e) => (setName(e.currentTarget.value), setError(''))} />
         </label>
         <fieldset class="plain">
-          <legend>It may</legend>
+          <legend>Scopes</legend>
           {allScopes.map((s) => (
             <label key={s} class="check">
               <input type="checkbox" checked={scopes.includes(s)} onChange={(e) => turn(s, e.currentTarget.checked)} /> <b>{s}</b> <span class="quiet">{meanings[s]}</span>
@@ -57,7 +57,7 @@ function NewToken({ of }: { of: Instance }) {
           ))}
         </fieldset>
         <label>
-          It ends
+          Expires
           <select value={expires} onChange={(e) => setExpires(e.currentTarget.value)}>{ends.map(([n, v]) => <option key={v} value={v}>{n}</option>)}</select>
         </label>
         {error && <p class="problem" role="alert">{error}</p>}
@@ -73,9 +73,9 @@ function NewToken({ of }: { of: Instance }) {
 function askRevoke(of: Instance, t: Token): void {
   ask(
     <Confirm
-      title={`Revoke the token ${t.name}?`}
-      lost={['Whoever uses it is shut out at once, also on open connections and watches.']}
-      kept={['Everything that was done with it: contents, configs, jobs.', 'The other tokens of the instance.']}
+      title={`Revoke token ${t.name}?`}
+      lost={['Clients that use this token lose access immediately, including open connections.']}
+      kept={['All contents, configs and jobs that were created with the token.', 'The other tokens of the instance.']}
       verb="Revoke"
       command={weir('ffs token rm', [t.name], { instance: of.id })}
       run={() => send('DELETE', at(of.id, 'tokens', t.name))}
@@ -89,16 +89,16 @@ const soon = 14 * 86_400_000
 
 /// Amber while its end is near enough that somebody has to make another one.
 function End({ t }: { t: Token }) {
-  if (!t.expires) return <span class="quiet">never</span>
+  if (!t.expires) return <span class="quiet">Never</span>
   const left = t.expires - now.value
-  if (left <= 0) return <span class="wait"><b>ended</b> <When ms={t.expires} brief /></span>
-  return left < soon ? <span class="wait"><b>soon</b>: <When ms={t.expires} /></span> : <When ms={t.expires} />
+  if (left <= 0) return <span class="wait"><b>Expired:</b> <When ms={t.expires} /></span>
+  return left < soon ? <span class="wait"><b>Expires soon:</b> <When ms={t.expires} /></span> : <When ms={t.expires} />
 }
 
 function endWords(tokens: Token[]): string {
   const ended = tokens.filter((t) => t.expires && t.expires <= now.value).length
   const near = tokens.filter((t) => t.expires > now.value && t.expires < now.value + soon).length
-  return [near ? `${plural(near, 'token')} ${near === 1 ? 'ends' : 'end'} within two weeks.` : '', ended ? `${plural(ended, 'token')} ${ended === 1 ? 'has' : 'have'} ended and ${ended === 1 ? 'opens' : 'open'} nothing.` : ''].filter(Boolean).join(' ')
+  return [near > 0 && `Expiring within two weeks: ${count(near)}`, ended > 0 && `Expired: ${count(ended)}`].filter(Boolean).join(' · ')
 }
 
 export function TokensTab({ of }: { of: Instance }) {
@@ -122,23 +122,23 @@ export function TokensTab({ of }: { of: Instance }) {
   const open = tokens.filter((t) => !t.expires || t.expires > now.value).length
   return (
     <>
-      <Answer big={count(open)} sentence={open === 1 ? 'token opens this instance' : 'tokens open this instance'} more={<>{endWords(tokens) && <span class="wait">{endWords(tokens)} </span>}Only their hashes are kept: the text of a token is shown when it is made, and never again.</>}>
+      <Answer big={count(open)} sentence={open === 1 ? 'valid token' : 'valid tokens'} more={<>{endWords(tokens) && <span class="wait line">{endWords(tokens)}</span>}A token is shown only once, when it is created. The node stores only its hash.</>}>
         <button type="button" class="primary" onClick={() => ask(<NewToken of={of} />)}>New token</button>
       </Answer>
       {tokens.length === 0 ? (
-        <Empty title="Nobody can use this instance." command={weir('ffs token new', ['NAME'], { instance: of.id })}>Its last token was revoked; only the operator of the node reaches it.</Empty>
+        <Empty title="This instance has no tokens." command={weir('ffs token new', ['NAME'], { instance: of.id })}>Only the operator can access the instance until a new token is created.</Empty>
       ) : (
         <table class="small stacks">
-          <thead><tr><th>Name</th><th>It may</th><th class="n-out">Made</th><th>Used last</th><th>Ends</th><th /></tr></thead>
+          <thead><tr><th>Name</th><th>Scopes</th><th class="n-out">Created</th><th>Last used</th><th>Expires</th><th /></tr></thead>
           <tbody>
             {tokens.map((t) => (
               <tr key={t.name}>
                 <td class="first">{t.name}</td>
-                <td data-label="may">{t.scopes.length === allScopes.length ? 'everything' : t.scopes.join(', ')}</td>
+                <td data-label="Scopes">{t.scopes.length === allScopes.length ? 'All' : t.scopes.join(', ')}</td>
                 <td class="n-out"><When ms={t.created} /></td>
-                <td data-label="used last">{t.lastUse ? <span title="To the minute"><When ms={t.lastUse} brief /></span> : <span class="quiet">never</span>}</td>
-                <td data-label="ends"><End t={t} /></td>
-                <td class="right acts"><button type="button" class="text" onClick={() => askRevoke(of, t)} aria-label={`Revoke ${t.name}`}>revoke…</button></td>
+                <td data-label="Last used">{t.lastUse ? <span title="Accurate to one minute"><When ms={t.lastUse} /></span> : <span class="quiet">Never</span>}</td>
+                <td data-label="Expires"><End t={t} /></td>
+                <td class="right acts"><button type="button" class="text" onClick={() => askRevoke(of, t)} aria-label={`Revoke ${t.name}`}>Revoke…</button></td>
               </tr>
             ))}
           </tbody>

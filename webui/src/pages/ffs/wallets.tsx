@@ -28,7 +28,7 @@ function NewAddress({ of }: { of: Instance }) {
     try {
       await send('POST', at(of.id, 'wallets'), { name })
       closeDialog()
-      say(`The address ${name} was made.`)
+      say(`The address ${name} was created.`)
     } catch (problem) {
       setError(problem instanceof ApiError ? problem.message : String(problem))
     }
@@ -36,7 +36,7 @@ function NewAddress({ of }: { of: Instance }) {
   return (
     <Dialog title="New address">
       <form onSubmit={submit}>
-        <p>Its key is made and kept by this node. The first address of an instance pays for its deals, until another one is made the default.</p>
+        <p>The node generates and stores the key. The first address of an instance pays for its deals until you choose another default.</p>
         <label>
           Name
           <input type="text" required value={name} maxLength={100} aria-invalid={!!error} onInput={(e) => (setName(e.currentTarget.value), setError(''))} />
@@ -57,14 +57,14 @@ function Transfer({ of, wallet, fund }: { of: Instance; wallet: FfsWallet; fund:
   // Tried again after an answer that got lost, the same order is still one.
   const order = useRef({ words: '', key: '' })
   const { busy, submit } = useSubmit(async () => {
-    if (!atto || atto === '0') return setErrors({ amount: 'An amount over 0 is needed, such as 0.5 FIL or 20 nanoFIL.' })
+    if (!atto || atto === '0') return setErrors({ amount: 'Enter an amount greater than 0, such as 0.5 FIL or 20 nanoFIL.' })
     try {
       const body = { ...(fund ? {} : { to: to.trim() }), amount: `${atto} attoFIL` }
       const words = JSON.stringify(body)
       if (words !== order.current.words) order.current = { words, key: newKey() }
       const { message } = await send<{ message: string }>('POST', at(of.id, 'wallets', wallet.addr, fund ? 'fund' : 'send'), body, order.current.key)
       closeDialog()
-      say(`${fil(atto)} are on their way; the chain message is ${shortCid(message)}.`)
+      say(`Sending ${fil(atto)} in message ${shortCid(message)}.`)
     } catch (problem) {
       if (!(problem instanceof ApiError)) return setErrors({ rest: String(problem) })
       const words = wordsOf(problem)
@@ -74,7 +74,7 @@ function Transfer({ of, wallet, fund }: { of: Instance; wallet: FfsWallet; fund:
   return (
     <Dialog title={fund ? `Fund ${wallet.name}` : `Send from ${wallet.name}`}>
       <form onSubmit={submit} noValidate>
-        <p class="quiet">{fund ? `From the node's default address to ${shortCid(wallet.addr, 10)}, by a message on chain.` : `${wallet.balance === null ? 'What is on it is unknown' : `${fil(wallet.balance)} are on it`}. A message on chain cannot be taken back.`}</p>
+        <p class="quiet">{fund ? `Sends funds on chain from the node's default address to ${shortCid(wallet.addr, 10)}.` : `The balance is ${held(wallet.balance)}. Transfers cannot be undone.`}</p>
         {!fund && (
           <label>
             To
@@ -85,10 +85,10 @@ function Transfer({ of, wallet, fund }: { of: Instance; wallet: FfsWallet; fund:
         <label>
           Amount
           <input type="text" required value={amount} inputMode="decimal" placeholder="0.5 FIL" aria-invalid={!!errors.amount} onInput={(e) => (setAmount(e.currentTarget.value), setErrors({}))} />
-          {errors.amount ? <span class="no" role="alert">{errors.amount}</span> : <span class="quiet">{atto ? fil(atto) : 'FIL, unless another unit is said'}</span>}
+          {errors.amount ? <span class="no" role="alert">{errors.amount}</span> : <span class="quiet">{atto ? fil(atto) : 'The default unit is FIL.'}</span>}
         </label>
         {errors.rest && <p class="problem" role="alert">{errors.rest}</p>}
-        <footer><button type="submit" class="primary" disabled={busy || !amount.trim() || (!fund && !to.trim())}>{fund ? 'Fund it' : 'Send'}</button></footer>
+        <footer><button type="submit" class="primary" disabled={busy || !amount.trim() || (!fund && !to.trim())}>{fund ? 'Fund' : 'Send'}</button></footer>
       </form>
     </Dialog>
   )
@@ -97,14 +97,14 @@ function Transfer({ of, wallet, fund }: { of: Instance; wallet: FfsWallet; fund:
 function choices(of: Instance, w: FfsWallet): Choice[] {
   const choose = () =>
     send('POST', at(of.id, 'wallets', w.addr, 'default')).then(
-      () => say(`${w.name} pays from now on.`),
+      () => say(`${w.name} is now the default address.`),
       (e) => say((e as Error).message, true),
     )
   return [
-    ...(tenant.value ? [] : [{ name: 'Fund it from the node…', run: () => ask(<Transfer of={of} wallet={w} fund />) }]),
-    { name: 'Send from it…', run: () => ask(<Transfer of={of} wallet={w} fund={false} />), not: w.balance === '0' ? 'Nothing is on it.' : undefined },
-    { name: 'Pay deals from it', run: () => void choose(), not: w.default ? 'It pays already.' : undefined },
-    { name: 'Copy the address', run: () => void copy(w.addr) },
+    ...(tenant.value ? [] : [{ name: 'Fund from node wallet…', run: () => ask(<Transfer of={of} wallet={w} fund />) }]),
+    { name: 'Send funds…', run: () => ask(<Transfer of={of} wallet={w} fund={false} />), not: w.balance === '0' ? 'The balance is zero.' : undefined },
+    { name: 'Set as default', run: () => void choose(), not: w.default ? 'This is already the default address.' : undefined },
+    { name: 'Copy address', run: () => void copy(w.addr) },
   ]
 }
 
@@ -131,25 +131,25 @@ export function WalletsTab({ of }: { of: Instance }) {
   const untold = wallets.find((w) => w.problem)?.problem
   return (
     <>
-      <Answer big={held(sum(wallets))} sentence={`on ${plural(wallets.length, 'address', 'addresses')}`} more={pays ? <>The address <b>{pays.name}</b> pays for its deals{pays.available !== null && <>, with {fil(pays.available)} free in the market</>}.</> : "Without an address of its own, the node's default address pays for its deals."}>
+      <Answer big={held(sum(wallets))} sentence={`in ${plural(wallets.length, 'address', 'addresses')}`} more={pays ? <>The address <b>{pays.name}</b> pays for deals.{pays.available !== null && ` Its available escrow is ${fil(pays.available)}.`}</> : "The node's default address pays for this instance's deals."}>
         <button type="button" class="primary" onClick={() => ask(<NewAddress of={of} />)}>New address</button>
       </Answer>
       {error && <p class="problem" role="alert">{error.message}</p>}
-      {untold && <p class="quiet">What is on them is unknown: {untold.message}</p>}
+      {untold && <p class="quiet">Balances are unavailable. {untold.message}</p>}
       {wallets.length === 0 ? (
-        <Empty title="It has no address of its own.">Make one and fund it, and its deals are paid from there: what it spends is then its own.</Empty>
+        <Empty title="This instance has no addresses.">Create and fund an address so that the instance pays for its own deals.</Empty>
       ) : (
         <table class="small stacks">
-          <thead><tr><th>Name</th><th class="n-out">Address</th><th class="right">Balance</th><th class="right n-out">In the market</th><th class="right n-out">Locked by deals</th><th /></tr></thead>
+          <thead><tr><th>Name</th><th class="n-out">Address</th><th class="right">Balance</th><th class="right n-out">Escrow</th><th class="right n-out">Locked</th><th /></tr></thead>
           <tbody>
             {wallets.map((w) => (
               <tr key={w.addr}>
-                <td class="first">{w.name} {w.default && <span class="good">pays</span>} <span class="quiet">{dataCap(w.datacap)}</span></td>
-                <td data-label="address"><Cid cid={w.addr} head={12} /></td>
-                <td class="right" data-label="balance">{held(w.balance)}</td>
-                <td class="right" data-label="in the market">{held(w.escrow)}</td>
-                <td class="right" data-label="locked">{held(w.locked)}</td>
-                <td class="right acts"><Menu label={`What to do with ${w.name}`} choices={() => choices(of, w)} /></td>
+                <td class="first">{w.name} {w.default && <span class="good">Default</span>} <span class="quiet">{dataCap(w.datacap)}</span></td>
+                <td data-label="Address"><Cid cid={w.addr} head={12} /></td>
+                <td class="right" data-label="Balance">{held(w.balance)}</td>
+                <td class="right" data-label="Escrow">{held(w.escrow)}</td>
+                <td class="right" data-label="Locked">{held(w.locked)}</td>
+                <td class="right acts"><Menu label={`Actions for ${w.name}`} choices={() => choices(of, w)} /></td>
               </tr>
             ))}
           </tbody>

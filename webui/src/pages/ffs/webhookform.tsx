@@ -19,15 +19,15 @@ function choiceOf(h: Webhook | undefined): Choice {
 }
 
 const choices: [Choice, string, string][] = [
-  ['alerts', 'alerts', 'balance low, deal failed or slashed, copy lost, job failed or stuck'],
-  ['all', 'everything', 'that concerns the instance'],
-  ['some', 'some', 'of it:'],
+  ['alerts', 'Alerts', 'Low balance, failed or slashed deal, lost copy, failed or stalled job'],
+  ['all', 'All events', 'Every event of this instance'],
+  ['some', 'Selected events', 'Only the events that you list'],
 ]
 
 function Events({ choice, text, set, problem }: { choice: Choice; text: string; set: (choice: Choice, text: string) => void; problem: string }) {
   return (
     <fieldset class="plain">
-      <legend>It is told of</legend>
+      <legend>Events</legend>
       {choices.map(([value, name, what]) => (
         <label key={value} class="check">
           <input type="radio" name="events" checked={choice === value} onChange={() => set(value, text)} /> <b>{name}</b> <span class="quiet">{what}</span>
@@ -35,9 +35,9 @@ function Events({ choice, text, set, problem }: { choice: Choice; text: string; 
       ))}
       {choice === 'some' && (
         <label>
-          <span class="hidden">Names of events</span>
+          <span class="hidden">Event names</span>
           <input type="text" value={text} placeholder="job.done, deal" spellcheck={false} autocomplete="off" aria-invalid={!!problem} onInput={(e) => set(choice, e.currentTarget.value)} />
-          <span class="quiet">Names, as job.done; or things: {hookGroups.map(([name]) => name).join(', ')}.</span>
+          <span class="quiet">Enter event names such as job.done, or these categories: {hookGroups.join(', ')}.</span>
         </label>
       )}
       {problem && <span class="no" role="alert">{problem}</span>}
@@ -50,7 +50,7 @@ interface Problems { url?: string; events?: string; rest?: string }
 /// The node's words begin with what they are about.
 function placed(problem: unknown): Problems {
   const words = wordsOf(problem)
-  return /^A webhook's url/.test(words) ? { url: words } : /event/.test(words) ? { events: words } : { rest: words }
+  return /^[^.]*\burl\b/i.test(words) ? { url: words } : /event/.test(words) ? { events: words } : { rest: words }
 }
 
 function commandOf(of: Instance, known: Webhook | undefined, url: string, events: string[]): string {
@@ -71,7 +71,7 @@ export function WebhookDialog({ of, known }: { of: Instance; known?: Webhook }) 
       if (known) {
         await send('PATCH', at(of.id, 'webhooks', known.id), body)
         closeDialog()
-        return say('The webhook was changed.')
+        return say('The webhook was updated.')
       }
       const made = await send<Webhook>('POST', at(of.id, 'webhooks'), body)
       ask(<SigningSecret made={made} />)
@@ -80,10 +80,10 @@ export function WebhookDialog({ of, known }: { of: Instance; known?: Webhook }) 
     }
   })
   return (
-    <Dialog title={known ? 'Change the webhook' : `New webhook for ${of.name}`}>
+    <Dialog title={known ? 'Edit webhook' : `New webhook for ${of.name}`}>
       <form onSubmit={submit} noValidate>
         <label>
-          It delivers to
+          URL
           <input type="url" required value={url} maxLength={2000} placeholder="https://example.org/hook" spellcheck={false} aria-invalid={!!problems.url} onInput={(e) => (setUrl(e.currentTarget.value), setProblems({}))} />
           {problems.url && <span class="no" role="alert">{problems.url}</span>}
         </label>
@@ -91,7 +91,7 @@ export function WebhookDialog({ of, known }: { of: Instance; known?: Webhook }) 
         {problems.rest && <p class="problem" role="alert">{problems.rest}</p>}
         <footer>
           <Command line={commandOf(of, known, url.trim(), events)} />
-          <button type="submit" class="primary" disabled={busy || !url.trim() || unsaid}>{known ? 'Change' : 'Create'}</button>
+          <button type="submit" class="primary" disabled={busy || !url.trim() || unsaid}>{known ? 'Save' : 'Create'}</button>
         </footer>
       </form>
     </Dialog>
@@ -100,8 +100,8 @@ export function WebhookDialog({ of, known }: { of: Instance; known?: Webhook }) 
 
 function SigningSecret({ made }: { made: Webhook }) {
   return (
-    <SecretShown title="The webhook was made" what="signing secret" text={made.signingSecret ?? ''} why="give it to the receiver now.">
-      <p class="quiet">Each delivery is signed with it as Standard Webhooks has it: the headers webhook-id, webhook-timestamp and webhook-signature. By its id the receiver knows one that comes twice.</p>
+    <SecretShown title="Webhook created" what="signing secret" text={made.signingSecret ?? ''} why="The receiver needs it to verify deliveries.">
+      <p class="quiet">Deliveries follow the Standard Webhooks specification and carry the headers webhook-id, webhook-timestamp and webhook-signature. Use webhook-id to detect duplicates.</p>
     </SecretShown>
   )
 }

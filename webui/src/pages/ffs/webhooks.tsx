@@ -12,19 +12,19 @@ import { Menu, type Choice } from '../../parts/menu'
 import { Command, When } from '../../parts/text'
 import { copy } from '../../parts/toast'
 import { Empty, Trouble, Waiting } from '../../parts/trouble'
-import { count } from '../../words/amounts'
+import { count, plural } from '../../words/amounts'
 import { shortId } from '../../words/names'
 import { weir } from '../../words/shell'
 import { now } from '../../words/time'
-import { failuresWords, hookState, nextWords, toldOf, upToWords } from '../../words/webhooks'
+import { hookState, nextWords, toldOf, upToWords } from '../../words/webhooks'
 import { WebhookDialog } from './webhookform'
 
 function askRemove(of: Instance, h: Webhook): void {
   ask(
     <Confirm
       title="Remove this webhook?"
-      lost={[`${h.url} is told of nothing any more.`, ...(h.failures > 0 ? ['What waits to be delivered is not delivered.'] : []), 'Its signing secret: another webhook has another one.']}
-      kept={['The events themselves: they are on the page of events, and in the lists.']}
+      lost={[`${h.url} receives no more events.`, ...(h.failures > 0 ? ['Pending deliveries are discarded.'] : []), 'The signing secret. A new webhook gets a different one.']}
+      kept={['The events themselves, which remain on the Events page.']}
       verb="Remove"
       command={weir('ffs webhook rm', [h.id], { instance: of.id })}
       run={() => send('DELETE', at(of.id, 'webhooks', h.id))}
@@ -35,9 +35,9 @@ function askRemove(of: Instance, h: Webhook): void {
 
 function choices(of: Instance, h: Webhook): Choice[] {
   return [
-    { name: 'Change where to, or of what…', run: () => ask(<WebhookDialog of={of} known={h} />) },
-    { name: 'Copy the address', run: () => void copy(h.url) },
-    { name: 'Copy its id', run: () => void copy(h.id) },
+    { name: 'Edit…', run: () => ask(<WebhookDialog of={of} known={h} />) },
+    { name: 'Copy URL', run: () => void copy(h.url) },
+    { name: 'Copy ID', run: () => void copy(h.id) },
     { name: 'Remove…', run: () => askRemove(of, h), loss: true },
   ]
 }
@@ -48,13 +48,14 @@ function Standing({ h }: { h: Webhook }) {
     return (
       <>
         <p class="wait">
-          <b>Fails</b> since <When ms={h.failingSince || h.lastTry} />: {failuresWords(h)}. It is tried again <b>{nextWords(h, now.value)}</b>.
+          <b>Failing</b> · Consecutive failures: {count(h.failures)} · Next attempt: <b>{nextWords(h, now.value)}</b>
+          <span class="line">First failure: <When ms={h.failingSince || h.lastTry} /></span>
         </p>
         <p>
           {h.err.message} <span class="quiet">{h.err.value && h.err.value !== h.url && `Value: ${h.err.value}. `}{h.err.limit && `Limit: ${h.err.limit}. `}</span>
         </p>
         <p class="quiet">
-          {upToWords(h)} What came after it waits, in order.{h.lastSuccess > 0 && <> The last delivery was <When ms={h.lastSuccess} brief />.</>}
+          {upToWords(h)} Later events are queued in order.{h.lastSuccess > 0 && <span class="line">Last delivery: <When ms={h.lastSuccess} /></span>}
         </p>
       </>
     )
@@ -62,7 +63,7 @@ function Standing({ h }: { h: Webhook }) {
   return (
     <>
       <p>
-        <span class="good">Delivers.</span> Taken last <When ms={h.lastSuccess} />. <span class="quiet">{upToWords(h)}</span>
+        <span class="good">Healthy</span> · Last delivery: <When ms={h.lastSuccess} /> <span class="quiet line">{upToWords(h)}</span>
       </p>
       {h.err.code !== 'none' && <p class="wait">{h.err.message}</p>}
     </>
@@ -80,7 +81,7 @@ function Test({ of, h }: { of: Instance; h: Webhook }) {
     setSaid(null)
     const done = (good: boolean, words: string) => setSaid({ good, words, time: Date.now() })
     await send<Tested>('POST', at(of.id, 'webhooks', h.id, 'test')).then(
-      (t) => done(t.delivered, t.delivered ? 'The receiver took it.' : t.err.message),
+      (t) => done(t.delivered, t.delivered ? 'The receiver accepted the test event.' : t.err.message),
       (e) => done(false, wordsOf(e)),
     )
     setBusy(false)
@@ -88,11 +89,11 @@ function Test({ of, h }: { of: Instance; h: Webhook }) {
   return (
     <>
       <div class="acts row">
-        <button type="button" disabled={busy} onClick={() => void test()} aria-label={`Test ${h.url}`}>{busy ? 'Delivers…' : 'Test'}</button>
-        <Menu label={`What to do with ${h.url}`} choices={() => choices(of, h)} />
+        <button type="button" disabled={busy} onClick={() => void test()} aria-label={`Test ${h.url}`}>{busy ? 'Sending…' : 'Test'}</button>
+        <Menu label={`Actions for ${h.url}`} choices={() => choices(of, h)} />
       </div>
       <p class={`tested ${said ? (said.good ? 'good' : 'wait') : ''}`} role="status">
-        {said && <>Test {said.good ? 'delivered' : 'not delivered'} <When ms={said.time} brief />: {said.words}</>}
+        {said && <><b>{said.good ? 'Test succeeded.' : 'Test failed.'}</b> {said.words} <When ms={said.time} /></>}
       </p>
     </>
   )
@@ -102,7 +103,7 @@ function Hook({ of, h }: { of: Instance; h: Webhook }) {
   return (
     <li class={hookState(h)}>
       <p class="to"><b>{h.url}</b> <code class="quiet" title={h.id}>{shortId(h.id)}</code></p>
-      <p class="quiet">Is told of {toldOf(h.events)}. Made <When ms={h.created} brief />.</p>
+      <p class="quiet">Events: {toldOf(h.events)} · Created: <When ms={h.created} /></p>
       <Standing h={h} />
       <Test of={of} h={h} />
     </li>
@@ -124,15 +125,15 @@ export function WebhooksTab({ of }: { of: Instance }) {
   return (
     <>
       <Answer
-        big={hooks.length === 0 ? 'Nobody' : failing ? `${count(failing)} of ${count(hooks.length)}` : count(hooks.length)}
-        sentence={hooks.length === 0 ? 'is told over HTTP' : failing ? `${failing === 1 ? 'webhook fails' : 'webhooks fail'}` : hooks.length === 1 ? 'webhook delivers' : 'webhooks deliver'}
-        more={hooks.length > 0 && `Each event is delivered in order and at least once; the newest revision is r${count(revision.value)}.`}
+        big={failing ? count(failing) : count(hooks.length)}
+        sentence={failing ? `of ${plural(hooks.length, 'webhook')} failing` : hooks.length === 1 ? 'webhook' : 'webhooks'}
+        more={hooks.length > 0 && `Events are delivered in order and at least once. The latest revision is r${count(revision.value)}.`}
       >
         <button type="button" class="primary" onClick={() => ask(<WebhookDialog of={of} />)}>New webhook</button>
       </Answer>
       {hooks.length === 0 ? (
-        <Empty title="No webhook yet." command={weir('ffs webhook add', ['https://example.org/hook'], { event: 'alerts', instance: of.id })}>
-          What happens to this instance is delivered to a URL by POST, signed. A receiver that is down gets everything when it is back: the journal waits for it.
+        <Empty title="No webhooks yet." command={weir('ffs webhook add', ['https://example.org/hook'], { event: 'alerts', instance: of.id })}>
+          A webhook sends the events of this instance to a URL as signed POST requests. If the receiver is down, deliveries resume when it is back.
         </Empty>
       ) : (
         <>
