@@ -301,6 +301,15 @@ test('in a folder of thousands a file is found by its name, and all are in order
   await says('.empty', 'No matches in this folder.')
 })
 
+test('a file whose name is not UTF-8 is requested by its exact bytes', async () => {
+  const world = scenes.empty()
+  const id = world.addContent('old', 60, { files: 2, tree: [{ name: 'caf\ufffd.txt', encodedName: 'caf%E9.txt', type: 'file', size: 60, cid: make.rawCid() }] })
+  await show(world, `/files/${id}`)
+  await page.route('**/data/caf%E9.txt', (route) => route.fulfill({ body: 'the exact file' }))
+  await page.locator('.file-name button').click()
+  await says('.preview pre', 'the exact file')
+})
+
 test('a dialog does not stay over another page', async () => {
   const world = await show(scenes.done(), '/files')
   await goTo(`/files/${scenes.idOf(world, 'photographs')}`)

@@ -1,5 +1,5 @@
 // A real node with the embedded devnet in a temporary folder. WEIR names the binary.
-import { spawn } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -46,6 +46,12 @@ export class RealNode {
       await new Promise((ok) => setTimeout(ok, 50))
     }
     throw new Error(`the node did not listen:\n${readFileSync(join(this.folder, 'log'), 'utf8')}`)
+  }
+
+  /// Runs a command of the command line against this node and returns its JSON lines.
+  cli(...args) {
+    const output = execFileSync(process.env.WEIR, [...args, '--api', this.url.replace('http://', ''), '--json'], { encoding: 'utf8', timeout: deadline })
+    return output.split('\n').filter(Boolean).map((line) => JSON.parse(line))
   }
 
   async stop() {

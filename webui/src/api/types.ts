@@ -269,7 +269,8 @@ export interface Explain {
   rejections: Rejection[]
 }
 
-export interface FileEntry { name: string; type: 'file' | 'dir' | 'symlink'; size: number; cid: string }
+/// `encodedName` is the percent-encoded name, present when the name is not valid UTF-8.
+export interface FileEntry { name: string; type: 'file' | 'dir' | 'symlink'; size: number; cid: string; encodedName?: string }
 export interface FoundEntry extends FileEntry { path: string }
 
 /// Blocks that stay here for their owner. `created` is Unix ms.

@@ -6,9 +6,9 @@ import { contentStates, stationMeaning, stationNames, stationOf, stations } from
 import { duration } from '../words/time'
 
 /// `staged`: it stays where it is, so no station is the next.
-export interface LifeProps { state: ContentState; life: Moment[]; staged?: boolean }
+export interface LifeProps { state: ContentState; life: Moment[]; staged?: boolean; lost?: boolean }
 
-export function LifeLine({ state, life, staged = false }: LifeProps) {
+export function LifeLine({ state, life, staged = false, lost = false }: LifeProps) {
   const times = new Map(life.map((m) => [m.state, m]))
   // What failed or was removed stopped at the last station it had reached.
   const known = stationOf(state)
@@ -33,7 +33,7 @@ export function LifeLine({ state, life, staged = false }: LifeProps) {
               {reached && time !== null && <When ms={time} />}
               {reached && took !== null && <span class="took">+{duration(took / 1000)}</span>}
               {kind === 'next' && <span class="took">Next</span>}
-              {hurt && <b class="loss">Under-replicated</b>}
+              {hurt && <b class="loss">{lost ? 'Lost' : 'Under-replicated'}</b>}
               {ended && i === current && <b class={state === 'failed' ? 'loss' : ''}>{contentStates[state]}</b>}
             </span>
           </li>

@@ -137,7 +137,7 @@ export function ContentPage({ id }: { id: string }) {
         {!isRemoved(c) && <OpenButton c={c} />}
         <Menu label={`Actions for ${shown(c.name)}`} choices={() => choicesFor(c, () => go('/files'))} text="More ⋯" />
       </Answer>
-      <LifeLine state={c.state} life={c.life} staged={isStaged(c)} />
+      <LifeLine state={c.state} life={c.life} staged={isStaged(c)} lost={c.lost} />
       {isStaged(c) && <StagedLine c={c} />}
       {isRemoved(c) && <RemovedLine c={c} />}
       <ProblemLine problem={c.problem} />

@@ -1,6 +1,6 @@
 // The files inside a content: folders, breadcrumbs, preview and download.
 import { useEffect, useState } from 'preact/hooks'
-import { escapePath, get } from '../api/http'
+import { base, escapePath, get } from '../api/http'
 import type { Content, FileEntry } from '../api/types'
 import { SixInRow } from '../drawings/six'
 import { useList } from '../live/list'
@@ -28,8 +28,12 @@ const shapes: Record<FileEntry['type'], string> = {
   symlink: 'M3 12c0-5 4-6 9-6M9 3l3.5 3L9 9',
 }
 
+function dataPath(id: string, path: string[], e: FileEntry): string {
+  return `/contents/${id}/data/${escapePath([...path, ''].join('/'))}${e.encodedName ?? encodeURIComponent(e.name)}`
+}
+
 function show(id: string, path: string[], e: FileEntry): void {
-  ask(<Preview name={e.name} size={e.size} path={`/contents/${id}/data/${escapePath([...path, e.name].join('/'))}`} />)
+  ask(<Preview name={e.name} size={e.size} path={dataPath(id, path, e)} />)
 }
 
 function columnsFor(content: Content | null, id: string, path: string[]): Column<FileEntry>[] {
@@ -43,7 +47,10 @@ function columnsFor(content: Content | null, id: string, path: string[]): Column
     )
   const choices = (e: FileEntry) => [
     ...(e.type === 'file' ? [{ name: 'Preview', run: () => show(id, path, e) }] : []),
-    { name: e.type === 'dir' ? 'Download as .tar' : 'Download', run: () => void download(id, [...path, e.name]) },
+    {
+      name: e.type === 'dir' ? 'Download as .tar' : 'Download',
+      ...(e.encodedName ? { href: `${base}${dataPath(id, path, e)}?folder=tar`, download: true } : { run: () => void download(id, [...path, e.name]) }),
+    },
     { name: 'Copy CID', run: () => void copy(e.cid) },
     ...(content ? [{ name: 'Copy download command', run: () => void copy(weir('get', [[content.cid, ...path, e.name].join('/')], { o: fileHere(e.name) })) }] : []),
   ]

@@ -23,6 +23,7 @@ import { link } from '../routes'
 import { bytes, count, plural } from '../words/amounts'
 import { firstSentence } from '../words/ffs'
 import { bucketTitle, capitalized, shortCid, subjectRoute } from '../words/names'
+import { weir } from '../words/shell'
 import { shortName } from '../words/shown'
 import { ApproveButton } from './approve'
 import { LookAt } from './ffs/lookat'
@@ -106,12 +107,16 @@ function Remedy({ item, to }: { item: AttentionItem; to: string | null }) {
       () => say('The content is being restored from a provider.'),
       (e) => say((e as Error).message, true),
     )
-  const line = item.action === 'add-escrow' ? 'weir wallet add-escrow 2FIL' : item.action.startsWith('weir ') ? item.action : ''
-  const plain = line || ['show', 'explain', 'restore', 'push', 'approve', ''].includes(item.action) ? '' : item.action
+  const commands: Record<string, string> = {
+    'add-escrow': 'weir wallet add-escrow 2FIL',
+    'weir piece approve': weir('piece approve', [item.pieces === 1 ? item.subject : 'PIECE']),
+  }
+  const line = commands[item.action] ?? (item.action.startsWith('weir ') ? item.action : '')
+  const plain = line || ['show', 'explain', 'restore', 'push', ''].includes(item.action) ? '' : item.action
   return (
     <p class="row">
       {item.kind === 'piece' && item.pieces === 1 && <ApproveButton piece={item.subject} problem={item.problem} />}
-      {plain && <span class="act">{plain}</span>}
+      {plain && <span class="act">{capitalized(plain)}</span>}
       {line && <Command line={line} />}
       {item.action === 'restore' && item.count === 1 && <button type="button" onClick={() => void restore()}>Restore</button>}
       {to && <a class="button" href={'#' + to}>{item.count > 1 && item.pieces !== 1 ? 'View all' : 'View details'}</a>}
@@ -150,7 +155,7 @@ function AttentionRow({ item }: { item: AttentionItem }) {
 
 function Nothing({ s }: { s: Summary }) {
   if (s.health.replicated.count < s.contents.count && !hasChain.value) return <p>No deals can be made until the node is connected to a chain.</p>
-  return <p class="quiet">Nothing needs your attention.</p>
+  return <p class="quiet">Nothing needs your attention.{(s.byState.degraded?.count ?? 0) > 0 && ' Missing copies are being replaced automatically.'}</p>
 }
 
 const firstShown = 12

@@ -15,7 +15,7 @@ export function When({ ms, seconds = false }: { ms: number; seconds?: boolean })
   if (!ms || ms <= 0) return <span class="quiet">—</span>
   return (
     <time title={exact(ms)} dateTime={new Date(ms).toISOString()}>
-      {absolute(ms, seconds)} <span class="quiet">({relative(ms, now.value)})</span>
+      <span>{absolute(ms, seconds)}</span> <span class="quiet">({relative(ms, now.value)})</span>
     </time>
   )
 }
@@ -30,7 +30,7 @@ export function EpochTime({ epoch, bare = false }: { epoch: number; bare?: boole
   const label = !bare && Math.abs(chainNow.value - now.value) > dayInMs ? ', chain time' : ''
   return (
     <time title={`Epoch ${epoch}: ${exact(ms)} (chain time)`} dateTime={new Date(ms).toISOString()}>
-      {absolute(ms)} <span class="quiet">({relative(ms, chainNow.value)}{label})</span>
+      <span>{absolute(ms)}</span> <span class="quiet">({relative(ms, chainNow.value)}{label})</span>
     </time>
   )
 }

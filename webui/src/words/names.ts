@@ -118,6 +118,8 @@ const eventTitles: Record<string, string> = {
   'piece.problem': 'Piece problem updated',
   'deal.intended': 'Deal pending',
   'deal.activated': 'Deal awaiting finality',
+  'deal.checked': 'Deal check result changed',
+  'deal.unresolved': 'Deal fate unknown',
   'deal.reverted': 'Deal reverted by a reorg',
   'provider.seen': 'Provider discovered',
   'provider.lost': 'Provider unreachable',
@@ -144,8 +146,8 @@ export type Tone = 'good' | 'wait' | 'loss' | ''
 export function kindTone(kind: string): Tone {
   if (/\.(active|placed|done|back|repaired|complete)$/.test(kind)) return 'good'
   // Red is for copies and bytes that are lost; what failed without that waits on somebody.
-  if (/^(deal\.(slashed|failed)|content\.(degraded|failed)|piece\.degraded|store\.damaged)$/.test(kind)) return 'loss'
-  if (/\.(problem|low|stuck|rejected|reorg|reverted|expired|failed|lost)$/.test(kind)) return 'wait'
+  if (/^(deal\.(slashed|failed)|content\.(degraded|failed|lost)|piece\.degraded|store\.damaged)$/.test(kind)) return 'loss'
+  if (/\.(problem|low|stuck|unhealthy|unresolved|rejected|reorg|reverted|expired|failed|lost)$/.test(kind)) return 'wait'
   return ''
 }
 
