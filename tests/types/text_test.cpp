@@ -69,7 +69,7 @@ TEST(safe_text, redacts_what_looks_like_a_secret) {
             "at https://[redacted]@host/rpc?[redacted] failed");
   for (const auto& harmless :
        {"f01551220" + hex, hex + ".jpg", "0x52963ef50e27e06d72d59fcb4f3c2a687be3cfef"s,
-        "bafybeigdyrzt5sfp7udm7hu76uh7y26nf3efuylqabf3oclgtqy55fbzdi"s, "http://127.0.0.1:1234/rpc/v1"s,
+        "bafybeigdyrzt5sfp7udm7hu76uh7y26nf3efuylqabf3oclgtqy55fbzdi"s, "http://lotus.example/rpc/v1"s,
         "The provider refused the proposal because the piece was larger than any sector that they can seal."s})
     EXPECT_EQ(redact_secrets(harmless), harmless);
 }
