@@ -3,6 +3,7 @@
 #include "messages/support/log.hpp"
 #include "messages/types/safe_text.hpp"
 #include "messages/types/text.hpp"
+#include "node/cli/commands/node_log.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/units.hpp"
 #include "node/json/writer.hpp"
@@ -31,6 +32,8 @@ public:
   std::unique_ptr<custom_flag_formatter> clone() const override { return std::make_unique<safe_message_flag>(); }
 };
 
+} // namespace
+
 void log_to_stderr(const std::string& level) {
   auto log = spdlog::stderr_color_mt("weir");
   auto format = std::make_unique<spdlog::pattern_formatter>();
@@ -39,6 +42,8 @@ void log_to_stderr(const std::string& level) {
   log->set_level(spdlog::level::from_str(level));
   spdlog::set_default_logger(std::move(log));
 }
+
+namespace {
 
 /// Lotus reads a bare amount as FIL, which is 10^18 times as much.
 void warn_of_bare_amount(context& c, const std::string& name, const std::string& value) {
