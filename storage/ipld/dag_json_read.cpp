@@ -1,3 +1,4 @@
+#include "messages/types/cid_text.hpp"
 #include "storage/ipld/dag_json.hpp"
 #include "storage/ipld/utf8.hpp"
 
@@ -124,7 +125,7 @@ private:
       return value{std::move(out)};
     const auto& inside = out[0].second;
     if (const auto* text = std::get_if<std::string>(&inside.is)) {
-      WEIR_TRY(auto link, cid::parse(*text));
+      WEIR_TRY(auto link, decode_cid(*text));
       return value{std::move(link)};
     }
     const auto* encoded = inside.find("bytes");

@@ -1,6 +1,7 @@
 // weir demo: runs a temporary node with a devnet and takes one file or folder to six deals and back.
 // Every step is an ordinary command line, which is printed before it runs.
 #include "messages/support/log.hpp"
+#include "node/cli/commands/node_log.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/interrupt.hpp"
 #include "node/cli/tree_compare.hpp"
@@ -12,7 +13,6 @@
 #include <csignal>
 #include <cstdlib>
 #include <ostream>
-#include <spdlog/sinks/stdout_color_sinks.h>
 #include <unistd.h>
 
 namespace weir::cli {
@@ -125,8 +125,7 @@ int run_demo(context& c) {
   ::unsetenv("WEIR_TOKEN"); // it belongs to another node
   std::signal(SIGPIPE, SIG_IGN);
   allow_open_files();
-  spdlog::set_default_logger(spdlog::stderr_color_mt("demo"));
-  spdlog::set_level(spdlog::level::warn);
+  log_to_stderr("warn");
   demo_node node;
   if (auto opened = node.open(); !opened)
     return c.fail(opened.error());

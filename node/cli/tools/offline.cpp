@@ -1,15 +1,17 @@
 // offline car, commp, aggregate, manifest, verify: data made ready for deals
 // without a node, to travel on disks. The first three are `car create`,
 // `commp` and `piece aggregate` under the names that people look for here.
+#include "messages/types/text.hpp"
 #include "node/cli/progress.hpp"
 #include "node/cli/tools/car_facts.hpp"
 #include "node/cli/tools/car_input.hpp"
-#include "node/cli/tools/input.hpp"
 #include "node/cli/tools/manifest.hpp"
 #include "node/cli/tools/output.hpp"
 #include "node/cli/tools/tools.hpp"
 #include "node/json/writer.hpp"
+#include "storage/hash/cid_names.hpp"
 #include "storage/pieces/piece_cid.hpp"
+#include "storage/support/text_file.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -28,9 +30,10 @@ result<std::vector<found_car>> cars_of(const parsed& given) {
   std::error_code ignored;
   for (const auto& path : given.arguments) {
     if (path == "-") {
-      WEIR_CHECK(each_line("-", 4096, [&](const std::string& line) -> status {
-        if (!line.empty())
-          out.push_back({line, line});
+      WEIR_CHECK(each_text_line("-", 4096, [&](std::string_view line, std::size_t) -> status {
+        const std::string name{fs::exists(line, ignored) ? line : trim_spaces(line)};
+        if (!name.empty())
+          out.push_back({name, name});
         return {};
       }));
     } else if (!fs::is_directory(path, ignored)) {
@@ -121,7 +124,7 @@ class manifest_output {
 public:
   explicit manifest_output(context& c) : c_{c}, path_{c.given().has("output") ? output_name(c.given()) : "-"} {
     auto format = c.given().get("format");
-    lines_ = format.empty() ? path_.ends_with(".jsonl") || (path_ == "-" && c.json()) : format == "jsonl";
+    lines_ = format.empty() ? ascii_lower(path_).ends_with(".jsonl") || (path_ == "-" && c.json()) : format == "jsonl";
   }
   status open() {
     if (path_ != "-") {
@@ -222,7 +225,8 @@ std::vector<mismatch> mismatches_of(const manifest_entry& e, const std::string& 
   const auto choice = car->good ? payload_root(*car) : car->good.error();
   const bool in_header = car->roots == std::vector{e.payload} && (!choice || !car->graph.header_roots().empty())
                          && (!car->good || car->graph.has(e.payload));
-  if (!in_header)
+  const bool same_root = choice && std::ranges::count(names_of(e.payload), choice->root) > 0; // in either version
+  if (!in_header && !same_root)
     compare(found, "root",
             choice      ? choice->root.text()
             : car->good ? "unclear"
@@ -259,14 +263,15 @@ int verify_manifest(context& c) {
   std::size_t cars = 0, bad = 0;
   auto folder = folder_of(c.given());
   progress bar{c.err(), error_is_terminal() && !c.json()};
-  auto read = each_entry(c.argument(0), [&](const manifest_entry& e) -> status {
+  auto check = [&](const manifest_entry& e) -> status {
     auto found = mismatches_of(e, find_car(folder, e).string(), bar);
     bar.finish();
     tell(c, e, found);
     ++cars;
     bad += found.empty() ? 0 : 1;
     return {};
-  });
+  };
+  auto read = each_entry(c.argument(0), check, [&](const std::string& warning) { c.note(warning); });
   if (!read)
     return c.fail(read.error());
   if (!c.json())
