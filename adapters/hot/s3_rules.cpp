@@ -48,7 +48,7 @@ std::size_t first_part_size(std::size_t min_size, std::uint64_t expected_size) {
 }
 
 std::size_t next_part_size(std::size_t size, std::size_t parts_sent, std::uint64_t bytes_sent) {
-  return parts_sent < 8'000 ? size : std::max<std::uint64_t>(size, std::min(bytes_sent / 500, max_s3_part_size));
+  return parts_sent < 8'000 ? size : std::max<std::uint64_t>(size, std::min(bytes_sent / 400, max_s3_part_size));
 }
 
 } // namespace weir::hot

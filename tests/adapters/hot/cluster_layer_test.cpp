@@ -209,6 +209,7 @@ TEST_F(cluster_layer, an_upload_that_s3_never_confirms_fails) {
 
 TEST_F(cluster_layer, requests_are_signed_with_the_clock_of_an_s3_server_that_refuses_ours) {
   clock_is_unset = true;
+  server_fixture::options.date = [] { return std::string{"Fri, 01 Jun 2001 12:00:00 GMT"}; };
   start(true, true);
   EXPECT_TRUE(add(make_file(1000)));
 }
