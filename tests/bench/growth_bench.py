@@ -22,6 +22,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
 from harness import Api, Process, check, scratch  # noqa: E402
 
 GOAL = 15
+MAX_BUCKET_COUNT = 2048
 DEADLINE = 1800
 LISTENERS = [word for name in ("api", "gateway", "pieces") for word in (f"--{name}", "127.0.0.1:0")]
 
@@ -130,7 +131,7 @@ def batches(size):
 
 def life_cycle(node, shape, size, add, list_path):
     """Takes the contents that `add` makes from their upload to their removal."""
-    bucket = node.call("POST", "/buckets", {"name": "growth", "maxCount": size + 1})["id"]
+    bucket = node.call("POST", "/buckets", {"name": "growth", "maxCount": MAX_BUCKET_COUNT})["id"]
     with node.measure(f"add, {shape}"):
         ids = [content["id"] for content in add()]
         node.wait_until(lambda: not node.call("GET", "/contents?state=stored&limit=1")["items"])
@@ -188,19 +189,21 @@ def medians(scenario, size, runs):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--size", type=int, default=1000, help="n (default: 1000)")
+    parser.add_argument("--size", type=int, default=1000, help="n (default: 1000; at most 204 for contents)")
     parser.add_argument("--runs", type=int, default=3)
     parser.add_argument("--only", choices=SCENARIOS)
     parser.add_argument("--json", action="store_true")
     options = parser.parse_args()
     missed = False
     for scenario in [SCENARIOS[options.only]] if options.only else SCENARIOS.values():
-        small, large = (medians(scenario, size, options.runs) for size in (options.size, 10 * options.size))
+        # The contents have to fit into one bucket: a full one would be packed while the others are being added.
+        n = min(options.size, MAX_BUCKET_COUNT // 10) if scenario is many_contents else options.size
+        small, large = (medians(scenario, size, options.runs) for size in (n, 10 * n))
         for name, seconds in small.items():
             ratio = large[name] / seconds
             good = ratio <= GOAL
             missed = missed or not good
-            figure = {"name": name, "n": options.size, "seconds": [seconds, large[name]], "value": ratio, "unit": "x",
+            figure = {"name": name, "n": n, "seconds": [seconds, large[name]], "value": ratio, "unit": "x",
                       "atMost": GOAL, "good": good}
             print(json.dumps(figure) if options.json else
                   f"  {name:42} {seconds:8.3f} s {large[name]:8.3f} s {ratio:6.1f} x  at most {GOAL}: {'yes' if good else 'NO'}",
