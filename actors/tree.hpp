@@ -8,6 +8,7 @@
 // actor has ended then, children before what they use. `store` and `hub` are
 // the node's and outlive the tree.
 #include "actors/buckets/rules.hpp"
+#include "actors/checks/options.hpp"
 #include "actors/content/options.hpp"
 #include "actors/deals/plan.hpp"
 #include "actors/deals/select.hpp"
@@ -43,6 +44,8 @@ struct tree_options {
   bucket_policy buckets;
   piece_options pieces;
   deal_policy deals;
+  copy_check_options checks;
+  transfer_options transfers;
   selection_limits limits;
   wallet_options wallet;
   ffs::ffs_options ffs;

@@ -3,6 +3,8 @@
 #include "actors/buckets/creator.hpp"
 #include "actors/buckets/gc.hpp"
 #include "actors/buckets/processor.hpp"
+#include "actors/checks/alert_log.hpp"
+#include "actors/checks/transfer_monitor.hpp"
 #include "actors/content/content.hpp"
 #include "actors/content/dropper.hpp"
 #include "actors/content/keeper.hpp"
@@ -42,6 +44,8 @@ std::uint64_t tree_grower::least_piece_now() const {
 void tree_grower::add_below(const add_child& add) {
   add(timer_child, "timer", true, [](tree_grower& g) { return as_child(spawn_timer(g.system_)); });
   add(ticker_child, "ticker", true, [](tree_grower& g) { return as_child(spawn_ticker(g.system_, g.clock_)); });
+  add(alert_log_child, "alert_log", true,
+      [](tree_grower& g) { return as_child(spawn_alert_log(g.system_, g.domain_of())); });
   add(wallet_child, "wallet", true, [](tree_grower& g) {
     return as_child(spawn_wallet(g.system_, g.domain_of(), g.parts_.keys, g.parts_.chain, g.options_.wallet));
   });
@@ -50,7 +54,7 @@ void tree_grower::add_below(const add_child& add) {
                                         [&g] { return g.least_piece_now(); }));
   });
   add(host_child, "piece_host", options_.core,
-      [](tree_grower& g) { return as_child(spawn_piece_host(g.system_, g.domain_of(), g.parts_.pieces)); });
+      [](tree_grower& g) { return as_child(spawn_piece_host(g.system_, g.domain_of(), g.parts_.pieces, g.meter_)); });
   add(prover_child, "piece_prover", options_.core,
       [](tree_grower& g) { return as_child(spawn_piece_prover(g.system_, g.domain_of(), g.parts_.pieces)); });
   add(restorer_child, "restorer", bool{parts_.fetcher},
@@ -69,6 +73,14 @@ void tree_grower::add_deals(const add_child& add) {
     selector_options options;
     options.limits = g.options_.limits;
     return as_child(spawn_miner_selector(g.system_, g.domain_of(), g.parts_.chain, g.parts_.carrier, options));
+  });
+  add(transfer_monitor_child, "transfer_monitor", makes_deals(), [](tree_grower& g) {
+    return as_child(spawn_transfer_monitor(g.system_, g.domain_of(), g.meter_, g.options_.transfers, g.options_.deals));
+  });
+  add(copy_checker_child, "copy_checker", checks_copies(), [](tree_grower& g) {
+    auto options = g.options_.checks;
+    options.scheduled = options.scheduled && g.makes_deals();
+    return as_child(spawn_copy_checker(g.system_, g.domain_of(), g.parts_.chain, g.parts_.fetcher, options));
   });
   add(maker_child, "deal_maker", makes_deals(), [](tree_grower& g) {
     deal_maker_parts parts{g.parts_.chain,
@@ -110,7 +122,8 @@ void tree_grower::add_above(const add_child& add) {
     return as_child(spawn_keeper(g.system_, g.domain_of(), g.ledger_, g.pins_, g.restorer()));
   });
   add(content_child, "content", options_.api, [](tree_grower& g) {
-    return as_child(spawn_content(g.system_, g.domain_of(), g.ledger_, g.restorer(), g.options_.contents));
+    return as_child(
+        spawn_content(g.system_, g.domain_of(), g.ledger_, g.restorer(), g.copy_checker(), g.options_.contents));
   });
 }
 

@@ -45,8 +45,11 @@ void tree_grower::add_scheduler(const add_child& add, std::size_t i) {
     return as_child(ffs::spawn_cold_fil(g.system_, g.domain_of(), std::move(parts), g.options_.ffs.schedulers[i]));
   });
   add(scheduler_child(i), "scheduler " + name, runs_ffs(), [i](tree_grower& g) {
-    ffs::scheduler_parts parts{
-        g.layers_of(i), g.of<ffs::cold_layer_actor>(g.cold_child(i)), g.of<content_actor>(content_child), {}};
+    ffs::scheduler_parts parts{g.layers_of(i),
+                               g.of<ffs::cold_layer_actor>(g.cold_child(i)),
+                               g.of<content_actor>(content_child),
+                               {},
+                               g.copy_checker()};
     for (auto& s : g.options_.ffs.schedulers)
       parts.known.push_back(s.name);
     return as_child(ffs::spawn_scheduler(g.system_, g.domain_of(), std::move(parts), g.options_.ffs.schedulers[i]));

@@ -1,5 +1,7 @@
 #pragma once
 // How the tree is grown (internal to actors; see tree.hpp).
+#include "actors/checks/copy_checker.hpp"
+#include "actors/checks/transfer_meter.hpp"
 #include "actors/content/ledger.hpp"
 #include "actors/content/pin_copy.hpp"
 #include "actors/ffs/layers.hpp"
@@ -21,6 +23,7 @@ private:
   enum child : std::size_t {
     timer_child,
     ticker_child,
+    alert_log_child,
     wallet_child,
     selector_child,
     builder_child,
@@ -30,6 +33,8 @@ private:
     dropper_child,
     mender_child,
     rollup_child,
+    transfer_monitor_child,
+    copy_checker_child,
     maker_child,
     tracker_child,
     watcher_child,
@@ -85,6 +90,11 @@ private:
   }
   /// Null without a network.
   restorer_actor restorer() const { return parts_.fetcher ? of<restorer_actor>(restorer_child) : restorer_actor{}; }
+  bool checks_copies() const { return parts_.chain && parts_.fetcher; }
+  /// Null without a network.
+  copy_checker_actor copy_checker() const {
+    return checks_copies() ? of<copy_checker_actor>(copy_checker_child) : copy_checker_actor{};
+  }
 
   caf::actor_system& system_;
   tree_parts parts_;
@@ -92,6 +102,7 @@ private:
   pin_copy pins_;
   std::shared_ptr<block_ledger> ledger_;
   std::shared_ptr<piece_shelf> shelf_;
+  std::shared_ptr<transfer_meter> meter_ = std::make_shared<transfer_meter>(parts_.records);
   std::shared_ptr<domain_clock> clock_ = std::make_shared<domain_clock>();
   std::shared_ptr<std::atomic<bool>> stopping_ = std::make_shared<std::atomic<bool>>(false);
   std::vector<caf::strong_actor_ptr> relays_;

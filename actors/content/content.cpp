@@ -119,11 +119,36 @@ struct content_actor_state {
   template <class Build>
   changed_content commit(Build build) {
     auto promise = self->make_response_promise<content>();
+    commit(std::move(build), promise);
+    return promise;
+  }
+  template <class Build>
+  void commit(Build build, changed_content promise) {
     auto out = std::make_shared<content>();
     d.commits.commit(
         self, [build, out](const records::reader& newest) { return build(newest, *out); },
         [promise, out](const status& s) mutable { s ? promise.deliver(*out) : promise.deliver(to_caf(s.error())); },
         {.patient = false});
+  }
+
+  /// Providers must first show that they return the data, unless the offload is forced or would change nothing.
+  caf::result<content> checked_offload(const offload_content& wanted) {
+    auto build = [wanted](const records::reader& newest, content& out) { return offload(newest, wanted, out); };
+    content current;
+    auto planned = build(*d.look(), current);
+    if (!planned)
+      return to_caf(planned.error());
+    if (planned->empty())
+      return current;
+    if (wanted.force)
+      return commit(build);
+    if (!checker)
+      return to_caf(fail(errc::no_network, "The local copy is kept: without a devnet or a chain no retrieval check can "
+                                           "be run. `weir offload --force` drops it anyway."));
+    auto promise = self->make_response_promise<content>();
+    self->request(checker, release_check_timeout, atom::status_v, wanted.id)
+        .then([this, build, promise](nothing) { commit(build, promise); },
+              [promise](const caf::error& e) mutable { promise.deliver(e); });
     return promise;
   }
 
@@ -139,6 +164,7 @@ struct content_actor_state {
   domain d;
   std::shared_ptr<block_ledger> ledger;
   restorer_actor restorer;
+  copy_checker_actor checker;
   content_options options;
   struct open_one {
     upload_actor worker;
@@ -152,12 +178,13 @@ struct content_actor_state {
 
 content_actor::behavior_type content_behavior(self_of<content_actor, content_actor_state> self, domain d,
                                               std::shared_ptr<block_ledger> ledger, restorer_actor restorer,
-                                              content_options options) {
+                                              copy_checker_actor checker, content_options options) {
   prepare(self);
   auto& state = self->state;
   state.d = std::move(d);
   state.ledger = std::move(ledger);
   state.restorer = std::move(restorer);
+  state.checker = std::move(checker);
   state.options = options;
   state.start();
   self->set_down_handler([self](const caf::down_msg& down) { self->state.ended(down); });
@@ -182,9 +209,7 @@ content_actor::behavior_type content_behavior(self_of<content_actor, content_act
         return self->state.commit(
             [m, limits = self->state.options](auto& s, auto& out) { return change(s, m, limits, out); });
       },
-      [self](const offload_content& m) {
-        return self->state.commit([m](auto& s, auto& out) { return offload(s, m, out); });
-      },
+      [self](const offload_content& m) { return self->state.checked_offload(m); },
       [self](const restore_content& m) { return self->state.restore(m); },
       [self](const remove_content& m) {
         auto now = self->state.d.clock->now();
@@ -197,8 +222,9 @@ content_actor::behavior_type content_behavior(self_of<content_actor, content_act
 } // namespace
 
 content_actor spawn_content(caf::actor_system& system, domain d, std::shared_ptr<block_ledger> ledger,
-                            restorer_actor restorer, content_options options) {
-  return system.spawn(content_behavior, std::move(d), std::move(ledger), std::move(restorer), options);
+                            restorer_actor restorer, copy_checker_actor checker, content_options options) {
+  return system.spawn(content_behavior, std::move(d), std::move(ledger), std::move(restorer), std::move(checker),
+                      options);
 }
 
 } // namespace weir

@@ -7,6 +7,7 @@
 // Survives a restart: contents are records. What an unfinished upload wrote is
 // taken back when the actor starts. The bytes of removed and offloaded
 // contents are dropped by the dropper, which finds them in the records.
+#include "actors/checks/copy_checker.hpp"
 #include "actors/content/ledger.hpp"
 #include "actors/content/options.hpp"
 #include "actors/pieces/restorer.hpp"
@@ -15,9 +16,9 @@
 
 namespace weir {
 
-/// `restorer` is null in a node without a network.
+/// `restorer` and `checker` are null in a node without a network.
 content_actor spawn_content(caf::actor_system& system, domain d, std::shared_ptr<block_ledger> ledger,
-                            restorer_actor restorer, content_options options = {});
+                            restorer_actor restorer, copy_checker_actor checker, content_options options = {});
 
 /// What the owner asked for as one transaction each; plain logic. The changed
 /// record goes to `out`. errc::not_found also for somebody else's content;

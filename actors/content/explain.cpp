@@ -5,6 +5,7 @@
 #include "actors/pieces/old_place.hpp"
 #include "actors/pieces/wanted_part.hpp"
 #include "messages/types/ffs.hpp"
+#include "storage/filecoin/address_text.hpp"
 
 #include <algorithm>
 
@@ -89,7 +90,7 @@ std::string deal_sentence(const deal& d, epoch now) {
 
 /// Neither here, nor with a provider who took it as far as the chain.
 bool has_no_copy(const content& c, const piece& p, const deal_tally& t) {
-  return c.state != content_state::removed && !c.local && !p.local && t.published == 0;
+  return c.state != content_state::removed && !c.local && !p.local && t.published + t.written_off == 0;
 }
 
 /// Only whoever added it may still have it.
@@ -97,6 +98,28 @@ void explain_loss(explanation& e, const piece& p) {
   e.sentences.push_back("No copy of piece " + p.cid.text()
                         + " is known any more: it is not here, and no provider has a deal of it.");
   e.next = "Nothing can be done here: add the content again from where it came.";
+}
+
+/// What is wrong with the copy that this deal stands for; empty if nothing is known.
+std::string defect_sentence(const deal& d) {
+  auto name = "Provider " + filecoin::to_text(d.provider);
+  if (d.fate_unknown && is_good(d.state))
+    return "It is not known whether " + filecoin::to_text(d.provider) + " published deal " + d.uuid.value
+           + "; it is not replaced until that is settled.";
+  if (d.state != deal_state::active)
+    return {};
+  if (d.alert.any())
+    return d.alert.message;
+  if (d.faulty_since != no_epoch)
+    return name + " has a faulty sector since epoch " + std::to_string(d.faulty_since.value) + ".";
+  return d.check_problem.any() ? name + " failed its last retrieval check: " + d.check_problem.message : std::string{};
+}
+
+void explain_checks(explanation& e, const piece_explanation& p) {
+  for (const auto& d : p.deals)
+    if (d.content == (e.content.terms.own ? e.content.id : content_id{}))
+      if (auto sentence = defect_sentence(d); !sentence.empty())
+        e.sentences.push_back(std::move(sentence));
 }
 
 /// `kept`: by the deals of an old piece, too.
@@ -109,6 +132,7 @@ void explain_deals(explanation& e, piece_explanation& p, bool kept, epoch now) {
                         + some(t.activated - t.active, "waiting for finality")
                         + some(t.published - t.activated, "on chain") + some(t.proposed - t.published, "accepted")
                         + some(t.good - t.proposed, "being proposed") + ".");
+  explain_checks(e, p);
   if (!kept && has_no_copy(e.content, p.piece, t))
     return explain_loss(e, p.piece);
   if (p.piece.problem.any() && p.piece.problem.message != e.content.problem.message)
@@ -118,6 +142,10 @@ void explain_deals(explanation& e, piece_explanation& p, bool kept, epoch now) {
     e.next = "Add it again from where it came: no provider can be given these bytes.";
   else if (missing > 0 && p.piece.problem.code == errc::insufficient_funds)
     e.next = "Send it the FIL that it lacks: the deals are made when that has arrived.";
+  else if (missing > 0 && p.piece.problem.code == errc::needs_approval)
+    e.next = "The deals are made once the operator has run `weir piece approve " + p.piece.cid.text() + "`.";
+  else if (missing > 0 && p.piece.problem.code == errc::over_budget)
+    e.next = "The deals are made when the budget has room again, or after --budget is raised.";
   else if (missing > 0)
     e.next = count_of(missing, "more provider") + " must be found; "
              + (e.content.terms.own ? "by the next job of its instance for this CID."
@@ -275,7 +303,10 @@ result<explanation> explain(const records::reader& state, const content_id& id, 
     e.next_at = no_epoch;
   }
   if (e.safe) {
-    e.sentences.insert(e.sentences.begin(), "Every promised copy is active and final.");
+    e.sentences.insert(e.sentences.begin(),
+                       e.content.at_risk
+                           ? "Every promised copy is active and final, but not all are independent and retrievable."
+                           : "Every promised copy is active and final.");
     e.next = "The deals are watched, and renewed before they end.";
     e.next_at = kept_until(e);
   }

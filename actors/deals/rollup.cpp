@@ -1,6 +1,7 @@
 #include "actors/deals/rollup.hpp"
 
 #include "actors/pieces/old_place.hpp"
+#include "actors/support/piece_throttle.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "actors/support/work_queue.hpp"
@@ -37,24 +38,32 @@ struct rollup_state {
 
   static std::vector<event_kind> kinds() {
     using enum event_kind;
-    return {deal_intended,   deal_proposed,   deal_rejected,  deal_published, deal_activated,  deal_active,
-            deal_failed,     deal_slashed,    deal_expired,   deal_reverted,  piece_built,     piece_problem,
-            content_changed, content_removed, content_failed, content_wanted, content_requeued};
+    return {deal_intended,   deal_proposed,   deal_rejected,    deal_published, deal_activated,   deal_active,
+            deal_failed,     deal_slashed,    deal_expired,     deal_reverted,  piece_built,      piece_problem,
+            content_changed, content_removed, content_failed,   content_wanted, content_requeued, deal_checked,
+            deal_unhealthy,  piece_restored,  content_restored, store_damaged};
   }
 
   void hear(const event& e) {
-    if (e.kind == event_kind::piece_built || e.kind == event_kind::piece_problem)
+    if (e.kind == event_kind::piece_built || e.kind == event_kind::piece_problem || e.kind == event_kind::piece_restored
+        || e.kind == event_kind::store_damaged)
       pieces.mark(cid_of(e.subject));
     else if (auto named = fact_of(e, "piece"); !named.empty())
       pieces.mark(cid_of(named));
     else
-      mark_pieces_of(content_id{e.subject});
+      mark_pieces_of(content_id{e.subject},
+                     e.kind == event_kind::content_removed || e.kind == event_kind::content_restored);
     work();
   }
 
-  void mark_pieces_of(const content_id& id) {
-    auto seen = d.look()->each<placement>([&](const stored<placement>& p) { pieces.mark(p.value.piece); },
-                                          {records::encode_prefix(id), {}});
+  void mark_pieces_of(const content_id& id, bool throttled) {
+    auto mark = [&](const stored<placement>& p) {
+      if (!throttled)
+        return pieces.mark(p.value.piece);
+      throttle.request(self, d, p.value.piece,
+                       [this, piece_id = p.value.piece] { self->send(rollup_actor{self}, atom::wake_v, piece_id); });
+    };
+    auto seen = d.look()->each<placement>(mark, {records::encode_prefix(id), {}});
     if (!seen)
       spdlog::error("rollup: the placements of {} cannot be read: {}", id.value, to_string(seen.error()));
   }
@@ -86,6 +95,7 @@ struct rollup_state {
   rollup_actor::pointer self;
   domain d;
   work_queue<cid> pieces{4};
+  piece_throttle throttle;
   bool in_work = false; ///< what is done at once comes back here: no recursion
 };
 

@@ -13,7 +13,8 @@ namespace {
 
 /// A promise may be given up after months in which no provider took it. Where the money was missing none was asked.
 bool is_refused(const problem& p) {
-  return p.any() && p.code != errc::insufficient_funds && p.code != errc::overloaded;
+  return p.any() && p.code != errc::insufficient_funds && p.code != errc::overloaded && p.code != errc::needs_approval
+         && p.code != errc::over_budget;
 }
 
 struct rolling {
@@ -23,6 +24,7 @@ struct rolling {
   transaction_builder made;
   std::map<std::pair<cid, content_id>, deal_tally> tallies; ///< a content is named where it has terms of its own
   std::set<content_id> leaving;                             ///< its deals keep them, but it promises them nothing
+  std::map<cid, bool> with_copy;
 
   result<deal_tally> tally_of(const cid& piece_id, const content_id& own) {
     auto known = tallies.find({piece_id, own});
@@ -72,7 +74,7 @@ struct rolling {
       return false;
     WEIR_TRY(auto left, tally_of(places.old->piece, {}));
     WEIR_TRY(auto parts, tallies_of(c, {places.parts, {}}));
-    return left.activated == 0
+    return left.activated + left.written_off == 0
            || station(content_state::packed, std::max(c.copies, 1U), parts) == content_state::active;
   }
 
@@ -100,13 +102,41 @@ struct rolling {
   /// Deals that its instance did not want renewed were the last copy: nobody else would say so.
   problem loss(const content& c, const piece& p, std::span<const deal_tally> parts) const {
     bool held = c.state != content_state::degraded || c.local || p.local
-                || std::all_of(parts.begin(), parts.end(), [](auto& t) { return t.published > 0; });
+                || std::all_of(parts.begin(), parts.end(), [](auto& t) { return t.published + t.written_off > 0; });
     if (held)
       return {};
     auto entry = state.find<ffs::cid_entry>({ffs::instance_of(c.owner), c.cid});
     if (!entry || (*entry && (*entry)->value.hot.enabled))
       return {};
     return {errc::not_found, "Its deals have ended, and it is not here: add it again."};
+  }
+
+  /// Whether the piece is here or with a provider, under any tenant's deal.
+  result<bool> has_copy(const cid& piece_id) {
+    if (auto known = with_copy.find(piece_id); known != with_copy.end())
+      return known->second;
+    WEIR_TRY(auto p, state.get<piece>(piece_id));
+    WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
+    auto t = tally(deals);
+    return with_copy[piece_id] = p.value.local || t.published + t.written_off > 0;
+  }
+
+  result<bool> is_lost(const content& c, const content_places& places) {
+    if (c.local || c.copies == 0)
+      return false;
+    bool missing = false;
+    for (auto& at : places.readable()) {
+      WEIR_TRY(bool held, has_copy(at.piece));
+      missing = missing || !held;
+    }
+    if (missing && places.old) {
+      WEIR_TRY(bool held, has_copy(places.old->piece));
+      missing = !held;
+    }
+    if (!missing)
+      return false;
+    WEIR_TRY(auto entry, state.find<ffs::cid_entry>({ffs::instance_of(c.owner), c.cid}));
+    return !entry || !entry->value.hot.enabled;
   }
 
   /// What keeps it from its next station; an old piece says nothing of that.
@@ -135,12 +165,19 @@ struct rolling {
     after.problem = problem_of(after, p, is_old, parts);
     bool failing = !after.terms.own && (s == content_state::degraded || is_refused(after.problem));
     after.failing_since = !failing ? no_epoch : after.failing_since == no_epoch ? now : after.failing_since;
+    WEIR_TRY(after.lost, is_lost(after, places));
+    after.at_risk =
+        s == content_state::active && std::ranges::any_of(parts, [&](auto& t) { return t.sound < after.copies; });
+    bool other_health = after.lost != before.value.lost || after.at_risk != before.value.at_risk;
     bool moved = after.state != before.value.state;
     bool other_problem = after.problem.message != before.value.problem.message;
-    if (!moved && !arrived && !other_problem && after.failing_since == before.value.failing_since)
+    if (!moved && !arrived && !other_problem && !other_health && after.failing_since == before.value.failing_since)
       return false;
     made.update(before, after);
     say_station(after, p, moved, arrived);
+    if (after.lost && !before.value.lost)
+      made.say(event_kind::content_lost, after.id.value, after.owner,
+               {fact("name", after.name), fact("cid", after.cid)});
     if (other_problem)
       made.say(event_kind::content_problem, after.id.value, after.owner, {fact("message", after.problem.message)});
     return true;
@@ -160,7 +197,7 @@ struct rolling {
 result<transaction_builder> roll_up(const records::reader& state, const cid& piece_id, epoch now, unix_ms time,
                                     std::size_t limit, bool& more) {
   more = false;
-  rolling r{state, now, time, {}, {}, {}};
+  rolling r{state, now, time, {}, {}, {}, {}};
   WEIR_TRY(auto p, state.find<piece>(piece_id));
   if (!p)
     return std::move(r.made);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <set>
 
 namespace weir {
 
@@ -25,12 +26,22 @@ bool everywhere(std::span<const deal_tally> parts, std::uint32_t copies, Count c
 
 deal_tally tally(std::span<const deal> deals) {
   std::map<address, deal_state> best;
-  for (auto& d : deals)
-    if (is_good(d.state)) {
-      auto [at, fresh] = best.try_emplace(d.provider, d.state);
-      at->second = std::max(at->second, d.state);
-    }
+  std::set<address> sound;
   deal_tally t;
+  for (auto& d : deals) {
+    if (!is_good(d.state))
+      continue;
+    if (d.written_off) {
+      ++t.written_off;
+      continue;
+    }
+    auto [at, fresh] = best.try_emplace(d.provider, d.state);
+    at->second = std::max(at->second, d.state);
+    if (d.state == deal_state::active && !d.check_problem.any() && d.faulty_since == no_epoch
+        && d.same_operator_as.empty())
+      sound.insert(d.provider);
+  }
+  t.sound = static_cast<std::uint32_t>(sound.size());
   for (auto& [provider, s] : best) {
     ++t.good;
     t.proposed += s >= deal_state::proposed;

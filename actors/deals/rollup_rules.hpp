@@ -9,13 +9,15 @@
 
 namespace weir {
 
-/// Distinct providers of a piece whose best deal has come at least this far.
+/// Distinct providers of a piece whose best deal has come at least this far. A deal that is written off is left out.
 struct deal_tally {
   std::uint32_t good = 0; ///< intended and better: may still count
   std::uint32_t proposed = 0;
   std::uint32_t published = 0;
   std::uint32_t activated = 0;
   std::uint32_t active = 0;
+  std::uint32_t sound = 0;       ///< active, independent, and not known to be faulty or unretrievable
+  std::uint32_t written_off = 0; ///< active deals that no longer count; they may still hold the bytes
 };
 
 deal_tally tally(std::span<const deal> deals);

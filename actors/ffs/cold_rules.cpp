@@ -22,7 +22,7 @@ bool lives(const content& c) {
 
 bool counts(const deal& d, const cold_store& wish, epoch now) {
   auto margin = wish.config.renew ? wish.config.renew_threshold : 0;
-  return is_good(d.state) && d.end - margin > now;
+  return is_good(d.state) && !d.written_off && d.end - margin > now;
 }
 
 /// A problem of planning that waiting does not mend.

@@ -105,7 +105,42 @@ void job_state_of::cold_done(const cold_answer& answer) {
     return end(job_state::failed, answer.err.any() ? answer.err : hot_problem);
   if (auto seen = look_at_cold(*d.look(), answer.info.content, cold_wish(), d.clock->now()))
     how.err = what_lacks(*seen, cold_wish(), answer.errors);
-  note({how.err.any() ? "It is stored cold, but " + how.err.message : "It is stored cold."}, [this] { release(); });
+  note({how.err.any() ? "It is stored cold, but " + how.err.message : "It is stored cold."},
+       [this] { check_before_release(); });
+}
+
+/// With hot storage off the deals become the only copies, so providers must first show that they return the data.
+void job_state_of::check_before_release() {
+  if (what.config.hot.enabled)
+    return release();
+  auto state = d.look();
+  auto c = state->get<content>(how.cold->content);
+  auto e = state->find<cid_entry>({what.instance, what.cid});
+  if (!c || !e)
+    return fail(c ? e.error() : c.error());
+  const bool local = c->value.local;
+  if (!local && !(*e && (*e)->value.hot.enabled))
+    return release();
+  self->request(parts.checker, release_check_timeout, atom::status_v, c->value.id)
+      .then([this](nothing) { release(); },
+            [this, local](const caf::error& why) { release_refused(from_caf(why), local); });
+}
+
+/// The job is done, keeps the content's blocks and says why. If the hot copy is the only local one, the job fails
+/// instead, which leaves that copy in place.
+void job_state_of::release_refused(const error& why, bool local) {
+  if (is_restarting(why))
+    return run_after(self, d.commits.timer, wait.next(), [this] { check_before_release(); });
+  if (why.code == errc::shutting_down)
+    return;
+  how.retry_release = what.config.cold.fast_retrieval; // sealed-only deals would be refused again
+  if (!local)
+    return fail(
+        {why.code, why.message + " To use it, run `weir restore` and push the config again.", why.value, why.limit});
+  keeps_local = true;
+  if (!how.err.any())
+    how.err = cause_of(why);
+  note({why.message}, [this] { release(); });
 }
 
 /// First the books, then the layers: whatever happens in between, no record tells of a copy that is gone.
@@ -145,7 +180,7 @@ void job_state_of::drop_pins() {
 /// The cold copy's blocks, where providers have them.
 void job_state_of::drop_local() {
   auto found = cold_content(*d.look(), what.instance, what.cid);
-  if (!found || !*found || (*found)->state < content_state::packed)
+  if (keeps_local || !found || !*found || (*found)->state < content_state::packed)
     return drop_staged();
   auto build = [this, id = (*found)->id](const records::reader& newest) {
     return let_go(newest, id, cold_wish(), d.clock->now());

@@ -5,6 +5,7 @@
 // out: the job's steps, log lines and end (records); `job_ended`
 // Survives a restart: nothing but the records. It begins at the front, and
 // each step finds done what is done.
+#include "actors/checks/copy_checker.hpp"
 #include "actors/ffs/jobs.hpp"
 #include "actors/ffs/layers.hpp"
 #include "actors/ffs/options.hpp"
@@ -19,6 +20,7 @@ struct job_parts {
   content_actor contents;
   scheduler_actor scheduler;
   scheduler_options options;
+  copy_checker_actor checker; ///< null without a network, where no job gets deals
 };
 
 using job_actor = caf::typed_actor<caf::reacts_to<atom::start>>;

@@ -29,6 +29,8 @@ struct job_state_of {
   void cold_done(const cold_answer& answer);
   bool is_over() const;
   cold_store cold_wish() const;
+  void check_before_release();
+  void release_refused(const error& why, bool local);
   void release();
   void drop_pins();
   void drop_local();
@@ -67,6 +69,7 @@ struct job_state_of {
   job_end how;
   std::string elsewhere;                                    ///< another layer that keeps it hot until this job is done
   err_cause hot_problem;                                    ///< it goes on to its deals, and fails then
+  bool keeps_local = false;                                 ///< the retrieval check failed
   bool mending = false;                                     ///< the layer was asked once more for what it had lost
   bool doubted = false;                                     ///< it was asked whether it still has what the entry says
   std::optional<caf::actor_clock::time_point> silent_since; ///< the hot layer does not answer

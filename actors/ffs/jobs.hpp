@@ -77,6 +77,7 @@ struct job_end {
   std::optional<cold_info> cold;
   std::vector<std::string> swept; ///< layers that let go of it
   bool left = false;              ///< a layer did not answer: it is asked again by another job
+  bool retry_release = false;     ///< the retrieval check failed: a later job tries again to drop the local copy
 };
 /// The last step. What is not wanted any more is not in the books from now on but among what layers are to let go
 /// of (`cid_entry::hot_left`); only then they are asked to. Nothing when a newer job waits: that one decides.

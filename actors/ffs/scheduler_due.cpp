@@ -58,7 +58,7 @@ void scheduler_state::make_due(const cid_entry& e, epoch now) {
 }
 
 void scheduler_state::hear(const event& e) {
-  if (e.kind == event_kind::deal_slashed || e.kind == event_kind::deal_expired)
+  if (e.kind == event_kind::deal_slashed || e.kind == event_kind::deal_expired || e.kind == event_kind::deal_unhealthy)
     deal_over(e);
   else if (e.kind == event_kind::instance_changed)
     moved(instance_id{e.subject});
@@ -74,7 +74,8 @@ void scheduler_state::deal_over(const event& e) {
   if (!c || !*c)
     return;
   auto of = instance_of((*c)->value.owner);
-  bool slashed = e.kind == event_kind::deal_slashed;
+  bool slashed =
+      e.kind == event_kind::deal_slashed || (e.kind == event_kind::deal_unhealthy && (*x)->value.written_off);
   auto build = [this, of, id = (*c)->value.cid, slashed](const records::reader& newest) -> result<transaction_builder> {
     transaction_builder t;
     WEIR_TRY(auto found, newest.find<cid_entry>({of, id}));

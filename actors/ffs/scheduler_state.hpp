@@ -40,7 +40,7 @@ struct scheduler_state {
   void start();
   static std::vector<event_kind> kinds() {
     using enum event_kind;
-    return {deal_slashed, deal_expired, instance_changed, job_done, job_failed, job_cancelled};
+    return {deal_slashed, deal_expired, deal_unhealthy, instance_changed, job_done, job_failed, job_cancelled};
   }
   push_promise take(enqueue wish);
   void flush();

@@ -117,4 +117,34 @@ result<std::vector<block_place>> block_index::find(const cid& block) const {
   return found;
 }
 
+result<std::optional<block_index::entry>> block_index::sample(const cid& piece, std::uint64_t random) const {
+  constexpr std::size_t max_rows = 50'000;
+  std::optional<entry> found;
+  WEIR_TRY(auto listed, records_->local_find(indexed_table, records::encode_key(piece)));
+  if (!listed)
+    return found;
+  records::scan_range range;
+  if (listed->size() >= beginning) {
+    range.prefix = listed->substr(random % (listed->size() / beginning) * beginning, beginning);
+  } else {
+    range.after = "\x12\x20"; // a random SHA-256 multihash
+    for (; random != 0; random >>= 8)
+      range.after += static_cast<char>(random);
+  }
+  std::size_t rows = 0;
+  WEIR_CHECK(records_->local_scan(table, range, [&](std::string_view key, std::string_view value) {
+    auto parts = records::decode_key<place_key>(key);
+    if (!parts || std::get<1>(*parts) != piece)
+      return ++rows < max_rows;
+    auto block = cid::from_bytes(as_bytes("\x01\x55" + std::get<0>(*parts))); // version 1, raw
+    auto rest = as_bytes(value);
+    auto offset = take_varint(rest);
+    auto length = take_varint(rest);
+    if (block && offset && length)
+      found = entry{*block, *offset, *length};
+    return false;
+  }));
+  return found;
+}
+
 } // namespace weir

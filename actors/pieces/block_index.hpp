@@ -7,6 +7,7 @@
 
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <vector>
 
 namespace weir {
@@ -36,6 +37,9 @@ public:
   status remove(const cid& piece);
   /// Every piece that has the block.
   result<std::vector<block_place>> find(const cid& block) const;
+  /// One block of the piece, chosen by `random` and named by a raw CID. Nothing if the piece is not indexed, or if it
+  /// has over 100,000 blocks and none of them is among the 50,000 rows that are searched.
+  result<std::optional<entry>> sample(const cid& piece, std::uint64_t random) const;
 
 private:
   std::shared_ptr<records::record_store> records_;

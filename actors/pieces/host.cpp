@@ -48,7 +48,9 @@ struct host_state {
     auto size = std::filesystem::file_size(path, failed);
     if (failed)
       return fail(errc::not_found, "The file of this piece is not here.", shown->piece.text());
-    return hosted_piece{path.string(), size};
+    if (shown->state <= deal_state::proposed)
+      meter->open(*shown); // the provider can be quicker than the transfer monitor
+    return hosted_piece{path.string(), size, std::bind_front(&transfer_meter::report, meter, shown->uuid)};
   }
 
   using file_promise = caf::typed_response_promise<hosted_piece>;
@@ -96,20 +98,23 @@ struct host_state {
   piece_host_actor::pointer self;
   domain d;
   std::filesystem::path folder;
+  std::shared_ptr<transfer_meter> meter;
 };
 
 piece_host_actor::behavior_type piece_host(self_of<piece_host_actor, host_state> self, domain d,
-                                           std::filesystem::path folder) {
+                                           std::filesystem::path folder, std::shared_ptr<transfer_meter> meter) {
   prepare(self);
   self->state.d = std::move(d);
   self->state.folder = std::move(folder);
+  self->state.meter = std::move(meter);
   return {[self](const piece_access& wanted) { return self->state.open(wanted); }};
 }
 
 } // namespace
 
-piece_host_actor spawn_piece_host(caf::actor_system& system, domain d, std::filesystem::path folder) {
-  return system.spawn(piece_host, std::move(d), std::move(folder));
+piece_host_actor spawn_piece_host(caf::actor_system& system, domain d, std::filesystem::path folder,
+                                  std::shared_ptr<transfer_meter> meter) {
+  return system.spawn(piece_host, std::move(d), std::move(folder), std::move(meter));
 }
 
 } // namespace weir

@@ -40,6 +40,7 @@ struct download::range_call {
   std::uint64_t end = 0;
   std::uint64_t begin = 0;
   status problem;
+  bool busy = false; ///< the host answered 429 or 5xx
 };
 
 std::shared_ptr<download> download::start(loop::uv_loop& loop, http::client& client, download_request what,
@@ -109,6 +110,7 @@ void download::fetch(std::uint64_t chunk) {
   events.head = [c, url = what_.url](const http::client_head& h) {
     if (h.status != 206)
       c->problem = refused_range(h.status, url);
+    c->busy = h.status == 429 || h.status >= 500;
   };
   auto self = shared_from_this();
   events.data = [self, c](bytes_view data) { self->on_data(*c, data); };
@@ -153,7 +155,7 @@ void download::on_done(std::uint64_t chunk, const std::shared_ptr<range_call>& c
   }
   received_ -= c->at - c->begin;
   missing_.insert(chunk);
-  if (!passing(s.error().code) || ++failures_ >= what_.attempts) {
+  if (!passing(s.error().code) || (!paused_ && ++failures_ >= what_.attempts)) {
     finish(s);
     return;
   }
@@ -161,7 +163,8 @@ void download::on_done(std::uint64_t chunk, const std::shared_ptr<range_call>& c
     return;
   paused_ = true;
   timer_ = std::make_unique<loop::timer>(loop_);
-  timer_->start(what_.first_pause * (1 << std::min(failures_ - 1, 6)), [self = shared_from_this()] {
+  const auto pause = c->busy ? std::max(what_.first_pause, what_.busy_pause) : what_.first_pause;
+  timer_->start(pause * (1 << std::min(failures_ - 1, 6)), [self = shared_from_this()] {
     self->paused_ = false;
     self->fill();
   });

@@ -5,8 +5,9 @@
 // bytes); at the end the file is synced and renamed. What was downloaded is
 // not looked at: the caller verifies it.
 //
-// A chunk that fails is tried again with back-off, `attempts` times in a row;
-// then the whole download fails and can be started again. Errors:
+// After a failure no new range starts until a pause has passed; ranges that fail
+// meanwhile belong to the same round. After `attempts` failed rounds in a row
+// the whole download fails and can be started again. Errors:
 // unreachable, timeout, protocol (not 206 with exactly the range), not_found
 // (404), unauthenticated (401, 403), io, disk_full, cancelled.
 #include "adapters/http/client.hpp"
@@ -27,6 +28,7 @@ struct download_request {
   std::size_t parallel = 5;
   int attempts = 4;
   loop::milliseconds first_pause{100}; ///< doubled at each failure in a row
+  loop::milliseconds busy_pause{0};    ///< the same after a 429 or 5xx, if it is longer
   /// Stops with `cancelled` after so many bytes of this run; for tests and the devnet's faults.
   std::uint64_t break_off_after = UINT64_MAX;
 };

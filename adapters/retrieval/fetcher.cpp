@@ -107,6 +107,7 @@ struct fetcher_state {
     r.size = what.size;
     r.into = what.into;
     r.parallel = options.parallel;
+    r.busy_pause = options.busy_pause;
     std::weak_ptr<trip> weak = t;
     // `done` may come before `start` is back: it is looked at on the loop's next round.
     auto started = download::start(*loop, *client, std::move(r), [this, weak, what, promise](status s) mutable {

@@ -15,6 +15,8 @@ struct fetcher_options {
   std::uint32_t max_range = 4 << 20; ///< bytes: errc::too_large above it
   std::size_t max_waiting = 256;     ///< requests under way; more are errc::overloaded
   std::size_t parallel = 5;          ///< ranges of one whole piece
+  /// First pause of a download after a 429 or 5xx. Its three pauses outlast the 5 s for which Curio caches an error.
+  loop::milliseconds busy_pause{1000};
 };
 
 /// `client` lives on `loop`, the host's, and outlives the actor.

@@ -171,7 +171,12 @@ protected:
   kj::Promise<void> upload(UploadContext c) override;
   kj::Promise<void> changeContent(ChangeContentContext c) override;
   kj::Promise<void> removeContent(RemoveContentContext c) override { return act<remove_content>(c); }
-  kj::Promise<void> offloadContent(OffloadContentContext c) override { return act<offload_content>(c); }
+  kj::Promise<void> offloadContent(OffloadContentContext c) override {
+    auto found = find_content(*session_, text(c.getParams().getId()));
+    if (!found)
+      return to_exception(found.error());
+    return send(c, offload_content{found->owner, found->id, c.getParams().getForce()});
+  }
   kj::Promise<void> restoreContent(RestoreContentContext c) override { return act<restore_content>(c); }
   kj::Promise<void> createBucket(CreateBucketContext c) override;
   kj::Promise<void> closeBucket(CloseBucketContext c) override;

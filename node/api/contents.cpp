@@ -266,6 +266,16 @@ void patch_content(call c) {
   });
 }
 
+void offload(call c) {
+  with_body(c, [](const call& ready, const json::value& body) {
+    auto found = find_content(ready, *ready.node->newest());
+    if (good(ready, found))
+      ask(
+          ready, ready.node->contents, offload_content{found->owner, found->id, body["force"].boolean()},
+          [ready](const content& now) { answer_content(ready, now); }, slow_ask_time);
+  });
+}
+
 /// The writes that name a content and need no more than that.
 template <class Message>
 void act_on_content(call c) {
@@ -301,8 +311,9 @@ endpoints content_endpoints() {
       {"DELETE", "/contents/{id}", access::user, "Removes it; its deals are not renewed.", "", "", 200, "Content",
        act_on_content<remove_content>},
       {"POST", "/contents/{id}/offload", access::user,
-       "Drops the local copy of what has all its promised deals active.", "", "", 200, "Content",
-       act_on_content<offload_content>},
+       "Drops the local copy of what has all its promised deals active, after two operators (or the only one) have "
+       "passed a retrieval check. `force` skips that check.",
+       "", "force", 200, "Content", offload},
       {"POST", "/contents/{id}/restore", access::user, "Brings the local copy back from a provider.", "", "", 200,
        "Content", act_on_content<restore_content>},
   };

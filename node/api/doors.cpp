@@ -96,6 +96,7 @@ void send_piece(const http::exchange_ptr& x, const cid& id, const hosted_piece& 
   what.etag = http::entity_tag(id.text());
   what.file = loop::owned_fd{file->release()};
   what.size = piece.size;
+  what.observer = piece.report;
   http::respond_content(*x, std::move(what));
 }
 

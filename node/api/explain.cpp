@@ -54,7 +54,9 @@ result<std::string> explain_text(const call& c) {
   for (const auto& p : e.pieces)
     for (const auto& x : p.rejections)
       json::write(w, x);
-  w.end_array().end_object();
+  w.end_array();
+  WEIR_CHECK(joiner{*r}.write_deals_of(w, found.id));
+  w.end_object();
   return w.take();
 }
 
@@ -70,7 +72,8 @@ endpoints explain_endpoints() {
   return {
       {"GET", "/contents/{id}/explain", access::user, "In sentences: how it stands, what is next and when.", "at", "",
        200,
-       "{id:text state:text safe:bool sentences:[text] next:{what:text when:text atEpoch:int}? rejections:[Rejection]}",
+       "{id:text state:text safe:bool sentences:[text] next:{what:text when:text atEpoch:int}? rejections:[Rejection] "
+       "deals:[DealBrief]}",
        show_explanation},
   };
 }

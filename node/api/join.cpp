@@ -17,6 +17,14 @@ void write_brief(json::writer& w, const deal& d) {
   w.member("start", d.start.value).member("end", d.end.value).member("replaces", d.replaces.value);
   w.key("problem");
   json::write(w, d.problem);
+  w.member("check", d.checked_at == no_epoch ? "unchecked" : d.check_problem.any() ? "failed" : "passed");
+  w.member("checkedAt", d.checked_at.value).key("checkProblem");
+  json::write(w, d.check_problem);
+  w.member("faultySince", d.faulty_since.value).key("sameOperatorAs");
+  json::write(w, d.same_operator_as);
+  w.member("writtenOff", d.written_off).key("alert");
+  json::write(w, d.alert);
+  w.member("keepUnsealed", d.keep_unsealed).member("bytesServed", d.bytes_served).member("fateUnknown", d.fate_unknown);
   w.end_object();
 }
 

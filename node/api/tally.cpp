@@ -1,5 +1,7 @@
 #include "node/api/tally.hpp"
 
+#include "actors/content/holes.hpp"
+#include "storage/filecoin/address_text.hpp"
 #include "storage/records/codec.hpp"
 #include "storage/records/tables.hpp"
 
@@ -16,9 +18,20 @@ std::size_t index(content_state s) {
   return static_cast<std::size_t>(s);
 }
 
+/// The rollup flags packed contents. Before packing, and after a failure, the record itself says so.
+bool is_lost(const content& c) {
+  return has_holes(c) || (!c.local && (c.lost || c.state == content_state::failed));
+}
+
 /// What a person would do about it.
 std::string advice(const content& c) {
+  if (is_lost(c) && c.problem.code != errc::corrupt && !c.terms.own)
+    return "add it again";
   switch (c.problem.code) {
+  case errc::needs_approval:
+    return "weir piece approve";
+  case errc::over_budget:
+    return "raise --budget or wait";
   case errc::insufficient_funds:
     return "add-escrow";
   case errc::corrupt:
@@ -147,6 +160,16 @@ void tally::mutate(const mutation& m) {
   }
 }
 
+content_health tally::content_entry::health() const {
+  if (lost)
+    return content_health::lost;
+  if (!promised || staged || state == content_state::failed || stands == upkeep::standing::unmade)
+    return content_health::unprotected;
+  if (state == content_state::degraded || at_risk || stands == upkeep::standing::fewer)
+    return content_health::under_replicated;
+  return state == content_state::active ? content_health::replicated : content_health::in_progress;
+}
+
 void tally::count(const content_entry& e, std::int64_t sign) {
   auto add = [&](std::map<std::string, by_state>& to) {
     auto& total = to[e.owner.value][index(e.state)];
@@ -154,7 +177,12 @@ void tally::count(const content_entry& e, std::int64_t sign) {
     total.bytes += static_cast<std::uint64_t>(sign) * e.size;
   };
   add(owners_);
-  if (!e.promised || e.stands == upkeep::standing::none || e.stands == upkeep::standing::unmade)
+  if (e.state != content_state::removed) {
+    auto& total = health_[e.owner.value][static_cast<std::size_t>(e.health())];
+    total.count += static_cast<std::uint64_t>(sign);
+    total.bytes += static_cast<std::uint64_t>(sign) * e.size;
+  }
+  if (!e.promised || e.lost || e.stands == upkeep::standing::none || e.stands == upkeep::standing::unmade)
     add(let_go_);
   if (e.stands != upkeep::standing::kept && e.state == content_state::degraded)
     unrepaired_[e.owner.value] += static_cast<std::uint64_t>(sign);
@@ -168,7 +196,15 @@ void tally::put(const content& c, bool live) {
     count(before, -1);
   else
     of_owner_[c.owner.value].insert(place->first);
-  place->second = {c.owner, c.state, c.size, c.local ? c.blocks : 0, c.copies != 0, upkeep::standing::kept};
+  place->second = {c.owner,
+                   c.state,
+                   c.size,
+                   c.local ? c.blocks : 0,
+                   c.copies != 0,
+                   upkeep::standing::kept,
+                   is_lost(c),
+                   c.at_risk,
+                   c.use == content_use::stage};
   count(place->second, 1);
   // Bytes of contents at each gate, so that what lies between two gates can be
   // read off; deals would count the same bytes once for each copy.
@@ -183,9 +219,9 @@ void tally::put(const content& c, bool live) {
     flow(proposed, c);
   if (passed(content_state::active))
     flow(active, c);
-  troubles_.put("c" + c.id.value,
-                {"content", c.id.value, c.name, c.owner, c.problem, advice(c),
-                 weight_of(c.problem, c.state == content_state::failed, c.state == content_state::degraded)});
+  troubles_.put("c" + c.id.value, {"content", c.id.value, c.name, c.owner, c.problem, advice(c),
+                                   weight_of(c.problem, c.state == content_state::failed || is_lost(c),
+                                             c.state == content_state::degraded)});
   upkeep_.put(c);
   look_after(c.id);
 }
@@ -219,6 +255,11 @@ owner_id tally::owner_of(const content_id& id) const {
 
 void tally::put(const deal& d) {
   deals_.put(d, owner_of(d.content));
+  // A deal that is written off shows as its degraded contents.
+  bool alerts = d.state == deal_state::active && !d.written_off;
+  troubles_.put("d" + d.uuid.value,
+                {"deal", d.uuid.value, alerts && d.alert.any() ? filecoin::to_text(d.provider) : "",
+                 owner_of(d.content), alerts ? d.alert : problem{}, "explain", trouble::weight::fewer});
   upkeep_.put(d);
   look_after(d.content);
 }
@@ -286,8 +327,10 @@ void tally::forget(table_id table, const std::string& key) {
     if (auto id = cid::from_bytes(as_bytes(key)))
       troubles_.forget("p" + id->text());
   }
-  if (table == table_id::deals)
+  if (table == table_id::deals) {
     deals_.forget(key);
+    troubles_.forget("d" + key);
+  }
   if (table == table_id::placements)
     deals_.remove_place(key);
 }

@@ -6,7 +6,8 @@
 // A content is *safe* when all its promised deals are active, *on its way*
 // while it is in a piece whose deals are being made or replaced, and *none*
 // before that, when it failed, when nothing is promised of it any more, or when
-// no copy is there and nobody makes one.
+// no copy is there and nobody makes one, or when it is lost. `health` divides the
+// same contents more finely (content_health).
 #include "messages/types/records.hpp"
 #include "messages/types/transaction.hpp"
 #include "node/api/access.hpp"
@@ -29,6 +30,15 @@
 namespace weir::api {
 
 using records::stored;
+
+/// The members of `health` in the summary. Each content that is not removed has exactly one.
+enum class content_health : std::uint8_t {
+  replicated,       ///< every promised copy is active, independent and not failing its checks
+  under_replicated, ///< it has copies with providers or had them, but fewer than promised
+  in_progress,      ///< its first copies are being made
+  lost,             ///< neither this node nor a provider has all of it
+  unprotected,      ///< no copies are promised, or nothing is making them
+};
 
 class tally {
 public:
@@ -77,6 +87,11 @@ private:
     std::uint64_t local_blocks = 0;
     bool promised = true;
     upkeep::standing stands = upkeep::standing::kept;
+    bool lost = false;
+    bool at_risk = false;
+    bool staged = false;
+
+    content_health health() const;
   };
   struct bucket_entry {
     owner_id owner;
@@ -84,6 +99,7 @@ private:
     bucket_ready ready = bucket_ready::open;
   };
   using by_state = std::array<sum, content_states>;
+  using by_health = std::array<sum, static_cast<std::size_t>(content_health::unprotected) + 1>;
   enum series : std::size_t { came_in, packed, proposed, active, series_count };
   struct step {
     std::int64_t begins = 0;
@@ -96,6 +112,7 @@ private:
   void put(const bucket& b);
   void put(const piece& p);
   void put(const ffs::cid_entry& e);
+  void write_health(json::writer& w, const caller& who) const;
   void look_after(const content_id& id);
   void tell(const content_id& id, const upkeep::entry& e, upkeep::standing s);
   void forget(table_id table, const std::string& key);
@@ -120,6 +137,7 @@ private:
   std::map<std::string, by_state> owners_;
   std::map<std::string, by_state> let_go_;          ///< those of them of which nothing is promised any more
   std::map<std::string, std::uint64_t> unrepaired_; ///< degraded ones of each owner that nothing repairs
+  std::map<std::string, by_health> health_;
   upkeep upkeep_;
   troubles troubles_;
   std::deque<step> steps_;

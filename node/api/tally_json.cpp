@@ -14,6 +14,21 @@ void write_sum(json::writer& w, std::string_view name, std::uint64_t count, std:
 
 } // namespace
 
+void tally::write_health(json::writer& w, const caller& who) const {
+  constexpr std::array names{"replicated", "underReplicated", "inProgress", "lost", "unprotected"};
+  w.key("health").begin_object();
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    sum total;
+    for (const auto& [owner, sums] : health_)
+      if (who.sees(owner_id{owner})) {
+        total.count += sums[i].count;
+        total.bytes += sums[i].bytes;
+      }
+    write_sum(w, names[i], total.count, total.bytes);
+  }
+  w.end_object();
+}
+
 std::string tally::summary_json(const caller& who) const {
   auto seen = [&who](const std::map<std::string, by_state>& owners) {
     by_state all{};
@@ -51,6 +66,7 @@ std::string tally::summary_json(const caller& who) const {
   write_sum(w, "safe", safe.count, safe.bytes);
   write_sum(w, "onTheirWay", on_their_way.count, on_their_way.bytes);
   write_sum(w, "none", none.count, none.bytes);
+  write_health(w, who);
   troubles_.write(w, who);
   std::uint64_t unrepaired = 0;
   for (const auto& [owner, count] : unrepaired_)

@@ -15,7 +15,7 @@ namespace weir::api {
 
 struct trouble {
   enum class weight : std::uint8_t { waits, ends, fewer, lost };
-  std::string kind; ///< content, bucket, piece, config
+  std::string kind; ///< content, bucket, piece, config, deal
   std::string subject;
   std::string name;
   owner_id owner;

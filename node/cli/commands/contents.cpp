@@ -30,6 +30,14 @@ result<std::vector<std::string>> bucket_ids(client& node, const std::string& nam
   return ids;
 }
 
+/// The state, with a note if the data is lost or at risk.
+std::string state_text(const json::value& content) {
+  const auto& state = content["state"].text;
+  if (content["lost"].boolean() && !content["local"].boolean() && state != "removed")
+    return state + " (lost)";
+  return content["atRisk"].boolean() && state == "active" ? state + " (at risk)" : state;
+}
+
 int ls_contents(context& c) {
   const auto& g = c.given();
   auto ids = g.has("bucket") ? bucket_ids(c.node(), g.get("bucket")) : std::vector<std::string>{""};
@@ -44,17 +52,36 @@ int ls_contents(context& c) {
     return c.fail(me.error());
   return list_all(c, sources, {"CID", "STATE", "COPIES", "SIZE", "NAME"}, [&](const json::value& item) {
     const auto& owner = item["owner"].text;
-    return std::vector<std::string>{item["cid"].text, item["state"].text, copies_text(item), size_of(item["size"]),
+    return std::vector<std::string>{item["cid"].text, state_text(item), copies_text(item), size_of(item["size"]),
                                     item["name"].text + (owner == *me ? "" : " (of " + owner + ")")};
   });
 }
 
+/// The results of the checks of one deal in a few words.
+std::string check_text(const json::value& d) {
+  if (d["fateUnknown"].boolean())
+    return "fate unknown";
+  if (d["state"].text != "active")
+    return "-";
+  std::string text = d["check"].text == "passed"   ? "retrievable"
+                     : d["check"].text == "failed" ? "not retrievable"
+                                                   : "unchecked";
+  if (!d["keepUnsealed"].boolean())
+    text += ", sealed-only";
+  if (d["faultySince"].i64().value_or(-1) >= 0)
+    text += ", faulty sector";
+  if (!d["sameOperatorAs"].text.empty())
+    text += ", same operator as " + d["sameOperatorAs"].text;
+  return d["writtenOff"].boolean() ? text + ", not counted" : text;
+}
+
 void show_deals(context& c, const json::value& content) {
-  table t{{"PROVIDER", "DEAL", "STATE", "START", "END"}};
+  table t{{"PROVIDER", "DEAL", "STATE", "START", "END", "CHECKED", "RETRIEVAL"}};
   const auto began = chain_began(c);
   for (const auto& d : content["deals"].items)
     t.row({d["provider"].text, d["id"].string(), d["state"].text, day_text(d["start"], began),
-           day_text(d["end"], began)});
+           day_text(d["end"], began), d["checkedAt"].i64().value_or(-1) < 0 ? "-" : day_text(d["checkedAt"], began),
+           check_text(d)});
   if (!t.empty())
     for (const auto& l : t.lines())
       c.line("  " + l);
@@ -62,7 +89,7 @@ void show_deals(context& c, const json::value& content) {
 
 void show_status(context& c, const json::value& content) {
   c.line(content["cid"].text + "  " + content["name"].text);
-  c.line("  state    " + content["state"].text + ", " + copies_text(content));
+  c.line("  state    " + state_text(content) + ", " + copies_text(content));
   c.line("  size     " + size_of(content["size"]) + (content["local"].boolean() ? ", held here" : ", not held here"));
   if (!content["bucket"].text.empty())
     c.line("  bucket   " + content["bucket"].text);
@@ -143,14 +170,17 @@ int explain(context& c) {
     }
     bool safe = (*e)["safe"].boolean(), let_go = content["copies"].u64() == 0;
     c.line(content["name"].text + " (" + content["cid"].text + ") is "
-           + (safe     ? "safe."
-              : let_go ? "no longer kept safe by deals."
-                       : "not yet safe."));
+           + (content["lost"].boolean() && !content["local"].boolean() && !let_go ? "lost."
+              : safe && content["atRisk"].boolean()                               ? "at risk."
+              : safe                                                              ? "safe."
+              : let_go                                                            ? "no longer kept safe by deals."
+                                                                                  : "not yet safe."));
     for (const auto& sentence : (*e)["sentences"].items)
       c.line("  " + sentence.text);
     for (const auto& r : (*e)["rejections"].items)
       if (!is_told(*e, r))
         c.line("  " + r["provider"].text + " was not chosen: " + r["reason"].text);
+    show_deals(c, *e);
     if (const auto& next = (*e)["next"]; next.is_object())
       c.line("  Next: " + next["what"].text + (next["when"].text.empty() ? "" : " (" + next["when"].text + ")"));
   }
@@ -174,7 +204,7 @@ result<std::vector<json::value>> meant_contents(context& c, const std::string& n
 
 /// Does the same to every content that is meant; tells each what `done` says of the answer.
 int act(context& c, const std::string& verb, const std::string& word,
-        const std::function<std::string(const json::value&)>& done) {
+        const std::function<std::string(const json::value&)>& done, const std::string& body = {}) {
   int worst = 0;
   for (std::size_t i = 0; i < c.given().arguments.size(); ++i) {
     auto found = meant_contents(c, take_apart(c.argument(i)).name);
@@ -183,7 +213,7 @@ int act(context& c, const std::string& verb, const std::string& word,
       continue;
     }
     for (const auto& content : *found) {
-      auto answer = c.node().send(verb, "/contents/" + coded(content["id"].text) + word);
+      auto answer = c.node().send(verb, "/contents/" + coded(content["id"].text) + word, body);
       if (!answer)
         worst = c.fail(answer.error());
       else if (c.json())
@@ -196,7 +226,9 @@ int act(context& c, const std::string& verb, const std::string& word,
 }
 
 int offload(context& c) {
-  return act(c, "POST", "/offload", [](const auto&) { return "is no longer held here; its deals stay"; });
+  return act(
+      c, "POST", "/offload", [](const auto&) { return "is no longer held here; its deals stay"; },
+      c.given().has("force") ? R"({"force":true})" : "");
 }
 int restore_contents(context& c) {
   return act(c, "POST", "/restore", [](const json::value& now) {
@@ -241,9 +273,9 @@ std::vector<command> content_commands() {
        explain},
       {"offload",
        "CID|ID…",
-       "Drop the local copy of what has all its promised deals active.",
+       "Drop the local copy of what has all its promised deals active and passes a retrieval check.",
        "weir offload bafy…",
-       {owner},
+       {owner, {"force", "", "skip the retrieval check, at the risk of losing the data"}},
        1,
        1000,
        offload},

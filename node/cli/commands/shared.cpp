@@ -76,7 +76,7 @@ std::size_t deals_at_least(const json::value& content, std::string_view state) {
     std::set<std::string_view> providers;
     for (const auto& d : deals)
       if (auto s = state_from_name<deal_state>(d["state"].string());
-          d["piece"].text == piece.text && s && is_good(*s) && *s >= least)
+          d["piece"].text == piece.text && s && is_good(*s) && *s >= least && !d["writtenOff"].boolean())
         providers.insert(d["provider"].text);
     worst = first ? providers.size() : std::min(worst, providers.size());
     first = false;
@@ -93,7 +93,8 @@ std::string copies_text(const json::value& content) {
 result<std::string> status_object(client& node, const json::value& content) {
   json::writer w;
   w.begin_object();
-  for (auto name : {"id", "cid", "name", "size", "state", "copies", "local", "bucket", "problem", "created"})
+  for (auto name :
+       {"id", "cid", "name", "size", "state", "copies", "local", "bucket", "problem", "created", "lost", "atRisk"})
     w.key(name).raw(content[name].dump());
   const auto& pieces = content["pieces"].items;
   w.member("piece", pieces.empty() ? std::string{} : pieces[0].text);
@@ -107,7 +108,8 @@ result<std::string> status_object(client& node, const json::value& content) {
   w.end_array().member("pieceSize", size).key("deals").begin_array();
   for (const auto& d : content["deals"].items) {
     w.begin_object();
-    for (auto name : {"id", "uuid", "provider", "state", "piece"})
+    for (auto name : {"id", "uuid", "provider", "state", "piece", "check", "checkedAt", "checkProblem", "faultySince",
+                      "sameOperatorAs", "writtenOff", "alert", "bytesServed", "fateUnknown"})
       w.key(name).raw(d[name].dump());
     w.key("startEpoch").raw(d["start"].dump()).key("endEpoch").raw(d["end"].dump()).end_object();
   }

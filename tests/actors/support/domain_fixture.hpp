@@ -16,11 +16,20 @@
 
 namespace weir::test {
 
+/// Tests count the ranges that providers are asked for, and the fake providers read piece files without the piece
+/// host. Tests of scheduled checks and of stalled transfers switch them on.
+inline tree_options without_background_checks() {
+  tree_options options;
+  options.checks.scheduled = false;
+  options.transfers.stall_after = 0;
+  return options;
+}
+
 struct domain_fixture : actor_fixture {
   temp_dir dir;
   chain_world_ptr chain = std::make_shared<chain_world>();
   provider_world_ptr providers = std::make_shared<provider_world>();
-  tree_options options;
+  tree_options options = without_background_checks();
   std::shared_ptr<records::record_store> records;
   std::shared_ptr<block_store> blocks;
   watch_hub_impl hub;

@@ -91,6 +91,8 @@ fetcher_actor::behavior_type fake_fetcher(fetcher_actor::pointer, provider_world
         auto data = find(q.from.provider, q.piece);
         if (!data)
           return to_caf(data.error());
+        if (q.offset + q.length > data->size())
+          return to_caf(fail(errc::protocol, "The range is outside the piece."));
         auto at = data->begin() + static_cast<std::ptrdiff_t>(q.offset);
         return chunk{std::make_shared<bytes>(at, at + q.length)};
       },

@@ -1,0 +1,32 @@
+#pragma once
+// Checks that active deals are copies in fact: that providers return random
+// blocks, that sectors are proven, and that operators differ.
+//
+// in:  deal.active (log watch), ticks, requests to confirm a content before
+//      its last local copy is dropped
+// out: ranges from the fetcher, sector queries to the chain, and one
+//      transaction for each piece whose results are new (copy_health.hpp)
+//
+// Each piece is visited once a day, however far the clock jumps. A visit asks
+// the chain about its sectors, and fetches blocks if a deal is due or one of its
+// providers has not been checked for a day. A healthy provider therefore gets
+// one check a day, and one a week for each deal.
+// Survives a restart: the results, in the deal records.
+#include "actors/checks/options.hpp"
+#include "actors/support/domain.hpp"
+#include "actors/support/types.hpp"
+#include "messages/actors/fetch.hpp"
+
+namespace weir {
+
+/// Checks every piece of the content now. Errors: precondition (too few operators passed; the message has each
+/// provider's reason), overloaded (1,000 requests are waiting).
+using copy_checker_actor = caf::typed_actor<caf::replies_to<atom::status, content_id>::with<nothing>>;
+
+/// How long a caller waits for that answer.
+inline constexpr std::chrono::minutes release_check_timeout{14};
+
+copy_checker_actor spawn_copy_checker(caf::actor_system& system, domain d, chain_actor chain, fetcher_actor fetcher,
+                                      copy_check_options options);
+
+} // namespace weir

@@ -1,0 +1,60 @@
+#pragma once
+// Counts the bytes that the piece host serves to each deal's token, and limits
+// new transfers by the measured upload rate. Thread-safe: the HTTP loop reports,
+// the transfer monitor and the deal maker read.
+//
+// Survives a restart: the fact that a token was given the last byte of its
+// piece. It is written before that byte is sent, because such a provider can
+// publish the deal, and the deal must then never be given up.
+#include "messages/types/records.hpp"
+#include "storage/records/store.hpp"
+
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+
+namespace weir {
+
+struct transfer_progress {
+  std::uint64_t size = 0;
+  std::uint64_t served = 0; ///< repeated ranges included
+  bool reached_end = false; ///< the provider may have the whole piece
+  bool revoked = false;
+};
+
+class transfer_meter {
+public:
+  /// Bytes a second that are assumed until a transfer has been measured: 20 Mbit/s.
+  static constexpr std::uint64_t assumed_rate = 2'500'000;
+  /// A lower measurement is raised to this, so that one crawling provider cannot hold up all new deals.
+  static constexpr std::uint64_t min_rate = 125'000;
+
+  explicit transfer_meter(std::shared_ptr<records::record_store> records) : records_{std::move(records)} {}
+
+  /// Starts to meter the deal, unless it is metered already.
+  void open(const deal& d);
+  /// Forgets a deal that is published or has ended.
+  void close(const deal_uuid& id);
+  /// See hosted_piece::report. A deal that is not metered may be served.
+  bool report(const deal_uuid& id, std::uint64_t offset, std::uint64_t length, bool sent);
+  /// Stops serving the token if its count is still `served` and it has not reached the end. Returns whether it did.
+  bool revoke(const deal_uuid& id, std::uint64_t served);
+  /// Serves a revoked token again.
+  void reinstate(const deal_uuid& id);
+  std::optional<transfer_progress> progress(const deal_uuid& id) const;
+
+  /// Adds a measurement of the rate of all transfers together, in bytes a second.
+  void add_rate(std::uint64_t rate);
+  /// Succeeds if `bytes` more, and what open transfers still lack, can be served in half of `start_delay`; the
+  /// other half is for sealing. Always succeeds when nothing is open. Otherwise errc::overloaded.
+  status admit(std::uint64_t bytes, epoch_delta start_delay) const;
+
+private:
+  std::shared_ptr<records::record_store> records_;
+  mutable std::mutex mutex_;
+  std::map<deal_uuid, transfer_progress> transfers_;
+  std::uint64_t rate_ = 0; ///< 0: not measured
+};
+
+} // namespace weir
