@@ -35,12 +35,6 @@ domain tree_grower::domain_of() const {
   return d;
 }
 
-std::uint64_t tree_grower::least_piece_now() const {
-  std::vector<provider> known;
-  auto seen = parts_.records->snapshot()->each<provider>([&](const stored<provider>& p) { known.push_back(p.value); });
-  return seen ? least_piece(known, options_.limits, default_copies) : 0;
-}
-
 void tree_grower::add_below(const add_child& add) {
   add(timer_child, "timer", true, [](tree_grower& g) { return as_child(spawn_timer(g.system_)); });
   add(ticker_child, "ticker", true, [](tree_grower& g) { return as_child(spawn_ticker(g.system_, g.clock_)); });
@@ -50,8 +44,7 @@ void tree_grower::add_below(const add_child& add) {
     return as_child(spawn_wallet(g.system_, g.domain_of(), g.parts_.keys, g.parts_.chain, g.options_.wallet));
   });
   add(builder_child, "piece_builder", options_.core, [](tree_grower& g) {
-    return as_child(spawn_piece_builder(g.system_, g.domain_of(), g.shelf_, g.options_.pieces,
-                                        [&g] { return g.least_piece_now(); }));
+    return as_child(spawn_piece_builder(g.system_, g.domain_of(), g.shelf_, g.options_.pieces, g.options_.limits));
   });
   add(host_child, "piece_host", options_.core,
       [](tree_grower& g) { return as_child(spawn_piece_host(g.system_, g.domain_of(), g.parts_.pieces, g.meter_)); });
@@ -90,6 +83,9 @@ void tree_grower::add_deals(const add_child& add) {
                            g.of<restorer_actor>(restorer_child),
                            g.parts_.piece_url,
                            g.shelf_};
+    parts.pieces = g.options_.pieces;
+    parts.limits = g.options_.limits;
+    parts.meter = g.meter_;
     return as_child(spawn_deal_maker(g.system_, g.domain_of(), std::move(parts), g.options_.deals));
   });
   add(tracker_child, "deal_tracker", makes_deals(), [](tree_grower& g) {
@@ -107,7 +103,10 @@ void tree_grower::add_deals(const add_child& add) {
 
 void tree_grower::add_above(const add_child& add) {
   add(processor_child, "bucket_processor", options_.core, [](tree_grower& g) {
-    return as_child(spawn_bucket_processor(g.system_, g.domain_of(), g.of<piece_builder_actor>(builder_child)));
+    bool awaits_asks = g.options_.pieces.follow_asks && g.makes_deals();
+    return as_child(
+        spawn_bucket_processor(g.system_, g.domain_of(), g.of<piece_builder_actor>(builder_child),
+                               awaits_asks ? g.of<miner_selector_actor>(selector_child) : miner_selector_actor{}));
   });
   add(creator_child, "bucket_creator", options_.core,
       [](tree_grower& g) { return as_child(spawn_bucket_creator(g.system_, g.domain_of(), g.options_.buckets)); });

@@ -77,7 +77,6 @@ private:
   void add_deals(const add_child& add);
   void add_above(const add_child& add);
   domain domain_of() const;
-  std::uint64_t least_piece_now() const;
 
   // tree_ffs.cpp: the same for those of FFS
   void add_ffs(const add_child& add);

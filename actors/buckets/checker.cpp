@@ -29,7 +29,8 @@ struct checker_state {
 
   static std::vector<event_kind> kinds() {
     using enum event_kind;
-    return {deal_rejected, deal_failed, deal_slashed, deal_expired, piece_degraded, piece_built, content_changed};
+    return {deal_rejected, deal_failed,     deal_slashed,   deal_expired, piece_degraded,
+            piece_built,   content_changed, deal_unhealthy, deal_checked};
   }
 
   void start() {

@@ -3,6 +3,7 @@
 #include "actors/buckets/twins.hpp"
 #include "actors/deals/rollup_rules.hpp"
 #include "actors/pieces/old_place.hpp"
+#include "actors/pieces/repacker.hpp"
 
 #include <set>
 #include <utility>
@@ -34,22 +35,20 @@ result<std::vector<content>> contents_of_bucket(const records::reader& state, co
 
 namespace {
 
-/// The same bytes packed before give the same piece: it is promised again.
-status put_piece(const records::reader& state, const piece& made, transaction_builder& t) {
-  WEIR_TRY(auto known, state.find<piece>(made.cid));
-  if (!known) {
-    t.create(made);
-    t.say(event_kind::piece_built, made.cid.text(), {},
-          {fact("bucket", made.bucket), fact("paddedSize", made.padded_size), fact("contents", made.contents)});
-    return {};
+/// Contents that were packed and do not wait in the bucket come from pieces that wait for approval, unless those were
+/// approved meanwhile.
+status join_waiting_pieces(const records::reader& state, const std::set<content_id>& others,
+                           piece_replacement& replacement, std::set<cid>& needed) {
+  std::set<cid> sources;
+  for (auto& id : others) {
+    WEIR_TRY(auto at, state.find<placement>({id, 0}));
+    if (!at || !sources.insert(at->value.piece).second)
+      continue;
+    WEIR_TRY(auto p, state.get<piece>(at->value.piece));
+    if (p.value.awaits_approval) {
+      WEIR_TRY([[maybe_unused]] bool moved, replacement.move_from(p.value, needed));
+    }
   }
-  auto again = known->value;
-  again.local = again.local || made.local; // not where only more contents are placed in it
-  again.copies = again.state == piece_state::retired ? made.copies : std::max(again.copies, made.copies);
-  if (again.state == piece_state::retired)
-    again.state = piece_state::built;
-  t.update(*known, again);
-  t.say(event_kind::piece_built, again.cid.text(), {}, {fact("bucket", made.bucket), fact("again", true)});
   return {};
 }
 
@@ -63,21 +62,27 @@ result<transaction_builder> complete_bucket(const records::reader& state, const 
     return t;
   std::vector<std::pair<placement, stored<content>>> places;
   std::set<cid> needed;
+  std::set<content_id> others;
   for (auto& p : built.placements) {
     WEIR_TRY(auto c, state.get<content>(p.content));
     WEIR_TRY(bool waits, waits_in(id, state, c.value));
-    if (!waits)
+    if (!waits) {
+      others.insert(p.content);
       continue;
+    }
     needed.insert(p.piece);
     places.emplace_back(p, std::move(c));
   }
+  piece_replacement replacement{state, built, t};
+  WEIR_CHECK(join_waiting_pieces(state, others, replacement, needed));
   auto complete = b.value;
   for (auto& p : built.pieces) { // what has only contents that were removed meanwhile gets no record, and its file goes
     if (!needed.contains(p.cid))
       continue;
-    WEIR_CHECK(put_piece(state, p, t));
+    WEIR_CHECK(record_piece(state, p, t));
     complete.pieces.push_back(p.cid);
   }
+  WEIR_CHECK(replacement.retire(needed));
   std::set<content_id> placed;
   lost_twins twins{state, needed, t};
   for (auto& [p, c] : places) {

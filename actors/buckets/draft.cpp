@@ -4,6 +4,7 @@
 #include "actors/content/upload.hpp"
 #include "actors/deals/rollup_rules.hpp"
 #include "actors/pieces/old_place.hpp"
+#include "storage/filecoin/provider_filter.hpp"
 
 namespace weir {
 
@@ -99,6 +100,7 @@ status bucket_draft::assign(const content_id& id) {
   fill(d->after, c, set_.policy, set_.now);
   d->filled = true;
   c.bucket = d->after.id;
+  c.providers = combine(d->after.providers, std::move(c.providers));
   if (c.state < content_state::packed) // else the deals of its old piece keep it where it is
     reach(c, content_state::in_bucket, set_.now, set_.time);
   made_.update(*found, c);
@@ -160,6 +162,7 @@ result<bucket> bucket_draft::close(const close_bucket& which) {
   if (b.count == 0)
     return fail(errc::precondition, "The bucket is empty: there is nothing to pack.", b.name);
   settle(*d, bucket_ready::closed);
+  b.allow_padding |= which.allow_padding; // after the successor was made
   return b;
 }
 

@@ -31,7 +31,7 @@ result<bool> has_active_deals(const records::reader& state, const content_id& id
   WEIR_TRY(auto pieces, pieces_of(state, id));
   for (auto& piece_id : pieces) {
     WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
-    if (tally(deals).active > 0)
+    if (auto t = tally(deals); t.active + t.written_off > 0)
       return true;
   }
   return false;

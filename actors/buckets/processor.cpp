@@ -1,5 +1,6 @@
 #include "actors/buckets/processor.hpp"
 
+#include "actors/pieces/bucket_packing.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "actors/support/work_queue.hpp"
@@ -52,6 +53,32 @@ struct processor_state {
       complete(id, {});
       return;
     }
+    auto groups = selector ? group_by_providers(*contents) : std::vector<packing_group>{};
+    await_asks(id, std::make_shared<std::vector<packing_group>>(std::move(groups)));
+  }
+
+  /// The selector answers once it has asked every provider, or enough of them. That includes named providers.
+  void await_asks(const bucket_id& id, const std::shared_ptr<std::vector<packing_group>>& groups) {
+    if (groups->empty())
+      return build(id);
+    auto& next = groups->back();
+    self->request(selector, packing_time, selection_request{{}, 0, next.copies, {}, next.terms.verified, next.terms})
+        .then(
+            [this, id, groups](const selection_answer& answer) {
+              if (answer.chosen.empty() && answer.rejections.empty())
+                return fail_bucket(id, fail(errc::no_providers, "No provider is known yet, so the piece size cannot be "
+                                                                "chosen. Check the connection to the chain."));
+              groups->pop_back();
+              await_asks(id, groups);
+            },
+            [this, id](const caf::error& e) { fail_bucket(id, from_caf(e)); });
+  }
+
+  /// Reads the contents again, because some may have been removed during the wait.
+  void build(const bucket_id& id) {
+    auto contents = contents_of_bucket(*d.look(), id);
+    if (!contents)
+      return fail_bucket(id, contents.error());
     self->request(builder, packing_time, build_pieces{id, *std::move(contents)})
         .then(
             [this, id](const built_pieces& built) { built.refused.empty() ? complete(id, built) : refuse(id, built); },
@@ -156,17 +183,19 @@ struct processor_state {
   processor_impl::pointer self;
   domain d;
   piece_builder_actor builder;
+  miner_selector_actor selector;  ///< null: do not wait for asks
   bool in_work = false;           ///< what is done at once comes back here: no recursion
   work_queue<bucket_id> ready{2}; ///< one is packed while the next is read
   std::map<bucket_id, backoff> waits;
 };
 
 processor_impl::behavior_type bucket_processor(self_of<processor_impl, processor_state> self, domain d,
-                                               piece_builder_actor builder) {
+                                               piece_builder_actor builder, miner_selector_actor selector) {
   prepare(self);
   auto& state = self->state;
   state.d = std::move(d);
   state.builder = std::move(builder);
+  state.selector = std::move(selector);
   state.start();
   return {
       log_handler(self, state.d, {event_kind::bucket_ready},
@@ -181,8 +210,9 @@ processor_impl::behavior_type bucket_processor(self_of<processor_impl, processor
 
 } // namespace
 
-bucket_processor_actor spawn_bucket_processor(caf::actor_system& system, domain d, piece_builder_actor builder) {
-  return system.spawn(bucket_processor, std::move(d), std::move(builder));
+bucket_processor_actor spawn_bucket_processor(caf::actor_system& system, domain d, piece_builder_actor builder,
+                                              miner_selector_actor selector) {
+  return system.spawn(bucket_processor, std::move(d), std::move(builder), std::move(selector));
 }
 
 } // namespace weir

@@ -11,11 +11,14 @@
 // one is taken up again.
 #include "actors/buckets/rules.hpp"
 #include "actors/support/subscription.hpp"
+#include "messages/actors/deals.hpp"
 #include "messages/actors/pieces.hpp"
 
 namespace weir {
 
-bucket_processor_actor spawn_bucket_processor(caf::actor_system& system, domain d, piece_builder_actor builder);
+/// With a `selector`, a bucket is packed only after the providers were asked for their size limits.
+bucket_processor_actor spawn_bucket_processor(caf::actor_system& system, domain d, piece_builder_actor builder,
+                                              miner_selector_actor selector);
 
 /// The contents that wait in the bucket.
 result<std::vector<content>> contents_of_bucket(const records::reader& state, const bucket_id& id);

@@ -22,6 +22,8 @@ bucket new_bucket(const create_bucket& spec, const bucket_policy& policy, bucket
   b.id = std::move(id);
   b.owner = spec.owner;
   b.name = spec.name;
+  b.providers = spec.providers;
+  b.allow_padding = spec.allow_padding;
   b.threshold = spec.threshold != 0 ? spec.threshold : policy.threshold;
   // One transaction completes a bucket: there is no bucket without a limit.
   b.max_count = spec.max_count != 0 ? std::min(spec.max_count, policy.max_count) : policy.max_count;
@@ -32,7 +34,7 @@ bucket new_bucket(const create_bucket& spec, const bucket_policy& policy, bucket
 }
 
 create_bucket successor_of(const bucket& b) {
-  return {b.owner, b.name, b.threshold, b.max_count, b.every};
+  return {b.owner, b.name, b.threshold, b.max_count, b.every, b.providers, b.allow_padding};
 }
 
 void fill(bucket& b, const content& c, const bucket_policy& policy, epoch now) {

@@ -34,6 +34,16 @@ public:
     r.wait = r.wait == 0 ? how_.retry_first : std::min(r.wait * 2, how_.retry_most);
     r.at = now + r.wait;
   }
+  /// For a provider without an address that the node can use. Only a change on the chain helps, and those are rare.
+  void unusable(const address& id, epoch now) { silent_[id] = {now + how_.retry_most, how_.retry_most}; }
+
+  void read_entry(const address& id, epoch now) { entries_[id] = now; }
+  /// A provider that has never answered is retried at its known address, without a call to the chain each time.
+  bool needs_entry(const provider& p, epoch now) const {
+    auto read = entries_.find(p.id);
+    return p.reachable || p.asked_at != no_epoch || p.multiaddrs.empty() || read == entries_.end()
+           || read->second + how_.retry_most <= now;
+  }
 
 private:
   struct retry {
@@ -43,6 +53,7 @@ private:
   ask_pauses how_;
   std::map<address, retry> silent_;
   std::map<address, epoch> answered_; ///< since the start
+  std::map<address, epoch> entries_;  ///< when the chain entry was last read
 };
 
 } // namespace weir

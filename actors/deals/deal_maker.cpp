@@ -47,11 +47,12 @@ std::vector<promise_key> maker_state::promises_of(const records::reader& state, 
 
 std::vector<event_kind> maker_state::kinds() {
   using enum event_kind;
-  return {piece_built, content_wanted, provider_seen, provider_changed, chain_back, message_landed, wallet_created};
+  return {piece_built,      piece_approved, content_wanted, provider_seen,
+          provider_changed, chain_back,     message_landed, wallet_created};
 }
 
 void maker_state::hear(const event& e) {
-  if (e.kind == event_kind::piece_built)
+  if (e.kind == event_kind::piece_built || e.kind == event_kind::piece_approved)
     mark(cid_of(e.subject));
   else if (e.kind == event_kind::content_wanted)
     mark_content(content_id{e.subject});
@@ -117,6 +118,8 @@ deal_maker_impl::behavior_type deal_maker(self_of<deal_maker_impl, maker_state> 
   state.policy = policy;
   state.leaver = spawn_leaver(self->system(), state.d, state.parts.shelf);
   self->link_to(state.leaver);
+  state.repacker = spawn_repacker(self->system(), state.d, state.parts.shelf, state.parts.pieces, state.parts.limits);
+  self->link_to(state.repacker);
   state.start();
   return {
       log_handler(self, state.d, maker_state::kinds(), [self](const event& e) { self->state.hear(e); }),

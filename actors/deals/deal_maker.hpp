@@ -9,7 +9,10 @@
 // Survives a restart: every intent with all that is signed. Whether it arrived
 // is not known then: the provider is asked by the deal's UUID, and the same
 // bytes are sent again only if it does not know them.
+#include "actors/checks/transfer_meter.hpp"
 #include "actors/deals/plan.hpp"
+#include "actors/deals/select.hpp"
+#include "actors/pieces/options.hpp"
 #include "actors/pieces/restorer.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/deals.hpp"
@@ -24,6 +27,9 @@ struct deal_maker_parts {
   restorer_actor restorer; ///< brings a piece back that has to be hosted again
   std::function<std::string(const cid&)> piece_url;
   std::shared_ptr<piece_shelf> shelf;
+  piece_options pieces{};                  ///< for repacking and padding approval
+  selection_limits limits{};               ///< for repacking
+  std::shared_ptr<transfer_meter> meter{}; ///< limits the transfers that are open at once
 };
 
 deal_maker_actor spawn_deal_maker(caf::actor_system& system, domain d, deal_maker_parts parts, deal_policy policy = {});

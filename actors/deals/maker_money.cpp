@@ -34,6 +34,7 @@ void maker_state::take_turn(plan_ptr p) {
 }
 
 void maker_state::planned(const promise_key& key) {
+  reserved.erase(key);
   payers.leave(key);
   leave_work(key);
 }

@@ -5,7 +5,7 @@
 #include "actors/support/quota.hpp"
 #include "messages/actors/wallets.hpp"
 #include "messages/support/log.hpp"
-#include "storage/filecoin/address_text.hpp"
+#include "storage/filecoin/provider_filter.hpp"
 #include "storage/support/crash_point.hpp"
 
 #include <caf/actor_cast.hpp>
@@ -18,7 +18,6 @@ constexpr std::chrono::seconds ask_time{120};
 constexpr std::chrono::minutes escrow_time{60};
 constexpr epoch_delta retry_soon = 10;
 constexpr epoch_delta retry_late = 120;
-constexpr std::size_t reasons_shown = 8;
 
 /// What a provider answered to one of these deals is told to who wanted them, and to nobody else.
 void add_own_words(selection_answer& answer, const std::vector<deal>& deals) {
@@ -30,29 +29,6 @@ void add_own_words(selection_answer& answer, const std::vector<deal>& deals) {
     if (last && r.code == errc::deal_rejected)
       r.reason += " Of this data it said: \"" + last->problem.message + "\".";
   }
-}
-
-/// "Only 4 of 6 providers can be found: f01003: It does not answer. …"
-error lack_of_providers(const selection_answer& answer, std::uint32_t wanted, std::uint32_t copies) {
-  auto missing = wanted - static_cast<std::uint32_t>(answer.chosen.size());
-  auto why = too_large_for_all(answer).value_or(fail(errc::no_providers, ""));
-  auto words = why.message.empty() ? "Only " + std::to_string(copies - missing) + " of " + std::to_string(copies)
-                                         + " providers can be found."
-                                   : why.message;
-  std::size_t shown = 0;
-  for (auto& r : answer.rejections) {
-    if (r.code == errc::already_exists || r.code == errc::none)
-      continue;
-    if (++shown > reasons_shown) {
-      words += " …";
-      break;
-    }
-    words += " " + filecoin::to_text(r.provider) + ": " + r.reason;
-    if (!r.limit.empty())
-      words += " (" + r.value + ", limit " + r.limit + ")";
-  }
-  why.message = words;
-  return why;
 }
 
 } // namespace
@@ -69,6 +45,7 @@ result<maker_state::plan_ptr> maker_state::plan_for(const promise_key& key) {
   auto counting = deals_for(key.own, in_hand->present);
   if (key.own.value.empty()) {
     in_hand->copies = in_hand->what.copies;
+    in_hand->terms = terms_for(in_hand->what.providers);
     in_hand->plan = plan_deals(in_hand->what, counting, policy, d.clock->now());
     return in_hand;
   }
@@ -85,6 +62,7 @@ void maker_state::look(const promise_key& key) {
   resume(key);
   auto in_hand = plan_for(key);
   if (!in_hand || !*in_hand) {
+    waiting.erase(key);
     in_hand ? planned(key) : give_up(key, in_hand.error());
     return;
   }
@@ -117,19 +95,28 @@ void maker_state::ask_wallet(plan_ptr p) {
 }
 
 void maker_state::ask_selector(plan_ptr p) {
-  selection_request wanted{p->what.cid,     p->what.padded_size, p->plan.wanted,
-                           p->plan.exclude, p->terms.verified,   p->terms};
+  auto start_delay = policy_for(p->terms, policy).start_delay;
+  if (auto room = parts.meter->admit(p->what.unpadded_size() * p->plan.wanted, start_delay); !room)
+    return give_up(p->key, room.error());
+  selection_request wanted{p->what.cid, p->what.padded_size, p->plan.wanted, p->plan.exclude, p->terms.verified,
+                           p->terms,    p->plan.holders};
   self->request(parts.selector, escrow_time, wanted)
       .then(
           [this, p](const selection_answer& answer) {
             p->answer = answer;
             add_own_words(p->answer, deals_for(p->key.own, p->present));
-            if (answer.chosen.empty())
-              commit_plan(p, lack_of_providers(p->answer, p->plan.wanted, p->copies));
-            else
-              ask_collateral(p);
+            consider_repacking(p);
           },
           [this, p](const caf::error& e) { give_up(p->key, from_caf(e)); });
+}
+
+void maker_state::use_selection(const plan_ptr& p) {
+  if (p->answer.chosen.empty())
+    commit_plan(p, lack_of_providers(p->answer, p->plan.wanted, p->copies));
+  else if (p->what.awaits_approval)
+    await_approval(p);
+  else
+    ask_collateral(p);
 }
 
 void maker_state::ask_collateral(plan_ptr p) {
@@ -166,9 +153,15 @@ void maker_state::ask_escrow(plan_ptr p) {
       intent.replaces = same->uuid;
       renew.erase(same);
     }
+    p->intents.push_back(std::move(intent));
+  }
+  if (auto kept = keep_to_budget(*p); !kept)
+    return give_up(p->key, kept.error());
+  if (p->intents.empty())
+    return wait_with(p->key, p->over_budget);
+  for (auto& intent : p->intents) {
     funds = funds + funds_of(intent);
     ids.push_back(intent.uuid);
-    p->intents.push_back(std::move(intent));
   }
   transaction_builder looked; // nothing goes into escrow for what the quota refuses
   if (auto may = quotas::take_spend(*d.look(), p->key.own, funds, looked); !may)
@@ -187,6 +180,8 @@ void maker_state::ask_datacap(plan_ptr p, const token_amount& funds, const std::
 void maker_state::fill_escrow(plan_ptr p, const token_amount& funds, const std::vector<deal_uuid>& ids) {
   auto enough = p->answer.chosen.size() >= p->plan.wanted;
   auto why = enough ? error{errc::none} : lack_of_providers(p->answer, p->plan.wanted, p->copies);
+  if (p->over_budget.code != errc::none)
+    why = p->over_budget;
   watch_money(p);
   self->request(parts.wallet, escrow_time, escrow_need{p->client, funds, ids})
       .then(
@@ -227,7 +222,7 @@ void maker_state::committed_plan(plan_ptr p, const error& why) {
     note_renewal(intent);
     deliver(intent, false);
   }
-  if (why.code != errc::none && p->key.own.value.empty()) {
+  if (why.code == errc::over_budget || (why.code != errc::none && p->key.own.value.empty())) {
     auto at = d.clock->now() + retry_late;
     for (auto& r : p->answer.rejections)
       if (r.code == errc::deal_rejected)

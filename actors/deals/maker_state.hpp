@@ -9,6 +9,7 @@
 #include "actors/deals/deal_records.hpp"
 #include "actors/deals/payers.hpp"
 #include "actors/pieces/leftovers.hpp"
+#include "actors/pieces/repacker.hpp"
 #include "actors/support/subscription.hpp"
 #include "actors/support/work_queue.hpp"
 
@@ -50,12 +51,14 @@ struct maker_state {
     collateral_bounds collateral;
     std::vector<deal> intents;
     bool awaits_money = false;
+    error over_budget{errc::none}; ///< why some of the chosen providers get no intent
   };
   using plan_ptr = std::shared_ptr<plan_in_hand>;
   void look(const promise_key& key);
   result<plan_ptr> plan_for(const promise_key& key);
   void ask_wallet(plan_ptr p);
   void ask_selector(plan_ptr p);
+  void use_selection(const plan_ptr& p);
   void ask_collateral(plan_ptr p);
   void ask_escrow(plan_ptr p);
   void ask_datacap(plan_ptr p, const token_amount& funds, const std::vector<deal_uuid>& ids);
@@ -72,6 +75,12 @@ struct maker_state {
   void nothing_wanted(plan_ptr p);
   void bring_back(plan_ptr p);
   void look_at_leftovers(plan_ptr p);
+
+  // limits on what a piece may cost: maker_cost.cpp
+  void consider_repacking(const plan_ptr& p);
+  void await_approval(const plan_ptr& p);
+  status keep_to_budget(plan_in_hand& p);
+  void wait_with(const promise_key& key, const error& why);
 
   // whose money it is: maker_money.cpp
   void take_turn(plan_ptr p);
@@ -112,12 +121,14 @@ struct maker_state {
   domain d;
   deal_maker_parts parts;
   leaver_actor leaver; ///< ends with this one
+  repacker_actor repacker;
   deal_policy policy;
 
   work_queue<promise_key> promises{256}; ///< so many addresses may wait for their money
   payer_lines<promise_key> payers;
-  bool in_work = false;                 ///< what is done at once comes back here: no recursion
-  std::map<promise_key, epoch> waiting; ///< what lacks providers, money or the chain: next try
+  bool in_work = false;                         ///< what is done at once comes back here: no recursion
+  std::map<promise_key, epoch> waiting;         ///< what lacks providers, money or the chain: next try
+  std::map<promise_key, token_amount> reserved; ///< budget taken by plans whose intents are not committed yet
   std::multimap<epoch, cid> renewals;
   std::set<cid> restoring;
   std::set<deal_uuid> doubted; ///< whose providers found other bytes, and what follows from that is done

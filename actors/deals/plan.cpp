@@ -2,6 +2,7 @@
 
 #include "actors/deals/rollup_rules.hpp"
 #include "actors/deals/select.hpp"
+#include "storage/filecoin/provider_filter.hpp"
 
 #include <algorithm>
 #include <set>
@@ -21,22 +22,29 @@ namespace {
 struct promise {
   std::uint32_t copies = 0;
   std::string_view round; ///< whose failures exclude; empty: none
+  provider_filter providers;
 };
 
 deal_plan plan_promise(const promise& p, const std::vector<deal>& deals, const deal_policy& policy, epoch now) {
   deal_plan plan;
   std::set<deal_uuid> replaced;
   for (auto& d : deals)
-    if (is_good(d.state) && !d.replaces.value.empty())
+    if (is_good(d.state) && !d.written_off && !d.replaces.value.empty())
       replaced.insert(d.replaces);
-  std::set<address> lasting, failed;
+  std::set<address> lasting, failed, unusable;
   for (auto& d : deals) {
     if (!is_good(d.state)) {
       if (!p.round.empty() && d.round == p.round)
         failed.insert(d.provider);
+      if (d.transfer_stalled && now < d.start) // Curio would attach a new deal to the abandoned download
+        unusable.insert(d.provider);
       continue;
     }
-    if (!near_end(d, policy, now))
+    if (!admits(p.providers, d.provider)) // left from a removed content with the same bytes
+      continue;
+    if (d.written_off)
+      unusable.insert(d.provider);
+    else if (!near_end(d, policy, now))
       lasting.insert(d.provider);
     else if (!replaced.contains(d.uuid))
       plan.renew.push_back(d);
@@ -45,6 +53,9 @@ deal_plan plan_promise(const promise& p, const std::vector<deal>& deals, const d
   plan.wanted = have >= p.copies ? 0 : p.copies - have;
   if (plan.wanted == 0)
     plan.renew.clear();
+  plan.lasting = have;
+  lasting.merge(unusable);
+  plan.holders.assign(lasting.begin(), lasting.end());
   lasting.merge(failed);
   plan.exclude.assign(lasting.begin(), lasting.end());
   return plan;
@@ -53,12 +64,12 @@ deal_plan plan_promise(const promise& p, const std::vector<deal>& deals, const d
 } // namespace
 
 deal_plan plan_deals(const piece& p, const std::vector<deal>& deals, const deal_policy& policy, epoch now) {
-  return plan_promise({p.state == piece_state::retired ? 0 : p.copies, {}}, deals, policy, now);
+  return plan_promise({p.state == piece_state::retired ? 0 : p.copies, {}, p.providers}, deals, policy, now);
 }
 
 deal_plan plan_deals(const content& c, const std::vector<deal>& deals, const deal_policy& policy, epoch now) {
   bool alive = c.state != content_state::removed && c.terms.open;
-  return plan_promise({alive ? c.copies : 0, c.terms.round}, deals, policy_for(c.terms, policy), now);
+  return plan_promise({alive ? c.copies : 0, c.terms.round, {}}, deals, policy_for(c.terms, policy), now);
 }
 
 deal_policy policy_for(const deal_terms& terms, deal_policy policy) {
@@ -97,6 +108,7 @@ deal make_intent(const piece& p, const provider& to, const proposal_facts& facts
   d.provider = to.id;
   d.label = p.root.text();
   d.verified = verified;
+  d.replaceable = true;
   d.start = facts.now + policy.start_delay;
   d.end = d.start + policy.duration;
   d.price_per_epoch = price_per_epoch(verified ? to.verified_price : to.price, p.padded_size);

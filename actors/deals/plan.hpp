@@ -7,6 +7,12 @@
 
 namespace weir {
 
+/// The most that the deals made in any `period` may cost together.
+struct deal_budget {
+  token_amount limit;
+  epoch_delta period = 0; ///< 0: no budget
+};
+
 struct deal_policy {
   epoch_delta start_delay = 3 * epochs_per_day; ///< from now to the deal's start: download and sealing
   epoch_delta duration = 1'494'720;             ///< 519 days, as Estuary had it
@@ -17,12 +23,15 @@ struct deal_policy {
   epoch_delta avoid_busy = 20;            ///< a provider that asks to try again later
   std::chrono::seconds patience{10 * 60}; ///< of waiting for a provider to say whether it took a proposal
   std::size_t pieces_at_once = 4;
+  deal_budget budget;
 };
 
 struct deal_plan {
   std::uint32_t wanted = 0;     ///< new deals
   std::vector<address> exclude; ///< providers that hold what counts already
   std::vector<deal> renew;      ///< near their end, not yet replaced
+  std::vector<address> holders; ///< their operators get no further copy
+  std::uint32_t lasting = 0;    ///< copies that count
 };
 
 /// Deals that are good and not near their end count; of one provider only one does.

@@ -34,9 +34,10 @@ bool is_at_fault(const deal& before, const deal& ended, const deal_policy& polic
   return ended.state != deal_state::rejected && !hurried;
 }
 
-/// In the words of Boost and Curio.
+/// In the words of Boost and Curio. Curio reports a price or size outside of its ask as a failure of its filters.
 bool wants_higher_price(const deal& d) {
-  return d.state == deal_state::rejected && d.problem.message.find("asking price") != std::string::npos;
+  auto says = [&](std::string_view words) { return d.problem.message.find(words) != std::string::npos; };
+  return d.state == deal_state::rejected && (says("asking price") || says("failed to apply filters"));
 }
 
 /// It raised its price since it was asked for it. One that named the refused price anew is at fault.

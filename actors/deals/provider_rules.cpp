@@ -10,6 +10,8 @@ provider with_chain_entry(provider p, const miner_info& info) {
     if (auto addr = filecoin::multiaddr::from_bytes(binary))
       p.multiaddrs.push_back(addr->text());
   p.peer_id = info.peer_id;
+  p.owner = info.owner;
+  p.worker = info.worker;
   p.sector_size = info.sector_size;
   return p;
 }
@@ -61,15 +63,23 @@ provider learned_of(const provider& before, provider p, epoch now) {
   p.retrievals_ok = before.retrievals_ok;
   p.retrievals_failed = before.retrievals_failed;
   p.avoid_until = before.avoid_until;
+  p.checks_failing_since = before.checks_failing_since;
+  p.check_failed_at = before.check_failed_at;
   p.country = before.country;
   if (p.reachable && before.avoid_until > now)
     p.problem = before.problem;
   return p;
 }
 
+bool is_wholly_faulty(const provider& p) {
+  return p.sectors_live > 0 && p.sectors_faulty >= p.sectors_live;
+}
+
 bool offers_the_same(const provider& a, const provider& b) {
   return a.reachable == b.reachable && a.price == b.price && a.verified_price == b.verified_price
-         && a.min_piece == b.min_piece && a.max_piece == b.max_piece && a.multiaddrs == b.multiaddrs;
+         && a.min_piece == b.min_piece && a.max_piece == b.max_piece && a.multiaddrs == b.multiaddrs
+         && a.peer_id == b.peer_id && a.owner == b.owner && a.worker == b.worker
+         && is_wholly_faulty(a) == is_wholly_faulty(b);
 }
 
 namespace {
@@ -87,8 +97,7 @@ bool moved(std::uint64_t a, std::uint64_t b) {
 } // namespace
 
 bool is_worth_keeping(const provider& before, const provider& now_known, epoch now) {
-  if (!offers_the_same(before, now_known) || before.sector_size != now_known.sector_size
-      || before.peer_id != now_known.peer_id)
+  if (!offers_the_same(before, now_known) || before.sector_size != now_known.sector_size)
     return true;
   if (!now_known.reachable)
     return false;

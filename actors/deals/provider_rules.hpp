@@ -16,6 +16,8 @@ provider without_answer(provider p, const error& why);
 
 /// The record after it was asked: our own results and what the operator said of it stay as they are.
 provider learned_of(const provider& before, provider now_known, epoch now);
+/// The provider has sectors and proves none of them.
+bool is_wholly_faulty(const provider& p);
 /// Nothing that a selection looks at is different; power and sectors move all the time and are no news.
 bool offers_the_same(const provider& a, const provider& b);
 /// The journal has each version of a record for ever, and a provider is asked twelve times a day: what a selection

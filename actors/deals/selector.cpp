@@ -20,6 +20,10 @@ using selector_impl = miner_selector_actor::extend<caf::reacts_to<tick>>;
 
 constexpr std::chrono::seconds look_time{60};
 
+bool speaks_no_http(const provider& p) {
+  return !p.reachable && p.problem.code == errc::unsupported;
+}
+
 struct selector_state {
   explicit selector_state(selector_impl::pointer self) : self{self} {}
 
@@ -73,8 +77,11 @@ struct selector_state {
     if (options.limits.only.empty())
       meet(ours(*recorded));
     std::set<address> met;
-    for (auto& p : *recorded)
+    for (auto& p : *recorded) {
       met.insert(p.id);
+      if (options.limits.only.empty() && speaks_no_http(p) && known.insert(p.id).second)
+        times.unusable(p.id, d.clock->now()); // a restart is no reason to ask about it again
+    }
     std::vector<address> again, others;
     for (auto& id : all)
       (met.contains(id) ? again : others).push_back(id);
@@ -141,6 +148,8 @@ struct selector_state {
     auto p = found && *found ? (*found)->value : provider{};
     p.id = id;
     bool met = found && *found;
+    if (!times.needs_entry(p, d.clock->now()))
+      return ask_provider(p);
     self->request(chain, look_time, chain::get_miner{id})
         .then([this, p, met](const miner_info& info) { heard_chain(with_chain_entry(p, info), met); },
               [this, p, met](const caf::error& e) { chain_failed(p, met, from_caf(e)); });
@@ -148,8 +157,10 @@ struct selector_state {
 
   /// Of the many that have no address nothing is kept.
   void heard_chain(const provider& p, bool met) {
+    if (!p.multiaddrs.empty())
+      times.read_entry(p.id, d.clock->now());
     if (met || !p.multiaddrs.empty() || !strangers.many())
-      return ask_power(p);
+      return ask_provider(p);
     forget(p.id);
     done_with(p.id);
   }
@@ -180,7 +191,7 @@ struct selector_state {
     work();
   }
 
-  /// Not every chain node tells these two; what was known stays then.
+  /// Only for providers that answered. Not every chain node tells these two; what was known stays then.
   void ask_power(const provider& p) {
     self->request(chain, look_time, chain::get_power{p.id})
         .then([this, p](const miner_power& power) { ask_sectors(with_power(p, power)); },
@@ -188,23 +199,26 @@ struct selector_state {
   }
   void ask_sectors(const provider& p) {
     self->request(chain, look_time, chain::get_sectors{p.id})
-        .then([this, p](const sector_counts& counts) { ask_provider(with_sectors(p, counts)); },
-              [this, p](const caf::error&) { ask_provider(p); });
+        .then([this, p](const sector_counts& counts) { learned(with_sectors(p, counts)); },
+              [this, p](const caf::error&) { learned(p); });
   }
 
   void ask_provider(const provider& p) {
     if (p.multiaddrs.empty()) {
       learned(without_answer(p, fail(errc::unreachable, "It has no address on the chain.")));
+      times.unusable(p.id, d.clock->now());
       return;
     }
     self->request(carrier, look_time, get_ask{{p.id, p.multiaddrs}})
-        .then([this, p](const storage_ask& ask) { learned(with_ask(p, ask, d.clock->now())); },
+        .then([this, p](const storage_ask& ask) { ask_power(with_ask(p, ask, d.clock->now())); },
               [this, p](const caf::error& e) { learned(without_answer(p, from_caf(e))); });
   }
 
   void learned(const provider& p) {
     p.reachable ? times.answered(p.id, d.clock->now()) : times.failed(p.id, d.clock->now());
     known.insert(p.id);
+    if (speaks_no_http(p))
+      times.unusable(p.id, d.clock->now());
     auto build = [this, p](const records::reader& newest) { return note_provider(newest, p, d.clock->now()); };
     d.commits.commit(self, build, [this, id = p.id](const status& s) {
       if (!s)

@@ -1,7 +1,8 @@
 #include "actors/pieces/builder.hpp"
 
+#include "actors/pieces/bucket_packing.hpp"
 #include "actors/pieces/by_copies.hpp"
-#include "actors/pieces/packed_before.hpp"
+#include "actors/pieces/piece_sizes.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
@@ -10,8 +11,6 @@
 #include "storage/ipld/links.hpp"
 #include "storage/pieces/piece_file.hpp"
 #include "storage/support/crash_point.hpp"
-
-#include <bit>
 
 namespace weir {
 
@@ -35,8 +34,10 @@ std::vector<block_index::entry> index_entries(const planned_piece& plan, const w
   return entries;
 }
 
-piece make_piece(const planned_piece& plan, const written_piece& written, const build_pieces& order, const domain& d) {
+piece make_piece(const planned_piece& plan, const written_piece& written, const build_pieces& order, const domain& d,
+                 bool approve_padding) {
   piece p;
+  p.awaits_approval = approve_padding && is_mostly_padding(written.payload_size, written.padded_size);
   p.cid = written.id;
   p.padded_size = written.padded_size;
   p.payload_size = written.payload_size;
@@ -51,8 +52,11 @@ piece make_piece(const planned_piece& plan, const written_piece& written, const 
   for (auto& s : plan)
     for (auto& part : s.contents)
       for (auto& c : order.contents)
-        if (c.id == part.content && !c.terms.own)
-          p.copies = std::max(p.copies, c.copies);
+        if (c.id == part.content) {
+          p.copies = std::max(p.copies, c.terms.own ? 0 : c.copies);
+          p.providers = c.providers;
+          p.awaits_approval &= !c.allow_padding;
+        }
   return p;
 }
 
@@ -126,7 +130,7 @@ status piece_packer::write_segment(const planned_segment& s, const std::function
       WEIR_CHECK(car.append(*ids[i], blocks[i]));
     rest = rest.subspan(ids.size());
   }
-  return {};
+  return s.zero_terminated ? sink(bytes{0}) : status{};
 }
 
 status piece_packer::pack_piece(const planned_piece& plan, const build_pieces& order, const piece_options& options,
@@ -142,7 +146,9 @@ status piece_packer::pack_piece(const planned_piece& plan, const build_pieces& o
   if (shelf_.blocks().pack_at(shelf_.path_of(written.id))) // of the file before, which may have been damaged
     WEIR_CHECK(shelf_.put_up(written.id, true));
   shelf_.note_good(written.id, true);
-  out.pieces.push_back(make_piece(plan, written, order, domain_));
+  WEIR_TRY(auto source, domain_.look()->find<bucket>(order.bucket));
+  bool allowed = source && source->value.allow_padding;
+  out.pieces.push_back(make_piece(plan, written, order, domain_, options.approve_padding && !allowed));
   add_placements(plan, written, out.placements);
   return {};
 }
@@ -176,20 +182,11 @@ struct builder_state {
   explicit builder_state(piece_builder_actor::pointer self) : self{self} {}
 
   result<built_pieces> build(const build_pieces& order) {
-    auto now = options;
-    now.min_piece = std::min(std::max(now.min_piece, std::bit_ceil(least_piece())), now.max_piece);
     spdlog::info("packing {} contents of bucket {}", order.contents.size(), order.bucket.value);
-    built_pieces all;
-    auto rest = order;
-    WEIR_CHECK(place_packed(*d.look(), *shelf, d.clock->now(), rest.contents, all));
-    if (rest.contents.empty())
-      return all;
+    auto state = d.look();
+    WEIR_TRY(auto sizer, piece_sizer::load(*state, options, limits, d.clock->now()));
     piece_packer packer{*shelf, *index, d};
-    WEIR_TRY(auto made, packer.pack(rest, now));
-    if (!made.refused.empty())
-      return made;
-    join(all, std::move(made));
-    return all;
+    return pack_bucket({*state, *shelf, packer, sizer, d.clock->now()}, order);
   }
 
   static constexpr const char* name = "piece_builder";
@@ -198,29 +195,29 @@ struct builder_state {
   std::shared_ptr<piece_shelf> shelf;
   std::unique_ptr<block_index> index;
   piece_options options;
-  std::function<std::uint64_t()> least_piece;
+  selection_limits limits;
 };
 
 piece_builder_actor::behavior_type piece_builder(self_of<piece_builder_actor, builder_state> self, domain d,
                                                  std::shared_ptr<piece_shelf> shelf, piece_options options,
-                                                 std::function<std::uint64_t()> least_piece) {
+                                                 selection_limits limits) {
   prepare(self);
   auto& state = self->state;
   state.index = std::make_unique<block_index>(d.commits.records);
   state.d = std::move(d);
   state.shelf = std::move(shelf);
   state.options = options;
-  state.least_piece = std::move(least_piece);
+  state.limits = std::move(limits);
   return {[self](const build_pieces& order) { return reply(self->state.build(order)); }};
 }
 
 } // namespace
 
 piece_builder_actor spawn_piece_builder(caf::actor_system& system, domain d, std::shared_ptr<piece_shelf> shelf,
-                                        piece_options options, std::function<std::uint64_t()> least_piece) {
+                                        piece_options options, selection_limits limits) {
   if (d.detach)
-    return system.spawn<caf::detached>(piece_builder, std::move(d), std::move(shelf), options, std::move(least_piece));
-  return system.spawn(piece_builder, std::move(d), std::move(shelf), options, std::move(least_piece));
+    return system.spawn<caf::detached>(piece_builder, std::move(d), std::move(shelf), options, std::move(limits));
+  return system.spawn(piece_builder, std::move(d), std::move(shelf), options, std::move(limits));
 }
 
 } // namespace weir

@@ -9,6 +9,7 @@
 // piece of them, the dropper takes it away. Until the asker has committed the
 // answer's claims keep the files, also from a drop of the same piece that was
 // needed no longer.
+#include "actors/deals/select.hpp"
 #include "actors/pieces/block_index.hpp"
 #include "actors/pieces/plan.hpp"
 #include "actors/pieces/rehashed_blocks.hpp"
@@ -44,6 +45,6 @@ private:
 };
 
 piece_builder_actor spawn_piece_builder(caf::actor_system& system, domain d, std::shared_ptr<piece_shelf> shelf,
-                                        piece_options options, std::function<std::uint64_t()> least_piece);
+                                        piece_options options, selection_limits limits);
 
 } // namespace weir

@@ -7,6 +7,9 @@ namespace weir {
 struct piece_options {
   std::uint64_t max_piece = 32ull << 30;
   std::uint64_t min_piece = 256; ///< besides what the providers ask for
+  /// On a real network: pack only after the first asks, and keep to the providers' maximum as well as their minimum.
+  bool follow_asks = false;
+  bool approve_padding = false; ///< a piece that is mostly padding waits for the operator
 };
 
 } // namespace weir

@@ -47,6 +47,8 @@ struct joining {
   /// Providers have as many copies as are promised, or can be sent to the file that is here. Where there is none the
   /// content keeps its blocks itself.
   result<bool> can_take(const piece& p, const content& c) const {
+    if (p.providers != c.providers)
+      return false;
     if (p.local && !is_whole(p))
       return false;
     if (p.local && p.state != piece_state::retired && costs_no_more(c, p))
@@ -91,6 +93,7 @@ void add_piece(std::vector<piece>& all, piece p) {
     return all.push_back(std::move(p));
   known->copies = std::max(known->copies, p.copies);
   known->local = known->local || p.local;
+  known->awaits_approval &= p.awaits_approval;
 }
 
 } // namespace
@@ -111,6 +114,7 @@ status place_packed(const records::reader& state, piece_shelf& shelf, epoch now,
     }
     for (auto& p : twin->pieces) {
       p.copies = p.state == piece_state::retired ? c.copies : std::max(p.copies, c.copies);
+      p.awaits_approval &= !c.allow_padding;
       add_piece(out.pieces, std::move(p));
     }
   }

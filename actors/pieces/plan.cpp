@@ -2,6 +2,7 @@
 
 #include "actors/pieces/piece_room.hpp"
 #include "storage/car/car_header.hpp"
+#include "storage/pieces/piece_file.hpp"
 
 #include <algorithm>
 #include <map>
@@ -103,6 +104,15 @@ private:
   std::map<content_id, std::vector<content_id>> others_;
 };
 
+/// Curio indexes a piece as one CAR, up to the first zero where a frame would begin. If the next segment followed a
+/// CAR directly, indexing would fail and the piece would never be served. A CAR that fills the largest piece is alone.
+void terminate_if_full(planned_segment& s, const piece_options& options) {
+  if (s.car_size == room_in(piece_size_for(s.car_size)) && s.car_size < room_in(options.max_piece)) {
+    s.zero_terminated = true;
+    ++s.car_size;
+  }
+}
+
 std::optional<error> look_at_sizes(const content_blocks& c, std::uint64_t room) {
   for (auto& b : c.blocks)
     if (car_header({b.id}).size() + car_frame_size(b.id, b.size) > room)
@@ -143,10 +153,18 @@ result<std::vector<planned_piece>> plan_pieces(std::vector<content_blocks> conte
       std::move(parts.begin(), parts.end(), std::back_inserter(segments));
   }
   shared.flush(segments);
+  for (auto& s : segments) {
+    same.join(s);
+    if (segments.size() > 1)
+      terminate_if_full(s, options);
+  }
+  return fill_pieces(std::move(segments), options);
+}
+
+std::vector<planned_piece> fill_pieces(std::vector<planned_segment> segments, const piece_options& options) {
   std::vector<planned_piece> full;
   piece_room room{options};
   for (auto& s : segments) {
-    same.join(s);
     if (full.empty() || !room.would_fit(s, options.max_piece)) {
       full.emplace_back();
       room = piece_room{options};

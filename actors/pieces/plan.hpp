@@ -39,6 +39,7 @@ struct planned_segment {
   std::vector<planned_part> contents; ///< those of the same root one after the other
   std::vector<planned_block> blocks;  ///< in the CAR's order, each once
   std::uint64_t car_size = 0;
+  bool zero_terminated = false;   ///< a zero byte follows the last block, and `car_size` includes it
   std::vector<cid> roots() const; ///< each once
 };
 
@@ -52,5 +53,8 @@ std::vector<unpackable> too_large_of(const std::vector<content_blocks>& contents
 
 /// errc::too_large when one block alone does not fit into the largest piece.
 result<std::vector<planned_piece>> plan_pieces(std::vector<content_blocks> contents, const piece_options& options);
+
+/// The last step of planning: distributes segments over pieces by their `car_size`.
+std::vector<planned_piece> fill_pieces(std::vector<planned_segment> segments, const piece_options& options);
 
 } // namespace weir

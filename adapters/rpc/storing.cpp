@@ -2,6 +2,7 @@
 #include "adapters/rpc/core.hpp"
 #include "adapters/rpc/pins.hpp"
 #include "adapters/rpc/records.hpp"
+#include "storage/filecoin/provider_filter.hpp"
 
 #include <caf/send.hpp>
 
@@ -216,8 +217,17 @@ kj::Promise<void> storing::upload(UploadContext c) {
     return to_exception(fail(errc::invalid_argument, "A content needs a name."));
   if (auto good = check_copies(wish.getCopies()); !good)
     return to_exception(good.error());
-  if (wish.getCopies() != 0)
-    o.copies = wish.getCopies();
+  auto texts = [](capnp::List<capnp::Text>::Reader list) {
+    std::vector<std::string> all;
+    for (auto item : list)
+      all.push_back(text(item));
+    return all;
+  };
+  auto providers = parse_provider_filter(texts(wish.getProviders()), texts(wish.getExcludeProviders()));
+  if (!providers)
+    return to_exception(providers.error());
+  o.providers = *std::move(providers);
+  o.copies = wish.getCopies() != 0 ? wish.getCopies() : default_copies_for(o.providers);
   o.may_be_dropped = wish.getMayBeDropped();
   return ask<upload_id>(session_->node(), session_->world().contents, ask_time, std::move(o))
       .then([this, c](upload_id id) mutable {

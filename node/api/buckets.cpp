@@ -1,6 +1,7 @@
 // Buckets: global ones, and those that users create.
 #include "node/api/endpoints.hpp"
 #include "node/api/lists.hpp"
+#include "node/api/placement.hpp"
 #include "node/cli/units.hpp"
 
 namespace weir::api {
@@ -74,6 +75,8 @@ result<create_bucket> bucket_wish_of(const caller& who, const json::value& body)
     return fail(errc::invalid_argument, "A bucket of one's own needs a name.");
   WEIR_TRY(wish.threshold, size_of(body["threshold"]));
   WEIR_TRY(wish.every, duration_of(body["every"]));
+  WEIR_TRY(wish.providers, provider_filter_of(body));
+  WEIR_TRY(wish.allow_padding, allow_padding_of(who, body));
   if (body.has("maxCount")) {
     auto count = body["maxCount"].u64();
     if (!count)
@@ -92,13 +95,16 @@ void make_bucket(call c) {
 }
 
 void close_now(call c) {
-  with_body(c, [](const call& ready, const json::value&) {
+  with_body(c, [](const call& ready, const json::value& body) {
     auto found = find_bucket(ready, *ready.node->newest());
     if (!good(ready, found))
       return;
     if (found->global() && !ready.who.admin)
       return ready.fail(fail(errc::forbidden, "Only the operator closes the global bucket."));
-    ask(ready, ready.node->buckets, close_bucket{found->owner, found->id, {}},
+    auto allow_padding = allow_padding_of(ready.who, body);
+    if (!good(ready, allow_padding))
+      return;
+    ask(ready, ready.node->buckets, close_bucket{found->owner, found->id, {}, *allow_padding},
         [ready](const bucket& b) { ready.json(200, json::to_json(b)); });
   });
 }
@@ -110,9 +116,17 @@ endpoints bucket_endpoints() {
       {"GET", "/buckets", access::user, "The caller's buckets and the global ones.", "limit after state name at", "",
        200, "<Bucket>", list_buckets},
       {"POST", "/buckets", access::user, "Creates a bucket: bytes, contents and schedule that make it ready.", "",
-       "name threshold maxCount every", 201, "Bucket", make_bucket},
+       "name threshold maxCount every providers excludeProviders allowPadding", 201, "Bucket", make_bucket},
       {"GET", "/buckets/{id}", access::user, "One bucket.", "at", "", 200, "Bucket", show_bucket},
-      {"POST", "/buckets/{id}/close", access::user, "Makes it ready now.", "", "", 200, "Bucket", close_now},
+      {"POST", "/buckets/{id}/close", access::user, "Makes it ready now.", "", "allowPadding", 200, "Bucket",
+       close_now},
+      {"GET", "/estimate", access::user,
+       "Cost, padding and bytes to upload at today's asks, for a size, a CID or a bucket.",
+       "size files cid bucket copies providers excludeProviders", "", 200,
+       "{size:int duration:int budget:{limit:amount period:int spent:amount remaining:amount}? copies:int pieces:int "
+       "paddedSize:int padding:int paddingPercent:int uploadBytes:int cost:amount needsApproval:bool "
+       "providers:[{id:text price:amount cost:amount}] problem:Problem?}",
+       show_estimate},
   };
 }
 

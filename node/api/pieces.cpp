@@ -1,8 +1,10 @@
 // Pieces: what contents were packed into, with their deals and the last
 // selection of providers.
+#include "actors/deals/approval.hpp"
 #include "node/api/endpoints.hpp"
 #include "node/api/join.hpp"
 #include "node/api/lists.hpp"
+#include "storage/pieces/piece_cid.hpp"
 
 namespace weir::api {
 
@@ -63,6 +65,7 @@ status write_contents(const call& c, const records::reader& r, json::writer& w, 
 result<std::string> piece_text(const call& c) {
   WEIR_TRY(auto r, c.view());
   WEIR_TRY(auto id, cid::parse(c.capture("cid")));
+  id = to_piece_cid_v1(id).value_or(id);
   WEIR_TRY(auto found, r->find<piece>(id));
   joiner join{*r, c.who};
   WEIR_TRY(bool mine, join.sees(id));
@@ -90,6 +93,21 @@ void show_piece(call c) {
     c.json(200, *std::move(text));
 }
 
+void approve_padding(call c) {
+  with_body(std::move(c), [](const call& ready, const json::value&) {
+    auto id = cid::parse(ready.capture("cid"));
+    if (!good(ready, id))
+      return;
+    auto build = [id = to_piece_cid_v1(*id).value_or(*id)](const records::reader& newest) {
+      return approve_piece(newest, id);
+    };
+    ready.node->commits.commit(ready.node->self, build, [ready](const status& done) {
+      if (good(ready, done))
+        show_piece(ready);
+    });
+  });
+}
+
 } // namespace
 
 endpoints piece_endpoints() {
@@ -98,6 +116,8 @@ endpoints piece_endpoints() {
        "limit after state bucket at", "", 200, "<PieceWithDeals>", list_pieces},
       {"GET", "/pieces/{cid}", access::user, "One piece: its deals, its contents, and why which providers were chosen.",
        "at", "", 200, "PieceWithContents", show_piece},
+      {"POST", "/pieces/{cid}/approve", access::admin, "Lets a piece that is mostly padding get its deals.", "", "",
+       200, "PieceWithContents", approve_padding},
   };
 }
 

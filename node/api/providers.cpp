@@ -1,4 +1,5 @@
 // Storage providers, what is known of them, and why they were or were not chosen.
+#include "actors/deals/operators.hpp"
 #include "messages/types/ask_summary.hpp"
 #include "node/api/endpoints.hpp"
 #include "node/api/lists.hpp"
@@ -49,6 +50,17 @@ void write_asks(json::writer& w, const ask_summary& s) {
   w.end_object();
 }
 
+result<operator_groups> all_operators(const records::reader& r) {
+  std::vector<provider> all;
+  WEIR_CHECK(r.each<provider>([&](const stored<provider>& x) { all.push_back(x.value); }));
+  return operator_groups{all};
+}
+
+void write_provider_members(json::writer& w, const provider& p, const operator_groups& operators) {
+  json::members(w, p);
+  w.member("operator", filecoin::to_text(operators.of(p.id)));
+}
+
 result<std::string> providers_text(const call& c) {
   WEIR_TRY(auto r, c.view());
   WEIR_TRY(auto p, page_of(c));
@@ -59,8 +71,13 @@ result<std::string> providers_text(const call& c) {
   ask_survey asks; // with the first page: who turns pages knows it already
   if (!after)
     WEIR_CHECK(r->each<provider>([&](const stored<provider>& x) { asks.add(x.value); }));
+  WEIR_TRY(auto operators, all_operators(*r));
+  auto write = [&](json::writer& w, const provider& x) {
+    write_provider_members(w.begin_object(), x, operators);
+    w.end_object();
+  };
   return list_page<provider>(
-      *r, p, after, [](const provider&) { return true; }, [](json::writer& w, const provider& x) { json::write(w, x); },
+      *r, p, after, [](const provider&) { return true; }, write,
       [](const provider& x) { return filecoin::to_text(x.id); }, {},
       [&](json::writer& w) {
         if (!after)
@@ -75,9 +92,9 @@ result<std::string> provider_text(const call& c) {
   if (!found)
     return fail(errc::not_found, "There is no such provider.", c.capture("addr"));
   WEIR_TRY(auto selections, selections_of(*r, id, c.who));
+  WEIR_TRY(auto operators, all_operators(*r));
   json::writer w;
-  w.begin_object();
-  json::members(w, found->value);
+  write_provider_members(w.begin_object(), found->value, operators);
   w.key("lastSelections").begin_array();
   for (const auto& s : selections)
     json::write(w, s);

@@ -98,7 +98,7 @@ status runtime::impl::bind() {
 
 void runtime::impl::grow() {
   outside_world world{wall_clock, make_uuid, fill_random};
-  auto rules = tree_settings(options);
+  auto rules = tree_settings(options, folder.network());
   auto limits = rules.ffs.limits;
   domain = spawn_tree(*system, parts_of_tree(world), std::move(rules));
   open_desk(world, limits);

@@ -4,7 +4,7 @@
 
 namespace weir {
 
-tree_options tree_settings(const node_options& o) {
+tree_options tree_settings(const node_options& o, std::string_view network) {
   tree_options t;
   t.api = o.role != node_role::core;
   t.core = o.role != node_role::api;
@@ -14,6 +14,12 @@ tree_options tree_settings(const node_options& o) {
     t.pieces.max_piece = o.max_piece;
   if (!o.max_price.zero())
     t.limits.max_price = t.limits.max_verified_price = o.max_price;
+  t.wallet.max_fee = o.max_fee;
+  t.limits.only = o.providers;
+  t.limits.excluded = o.exclude_providers;
+  t.deals.budget = {o.budget, o.budget_period};
+  t.pieces.follow_asks = (o.devnet || !o.chain.empty()) && network != "weir-devnet";
+  t.pieces.approve_padding = t.pieces.follow_asks && !o.allow_padding;
   t.ffs.schedulers = schedulers_of(o.schedulers, o.hot_layer);
   t.ffs.history = o.history;
   if (o.devnet) // its providers answer at once, or not at all

@@ -5,6 +5,8 @@
 
 namespace weir {
 
-tree_options tree_settings(const node_options& o);
+/// `network` is the name of the chain. Every network but the devnet's small profile counts as real, also an unknown
+/// one.
+tree_options tree_settings(const node_options& o, std::string_view network = {});
 
 } // namespace weir

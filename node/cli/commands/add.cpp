@@ -1,6 +1,7 @@
 // add: streams files and folders to the node, one content per argument.
 #include "node/cli/commands/add_preserved.hpp"
 #include "node/cli/commands/add_tree.hpp"
+#include "node/cli/commands/placement.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/commands/wait.hpp"
 #include "node/cli/units.hpp"
@@ -57,6 +58,9 @@ std::vector<command> add_commands() {
        {{"name", "NAME", "what the content is called; the last name of the path otherwise"},
         {"bucket", "NAME", "into this bucket of yours; the global one otherwise"},
         {"copies", "N", "how many copies on distinct providers; 6 otherwise"},
+        providers_option,
+        exclude_providers_option,
+        allow_padding_option,
         {"reference", "",
          "leave the bytes in these files, which the node reads where they lie: on its own machine, below its "
          "--reference-root, and unchanged until they are packed"},

@@ -1,4 +1,5 @@
 // bucket create, close, ls, show.
+#include "node/cli/commands/placement.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/units.hpp"
 #include "node/json/writer.hpp"
@@ -30,6 +31,7 @@ result<std::string> bucket_wish(const context& c) {
     WEIR_TRY(auto every, parse_duration(g.get("every")));
     w.member("every", every);
   }
+  write_placement(w, g);
   w.end_object();
   return w.take();
 }
@@ -79,7 +81,10 @@ int close(context& c) {
   auto id = find(c, c.argument(0));
   if (!id)
     return c.fail(id.error());
-  return answer_with_id(c, c.node().send("POST", "/buckets/" + coded(*id) + "/close"), "is closed and will be packed");
+  json::writer body;
+  write_placement(body.begin_object(), c.given());
+  return answer_with_id(c, c.node().send("POST", "/buckets/" + coded(*id) + "/close", body.end_object().take()),
+                        "is closed and will be packed");
 }
 
 int show_bucket(context& c) {
@@ -102,6 +107,10 @@ int ls_buckets(context& c) {
 
 } // namespace
 
+result<std::string> find_open_bucket(context& c, const std::string& name) {
+  return find(c, name);
+}
+
 std::vector<command> bucket_commands() {
   const option of_owner{"owner", "OWNER", "theirs of this name (operator); `weir bucket ls --json` says whose"};
   return {
@@ -111,7 +120,10 @@ std::vector<command> bucket_commands() {
        "weir bucket create photos --size 1GiB --every 1d",
        {{"size", "BYTES", "ready when its contents are over this"},
         {"count", "N", "ready when it has so many contents, at most 2048"},
-        {"every", "DURATION", "ready each time this has passed on the chain's clock; after two days in any case"}},
+        {"every", "DURATION", "ready each time this has passed on the chain's clock; after two days in any case"},
+        providers_option,
+        exclude_providers_option,
+        allow_padding_option},
        1,
        1,
        create},
@@ -119,7 +131,7 @@ std::vector<command> bucket_commands() {
        "NAME",
        "Make a bucket ready now ('global' is the global one).",
        "weir bucket close photos",
-       {of_owner},
+       {of_owner, allow_padding_option},
        1,
        1,
        close},
@@ -139,6 +151,7 @@ std::vector<command> bucket_commands() {
        1,
        1,
        show_bucket},
+      estimate_command(),
   };
 }
 

@@ -18,12 +18,21 @@ int piece_ls(context& c) {
                       return std::vector<std::string>{
                           p["cid"].text, p["state"].text, size_text(p["paddedSize"].u64().value_or(0)),
                           p["contents"].string(),
-                          std::to_string(active.size()) + " of " + p["copies"].string() + " active"};
+                          std::to_string(active.size()) + " of " + p["copies"].string() + " active"
+                              + (p["awaitsApproval"].boolean() ? ", needs approval" : "")};
                     });
 }
 
 int piece_show(context& c) {
   return show_item(c, "/pieces/" + coded(c.argument(0)));
+}
+
+int piece_approve(context& c) {
+  auto answer = c.node().send("POST", "/pieces/" + coded(c.argument(0)) + "/approve");
+  if (!answer)
+    return c.fail(answer.error());
+  c.json() ? c.object(*answer) : c.line((*answer)["cid"].text + "  is approved");
+  return 0;
 }
 
 int deal_ls(context& c) {
@@ -95,6 +104,14 @@ std::vector<command> place_commands() {
        1,
        1,
        piece_show},
+      {"piece approve",
+       "PIECE",
+       "Pay for a piece that waits because it is over 90 % padding.",
+       "weir piece approve baga…",
+       {},
+       1,
+       1,
+       piece_approve},
       {"deal ls",
        "",
        "List deals.",

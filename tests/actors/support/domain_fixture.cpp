@@ -33,7 +33,9 @@ void domain_fixture::add_providers(int count) {
     miner_info info;
     info.miner = p.id;
     info.sector_size = 32ull << 30;
-    info.multiaddrs = {bytes{0x04, 127, 0, 0, 1, 0x06, 0x1f, 0x90}}; // /ip4/127.0.0.1/tcp/8080
+    auto port = 8080 + i; // /ip4/127.0.0.1/tcp/PORT; providers on one port are one operator
+    info.multiaddrs = {
+        bytes{0x04, 127, 0, 0, 1, 0x06, static_cast<std::uint8_t>(port >> 8), static_cast<std::uint8_t>(port)}};
     chain->miners.push_back(info);
   }
 }

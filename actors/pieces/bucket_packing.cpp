@@ -1,0 +1,119 @@
+#include "actors/pieces/bucket_packing.hpp"
+
+#include "actors/pieces/packed_before.hpp"
+#include "actors/pieces/repacker.hpp"
+#include "storage/filecoin/provider_filter.hpp"
+
+#include <algorithm>
+
+namespace weir {
+
+namespace {
+
+/// Bounds the transaction that completes the bucket: twice the contents of a full one.
+constexpr std::size_t max_contents_with_joined = 4096;
+
+/// Adds the contents of waiting pieces, except for pieces that this order has already placed a content in.
+status add_waiting_contents(const packing_context& context, const bucket_id& id, const built_pieces& placed,
+                            std::size_t& room, packing_group& group) {
+  WEIR_TRY(auto b, context.state.find<bucket>(id));
+  if (!b || group.terms.own)
+    return {};
+  WEIR_TRY(auto waiting, joinable_pieces(context.state, b->value, group.contents[0].providers));
+  for (const auto& p : waiting) {
+    WEIR_TRY(auto contents, movable_contents(context.state, p));
+    if (contents.size() > room || std::ranges::find(placed.pieces, p.cid, &piece::cid) != placed.pieces.end())
+      continue;
+    room -= contents.size();
+    group.copies = std::max(group.copies, p.copies);
+    for (auto& c : contents) {
+      c.providers = p.providers;
+      group.contents.push_back(std::move(c));
+    }
+  }
+  return {};
+}
+
+/// The same bytes give the same piece, and a piece has one provider list.
+result<bool> has_other_providers(const records::reader& state, const piece& made, const built_pieces& earlier) {
+  if (auto twin = std::ranges::find(earlier.pieces, made.cid, &piece::cid); twin != earlier.pieces.end())
+    return twin->providers != made.providers;
+  WEIR_TRY(auto known, state.find<piece>(made.cid));
+  return known && known->value.state != piece_state::retired && known->value.copies != 0
+         && made.providers != provider_filter{} && made.providers != known->value.providers;
+}
+
+status refuse_other_providers(const records::reader& state, const built_pieces& earlier, built_pieces& made) {
+  for (const auto& p : made.pieces) {
+    WEIR_TRY(bool conflict, has_other_providers(state, p, earlier));
+    for (const auto& at : made.placements)
+      if (conflict && at.piece == p.cid)
+        made.refused.push_back(
+            {at.content, fail(errc::precondition, "The same data is already stored as piece " + p.cid.text()
+                                                      + " with another list of providers. Remove one of the two "
+                                                        "contents, or add this one with that piece's list.")});
+  }
+  return {};
+}
+
+} // namespace
+
+std::vector<packing_group> group_by_providers(const std::vector<content>& contents) {
+  std::map<provider_filter, packing_group> by_filter;
+  for (const auto& c : contents) {
+    auto& group = by_filter[c.providers];
+    group.terms = c.terms.own ? c.terms : terms_for(c.providers); // an FFS content is alone in its bucket
+    group.copies = std::max(group.copies, c.copies);
+    group.contents.push_back(c);
+  }
+  std::vector<packing_group> groups;
+  groups.reserve(by_filter.size());
+  for (auto& [filter, group] : by_filter)
+    groups.push_back(std::move(group));
+  return groups;
+}
+
+result<std::vector<piece>> joinable_pieces(const records::reader& state, const bucket& b,
+                                           const provider_filter& providers) {
+  std::vector<piece> waiting, found;
+  WEIR_CHECK(state.each<piece>([&](const stored<piece>& p) {
+    if (p.value.awaits_approval && p.value.copies != 0 && p.value.providers == providers)
+      waiting.push_back(p.value);
+  }));
+  for (auto& p : waiting) {
+    WEIR_TRY(auto source, state.find<bucket>(p.bucket));
+    WEIR_TRY(auto contents, movable_contents(state, p));
+    if (source && source->value.owner == b.owner && source->value.name == b.name && !contents.empty())
+      found.push_back(std::move(p));
+  }
+  return found;
+}
+
+result<built_pieces> pack_bucket(const packing_context& context, const build_pieces& order) {
+  built_pieces all;
+  auto rest = order.contents;
+  WEIR_CHECK(place_packed(context.state, context.shelf, context.now, rest, all));
+  auto pack = [&](const packing_group& group) {
+    return context.packer.pack({order.bucket, group.contents}, context.sizer.for_packing(group.terms, group.copies));
+  };
+  auto room = max_contents_with_joined - std::min(order.contents.size(), max_contents_with_joined);
+  for (const auto& group : group_by_providers(rest)) {
+    auto joined = group;
+    WEIR_CHECK(add_waiting_contents(context, order.bucket, all, room, joined));
+    auto made = pack(joined);
+    if (made)
+      WEIR_CHECK(refuse_other_providers(context.state, all, *made));
+    // A content of a waiting piece that cannot be packed must not hold up the bucket.
+    if (joined.contents.size() > group.contents.size() && (!made || !made->refused.empty())) {
+      made = pack(group);
+      if (made)
+        WEIR_CHECK(refuse_other_providers(context.state, all, *made));
+    }
+    if (!made || !made->refused.empty())
+      return made;
+    join(all, *std::move(made));
+  }
+  return all;
+}
+
+} // namespace weir

@@ -1,0 +1,32 @@
+#pragma once
+// Packs the contents of a bucket. Contents with different provider lists go into different pieces. Pieces of the same
+// bucket name that wait for approval are packed again with the new contents, so that small uploads fill one piece.
+#include "actors/pieces/builder.hpp"
+#include "actors/pieces/piece_sizes.hpp"
+
+namespace weir {
+
+struct packing_context {
+  const records::reader& state;
+  piece_shelf& shelf;
+  piece_packer& packer;
+  const piece_sizer& sizer;
+  epoch now;
+};
+
+/// The result also has placements for the contents of the waiting pieces that were joined.
+result<built_pieces> pack_bucket(const packing_context& context, const build_pieces& order);
+
+/// Contents that may share a piece, and what their providers are selected by.
+struct packing_group {
+  std::vector<content> contents;
+  deal_terms terms;
+  std::uint32_t copies = 0; ///< the most that one of them needs
+};
+std::vector<packing_group> group_by_providers(const std::vector<content>& contents);
+
+/// The pieces that wait for approval and that contents of this bucket with this filter can join.
+result<std::vector<piece>> joinable_pieces(const records::reader& state, const bucket& b,
+                                           const provider_filter& providers);
+
+} // namespace weir

@@ -1,0 +1,213 @@
+#include "actors/pieces/repacker.hpp"
+
+#include "actors/deals/needs.hpp"
+#include "actors/pieces/builder.hpp"
+#include "actors/pieces/old_place.hpp"
+#include "actors/pieces/piece_sizes.hpp"
+#include "actors/support/prepare.hpp"
+#include "actors/support/self.hpp"
+#include "messages/support/log.hpp"
+#include "storage/filecoin/provider_filter.hpp"
+
+namespace weir {
+
+using records::fact;
+
+namespace {
+
+result<bool> has_running_deals(const records::reader& state, const cid& piece_id) {
+  WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
+  return std::ranges::any_of(deals, [](const deal& d) { return is_good(d.state); });
+}
+
+} // namespace
+
+result<std::vector<content>> movable_contents(const records::reader& state, const piece& p) {
+  const std::vector<content> none;
+  WEIR_TRY(auto deals, deals_of_piece(state, p.cid));
+  if (p.state == piece_state::retired || !p.local || std::ranges::any_of(deals, awaits_bytes))
+    return none;
+  std::vector<content> found;
+  WEIR_TRY(auto keys, state.keys<records::piece_contents>(p.cid));
+  for (auto& [of, id, part] : keys) {
+    WEIR_TRY(auto c, state.find<content>(id));
+    if (part == old_part || !c || c->value.state > content_state::degraded)
+      continue;
+    WEIR_TRY(auto at, state.get<placement>({id, part}));
+    if (at.value.parts != 1)
+      return none;
+    found.push_back(std::move(c->value));
+  }
+  // The deals of an FFS content are not carried over to a new piece.
+  bool own = std::ranges::any_of(found, [](const content& c) { return c.terms.own; });
+  WEIR_TRY(bool running, has_running_deals(state, p.cid));
+  if (own && (found.size() > 1 || running))
+    return none;
+  return found;
+}
+
+status record_piece(const records::reader& state, const piece& made, transaction_builder& t) {
+  WEIR_TRY(auto known, state.find<piece>(made.cid));
+  if (!known) {
+    t.create(made);
+    t.say(event_kind::piece_built, made.cid.text(), {},
+          {fact("bucket", made.bucket), fact("paddedSize", made.padded_size), fact("contents", made.contents)});
+    return {};
+  }
+  auto again = known->value;
+  const bool retired = again.state == piece_state::retired;
+  if (retired || again.copies == 0)
+    again.providers = made.providers;
+  again.local = again.local || made.local; // not where only more contents are placed in it
+  again.copies = retired ? made.copies : std::max(again.copies, made.copies);
+  again.awaits_approval = made.awaits_approval && (retired || again.awaits_approval);
+  if (retired)
+    again.state = piece_state::built;
+  t.update(*known, again);
+  t.say(event_kind::piece_built, again.cid.text(), {}, {fact("bucket", made.bucket), fact("again", true)});
+  return {};
+}
+
+result<bool> piece_replacement::move_from(const piece& old, std::set<cid>& needed) {
+  WEIR_TRY(auto contents, movable_contents(state_, old));
+  std::map<content_id, std::vector<const placement*>> packed;
+  for (const auto& at : built_.placements)
+    packed[at.content].push_back(&at);
+  if (contents.empty() || !std::ranges::all_of(contents, [&](const content& c) { return packed.contains(c.id); }))
+    return false;
+  WEIR_TRY(bool running, has_running_deals(state_, old.cid));
+  for (const auto& c : contents) {
+    WEIR_TRY(auto places, places_of(state_, c.id));
+    const auto& parts = packed[c.id];
+    if (running && parts[0]->piece != old.cid) { // these deals count until those of the new piece are active
+      auto previous = places.parts[0];
+      previous.part = old_part;
+      t_.put(previous, places.old ? &*places.old : nullptr);
+    }
+    for (const auto* at : parts) {
+      t_.put(*at, at->part == 0 ? places.parts.data() : nullptr);
+      needed.insert(at->piece);
+    }
+    t_.say(event_kind::content_packed, c.id.value, c.owner, {fact("piece", parts[0]->piece)});
+  }
+  emptied_.push_back(old.cid);
+  return true;
+}
+
+status piece_replacement::retire(const std::set<cid>& needed) {
+  for (const auto& id : emptied_) {
+    if (needed.contains(id)) // packed into the same piece again
+      continue;
+    WEIR_TRY(auto before, state_.get<piece>(id));
+    auto after = before.value;
+    after.state = piece_state::retired;
+    after.awaits_approval = false;
+    after.contents = 0;
+    after.problem = {};
+    t_.update(before, after);
+    t_.say(event_kind::piece_retired, id.text());
+  }
+  return {};
+}
+
+namespace {
+
+result<transaction_builder> replace_piece(const records::reader& state, const cid& id, const built_pieces& built) {
+  transaction_builder t;
+  WEIR_TRY(auto old, state.get<piece>(id));
+  piece_replacement replacement{state, built, t};
+  std::set<cid> needed;
+  WEIR_TRY(bool moved, replacement.move_from(old.value, needed));
+  if (!moved)
+    return t;
+  for (const auto& p : built.pieces)
+    if (needed.contains(p.cid))
+      WEIR_CHECK(record_piece(state, p, t));
+  WEIR_CHECK(replacement.retire(needed));
+  WEIR_TRY(auto source, state.find<bucket>(old.value.bucket));
+  if (source) {
+    auto after = source->value;
+    std::erase_if(after.pieces, [&](const cid& p) { return p == id || needed.contains(p); });
+    after.pieces.insert(after.pieces.end(), needed.begin(), needed.end());
+    t.update(*source, after);
+  }
+  return t;
+}
+
+struct repacker_state {
+  explicit repacker_state(repacker_actor::pointer self) : self{self} {}
+
+  /// No pieces when there is nothing to gain.
+  result<built_pieces> pack(const cid& id, const content_id& own) {
+    auto state = d.look();
+    WEIR_TRY(auto old, state->get<piece>(id));
+    WEIR_TRY(auto contents, movable_contents(*state, old.value));
+    if (contents.empty() || contents[0].terms.own == own.value.empty())
+      return built_pieces{};
+    const auto& first = contents[0];
+    WEIR_TRY(auto sizer, piece_sizer::load(*state, options, limits, d.clock->now()));
+    auto sizes = first.terms.own
+                     ? sizer.for_repacking(first.terms, first.copies, old.value.padded_size)
+                     : sizer.for_repacking(terms_for(old.value.providers), old.value.copies, old.value.padded_size);
+    if (!sizes)
+      return built_pieces{};
+    block_index index{d.commits.records};
+    piece_packer packer{*shelf, index, d};
+    WEIR_TRY(auto built, packer.pack({old.value.bucket, std::move(contents)}, *sizes));
+    for (auto& p : built.pieces)
+      p.providers = old.value.providers;
+    return built;
+  }
+
+  caf::typed_response_promise<bool> repack(const cid& id, const content_id& own) {
+    auto promise = self->make_response_promise<bool>();
+    auto built = pack(id, own);
+    if (!built || built->pieces.empty()) {
+      built ? promise.deliver(false) : promise.deliver(to_caf(built.error()));
+      return promise;
+    }
+    auto build = [id, made = *built](const records::reader& newest) { return replace_piece(newest, id, made); };
+    d.commits.commit(self, build, [this, id, promise, claims = built->claims](const status& s) mutable {
+      if (!s) {
+        promise.deliver(to_caf(s.error()));
+        return;
+      }
+      auto old = d.look()->get<piece>(id);
+      bool replaced = old && old->value.state == piece_state::retired;
+      if (replaced)
+        spdlog::info("piece {} was repacked, because too few providers take its size", id.text());
+      promise.deliver(replaced);
+    });
+    return promise;
+  }
+
+  static constexpr const char* name = "piece_repacker";
+  repacker_actor::pointer self;
+  domain d;
+  std::shared_ptr<piece_shelf> shelf;
+  piece_options options;
+  selection_limits limits;
+};
+
+repacker_actor::behavior_type repacker(self_of<repacker_actor, repacker_state> self, domain d,
+                                       std::shared_ptr<piece_shelf> shelf, piece_options options,
+                                       selection_limits limits) {
+  prepare(self);
+  self->state.d = std::move(d);
+  self->state.shelf = std::move(shelf);
+  self->state.options = options;
+  self->state.limits = std::move(limits);
+  return {
+      [self](atom::start, const cid& id, const std::string& own) { return self->state.repack(id, content_id{own}); }};
+}
+
+} // namespace
+
+repacker_actor spawn_repacker(caf::actor_system& system, domain d, std::shared_ptr<piece_shelf> shelf,
+                              piece_options options, selection_limits limits) {
+  if (d.detach)
+    return system.spawn<caf::detached>(repacker, std::move(d), std::move(shelf), options, std::move(limits));
+  return system.spawn(repacker, std::move(d), std::move(shelf), options, std::move(limits));
+}
+
+} // namespace weir
