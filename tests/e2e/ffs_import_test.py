@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Scenarios of FFS on the devnet, named as in docs/ffs-scenarios.md: deals that somebody else made."""
+"""Scenarios of FFS on the devnet, named as in tests/ffs-scenarios.md: deals that somebody else made."""
 from ffs_tenant import COLD, Tenant, active, refused
 from harness import check, devnet_node, run_tests, weir
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Scenarios of FFS on the devnet, named as in docs/ffs-scenarios.md: what is known of providers, and what follows from it."""
+"""Scenarios of FFS on the devnet, named as in tests/ffs-scenarios.md: what is known of providers, and what follows from it."""
 import random
 
 from ffs_tenant import COLD, Tenant, active

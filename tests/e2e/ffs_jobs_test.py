@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Scenarios of FFS on the devnet, named as in docs/ffs-scenarios.md: general, configs, jobs."""
+"""Scenarios of FFS on the devnet, named as in tests/ffs-scenarios.md: general, configs, jobs."""
 import threading
 
 from ffs_tenant import BOTH, COLD, ENDS, HOT, NONE, Tenant, active, refused, sealing, uuids

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Scenarios of FFS on the devnet, named as in docs/ffs-scenarios.md: what keeps a CID through losses and silence."""
+"""Scenarios of FFS on the devnet, named as in tests/ffs-scenarios.md: what keeps a CID through losses and silence."""
 from ffs_tenant import ENDS, Tenant, active
 from harness import check, devnet_node, run_tests, weir
 

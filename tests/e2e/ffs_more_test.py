@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Scenarios of FFS on the devnet, named as in docs/ffs-scenarios.md: limits, faults, several at once."""
+"""Scenarios of FFS on the devnet, named as in tests/ffs-scenarios.md: limits, faults, several at once."""
 import json
 import urllib.parse
 import urllib.request

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Scenarios of FFS on the devnet, named as in docs/ffs-scenarios.md: several schedulers, and what the configuration gives each."""
+"""Scenarios of FFS on the devnet, named as in tests/ffs-scenarios.md: several schedulers, and what the configuration gives each."""
 import contextlib
 
 from ffs_tenant import BOTH, HOT, Tenant, active, refused, sealing

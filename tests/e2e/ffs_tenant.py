@@ -1,4 +1,4 @@
-"""An FFS instance through the public API, for the scenarios of docs/ffs-scenarios.md."""
+"""An FFS instance through the public API, for the scenarios of tests/ffs-scenarios.md."""
 import json
 import time
 import urllib.error

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""FFS through the public API: the scenarios of docs/ffs-scenarios.md that are built."""
+"""FFS through the public API: the scenarios of tests/ffs-scenarios.md that are built."""
 import contextlib
 import json
 import urllib.error

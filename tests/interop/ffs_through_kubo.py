@@ -1,4 +1,4 @@
-"""Jobs of FFS whose scheduler keeps things hot in a real Kubo: A2, C2, C7, G1, H2 and K3 of docs/ffs-scenarios.md."""
+"""Jobs of FFS whose scheduler keeps things hot in a real Kubo: A2, C2, C7, G1, H2 and K3 of tests/ffs-scenarios.md."""
 import json
 import pathlib
 import sys
