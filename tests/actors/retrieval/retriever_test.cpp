@@ -62,6 +62,7 @@ TEST_F(reading, a_folder_that_only_providers_have_is_listed_without_its_files) {
   settle();
   ASSERT_TRUE(ask<content>(domain_tree.content, offload_content{{}, c->id}));
   run();
+  providers->ranges = 0; // the offload ran a retrieval check
   auto folder = open({{}, c->id, {}, read_from::local_or_provider});
   ASSERT_TRUE(folder);
   auto entries = ask<std::vector<directory_entry>>(domain_tree.retriever, list_folder{folder->read, {}, 100});

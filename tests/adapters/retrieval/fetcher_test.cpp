@@ -19,6 +19,8 @@ struct fetcher : test::client_fixture {
       piece.push_back(static_cast<std::uint8_t>(i >> 3 ^ i));
     routes.add("GET", "/piece/{cid}", [this](const exchange_ptr& x) {
       ++requests;
+      if (requests <= busy_for)
+        return x->respond(response::empty(429));
       if (requests > healthy)
         return x->respond(response::empty(broken_status));
       if (x->request().capture("cid") != piece_id.text())
@@ -47,6 +49,7 @@ struct fetcher : test::client_fixture {
   bytes piece;
   std::atomic<int> requests{0};
   std::atomic<int> healthy{1000000}; ///< requests before it breaks
+  std::atomic<int> busy_for{0};      ///< the first requests get 429
   int broken_status = 404;
   bool ignores_ranges = false;
   fetcher_actor actor;
@@ -102,6 +105,15 @@ TEST_F(fetcher, a_broken_download_goes_on_where_it_stopped) {
   auto got = whole();
   ASSERT_TRUE(got.ok()) << to_string(got.error());
   EXPECT_EQ(requests, 2);
+  EXPECT_EQ(*read_small_file(dir / "p", 1 << 26), as_text(piece));
+}
+
+TEST_F(fetcher, parallel_ranges_that_fail_together_count_as_one_attempt) {
+  piece.resize(20 << 20); // five ranges at once
+  busy_for = 5;
+  auto got = whole();
+  ASSERT_TRUE(got.ok()) << to_string(got.error());
+  EXPECT_EQ(requests, 10);
   EXPECT_EQ(*read_small_file(dir / "p", 1 << 26), as_text(piece));
 }
 

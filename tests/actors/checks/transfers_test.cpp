@@ -1,0 +1,136 @@
+// Transfers to providers: counted for each token, given up when they stand still, limited by the rate.
+#include "actors/checks/transfer_meter.hpp"
+#include "tests/actors/deals/promise_fixture.hpp"
+
+namespace weir::test {
+namespace {
+
+struct transfers : promise {
+  /// Six proposed deals. All providers but the first have downloaded the piece.
+  void propose() {
+    options.transfers = {};
+    options.deals.start_delay = 3 * epochs_per_day;
+    packed(8);
+    live(2);
+    ASSERT_EQ(deal_states()[deal_state::proposed], 6);
+    for (std::size_t n = 1; n < 6; ++n)
+      download(nth(n), 0, size());
+  }
+  deal nth(std::size_t n) const { return all<deal>().at(n); }
+  std::uint64_t size() const { return all<piece>().at(0).unpadded_size(); }
+  result<hosted_piece> connect(const deal& d) {
+    return ask<hosted_piece>(domain_tree.piece_host, piece_access{d.piece, d.transfer_token});
+  }
+  void download(const deal& d, std::uint64_t offset, std::uint64_t length) {
+    auto file = connect(d);
+    ASSERT_TRUE(file);
+    ASSERT_TRUE(file->report(offset, length, false));
+    file->report(offset, length, true);
+  }
+};
+
+TEST_F(transfers, a_download_that_stands_still_for_an_hour_goes_to_another_provider) {
+  propose();
+  auto connection = connect(nth(0));
+  download(nth(0), 0, 1000);
+  live(100);
+  download(nth(0), 1000, 1000);
+  live(100);
+  EXPECT_EQ(nth(0).state, deal_state::proposed) << "it moved 50 minutes ago";
+  EXPECT_EQ(nth(0).bytes_served, 2000u);
+  live(25);
+  EXPECT_EQ(nth(0).state, deal_state::failed);
+  EXPECT_TRUE(nth(0).transfer_stalled);
+  EXPECT_EQ(connect(nth(0)).error().code, errc::unauthenticated);
+  EXPECT_FALSE(connection->report(2000, size() - 2000, false)) << "an open connection gets no more bytes";
+  ASSERT_EQ(all<deal>().size(), 7u);
+  EXPECT_NE(nth(6).provider, nth(0).provider);
+  EXPECT_EQ(nth(1).state, deal_state::proposed) << "it has the piece and may publish";
+  EXPECT_EQ(nth(1).bytes_served, size());
+}
+
+TEST_F(transfers, a_provider_is_blamed_when_others_could_download_meanwhile) {
+  propose();
+  live(5);
+  download(nth(1), 0, 10);
+  live(125);
+  ASSERT_TRUE(nth(0).transfer_stalled);
+  EXPECT_EQ(get<provider>(nth(0).provider).deals_failed, 1u);
+}
+
+TEST_F(transfers, after_a_crash_no_provider_is_blamed_and_a_complete_download_is_not_given_up) {
+  propose();
+  download(nth(0), 0, 1000);
+  crash(); // before any count reached a record
+  chain->head = chain->head + 500;
+  start();
+  live(100);
+  EXPECT_EQ(nth(0).state, deal_state::proposed) << "the downtime does not count";
+  download(nth(1), 0, 10);
+  live(25);
+  EXPECT_TRUE(nth(0).transfer_stalled);
+  EXPECT_EQ(get<provider>(nth(0).provider).deals_failed, 0u);
+  EXPECT_EQ(deal_states()[deal_state::failed], 1);
+}
+
+TEST_F(transfers, a_jump_of_the_clock_is_no_stall) {
+  propose();
+  pass(epochs_per_day);
+  download(nth(0), 0, 1000);
+  live(2);
+  EXPECT_EQ(deal_states()[deal_state::proposed], 6);
+  EXPECT_EQ(all<deal>().size(), 6u);
+}
+
+TEST_F(transfers, a_renewal_is_not_given_up_because_its_provider_has_the_piece_already) {
+  propose();
+  download(nth(0), 0, size());
+  settle();
+  pass(nth(0).end - options.deals.renew_before - chain->head + 1);
+  live(3);
+  ASSERT_EQ(all<deal>().size(), 12u);
+  ASSERT_EQ(good_providers().size(), 6u);
+  live(130);
+  EXPECT_EQ(deal_states()[deal_state::proposed], 6);
+  EXPECT_EQ(all<deal>().size(), 12u);
+}
+
+TEST_F(transfers, the_measured_rate_decides_how_much_may_be_open) {
+  start();
+  transfer_meter meter{records};
+  deal large;
+  large.uuid = deal_uuid{"large"};
+  large.padded_size = 32ULL << 30;
+  const auto start_delay = 3 * epochs_per_day;
+  EXPECT_TRUE(meter.admit(1ULL << 50, start_delay)) << "nothing is open";
+  meter.open(large);
+  EXPECT_TRUE(meter.admit(6 * large.padded_size, start_delay));
+  meter.add_rate(1'000'000); // 130 GB in 36 hours
+  EXPECT_EQ(meter.admit(6 * large.padded_size, start_delay).error().code, errc::overloaded);
+  meter.add_rate(10'000'000);
+  EXPECT_TRUE(meter.admit(6 * large.padded_size, start_delay));
+}
+
+TEST_F(transfers, the_deal_maker_holds_a_piece_back_while_slow_transfers_are_open) {
+  options.deals.start_delay = 100;    // 1,500 s for transfers: 187 MB at the lowest rate
+  options.pieces.min_piece = 1 << 24; // 100 MB for six copies
+  packed(6);
+  live(2);
+  ASSERT_EQ(all<deal>().size(), 6u) << all<piece>().at(0).problem.message;
+  for (std::uint64_t i = 0; i < 3; ++i) {
+    download(nth(0), i * 1000, 1000);
+    wall += 30'000;
+    live(1);
+  }
+  pack();
+  live(1);
+  EXPECT_EQ(all<deal>().size(), 6u);
+  EXPECT_EQ(std::ranges::count(all<piece>(), errc::overloaded, [](const piece& p) { return p.problem.code; }), 1);
+  for (std::size_t n = 0; n < 6; ++n)
+    download(nth(n), 0, size());
+  live(12);
+  EXPECT_EQ(all<deal>().size(), 12u);
+}
+
+} // namespace
+} // namespace weir::test
