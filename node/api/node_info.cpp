@@ -1,5 +1,6 @@
 // The node itself: what it is, what it has, how it is.
 #include "node/api/node_info.hpp"
+#include "node/api/doctor.hpp"
 #include "node/api/endpoints.hpp"
 #include "node/api/past_summaries.hpp"
 #include "node/api/tally.hpp"
@@ -118,6 +119,8 @@ endpoints node_endpoints() {
       {"GET", "/flow", access::user,
        "Bytes of the caller's contents that came in, were packed, proposed and became active, over time.", "window", "",
        200, "Flow", show_flow},
+      {"GET", "/doctor", access::admin, "Checks whether the node is ready to make deals.", "", "", 200,
+       "{ok:bool checks:[{name:text status:ok/warning/failed/skipped detail:text fix:text}]}", show_doctor},
       {"GET", "/openapi.json", access::open, "This API as OpenAPI 3.1.", "", "", 200, "any", show_openapi},
   };
 }

@@ -1,0 +1,96 @@
+#!/usr/bin/env python3
+"""weir doctor against a devnet, and against a proxy that makes the devnet answer like a badly configured Lotus."""
+import contextlib
+import http.server
+import json
+import threading
+import urllib.request
+
+from harness import Api, Process, check, devnet_node, run_tests, weir
+
+LISTENERS = ["--api", "127.0.0.1:0", "--gateway", "127.0.0.1:0", "--pieces", "127.0.0.1:0"]
+NO_EVENTS = {"error": {"code": 1, "message": "module disabled, enable with Events.EnableActorEventsAPI"}}
+
+
+@contextlib.contextmanager
+def started(folder, name, *arguments):
+    process = Process(name, folder / name, [*arguments, "--data", folder / name]).start()
+    try:
+        check(process.wait_ready(), f"{name} ended: {process.tail()}")
+        yield process.addresses
+    finally:
+        process.kill()
+
+
+@contextlib.contextmanager
+def proxy(target, replies):
+    """Forwards JSON-RPC calls except those in `replies`. Its clock says 2001."""
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_POST(self):
+            body = self.rfile.read(int(self.headers["Content-Length"]))
+            call = json.loads(body)
+            if reply := replies.get(call["method"].removeprefix("Filecoin.")):
+                answer = json.dumps({"jsonrpc": "2.0", "id": call["id"], **reply}).encode()
+            else:
+                answer = urllib.request.urlopen(target, body).read()
+            self.send_response(200)
+            self.send_header("Content-Length", str(len(answer)))
+            self.end_headers()
+            self.wfile.write(answer)
+
+        def date_time_string(self, _=None):
+            return "Mon, 01 Jan 2001 00:00:00 GMT"
+
+        def log_message(self, *_):
+            pass
+
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        yield f"http://127.0.0.1:{server.server_port}/rpc/v1"
+        server.shutdown()
+
+
+def expect(api, status, wanted):
+    checks = {one["name"]: one for one in weir(api, "doctor", expect=status)}
+    for name, state in wanted.items():
+        check(checks[name]["status"] == state, f"expected {state}: {checks[name]}")
+    check(all(bool(one["fix"]) == (one["status"] in ("warning", "failed")) for one in checks.values()), f"fixes: {checks}")
+    return checks
+
+
+def a_devnet_node_is_ready(folder):
+    with devnet_node(folder, "--bucket-size", "1MiB", "--max-piece", "4MiB") as (_, api, _):
+        expect(api, 0, {"chain": "ok", "funds": "ok", "public-url": "ok", "disk": "ok", "providers": "ok"})
+        check(api.get("/api/v1/doctor")["ok"], "the route disagrees with the command")
+
+
+def a_node_without_a_chain_fails(folder):
+    with started(folder, "node", "node", *LISTENERS) as node:
+        expect(Api(node["api"]), 1, {"chain": "failed", "funds": "skipped", "providers": "skipped"})
+
+
+def every_fault_is_named_with_its_fix(folder):
+    (folder / "token").write_text("secret-read-token\n")
+    replies = {"AuthVerify": {"result": ["read"]}, "GetActorEventsRaw": NO_EVENTS}
+    with started(folder, "devnet", "devnet") as devnet, proxy(devnet["rpc"], replies) as chain:
+        weir(None, "devnet", "advance", "10m", "--control", devnet["control"])
+        options = ["--chain", chain, "--chain-token-file", folder / "token", "--max-price", "1attoFIL",
+                   "--public-url", chain.removesuffix("/rpc/v1")]
+        with started(folder, "node", "node", *LISTENERS, *options) as node:
+            api = Api(node["api"])
+            checks = expect(api, 1, {"token": "failed", "events": "warning", "funds": "failed", "public-url": "failed",
+                                     "clock": "failed", "providers": "failed"})
+            check("secret-read-token" not in json.dumps(checks), "the report shows the token")
+
+            replies["AuthVerify"] = {"error": {"code": -32601, "message": "method not found"}}
+            address = weir(api, "wallet", "new")[0]["addr"]
+            checks = expect(api, 1, {"token": "ok", "events": "failed", "funds": "failed"})
+            check(address in checks["funds"]["fix"], f"the fix does not name the wallet: {checks['funds']}")
+
+            replies["AuthVerify"] = {"result": ["read", "write"]}
+            del replies["GetActorEventsRaw"]
+            expect(api, 1, {"token": "ok", "events": "ok"})
+
+
+if __name__ == "__main__":
+    run_tests([a_devnet_node_is_ready, a_node_without_a_chain_fails, every_fault_is_named_with_its_fix])
