@@ -4,6 +4,7 @@
 #include "adapters/chain/identity.hpp"
 #include "adapters/chain/lotus_calls.hpp"
 #include "adapters/http/websocket.hpp"
+#include "messages/support/log.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -106,6 +107,7 @@ struct head_feed::core : std::enable_shared_from_this<core> {
   }
 
   void gather(std::vector<head_change> changes) {
+    rpc.on_new_head();
     if (reports.gather(std::move(changes)))
       go_on();
   }
@@ -161,11 +163,21 @@ struct head_feed::core : std::enable_shared_from_this<core> {
       if (c.who.is_doubtful())
         return c.go_on();
       auto& o = c.options;
+      c.log_finality(final);
       if (final && c.who.pass(*final) && o.keep_landmark)
         o.keep_landmark(*final);
       c.reports.deliver(final ? std::optional{final->height} : std::nullopt, o.wall_clock ? o.wall_clock() : 0,
                         o.wall_clock ? o.longest_lag : 0);
     });
+  }
+
+  void log_finality(const result<tipset>& final) {
+    if (std::exchange(finality_fails, !final) == !final)
+      return;
+    if (final)
+      spdlog::info("chain: ChainGetFinalizedTipSet answers again");
+    else if (final.error().code != errc::shutting_down)
+      spdlog::warn("chain: ChainGetFinalizedTipSet fails, so no deal becomes active: {}", to_string(final.error()));
   }
 
   /// The `number`-th question of this attempt.
@@ -225,7 +237,7 @@ struct head_feed::core : std::enable_shared_from_this<core> {
   std::optional<std::uint64_t> channel;
   std::vector<cid> polled_cids;
   std::uint64_t attempt = 0;
-  bool ended = false;
+  bool ended = false, finality_fails = false;
 };
 
 head_feed::head_feed(loop::uv_loop& owner, http::client& client, rpc_client& rpc, feed_options options,

@@ -46,14 +46,17 @@ json message_json(const filecoin::message& m) {
           {"Params", m.params.empty() ? json{} : json(base64_encode(m.params))}};
 }
 
-json market_event_filter(epoch from, epoch to) {
+json market_event_filter(const chain::get_market_events& r) {
   auto types = json::array();
   for (auto& e : event_names)
     types.push_back({{"codec", cbor_codec}, {"value", base64_encode(filecoin::cbor_text(e.name))}});
+  json fields{{"$type", types}};
+  for (auto client : r.clients)
+    fields["client"].push_back({{"codec", cbor_codec}, {"value", base64_encode(filecoin::cbor_uint(client))}});
   return {{"addresses", json::array({to_text(address::from_id(filecoin::market::actor_id))})},
-          {"fields", {{"$type", types}}},
-          {"fromHeight", from.value},
-          {"toHeight", to.value}};
+          {"fields", std::move(fields)},
+          {"fromHeight", r.from.value},
+          {"toHeight", r.to.value}};
 }
 
 } // namespace
@@ -147,7 +150,7 @@ rpc_call call_of(const chain::search_message& r) {
 }
 
 rpc_call call_of(const chain::get_market_events& r) {
-  return made("GetActorEventsRaw", json::array({market_event_filter(r.from, r.to)}), call_kind::slow_read);
+  return made("GetActorEventsRaw", json::array({market_event_filter(r)}), call_kind::slow_read);
 }
 
 result<rpc_call> call_of(const chain::push_message& r) {

@@ -9,6 +9,7 @@
 #include "messages/actors/signing.hpp"
 #include "messages/actors/wallets.hpp"
 #include "messages/support/log.hpp"
+#include "messages/types/datacap.hpp"
 
 #include <algorithm>
 
@@ -52,7 +53,8 @@ struct chain_actor_state {
   explicit chain_actor_state(pointer owner) : self{owner} {}
 
   void open(loop::uv_loop& loop, http::client& client, const chain_options& o) {
-    rpc_options calls{.url = o.url, .token = o.token, .read_timeout = o.call_timeout};
+    rpc_options calls{
+        .url = o.url, .token = o.token, .calls_per_minute = o.calls_per_minute, .read_timeout = o.call_timeout};
     rpc = std::make_unique<rpc_client>(loop, client, std::move(calls));
     history = std::make_unique<market_history>(*rpc);
     faults = std::make_unique<sector_faults>(*rpc);
@@ -170,6 +172,25 @@ struct chain_actor_state {
     });
   }
 
+  /// The network version only rises, so it is not requested again once DataCap has ended.
+  caf::result<token_amount> datacap(const chain::get_datacap& request) {
+    if (datacap_ended)
+      return to_caf(no_datacap());
+    return walk_for<token_amount>([this, request](auto done) {
+      rpc->call(network_version_call(), [this, request, done](const result<json_ptr>& got) mutable {
+        auto version = got ? decoding([&] { return read_network_version(**got); }) : result<std::uint32_t>{got.error()};
+        datacap_ended = datacap_ended || (version && *version >= version_without_datacap);
+        if (datacap_ended || !version)
+          return done(version ? no_datacap() : version.error());
+        rpc->call(call_of(request), [done](const result<json_ptr>& held) mutable {
+          if (!held)
+            return done(held.error().code == errc::not_found ? result<token_amount>{token_amount{}} : held.error());
+          done(decoding([&] { return read_datacap(**held); }));
+        });
+      });
+    });
+  }
+
   caf::result<cid> push(const chain::push_message& request) {
     auto call = call_of(request);
     if (!call)
@@ -200,7 +221,7 @@ struct chain_actor_state {
 
   pointer self;
   std::vector<chain_listener> listeners;
-  bool started = false;
+  bool started = false, datacap_ended = false;
   std::unique_ptr<sector_faults> faults; // outlives the calls that rpc ends
   std::unique_ptr<rpc_client> rpc;
   std::unique_ptr<market_history> history;
@@ -238,7 +259,7 @@ lotus_chain_impl::behavior_type lotus_chain(chain_actor_state::pointer self, loo
         return s.ask<chain_deal>(call_of(r), [id = r.id](const json& j) { return read_deal(j, id); });
       },
       [&s](const chain::get_collateral& r) { return s.ask<collateral_bounds>(call_of(r), read_collateral); },
-      [&s](const chain::get_datacap& r) { return s.ask_or_nothing<token_amount>(call_of(r), read_datacap); },
+      [&s](const chain::get_datacap& r) { return s.datacap(r); },
       [&s](const chain::get_nonce& r) { return s.ask_surely<std::uint64_t>(call_of(r), read_uint); },
       [&s](const chain::sign& r) { return s.ask<bytes>(call_of(r), read_signature); },
       [&s](const chain::estimate_gas& r) {
@@ -248,7 +269,7 @@ lotus_chain_impl::behavior_type lotus_chain(chain_actor_state::pointer self, loo
       [&s](const chain::search_message& r) { return s.ask<std::optional<message_receipt>>(call_of(r), read_receipt); },
       [&s](const chain::get_market_events& r) {
         return s.walk_for<std::vector<market_event>>(
-            [&s, r](auto done) { s.history->read(r.from, r.to, std::move(done)); });
+            [&s, r](auto done) { s.history->read(r, s.head(), std::move(done)); });
       },
   };
 }

@@ -8,9 +8,10 @@
 namespace weir::lotus {
 
 struct chain_options {
-  std::string url;       ///< "http://127.0.0.1:1234/rpc/v1"
-  std::string token;     ///< bearer token (`read_token_file`), or empty; never logged
-  bool subscribe = true; ///< ChainNotify over a WebSocket at the same URL; else the head is asked for
+  std::string url;                    ///< "http://127.0.0.1:1234/rpc/v1"
+  std::string token;                  ///< bearer token (`read_token_file`), or empty; never logged
+  bool subscribe = true;              ///< ChainNotify over a WebSocket at the same URL; else the head is asked for
+  std::uint64_t calls_per_minute = 0; ///< 0: no limit until the node refuses a call
   loop::milliseconds call_timeout{15'000};
   loop::milliseconds first_pause{500}; ///< before it connects again; doubled up to 30 s
   loop::milliseconds shortest_poll{1'000};

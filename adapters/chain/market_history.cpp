@@ -24,35 +24,47 @@ bool keeps_no_events(const error& e) {
   return says_any_of(e, {"Events.EnableActorEventsAPI", "event index disabled", "requires backfill", no_such_method});
 }
 
+/// A range that is missing from the index is either not indexed yet or older than what the node keeps.
+error classified(error e, epoch to, epoch head) {
+  constexpr epoch_delta index_may_lag = 20;
+  if (says_any_of(e, {"lookbacks of more than"}))
+    e.code = errc::compacted;
+  else if (says_any_of(e, {"range end is in the future", "tipset height in future"}))
+    e.code = errc::out_of_sync;
+  else if (says_any_of(e, {"not found in index"}))
+    e.code = head == no_epoch || head - to <= index_may_lag ? errc::out_of_sync : errc::compacted;
+  return e;
+}
+
 } // namespace
 
 struct market_history::core : std::enable_shared_from_this<core> {
   explicit core(rpc_client& r) : rpc{r}, scan{std::make_shared<publish_scan>(r)} {}
 
-  void read(epoch from, epoch to, answer done) {
-    rpc.call(call_of(chain::get_market_events{from, to}),
-             [self = shared_from_this(), from, to, done = std::move(done)](const result<json_ptr>& got) mutable {
-               auto events = got ? decoding([&] { return read_market_events(**got); })
-                                 : result<std::vector<market_event>>{got.error()};
-               if (!events && from < to && is_too_much(events.error()))
-                 return self->halve(from, to, std::move(done));
-               if (!events && keeps_no_events(events.error()))
-                 return self->read_messages(from, events.error(), std::move(done));
-               done(std::move(events));
-             });
+  void read(const chain::get_market_events& r, answer done) {
+    rpc.call(call_of(r), [self = shared_from_this(), r, done = std::move(done)](const result<json_ptr>& got) mutable {
+      auto events =
+          got ? decoding([&] { return read_market_events(**got); }) : result<std::vector<market_event>>{got.error()};
+      if (!events && r.from < r.to && is_too_much(events.error()))
+        return self->halve(r, std::move(done));
+      if (!events && keeps_no_events(events.error()))
+        return self->read_messages(r.from, events.error(), std::move(done));
+      done(std::move(events));
+    });
   }
 
-  void halve(epoch from, epoch to, answer done) {
-    auto middle = from + (to - from) / 2;
-    read(from, middle,
-         [self = shared_from_this(), middle, to, done = std::move(done)](result<std::vector<market_event>> first) {
+  void halve(const chain::get_market_events& r, answer done) {
+    auto middle = r.from + (r.to - r.from) / 2;
+    read({r.from, middle, r.clients},
+         [self = shared_from_this(), middle, r, done = std::move(done)](result<std::vector<market_event>> first) {
            if (!first)
              return done(std::move(first));
-           self->read(middle + 1, to, [first = *std::move(first), done](result<std::vector<market_event>> rest) {
-             if (rest)
-               rest->insert(rest->begin(), first.begin(), first.end());
-             done(std::move(rest));
-           });
+           self->read({middle + 1, r.to, r.clients},
+                      [first = *std::move(first), done](result<std::vector<market_event>> rest) {
+                        if (rest)
+                          rest->insert(rest->begin(), first.begin(), first.end());
+                        done(std::move(rest));
+                      });
          });
   }
 
@@ -70,8 +82,10 @@ struct market_history::core : std::enable_shared_from_this<core> {
 
 market_history::market_history(rpc_client& rpc) : core_{std::make_shared<core>(rpc)} {}
 
-void market_history::read(epoch from, epoch to, answer done) {
-  core_->read(from, to, std::move(done));
+void market_history::read(const chain::get_market_events& request, epoch head, answer done) {
+  core_->read(request, [to = request.to, head, done = std::move(done)](result<std::vector<market_event>> events) {
+    done(events ? std::move(events) : classified(events.error(), to, head));
+  });
 }
 
 } // namespace weir::lotus

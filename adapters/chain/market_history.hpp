@@ -16,8 +16,8 @@ public:
   /// `rpc` ends its calls before it is gone.
   explicit market_history(rpc_client& rpc);
 
-  /// Of a node without events also what came after `to`.
-  void read(epoch from, epoch to, answer done);
+  /// Of a node without events also what came after `to`, and of every client. `head` may be `no_epoch`.
+  void read(const chain::get_market_events& request, epoch head, answer done);
 
 private:
   struct core;

@@ -1,8 +1,13 @@
 #include "adapters/chain/rpc_client.hpp"
 
+#include "adapters/chain/call_budget.hpp"
+#include "adapters/http/retry_after.hpp"
 #include "adapters/http/tracked_body.hpp"
+#include "messages/support/log.hpp"
 #include "storage/support/file.hpp"
 
+#include <algorithm>
+#include <ctime>
 #include <unordered_set>
 
 namespace weir::lotus {
@@ -12,12 +17,23 @@ namespace {
 constexpr std::uint64_t max_read = 8ull << 20;
 constexpr std::uint64_t max_slow = 64ull << 20;
 
+constexpr std::int64_t max_retry_after = 3600; ///< seconds
+constexpr loop::milliseconds max_own_pause{60'000};
+/// By priority.
+constexpr std::array<std::chrono::seconds, call_priorities> max_queued{
+    std::chrono::seconds{180}, std::chrono::seconds{25}, std::chrono::seconds{50}, std::chrono::seconds{50}};
+
+loop::milliseconds retry_after_of(const result<http::client_response>& got) {
+  auto value = got ? got->fields.get("Retry-After") : std::nullopt;
+  return std::chrono::seconds{value ? http::retry_after_seconds(*value, std::time(nullptr), max_retry_after) : 0};
+}
+
 int tries_of(call_kind kind) {
   return kind == call_kind::read ? 3 : kind == call_kind::slow_read ? 2 : 1;
 }
 
 bool worth_repeating(const error& e) {
-  return e.code == errc::unreachable || e.code == errc::timeout || e.code == errc::overloaded;
+  return e.code == errc::unreachable || e.code == errc::timeout;
 }
 
 /// Statuses that say something about the way, not about the call.
@@ -56,13 +72,16 @@ struct rpc_client::pending {
   rpc_call what;
   std::uint64_t id;
   answer done;
+  std::size_t priority = static_cast<std::size_t>(priority_of(what.method));
+  loop::milliseconds deadline{0}; ///< for starting
   int tried = 0;
   http::call_ptr running;
   std::unique_ptr<loop::timer> pause;
 };
 
 struct rpc_client::core : std::enable_shared_from_this<core> {
-  core(loop::uv_loop& l, http::client& c, rpc_options o) : loop{l}, client{c}, options{std::move(o)} {}
+  core(loop::uv_loop& l, http::client& c, rpc_options o)
+      : loop{l}, client{c}, options{std::move(o)}, budget{options.calls_per_minute}, timer{l} {}
 
   using call_ref = std::shared_ptr<pending>;
 
@@ -76,11 +95,99 @@ struct rpc_client::core : std::enable_shared_from_this<core> {
     r.timeout = p.what.kind == call_kind::read   ? options.read_timeout
                 : p.what.kind == call_kind::push ? options.push_timeout
                                                  : options.slow_timeout;
+    r.stall_timeout = r.timeout; // the node sends nothing until it has the whole answer
     return r;
+  }
+
+  /// Each queue is ordered by deadline, so a call that is repeated keeps its place.
+  void enqueue(const call_ref& p) {
+    auto& queue = queues.at(p->priority);
+    auto later = [](const call_ref& a, const call_ref& b) { return a->deadline < b->deadline; };
+    queue.insert(std::upper_bound(queue.begin(), queue.end(), p, later), p);
+    start_calls();
+  }
+
+  void enqueue_with_new_deadline(const call_ref& p) {
+    p->deadline = loop.now() + max_queued.at(p->priority);
+    enqueue(p);
+  }
+
+  /// Starts what the budget allows, and sets the timer for the next start or deadline.
+  void start_calls() {
+    auto now = loop.now();
+    while (budget.ready_at(now) <= now) {
+      std::array<bool, call_priorities> waiting{};
+      for (std::size_t i = 0; i < call_priorities; ++i)
+        waiting.at(i) = !queues.at(i).empty() && (i == 0 || running < options.max_running);
+      auto next = budget.pick(waiting);
+      if (!next)
+        break;
+      auto& queue = queues.at(static_cast<std::size_t>(*next));
+      auto p = std::move(queue.front());
+      queue.pop_front();
+      budget.spend(now);
+      send(p);
+    }
+    auto wake_at = loop::milliseconds::max();
+    for (auto& queue : queues)
+      if (!queue.empty())
+        wake_at = std::min(wake_at, queue.front()->deadline);
+    if (wake_at == loop::milliseconds::max())
+      return timer.stop();
+    if (auto ready = budget.ready_at(now); ready > now)
+      wake_at = std::min(wake_at, ready);
+    timer.start(std::max(wake_at - now, loop::milliseconds{1}), [this] { on_timer(); });
+  }
+
+  void on_timer() {
+    for (auto& queue : queues)
+      while (!queue.empty() && queue.front()->deadline <= loop.now()) {
+        auto p = std::move(queue.front());
+        queue.pop_front();
+        finish(p, fail(errc::overloaded, "the chain node wants fewer calls, and this one did not get its turn in time",
+                       p->what.method));
+      }
+    start_calls();
+  }
+
+  error too_many() const {
+    return fail(errc::overloaded, "too many calls wait for the chain node", {}, std::to_string(options.max_waiting));
+  }
+
+  void add(const call_ref& p) {
+    call_ref displaced;
+    for (auto i = call_priorities - 1; calls.size() >= options.max_waiting && !displaced; --i) {
+      if (i <= p->priority)
+        return p->done(too_many());
+      if (auto& queue = queues.at(i); !queue.empty()) {
+        displaced = std::move(queue.back());
+        queue.pop_back();
+      }
+    }
+    calls.insert(p);
+    enqueue_with_new_deadline(p);
+    if (displaced)
+      finish(displaced, too_many());
+  }
+
+  /// The node did not act on the call, so even a push is safe to repeat.
+  void rate_limited(const call_ref& p, loop::milliseconds retry_after) {
+    bool was_unlimited = budget.rate() == 0;
+    if (budget.ready_at(loop.now()) <= loop.now() || own_pause.count() == 0)
+      own_pause = std::clamp(own_pause * 2, options.first_pause, std::max(options.first_pause, max_own_pause));
+    budget.refused(loop.now(), retry_after.count() > 0 ? retry_after : own_pause);
+    if (was_unlimited)
+      spdlog::info("chain: the node limits our calls; going on with {:.0f} per minute (see --chain-rate)",
+                   budget.rate());
+    --p->tried;
+    if (p->deadline <= loop.now())
+      return finish(p, fail(errc::overloaded, "the chain node wants fewer calls", p->what.method));
+    enqueue(p);
   }
 
   void send(const call_ref& p) {
     ++p->tried;
+    ++running;
     auto request = request_of(*p);
     http::tracked_body body{to_bytes(as_bytes(request_text(p->id, p->what)))};
     request.source = body.upload();
@@ -88,12 +195,21 @@ struct rpc_client::core : std::enable_shared_from_this<core> {
     p->running = client.fetch(std::move(request), [self, weak = std::weak_ptr{p}, body](auto got) {
       auto core = self.lock();
       auto still = weak.lock();
-      if (core && still && core->calls.contains(still))
-        core->came(still, read_response(std::move(got), still->id), body.started());
+      if (!core || !still || !core->calls.contains(still))
+        return;
+      --core->running;
+      auto retry_after = retry_after_of(got);
+      auto read = read_response(std::move(got), still->id);
+      if (!read && read.error().code == errc::overloaded)
+        core->rate_limited(still, retry_after);
+      else
+        core->came(still, std::move(read), body.started());
+      core->start_calls();
     });
   }
 
   void came(const call_ref& p, result<json_ptr> got, bool sent) {
+    own_pause = {};
     if (!got && p->what.kind == call_kind::push && sent && got.error().code != errc::chain_error
         && got.error().code != errc::not_found)
       return finish(p, fail(errc::outcome_unknown,
@@ -102,7 +218,7 @@ struct rpc_client::core : std::enable_shared_from_this<core> {
       return finish(p, std::move(got));
     p->pause = std::make_unique<loop::timer>(loop);
     auto wait = options.first_pause * (p->tried == 1 ? 1 : 4);
-    p->pause->start(wait, [this, p] { send(p); }); // the timer goes with the core
+    p->pause->start(wait, [this, p] { enqueue_with_new_deadline(p); }); // the timer goes with the core
   }
 
   void finish(const call_ref& p, result<json_ptr> how) {
@@ -112,6 +228,9 @@ struct rpc_client::core : std::enable_shared_from_this<core> {
   }
 
   void end() {
+    ended = true;
+    timer.stop();
+    queues = {};
     auto leaving = std::move(calls);
     calls.clear();
     for (auto& p : leaving) {
@@ -125,7 +244,13 @@ struct rpc_client::core : std::enable_shared_from_this<core> {
   loop::uv_loop& loop;
   http::client& client;
   rpc_options options;
-  std::unordered_set<call_ref> calls;
+  call_budget budget;
+  loop::timer timer;
+  std::unordered_set<call_ref> calls; ///< queued, running or pausing
+  std::array<std::deque<call_ref>, call_priorities> queues;
+  std::size_t running = 0;
+  loop::milliseconds own_pause{0}; ///< after a refusal without Retry-After; doubles until a call is answered
+  bool ended = false;
   std::uint64_t next_id = 1;
 };
 
@@ -137,12 +262,13 @@ rpc_client::~rpc_client() {
 }
 
 void rpc_client::call(rpc_call what, answer done) {
-  if (core_->calls.size() >= core_->options.max_waiting)
-    return done(fail(errc::overloaded, "too many calls wait for the chain node", {},
-                     std::to_string(core_->options.max_waiting)));
-  auto p = std::make_shared<pending>(std::move(what), core_->next_id++, std::move(done));
-  core_->calls.insert(p);
-  core_->send(p);
+  if (core_->ended)
+    return done(fail(errc::shutting_down, "the node is stopping"));
+  core_->add(std::make_shared<pending>(std::move(what), core_->next_id++, std::move(done)));
+}
+
+void rpc_client::on_new_head() {
+  core_->budget.on_new_head();
 }
 
 http::headers bearer_fields(const std::string& token) {

@@ -6,6 +6,10 @@
 //   slow_read  2 min each, two tries
 //   push       30 s, one try; errc::outcome_unknown when it may have arrived
 //
+// All calls share one budget (call_budget.hpp) and wait for it by priority. A call that the node refuses with 429 or
+// "server busy" waits again, for Retry-After if that is given. One that has waited too long ends with
+// errc::overloaded: after 3 min for the head, 25 s for money, else 50 s, which is less than its caller waits.
+//
 // Errors: errc::unreachable, errc::timeout, errc::overloaded (too many waiting),
 // errc::protocol (an answer that does not parse, or is larger than 64 MiB),
 // errc::not_found and errc::chain_error (the node's words).
@@ -15,9 +19,11 @@
 namespace weir::lotus {
 
 struct rpc_options {
-  std::string url;   ///< "http://127.0.0.1:1234/rpc/v1"
-  std::string token; ///< bearer token; empty is none; never logged
-  std::size_t max_waiting = 256;
+  std::string url;                    ///< "http://127.0.0.1:1234/rpc/v1"
+  std::string token;                  ///< bearer token; empty is none; never logged
+  std::size_t max_waiting = 256;      ///< queued or running; then the least urgent one that is queued fails
+  std::size_t max_running = 32;       ///< calls for the head may exceed it
+  std::uint64_t calls_per_minute = 0; ///< 0: no limit until the node refuses a call
   loop::milliseconds read_timeout{15'000};
   loop::milliseconds slow_timeout{120'000};
   loop::milliseconds push_timeout{30'000};
@@ -34,6 +40,8 @@ public:
   ~rpc_client(); ///< ends all calls with errc::shutting_down
 
   void call(rpc_call what, answer done);
+  /// Lets a rate that was lowered recover.
+  void on_new_head();
 
 private:
   struct core;

@@ -35,6 +35,8 @@ rpc_call sector_location_call(const chain::get_sector_health& r) {
   json message{{"To", filecoin::to_text(r.miner)},
                {"From", filecoin::to_text(address::from_id(0))},
                {"Value", "0"},
+               {"GasFeeCap", "0"},
+               {"GasPremium", "0"},
                {"Method", generate_sector_location},
                {"Params", base64_encode(params.take())}};
   return {"StateCall", json::array({std::move(message), json::array()}).dump()};

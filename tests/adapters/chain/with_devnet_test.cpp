@@ -148,7 +148,7 @@ TEST_F(with_devnet, a_deal_over_the_wire) {
   EXPECT_EQ(on_chain->client, *ask<address>(chain, weir::chain::lookup_id{key.address()}));
   EXPECT_GE(on_chain->sector_start.value, 0);
   auto events = ask<std::vector<market_event>>(
-      chain, weir::chain::get_market_events{epoch{0}, ask<tipset>(chain, weir::chain::get_head{})->height});
+      chain, weir::chain::get_market_events{epoch{0}, ask<tipset>(chain, weir::chain::get_head{})->height - 1});
   ASSERT_TRUE(events) << to_string(events.error());
   ASSERT_GE(events->size(), 2u);
   EXPECT_EQ(events->at(0).what, market_event::kind::published);
