@@ -2,6 +2,7 @@
 #include "actors/support/types.hpp"
 #include "actors/tree.hpp"
 #include "messages/actors/attributes.hpp"
+#include "messages/actors/deal_resolution.hpp"
 #include "messages/actors/payments.hpp"
 #include "messages/actors/signing.hpp"
 
@@ -26,6 +27,7 @@ void add_domain_types(caf::actor_system_config& config) {
   config.add_message_types<caf::id_block::weir_wallets>();
   config.add_message_types<caf::id_block::weir_webhooks>();
   config.add_message_types<caf::id_block::weir_payments>();
+  config.add_message_types<caf::id_block::weir_deal_resolution>();
   config.add_message_types<caf::id_block::weir_attributes>();
   config.add_message_types<caf::id_block::weir_signing>();
   config.add_message_types<caf::id_block::weir_support>();

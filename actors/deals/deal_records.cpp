@@ -74,12 +74,25 @@ result<transaction_builder> end_deal(const records::reader& state, const deal_uu
     return t;
   auto after = before.value;
   after.problem = why;
+  after.fate_unknown = false;
   reach(after, how, at.now, at.time);
   t.update(before, after);
   WEIR_CHECK(say_deal(state, t, event_of(how), after));
   if (how == deal_state::expired || why.code == errc::signature || why.code == errc::cancelled)
     return t; // the provider had no part in it
   WEIR_CHECK(blame_provider(state, before.value, after, policy, at.now, t));
+  return t;
+}
+
+result<transaction_builder> mark_fate_unknown(const records::reader& state, const deal_uuid& id, const problem& why) {
+  transaction_builder t;
+  WEIR_TRY(auto before, state.get<deal>(id));
+  auto after = before.value;
+  if (after.state != deal_state::proposed || std::exchange(after.fate_unknown, true))
+    return t;
+  after.problem = why;
+  t.update(before, after);
+  WEIR_CHECK(say_deal(state, t, event_kind::deal_unresolved, after));
   return t;
 }
 
@@ -96,7 +109,7 @@ result<transaction_builder> move_deal(const records::reader& state, const deal_u
   if (!facts.publish_message.empty())
     after.publish_message = facts.publish_message;
   bool moved = after.state != to;
-  if (after.state == deal_state::failed)
+  if (std::exchange(after.fate_unknown, false) || after.state == deal_state::failed)
     after.problem = {};
   if (moved)
     reach(after, to, at.now, at.time);

@@ -43,6 +43,9 @@ result<transaction_builder> accept_deal(const records::reader& state, const deal
 result<transaction_builder> end_deal(const records::reader& state, const deal_uuid& id, deal_state how,
                                      const problem& why, const deal_policy& policy, deal_moment at);
 
+/// Its start has passed and the chain cannot tell whether it was published. It stays `proposed`, so it is not replaced.
+result<transaction_builder> mark_fate_unknown(const records::reader& state, const deal_uuid& id, const problem& why);
+
 /// What the chain says of it now.
 struct chain_facts {
   deal_id id;

@@ -4,18 +4,19 @@
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
+#include "storage/filecoin/address_text.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir {
 
 namespace {
 
-constexpr std::chrono::seconds search_time{60};
+constexpr epoch_delta pending_look_interval = 10;
 
-/// Given up on because its provider was silent, which may have taken it all the same, and have the bytes from
-/// elsewhere.
+/// Given up on because its provider was silent or reported a failure. The provider may publish it all the same.
 bool may_come_late(const deal& x) {
-  return x.state == deal_state::failed && x.problem.code == errc::timeout && x.id == deal_id{};
+  return x.state == deal_state::failed && x.id == deal_id{}
+         && (x.problem.code == errc::timeout || x.problem.code == errc::deal_rejected);
 }
 
 bool is_followed(const deal& x) {
@@ -54,18 +55,27 @@ void tracker_state::forget_id(deal_id id, const deal_uuid& of) {
 }
 
 void tracker_state::follow(const deal& x) {
-  auto& f = deals[x.uuid];
+  auto [at, added] = deals.try_emplace(x.uuid);
+  auto& f = at->second;
+  if (f.id != x.id)
+    forget_id(f.id, x.uuid);
+  if (f.state != x.state && x.state == deal_state::active)
+    f.next_look = no_epoch;
   f.state = x.state;
   f.id = x.id;
+  f.client = x.client;
   f.provider = x.provider;
   f.created_at = x.created_at;
   f.start = x.start;
+  f.sector_start = x.sector_start;
+  f.fate_unknown = x.fate_unknown;
   if (x.id != deal_id{})
     by_id[x.id].insert(x.uuid);
+  else if (added && cursor && x.created_at != no_epoch)
+    cursor->rewind(x.created_at - 1); // events were read without regard to it
 }
 
-void tracker_state::hear(const event& e) {
-  deal_uuid id{e.subject};
+void tracker_state::reload(const deal_uuid& id) {
   auto found = d.look()->find<deal>(id);
   if (!found || !*found)
     return;
@@ -79,40 +89,54 @@ void tracker_state::hear(const event& e) {
 }
 
 /// Nobody can publish a deal after its start: what happened until then was read, maybe before a restart.
-void tracker_state::forget_late() {
-  auto seen = std::min(finalized, events_read == no_epoch ? kept_place().value_or(finalized) : events_read);
-  std::erase_if(deals, [&](auto& x) { return x.second.state == deal_state::failed && x.second.start <= seen; });
+void tracker_state::forget_late(epoch read_until) {
+  auto seen = std::min(finalized, read_until);
+  std::erase_if(deals, [&](auto& x) {
+    return x.second.state == deal_state::failed && x.second.start <= seen && !has_candidates(x.second.provider);
+  });
 }
 
 void tracker_state::hear(const head_changes& heads) {
-  keep_place();
+  save_cursor();
+  bool reorganised = false;
   bool deep = false; // else it took nothing from what is final: most are one tipset, some every hour
   for (auto& change : heads.changes) {
     if (change.what == head_change::kind::revert) {
+      reorganised = true;
       deep = deep || change.at.height <= finalized;
-      events_read = std::min(events_read, change.at.height - 1);
+      if (cursor)
+        cursor->rewind(change.at.height - 1);
     } else {
       now = change.at.height;
     }
   }
   finalized = std::max(finalized, heads.finalized);
-  forget_late();
+  if (now == no_epoch)
+    return;
+  cursor ? forget_late(cursor->read_until()) : start_cursor();
+  unresolved_clients.clear();
+  for (auto& [id, c] : candidates)
+    c.tried = false;
+  check_candidates();
   read_events();
-  mark_due(deep);
+  mark_due(deep, reorganised);
   work();
 }
 
-void tracker_state::mark_due(bool all) {
+void tracker_state::mark_due(bool all, bool reorganised) {
   for (auto& [id, f] : deals) {
-    bool settled = f.state == deal_state::active && f.missing_since == no_epoch;
-    if (!settled || all) {
-      due.mark(id);
-    } else if (f.next_look == no_epoch) {
+    bool active = f.state == deal_state::active;
+    if (reorganised)
+      f.last_event = {no_epoch, {}};
+    if (active && f.next_look == no_epoch)
       f.next_look = now + jitter(id);
-    } else if (f.next_look <= now) {
-      f.next_look = now + epochs_per_day;
+    bool scheduled = f.next_look <= now;
+    if (scheduled)
+      f.next_look = now + (active ? epochs_per_day : pending_look_interval);
+    bool decided = (f.state == deal_state::published && finalized >= f.start)
+                   || (f.state == deal_state::activated && finalized >= f.sector_start);
+    if (all || scheduled || decided || f.id == deal_id{} || f.missing_since != no_epoch || (reorganised && !active))
       due.mark(id);
-    }
   }
 }
 
@@ -131,28 +155,21 @@ void tracker_state::looked(const deal_uuid& id) {
 
 void tracker_state::look(const deal_uuid& id) {
   auto found = d.look()->find<deal>(id);
-  if (!found || !*found || !is_good((*found)->value.state) || now == no_epoch) {
+  if (!found || !*found || !is_good((*found)->value.state) || !cursor) {
     looked(id);
     return;
   }
   auto x = (*found)->value;
-  if (x.id == deal_id{}) {
-    if (x.state != deal_state::intended) {
-      ask_provider(x);
-      judge_now(x, std::nullopt);
-    } else {
-      looked(id);
-    }
-    return;
-  }
-  self->request(parts.chain, search_time, chain::get_deal{x.id})
+  if (x.id == deal_id{})
+    return x.state == deal_state::intended ? looked(id) : decide_without_id(x);
+  self->request(parts.chain, tracker_timeout, chain::get_deal{x.id})
       .then([this, x](const chain_deal& theirs) { judge_now(x, theirs); },
             [this, x](const caf::error& e) {
               auto why = from_caf(e);
               if (why.code == errc::not_found)
                 missed(x);
               else
-                looked(x.uuid); // the chain node cannot tell: with the next head
+                look_again(x.uuid);
             });
 }
 
@@ -161,14 +178,21 @@ void tracker_state::look(const deal_uuid& id) {
 void tracker_state::missed(const deal& x) {
   if (deals[x.uuid].missing_since != no_epoch)
     return judge_now(x, std::nullopt);
-  self->request(parts.chain, search_time, chain::get_head{})
+  self->request(parts.chain, tracker_timeout, chain::get_head{})
       .then(
           [this, x](const tipset& head) {
             auto& since = deals[x.uuid].missing_since;
             since = since == no_epoch ? std::max(now, head.height) : since;
             judge_now(x, std::nullopt);
           },
-          [this, x](const caf::error&) { looked(x.uuid); });
+          [this, x](const caf::error&) { look_again(x.uuid); });
+}
+
+/// The chain node cannot tell: with the next head.
+void tracker_state::look_again(const deal_uuid& id) {
+  if (auto f = deals.find(id); f != deals.end())
+    f->second.next_look = now;
+  looked(id);
 }
 
 void tracker_state::judge_now(const deal& x, const std::optional<chain_deal>& found) {
@@ -176,7 +200,7 @@ void tracker_state::judge_now(const deal& x, const std::optional<chain_deal>& fo
   auto theirs = found;
   if (theirs && !same_deal(x, *theirs, {}))
     theirs.reset(); // a reorganisation gave the id to another deal
-  if (theirs || x.id == deal_id{})
+  if (theirs)
     f.missing_since = no_epoch;
   else if (f.missing_since == no_epoch)
     f.missing_since = now;
@@ -201,11 +225,11 @@ void tracker_state::commit_move(const deal& x, const verdict& v, const chain_fac
   };
   d.commits.commit(self, build, [this, x, v, facts](const status& s) {
     if (s && deals.contains(x.uuid)) {
-      auto& f = deals[x.uuid];
-      f.state = v.state;
-      f.id = facts.id;
-      if (v.reverted && facts.id == deal_id{})
-        forget_id(x.id, x.uuid);
+      if (facts.id == deal_id{}) { // the chain node may only have been behind
+        deals[x.uuid].missing_since = no_epoch;
+        candidates.try_emplace(x.id, candidate{x.provider, x.publish_message, now});
+      }
+      reload(x.uuid);
       if (v.state == deal_state::active && x.state != deal_state::active)
         crash_point("tracker.active");
     }
@@ -214,12 +238,18 @@ void tracker_state::commit_move(const deal& x, const verdict& v, const chain_fac
 }
 
 void tracker_state::commit_end(const deal& x, const verdict& v) {
-  auto build = [this, x, v](const records::reader& newest) {
+  auto build = [this, x, v](const records::reader& newest) -> result<transaction_builder> {
+    WEIR_TRY(auto current, newest.get<deal>(x.uuid));
+    if (current.value.id != x.id)
+      return transaction_builder{}; // it was found on the chain meanwhile
     return end_deal(newest, x.uuid, v.state, v.why, policy, moment_now());
   };
-  d.commits.commit(self, build, [this, x](const status& s) {
+  d.commits.commit(self, build, [this, x, v](const status& s) {
     if (s)
       crash_point("tracker.ended");
+    if (s && v.state == deal_state::slashed)
+      spdlog::warn("deal {} (id {}) with {} was slashed: {}", x.uuid.value, x.id.value, filecoin::to_text(x.provider),
+                   v.why.message);
     looked(x.uuid);
   });
 }
@@ -235,11 +265,13 @@ deal_tracker_impl::behavior_type deal_tracker(self_of<deal_tracker_impl, tracker
   state.policy = policy;
   state.start();
   return {
-      log_handler(self, state.d, tracker_state::kinds(), [self](const event& e) { self->state.hear(e); }),
+      log_handler(self, state.d, tracker_state::kinds(),
+                  [self](const event& e) { self->state.reload(deal_uuid{e.subject}); }),
+      [self](const resolve_deal& request) { return self->state.resolve(request); },
       [self](const head_changes& heads) { self->state.hear(heads); },
       [self](const tick&) { self->state.work(); },
       [self](atom::wake) {
-        self->state.mark_due(true);
+        self->state.mark_due(true, false);
         self->state.work();
       },
   };

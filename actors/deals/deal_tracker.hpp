@@ -5,11 +5,10 @@
 // out: chain requests, the provider's status as a hint; deal.published,
 //      deal.activated, deal.active (at finality), deal.slashed, deal.expired,
 //      deal.failed, deal.reverted
-// On each head the deals that are on their way are looked at, active ones when
-// an event of the market names them, a reorganisation happened, or their day
-// has come; never more than a few at a time.
-// Survives a restart: the deals. Market events since the oldest deal without
-// an id are read again.
+// A deal with an id is requested from the chain when an event of the market names it, a reorganisation happened or
+// finality decides about it; otherwise every five minutes, or once a day if it is active. Never more than a few at a
+// time. A deal without an id whose time could not be read gets `fate_unknown` (deal.unresolved) and is not replaced.
+// Survives a restart: the deals, and how far the market's events were read.
 #include "actors/deals/plan.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/deals.hpp"

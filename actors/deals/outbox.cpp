@@ -3,7 +3,10 @@
 #include "actors/support/quota.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/filecoin/market.hpp"
+#include "storage/filecoin/rle_plus.hpp"
 #include "storage/records/belongings.hpp"
+
+#include <set>
 
 namespace weir {
 
@@ -93,8 +96,24 @@ result<transaction_builder> intend(const records::reader& state, const chain_mes
 
 result<transaction_builder> mark_sent(const records::reader& state, const std::string& id) {
   return change_open(state, id, event_kind::message_sent, [](chain_message& m) {
-    return std::exchange(m.state, message_state::sent) == message_state::intended;
+    if (m.state == message_state::landed)
+      return false;
+    auto accepted = signed_cid_of(m);
+    bool replaced = std::exchange(m.cid, accepted) != accepted;
+    return std::exchange(m.state, message_state::sent) == message_state::intended || replaced;
   });
+}
+
+result<transaction_builder> mark_replaced(const records::reader& state, const std::string& id,
+                                          const bytes& replacement) {
+  return change_open(state, id, event_kind::message_replaced, [&](chain_message& m) {
+    return m.state != message_state::landed && std::exchange(m.signed_message, replacement) != replacement;
+  });
+}
+
+cid signed_cid_of(const chain_message& m) {
+  auto decoded = filecoin::decode_signed_message(m.signed_message);
+  return decoded ? filecoin::signed_message_cid(*decoded) : m.cid;
 }
 
 result<transaction_builder> mark_landed(const records::reader& state, const std::string& id,
@@ -105,6 +124,7 @@ result<transaction_builder> mark_landed(const records::reader& state, const std:
     if (good && m.state == message_state::landed)
       return false;
     m.state = good ? message_state::landed : message_state::failed;
+    m.cid = receipt.message.empty() ? m.cid : receipt.message;
     m.exit_code = receipt.exit_code;
     m.landed_at = receipt.height;
     if (!good)
@@ -163,6 +183,17 @@ message_order escrow_order(const address& wallet, const token_amount& amount) {
           amount,
           filecoin::market::add_balance,
           filecoin::market::encode_add_balance(wallet)};
+}
+
+message_order settlement_order(const address& wallet, const std::vector<deal_id>& deals) {
+  constexpr std::uint64_t settle_deal_payments = 1900091594; // FRC-42
+  std::set<std::uint64_t> ids;
+  for (auto id : deals)
+    ids.insert(id.value);
+  filecoin::cbor_writer params;
+  params.byte_string(filecoin::encode_rle_plus({ids.begin(), ids.end()}));
+  return {"settle-deals",       wallet,       address::from_id(filecoin::market::actor_id), {},
+          settle_deal_payments, params.take()};
 }
 
 message_order withdrawal_order(const address& wallet, const std::optional<token_amount>& amount) {

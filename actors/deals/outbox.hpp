@@ -38,6 +38,12 @@ result<transaction_builder> intend(const records::reader& state, const chain_mes
 result<transaction_builder> mark_sent(const records::reader& state, const std::string& id);
 result<transaction_builder> mark_landed(const records::reader& state, const std::string& id,
                                         const message_receipt& receipt);
+/// The same call with a higher fee takes the place of the signed message. `cid` follows when a chain node has accepted
+/// it, because a node can only search for a message that it has; it then finds whichever of the two was executed.
+result<transaction_builder> mark_replaced(const records::reader& state, const std::string& id,
+                                          const bytes& replacement);
+/// The CID of the message that the record holds now.
+cid signed_cid_of(const chain_message& m);
 /// After a reorganisation it has not landed any more: it goes to the chain again.
 result<transaction_builder> mark_taken_back(const records::reader& state, const std::string& id);
 /// It can never land: no chain node has it, or another message took its nonce.
@@ -62,6 +68,8 @@ inline bool is_overtaken(message_fate f) {
 }
 
 message_order escrow_order(const address& wallet, const token_amount& amount);
+/// SettleDealPayments, which unlocks the funds of deals that missed their start.
+message_order settlement_order(const address& wallet, const std::vector<deal_id>& deals);
 
 /// Takes FIL out of the market's escrow, back to the wallet. How much it may be is known when it is its turn: without
 /// an amount the parameters are still missing.

@@ -10,8 +10,8 @@ namespace weir {
 
 std::vector<event_kind> wallet_state::kinds() {
   using enum event_kind;
-  return {deal_intended, deal_proposed, deal_published, deal_activated, deal_active, deal_rejected,
-          deal_failed,   deal_slashed,  deal_expired,   deal_reverted,  chain_reorg, instance_created};
+  return {deal_intended, deal_proposed, deal_published, deal_activated, deal_active,      deal_rejected,  deal_failed,
+          deal_slashed,  deal_expired,  deal_reverted,  chain_reorg,    instance_created, deal_unresolved};
 }
 
 void wallet_state::start() {

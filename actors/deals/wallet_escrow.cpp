@@ -34,7 +34,9 @@ void wallet_state::look_at_deal(const deal_uuid& id) {
 }
 
 void wallet_state::look_at(const deal& deal_now) {
-  if (deal_now.state == deal_state::intended || deal_now.state == deal_state::proposed)
+  note_timed_out(deal_now);
+  // Of an unknown deal the chain has either locked the price already or never will.
+  if (deal_now.state == deal_state::intended || (deal_now.state == deal_state::proposed && !deal_now.fate_unknown))
     unpublished[deal_now.uuid] = {deal_now.client, funds_of(deal_now), deal_now.verified ? deal_now.padded_size : 0};
   else
     unpublished.erase(deal_now.uuid);
@@ -72,7 +74,7 @@ void wallet_state::check(need_ptr n) {
             auto wanted = n->amount + reserved(n->wallet) + gone;
             if (market.available() >= wanted)
               return wanted.zero() && market.escrow.zero() ? look_up(n) : grant(n);
-            if (held) {
+            if (held || can_settle(n->wallet)) {
               ask_again(n);
               return;
             }

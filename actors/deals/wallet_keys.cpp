@@ -35,6 +35,7 @@ caf::typed_response_promise<address> wallet_state::default_address() {
 void wallet_state::with_default(std::function<void(const result<address>&)> then) {
   if (auto found = find_default())
     return then(found->addr);
+  keys_scanned = keys_scanned || !keys->seed(); // a seed that is made now has no past
   auto key = keys->make(d.world.random);
   if (!key)
     return then(key.error());
@@ -71,7 +72,15 @@ void wallet_state::take_in(const address& addr, const std::string& label,
 }
 
 caf::typed_response_promise<wallet_address> wallet_state::create(const std::string& label) {
-  return keep(keys->make(d.world.random), label);
+  auto promise = self->make_response_promise<wallet_address>();
+  with_fresh_key([this, label, promise](const status& fresh) mutable {
+    auto key = fresh ? keys->make(d.world.random) : result<filecoin::secret_key>{fresh.error()};
+    if (key)
+      take_in(key->address(), label, promise);
+    else
+      promise.deliver(to_caf(key.error()));
+  });
+  return promise;
 }
 
 caf::typed_response_promise<wallet_address> wallet_state::import(const import_key& key) {

@@ -1,5 +1,6 @@
 // Making chain messages: one of an address at a time, committed before it is pushed.
 #include "actors/deals/wallet_state.hpp"
+#include "messages/support/log.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -30,7 +31,10 @@ void wallet_state::go_on(const address& of) {
   auto& s = senders[of];
   if (s.busy)
     return;
-  if (!s.needs.empty() && !s.waits) {
+  if (can_settle(of)) { // it may free what a need lacks
+    s.busy = true;
+    settle(of, {});
+  } else if (!s.needs.empty() && !s.waits) {
     s.busy = true;
     auto n = s.needs.front();
     s.needs.pop_front();
@@ -64,7 +68,11 @@ void wallet_state::make_message(order_ptr o) {
                 .then(
                     [this, o, nonce](chain_call priced) {
                       priced.nonce = nonce;
-                      sign_message(o, priced);
+                      auto capped = within_max_fee(priced);
+                      if (capped.gas_fee_cap < priced.gas_fee_cap)
+                        spdlog::warn("the gas of a message of {} is limited by --max-fee ({}), so it may land late",
+                                     filecoin::to_text(priced.from), options.max_fee.fil());
+                      sign_message(o, capped);
                     },
                     fails);
           },

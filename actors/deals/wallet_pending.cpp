@@ -23,6 +23,11 @@ void wallet_state::hear(const tick& t) {
   });
   funds_rest = false;
   fund_next();
+  for (auto& [of, s] : senders) {
+    s.settle_paused = false;
+    if (!s.timed_out.empty())
+      go_on(of);
+  }
   for (auto& [id, m] : open)
     if (!m.pushing && is_due(m, t))
       search(id, m);
@@ -129,10 +134,15 @@ void wallet_state::pushed(const std::string& id, const push_done& done) {
   d.commits.commit(self, build, [this, id, done](const status& s) {
     if (auto at = open.find(id); at != open.end()) {
       auto& m = at->second;
-      m = {.message = std::move(m.message), .unheard = m.unheard};
-      if (s)
+      m = {.message = std::move(m.message),
+           .unheard = m.unheard,
+           .confirmations = m.confirmations,
+           .at_max_fee = m.at_max_fee};
+      m.message.cid = signed_cid_of(m.message);
+      if (s && !m.landed())
         m.message.state = message_state::sent;
     }
+    replace_if_stuck(id);
     done({});
   });
 }

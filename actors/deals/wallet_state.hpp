@@ -51,6 +51,14 @@ struct wallet_state {
   void make_default(const address& addr, std::function<void(const result<wallet_address>&)> done);
   void replace_lost_default(const std::vector<address>& with_keys, std::function<void(const status&)> done);
 
+  // new keys that the chain does not know: wallet_fresh_keys.cpp
+  using fresh_key_user = std::function<void(const status&)>;
+  struct key_scan;
+  void with_fresh_key(fresh_key_user then);
+  void start_key_scan();
+  void scan_keys(const std::shared_ptr<key_scan>& scan);
+  void end_key_scan(key_scan& scan);
+
   // BLS addresses, for which the chain's Lotus node signs
   void sign_elsewhere(const signature_request& r, const std::function<void(const result<bytes>&)>& then);
   caf::typed_response_promise<wallet_address> adopt(const address& addr, const std::string& name);
@@ -75,6 +83,7 @@ struct wallet_state {
 
   // addresses of instances, and sending: wallet_tenants.cpp
   caf::typed_response_promise<wallet_address> create_for(const create_address& wanted);
+  void record_new_key(const create_address& wanted, caf::typed_response_promise<wallet_address> promise);
   caf::typed_response_promise<cid> transfer(send_fil wanted, const std::string& id = {});
   caf::typed_response_promise<cid> pay(message_order what);
   void pay(message_order what, std::function<void(const result<cid>&)> done);
@@ -122,6 +131,19 @@ struct wallet_state {
   token_amount leaving(const address& wallet) const;
   token_amount needed_for_deals(const address& wallet);
 
+  // escrow of deals that missed their start: wallet_settle.cpp
+  void note_timed_out(const deal& x);
+  bool can_settle(const address& of);
+  void settle(const address& of, std::vector<deal> locked);
+  void send_settlement(const address& of, const std::vector<deal>& locked);
+  void settle_later(const address& of, const std::vector<deal>& deals);
+
+  // gas: wallet_fees.cpp
+  chain_call within_max_fee(chain_call call) const;
+  void replace_if_stuck(const std::string& id);
+  void replace(const std::string& id, const filecoin::message& old, chain_call estimate);
+  void push_replacement(const std::string& id, const bytes& replacement, const status& committed);
+
   // DataCap: wallet_datacap.cpp
   caf::typed_response_promise<nothing> want_datacap(const datacap_need& n);
   status enough_datacap(const datacap_need& n, const token_amount& held) const;
@@ -141,9 +163,11 @@ struct wallet_state {
     std::vector<deal_uuid> promised; ///< were answered; their records are looked at before the next answer
     token_amount promised_funds;     ///< what these need
     epoch promised_at = no_epoch;
-    std::vector<deal_uuid> verified; ///< as `promised`, of DataCap
-    bool busy = false;               ///< a need is looked at, or a message made
-    bool waits = false;              ///< its needs: the message under way may be what they lack
+    std::vector<deal_uuid> verified;   ///< as `promised`, of DataCap
+    bool busy = false;                 ///< a need is looked at, or a message made
+    bool waits = false;                ///< its needs: the message under way may be what they lack
+    std::map<deal_id, deal> timed_out; ///< published and never activated; they may still lock funds
+    bool settle_paused = false;        ///< until the next tick
   };
   void send(order_ptr o);
   void drop(const order_ptr& o);
@@ -159,11 +183,13 @@ struct wallet_state {
   // what becomes of them: wallet_pending.cpp
   struct pending {
     chain_message message;
-    bool known = true;        ///< a chain node may have it
-    bool pushing = false;     ///< left alone meanwhile
-    bool settled = false;     ///< its nonce is used for good, the chain node cannot say by what: nobody waits for it
-    epoch used_at = no_epoch; ///< since when its nonce is used, while the message is not found
-    unsigned unheard = 0;     ///< ticks at which the chain did not have it, or was not asked
+    bool known = true;          ///< a chain node may have it
+    bool pushing = false;       ///< left alone meanwhile
+    bool settled = false;       ///< its nonce is used for good, the chain node cannot say by what: nobody waits for it
+    epoch used_at = no_epoch;   ///< since when its nonce is used, while the message is not found
+    unsigned unheard = 0;       ///< ticks at which the chain did not have it, or was not asked
+    unsigned confirmations = 0; ///< pushes at this fee after which it was in the pool
+    bool at_max_fee = false;    ///< it was logged that no replacement fits the limit
 
     bool landed() const { return message.state == message_state::landed; } ///< a reorganisation may take it back
   };
@@ -203,6 +229,10 @@ struct wallet_state {
   std::set<address> low;
   std::map<address, sender> senders;
   std::map<std::string, pending> open; ///< by id; not known to have landed for good or failed
+
+  std::vector<fresh_key_user> key_users; ///< wait for the next scan
+  bool scanning_keys = false;
+  bool keys_scanned = false; ///< a scan of this run has looked a whole gap ahead
 
   std::map<address, std::string> awaiting; ///< their first funds: the record that orders them
   bool funding = false;                    ///< a message to one of them is being made

@@ -13,10 +13,20 @@ const token_amount gas_of_a_message{1'000'000'000'000'000ull}; ///< attoFIL that
 
 } // namespace
 
-/// Its key is derived only when the name is free: after many that nobody uses, a seed that is restored looks no
-/// further.
 caf::typed_response_promise<wallet_address> wallet_state::create_for(const create_address& wanted) {
   auto promise = self->make_response_promise<wallet_address>();
+  with_fresh_key([this, wanted, promise](const status& fresh) mutable {
+    if (fresh)
+      record_new_key(wanted, promise);
+    else
+      promise.deliver(to_caf(fresh.error()));
+  });
+  return promise;
+}
+
+/// Its key is derived only when the name is free: after many that nobody uses, a seed that is restored looks no
+/// further.
+void wallet_state::record_new_key(const create_address& wanted, caf::typed_response_promise<wallet_address> promise) {
   auto made = std::make_shared<wallet_address>(wallet_address{{}, wanted.name, false, d.world.wall(), wanted.instance});
   auto build = [this, made](const records::reader& newest) -> result<transaction_builder> {
     transaction_builder t;
@@ -40,7 +50,6 @@ caf::typed_response_promise<wallet_address> wallet_state::create_for(const creat
       self, build,
       [promise, made](const status& s) mutable { s ? promise.deliver(*made) : promise.deliver(to_caf(s.error())); },
       {.patient = false});
-  return promise;
 }
 
 caf::typed_response_promise<cid> wallet_state::transfer(send_fil wanted, const std::string& id) {

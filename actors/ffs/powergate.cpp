@@ -4,6 +4,7 @@
 #include "actors/ffs/push_rules.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
+#include "messages/types/datacap.hpp"
 
 namespace weir::ffs {
 
@@ -76,7 +77,25 @@ caf::result<push_answer> powergate_state::push(const push_config& m) {
     return to_caf(made.error());
   if (!m.imports.empty())
     return push_with_imports(m, std::move(made->wish));
+  if (const auto& cold = made->wish.config.cold; cold.enabled && cold.verified_deal && parts.chain)
+    return push_verified(*std::move(made));
   return self->delegate(made->to.scheduler, std::move(made->wish));
+}
+
+/// Refuses where DataCap has ended. If the chain does not answer, the job finds that out instead.
+powergate_state::push_promise powergate_state::push_verified(order made) {
+  constexpr std::chrono::seconds info_timeout{10};
+  auto answer = self->make_response_promise<push_answer>();
+  auto pass = [answer, made = std::move(made)]() mutable { answer.delegate(made.to.scheduler, std::move(made.wish)); };
+  self->request(parts.chain, info_timeout, chain::get_info{})
+      .then(
+          [answer, pass](const chain_info& info) mutable {
+            if (info.network_version < version_without_datacap)
+              return pass();
+            answer.deliver(to_caf(no_datacap()));
+          },
+          [pass](const caf::error&) mutable { pass(); });
+  return answer;
 }
 
 result<enqueue> powergate_state::wish_of(const replace_cid& m) const {

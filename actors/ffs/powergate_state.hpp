@@ -26,6 +26,7 @@ struct powergate_state {
   result<order> order_of(const push_config& m);
   result<enqueue> wish_of(const replace_cid& m) const;
   caf::result<push_answer> push(const push_config& m);
+  push_promise push_verified(order made);
   caf::result<push_answer> replace(const replace_cid& m);
   caf::result<nothing> remove(const remove_cid& m);
   caf::result<job> cancel(const cancel_job& m);

@@ -6,6 +6,7 @@ namespace {
 
 TEST_F(promise, what_was_published_while_the_node_was_away_is_found_as_far_back_as_a_gateway_looks) {
   options.deals.start_delay = 9000;
+  chain->look_back = 2880;
   packed(6);
   live(1);
   ASSERT_EQ(deal_states()[deal_state::proposed], 6);

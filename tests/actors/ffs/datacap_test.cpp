@@ -33,6 +33,16 @@ TEST_F(datacap, without_any_nothing_is_proposed_and_no_fil_is_locked) {
   EXPECT_TRUE(chain->pushed.empty());
 }
 
+TEST_F(datacap, from_network_version_29_on_a_verified_config_is_refused) {
+  chain->network_version = 29;
+  auto config = both();
+  config.cold.verified_deal = true;
+  auto job = push(a, stage_large(), config);
+  ASSERT_FALSE(job);
+  EXPECT_EQ(job.error().code, errc::unsupported);
+  EXPECT_NE(job.error().message.find("network version 29"), std::string::npos);
+}
+
 TEST_F(datacap, too_little_says_what_is_missing) {
   allow(2 * piece_size - 5);
   auto job = job_of(a, push_verified(stage_large(), 2));

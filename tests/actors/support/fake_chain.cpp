@@ -1,8 +1,13 @@
 #include "tests/actors/support/fake_chain.hpp"
 
+#include "messages/types/datacap.hpp"
+#include "storage/filecoin/rle_plus.hpp"
+
 namespace weir::test {
 
 namespace {
+
+constexpr std::uint64_t settle_deal_payments = 1900091594;
 
 void move(std::map<address, token_amount>& accounts, const filecoin::message& m) {
   accounts[m.from] = accounts[m.from] - m.value;
@@ -42,6 +47,14 @@ result<cid> chain_world::push(const bytes& data) {
   if (pool.contains(id))
     return fail(errc::chain_error, "failed to add locked: message from f1… with nonce " + number
                                        + " already in mpool: message with nonce already exists");
+  for (auto& [old_id, old] : pool) {
+    if (old.msg.from != m->msg.from || old.msg.nonce != m->msg.nonce || old.msg.value != m->msg.value
+        || m->msg.gas_premium <= old.msg.gas_premium + old.msg.gas_premium.divided_by(4))
+      continue;
+    successors[old_id] = id;
+    pool.erase(cid{old_id});
+    break;
+  }
   seen_messages.insert(id);
   pool.emplace(id, *m);
   if (!slow)
@@ -62,6 +75,13 @@ void chain_world::execute() {
       escrow = escrow - out;
       balance = balance + out;
     }
+    if (filecoin::cbor_reader in{m.msg.params}; m.msg.method == settle_deal_payments) {
+      auto ids = filecoin::decode_rle_plus(in.byte_string(), 100);
+      for (auto number : *ids) {
+        auto x = deals.extract(deal_id{number}).mapped();
+        locked = locked - x.price_per_epoch * token_amount{static_cast<std::uint64_t>(x.end - x.start)};
+      }
+    }
     landed[id] = {id, 0, {}, head};
   }
 }
@@ -72,6 +92,8 @@ result<std::optional<message_receipt>> chain_world::search(const cid& id) const 
   if (replaced.contains(id))
     return fail(errc::chain_error, "found message with equal nonce as the one we are looking for that is NOT a valid "
                                    "replacement message");
+  if (auto next = successors.find(id); next != successors.end())
+    return search(next->second);
   auto found = landed.find(id);
   return found == landed.end() || forgetful ? std::nullopt : std::optional{found->second};
 }
@@ -91,7 +113,8 @@ deal_id chain_world::publish(const deal& d) {
   if (d.verified)
     datacap = datacap - token_amount{d.padded_size};
   locked = locked + d.price_per_epoch * token_amount{static_cast<std::uint64_t>(d.end - d.start)};
-  events.push_back({market_event::kind::published, c.id, 100, d.provider.id(), head + 1, {}});
+  events.push_back({market_event::kind::published, c.id, 100, d.provider.id(), head, {}});
+  known_addresses.insert(d.client);
   return c.id;
 }
 
@@ -146,22 +169,28 @@ fake_chain_impl::behavior_type fake_chain(fake_chain_impl::pointer self, chain_w
       [w, down, syncing](const chain::get_balance& q) -> caf::result<token_amount> {
         if (w->down || w->syncing)
           return w->down ? down() : syncing();
+        w->known_addresses.insert(q.of);
         auto found = w->accounts.find(q.of);
         return w->accounts.empty() ? w->balance : found == w->accounts.end() ? token_amount{} : found->second;
       },
       [w, down, syncing](const chain::get_market_balance& q) -> caf::result<market_balance> {
         if (w->down || w->syncing)
           return w->down ? down() : syncing();
+        w->known_addresses.insert(q.of);
         return w->accounts.empty() || w->accounts.contains(q.of) ? market_balance{w->escrow, w->locked}
                                                                  : market_balance{};
       },
       [w, down](const chain::get_datacap&) -> caf::result<token_amount> {
         if (w->down)
           return down();
+        if (w->network_version >= version_without_datacap)
+          return to_caf(no_datacap());
         return w->datacap;
       },
-      [w](const chain::lookup_id& q) -> caf::result<address> {
-        if (!w->accounts.empty() && !w->accounts.contains(q.of))
+      [w, down](const chain::lookup_id& q) -> caf::result<address> {
+        if (w->down)
+          return down();
+        if (w->accounts.empty() ? !w->known_addresses.contains(q.of) : !w->accounts.contains(q.of))
           return to_caf(fail(errc::not_found, "actor not found"));
         return address::from_id(100);
       },
@@ -202,8 +231,13 @@ fake_chain_impl::behavior_type fake_chain(fake_chain_impl::pointer self, chain_w
       [w](const chain::get_market_events& q) -> caf::result<std::vector<market_event>> {
         if (w->syncing)
           return to_caf(fail(errc::overloaded, "the chain node wants fewer calls"));
-        if (q.from < w->head - w->look_back)
-          return to_caf(fail(errc::chain_error, "bad tipset height: lookbacks of more than 24h0m0s are disallowed"));
+        w->events_asked.push_back(q);
+        if (w->no_events)
+          return to_caf(fail(errc::chain_error, "method 'Filecoin.StateListMessages' not found"));
+        if (q.to >= w->head)
+          return to_caf(fail(errc::out_of_sync, "failed to get events: not found in index"));
+        if (w->look_back > 0 && q.from < w->head - w->look_back)
+          return to_caf(fail(errc::compacted, "bad tipset height: lookbacks of more than 24h0m0s are disallowed"));
         std::vector<market_event> found;
         for (auto& e : w->events)
           if (e.height >= q.from && e.height <= q.to)

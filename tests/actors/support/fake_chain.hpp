@@ -52,10 +52,13 @@ struct chain_world {
   std::map<address, sector_counts> sectors;
   std::set<std::pair<address, std::uint64_t>> faulty_sectors; ///< provider and sector number
   std::uint32_t network_version = 25;
-  epoch_delta look_back = 2880; ///< for events: Lotus, gateway/node.go
-  bool no_events = false;       ///< events cannot be read in any way
-  unsigned deal_failures = 0;   ///< this many requests for a deal fail
+  epoch_delta look_back = 0;  ///< for events, as at a gateway; 0: no limit
+  bool no_events = false;     ///< events cannot be read in any way
+  unsigned deal_failures = 0; ///< this many requests for a deal fail
   std::vector<deal_id> deals_asked;
+  std::vector<chain::get_market_events> events_asked;
+  std::set<address> known_addresses;  ///< while `accounts` is empty: those whose funds were asked for
+  std::map<cid, cid> successors;      ///< of messages that were replaced by fee
   token_amount fee_cap{100}, premium; ///< of every gas estimate
 
   epoch finalized() const { return head - finality; }
@@ -69,10 +72,10 @@ struct chain_world {
   deal_id publish(const deal& d);
   void activate(deal_id id) {
     deals.at(id).sector_start = head + 1;
-    events.push_back({market_event::kind::activated, id, 100, deals.at(id).provider.id(), head + 1, {}});
+    events.push_back({market_event::kind::activated, id, 100, deals.at(id).provider.id(), head, {}});
   }
   void slash(deal_id id) {
-    events.push_back({market_event::kind::terminated, id, 100, deals.at(id).provider.id(), head + 1, {}});
+    events.push_back({market_event::kind::terminated, id, 100, deals.at(id).provider.id(), head, {}});
     deals.erase(id);
   }
   /// A reorganisation takes the publication back.
