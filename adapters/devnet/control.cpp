@@ -68,6 +68,10 @@ json show_status(core& c) {
           {"reorgs", chain.reorgs()},
           {"inSync", c.node->in_sync()},
           {"rpcOutage", c.rpc->outage()},
+          {"networkVersion", chain.params().network_version},
+          {"gateway", c.rpc->gateway().on},
+          {"rpcCalls", c.rpc->client_calls()},
+          {"rateLimited", c.rpc->rate_limited()},
           {"subscribers", c.rpc->subscribers()},
           {"seed", chain.params().seed},
           {"master", filecoin::to_text(c.people.master.address())},
@@ -75,15 +79,20 @@ json show_status(core& c) {
           {"timestamp", chain.head()->block.timestamp}};
 }
 
-status set_provider(core& c, std::string_view id, const json& j) {
-  WEIR_TRY(auto who, filecoin::parse_address(id));
-  auto* p = c.find_provider(who);
-  if (!p)
-    return fail(errc::not_found, "no provider of this devnet's own has that id", std::string{id});
-  std::vector<std::pair<std::string, std::string>> changes;
-  for (auto& [key, value] : j.items())
-    changes.emplace_back(key, value_text(value));
-  return p->set(changes);
+status set_gateway(core& c, const json& j) {
+  auto limits = c.rpc->gateway();
+  auto on = j.value("on", json(true));
+  if (!on.is_boolean())
+    return bad_field("on", on, "true or false");
+  limits.on = on.get<bool>();
+  if (j.contains("callsPerMinute")) {
+    WEIR_TRY(limits.calls_per_minute, whole(j, "callsPerMinute", 1'000'000));
+  }
+  if (j.contains("lookBack")) {
+    WEIR_TRY(limits.look_back, whole(j, "lookBack", max_advance));
+  }
+  c.rpc->gateway() = limits;
+  return {};
 }
 
 result<foreign_provider> read_foreign(const json& j) {
@@ -153,6 +162,16 @@ void do_advance(core& c, const http::exchange_ptr& x, const json& j) {
   c.clock->advance(*epochs, answer_to<epoch>(x, [](const epoch& e) { return json{{"head", e.value}}; }));
 }
 
+void do_set_provider(core& c, const http::exchange_ptr& x, const json& j) {
+  auto who = filecoin::parse_address(x->request().capture("id"));
+  if (!who)
+    return reply(*x, status{who.error()});
+  std::vector<std::pair<std::string, std::string>> changes;
+  for (auto& [key, value] : j.items())
+    changes.emplace_back(key, value_text(value));
+  c.set_provider(*who, changes, answer_to<epoch>(x, [](const epoch&) { return json::object(); }));
+}
+
 void do_fund(core& c, const http::exchange_ptr& x, const json& j) {
   auto to = address_field(j, "address");
   auto words = text(j, "amount");
@@ -217,8 +236,8 @@ void core::add_control(http::router& routes) {
   on_post("/devnet/advance", [this](auto& x, auto& j) { do_advance(*this, x, j); });
   on_post("/devnet/clock", [this](auto& x, auto& j) { reply(*x, set_clock(*this, j)); });
   on_post("/devnet/providers", [this](auto& x, auto& j) { do_join(*this, x, j); });
-  on_post("/devnet/providers/{id}",
-          [this](auto& x, auto& j) { reply(*x, set_provider(*this, x->request().capture("id"), j)); });
+  on_post("/devnet/providers/{id}", [this](auto& x, auto& j) { do_set_provider(*this, x, j); });
+  on_post("/devnet/gateway", [this](auto& x, auto& j) { reply(*x, set_gateway(*this, j)); });
   on_post("/devnet/fund", [this](auto& x, auto& j) { do_fund(*this, x, j); });
   on_post("/devnet/datacap", [this](auto& x, auto& j) { do_datacap(*this, x, j); });
   on_post("/devnet/slash", [this](auto& x, auto& j) { do_slash(*this, x, j); });

@@ -4,6 +4,7 @@
 #include "adapters/devnet/chain/registry.hpp"
 #include "adapters/http/guard.hpp"
 #include "messages/support/log.hpp"
+#include "storage/filecoin/address_text.hpp"
 #include "storage/filecoin/market.hpp"
 
 #include <algorithm>
@@ -35,7 +36,13 @@ status core::start() {
   started = true;
   hasher.start();
   loop.run([this] {
-    rpc = std::make_unique<rpc::rpc_server>(loop, rpc::context{*node, people.master}, opts.token);
+    auto is_faulty = [this](std::uint64_t miner) {
+      auto* p = find_provider(address::from_id(miner));
+      return p != nullptr && p->now().faulty;
+    };
+    rpc::context where{*node, people.master, is_faulty};
+    where.gateway.on = node->chain().params().strict();
+    rpc = std::make_unique<rpc::rpc_server>(loop, std::move(where), opts.token);
     clock = std::make_unique<chain_clock>(loop, *node, opts.clock, hooks());
     node->on_push([this] { clock->poke(); });
   });
@@ -71,21 +78,34 @@ status core::listen() {
 }
 
 status core::start_providers() {
+  bool strict = node->chain().params().strict();
+  std::vector<std::unique_ptr<provider>> made;
   for (auto& s : people.providers) {
     provider_options o;
     o.id = s.id;
     o.name = s.name;
     o.country = s.country;
     o.folder = opts.folder / s.name;
-    o.rpc_url = url + "/rpc/v1";
+    o.rpc_url = url + "/providers/rpc/v1";
     o.rpc_token = opts.token;
-    o.defaults = s.defaults;
+    o.peer_id = s.peer_id;
+    o.strict = strict;
+    o.defaults = strict ? as_curio(s.defaults) : s.defaults;
+    o.all_providers = [this] {
+      std::vector<provider*> all;
+      all.reserve(providers.size());
+      for (auto& p : providers)
+        all.push_back(p.get());
+      return all;
+    };
     o.rules = {s.id, people.params.min_duration, people.params.max_duration};
     o.seal_epochs = opts.seal_epochs;
     o.on_activity = [this] { loop.wake([this] { clock->poke(); }); };
-    providers.push_back(std::make_unique<provider>(loop, *client, hasher, std::move(s.key), std::move(o)));
-    WEIR_CHECK(providers.back()->start());
+    made.push_back(std::make_unique<provider>(loop, *client, hasher, std::move(s.key), std::move(o)));
   }
+  loop.run([&] { providers = std::move(made); }); // the RPC reads the list on the loop
+  for (auto& p : providers)
+    WEIR_CHECK(p->start());
   return {};
 }
 
@@ -168,6 +188,21 @@ provider* core::find_provider(const address& id) {
   return nullptr;
 }
 
+void core::set_provider(const address& id, const std::vector<std::pair<std::string, std::string>>& changes,
+                        const done<epoch>& answer) {
+  auto* changed = find_provider(id);
+  if (changed == nullptr)
+    return answer(fail(errc::not_found, "no provider of this devnet's own has that id", filecoin::to_text(id)));
+  auto before = changed->now().operator_name;
+  if (auto set = changed->set(changes); !set)
+    return answer(set.error());
+  if (changed->now().operator_name == before)
+    return answer(node->head()->height());
+  for (auto& p : providers)
+    p->announce_again();
+  clock->advance(1, answer);
+}
+
 filecoin::message core::master_message(const address& to, const token_amount& value) {
   filecoin::message m;
   m.to = to;
@@ -201,6 +236,8 @@ void core::fund(const address& to, const token_amount& amount, done<receipt> ans
 }
 
 void core::grant_datacap(const address& to, std::uint64_t bytes, done<receipt> answer) {
+  if (node->chain().params().strict())
+    return answer(fail(errc::unsupported, "DataCap ended with network version 29. Use the devnet profile 'small'."));
   auto m = master_message(address::from_id(actor::registry), {});
   m.method = method::add_verified_client;
   m.params = encode(verified_client{to, token_amount{bytes}});

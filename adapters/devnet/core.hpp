@@ -39,6 +39,9 @@ struct core {
   void grant_datacap(const address& to, std::uint64_t bytes, done<receipt> answer);
   void slash(std::uint64_t deal, done<receipt> answer);
   void join(foreign_provider who, done<address> answer);
+  /// A change of the operator is on chain when this answers, which takes an epoch.
+  void set_provider(const address& id, const std::vector<std::pair<std::string, std::string>>& changes,
+                    const done<epoch>& answer);
   status reorg(std::size_t depth, reverted_messages what);
   void set_outage(bool on, std::uint64_t seconds = 0);
   void set_in_sync(bool on, std::uint64_t seconds = 0);

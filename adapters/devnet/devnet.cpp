@@ -52,10 +52,10 @@ status devnet::set_clock(clock_mode m) {
 }
 
 status devnet::set_provider(const address& id, const std::map<std::string, std::string>& changes) {
-  auto* p = impl_->find_provider(id);
-  if (!p)
-    return fail(errc::not_found, "no provider of this devnet's own has that id");
-  return p->set({changes.begin(), changes.end()});
+  auto r = wait_on<epoch>(impl_->loop, [this, id, changes](auto done) {
+    impl_->set_provider(id, {changes.begin(), changes.end()}, done);
+  });
+  return r ? status{} : status{r.error()};
 }
 
 status devnet::slash(std::uint64_t deal) {

@@ -18,6 +18,7 @@
 //   joins POST /devnet/fund          {"address", "amount": "10 FIL"} POST /devnet/slash         {"deal": N} POST
 //   /devnet/reorg         {"depth": N, "drop"?: true} POST /devnet/rpc-outage    {"on": bool} or {"seconds": N} POST
 //   /devnet/out-of-sync   {"on": bool} or {"seconds": N} POST /devnet/datacap {"address", "bytes": N}
+//   POST /devnet/gateway       {"on"?: bool, "callsPerMinute"?: N, "lookBack"?: N}   see rpc/gateway.hpp
 //
 // State lives in `folder`: the chain's log and what each provider remembers.
 #include "adapters/devnet/clock.hpp"
@@ -28,7 +29,7 @@
 
 namespace weir::devnet {
 
-/// Limits: what small data can meet, or what Curio's providers really want.
+/// Limits: what small data can meet, or those of Curio, a public gateway and network version 29.
 enum class profile : std::uint8_t { small, real };
 
 struct options {
@@ -43,6 +44,7 @@ struct options {
   epoch_delta min_duration = 518400;      ///< of a deal
   epoch_delta seal_epochs = 10;           ///< from publishing to activation
   std::int64_t genesis_time = 1598306400; ///< seconds since 1970, of a new chain
+  std::uint64_t genesis_salt = 0;         ///< of a new chain; tells it from others that began in the same second
 };
 
 class devnet {

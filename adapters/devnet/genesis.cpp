@@ -62,12 +62,22 @@ provider_seed provider_number(const options& o, std::size_t i) {
 
 } // namespace
 
+behaviour as_curio(behaviour b) {
+  b.price = 45'211'226'852;
+  b.hide_reasons = true;
+  b.download_tries = 10;
+  return b;
+}
+
 population populate(const options& o) {
   population all{derive_key(o.seed, "master"), {}, {}};
   auto& p = all.params;
   p.seed = o.seed;
   p.network = o.limits == profile::real ? "weir-devnet-real" : "weir-devnet";
+  if (o.limits == profile::real)
+    p.network_version = 29;
   p.genesis_time = o.genesis_time;
+  p.genesis_salt = o.genesis_salt;
   p.finality = o.finality;
   p.min_duration = o.min_duration;
   p.accounts.push_back({all.master.address(), one_fil * token_amount{400'000'000}});

@@ -24,6 +24,9 @@ struct population {
   chain_params params;
 };
 
+/// With the ask, the refusals and the download retries that a Curio provider starts with.
+behaviour as_curio(behaviour b);
+
 population populate(const options& o);
 
 } // namespace weir::devnet

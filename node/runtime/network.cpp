@@ -71,6 +71,7 @@ result<std::unique_ptr<network>> network::open(caf::actor_system& system, const 
     wish.folder = data / "devnet";
     wish.seed = options.devnet_seed;
     wish.genesis_time = new_genesis_time();
+    wish.genesis_salt = new_genesis_salt();
     wish.limits = options.devnet_profile == "real" ? devnet::profile::real : devnet::profile::small;
     WEIR_TRY(p.net, devnet::devnet::start(std::move(wish)));
     chain.url = p.net->rpc_url();
@@ -84,6 +85,7 @@ result<std::unique_ptr<network>> network::open(caf::actor_system& system, const 
     // Until it is known whose clock it goes by, no chain lags.
     chain.wall_clock = [real = p.real] { return *real ? wall_clock().value / 1000 : std::int64_t{0}; };
   }
+  chain.calls_per_minute = options.chain_rate;
   p.rpc = chain.url;
   WEIR_TRY(out->chain, lotus::spawn_lotus_chain(*p.host, p.loop, *p.client, std::move(chain)));
   deals::mk12_options carrying;

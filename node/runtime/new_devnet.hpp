@@ -7,9 +7,15 @@
 
 namespace weir {
 
-/// When it began, seconds since 1970: some time in the half year after the main network did.
+/// When it begins, seconds since 1970: now.
 inline std::int64_t new_genesis_time() {
-  return mainnet_genesis + (std::random_device{}() & 0xffffff);
+  return wall_clock().value / 1000;
+}
+
+/// Gives two devnets that begin in the same second different genesis blocks.
+inline std::uint64_t new_genesis_salt() {
+  std::random_device random;
+  return std::uniform_int_distribution<std::uint64_t>{1}(random);
 }
 
 } // namespace weir

@@ -94,6 +94,8 @@ void chain_state::append(epoch height, std::vector<filecoin::signed_message> mes
   auto& b = t->block;
   auto miners = params_.miners.empty() ? 1 : params_.miners.size();
   b.ticket = digest_of({params_.seed, static_cast<std::uint64_t>(height.value), reorgs_}, "ticket");
+  if (tipsets_.empty() && params_.genesis_salt != 0)
+    b.ticket = digest_of({params_.seed, params_.genesis_salt}, "genesis");
   b.miner = address::from_id(actor::first_miner + b.ticket[0] % miners);
   b.height = height;
   b.timestamp = params_.genesis_time + height.value * epoch_seconds;

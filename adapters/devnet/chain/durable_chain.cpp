@@ -37,11 +37,12 @@ cid fingerprint(const chain_params& p) {
 
 bytes start_entry(const chain_params& p) {
   filecoin::cbor_writer out;
-  out.array(4);
+  out.array(5);
   out.uint(kind::start);
   out.uint(format_version);
   out.link(fingerprint(p));
   out.integer(p.genesis_time);
+  out.uint(p.genesis_salt);
   return out.take();
 }
 
@@ -69,16 +70,19 @@ result<std::unique_ptr<durable_chain>> durable_chain::open(const std::filesystem
     WEIR_TRY(auto got, read_at(found->get(), head, 0, path));
     if (got > frame_size && got >= frame_size + little_endian(head)) {
       filecoin::cbor_reader in{bytes_view{head}.subspan(frame_size, little_endian(head))};
-      in.array(4);
+      bool has_salt = in.array() > 4;
       in.uint();
       if (auto version = in.uint(); in.ok() && version > format_version)
         return fail(errc::data_too_new, "the devnet's chain was written by a newer Weir", std::to_string(version),
                     std::to_string(format_version));
       auto theirs = in.link();
       if (in.ok() && theirs != fingerprint(params))
+        params.network_version = chain_params{}.network_version; // a chain keeps the version that it began with
+      if (in.ok() && theirs != fingerprint(params))
         return fail(errc::wrong_network, "the devnet's folder holds a chain with other parameters (seed, limits)",
                     folder.string());
       params.genesis_time = in.integer();
+      params.genesis_salt = has_salt ? in.uint() : 0;
     }
   }
   auto self = std::unique_ptr<durable_chain>{new durable_chain{std::move(params), path}};

@@ -15,7 +15,7 @@ namespace weir::devnet {
 class durable_chain {
 public:
   /// `folder` is made. A chain that is there must have the same parameters
-  /// (errc::wrong_network otherwise); its own genesis time is kept.
+  /// (errc::wrong_network otherwise); its own genesis and network version are kept.
   static result<std::unique_ptr<durable_chain>> open(const std::filesystem::path& folder, chain_params params);
 
   const chain_state& chain() const { return chain_; }

@@ -62,6 +62,13 @@ std::int64_t check_sender(execution& x, const filecoin::message& m, std::optiona
   return sender->nonce == m.nonce && affordable ? exit_code::ok : exit_code::sender_state;
 }
 
+/// The market's cron visits a deal at the first epoch from its start on that equals its id modulo 30 days.
+epoch first_turn(std::uint64_t id, epoch start) {
+  constexpr epoch_delta interval = 30 * epochs_per_day;
+  auto offset = static_cast<epoch_delta>(id % interval);
+  return start + (offset - start.value % interval + interval) % interval;
+}
+
 } // namespace
 
 receipt apply(execution& x, const filecoin::message& m, const cid& message_cid) {
@@ -91,26 +98,29 @@ receipt apply(execution& x, const filecoin::message& m, const cid& message_cid) 
   return r;
 }
 
+void time_out_deal(execution& x, std::uint64_t id) {
+  const market_deal d = *x.state.deals.find(id);
+  if (d.proposal.verified)
+    x.state.add_datacap(d.client, token_amount{d.proposal.padded_size});
+  auto& rows = x.state.escrow.edit();
+  auto& client = rows[d.client];
+  client.locked = client.locked - filecoin::client_funds(d.proposal);
+  auto& provider = rows[d.provider];
+  provider.locked = provider.locked - d.proposal.provider_collateral;
+  provider.escrow = provider.escrow - d.proposal.provider_collateral;
+  x.state.debit(actor::market, d.proposal.provider_collateral);
+  x.state.credit(actor::burnt_funds, d.proposal.provider_collateral);
+  x.state.deals.edit().erase(id);
+  x.state.proposals.edit().erase(d.proposal_cid);
+}
+
 void run_cron(execution& x) {
   std::vector<std::uint64_t> missed;
   for (auto& [id, d] : x.state.deals.rows())
-    if (!d.active() && d.proposal.start < x.now)
+    if (!d.active() && (x.params.strict() ? first_turn(id, d.proposal.start) : d.proposal.start) < x.now)
       missed.push_back(id);
-  for (auto id : missed) {
-    const market_deal d = *x.state.deals.find(id);
-    if (d.proposal.verified)
-      x.state.add_datacap(d.client, token_amount{d.proposal.padded_size});
-    auto& rows = x.state.escrow.edit();
-    auto& client = rows[d.client];
-    client.locked = client.locked - filecoin::client_funds(d.proposal);
-    auto& provider = rows[d.provider];
-    provider.locked = provider.locked - d.proposal.provider_collateral;
-    provider.escrow = provider.escrow - d.proposal.provider_collateral;
-    x.state.debit(actor::market, d.proposal.provider_collateral);
-    x.state.credit(actor::burnt_funds, d.proposal.provider_collateral);
-    x.state.deals.edit().erase(id);
-    x.state.proposals.edit().erase(d.proposal_cid);
-  }
+  for (auto id : missed)
+    time_out_deal(x, id);
 }
 
 epoch next_due(const ledger& state) {

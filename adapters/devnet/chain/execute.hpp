@@ -32,7 +32,7 @@ struct execution {
 receipt apply(execution& x, const filecoin::message& m, const cid& message_cid);
 
 /// What happens by itself at the start of an epoch: proposals whose start was
-/// missed are removed, their providers' collateral burnt.
+/// missed are removed, their providers' collateral burnt. On a strict chain that takes up to 30 days.
 void run_cron(execution& x);
 
 /// The next epoch at which cron or a deal's end changes something, if any.
@@ -62,6 +62,8 @@ outcome call_registry(execution& x, const call& c);
 
 /// Ends a deal before its time: the elapsed part is paid, the provider's collateral burnt.
 void terminate_deal(execution& x, std::uint64_t id, const cid& message_cid);
+/// Removes a deal that missed its start: the client's funds are unlocked, the provider's collateral is burnt.
+void time_out_deal(execution& x, std::uint64_t id);
 /// Marks a deal as active in a sector; what is wrong with that otherwise.
 std::int64_t activate_deal(execution& x, std::uint64_t id, std::uint64_t provider, std::uint64_t sector,
                            const cid& piece, std::uint64_t padded_size, const cid& message_cid);

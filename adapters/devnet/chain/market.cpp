@@ -156,8 +156,11 @@ outcome settle(execution& x, const call& c) {
   std::uint64_t good = 0;
   for (auto id : *ids) {
     auto* row = x.state.deals.find(id);
-    if (!row || !row->active())
+    if (!row || !row->active()) {
+      if (row && row->proposal.start < x.now)
+        time_out_deal(x, id);
       continue;
+    }
     const market_deal d = *row;
     auto amount = pay(x, d, x.now);
     bool complete = d.proposal.end <= x.now;

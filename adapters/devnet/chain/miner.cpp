@@ -37,6 +37,19 @@ outcome change_multiaddrs(execution& x, const call& c) {
   return {};
 }
 
+/// Unlike the real actor, this takes effect at once and may also be sent by the worker.
+outcome change_owner(execution& x, const call& c) {
+  filecoin::cbor_reader in{c.message.params};
+  auto named = in.addr();
+  if (!in.finish())
+    return {exit_code::serialization, {}};
+  auto owner = x.state.lookup(named);
+  if (!owner)
+    return {exit_code::illegal_argument, {}};
+  x.state.miners.edit()[c.to].owner = *owner;
+  return {};
+}
+
 outcome prove_commit(execution& x, const call& c) {
   auto sectors = decode_prove_commit(c.message.params);
   if (!sectors)
@@ -111,6 +124,8 @@ outcome call_miner(execution& x, const call& c) {
     return change_peer_id(x, c);
   case method::change_multiaddrs:
     return change_multiaddrs(x, c);
+  case method::change_owner:
+    return change_owner(x, c);
   case method::prove_commit_sectors:
     return prove_commit(x, c);
   case method::terminate_sectors:

@@ -24,7 +24,9 @@ inline constexpr std::uint64_t create_miner = 2;             // f04
 inline constexpr std::uint64_t settle_payments = 1900091594; // f05, FRC-42
 inline constexpr std::uint64_t add_verified_client = 4;      // f06
 inline constexpr std::uint64_t change_peer_id = 4, terminate_sectors = 9, report_fault = 15, change_multiaddrs = 18,
-                               prove_commit_sectors = 34; // miners
+                               prove_commit_sectors = 34;             // miners
+inline constexpr std::uint64_t change_owner = 23;                     // miners
+inline constexpr std::uint64_t generate_sector_location = 1321604665; // miners, FRC-42
 } // namespace method
 
 namespace exit_code {
@@ -47,6 +49,7 @@ struct chain_params {
   std::uint32_t network_version = 28;
   std::uint64_t seed = 1;
   std::int64_t genesis_time = 1598306400; ///< seconds since 1970
+  std::uint64_t genesis_salt = 0;         ///< tells apart chains that began in the same second
   epoch_delta finality = 5;               ///< epochs behind the head that cannot be reverted
   epoch_delta min_duration = 518400;      ///< of a deal, epochs
   epoch_delta max_duration = 3680640;
@@ -56,6 +59,9 @@ struct chain_params {
   std::uint64_t least_allocation = 1 << 20;   ///< of a verified deal, bytes
   std::vector<genesis_account> accounts;      ///< the first one is the master, who may fund, slash and grant DataCap
   std::vector<genesis_miner> miners;
+
+  /// A chain of the `real` profile: DataCap is gone, and a deal that missed its start stays locked until its turn.
+  bool strict() const { return network_version >= 29; }
 };
 
 } // namespace weir::devnet

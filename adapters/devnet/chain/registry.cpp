@@ -29,7 +29,7 @@ outcome call_registry(execution& x, const call& c) {
   auto wanted = decode_verified_client(c.message.params);
   if (!wanted)
     return {exit_code::serialization, {}};
-  if (c.from != x.state.lookup(x.params.accounts.front().key))
+  if (x.params.strict() || c.from != x.state.lookup(x.params.accounts.front().key))
     return {exit_code::forbidden, {}};
   auto kind = wanted->client.empty() ? address::protocol::id : wanted->client.kind();
   auto id = x.state.lookup(wanted->client);

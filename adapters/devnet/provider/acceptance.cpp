@@ -110,8 +110,11 @@ std::string refusal(const filecoin::mk12::deal_params& p, const chain_facts& fac
   auto why = wrong_proposal(proposal, facts, rules);
   if (why.empty())
     why = wrong_money(proposal, facts);
-  if (why.empty())
+  if (why.empty()) {
     why = wrong_for_ask(proposal, b);
+    if (!why.empty() && b.hide_reasons)
+      return "internal server error: failed to apply filters";
+  }
   if (!why.empty())
     return "failed validation: " + why;
   if (!b.refuse.empty())

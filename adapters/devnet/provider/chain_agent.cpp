@@ -107,18 +107,22 @@ result<token_amount> chain_agent::least_collateral(std::uint64_t padded_size, bo
   return r.is_object() ? token_amount::parse(r.value("Min", "")) : garbage("StateDealProviderCollateralBounds");
 }
 
-result<std::vector<bytes>> chain_agent::multiaddrs(const address& miner) {
-  WEIR_TRY(auto r, call("StateMinerInfo", {filecoin::to_text(miner), head_key}));
-  std::vector<bytes> list;
+result<chain_agent::miner_view> chain_agent::miner(const address& id) {
+  WEIR_TRY(auto r, call("StateMinerInfo", {filecoin::to_text(id), head_key}));
+  miner_view view;
   if (!r.is_object())
     return garbage("StateMinerInfo");
   for (auto& a : r.value("Multiaddrs", json{})) {
     if (!a.is_string())
       return garbage("StateMinerInfo");
     WEIR_TRY(auto data, base64_decode(a.get<std::string>()));
-    list.push_back(std::move(data));
+    view.multiaddrs.push_back(std::move(data));
   }
-  return list;
+  WEIR_TRY(view.owner, filecoin::parse_address(r.value("Owner", "")));
+  WEIR_TRY(view.worker, filecoin::parse_address(r.value("Worker", "")));
+  if (auto peer = r.value("PeerId", json{}); peer.is_string())
+    view.peer_id = peer.get<std::string>();
+  return view;
 }
 
 result<std::optional<landed_message>> chain_agent::search(const cid& message) {

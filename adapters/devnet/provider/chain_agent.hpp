@@ -29,7 +29,12 @@ public:
   /// Bytes; nothing for who is no verified client.
   result<token_amount> datacap(const address& of);
   result<token_amount> least_collateral(std::uint64_t padded_size, bool verified);
-  result<std::vector<bytes>> multiaddrs(const address& miner);
+  struct miner_view {
+    address owner, worker; ///< f0
+    std::string peer_id;
+    std::vector<bytes> multiaddrs;
+  };
+  result<miner_view> miner(const address& id);
   /// Nothing when the chain has not executed it.
   result<std::optional<landed_message>> search(const cid& message);
   /// Whether the deal is in the market, and active.

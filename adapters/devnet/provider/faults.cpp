@@ -33,6 +33,11 @@ const std::map<std::string, member, std::less<>>& keys() {
       {"verified-price", &behaviour::verified_price},
       {"min-piece", &behaviour::min_piece},
       {"max-piece", &behaviour::max_piece},
+      {"operator", &behaviour::operator_name},
+      {"unsealed", &behaviour::unsealed},
+      {"faulty", &behaviour::faulty},
+      {"hide-reasons", &behaviour::hide_reasons},
+      {"download-tries", &behaviour::download_tries},
   };
   return table;
 }

@@ -33,6 +33,11 @@ struct behaviour {
   std::uint64_t verified_price = 0;
   std::uint64_t min_piece = 256; ///< padded bytes
   std::uint64_t max_piece = std::uint64_t{32} << 30;
+  std::string operator_name;        ///< providers with the same one share endpoint, peer id and owner
+  bool unsealed = true;             ///< off: has sealed copies only, so gives nothing back
+  bool faulty = false;              ///< the chain shows all its sectors as faulty, and it gives nothing back
+  bool hide_reasons = false;        ///< refuses a price or size without saying why, as Curio does
+  std::uint64_t download_tries = 0; ///< then it silently gives the piece up, as Curio does; 0: it never does
 };
 
 /// Sets one key, as listed by `behaviour_keys`. An empty value or "off" ends

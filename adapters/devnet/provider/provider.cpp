@@ -32,7 +32,12 @@ status provider::start() {
   WEIR_CHECK(make_folder(options_.folder));
   WEIR_CHECK(make_folder(options_.folder / "pieces"));
   WEIR_TRY(book_, deal_book::open(options_.folder / "deals"));
-  WEIR_TRY(behaviour_, load_behaviour(options_.folder / "behaviour", options_.defaults));
+  WEIR_TRY(auto loaded, load_behaviour(options_.folder / "behaviour", options_.defaults));
+  {
+    std::lock_guard lock{mutex_};
+    behaviour_ = std::move(loaded);
+  }
+  complete_batches();
   add_routes();
   auto port_file = options_.folder / "port";
   auto wanted = options_.port != 0 ? options_.port : remembered_port(port_file);
@@ -131,6 +136,7 @@ void provider::update_activity() {
   std::map<std::string, std::size_t> counts;
   if (repeated_ > 0)
     counts["repeated"] = repeated_;
+  std::set<cid> unsealed;
   auto b = now();
   auto consider = [&](epoch at) {
     if (at > head_ && (a.due == no_epoch || at < a.due))
@@ -138,6 +144,8 @@ void provider::update_activity() {
   };
   for (auto& [id, d] : book_.deals()) {
     ++counts[std::string{to_string(d.step)}];
+    if (!is_over(d.step) && !d.params.remove_unsealed)
+      unsealed.insert(d.proposal().piece);
     bool stuck = (d.step == deal_step::verified && b.never_publish) || (d.step == deal_step::sealing && b.never_seal);
     // Bytes need no epochs: the chain's time is not spent on a long download.
     if (d.step == deal_step::accepted || stuck)
@@ -156,6 +164,10 @@ void provider::update_activity() {
     newly = a.waiting && !activity_.waiting;
     activity_ = a;
     counts_ = std::move(counts);
+    unsealed_ = std::move(unsealed);
+    if (deal_ids_.size() != book_.deals().size())
+      for (auto& [id, d] : book_.deals())
+        deal_ids_.insert(id);
   }
   if (newly && options_.on_activity)
     options_.on_activity();

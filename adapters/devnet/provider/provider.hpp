@@ -19,6 +19,8 @@
 
 namespace weir::devnet {
 
+class provider;
+
 struct provider_options {
   address id;
   std::string name;
@@ -27,6 +29,10 @@ struct provider_options {
   std::uint16_t port = 0;       ///< 0: the one of the last run if it is free, else any
   std::string rpc_url;
   std::string rpc_token;
+  bytes peer_id;       ///< its own, when it belongs to no operator
+  bool strict = false; ///< keeps no unsealed copy where the client asked for none
+  /// All providers of the devnet by rising id; called from any thread.
+  std::function<std::vector<provider*>()> all_providers;
   behaviour defaults;
   deal_rules rules;
   epoch_delta publish_wait = 1;      ///< epochs that a deal waits for others to share its message
@@ -62,6 +68,8 @@ public:
   status set(const std::vector<std::pair<std::string, std::string>>& changes);
   behaviour now() const;
 
+  /// Brings its endpoint, peer id and owner on chain up to date after an operator has changed. From any thread.
+  void announce_again();
   /// The chain knows its address.
   bool announced() const { return address_known_; }
   const provider_options& options() const { return options_; }
@@ -80,9 +88,13 @@ private:
 
   // provider_http.cpp, on the loop
   void add_routes();
-  void on_market(http::exchange_ptr x, std::size_t limit,
-                 std::function<void(std::shared_ptr<held_exchange>, bytes)> job);
+  using market_job = void (provider::*)(const std::shared_ptr<held_exchange>&, bytes_view);
+  /// Whether a request with this body is meant for the provider.
+  using addressed_to = bool (*)(const provider&, bytes_view);
+  void on_market(http::exchange_ptr x, std::size_t limit, market_job job, addressed_to is_for);
   void on_piece(const http::exchange_ptr& x);
+  bool serves(const cid& piece) const;
+  void send_piece(const http::exchange_ptr& x, const cid& piece);
   void drop_hung();
   bool misbehaves(const http::exchange_ptr& x);
   bool over_rate(const http::exchange_ptr& x);
@@ -93,6 +105,13 @@ private:
   void tell_status(const std::shared_ptr<held_exchange>& x, bytes_view body);
   void tell_ask(const std::shared_ptr<held_exchange>& x, bytes_view body);
 
+  // provider_operator.cpp, from any thread
+  /// The providers of its operator by rising id, itself included.
+  std::vector<provider*> cluster();
+  /// The first such member of the cluster, or this provider.
+  provider& member_where(const std::function<bool(const provider&)>& wanted);
+  bool has_deal(const uuid& id) const;
+
   // provider_deals.cpp, provider_bytes.cpp, provider_chain.cpp, on the thread
   void work();
   void look_at(provider_deal& d);
@@ -102,6 +121,7 @@ private:
   void check_commp(const provider_deal& d);
   void checked(const uuid& id, status s);
   void publish_batch();
+  void complete_batches();
   bool under_way(errand& e);
   void run_errand(errand& e, filecoin::message m);
   bool have_collateral(const token_amount& needed);
@@ -117,6 +137,7 @@ private:
   void drop_piece(const cid& piece);
   std::uint64_t next_sector() const;
   std::filesystem::path piece_path(const cid& piece) const { return options_.folder / "pieces" / piece.text(); }
+  std::string abandoned_mark(const cid& piece) const { return piece_path(piece).string() + ".abandoned"; }
   void update_activity();
   void count_repeated();
 
@@ -149,6 +170,8 @@ private:
   behaviour behaviour_;
   provider_activity activity_{.waiting = true};
   std::map<std::string, std::size_t> counts_;
+  std::set<uuid> deal_ids_;
+  std::set<cid> unsealed_;   ///< pieces of which a live deal asks for an unsealed copy
   std::size_t repeated_ = 0; ///< proposals that were sent again although they had been taken
   job_thread thread_;
 };

@@ -10,7 +10,7 @@ namespace weir::devnet {
 
 namespace {
 
-constexpr std::uint64_t first_retry_ms = 200, last_retry_ms = 15'000;
+constexpr std::uint64_t first_retry_ms = 200, last_retry_ms = 15'000, curio_retry_ms = 1'000;
 
 status compare_commp(const std::filesystem::path& file, const cid& piece, std::uint64_t padded_size,
                      const job_thread& thread) {
@@ -45,7 +45,8 @@ void provider::want_bytes(provider_deal& d) {
   std::error_code ec;
   if (std::filesystem::exists(piece_path(d.proposal().piece), ec))
     return check_commp(d);
-  start_download(d);
+  if (!std::filesystem::exists(abandoned_mark(d.proposal().piece), ec))
+    start_download(d);
 }
 
 void provider::start_download(const provider_deal& d) {
@@ -96,7 +97,11 @@ void provider::downloaded(const uuid& id, status s) {
   }
   auto failures = ++download_failures_[id];
   spdlog::info("devnet {}: download for deal {}: {}", options_.name, filecoin::mk12::to_text(id), to_string(s.error()));
-  auto wait = std::min(last_retry_ms, first_retry_ms << std::min(failures - 1, 10));
+  auto tries = now().download_tries;
+  // Like Curio, it tells nobody, and a later deal for the same piece joins the dead download.
+  if (tries > 0 && static_cast<std::uint64_t>(failures) >= tries)
+    (void)write_file_durably(abandoned_mark(d->proposal().piece), {});
+  auto wait = tries > 0 ? curio_retry_ms : std::min(last_retry_ms, first_retry_ms << std::min(failures - 1, 10));
   loop_.post([this, id, wait] {
     auto& t = retries_[id];
     t = std::make_unique<loop::timer>(loop_);

@@ -4,7 +4,6 @@
 
 #include "adapters/devnet/chain/miner_params.hpp"
 #include "storage/filecoin/market.hpp"
-#include "storage/filecoin/multiaddr.hpp"
 #include "storage/filecoin/rle_plus.hpp"
 
 #include <algorithm>
@@ -65,6 +64,24 @@ void provider::publish_batch() {
     move(*d, deal_step::publishing);
   }
   (void)chain_.push(*ready); // sent again until it lands
+}
+
+/// The deals of a batch are saved one by one. After a crash in between, the rest would be published again in a message
+/// of their own, which the chain refuses because the first message has them, too.
+void provider::complete_batches() {
+  for (auto& [id, saved] : book_.deals()) {
+    if (saved.step != deal_step::publishing)
+      continue;
+    auto batch = filecoin::market::decode_publish(saved.message.msg.params);
+    for (auto& [other_id, other] : book_.deals())
+      if (batch && other.step == deal_step::verified
+          && std::find(batch->begin(), batch->end(), other.params.proposal) != batch->end()) {
+        other.message = saved.message;
+        other.message_cid = other.publish_cid = saved.publish_cid;
+        head_ = saved.since;
+        move(other, deal_step::publishing);
+      }
+  }
 }
 
 /// Sent, and it may still land.
@@ -180,28 +197,6 @@ void provider::terminate_all() {
       move(*d, deal_step::ended, "the provider has ended its sectors");
   }
   (void)set({{"slash-at", "off"}});
-}
-
-void provider::announce_address() {
-  if (address_known_)
-    return;
-  auto part = base_url_.substr(7); // after http://
-  auto colon = part.rfind(':');
-  auto mine = filecoin::multiaddr::parse("/ip4/" + part.substr(0, colon) + "/tcp/" + part.substr(colon + 1) + "/http");
-  auto known = chain_.multiaddrs(options_.id);
-  if (!mine || !known)
-    return;
-  if (*known == std::vector<bytes>{mine->data()}) {
-    address_known_ = true;
-    return;
-  }
-  if (under_way(address_))
-    return;
-  filecoin::message m;
-  m.to = options_.id;
-  m.method = method::change_multiaddrs;
-  m.params = encode_multiaddrs({mine->data()});
-  run_errand(address_, std::move(m));
 }
 
 } // namespace weir::devnet

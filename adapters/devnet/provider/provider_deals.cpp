@@ -73,7 +73,7 @@ void provider::drop_piece(const cid& piece) {
     if (d.proposal().piece == piece && !is_over(d.step))
       return;
   std::error_code ec;
-  for (auto* suffix : {"", ".part", ".done"})
+  for (auto* suffix : {"", ".part", ".done", ".abandoned"})
     std::filesystem::remove(piece_path(piece).string() + suffix, ec);
 }
 

@@ -84,16 +84,24 @@ struct provider::held_exchange {
 };
 
 void provider::add_routes() {
-  using held = std::shared_ptr<held_exchange>;
   routes_ = {};
   routes_.add("POST", "/market/mk12/store", [this](http::exchange_ptr x) {
-    on_market(std::move(x), max_store, [this](held h, bytes body) { store(h, body); });
+    on_market(std::move(x), max_store, &provider::store, [](const provider& p, bytes_view body) {
+      auto deal = mk12::decode_deal_params(body);
+      return deal && deal->proposal.proposal.provider == p.options_.id;
+    });
   });
   routes_.add("GET", "/market/mk12/status", [this](http::exchange_ptr x) {
-    on_market(std::move(x), max_question, [this](held h, bytes body) { tell_status(h, body); });
+    on_market(std::move(x), max_question, &provider::tell_status, [](const provider& p, bytes_view body) {
+      auto request = mk12::decode_status_request(body);
+      return request && p.has_deal(request->id);
+    });
   });
   routes_.add("GET", "/market/mk12/ask", [this](http::exchange_ptr x) {
-    on_market(std::move(x), max_question, [this](held h, bytes body) { tell_ask(h, body); });
+    on_market(std::move(x), max_question, &provider::tell_ask, [](const provider& p, bytes_view body) {
+      auto request = mk12::decode_ask_request(body);
+      return request && request->miner == p.options_.id;
+    });
   });
   routes_.add("GET", "/piece/{cid}", [this](http::exchange_ptr x) { on_piece(x); });
 }
@@ -127,8 +135,7 @@ bool provider::over_rate(const http::exchange_ptr& x) {
   return ++count > calls_per_second;
 }
 
-void provider::on_market(http::exchange_ptr x, std::size_t limit,
-                         std::function<void(std::shared_ptr<held_exchange>, bytes)> job) {
+void provider::on_market(http::exchange_ptr x, std::size_t limit, market_job job, addressed_to is_for) {
   if (misbehaves(x))
     return;
   if (over_rate(x))
@@ -136,12 +143,15 @@ void provider::on_market(http::exchange_ptr x, std::size_t limit,
   if (x->request().header("Content-Type").value_or("") != "application/cbor")
     return x->respond(http::response::empty(400));
   auto* raw = x.get();
-  raw->read_all(limit, [this, x = std::move(x), job = std::move(job)](result<std::string> body) {
+  raw->read_all(limit, [this, x = std::move(x), job, is_for](result<std::string> body) {
     if (!body)
       return x->respond(http::response::empty(400));
-    auto held = std::make_shared<held_exchange>(loop_, x);
     auto data = to_bytes(as_bytes(*body));
-    if (!thread_.post([held, data = std::move(data), job] { job(held, data); }))
+    auto* to = &member_where([&](const provider& p) { return is_for(p, data); });
+    if (to != this && to->misbehaves(x))
+      return;
+    auto held = std::make_shared<held_exchange>(loop_, x);
+    if (!to->thread_.post([to, held, data = std::move(data), job] { (to->*job)(held, data); }))
       x->respond(http::response::text(503, "timeout reading request"));
   });
 }
@@ -264,10 +274,22 @@ void provider::on_piece(const http::exchange_ptr& x) {
   auto id = cid::parse(x->request().capture("cid"));
   if (!id)
     return x->respond(http::response::text(400, "not a CID\n"));
-  auto path = piece_path(*id);
-  auto file = open_descriptor(path, O_RDONLY);
+  auto& holder = member_where([&](const provider& p) { return p.serves(*id); });
+  if (&holder == this || !holder.misbehaves(x))
+    holder.send_piece(x, *id);
+}
+
+bool provider::serves(const cid& piece) const {
+  std::error_code ec;
+  bool here = std::filesystem::exists(piece_path(piece), ec);
+  std::lock_guard lock{mutex_};
+  return here && behaviour_.unsealed && !behaviour_.faulty && (!options_.strict || unsealed_.contains(piece));
+}
+
+void provider::send_piece(const http::exchange_ptr& x, const cid& piece) {
+  auto file = open_descriptor(piece_path(piece), O_RDONLY);
   struct stat info {};
-  if (!file || ::fstat(file->get(), &info) != 0)
+  if (!serves(piece) || !file || ::fstat(file->get(), &info) != 0)
     return x->respond(http::response::text(404, "piece not found\n"));
   auto b = now();
   auto size = static_cast<std::uint64_t>(info.st_size);
@@ -279,7 +301,7 @@ void provider::on_piece(const http::exchange_ptr& x) {
     return send_spoilt(*x, file->get(), size, b.short_retrieval);
   http::content c;
   c.type = "application/piece";
-  c.etag = http::entity_tag(id->text());
+  c.etag = http::entity_tag(piece.text());
   c.file = loop::owned_fd{file->release()};
   c.size = size;
   http::respond_content(*x, std::move(c));

@@ -36,12 +36,13 @@ struct dispatcher::waiting {
   std::function<bool()> alive;
 };
 
-dispatcher::dispatcher(context c) : context_{c} {
+dispatcher::dispatcher(context c) : context_{std::move(c)} {
   add_chain_methods(table_);
   add_state_methods(table_);
   add_market_methods(table_);
   add_message_methods(table_);
   add_event_methods(table_);
+  add_fault_methods(table_);
   listener_ = context_.node.listen([this](const chain_changes&) { look_at_waiting(); });
 }
 
@@ -114,7 +115,7 @@ void dispatcher::run(const json& request, const std::string& name, const json& g
     return;
   }
   auto found = name.starts_with(prefix) ? table_.find(name.substr(prefix.size())) : table_.end();
-  if (found == table_.end())
+  if (found == table_.end() || (context_.gateway.on && found->first == "StateMinerFaults"))
     throw rpc_failure{method_not_found, "method '" + name + "' not found"};
   if (params.size() != found->second.params)
     throw wrong_count(name, params.size(), found->second.params);

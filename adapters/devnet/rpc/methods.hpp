@@ -2,6 +2,7 @@
 // The table of RPC methods that answer at once. Each gets its parameters,
 // counted already, and gives its result or throws `rpc_failure`.
 #include "adapters/devnet/chain/chain_node.hpp"
+#include "adapters/devnet/rpc/gateway.hpp"
 #include "adapters/devnet/rpc/json_values.hpp"
 #include "storage/filecoin/keys.hpp"
 
@@ -14,6 +15,9 @@ namespace weir::devnet::rpc {
 struct context {
   chain_node& node;
   const filecoin::secret_key& wallet; ///< the node's own: the master's
+  /// Whether all sectors of the miner with this actor id are faulty.
+  std::function<bool(std::uint64_t)> is_faulty = [](std::uint64_t) { return false; };
+  gateway_limits gateway = {};
 };
 
 struct rpc_method {
@@ -28,12 +32,16 @@ void add_state_methods(method_table& table);
 void add_market_methods(method_table& table);
 void add_message_methods(method_table& table);
 void add_event_methods(method_table& table);
+void add_fault_methods(method_table& table);
 
 /// The state that a tipset key names; [] and null are the head.
 const ledger& state_of(context& c, const json& key);
 tipset_ptr tipset_of(context& c, const json& key);
 /// The id of a known actor, or error 11 "actor not found".
 std::uint64_t need_actor(const ledger& state, const address& a);
+std::uint64_t need_miner(const ledger& state, const address& a);
+/// Refuses a height that is older than a gateway looks back.
+void check_look_back(context& c, epoch height);
 /// What StateSearchMsg answers; null when it has not landed.
 json message_lookup(context& c, const cid& message);
 

@@ -14,6 +14,7 @@ json by_height(context& c, const json& p) {
     throw rpc_failure{1, "looking for tipset with height greater than start point"};
   if (height < epoch{0})
     throw rpc_failure{1, "cannot look up a negative height"};
+  check_look_back(c, height);
   return show(*c.node.chain().at_height(height));
 }
 
@@ -91,6 +92,12 @@ json sync_state(context& c, const json&) {
 }
 
 } // namespace
+
+void check_look_back(context& c, epoch height) {
+  if (c.gateway.on && c.node.head()->height() - height > c.gateway.look_back)
+    throw rpc_failure{1, "bad tipset height: lookbacks of more than "
+                             + std::to_string(c.gateway.look_back * epoch_seconds) + "s are disallowed"};
+}
 
 tipset_ptr tipset_of(context& c, const json& key) {
   if (key.is_null() || (key.is_array() && key.empty()))

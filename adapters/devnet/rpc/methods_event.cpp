@@ -18,6 +18,22 @@ std::vector<bytes> read_values(const json& list) {
   return values;
 }
 
+/// Lotus indexes the events of a tipset when its child is applied, so a range must end below the head.
+json get_events(context& c, const json& p) {
+  auto filter = read_filter(c, p[0]);
+  auto head = c.node.head()->height();
+  check_look_back(c, filter.from);
+  if (filter.to == epoch{INT64_MAX})
+    filter.to = head - 1;
+  if (c.gateway.on && filter.to - filter.from > c.gateway.event_range)
+    throw rpc_failure{-32005, "block range exceeds maximum of " + std::to_string(c.gateway.event_range)};
+  if (filter.to > head)
+    throw rpc_failure{1, "range end is in the future, highest epoch: " + std::to_string(head.value)};
+  if (filter.to == head)
+    throw rpc_failure{1, "failed to get events: not found in index"};
+  return collect_events(c, filter);
+}
+
 } // namespace
 
 bool event_filter::matches(const actor_event& e) const {
@@ -69,7 +85,7 @@ json collect_events(context& c, const event_filter& filter) {
 }
 
 void add_event_methods(method_table& table) {
-  table["GetActorEventsRaw"] = {1, [](context& c, const json& p) { return collect_events(c, read_filter(c, p[0])); }};
+  table["GetActorEventsRaw"] = {1, get_events};
 }
 
 } // namespace weir::devnet::rpc

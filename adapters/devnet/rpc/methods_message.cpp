@@ -67,7 +67,10 @@ json market_message(context& c, const json& p, bool add) {
 json search(context& c, const json& p) {
   tipset_of(c, p[0]);
   read_epoch(p[2]);
-  return message_lookup(c, read_cid(p[1]));
+  auto found = message_lookup(c, read_cid(p[1]));
+  bool too_old = c.gateway.on && !found.is_null()
+                 && c.node.head()->height() - read_epoch(found["Height"]) > c.gateway.message_look_back;
+  return too_old ? json{} : found;
 }
 
 json pending(context& c, const json&) {

@@ -13,13 +13,6 @@ namespace {
 
 constexpr std::uint64_t power_per_miner = std::uint64_t{10} << 40;
 
-std::uint64_t need_miner(const ledger& state, const address& a) {
-  auto id = need_actor(state, a);
-  if (!state.miners.find(id))
-    throw rpc_failure{1, "failed to load miner actor: unexpected address: " + show(a) + " is not a miner"};
-  return id;
-}
-
 json get_actor(context& c, const json& p) {
   auto& state = state_of(c, p[1]);
   auto id = need_actor(state, read_address(p[0]));
@@ -92,8 +85,10 @@ json miner_power(context& c, const json& p) {
 
 json sector_count(context& c, const json& p) {
   auto& state = state_of(c, p[1]);
-  auto n = state.miners.find(need_miner(state, read_address(p[0])))->sectors.size();
-  return {{"Live", n}, {"Active", n}, {"Faulty", 0}};
+  auto id = need_miner(state, read_address(p[0]));
+  auto live = state.miners.find(id)->sectors.size();
+  auto faults = c.is_faulty(id) ? live : 0;
+  return {{"Live", live}, {"Active", live - faults}, {"Faulty", faults}};
 }
 
 json sector_info(context& c, const json& p) {
@@ -151,6 +146,13 @@ std::uint64_t need_actor(const ledger& state, const address& a) {
   if (!id)
     throw rpc_failure{actor_not_found, "resolve address " + show(a) + ": actor not found"};
   return *id;
+}
+
+std::uint64_t need_miner(const ledger& state, const address& a) {
+  auto id = need_actor(state, a);
+  if (!state.miners.find(id))
+    throw rpc_failure{1, "failed to load miner actor: unexpected address: " + show(a) + " is not a miner"};
+  return id;
 }
 
 void add_state_methods(method_table& table) {

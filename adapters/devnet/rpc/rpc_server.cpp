@@ -19,14 +19,22 @@ struct rpc_server::socket {
 };
 
 rpc_server::rpc_server(loop::uv_loop& loop, context c, std::string token)
-    : loop_{loop}, dispatcher_{c}, token_{std::move(token)} {}
+    : loop_{loop}, for_providers_{{c.node, c.wallet, c.is_faulty}}, dispatcher_{std::move(c)}, token_{
+                                                                                                   std::move(token)} {}
 
 rpc_server::~rpc_server() {
   close_sockets();
 }
 
 void rpc_server::add_routes(http::router& routes) {
-  routes.add("POST", "/rpc/v1", [this](http::exchange_ptr x) { on_post(x); });
+  routes.add("POST", "/rpc/v1", [this](http::exchange_ptr x) {
+    if (admitted(*x) && within_rate(*x))
+      on_post(x, dispatcher_);
+  });
+  routes.add("POST", "/providers/rpc/v1", [this](http::exchange_ptr x) {
+    if (admitted(*x))
+      on_post(x, for_providers_);
+  });
   routes.add("GET", "/rpc/v1", [this](http::exchange_ptr x) { on_upgrade(x); });
 }
 
@@ -47,15 +55,28 @@ bool rpc_server::admitted(http::exchange& x) {
   return false;
 }
 
-void rpc_server::on_post(const http::exchange_ptr& x) {
-  if (!admitted(*x))
-    return;
+/// False: it is answered already.
+bool rpc_server::within_rate(http::exchange& x) {
+  const auto& limits = gateway();
+  if (!limits.on || limits.calls_per_minute == 0)
+    return true;
+  auto wait = allowance_.take(limits.calls_per_minute, loop_.now(), dispatcher_.where().node.head()->height());
+  if (wait == 0)
+    return true;
+  ++rate_limited_;
+  auto refusal = http::response::text(429, "API rate limit exceeded\n");
+  refusal.fields.add("Retry-After", std::to_string(wait));
+  x.respond(std::move(refusal));
+  return false;
+}
+
+void rpc_server::on_post(const http::exchange_ptr& x, dispatcher& to) {
   last_call_ = loop_.now();
-  x->read_all(max_request, [this, x](result<std::string> body) {
+  x->read_all(max_request, [this, x, &to](result<std::string> body) {
     if (!body)
       return x->respond(http::response::empty(400));
     std::weak_ptr<http::exchange> waits = x;
-    dispatcher_.handle(
+    to.handle(
         *body, nullptr,
         [this, x](std::string text, int status) {
           last_call_ = loop_.now();

@@ -1,7 +1,8 @@
 #pragma once
 // The chain's RPC on HTTP: POST /rpc/v1, and a WebSocket on the same URL.
 // With a token every call must carry it (`Authorization: Bearer …` or
-// ?token=…), else 401 with an empty body, as Lotus. Loop thread only.
+// ?token=…), else 401 with an empty body, as Lotus. The devnet's own providers
+// call POST /providers/rpc/v1, which never has a gateway's limits. Loop thread only.
 #include "adapters/devnet/rpc/dispatch.hpp"
 #include "adapters/http/router.hpp"
 #include "adapters/http/websocket.hpp"
@@ -19,6 +20,11 @@ public:
   void set_outage(bool on);
   bool outage() const { return outage_; }
 
+  gateway_limits& gateway() { return dispatcher_.where().gateway; }
+  std::uint64_t client_calls() const { return dispatcher_.calls(); }
+  /// How many requests were answered with 429.
+  std::uint64_t rate_limited() const { return rate_limited_; }
+
   /// When a client last asked for something (the loop's clock).
   loop::milliseconds last_call() const { return last_call_; }
   std::size_t subscribers() const { return sockets_.size(); }
@@ -30,11 +36,14 @@ public:
 private:
   struct socket;
   bool admitted(http::exchange& x);
-  void on_post(const http::exchange_ptr& x);
+  bool within_rate(http::exchange& x);
+  void on_post(const http::exchange_ptr& x, dispatcher& to);
   void on_upgrade(const http::exchange_ptr& x);
 
   loop::uv_loop& loop_;
-  dispatcher dispatcher_;
+  dispatcher for_providers_, dispatcher_;
+  call_allowance allowance_;
+  std::uint64_t rate_limited_ = 0;
   std::string token_;
   bool outage_ = false;
   loop::milliseconds last_call_{0};

@@ -124,7 +124,7 @@ TEST_F(client_test, a_deal_through_our_own_clients) {
   go(20);
 
   auto head = ask<tipset>(chain, chain::get_head{});
-  auto events = ask<std::vector<market_event>>(chain, chain::get_market_events{epoch{0}, head->height});
+  auto events = ask<std::vector<market_event>>(chain, chain::get_market_events{epoch{0}, head->height - 1});
   ASSERT_TRUE(events.ok()) << to_string(events.error());
   ASSERT_EQ(events->size(), 2u);
   EXPECT_EQ((*events)[0].what, market_event::kind::published);
