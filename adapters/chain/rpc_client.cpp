@@ -4,7 +4,8 @@
 #include "adapters/http/retry_after.hpp"
 #include "adapters/http/tracked_body.hpp"
 #include "messages/support/log.hpp"
-#include "storage/support/file.hpp"
+#include "messages/types/text.hpp"
+#include "storage/support/text_file.hpp"
 
 #include <algorithm>
 #include <ctime>
@@ -279,12 +280,10 @@ http::headers bearer_fields(const std::string& token) {
 }
 
 result<std::string> read_token_file(const std::string& path) {
-  WEIR_TRY(auto text, read_small_file(path, 64 << 10));
-  auto token = text.substr(0, text.find_first_of("\r\n"));
-  if (token.empty()
-      || token.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~+/=")
-             != std::string::npos)
-    return fail(errc::malformed, "the file does not hold a bearer token", path);
+  WEIR_TRY(auto text, read_secret_file(path, "token file"));
+  auto token = parse_bearer_token(text);
+  if (!token)
+    token.error().value = path;
   return token;
 }
 
