@@ -117,7 +117,7 @@ function(weir_test name)
   weir_batch(sources ${name} 12 ${sources})
   add_executable(${name} ${sources})
   weir_precompile(${name} REUSE_FROM weir_test_pch)
-  target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-Og>) # a quarter less to compile than -O1
+  target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O0>) # compiling tests takes longer than running them
   target_link_libraries(${name} PRIVATE ${A_LIBS} weir_test_base GTest::gtest_main)
   add_test(NAME ${name} COMMAND ${name} --gtest_brief=1)
   set_tests_properties(${name} PROPERTIES LABELS ${A_LABEL} TIMEOUT 1500) # a busy machine is slow, not broken
