@@ -39,6 +39,8 @@ struct upload_state {
     c.bucket_name = order.what.bucket_name;
     c.may_be_dropped = order.what.may_be_dropped;
     c.use = order.what.use;
+    c.providers = order.what.providers;
+    c.allow_padding = order.what.allow_padding;
     c.created_at = d.clock->now();
     c.created = d.world.wall();
     reach(c, content_state::stored, c.created_at, c.created);

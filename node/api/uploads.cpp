@@ -1,8 +1,10 @@
 // Uploads: open one, send files as raw bytes, commit it to become a content.
 #include "node/api/endpoints.hpp"
+#include "node/api/placement.hpp"
 #include "node/api/reference_paths.hpp"
 #include "node/api/upload_stream.hpp"
 #include "node/json/record.hpp"
+#include "storage/filecoin/provider_filter.hpp"
 
 #include <filesystem>
 
@@ -41,6 +43,9 @@ result<open_upload> upload_wish(const call& c, const json::value& body) {
   wish.may_be_dropped = body["mayBeDropped"].boolean();
   if (wish.name.empty())
     return fail(errc::invalid_argument, "A content needs a name.");
+  WEIR_TRY(wish.providers, provider_filter_of(body));
+  WEIR_TRY(wish.allow_padding, allow_padding_of(c.who, body));
+  wish.copies = default_copies_for(wish.providers);
   if (body.has("copies")) {
     auto copies = body["copies"].u64();
     if (!copies || *copies == 0 || *copies > 64)
@@ -171,7 +176,8 @@ void drop(call c) {
 endpoints upload_endpoints() {
   return {
       {"POST", "/uploads", access::user, "Opens an upload, which becomes one content.", "",
-       "name bucket copies mayBeDropped instance", 201, "{id:text}", begin_upload},
+       "name bucket copies mayBeDropped instance providers excludeProviders allowPadding", 201, "{id:text}",
+       begin_upload},
       {"PUT", "/uploads/{id}/files/{path*}", access::user,
        "A file as raw bytes; an empty path makes the content that one file.", "", "bytes", 201, "File", put_file},
       {"PUT", "/uploads/{id}/batch", access::user,

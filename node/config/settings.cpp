@@ -4,6 +4,7 @@
 #include "node/cli/units.hpp"
 #include "node/config/options.hpp"
 #include "node/config/values.hpp"
+#include "storage/filecoin/provider_filter.hpp"
 
 #include <array>
 
@@ -26,6 +27,21 @@ status into_max_fee(token_amount& fee, text t) {
   WEIR_CHECK(into_gift(fee, t));
   if (fee.zero())
     return fail(errc::invalid_argument, "The fee limit must be above zero, as in 0.07FIL.", t);
+  return {};
+}
+
+status into_budget(node_options& o, text t) {
+  if (t == "none") {
+    o.budget_period = 0;
+    return {};
+  }
+  auto slash = t.find('/');
+  auto amount = token_amount::parse_fil(t.substr(0, slash));
+  auto period = cli::parse_duration(slash == std::string::npos ? "" : t.substr(slash + 1));
+  if (!amount || amount->negative() || !period || *period <= 0)
+    return fail(errc::invalid_argument, "The budget must be AMOUNT/DURATION, such as 10FIL/30d, or none.", t);
+  o.budget = *amount;
+  o.budget_period = *period;
   return {};
 }
 
@@ -81,6 +97,14 @@ constexpr auto all_settings = std::to_array<setting>({
      [](node_options& o, text t) { return into_max_fee(o.max_fee, t); }},
     {"chain-rate", "NUMBER", "most calls per minute to --chain; 0: no limit until the endpoint answers 429", "0",
      [](node_options& o, text t) { return into(o.chain_rate, cli::parse_number(t)); }},
+    {"budget", "AMOUNT/DURATION", "the most that the deals made in any such period may cost, as in 10FIL/30d", "none",
+     into_budget},
+    {"allow-padding", "", "pay for pieces that are over 90 % padding without `weir piece approve`", "off",
+     [](node_options& o, text t) { return into_switch(o.allow_padding, t); }},
+    {"providers", "ID,…", "make deals only with these providers; they need not be in the power table", "any provider",
+     [](node_options& o, text t) { return into(o.providers, parse_providers(split_provider_list(t))); }},
+    {"exclude-providers", "ID,…", "make no new deals with these providers", "none",
+     [](node_options& o, text t) { return into(o.exclude_providers, parse_providers(split_provider_list(t))); }},
     {"devnet-seed", "NUMBER", "seed of the devnet's randomness, for a new data folder", "1",
      [](node_options& o, text t) { return into(o.devnet_seed, cli::parse_number(t)); }},
     {"devnet-profile", "small|real", "limits of the devnet's providers: for small data, or the real ones", "small",
@@ -170,6 +194,10 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
       {"max-price", (o.max_price.zero() ? selection_limits{}.max_price : o.max_price).fil()},
       {"max-fee", o.max_fee.fil()},
       {"chain-rate", std::to_string(o.chain_rate)},
+      {"budget", o.budget_period == 0 ? "none" : o.budget.fil() + "/" + std::to_string(o.budget_period) + "epochs"},
+      {"allow-padding", flag(o.allow_padding)},
+      {"providers", provider_list_text(o.providers)},
+      {"exclude-providers", provider_list_text(o.exclude_providers)},
       {"devnet-seed", std::to_string(o.devnet_seed)},
       {"devnet-profile", o.devnet_profile},
       {"journal", std::to_string(o.journal_epochs) + "epochs"}});

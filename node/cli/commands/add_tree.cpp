@@ -2,6 +2,7 @@
 
 #include "node/cli/commands/add_preserved.hpp"
 #include "node/cli/commands/file_sender.hpp"
+#include "node/cli/commands/placement.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/commands/upload.hpp"
 #include "node/cli/tools/input.hpp"
@@ -108,6 +109,7 @@ private:
       w.member("bucket", g.get("bucket"));
     if (auto copies = parse_number(g.get("copies")); copies)
       w.member("copies", *copies);
+    write_placement(w, g);
     w.end_object();
     return w.take();
   }

@@ -1,6 +1,7 @@
 // dag get, stat, export, import: the DAG of a content at a running node. What
 // the node gives is checked here once more.
 #include "node/cli/commands/first_block.hpp"
+#include "node/cli/commands/placement.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/commands/upload.hpp"
 #include "node/cli/progress.hpp"
@@ -139,6 +140,7 @@ result<std::string> import_wish(const context& c) {
   w.begin_object().member("name", name);
   if (g.has("bucket"))
     w.member("bucket", g.get("bucket"));
+  write_placement(w, g);
   if (g.has("copies")) {
     auto copies = parse_number(g.get("copies"));
     if (!copies || *copies == 0)
@@ -276,6 +278,9 @@ std::vector<command> dag_commands() {
        {{"name", "NAME", "what the content is called; the file's name otherwise"},
         {"bucket", "NAME", "into this bucket of yours; the global one otherwise"},
         {"copies", "N", "how many copies on distinct providers; 6 otherwise"},
+        providers_option,
+        exclude_providers_option,
+        allow_padding_option,
         {"root", "CID", "the root to import; needed when the blocks do not determine one"}},
        1,
        1,

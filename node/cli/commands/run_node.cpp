@@ -120,6 +120,7 @@ result<devnet::options> devnet_options(const parsed& p, const data_folder& folde
   o.folder = folder.devnet();
   WEIR_TRY(o.seed, parse_number(p.get("seed", "1")));
   o.genesis_time = new_genesis_time();
+  o.genesis_salt = new_genesis_salt();
   WEIR_TRY(auto port, parse_number(p.get("port", "0")));
   if (port > 65535)
     return fail(errc::usage, "There is no such port.", p.get("port"), "65535");
