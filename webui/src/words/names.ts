@@ -31,7 +31,7 @@ export const contentStates: Record<ContentState, string> = {
 }
 
 export const pieceStates: Record<Piece['state'], string> = {
-  built: 'In progress',
+  built: 'Awaiting deals',
   placed: 'Fully replicated',
   degraded: 'Degraded',
   retired: 'Retired',
@@ -118,7 +118,6 @@ const eventTitles: Record<string, string> = {
   'piece.problem': 'Piece problem updated',
   'deal.intended': 'Deal pending',
   'deal.activated': 'Deal awaiting finality',
-  'deal.checked': 'Deal check result changed',
   'deal.unresolved': 'Deal fate unknown',
   'deal.reverted': 'Deal reverted by a reorg',
   'provider.seen': 'Provider discovered',
