@@ -120,7 +120,7 @@ setup_check check_funds(const setup_facts& f) {
     return check_skipped("This check needs a chain and a node that makes deals.");
   if (!f.wallets->ok())
     return check_failed("Balances cannot be read: " + f.wallets->error().message, "Fix the chain connection first.");
-  const auto& all = f.wallets->value();
+  const auto& all = **f.wallets;
   auto payer = std::ranges::find_if(all, [](const wallet_balance& b) { return b.wallet.is_default; });
   if (payer == all.end())
     return check_failed("The node has no wallet.", "Run `weir wallet new` and send FIL to the address.");

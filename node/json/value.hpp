@@ -22,7 +22,7 @@ struct value {
   bool flag = false;
   std::string text; ///< of a string; of a number, its digits as they came
   std::vector<value> items;
-  std::vector<std::pair<std::string, value>> members;
+  std::vector<std::pair<std::string, value>> members{}; // without the braces clang rejects the recursive type
 
   bool is_null() const { return type == kind::null; }
   bool is_string() const { return type == kind::string; }
