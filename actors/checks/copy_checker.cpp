@@ -53,6 +53,7 @@ struct copy_checker_state {
     std::vector<probe> probes;
     std::size_t pending = 1; ///< answers, and one for the function that starts them
     std::function<void(const check_results&)> done;
+    std::function<void(const check_results&)> on_pass; ///< after each provider that passes; may be null
   };
   using round_ptr = std::shared_ptr<running_round>;
 
@@ -122,7 +123,10 @@ struct copy_checker_state {
   }
 
   void conclude(const round_ptr& r, const deal_uuid& id, problem outcome) {
+    const bool passed = !outcome.any();
     r->round.results[id].retrieval = std::move(outcome);
+    if (passed && r->on_pass)
+      r->on_pass(r->round.results);
     answered(r);
   }
 
@@ -310,13 +314,24 @@ struct copy_checker_state {
     std::erase_if(deals, [&](const deal& x) {
       return std::ranges::none_of(requests, [&](const request_ptr& request) { return request->own == x.content; });
     });
-    auto r = new_round(piece_id, [this, piece_id, requests](const check_results& results) {
+    auto finished = std::make_shared<bool>(false);
+    auto finish = [this, piece_id, requests, finished](const check_results& results) {
+      if (std::exchange(*finished, true))
+        return;
       recent = {piece_id, d.clock->now(), self->clock().now(), results};
       for (const auto& request : requests)
         resolve(*request, verdict_of(*request, piece_id, results));
       requested.done(piece_id);
       work_on_requests();
-    });
+    };
+    auto r = new_round(piece_id, finish);
+    // Once enough operators have passed, a provider that hangs does not delay the answer.
+    r->on_pass = [this, piece_id, requests, finish](const check_results& results) {
+      for (const auto& request : requests)
+        if (!verdict_of(*request, piece_id, results))
+          return;
+      finish(results);
+    };
     fetch_from(r, deals);
     answered(r);
   }
