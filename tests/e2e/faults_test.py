@@ -255,10 +255,10 @@ def retrieval_goes_round(folder, *behaviours):
         watch.wait_for(event("content.active", content))
         cid = api.get(f"/api/v1/contents/{content}")["cid"]
         holders = [d["provider"] for d in six_with_six(api, content)]
+        weir(api, "offload", cid)
         for who, how in zip(holders, behaviours * 5):
             if who != holders[-1]:
                 weir(api, "devnet", "set", who, how)
-        weir(api, "offload", cid)
         weir(api, "get", cid, "-o", folder / "back", "--from", "provider")
         write_tree(folder / "source", source)
         check(same_trees(folder / "source", folder / "back"), "the bytes differ")
