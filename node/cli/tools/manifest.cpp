@@ -32,7 +32,7 @@ constexpr std::size_t max_title_rows = 10;
 std::string without_number_format(std::string text) {
   for (std::string_view zeros : {".0", ",0", ".00", ",00"})
     if (text.ends_with(zeros))
-      text.resize(text.size() - zeros.size());
+      text.erase(text.size() - zeros.size());
   for (std::string_view mark : {",", ".", " ", "'", "\u00A0", "\u202F", "\u2019"}) {
     auto digits = text;
     for (auto end = digits.size();
