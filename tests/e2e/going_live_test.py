@@ -70,6 +70,8 @@ def a_folder_gets_six_independent_copies_and_six_bills(folder):
         control.post("/devnet/advance", {"epochs": 20})
         api = Api(start(node, stack)["api"])
         watch.attach(api)
+        watch.wait_for(lambda _: sum(e["kind"] == "deal.active" for _, e in watch.events()) >= 5)
+        control.post("/devnet/advance", {"epochs": 130})  # an hour without progress; an idle devnet's clock stops
         watch.wait_for(deal_event("deal.failed", GIVES_UP))
         watch.wait_for(lambda e: e["kind"] == "content.active")
 
@@ -77,7 +79,7 @@ def a_folder_gets_six_independent_copies_and_six_bills(folder):
         for deal in active:
             watch.wait_for(deal_event("deal.checked", deal["provider"]))
             checked = api.get(f"/api/v1/deals/{deal['uuid']}")
-            check(checked["checkedAt"] > 0 and not checked["checkProblem"], f"not retrievable: {checked}")
+            check(checked["checkedAt"] > 0 and checked["checkProblem"]["code"] == "none", f"not retrievable: {checked}")
         operators = {p["id"]: p["operator"] for p in api.everything("/api/v1/providers")}
         check(len(set(operators.values())) == 7, operators)
         check(len(active) == 6 == len({operators[d["provider"]] for d in active}), active)
