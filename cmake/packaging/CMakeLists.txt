@@ -35,7 +35,8 @@ set(share "${CMAKE_INSTALL_DATADIR}")
 install(TARGETS weir)
 install(FILES weir.toml grafana.json DESTINATION "${share}/weir")
 install(FILES sysusers.conf DESTINATION lib/sysusers.d RENAME weir.conf)
-install(FILES ../../LICENSE ../../LICENSE-APACHE ../../LICENSE-MIT ../../README.md TYPE DOC)
+install(FILES ../../LICENSE ../../LICENSE-APACHE ../../LICENSE-MIT ../../README.md ../../CONTRIBUTING.md ../../SECURITY.md
+  TYPE DOC)
 install(DIRECTORY ../../docs TYPE DOC)
 
 # These files are generated while installing: the unit needs the final prefix, the completions the built program.
