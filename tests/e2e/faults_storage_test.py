@@ -188,7 +188,7 @@ def picture(api):
             return api.get(path)
         except urllib.error.HTTPError as refusal:
             told = json.loads(refusal.read())
-            check(told["code"] == "corrupt" and told["message"], f"{path}: {refusal.code} {told}")
+            check(told["code"] == "corrupt" and told["detail"], f"{path}: {refusal.code} {told}")
             return None
     listed = ask("/api/v1/contents")
     if listed is None:

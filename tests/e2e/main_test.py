@@ -119,7 +119,8 @@ def the_whole_life_is_replayed(folder):
                 break
         child.kill()
         child.wait()
-        check(revisions == list(range(1, last + 1)), f"revisions {revisions}")
+        watch.check_gapless(api)  # a transfer's byte count takes a revision and has no event
+        check(revisions == [t["revision"] for t in watch.transactions if t["revision"] <= last], f"revisions {revisions}")
         life = {"content.stored", "content.assigned", "bucket.ready", "content.packed", "piece.built", "deal.intended",
                 "deal.proposed", "deal.published", "deal.active", "content.active"}
         check(life <= kinds, f"missing: {life - kinds}")
