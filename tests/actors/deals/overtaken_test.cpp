@@ -79,7 +79,8 @@ TEST_F(hanging_download, that_fails_while_another_plan_waits_for_money_leads_to_
   ASSERT_TRUE(close_global());
   settle();
   ASSERT_EQ(deal_states()[deal_state::active], 2);
-  ASSERT_TRUE(ask<content>(domain_tree.content, offload_content{{}, c.id}));
+  ASSERT_TRUE(ask<content>(domain_tree.content, offload_content{{}, c.id, true}))
+      << "forced: this fetcher fails every check";
   slash_one();
   live(1);
   ASSERT_EQ(held.size(), 1u) << "the piece is fetched back for a new deal";
