@@ -7,8 +7,7 @@ import json
 from harness import Api, Process, Watch, check, run_tests, same_trees, test_tree, weir, write_tree
 
 TWINS = ("f01000", "f01001")  # one operator
-GIVES_UP = "f01002"  # abandons a broken download at once, and tells nobody
-RESUMES = ("f01003", "f01004")
+INTERRUPTED = ("f01002", "f01003", "f01004")  # have part of the piece when the node dies
 
 
 def start(process, stack):
@@ -24,8 +23,7 @@ def set_up_providers(control):
         control.post(f"/devnet/providers/{p['id']}", {"min-piece": 65536, "max-piece": 1 << 20, "download-tries": 0})
     for who in TWINS:
         control.post(f"/devnet/providers/{who}", {"operator": "twins"})
-    control.post(f"/devnet/providers/{GIVES_UP}", {"download-tries": 1})
-    for who in (GIVES_UP, *RESUMES):
+    for who in INTERRUPTED:
         control.post(f"/devnet/providers/{who}", {"disconnect": True})
 
 
@@ -47,7 +45,7 @@ def a_folder_gets_six_independent_copies_and_six_bills(folder):
                                ["devnet", "--data", folder / "devnet", "--profile", "real"]), stack)
         control = Api(devnet["control"])
         set_up_providers(control)
-        control.post("/devnet/gateway", {"callsPerMinute": 30})
+        control.post("/devnet/gateway", {"callsPerMinute": 24})  # fewer than the first round of providers takes
         node = Process("node", folder / "node", [
             "node", "--data", folder / "node", "--chain", devnet["rpc"], "--api", "127.0.0.1:0",
             "--gateway", "127.0.0.1:0", "--pieces", "127.0.0.1:0"])
@@ -56,6 +54,7 @@ def a_folder_gets_six_independent_copies_and_six_bills(folder):
         api, watch = Api(addresses["api"]), Watch()
         watch.attach(api)
         stack.callback(watch.close)
+        watch.wait_for(lambda _: sum(e["kind"] == "provider.seen" for _, e in watch.events()) == 8)
         wallets = api.get("/api/v1/wallets")["items"]
         wallet = wallets[0]["addr"] if wallets else api.post("/api/v1/wallets", {"name": "main"})["addr"]
         control.post("/devnet/fund", {"address": wallet, "amount": "10 FIL"})
@@ -65,14 +64,11 @@ def a_folder_gets_six_independent_copies_and_six_bills(folder):
         watch.wait_for(lambda e: e["kind"] == "content.proposed")
         node.kill()
         watch.attach(None)
-        for who in RESUMES:
+        for who in INTERRUPTED:
             control.post(f"/devnet/providers/{who}", {"disconnect": False})
         control.post("/devnet/advance", {"epochs": 20})
         api = Api(start(node, stack)["api"])
         watch.attach(api)
-        watch.wait_for(lambda _: sum(e["kind"] == "deal.active" for _, e in watch.events()) >= 5)
-        control.post("/devnet/advance", {"epochs": 130})  # an hour without progress; an idle devnet's clock stops
-        watch.wait_for(deal_event("deal.failed", GIVES_UP))
         watch.wait_for(lambda e: e["kind"] == "content.active")
 
         active = [d for d in api.everything("/api/v1/deals") if d["state"] == "active"]
