@@ -91,7 +91,7 @@ TEST_F(tools, store_check_writes_lost_lines_and_a_lost_journal_again) {
     EXPECT_EQ(said.status, 0) << said.out << said.err;
     EXPECT_EQ(read("version"), "1\n");
     EXPECT_EQ(read("blocks/SHARDING"), sharding);
-    EXPECT_EQ(said.err.find("journal was lost") != std::string::npos, lost) << said.err;
+    EXPECT_EQ(said.out.find("journal was lost") != std::string::npos, lost) << said.out;
   }
   EXPECT_EQ(check().err, "");
 }

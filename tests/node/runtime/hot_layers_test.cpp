@@ -117,7 +117,8 @@ TEST_F(hot_layers_of_a_node, credentials_that_cannot_be_read_are_named_and_not_s
     auto opened = hot_layers::open(system, {{"fast", o}}, records);
     ASSERT_FALSE(opened);
     EXPECT_NE(opened.error().message.find("'fast'"), std::string::npos);
-    EXPECT_EQ(opened.error().value, o.credentials_file);
+    // A name that is no file may be the secret itself.
+    EXPECT_EQ(opened.error().value, std::filesystem::exists(o.credentials_file) ? o.credentials_file : "");
     EXPECT_EQ(to_string(opened.error()).find("very-secret"), std::string::npos);
   }
 }
