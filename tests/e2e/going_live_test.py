@@ -70,6 +70,8 @@ def a_folder_gets_six_independent_copies_and_six_bills(folder):
         api = Api(start(node, stack)["api"])
         watch.attach(api)
         watch.wait_for(lambda e: e["kind"] == "content.active")
+        for _ in range(60):  # each new head lets the node raise its call rate again
+            control.post("/devnet/advance", {"epochs": 1})
 
         active = [d for d in api.everything("/api/v1/deals") if d["state"] == "active"]
         for deal in active:
