@@ -26,9 +26,12 @@ inline constexpr access_row http_rows[] = {
     {"GET /api/v1/openapi.json", "*"},
     {"POST /api/v1/session", "*"},
     {"DELETE /api/v1/session", "*"},
+    {"GET /api/v1/session", "rswauo"},
     // the node
     {"GET /api/v1/node", "ruo"},
     {"GET /api/v1/summary", "ruo"},
+    {"GET /api/v1/doctor", "o"},
+    {"GET /api/v1/estimate", "ruo"},
     {"GET /api/v1/flow", "ruo"},
     {"GET /api/v1/events", "ruo"},
     {"GET /api/v1/watch", "ruo"},
@@ -86,8 +89,10 @@ inline constexpr access_row http_rows[] = {
     // what the chain and the providers know
     {"GET /api/v1/pieces", "ruo"},
     {"GET /api/v1/pieces/{cid}", "ruo"},
+    {"POST /api/v1/pieces/{cid}/approve", "o"},
     {"GET /api/v1/deals", "ruo"},
     {"GET /api/v1/deals/{uuid}", "ruo"},
+    {"POST /api/v1/deals/{uuid}/resolve", "o"},
     {"GET /api/v1/providers", "ruo"},
     {"GET /api/v1/providers/{addr}", "ruo"},
     {"PATCH /api/v1/providers/{addr}", "o"},
