@@ -16,6 +16,7 @@ foreach(_weir_component ${_weir_components})
     pkg_check_modules(WEIR_B2 REQUIRED IMPORTED_TARGET libb2)
     pkg_check_modules(WEIR_SECP256K1 REQUIRED IMPORTED_TARGET libsecp256k1)
   elseif(_weir_component STREQUAL "client")
+    enable_language(C) # Cap'n Proto's check for libatomic fails when it is compiled as C++
     find_dependency(CapnProto CONFIG)
   else()
     set(weir_FOUND FALSE)
