@@ -4,6 +4,8 @@
 #include "actors/deals/maker_state.hpp"
 #include "messages/support/log.hpp"
 
+#include <caf/typed_event_based_actor.hpp>
+
 namespace weir {
 
 namespace {

@@ -3,6 +3,8 @@
 #include "messages/support/log.hpp"
 #include "messages/types/varint.hpp"
 
+#include <caf/typed_event_based_actor.hpp>
+
 namespace weir {
 
 namespace {

@@ -2,6 +2,8 @@
 #include "actors/deals/wallet_state.hpp"
 #include "messages/support/log.hpp"
 
+#include <caf/typed_event_based_actor.hpp>
+
 namespace weir {
 
 namespace {

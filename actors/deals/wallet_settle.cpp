@@ -6,6 +6,8 @@
 #include "messages/support/log.hpp"
 #include "storage/filecoin/address_text.hpp"
 
+#include <caf/typed_event_based_actor.hpp>
+
 namespace weir {
 
 namespace {
