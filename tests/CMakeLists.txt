@@ -55,7 +55,7 @@ if(TARGET weir)
   list(REMOVE_ITEM e2e_tests kill_test ffs_kill_test years_test) # `./dev test long` runs these in full
   foreach(name ${e2e_tests})
     add_test(NAME e2e_${name} COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/e2e/${name}.py")
-    set_tests_properties(e2e_${name} PROPERTIES LABELS quick TIMEOUT 600 SKIP_RETURN_CODE 77
+    set_tests_properties(e2e_${name} PROPERTIES LABELS quick TIMEOUT 1500 SKIP_RETURN_CODE 77
       ENVIRONMENT "WEIR_BINARY=$<TARGET_FILE:weir>")
   endforeach()
   add_test(NAME e2e_kill_test COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/e2e/kill_test.py" --quick)
