@@ -33,7 +33,8 @@ struct piece_access {
 struct hosted_piece {
   std::string path; ///< of the file
   std::uint64_t size = 0;
-  /// Called before a range is sent (`sent` false) and after. Returns false when the token has been revoked. Thread-safe.
+  /// Called before a range is sent (`sent` false) and after. Returns false when the token has been revoked.
+  /// Thread-safe.
   std::function<bool(std::uint64_t offset, std::uint64_t length, bool sent)> report = {};
 };
 struct prove_content {
