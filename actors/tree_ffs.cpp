@@ -1,11 +1,11 @@
 // What each actor of FFS is given. Each scheduler has a cold layer of its own.
-#include "actors/ffs/cold_fil.hpp"
-#include "actors/ffs/history.hpp"
-#include "actors/ffs/hot_store.hpp"
-#include "actors/ffs/job_alarm.hpp"
-#include "actors/ffs/powergate.hpp"
-#include "actors/ffs/scheduler.hpp"
-#include "actors/ffs/webhooks.hpp"
+#include "actors/ffs/cold/cold_fil.hpp"
+#include "actors/ffs/hot/hot_store.hpp"
+#include "actors/ffs/instances/powergate.hpp"
+#include "actors/ffs/jobs/history.hpp"
+#include "actors/ffs/jobs/job_alarm.hpp"
+#include "actors/ffs/scheduler/scheduler.hpp"
+#include "actors/ffs/webhooks/webhooks.hpp"
 #include "actors/tree_grower.hpp"
 
 namespace weir {

@@ -4,7 +4,7 @@
 #include "actors/checks/transfer_meter.hpp"
 #include "actors/content/ledger.hpp"
 #include "actors/content/pin_copy.hpp"
-#include "actors/ffs/layers.hpp"
+#include "actors/ffs/hot/layers.hpp"
 #include "actors/pieces/restorer.hpp"
 #include "actors/pieces/shelf.hpp"
 #include "actors/support/supervisor.hpp"

@@ -1,7 +1,7 @@
 #include "actors/checks/copy_health.hpp"
 
 #include "actors/deals/deal_records.hpp"
-#include "actors/deals/operators.hpp"
+#include "actors/providers/operators.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/records/belongings.hpp"
 

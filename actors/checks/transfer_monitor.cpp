@@ -2,9 +2,9 @@
 
 #include "actors/deals/deal_events.hpp"
 #include "actors/deals/deal_records.hpp"
-#include "actors/deals/operators.hpp"
-#include "actors/deals/provider_record.hpp"
 #include "actors/deals/rollup_rules.hpp"
+#include "actors/providers/operators.hpp"
+#include "actors/providers/provider_record.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"

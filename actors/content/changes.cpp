@@ -3,8 +3,8 @@
 #include "actors/content/content.hpp"
 #include "actors/content/upload.hpp"
 #include "actors/deals/rollup_rules.hpp"
-#include "actors/ffs/disowned.hpp"
-#include "actors/ffs/instances.hpp"
+#include "actors/ffs/hot/disowned.hpp"
+#include "actors/ffs/instances/instances.hpp"
 #include "actors/pieces/old_place.hpp"
 #include "actors/support/quota.hpp"
 

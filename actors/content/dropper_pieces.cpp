@@ -1,6 +1,6 @@
 // The files of pieces: they serve blocks as long as somebody needs them here, and are deleted then.
 #include "actors/content/dropper_state.hpp"
-#include "actors/deals/needs.hpp"
+#include "actors/deals/maker/needs.hpp"
 #include "actors/pieces/block_index.hpp"
 #include "actors/pieces/old_place.hpp"
 #include "messages/support/log.hpp"

@@ -1,8 +1,8 @@
 #include "actors/deals/deal_records.hpp"
 
 #include "actors/deals/deal_events.hpp"
-#include "actors/deals/provider_record.hpp"
 #include "actors/deals/rollup_rules.hpp"
+#include "actors/providers/provider_record.hpp"
 
 namespace weir {
 

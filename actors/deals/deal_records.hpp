@@ -2,7 +2,7 @@
 // What happens to deals, as transactions: one place for the deal maker and the
 // deal tracker. Plain logic. Each is built from the newest state and does
 // nothing when it finds its work done.
-#include "actors/deals/plan.hpp"
+#include "actors/deals/maker/plan.hpp"
 #include "actors/support/committer.hpp"
 #include "storage/filecoin/proposal.hpp"
 

@@ -1,6 +1,6 @@
 #include "actors/pieces/examiner.hpp"
 
-#include "actors/deals/other_bytes.hpp"
+#include "actors/deals/maker/other_bytes.hpp"
 #include "actors/pieces/salvage.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"

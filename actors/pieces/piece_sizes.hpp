@@ -1,7 +1,7 @@
 #pragma once
 // Piece sizes that suit the eligible providers' asks, and the rule for too much padding.
-#include "actors/deals/select.hpp"
 #include "actors/pieces/options.hpp"
+#include "actors/providers/select.hpp"
 
 namespace weir {
 

@@ -1,6 +1,6 @@
 #include "actors/pieces/repacker.hpp"
 
-#include "actors/deals/needs.hpp"
+#include "actors/deals/maker/needs.hpp"
 #include "actors/pieces/builder.hpp"
 #include "actors/pieces/old_place.hpp"
 #include "actors/pieces/piece_sizes.hpp"

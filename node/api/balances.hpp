@@ -1,9 +1,9 @@
 #pragma once
 // A balance as the API has it: null for what no chain told, with the reason.
+#include "adapters/json/writer.hpp"
 #include "messages/actors/purse.hpp"
 #include "messages/actors/wallets.hpp"
 #include "node/api/call.hpp"
-#include "node/json/writer.hpp"
 
 #include <caf/actor_cast.hpp>
 #include <functional>

@@ -2,10 +2,10 @@
 // One request to the API on its way through a handler: who asks, what is
 // answered, and the small steps that all handlers share.
 #include "adapters/http/exchange.hpp"
+#include "adapters/json/value.hpp"
+#include "adapters/json/writer.hpp"
 #include "messages/actors/roles.hpp"
 #include "node/api/services.hpp"
-#include "node/json/value.hpp"
-#include "node/json/writer.hpp"
 
 #include <caf/event_based_actor.hpp>
 #include <functional>

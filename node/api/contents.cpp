@@ -1,7 +1,7 @@
 // Contents as resources: list, look, change, offload, restore, remove, explain.
 #include "node/api/endpoints.hpp"
+#include "node/api/gateway/kept.hpp"
 #include "node/api/join.hpp"
-#include "node/api/kept.hpp"
 #include "node/api/lists.hpp"
 #include "node/api/tally.hpp"
 #include "storage/hash/cid_names.hpp"

@@ -1,5 +1,5 @@
 // The journal by pages: every transaction with its events.
-#include "actors/ffs/webhook_rules.hpp"
+#include "actors/ffs/webhooks/webhook_rules.hpp"
 #include "node/api/endpoints.hpp"
 #include "node/api/transactions.hpp"
 #include "node/cli/units.hpp"

@@ -2,7 +2,7 @@
 // What kind of JSON each member of a request's body is. A name means one thing
 // in the whole API, so that one look does for every handler: whatever else came
 // would be read as if it were not there.
-#include "node/json/value.hpp"
+#include "adapters/json/value.hpp"
 
 namespace weir::api {
 

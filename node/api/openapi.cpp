@@ -1,7 +1,7 @@
+#include "adapters/json/writer.hpp"
 #include "node/api/endpoints.hpp"
 #include "node/api/member_types.hpp"
 #include "node/api/shapes.hpp"
-#include "node/json/writer.hpp"
 #include "node/version.hpp"
 
 #include <algorithm>

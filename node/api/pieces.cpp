@@ -1,6 +1,6 @@
 // Pieces: what contents were packed into, with their deals and the last
 // selection of providers.
-#include "actors/deals/approval.hpp"
+#include "actors/deals/maker/approval.hpp"
 #include "node/api/endpoints.hpp"
 #include "node/api/join.hpp"
 #include "node/api/lists.hpp"

@@ -1,8 +1,8 @@
 #include "node/api/placement.hpp"
 
 #include "actors/buckets/processor.hpp"
-#include "actors/deals/budget.hpp"
-#include "actors/deals/estimate.hpp"
+#include "actors/deals/maker/budget.hpp"
+#include "actors/deals/maker/estimate.hpp"
 #include "actors/pieces/repacker.hpp"
 #include "node/api/past_summaries.hpp"
 #include "node/cli/units.hpp"

@@ -1,5 +1,5 @@
 // Storage providers, what is known of them, and why they were or were not chosen.
-#include "actors/deals/operators.hpp"
+#include "actors/providers/operators.hpp"
 #include "messages/types/ask_summary.hpp"
 #include "node/api/endpoints.hpp"
 #include "node/api/lists.hpp"

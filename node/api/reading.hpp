@@ -1,7 +1,7 @@
 #pragma once
 // How handlers open what lies inside a content (node/api/files.cpp).
 #include "node/api/bytes.hpp"
-#include "node/api/kept.hpp"
+#include "node/api/gateway/kept.hpp"
 
 #include "messages/actors/attributes.hpp"
 

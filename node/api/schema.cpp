@@ -1,7 +1,7 @@
 // A shape as a JSON schema: a descent over its signs. What does not parse refers to a name that
 // there is not, and a test looks for these.
+#include "adapters/json/writer.hpp"
 #include "node/api/shapes.hpp"
-#include "node/json/writer.hpp"
 
 #include <algorithm>
 

@@ -1,8 +1,8 @@
 #include "node/api/setup_checks.hpp"
 
-#include "actors/deals/select.hpp"
+#include "actors/providers/select.hpp"
+#include "adapters/json/value.hpp"
 #include "node/cli/units.hpp"
-#include "node/json/value.hpp"
 #include "node/runtime/listeners.hpp"
 #include "node/runtime/tree_settings.hpp"
 #include "storage/filecoin/address_text.hpp"

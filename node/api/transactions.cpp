@@ -1,6 +1,6 @@
 #include "node/api/transactions.hpp"
 
-#include "actors/ffs/webhook_rules.hpp"
+#include "actors/ffs/webhooks/webhook_rules.hpp"
 #include "node/cli/options.hpp"
 #include "node/json/ffs.hpp"
 #include "node/json/record.hpp"

@@ -2,9 +2,9 @@
 // A committed transaction as watchers see it: {"revision","time","events",
 // "changes"}; with the events and records that the caller may see.
 #include "actors/support/committer.hpp"
+#include "adapters/json/writer.hpp"
 #include "messages/types/transaction.hpp"
 #include "node/api/access.hpp"
-#include "node/json/writer.hpp"
 #include "storage/records/store.hpp"
 
 #include <functional>

@@ -1,9 +1,9 @@
 #pragma once
 // What needs somebody, by cause: a piece that lacks providers holds up hundreds
 // of contents, and is one problem. Kept as it changes; the worst is told first.
+#include "adapters/json/writer.hpp"
 #include "messages/types/records.hpp"
 #include "node/api/access.hpp"
-#include "node/json/writer.hpp"
 
 #include <map>
 #include <set>

@@ -2,9 +2,9 @@
 // The command line's way to a node: its HTTP API, with blocking calls. Errors
 // are the node's own, read back from problem+json; errc::unreachable when no
 // node answers.
+#include "adapters/json/value.hpp"
 #include "messages/types/bytes.hpp"
 #include "messages/types/result.hpp"
-#include "node/json/value.hpp"
 
 #include <functional>
 #include <memory>

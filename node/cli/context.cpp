@@ -1,8 +1,8 @@
 #include "node/cli/context.hpp"
 
+#include "adapters/json/writer.hpp"
 #include "messages/types/safe_text.hpp"
 #include "node/cli/interrupt.hpp"
-#include "node/json/writer.hpp"
 
 #include <algorithm>
 #include <cstdlib>

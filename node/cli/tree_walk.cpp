@@ -1,7 +1,7 @@
 #include "node/cli/tree_walk.hpp"
 
+#include "adapters/json/writer.hpp"
 #include "node/cli/context.hpp"
-#include "node/json/writer.hpp"
 #include "storage/support/file.hpp"
 #include "storage/support/steady_file.hpp"
 

@@ -1,6 +1,6 @@
 #include "actors/buckets/rules.hpp"
-#include "actors/deals/select.hpp"
 #include "actors/pieces/options.hpp"
+#include "actors/providers/select.hpp"
 #include "node/cli/units.hpp"
 #include "node/config/options.hpp"
 #include "node/config/values.hpp"

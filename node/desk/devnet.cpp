@@ -1,8 +1,8 @@
 // The devnet's words, as JSON on the way to its control and back.
 #include "adapters/http/url.hpp"
+#include "adapters/json/value.hpp"
+#include "adapters/json/writer.hpp"
 #include "node/desk/node_desk.hpp"
-#include "node/json/value.hpp"
-#include "node/json/writer.hpp"
 
 namespace weir {
 

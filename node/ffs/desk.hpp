@@ -3,7 +3,7 @@
 // place: views of its records, requests to its actors, and the transactions of
 // instances, tokens, defaults and addresses. Who may is the face's to say;
 // whose it is is looked at here: what is another instance's does not exist.
-#include "actors/ffs/eraser.hpp"
+#include "actors/ffs/instances/eraser.hpp"
 #include "actors/ffs/options.hpp"
 #include "actors/support/domain.hpp"
 #include "adapters/rpc/ffs_services.hpp"

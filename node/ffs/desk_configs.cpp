@@ -1,5 +1,5 @@
 // Configs: defaults, and what is asked of an instance's powergate.
-#include "actors/ffs/push_rules.hpp"
+#include "actors/ffs/instances/push_rules.hpp"
 #include "node/ffs/desk.hpp"
 #include "node/ffs/known_cid.hpp"
 

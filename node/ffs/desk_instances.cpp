@@ -1,8 +1,8 @@
 // Instances and their tokens.
-#include "actors/deals/outbox.hpp"
-#include "actors/ffs/deleter.hpp"
-#include "actors/ffs/instances.hpp"
-#include "actors/ffs/push_rules.hpp"
+#include "actors/ffs/instances/deleter.hpp"
+#include "actors/ffs/instances/instances.hpp"
+#include "actors/ffs/instances/push_rules.hpp"
+#include "actors/wallet/outbox.hpp"
 #include "node/api/access.hpp"
 #include "node/ffs/desk.hpp"
 

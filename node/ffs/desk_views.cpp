@@ -1,6 +1,6 @@
 // Instances, CIDs, jobs and logs as they are.
-#include "actors/ffs/disowned.hpp"
-#include "actors/ffs/instances.hpp"
+#include "actors/ffs/hot/disowned.hpp"
+#include "actors/ffs/instances/instances.hpp"
 #include "node/ffs/desk.hpp"
 #include "node/ffs/known_cid.hpp"
 

@@ -1,6 +1,6 @@
 // Webhooks of an instance, and the schedulers that instances are wired to.
-#include "actors/ffs/instances.hpp"
-#include "actors/ffs/webhook_rules.hpp"
+#include "actors/ffs/instances/instances.hpp"
+#include "actors/ffs/webhooks/webhook_rules.hpp"
 #include "adapters/http/url.hpp"
 #include "adapters/webhooks/poster.hpp"
 #include "node/api/access.hpp"

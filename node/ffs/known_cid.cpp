@@ -1,7 +1,7 @@
 #include "node/ffs/known_cid.hpp"
 
-#include "actors/ffs/disowned.hpp"
-#include "actors/ffs/jobs.hpp"
+#include "actors/ffs/hot/disowned.hpp"
+#include "actors/ffs/jobs/jobs.hpp"
 #include "storage/hash/cid_names.hpp"
 
 #include <set>

@@ -1,6 +1,6 @@
 #pragma once
 // JSON in files that users write. Errors name the line.
-#include "node/json/value.hpp"
+#include "adapters/json/value.hpp"
 
 #include <functional>
 

@@ -1,8 +1,8 @@
 #pragma once
 // The records of FFS as JSON, and a CidConfig out of JSON.
+#include "adapters/json/value.hpp"
+#include "adapters/json/writer.hpp"
 #include "messages/types/ffs.hpp"
-#include "node/json/value.hpp"
-#include "node/json/writer.hpp"
 
 namespace weir::json {
 

@@ -1,7 +1,7 @@
 #pragma once
 // Storage configs as Powergate writes them: hot.ipfs and cold.filecoin, names in camel case, snake case or as in its
 // Go types, and 64-bit numbers as strings.
-#include "node/json/value.hpp"
+#include "adapters/json/value.hpp"
 
 namespace weir::json {
 

@@ -1,7 +1,7 @@
 #include "node/json/problem.hpp"
 
+#include "adapters/json/value.hpp"
 #include "messages/types/result.hpp"
-#include "node/json/value.hpp"
 
 namespace weir::json {
 

@@ -1,8 +1,8 @@
 #pragma once
 // Inclusion proofs as JSON, as `weir piece prove` prints them and `weir piece
 // verify` reads them: CIDs as text, nodes in hex, shown bytes in multibase.
-#include "node/json/value.hpp"
-#include "node/json/writer.hpp"
+#include "adapters/json/value.hpp"
+#include "adapters/json/writer.hpp"
 #include "storage/pieces/piece_prover.hpp"
 
 namespace weir::json {

@@ -5,8 +5,8 @@
 // What is not there is -1 for an epoch, 0 for a deal's id and for a time, ""
 // for a reference, and the code "none" for a problem. Secrets and the bytes of
 // messages never appear.
+#include "adapters/json/writer.hpp"
 #include "messages/types/records.hpp"
-#include "node/json/writer.hpp"
 
 namespace weir::json {
 

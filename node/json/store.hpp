@@ -2,7 +2,7 @@
 // The block store's figures and what its check found, as JSON: the same from
 // the API and from `weir store` on a stopped node.
 #include "actors/content/store_report.hpp"
-#include "node/json/writer.hpp"
+#include "adapters/json/writer.hpp"
 
 namespace weir::json {
 

@@ -2,10 +2,10 @@
 
 #include "adapters/http/public_address.hpp"
 #include "adapters/http/url.hpp"
+#include "adapters/json/value.hpp"
+#include "adapters/json/writer.hpp"
 #include "messages/support/log.hpp"
 #include "node/config/options.hpp"
-#include "node/json/value.hpp"
-#include "node/json/writer.hpp"
 #include "storage/support/file.hpp"
 
 #include <arpa/inet.h>

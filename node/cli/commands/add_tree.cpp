@@ -1,5 +1,6 @@
 #include "node/cli/commands/add_tree.hpp"
 
+#include "adapters/json/writer.hpp"
 #include "node/cli/commands/add_preserved.hpp"
 #include "node/cli/commands/file_sender.hpp"
 #include "node/cli/commands/placement.hpp"
@@ -8,7 +9,6 @@
 #include "node/cli/tools/input.hpp"
 #include "node/cli/tree_walk.hpp"
 #include "node/cli/units.hpp"
-#include "node/json/writer.hpp"
 #include "storage/import/named_source.hpp"
 
 #include <filesystem>

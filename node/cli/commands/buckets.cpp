@@ -1,8 +1,8 @@
 // bucket create, close, ls, show.
+#include "adapters/json/writer.hpp"
 #include "node/cli/commands/placement.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/units.hpp"
-#include "node/json/writer.hpp"
 
 namespace weir::cli {
 

@@ -1,9 +1,9 @@
 // ls, status, explain, offload, restore, rm.
+#include "adapters/json/writer.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/table.hpp"
 #include "node/cli/times.hpp"
 #include "node/cli/units.hpp"
-#include "node/json/writer.hpp"
 
 #include <algorithm>
 

@@ -1,5 +1,6 @@
 // dag get, stat, export, import: the DAG of a content at a running node. What
 // the node gives is checked here once more.
+#include "adapters/json/writer.hpp"
 #include "node/cli/commands/first_block.hpp"
 #include "node/cli/commands/placement.hpp"
 #include "node/cli/commands/shared.hpp"
@@ -11,7 +12,6 @@
 #include "node/cli/tools/output.hpp"
 #include "node/cli/tree_walk.hpp"
 #include "node/cli/units.hpp"
-#include "node/json/writer.hpp"
 #include "storage/car/car_parser.hpp"
 #include "storage/car/dag_stream.hpp"
 #include "storage/ipld/dag_json.hpp"

@@ -1,11 +1,11 @@
 // weir demo: runs a temporary node with a devnet and takes one file or folder to six deals and back.
 // Every step is an ordinary command line, which is printed before it runs.
+#include "adapters/json/writer.hpp"
 #include "messages/support/log.hpp"
 #include "node/cli/commands/node_log.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/interrupt.hpp"
 #include "node/cli/tree_compare.hpp"
-#include "node/json/writer.hpp"
 #include "node/runtime/open_files.hpp"
 #include "node/runtime/runtime.hpp"
 #include "storage/support/file.hpp"

@@ -1,8 +1,8 @@
 // devnet advance, providers, set, add-provider, fund, datacap: the control of a
 // devnet, through the node that runs it or, with --control, of one that runs alone.
+#include "adapters/json/writer.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/units.hpp"
-#include "node/json/writer.hpp"
 
 namespace weir::cli {
 

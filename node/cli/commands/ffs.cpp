@@ -1,9 +1,9 @@
 // ffs create, ls, show, limit, usage, rm: instances; ffs token new, ls, rm: their tokens.
+#include "adapters/json/writer.hpp"
 #include "messages/types/token_amount.hpp"
 #include "node/cli/commands/ffs_shared.hpp"
 #include "node/cli/times.hpp"
 #include "node/cli/units.hpp"
-#include "node/json/writer.hpp"
 
 namespace weir::cli {
 

@@ -1,10 +1,10 @@
 // ffs stage, stage-cid, cids, cid, get, log, replace, remove: what an instance has.
+#include "adapters/json/writer.hpp"
 #include "node/cli/commands/add_tree.hpp"
 #include "node/cli/commands/ffs_shared.hpp"
 #include "node/cli/times.hpp"
 #include "node/cli/tools/output.hpp"
 #include "node/cli/units.hpp"
-#include "node/json/writer.hpp"
 
 #include <ostream>
 

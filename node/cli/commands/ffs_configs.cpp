@@ -1,9 +1,9 @@
 // ffs config, push: what an instance wants of its CIDs.
+#include "adapters/json/writer.hpp"
 #include "messages/types/text.hpp"
 #include "node/cli/commands/ffs_shared.hpp"
 #include "node/json/document.hpp"
 #include "node/json/powergate_config.hpp"
-#include "node/json/writer.hpp"
 #include "storage/support/text_file.hpp"
 
 #include <algorithm>

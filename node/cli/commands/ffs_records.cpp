@@ -1,8 +1,8 @@
 // ffs deals, retrievals, pinned, gc: what is on record of an instance or of all, and what they hold.
+#include "adapters/json/writer.hpp"
 #include "node/cli/commands/ffs_shared.hpp"
 #include "node/cli/times.hpp"
 #include "node/cli/units.hpp"
-#include "node/json/writer.hpp"
 
 #include <chrono>
 

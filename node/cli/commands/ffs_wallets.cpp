@@ -1,7 +1,7 @@
 // ffs wallet ls, new, default, send, fund, sign, verify: the addresses of an instance.
+#include "adapters/json/writer.hpp"
 #include "messages/types/bytes.hpp"
 #include "node/cli/commands/ffs_shared.hpp"
-#include "node/json/writer.hpp"
 
 #include <iostream>
 #include <iterator>

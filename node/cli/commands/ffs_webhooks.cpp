@@ -1,6 +1,6 @@
 // ffs webhook add, ls, show, set, test, rm: where the events of an instance go.
+#include "adapters/json/writer.hpp"
 #include "node/cli/commands/ffs_shared.hpp"
-#include "node/json/writer.hpp"
 
 namespace weir::cli {
 

@@ -1,8 +1,8 @@
 #include "node/cli/commands/file_sender.hpp"
 
+#include "adapters/json/writer.hpp"
 #include "messages/actors/content.hpp"
 #include "node/cli/context.hpp"
-#include "node/json/writer.hpp"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 // pin add, ls, rm.
+#include "adapters/json/writer.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/units.hpp"
-#include "node/json/writer.hpp"
 
 namespace weir::cli {
 

@@ -1,7 +1,7 @@
 #pragma once
 // `weir estimate`, and the options that say where contents are stored and with how much padding.
+#include "adapters/json/writer.hpp"
 #include "node/cli/context.hpp"
-#include "node/json/writer.hpp"
 
 namespace weir::cli {
 

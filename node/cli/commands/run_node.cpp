@@ -1,12 +1,12 @@
 // node and devnet: the commands that are processes of their own.
 #include "adapters/devnet/devnet.hpp"
+#include "adapters/json/writer.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/safe_text.hpp"
 #include "messages/types/text.hpp"
 #include "node/cli/commands/node_log.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/units.hpp"
-#include "node/json/writer.hpp"
 #include "node/runtime/listeners.hpp"
 #include "node/runtime/new_devnet.hpp"
 #include "node/runtime/open_files.hpp"

@@ -1,11 +1,11 @@
 #include "node/cli/commands/shared.hpp"
 
+#include "adapters/json/writer.hpp"
 #include "messages/types/states.hpp"
 #include "messages/types/token_amount.hpp"
 #include "node/cli/table.hpp"
 #include "node/cli/times.hpp"
 #include "node/cli/units.hpp"
-#include "node/json/writer.hpp"
 
 #include <algorithm>
 #include <set>

@@ -1,6 +1,6 @@
 // token ls, new, rm.
+#include "adapters/json/writer.hpp"
 #include "node/cli/commands/shared.hpp"
-#include "node/json/writer.hpp"
 
 namespace weir::cli {
 

@@ -1,10 +1,10 @@
 // wallet ls, new, import, export, default, balance, send, add-escrow, withdraw, seed, restore.
+#include "adapters/json/writer.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/token_amount.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/secret_input.hpp"
 #include "node/cli/units.hpp"
-#include "node/json/writer.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/support/text_file.hpp"
 

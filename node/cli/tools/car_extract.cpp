@@ -1,9 +1,9 @@
 // car extract: files and folders out of a CAR or a piece, which may be anyone's.
+#include "adapters/json/writer.hpp"
 #include "node/cli/tools/car_input.hpp"
 #include "node/cli/tools/output.hpp"
 #include "node/cli/tools/tools.hpp"
 #include "node/cli/tools/tree_writer.hpp"
-#include "node/json/writer.hpp"
 #include "storage/import/dag_order.hpp"
 #include "storage/unixfs/any_node.hpp"
 

@@ -1,9 +1,9 @@
 // car verify: is every block of a CAR what its CID says, is its DAG complete,
 // and is its index one of this CAR.
+#include "adapters/json/writer.hpp"
 #include "node/cli/tools/car_facts.hpp"
 #include "node/cli/tools/car_input.hpp"
 #include "node/cli/tools/tools.hpp"
-#include "node/json/writer.hpp"
 #include "storage/car/car_salvage.hpp"
 #include "storage/car/car_v2.hpp"
 

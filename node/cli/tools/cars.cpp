@@ -1,9 +1,9 @@
 // car ls, index; commp.
+#include "adapters/json/writer.hpp"
 #include "node/cli/tools/car_facts.hpp"
 #include "node/cli/tools/input.hpp"
 #include "node/cli/tools/output.hpp"
 #include "node/cli/tools/tools.hpp"
-#include "node/json/writer.hpp"
 #include "storage/car/car_file.hpp"
 #include "storage/pieces/piece_cid.hpp"
 

@@ -1,7 +1,7 @@
 // cid: what `ipfs add` would say, without storing anything.
+#include "adapters/json/writer.hpp"
 #include "node/cli/tools/import_options.hpp"
 #include "node/cli/tools/tools.hpp"
-#include "node/json/writer.hpp"
 
 #include <unistd.h>
 

@@ -1,11 +1,11 @@
 #include "node/cli/tools/manifest.hpp"
 
+#include "adapters/json/writer.hpp"
 #include "messages/types/safe_text.hpp"
 #include "messages/types/text.hpp"
 #include "node/cli/tools/csv.hpp"
 #include "node/cli/units.hpp"
 #include "node/json/document.hpp"
-#include "node/json/writer.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/pieces/piece_tree.hpp"
 #include "storage/support/text_file.hpp"

@@ -1,6 +1,7 @@
 // offline car, commp, aggregate, manifest, verify: data made ready for deals
 // without a node, to travel on disks. The first three are `car create`,
 // `commp` and `piece aggregate` under the names that people look for here.
+#include "adapters/json/writer.hpp"
 #include "messages/types/text.hpp"
 #include "node/cli/progress.hpp"
 #include "node/cli/tools/car_facts.hpp"
@@ -8,7 +9,6 @@
 #include "node/cli/tools/manifest.hpp"
 #include "node/cli/tools/output.hpp"
 #include "node/cli/tools/tools.hpp"
-#include "node/json/writer.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/support/text_file.hpp"

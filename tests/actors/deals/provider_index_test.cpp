@@ -1,6 +1,6 @@
 // X1: what the node knows of providers, from the chain and from themselves.
-#include "actors/deals/provider_rules.hpp"
-#include "actors/deals/select.hpp"
+#include "actors/providers/provider_rules.hpp"
+#include "actors/providers/select.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 namespace weir::test {

@@ -2,8 +2,8 @@
 // what does not go at once goes by itself.
 #include "actors/content/content.hpp"
 #include "actors/content/pins.hpp"
-#include "actors/ffs/hot_store.hpp"
-#include "actors/ffs/webhook_rules.hpp"
+#include "actors/ffs/hot/hot_store.hpp"
+#include "actors/ffs/webhooks/webhook_rules.hpp"
 #include "tests/actors/ffs/layers_fixture.hpp"
 
 #include <fstream>

@@ -1,5 +1,5 @@
 // The address of a new instance gets its first funds from the node: once, and deals wait for them.
-#include "actors/deals/outbox.hpp"
+#include "actors/wallet/outbox.hpp"
 #include "messages/actors/wallets.hpp"
 #include "tests/actors/ffs/ffs_fixture.hpp"
 

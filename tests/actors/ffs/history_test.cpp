@@ -1,5 +1,5 @@
 // What is over does not stay for ever: over the whole domain, on the virtual clock.
-#include "actors/ffs/history.hpp"
+#include "actors/ffs/jobs/history.hpp"
 #include "tests/actors/ffs/ffs_fixture.hpp"
 
 namespace weir::test {

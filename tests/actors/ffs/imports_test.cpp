@@ -1,5 +1,5 @@
 // Which deals can be imported, and which not.
-#include "actors/ffs/imports.hpp"
+#include "actors/ffs/cold/imports.hpp"
 #include "tests/actors/ffs/ffs_fixture.hpp"
 
 namespace weir::test {

@@ -1,5 +1,5 @@
 // The commands that need no node, as a person types them.
-#include "node/json/value.hpp"
+#include "adapters/json/value.hpp"
 #include "storage/blocks/block_store.hpp"
 #include "storage/blocks/flatfs.hpp"
 #include "storage/hash/block_cid.hpp"

@@ -1,6 +1,6 @@
+#include "adapters/json/value.hpp"
 #include "node/json/problem.hpp"
 #include "node/json/record.hpp"
-#include "node/json/value.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <gtest/gtest.h>

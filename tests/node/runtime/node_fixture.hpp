@@ -1,7 +1,7 @@
 #pragma once
 // A whole node in a temporary folder, on free ports, spoken to over sockets.
 #include "adapters/http/blocking_client.hpp"
-#include "node/json/value.hpp"
+#include "adapters/json/value.hpp"
 #include "node/runtime/runtime.hpp"
 #include "tests/support/temp_dir.hpp"
 

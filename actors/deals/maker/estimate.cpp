@@ -1,0 +1,132 @@
+#include "actors/deals/maker/estimate.hpp"
+
+#include "actors/pieces/by_copies.hpp"
+#include "actors/pieces/piece_room.hpp"
+
+#include <set>
+
+namespace weir {
+
+namespace {
+
+constexpr std::uint64_t car_header_bytes = 59; ///< with one SHA-256 CID as root
+constexpr std::uint64_t car_frame_bytes = 39;  ///< length and CID before each block
+constexpr std::uint64_t link_bytes = 64;       ///< a link in a UnixFS node, with a short name
+constexpr std::uint64_t chunk_bytes = 1 << 20;
+
+/// Pieces of the same size that get the same providers.
+struct piece_batch {
+  std::uint64_t count = 0;
+  std::uint64_t padded_size = 0;
+  std::uint64_t payload = 0; ///< of each
+};
+
+/// Each content has one pseudo-block with the size of all of its frames.
+std::vector<piece_batch> batches_for(const std::vector<content_blocks>& contents, const piece_options& options) {
+  const auto room = options.max_piece / 128 * 127;
+  piece_batch full{0, options.max_piece, room};
+  std::vector<planned_segment> segments;
+  std::set<cid> seen;
+  std::uint64_t shared = 0;
+  for (const auto& c : contents) {
+    if (!seen.insert(c.root).second)
+      continue;
+    const auto size = car_header_bytes + c.blocks[0].size;
+    full.count += (size - 1) / room;
+    if (size >= std::min(shared_below, room)) {
+      segments.push_back({{}, {}, (size - 1) % room + 1});
+      continue;
+    }
+    if (shared + size > room || shared >= shared_below)
+      segments.push_back({{}, {}, std::exchange(shared, 0)});
+    shared += size;
+  }
+  if (shared != 0)
+    segments.push_back({{}, {}, shared});
+  std::vector<piece_batch> batches;
+  if (full.count != 0)
+    batches.push_back(full);
+  for (const auto& planned : fill_pieces(std::move(segments), options)) {
+    piece_room measure{options};
+    std::uint64_t payload = 0;
+    for (const auto& s : planned) {
+      measure.add(s);
+      payload += s.car_size;
+    }
+    batches.push_back({1, measure.size(), payload});
+  }
+  return batches;
+}
+
+struct estimator {
+  const estimate_settings& settings;
+  std::vector<provider> known;
+  cost_estimate sum;
+
+  void add(const piece_batch& batch, const deal_terms& terms, std::uint32_t copies, bool padding_allowed) {
+    const auto unpadded = batch.padded_size / 128 * 127;
+    sum.copies = std::max(sum.copies, copies);
+    sum.pieces += batch.count;
+    sum.padded_size += batch.count * batch.padded_size;
+    sum.padding += batch.count * (unpadded - batch.payload);
+    sum.needs_approval |=
+        settings.pieces.approve_padding && !padding_allowed && is_mostly_padding(batch.payload, batch.padded_size);
+    auto answer = choose({{}, batch.padded_size, copies, {}, false, terms}, known, settings.limits, settings.now);
+    const token_amount epochs{static_cast<std::uint64_t>(settings.policy.duration)};
+    for (const auto& p : answer.chosen) {
+      auto cost = price_per_epoch(p.price, batch.padded_size) * epochs * token_amount{batch.count};
+      auto& share = sum.providers[p.id];
+      share = {p.price, share.cost + cost};
+      sum.cost = sum.cost + cost;
+      sum.upload_bytes += batch.count * unpadded;
+    }
+    if (answer.chosen.size() < copies) {
+      auto why = lack_of_providers(answer, copies, copies);
+      sum.problem = {why.code, why.message};
+    }
+  }
+
+  void add(const packing_group& group, const piece_options& options) {
+    std::vector<content_blocks> sizes;
+    std::map<content_id, std::uint32_t> copies;
+    std::set<content_id> allowing;
+    for (const auto& c : group.contents) {
+      sizes.push_back({c.id, c.cid, {{c.cid, c.dag_size + c.blocks * car_frame_bytes}}});
+      copies[c.id] = c.copies;
+      if (c.allow_padding)
+        allowing.insert(c.id);
+    }
+    for (const auto& together : by_copies(std::move(sizes), copies, options)) {
+      std::uint32_t most = 0;
+      bool allowed = false;
+      for (const auto& c : together) {
+        most = std::max(most, copies[c.content]);
+        allowed |= allowing.contains(c.content);
+      }
+      for (const auto& batch : batches_for(together, options))
+        add(batch, group.terms, most, allowed);
+    }
+  }
+};
+
+} // namespace
+
+result<cost_estimate> estimate_cost(const records::reader& state, const std::vector<content>& contents,
+                                    const estimate_settings& settings) {
+  estimator e{settings, {}, {}};
+  WEIR_CHECK(state.each<provider>([&](const stored<provider>& p) { e.known.push_back(p.value); }));
+  WEIR_TRY(auto sizer, piece_sizer::load(state, settings.pieces, settings.limits, settings.now));
+  for (const auto& group : group_by_providers(contents))
+    e.add(group, sizer.for_packing(group.terms, group.copies));
+  return std::move(e.sum);
+}
+
+content content_of_size(std::uint64_t size, std::uint64_t files) {
+  content c;
+  c.size = size;
+  c.blocks = files + (size == 0 ? 0 : (size - 1) / chunk_bytes);
+  c.dag_size = size + (c.blocks > 1 ? c.blocks * link_bytes : 0);
+  return c;
+}
+
+} // namespace weir

@@ -1,0 +1,38 @@
+#pragma once
+// What storing contents would cost at the recorded asks. Uses the rules of packing and selection, with CAR sizes
+// derived from each content's `dag_size` and `blocks` instead of its bytes. Gas is not included.
+#include "actors/deals/maker/plan.hpp"
+#include "actors/pieces/bucket_packing.hpp"
+
+namespace weir {
+
+struct cost_estimate {
+  struct share {
+    token_amount price; ///< the ask, per GiB and epoch
+    token_amount cost;
+  };
+  std::uint32_t copies = 0; ///< the most that a piece needs
+  std::uint64_t pieces = 0;
+  std::uint64_t padded_size = 0;  ///< of one copy of all pieces
+  std::uint64_t padding = 0;      ///< zeros in one copy, unpadded bytes
+  std::uint64_t upload_bytes = 0; ///< that the chosen providers download
+  token_amount cost;              ///< of the chosen providers, for the whole duration
+  std::map<address, share> providers;
+  bool needs_approval = false;
+  weir::problem problem; ///< too few providers: the sums cover only those that were found
+};
+
+struct estimate_settings {
+  piece_options pieces;
+  selection_limits limits;
+  deal_policy policy;
+  epoch now;
+};
+
+result<cost_estimate> estimate_cost(const records::reader& state, const std::vector<content>& contents,
+                                    const estimate_settings& settings);
+
+/// Approximates the content that `size` bytes in `files` files become.
+content content_of_size(std::uint64_t size, std::uint64_t files);
+
+} // namespace weir

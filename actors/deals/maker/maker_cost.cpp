@@ -1,0 +1,86 @@
+// The deal maker's limits on what a piece may cost: its size, the approval of padding, and the budget.
+#include "actors/deals/maker/approval.hpp"
+#include "actors/deals/maker/budget.hpp"
+#include "actors/deals/maker/maker_state.hpp"
+#include "messages/support/log.hpp"
+
+#include <caf/typed_event_based_actor.hpp>
+
+namespace weir {
+
+namespace {
+
+constexpr std::chrono::minutes repack_timeout{24 * 60};
+constexpr epoch_delta replan_interval = 120;
+
+} // namespace
+
+/// A piece with copies that count keeps its size: repacking would pay for those copies again.
+void maker_state::consider_repacking(const plan_ptr& p) {
+  if (p->answer.chosen.size() >= p->plan.wanted || p->plan.lasting > 0)
+    return use_selection(p);
+  self->request(repacker, repack_timeout, atom::start_v, p->key.piece, p->key.own.value)
+      .then(
+          [this, p](bool replaced) {
+            if (!replaced)
+              return use_selection(p);
+            waiting.erase(p->key);
+            planned(p->key);
+          },
+          [this, p](const caf::error& e) {
+            spdlog::warn("piece {} cannot be repacked: {}", p->key.piece.text(), to_string(from_caf(e)));
+            use_selection(p);
+          });
+}
+
+void maker_state::await_approval(const plan_ptr& p) {
+  if (!parts.pieces.approve_padding) { // the node was restarted with --allow-padding
+    auto build = [id = p->key.piece](const records::reader& newest) { return approve_piece(newest, id); };
+    d.commits.commit(self, build, [this, p](const status& s) { s ? planned(p->key) : give_up(p->key, s.error()); });
+    return;
+  }
+  token_amount per_epoch;
+  for (const auto& to : p->answer.chosen)
+    per_epoch = per_epoch + price_per_epoch(p->terms.verified ? to.verified_price : to.price, p->what.padded_size);
+  auto duration = static_cast<std::uint64_t>(policy_for(p->terms, policy).duration);
+  wait_with(p->key, approval_needed(p->what, p->answer.chosen.size(), per_epoch * token_amount{duration}));
+}
+
+/// Drops the intents that the budget does not cover, the least preferred first, and reserves the price of the others.
+status maker_state::keep_to_budget(plan_in_hand& p) {
+  if (policy.budget.period == 0)
+    return {};
+  WEIR_TRY(auto spent, budget_spent(*d.look(), policy.budget, d.clock->now()));
+  for (const auto& [key, amount] : reserved)
+    spent = spent + amount;
+  token_amount kept, dropped;
+  for (const auto& intent : p.intents)
+    kept = kept + funds_of(intent);
+  while (!p.intents.empty() && !kept.zero() && spent + kept > policy.budget.limit) {
+    kept = kept - funds_of(p.intents.back());
+    dropped = dropped + funds_of(p.intents.back());
+    p.intents.pop_back();
+    p.answer.rejections.push_back(
+        {p.answer.chosen.back().id, errc::over_budget, "Its deal would exceed the node's budget.", {}, {}});
+    p.answer.chosen.pop_back();
+  }
+  if (!dropped.zero())
+    p.over_budget = budget_exceeded(policy.budget, spent + kept, dropped);
+  reserved[p.key] = kept;
+  return {};
+}
+
+/// The plan ends only after the problem is committed, so that it cannot overwrite the outcome of a later plan.
+void maker_state::wait_with(const promise_key& key, const error& why) {
+  try_again_at(key, d.clock->now() + replan_interval);
+  auto build = [key, why](const records::reader& newest) -> result<transaction_builder> {
+    WEIR_TRY(auto p, newest.get<piece>(key.piece));
+    if (why.code == errc::needs_approval && !p.value.awaits_approval)
+      return transaction_builder{};
+    return key.own.value.empty() ? show_piece_problem(newest, key.piece, {why.code, why.message})
+                                 : show_content_problem(newest, key.own, why);
+  };
+  d.commits.commit(self, build, [this, key](const status&) { planned(key); });
+}
+
+} // namespace weir

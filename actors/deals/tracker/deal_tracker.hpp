@@ -1,0 +1,27 @@
+#pragma once
+// Follows our deals on the chain and commits what became of them.
+//
+// in:  heads (chain_watcher), deal.proposed and other ends of deals (log watch)
+// out: chain requests, the provider's status as a hint; deal.published,
+//      deal.activated, deal.active (at finality), deal.slashed, deal.expired,
+//      deal.failed, deal.reverted
+// A deal with an id is requested from the chain when an event of the market names it, a reorganisation happened or
+// finality decides about it; otherwise every five minutes, or once a day if it is active. Never more than a few at a
+// time. A deal without an id whose time could not be read gets `fate_unknown` (deal.unresolved) and is not replaced.
+// Survives a restart: the deals, and how far the market's events were read.
+#include "actors/deals/maker/plan.hpp"
+#include "actors/support/domain.hpp"
+#include "messages/actors/deals.hpp"
+
+namespace weir {
+
+struct tracker_parts {
+  chain_actor chain;
+  deal_carrier_actor carrier;
+  wallet_actor wallet;
+};
+
+deal_tracker_actor spawn_deal_tracker(caf::actor_system& system, domain d, tracker_parts parts,
+                                      deal_policy policy = {});
+
+} // namespace weir

@@ -1,0 +1,84 @@
+// Blocks that are here without a content become one, so that deals can be made of it.
+#include "actors/content/adopt.hpp"
+#include "actors/content/content.hpp"
+#include "actors/deals/rollup_rules.hpp"
+#include "actors/ffs/cold/cold_fil_state.hpp"
+#include "actors/ffs/patience.hpp"
+#include "actors/support/types.hpp"
+#include "messages/support/log.hpp"
+
+namespace weir::ffs {
+
+namespace {
+
+using adopter_actor = caf::typed_actor<caf::replies_to<atom::start, content_id, cid>::with<content>,
+                                       caf::replies_to<atom::abort, content_id>::with<nothing>>;
+
+status let_go_of(block_ledger& ledger, const content_id& id) {
+  WEIR_TRY([[maybe_unused]] auto dropped, ledger.release(id));
+  return ledger.finish_upload(id);
+}
+
+/// Holds and verifies a whole DAG, or lets go of it: long, so on a thread of its own.
+adopter_actor::behavior_type adopter(adopter_actor::pointer self, std::shared_ptr<block_ledger> ledger,
+                                     std::shared_ptr<std::atomic<bool>> stopping) {
+  return {[self, ledger, stopping](atom::start, const content_id& id, const cid& root) -> caf::result<content> {
+            self->quit();
+            return reply(adopt(*ledger, id, root, [stopping]() -> status {
+              return stopping->load() ? status{fail(errc::shutting_down, "The node is stopping.")} : status{};
+            }));
+          },
+          [self, ledger](atom::abort, const content_id& id) -> caf::result<nothing> {
+            self->quit();
+            return reply(let_go_of(*ledger, id));
+          }};
+}
+
+adopter_actor start_adopter(cold_fil_state& of) {
+  return of.d.detach ? of.self->spawn<caf::detached>(adopter, of.parts.ledger, of.d.stopping)
+                     : of.self->spawn(adopter, of.parts.ledger, of.d.stopping);
+}
+
+} // namespace
+
+/// Hot but never stored by a content, or staged long ago: what is here becomes one.
+void cold_fil_state::adopt_blocks(waiter_ptr w) {
+  content_id id{d.world.uuid()};
+  self->request(start_adopter(*this), walk_time, atom::start_v, id, w->wish.cid)
+      .then([this, w](content made) { commit_adopted(w, std::move(made)); },
+            [this, w](const caf::error& e) { finish(w, from_caf(e)); });
+}
+
+void cold_fil_state::commit_adopted(waiter_ptr w, content made) {
+  made.owner = owner_of(w->wish.instance);
+  made.name = w->wish.cid.text();
+  made.use = content_use::stage;
+  made.created_at = d.clock->now();
+  made.created = d.world.wall();
+  reach(made, content_state::stored, made.created_at, made.created);
+  auto build = [this, made](const records::reader& newest) { return weir::create(newest, d.records(), made); };
+  d.commits.commit(self, build, [this, w, id = made.id](const status& s) {
+    if (!s) {
+      not_adopted(id, s.error());
+      finish(w, s.error());
+      return;
+    }
+    if (auto done = adopted(*parts.ledger, id); !done)
+      spdlog::warn("content {}: {}", id.value, to_string(done.error()));
+    if (!w->over)
+      with_content(w, id);
+  });
+}
+
+/// Its record was refused. Of a node that stops nobody knows: the next start looks.
+void cold_fil_state::not_adopted(const content_id& id, const error& why) {
+  if (why.code == errc::shutting_down)
+    return;
+  self->request(start_adopter(*this), walk_time, atom::abort_v, id)
+      .then([](nothing) {},
+            [id](const caf::error& e) {
+              spdlog::warn("content {}: its blocks stay until the next start: {}", id.value, to_string(from_caf(e)));
+            });
+}
+
+} // namespace weir::ffs

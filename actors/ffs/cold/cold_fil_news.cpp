@@ -1,0 +1,65 @@
+// What became of the deals that jobs wait for: looked at when an event speaks of them, and with each tick.
+#include "actors/ffs/cold/cold_fil_state.hpp"
+#include "actors/ffs/jobs/jobs.hpp"
+
+namespace weir::ffs {
+
+/// Deals say for which piece they are; contents name themselves.
+void cold_fil_state::hear(const event& e) {
+  if (auto known = by_content.find(content_id{e.subject}); known != by_content.end()) {
+    look(known->second);
+    return;
+  }
+  auto named = e.kind == event_kind::provider_selected ? std::string_view{e.subject} : fact_of(e, "piece");
+  auto piece_id = cid_of(named);
+  if (piece_id.empty() || by_content.empty())
+    return;
+  auto keys = d.look()->keys<records::piece_contents>(piece_id);
+  for (std::size_t i = 0; keys && i < keys->size(); ++i)
+    if (auto known = by_content.find(std::get<1>((*keys)[i])); known != by_content.end())
+      look(known->second);
+}
+
+void cold_fil_state::look(waiter_ptr w) {
+  if (w->over || w->what.value.empty())
+    return;
+  auto now = d.clock->now();
+  auto seen = look_at_cold(*d.look(), w->what, w->wish, now);
+  if (!seen) {
+    finish(w, seen.error());
+    return;
+  }
+  tell(w, *seen);
+  if (auto answer = judge_cold(*seen, w->wish, now))
+    finish(w, *std::move(answer));
+}
+
+void cold_fil_state::look_at_all() {
+  auto all = waiting; // a look may end it
+  for (auto& [which, w] : all)
+    look(w);
+}
+
+/// What changed since the last look goes to the job's log.
+void cold_fil_state::tell(waiter_ptr w, const cold_view& seen) {
+  std::vector<std::string> lines;
+  for (auto& x : seen.deals) {
+    auto [at, fresh] = w->told.try_emplace(x.uuid, x.state);
+    bool news = fresh ? x.round == w->wish.job.value : at->second != x.state;
+    at->second = x.state;
+    if (news)
+      lines.push_back(deal_words(x));
+  }
+  auto last = d.look()->find<content_selection>(w->what);
+  bool delayed = !seen.shortage.any() && last && *last && (*last)->value.round == w->wish.job.value;
+  if (auto why = delayed ? (*last)->value.problem.message : ""; std::exchange(w->delay, why) != why && !why.empty())
+    lines.push_back(why);
+  for (auto& words : lines) {
+    auto build = [this, w, words](const records::reader& newest) {
+      return note_job(newest, w->wish.instance, w->wish.job, {words}, {d.clock->now(), d.world.wall()});
+    };
+    d.commits.commit(self, build, [](const status&) {});
+  }
+}
+
+} // namespace weir::ffs

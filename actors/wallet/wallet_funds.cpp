@@ -1,0 +1,70 @@
+// The first funds of new instances' addresses: the node's default address sends them, one after the other, as soon as
+// it has them. See `first_funds`.
+#include "actors/ffs/instances/instances.hpp"
+#include "actors/wallet/wallet_state.hpp"
+#include "storage/filecoin/address_text.hpp"
+
+namespace weir {
+
+void wallet_state::look_at_funds(const std::string& id) {
+  auto m = d.look()->find<chain_message>(id);
+  if (!m || !*m)
+    return;
+  if (waits_for_signature((*m)->value))
+    awaiting[(*m)->value.to] = id;
+  else
+    awaiting.erase((*m)->value.to);
+}
+
+/// Also while they are on their way.
+bool wallet_state::awaits_funds(const address& of) const {
+  return awaiting.contains(of) || std::any_of(open.begin(), open.end(), [&](auto& m) {
+           return m.second.message.purpose == first_funds && m.second.message.to == of && !m.second.settled
+                  && !m.second.landed();
+         });
+}
+
+/// Not errc::insufficient_funds, with which a job would end: whoever asks comes again.
+error wallet_state::no_funds_yet(const address& of) const {
+  auto words = "Deals wait for the first funds of " + filecoin::to_text(of);
+  bool lacks = awaiting.contains(of) && !funds_problem.empty();
+  return fail(errc::overloaded, words + (lacks ? ": " + funds_problem : ", which are on their way."));
+}
+
+/// Whoever was deleted meanwhile gets nothing.
+std::optional<chain_message> wallet_state::next_to_fund() {
+  auto state = d.look();
+  for (; !awaiting.empty(); awaiting.erase(awaiting.begin())) {
+    auto& id = awaiting.begin()->second;
+    if (auto m = state->get<chain_message>(id); m && ffs::find(*state, instance_id{id}))
+      return m->value;
+  }
+  return std::nullopt;
+}
+
+void wallet_state::fund_next() {
+  if (!chain || awaiting.empty() || funds_rest || std::exchange(funding, true))
+    return;
+  with_default([this](const result<address>& from) {
+    auto next = from && !is_held(*from) ? next_to_fund() : std::nullopt;
+    funding = next.has_value();
+    if (!from)
+      funds_problem = from.error().message;
+    if (next)
+      pay({first_funds, *from, next->to, next->value, 0, {}, next->id},
+          [this, from = *from, id = next->id](const result<cid>& sent) { funded(from, id, sent); });
+  });
+}
+
+void wallet_state::funded(const address& from, const std::string& id, const result<cid>& sent) {
+  funding = false;
+  funds_rest = !sent;
+  funds_problem = sent ? "" : sent.error().message;
+  if (sent)
+    low.erase(from);
+  else if (sent.error().code == errc::insufficient_funds)
+    say_low(from, "New FFS instances wait for their first funds: " + funds_problem);
+  look_at_funds(id);
+}
+
+} // namespace weir

@@ -1,0 +1,68 @@
+#include "node/api/gateway/kept.hpp"
+
+#include "actors/content/pins.hpp"
+#include "node/ffs/desk.hpp"
+#include "storage/hash/cid_names.hpp"
+
+namespace weir::api {
+
+namespace {
+
+/// A content of the caller's whose bytes can be had; local ones first.
+result<std::optional<content>> content_of(const caller& who, const records::reader& r, const std::vector<cid>& names) {
+  std::optional<content> best;
+  for (const auto& name : names) {
+    WEIR_TRY(auto keys, r.keys<records::cid_contents>(name));
+    for (const auto& key : keys) {
+      WEIR_TRY(auto found, r.find<content>(std::get<1>(key)));
+      bool theirs = found && who.sees(found->value.owner) && found->value.state != content_state::removed;
+      if (theirs && (!best || (found->value.local && !best->local)))
+        best = std::move(found->value);
+    }
+  }
+  return best;
+}
+
+result<std::optional<kept_dag>> pinned(const call& c, const std::vector<cid>& names) {
+  for (const auto& name : names) {
+    WEIR_TRY(auto p, find_pin(*c.node->commits.records, pins_as(c.who.owner), name));
+    if (p)
+      return std::optional{kept_dag{{p->owner, {}, {}, {}, name}, p->name.empty() ? name.text() : p->name}};
+  }
+  return std::optional<kept_dag>{};
+}
+
+std::optional<kept_dag> kept_hot(const call& c, const records::reader& r, const std::vector<cid>& names) {
+  if (!c.who.instance.value.empty())
+    for (const auto& name : names)
+      if (auto read = c.node->desk->from_hot(r, c.who.instance, name, {}))
+        return kept_dag{*std::move(read), name.text()};
+  return {};
+}
+
+} // namespace
+
+void find_kept(const call& c, const cid& root, std::function<void(const result<kept_dag>&)> then) {
+  auto r = c.node->newest();
+  auto names = names_of(root);
+  auto stored = content_of(c.who, *r, names);
+  if (!stored)
+    return then(stored.error());
+  auto as_content = [&] { return kept_dag{{(*stored)->owner, (*stored)->id, {}, {}, {}}, (*stored)->name}; };
+  if (*stored && (*stored)->local)
+    return then(as_content());
+  auto pin = pinned(c, names);
+  if (!pin)
+    return then(pin.error());
+  if (*pin)
+    return then(**pin);
+  if (auto hot = kept_hot(c, *r, names))
+    return c.node->desk->bring(
+        c.node->self, {c.who.instance, hot->read.root},
+        [then, hot](const result<nothing>& here) { then(here ? result<kept_dag>{*hot} : here.error()); });
+  if (*stored)
+    return then(as_content());
+  then(fail(errc::not_found, "You keep nothing with this CID: no content, and no pin.", root.text()));
+}
+
+} // namespace weir::api
