@@ -29,7 +29,7 @@ error from_caf(const caf::error& e) {
     return fail(errc::none);
   if (e.category() == category && e.context().match_elements<error>())
     return e.context().get_as<error>(0);
-  return fail(code_of(e), {}, "caf code " + std::to_string(e.code()));
+  return fail(code_of(e), {}, "The actor framework (CAF) reported error code " + std::to_string(e.code()) + ".");
 }
 
 } // namespace weir

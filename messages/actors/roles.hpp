@@ -17,7 +17,7 @@ inline constexpr bool is_of_role_api =
 /// errc::unsupported, and whom to ask instead.
 template <class Handle>
 error not_in_this_role() {
-  return fail(errc::unsupported, "This node's role does not do that; ask a node with the role "
+  return fail(errc::unsupported, "This node's role does not support the request. Send it to a node with the role "
                                      + std::string{is_of_role_api<Handle> ? "api" : "core"} + " or both.");
 }
 

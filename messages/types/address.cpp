@@ -38,7 +38,7 @@ bool valid(std::uint8_t protocol, bytes_view payload) {
 
 result<address> address::from_bytes(bytes_view data) {
   if (data.empty() || !valid(data[0], data.subspan(1)))
-    return fail(errc::malformed, "not a Filecoin address: wrong protocol or length", to_hex(data));
+    return fail(errc::malformed, "Invalid Filecoin address: the protocol or the length is wrong.", to_hex(data));
   address a;
   a.data_.assign(as_text(data));
   return a;

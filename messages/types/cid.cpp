@@ -9,7 +9,7 @@ namespace {
 constexpr std::size_t v0_size = 34;
 
 error bad_cid(std::string why, std::string value = {}) {
-  return fail(errc::invalid_cid, "not a CID: " + std::move(why), std::move(value));
+  return fail(errc::invalid_cid, "Invalid CID: " + std::move(why), std::move(value));
 }
 
 bool is_v0(bytes_view data) {
@@ -37,14 +37,14 @@ bool digest_size_fits(std::uint64_t code, std::uint64_t size) {
 status skip_multihash(bytes_view& in) {
   auto code = take_varint(in, multiformats_varint_max);
   if (!code)
-    return bad_cid("its hash function is not a valid varint");
+    return bad_cid("the hash function code is not a valid varint.");
   auto size = take_varint(in, multiformats_varint_max);
   if (!size)
-    return bad_cid("its digest length is not a valid varint");
+    return bad_cid("the digest length is not a valid varint.");
   if (!digest_size_fits(*code, *size))
-    return bad_cid("a digest of " + std::to_string(*size) + " bytes does not fit its hash function");
+    return bad_cid("a digest length of " + std::to_string(*size) + " bytes is not valid for its hash function.");
   if (in.size() < *size)
-    return bad_cid("it is cut short");
+    return bad_cid("it is truncated.");
   in = in.subspan(*size);
   return {};
 }
@@ -98,14 +98,14 @@ result<cid> cid::take(bytes_view& in) {
   auto rest = in;
   if (is_v0(rest)) {
     if (rest.size() < v0_size)
-      return bad_cid("it is cut short");
+      return bad_cid("it is truncated.");
     rest = rest.subspan(v0_size);
   } else {
     auto version = take_varint(rest, multiformats_varint_max);
     if (!version || *version != 1)
-      return bad_cid("unknown version", version ? std::to_string(*version) : std::string{});
+      return bad_cid("the version must be 0 or 1.", version ? std::to_string(*version) : std::string{});
     if (!take_varint(rest, multiformats_varint_max))
-      return bad_cid("its codec is not a valid varint");
+      return bad_cid("the codec is not a valid varint.");
     WEIR_CHECK(skip_multihash(rest));
   }
   cid c;
@@ -117,7 +117,7 @@ result<cid> cid::take(bytes_view& in) {
 result<cid> cid::from_bytes(bytes_view data) {
   WEIR_TRY(auto c, take(data));
   if (!data.empty())
-    return bad_cid("bytes follow it", std::to_string(data.size()));
+    return bad_cid("it has trailing bytes.", std::to_string(data.size()));
   return c;
 }
 

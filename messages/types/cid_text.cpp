@@ -31,7 +31,7 @@ constexpr std::string_view emoji_alphabet = "🚀🪐☄🛰🌌🌑🌒🌓🌔
                                             "💡💩👐📸👻🤐🤮🎼🥵🚩🍎🍊👼💍📣🥂";
 
 error not_a_cid(const std::string& why, std::string_view text) {
-  return fail(errc::invalid_cid, "not a CID: " + why, std::string{text.substr(0, 320)});
+  return fail(errc::invalid_cid, "Invalid CID: " + why, std::string{text.substr(0, 320)});
 }
 
 result<bytes> decode_emoji(std::string_view text) {
@@ -40,7 +40,7 @@ result<bytes> decode_emoji(std::string_view text) {
     const auto length = utf8_length(text);
     const auto at = length == 0 ? text.npos : emoji_alphabet.find(text.substr(0, length));
     if (at == text.npos)
-      return fail(errc::malformed, "a character does not belong to base256emoji");
+      return fail(errc::malformed, "The text contains a character that is not valid in base256emoji.");
     auto is_lead = [](char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80; };
     out.push_back(static_cast<std::uint8_t>(std::ranges::count_if(emoji_alphabet.substr(0, at), is_lead)));
     text.remove_prefix(length);
@@ -51,7 +51,7 @@ result<bytes> decode_emoji(std::string_view text) {
 /// Leading zeros of the first byte may be left out.
 result<bytes> decode_base2(std::string_view text) {
   if (text.find_first_not_of("01") != text.npos)
-    return fail(errc::malformed, "a character does not belong to base 2");
+    return fail(errc::malformed, "The text contains a character that is not valid in base 2.");
   bytes out((text.size() + 7) / 8);
   auto bit = out.size() * 8 - text.size();
   for (char c : text) {
@@ -64,7 +64,7 @@ result<bytes> decode_base2(std::string_view text) {
 result<bytes> decode_padded(multibase base, std::size_t group, std::string_view text) {
   const auto digits = text.substr(0, text.find_last_not_of('=') + 1);
   if (text.size() % group != 0 || text.size() - digits.size() >= group)
-    return fail(errc::malformed, "its padding is wrong");
+    return fail(errc::malformed, "The text has incorrect padding.");
   return base_decode(base, digits);
 }
 
@@ -136,19 +136,19 @@ std::string_view strip_ipfs_prefix(std::string_view text) {
 
 result<cid> decode_cid(std::string_view text) {
   if (text.empty())
-    return not_a_cid("empty text", text);
+    return not_a_cid("the text is empty.", text);
   if (text.size() > max_cid_text)
-    return fail(errc::invalid_cid, "not a CID: the text is too long", std::to_string(text.size()),
+    return fail(errc::invalid_cid, "Invalid CID: the text is too long.", std::to_string(text.size()),
                 std::to_string(max_cid_text));
   const bool v0_text = text.size() == 46 && text.starts_with("Qm");
   auto data = v0_text ? base_decode(multibase::base58btc, text) : decode_any_multibase(text);
   const bool v0_data = data && data->size() >= 2 && (*data)[0] == hash_code::sha2_256 && (*data)[1] == 32;
   if (v0_text && !v0_data)
-    return not_a_cid("it starts as version 0 but is not", text);
+    return not_a_cid("it starts with Qm but is not a valid CIDv0.", text);
   if (!data)
     return not_a_cid(data.error().message, text);
   if (v0_data && !v0_text)
-    return not_a_cid("version 0 takes no multibase prefix", text);
+    return not_a_cid("a CIDv0 must not have a multibase prefix.", text);
   auto id = cid::from_bytes(*data);
   if (!id)
     id.error().value = text;
@@ -163,7 +163,7 @@ result<cid> cid::parse(std::string_view text) {
     return id;
   auto root = decode_cid(bare.substr(0, slash));
   if (root && slash + 1 < bare.size())
-    return not_a_cid("a path follows the CID; give the CID alone", text);
+    return not_a_cid("a path follows the CID. Give the CID alone.", text);
   return root ? root : id;
 }
 

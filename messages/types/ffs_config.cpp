@@ -23,19 +23,19 @@ bool is_country(const std::string& code) {
 
 status check_hot(const hot_config& hot) {
   if (hot.enabled && hot.add_timeout == 0)
-    return no("hot.addTimeout: finding the blocks needs some seconds.", "0", "1");
+    return no("hot.addTimeout must be at least 1 second.", "0", "1");
   if (hot.unfreeze_max_price.negative())
     return no("hot.unfreezeMaxPrice cannot be negative.", hot.unfreeze_max_price.decimal(), "0");
   if (!hot.unfreeze_max_price.zero() && !hot.allow_unfreeze)
-    return no("hot.unfreezeMaxPrice means nothing without hot.allowUnfreeze.", hot.unfreeze_max_price.decimal());
+    return no("hot.unfreezeMaxPrice requires hot.allowUnfreeze.", hot.unfreeze_max_price.decimal());
   return {};
 }
 
 template <class T>
 status check_list(const std::string& name, const std::vector<T>& list, const config_limits& limits) {
   if (list.size() > limits.most_listed)
-    return no(name + " is too long a list.", std::to_string(list.size()), std::to_string(limits.most_listed));
-  return twice(list) == 0 ? status{} : no(name + " names something twice.");
+    return no(name + " has too many entries.", std::to_string(list.size()), std::to_string(limits.most_listed));
+  return twice(list) == 0 ? status{} : no(name + " contains a duplicate entry.");
 }
 
 status check_lists(const cold_config& cold, const config_limits& limits) {
@@ -44,10 +44,10 @@ status check_lists(const cold_config& cold, const config_limits& limits) {
   WEIR_CHECK(check_list("cold.countryCodes", cold.country_codes, limits));
   for (auto& code : cold.country_codes)
     if (!is_country(code))
-      return no("cold.countryCodes are two capital letters (ISO 3166-1).", code, "CH");
+      return no("cold.countryCodes must contain codes of two capital letters (ISO 3166-1).", code, "CH");
   for (auto& miner : cold.trusted_miners)
     if (std::find(cold.excluded_miners.begin(), cold.excluded_miners.end(), miner) != cold.excluded_miners.end())
-      return no("cold.trustedMiners: a miner cannot be trusted and excluded.");
+      return no("cold.trustedMiners must not contain a provider that is also in cold.excludedMiners.");
   return {};
 }
 
@@ -60,7 +60,7 @@ status check_timeout(const char* name, epoch_delta timeout, epoch_delta most) {
   if (timeout < 0)
     return no(std::string{name} + " cannot be negative.", std::to_string(timeout), "0");
   if (timeout > most)
-    return no(std::string{name} + " is too long: it would never be reached.", std::to_string(timeout),
+    return no(std::string{name} + " is too long and would never take effect.", std::to_string(timeout),
               std::to_string(most));
   return {};
 }
@@ -70,13 +70,13 @@ status check_times(const cold_config& cold, const config_limits& limits) {
   auto text = [](epoch_delta d) { return std::to_string(d); };
   auto [duration, start] = std::tuple{cold.deal_min_duration, cold.deal_start_offset};
   if (start <= 0)
-    return no("cold.dealStartOffset: a deal needs time until it starts.", text(start), "1");
+    return no("cold.dealStartOffset must be at least 1 epoch.", text(start), "1");
   if (start > latest_start)
-    return no("cold.dealStartOffset is too long: a deal starts within 30 days.", text(start), text(latest_start));
+    return no("cold.dealStartOffset is too long: a deal must start within 30 days.", text(start), text(latest_start));
   if (duration < limits.least_duration)
     return no("cold.dealMinDuration is too short.", text(duration), text(limits.least_duration));
   if (duration > latest_end - start)
-    return no("cold.dealMinDuration is too long: with cold.dealStartOffset, a deal ends within 1278 days.",
+    return no("cold.dealMinDuration is too long: together with cold.dealStartOffset it must not exceed 1278 days.",
               text(duration), text(latest_end - start));
   WEIR_CHECK(check_timeout("cold.dealTimeout", cold.deal_timeout, latest_end));
   // At its start a deal that is not active has failed, in whatever state it is.
@@ -90,14 +90,14 @@ status check_renewal(const cid_config& config) {
   if (!cold.renew)
     return {};
   if (!cold.enabled)
-    return no("cold.renew needs cold.enabled.");
+    return no("cold.renew requires cold.enabled.");
   if (!config.hot.enabled)
-    return no("cold.renew needs hot.enabled: the successor is made from the hot copy.");
+    return no("cold.renew requires hot.enabled, because deals are renewed from the hot copy.");
   if (cold.renew_threshold <= 0)
-    return no("cold.renewThreshold: epochs before the end are needed to renew.", std::to_string(cold.renew_threshold),
-              "1");
+    return no("cold.renewThreshold must be at least 1 epoch when cold.renew is set.",
+              std::to_string(cold.renew_threshold), "1");
   if (cold.renew_threshold >= cold.deal_min_duration)
-    return no("cold.renewThreshold is not shorter than the deal.", std::to_string(cold.renew_threshold),
+    return no("cold.renewThreshold must be less than cold.dealMinDuration.", std::to_string(cold.renew_threshold),
               std::to_string(cold.deal_min_duration));
   return {};
 }
@@ -107,11 +107,11 @@ status check_sharing(const cold_config& cold) {
   if (!cold.share_piece)
     return {};
   if (!cold.excluded_miners.empty() || !cold.trusted_miners.empty() || !cold.country_codes.empty())
-    return no("cold.sharePiece leaves the choice of miners to the node.");
+    return no("cold.sharePiece cannot be combined with cold.excludedMiners, cold.trustedMiners or cold.countryCodes.");
   if (!cold.max_price.zero())
-    return no("cold.sharePiece leaves the price to the node.", cold.max_price.decimal(), "0");
+    return no("cold.sharePiece cannot be combined with cold.maxPrice.", cold.max_price.decimal(), "0");
   if (cold.verified_deal || cold.renew || !cold.wallet.empty())
-    return no("cold.sharePiece leaves DataCap, renewal and payment to the node.");
+    return no("cold.sharePiece cannot be combined with cold.verifiedDeal, cold.renew or cold.address.");
   return {};
 }
 
@@ -124,7 +124,7 @@ status check(const cid_config& config, const config_limits& limits) {
   if (!cold.enabled)
     return {};
   if (cold.rep_factor == 0 || cold.rep_factor > limits.most_copies)
-    return no("cold.repFactor is a number of deals.", std::to_string(cold.rep_factor),
+    return no("cold.repFactor is out of range.", std::to_string(cold.rep_factor),
               "1 to " + std::to_string(limits.most_copies));
   if (cold.max_price.negative())
     return no("cold.maxPrice cannot be negative.", cold.max_price.decimal(), "0");
@@ -136,7 +136,8 @@ status check(const cid_config& config, const config_limits& limits) {
 status check_override(const std::optional<cid_config>& present, const cid_config& wanted, bool overrides) {
   if (!present || overrides || *present == wanted)
     return {};
-  return fail(errc::precondition, "The CID has another config already; say that the push overrides it.");
+  return fail(errc::precondition,
+              "The CID already has a different storage config. Push with `override` (--override) to replace it.");
 }
 
 } // namespace weir::ffs

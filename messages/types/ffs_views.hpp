@@ -50,7 +50,7 @@ struct deal_filter {
       *wanted = *wanted || state == name;
     if (pending || active || failed)
       return {};
-    return fail(errc::invalid_argument, "There is no such state of a deal record.", state, "all pending active failed");
+    return fail(errc::invalid_argument, "Unknown deal record state.", state, "all pending active failed");
   }
 };
 

@@ -56,7 +56,7 @@ const std::array<std::uint8_t, 256>& values_of(const alphabet& a) {
 }
 
 error bad_character(std::string_view text, std::size_t at) {
-  return fail(errc::malformed, "character " + std::to_string(at + 1) + " does not belong to this base",
+  return fail(errc::malformed, "Character " + std::to_string(at + 1) + " is not valid in this base encoding.",
               std::string{text.substr(0, 128)});
 }
 
@@ -100,9 +100,10 @@ result<bytes> decode_bits(const alphabet& a, std::string_view text) {
   }
   // What is left over is padding: less than one character, and all zero.
   if (held >= a.bits)
-    return fail(errc::malformed, "text of this length is not possible in this base", std::string{text.substr(0, 128)});
+    return fail(errc::malformed, "The length of the text is not valid in this base encoding.",
+                std::string{text.substr(0, 128)});
   if ((buffer & ((1u << held) - 1)) != 0)
-    return fail(errc::malformed, "the last character has bits that belong to no byte",
+    return fail(errc::malformed, "The last character has non-zero padding bits, so the text may be truncated.",
                 std::string{text.substr(0, 128)});
   return out;
 }
@@ -129,7 +130,7 @@ void encode_number(const alphabet& a, bytes_view data, std::string& out) {
 result<bytes> decode_number(const alphabet& a, std::string_view text) {
   // The work grows with the square of the length.
   if (text.size() > multibase_number_limit)
-    return fail(errc::too_large, "text in base 36 or 58 is too long", std::to_string(text.size()),
+    return fail(errc::too_large, "The base36 or base58 text is too long.", std::to_string(text.size()),
                 std::to_string(multibase_number_limit));
   const auto& values = values_of(a);
   std::size_t zeros = 0;
@@ -169,7 +170,7 @@ std::string base_encode(multibase base, bytes_view data) {
 result<bytes> base_decode(multibase base, std::string_view text) {
   const auto* a = find_alphabet(static_cast<char>(base));
   if (a == nullptr)
-    return fail(errc::unsupported, "unknown base", std::string(1, static_cast<char>(base)));
+    return fail(errc::unsupported, "The base encoding is not supported.", std::string(1, static_cast<char>(base)));
   return a->bits == 0 ? decode_number(*a, text) : decode_bits(*a, text);
 }
 
@@ -181,10 +182,11 @@ std::string multibase_encode(multibase base, bytes_view data) {
 
 result<multibase_decoded> multibase_decode(std::string_view text) {
   if (text.empty())
-    return fail(errc::malformed, "empty text has no multibase prefix");
+    return fail(errc::malformed, "The text is empty and has no multibase prefix.");
   const auto* a = find_alphabet(text[0]);
   if (a == nullptr)
-    return fail(errc::malformed, "unknown multibase prefix", std::string{text.substr(0, 1)});
+    return fail(errc::malformed, "The first character is not a known multibase prefix.",
+                std::string{text.substr(0, 1)});
   WEIR_TRY(auto data, base_decode(a->base, text.substr(1)));
   return multibase_decoded{a->base, std::move(data)};
 }

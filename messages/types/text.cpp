@@ -83,14 +83,14 @@ std::string latin1_to_utf8(std::string_view text) {
 
 error text_decoder::malformed(std::string_view what) const {
   return fail(errc::malformed,
-              "Line " + std::to_string(line_) + " has " + std::string{what} + ". Save the file as UTF-8 text.");
+              "Line " + std::to_string(line_) + " contains " + std::string{what} + ". Save the file as UTF-8 text.");
 }
 
 status text_decoder::detect() {
   using namespace std::string_view_literals;
   const std::string_view head{pending_};
   if (head.starts_with("\xFF\xFE\0\0"sv) || head.starts_with("\0\0\xFE\xFF"sv))
-    return malformed("the byte-order mark of UTF-32");
+    return malformed("a UTF-32 byte-order mark");
   encoding_ = encoding::bytes;
   if (head.starts_with(utf8_mark)) {
     pending_.erase(0, utf8_mark.size());
@@ -140,7 +140,7 @@ status text_decoder::drain(std::string& out) {
         break;
       at += 2;
       if (code >= 0xDC00 || unit(at) < 0xDC00 || unit(at) >= 0xE000)
-        return malformed("a broken UTF-16 character");
+        return malformed("an invalid UTF-16 character");
       code = 0x10000 + ((code - 0xD800) << 10U) + (unit(at) - 0xDC00);
     }
     after_cr_ = false;
@@ -164,7 +164,7 @@ status text_decoder::finish(std::string& out) {
   if (encoding_ == encoding::unknown)
     WEIR_CHECK(detect());
   WEIR_CHECK(drain(out));
-  return pending_.empty() ? status{} : malformed("a UTF-16 character that is cut short");
+  return pending_.empty() ? status{} : malformed("a truncated UTF-16 character");
 }
 
 result<std::string> decode_text(std::string_view raw) {
@@ -182,7 +182,7 @@ result<std::string> single_line(std::string_view raw, std::string_view what) {
   if (end == content.npos)
     return std::string{content};
   const auto* second = trim_spaces(content.substr(end)).data();
-  return fail(errc::malformed, std::string{what} + " is one line, but line "
+  return fail(errc::malformed, std::string{what} + " must be one line, but line "
                                    + std::to_string(1 + std::count(text.data(), second, '\n'))
                                    + " has more text. Remove it.");
 }

@@ -91,7 +91,8 @@ bool all_digits(std::string_view text) {
 }
 
 error not_an_amount(std::string_view text) {
-  return fail(errc::malformed, "not an amount: use \"1.5 FIL\", \"20 attoFIL\" or an integer of attoFIL",
+  return fail(errc::malformed,
+              "Invalid amount. Use a form such as \"1.5 FIL\", \"20 attoFIL\" or an integer number of attoFIL.",
               std::string{text.substr(0, max_digits)});
 }
 
@@ -144,7 +145,7 @@ result<token_amount> token_amount::parse(std::string_view decimal) {
   if (!all_digits(digits))
     return not_an_amount(decimal);
   if (digits.size() > max_digits)
-    return fail(errc::too_large, "an amount has too many digits", std::to_string(digits.size()),
+    return fail(errc::too_large, "The amount has too many digits.", std::to_string(digits.size()),
                 std::to_string(max_digits));
   token_amount out;
   for (char c : digits)
@@ -172,7 +173,7 @@ result<token_amount> token_amount::parse_fil(std::string_view text) {
     return refuse("An amount with a decimal point needs a unit, as in 1.5FIL.");
   const auto exponent = unit.empty() ? std::optional<std::size_t>{0} : unit_exponent(unit);
   if (!exponent)
-    return refuse("The unit of an amount is FIL, milliFIL, microFIL, nanoFIL, picoFIL, femtoFIL or attoFIL.");
+    return refuse("The unit of an amount must be FIL, milliFIL, microFIL, nanoFIL, picoFIL, femtoFIL or attoFIL.");
   fraction = fraction.substr(0, fraction.find_last_not_of('0') + 1);
   if (fraction.size() > *exponent)
     return refuse("An amount must be a whole number of attoFIL.");
@@ -185,11 +186,11 @@ result<token_amount> token_amount::from_chain(bytes_view data) {
   if (data.empty())
     return out;
   if (data[0] > 1 || data.size() < 2 || data[1] == 0)
-    return fail(errc::malformed, "not a chain integer: wrong sign byte or leading zeros",
+    return fail(errc::malformed, "Invalid Filecoin big integer: it has a wrong sign byte or leading zeros.",
                 to_hex(data.first(std::min(data.size(), max_magnitude))));
   auto magnitude = data.subspan(1);
   if (magnitude.size() > max_magnitude)
-    return fail(errc::too_large, "a chain integer has too many bytes", std::to_string(magnitude.size()),
+    return fail(errc::too_large, "The Filecoin big integer has too many bytes.", std::to_string(magnitude.size()),
                 std::to_string(max_magnitude));
   out.magnitude_.resize((magnitude.size() + 3) / 4);
   for (std::size_t i = 0; i < magnitude.size(); ++i)

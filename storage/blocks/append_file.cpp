@@ -42,7 +42,7 @@ status append_file::read(std::span<std::uint8_t> into, std::uint64_t offset) {
   auto got = read_at(fd_.get(), into, offset, path_);
   direct_ = set_direct(fd_.get(), direct_);
   WEIR_CHECK(got);
-  return *got == into.size() ? status{} : status{fail(errc::io, "a pack is shorter than it was", path_.string())};
+  return *got == into.size() ? status{} : status{fail(errc::io, "The pack file is truncated.", path_.string())};
 }
 
 } // namespace weir

@@ -4,7 +4,7 @@ namespace weir {
 
 status block_source::get(const cid& id, bytes& out) {
   if (id.empty())
-    return fail(errc::invalid_cid, "a block cannot be read without a CID");
+    return fail(errc::invalid_cid, "A CID is required to read a block.");
   if (id.hash_code() != hash_code::identity)
     return read(id, out);
   auto digest = id.digest();
@@ -20,7 +20,7 @@ result<bytes> block_source::get(const cid& id) {
 
 result<std::uint64_t> block_source::size_of(const cid& id) {
   if (id.empty())
-    return fail(errc::invalid_cid, "a block cannot be measured without a CID");
+    return fail(errc::invalid_cid, "A CID is required to get the size of a block.");
   if (id.hash_code() == hash_code::identity)
     return std::uint64_t{id.digest().size()};
   return measure(id);
@@ -33,16 +33,16 @@ result<std::uint64_t> block_source::measure(const cid& id) {
 
 status block_sink::put(const cid& id, bytes_view block) {
   if (id.empty())
-    return fail(errc::invalid_cid, "a block cannot be stored without a CID");
+    return fail(errc::invalid_cid, "A CID is required to store a block.");
   if (block.size() > max_block_size)
-    return fail(errc::too_large, "block is too large", id.text(), std::to_string(max_block_size));
+    return fail(errc::too_large, "The block is too large.", id.text(), std::to_string(max_block_size));
   if (id.hash_code() == hash_code::identity)
     return {};
   return write(id, block);
 }
 
 error block_not_found(const cid& id) {
-  return fail(errc::not_found, "block is not here", id.text());
+  return fail(errc::not_found, "The block was not found.", id.text());
 }
 
 } // namespace weir

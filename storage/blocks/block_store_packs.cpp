@@ -150,10 +150,10 @@ status block_store::state::mend(const cid& id, bytes_view block, const std::file
   std::lock_guard one_at_a_time{packing};
   auto p = packed->find(file);
   if (!p || !p->fd)
-    return fail(errc::not_found, "this file is no pack of the store", file.string());
+    return fail(errc::not_found, "The file is not a pack of the block store.", file.string());
   auto multihash = id.multihash();
   bytes before(multihash.size());
-  auto other = fail(errc::precondition, "the pack has another block in this place", id.text());
+  auto other = fail(errc::precondition, "The pack has a different block at this offset.", id.text());
   if (offset < before.size() || block.size() > p->bytes || offset > p->bytes - block.size())
     return other;
   WEIR_TRY(auto got, read_at(p->fd.get(), before, offset - before.size(), p->file));

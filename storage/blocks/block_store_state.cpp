@@ -41,8 +41,8 @@ error block_store::state::damaged(const cid& id, const status& put_aside, const 
     tell(id, source);
   return fail(errc::corrupt,
               put_aside
-                  ? "a stored block does not match its CID and was put aside"
-                  : "a stored block does not match its CID and could not be put aside: " + put_aside.error().message,
+                  ? "A stored block does not match its CID and was quarantined."
+                  : "A stored block does not match its CID and could not be quarantined: " + put_aside.error().message,
               id.text());
 }
 
@@ -93,7 +93,7 @@ error block_store::state::changed_source(const cid& id, const pack_set::found& w
     return why; // it names the file
   auto at = reference_at(p.fd.get(), where.place.offset, p.file);
   auto source = at ? referred_file(p.fd.get(), at->file, p.file) : result<std::string>{at.error()};
-  return fail(errc::corrupt, "a file that the block store refers to has changed", source ? *source : id.text());
+  return fail(errc::corrupt, "A file added by reference has changed.", source ? *source : id.text());
 }
 
 status block_store::state::read_place(const cid& id, const pack_set::found& where, bytes& out) {

@@ -31,7 +31,7 @@ status remove_all_in(const fs::path& folder) {
   for (fs::directory_iterator it{folder, code}, end; !code && it != end; it.increment(code))
     fs::remove_all(it->path(), code);
   if (code)
-    return os_error(code.value(), "half-written blocks could not be removed", folder);
+    return os_error(code.value(), "Partially written blocks could not be removed", folder);
   return {};
 }
 
@@ -41,10 +41,10 @@ status holds_nothing_else(const fs::path& root) {
   for (fs::directory_iterator it{root, code}, end; !code && it != end; it.increment(code)) {
     auto name = it->path().filename().string();
     if (name[0] != '.' && !name.starts_with(readme_file) && !name.starts_with(sharding_file))
-      return fail(errc::precondition, "the folder is not empty and not a flatfs block store", root.string());
+      return fail(errc::precondition, "The folder is not empty and is not a flatfs block store.", root.string());
   }
   if (code)
-    return os_error(code.value(), "the block store could not be listed", root);
+    return os_error(code.value(), "The block store could not be listed", root);
   return {};
 }
 
@@ -92,7 +92,7 @@ result<std::uint64_t> flatfs::size_of(bytes_view multihash) const {
   auto path = path_of(multihash);
   struct stat info;
   if (::stat(path.c_str(), &info) < 0)
-    return os_error(errno, "a block is not here", path);
+    return os_error(errno, "The block file could not be accessed", path);
   return static_cast<std::uint64_t>(info.st_size);
 }
 
@@ -101,9 +101,9 @@ status flatfs::read(bytes_view multihash, bytes& out) const {
   WEIR_TRY(auto fd, open_descriptor(path, O_RDONLY));
   struct stat info;
   if (::fstat(fd.get(), &info) < 0)
-    return os_error(errno, "a block could not be read", path);
+    return os_error(errno, "The block could not be read", path);
   if (info.st_size < 0 || static_cast<std::uint64_t>(info.st_size) > max_stored_block)
-    return fail(errc::corrupt, "a file of the block store is too large for a block", path.string(),
+    return fail(errc::corrupt, "A file in the block store exceeds the maximum block size.", path.string(),
                 std::to_string(max_stored_block));
   out.resize(static_cast<std::size_t>(info.st_size));
   WEIR_TRY(auto n, read_at(fd.get(), out, 0, path));
@@ -142,7 +142,7 @@ status flatfs::make_shard(const std::string& name) {
   if (shards_.count(name) > 0)
     return {};
   if (file_system::current().mkdir((root_ / name).c_str(), 0755) < 0 && errno != EEXIST)
-    return os_error(errno, "a folder of the block store could not be made", root_ / name);
+    return os_error(errno, "A folder of the block store could not be created", root_ / name);
   shards_.insert(name);
   has_folders_ = true;
   return {};
@@ -250,10 +250,10 @@ status flatfs::for_each(const std::function<status(bytes_view, std::uint64_t)>& 
         WEIR_CHECK(visit(*multihash, size));
     }
     if (inner)
-      return os_error(inner.value(), "a folder of the block store could not be listed", shard->path());
+      return os_error(inner.value(), "A folder of the block store could not be listed", shard->path());
   }
   if (code)
-    return os_error(code.value(), "the block store could not be listed", root_);
+    return os_error(code.value(), "The block store could not be listed", root_);
   return {};
 }
 

@@ -30,7 +30,9 @@ std::string flatfs_sharding::text() const {
 }
 
 result<flatfs_sharding> flatfs_sharding::parse(std::string_view line) {
-  auto bad = [&] { return fail(errc::malformed, "not a flatfs sharding function", std::string{line.substr(0, 128)}); };
+  auto bad = [&] {
+    return fail(errc::malformed, "Invalid flatfs sharding function.", std::string{line.substr(0, 128)});
+  };
   auto rest = line;
   while (!rest.empty() && (rest.back() == '\n' || rest.back() == ' '))
     rest.remove_suffix(1);

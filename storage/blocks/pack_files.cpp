@@ -62,7 +62,7 @@ result<std::shared_ptr<pack_set::pack>> open_pack(pack_manifest manifest, fs::pa
     return fd.error().code == errc::not_found ? result<std::shared_ptr<pack_set::pack>>{p} : fd.error();
   struct stat info;
   if (::fstat(fd->get(), &info) < 0)
-    return os_error(errno, "a pack could not be read", p->file);
+    return os_error(errno, "The pack file could not be read", p->file);
   p->bytes = static_cast<std::uint64_t>(info.st_size);
   p->fd = *std::move(fd);
   return p;

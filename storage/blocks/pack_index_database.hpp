@@ -22,7 +22,7 @@ inline constexpr std::size_t cache_size = 32 << 20;
 inline constexpr std::size_t batch_entries = 1000;
 
 inline error from(const leveldb::Status& s) {
-  return records::from_leveldb(s, "the index of the packs");
+  return records::from_leveldb(s, "pack index");
 }
 
 inline std::string key_of(bytes_view multihash) {

@@ -29,7 +29,7 @@ result<pack_places> decode(std::string_view value) {
   for (auto in = as_bytes(value); !in.empty();) {
     auto pack = take_varint(in, 5), offset = take_varint(in, 10), size = take_varint(in, 5);
     if (!pack || !offset || !size || *pack > UINT32_MAX || *size > UINT32_MAX)
-      return fail(errc::corrupt, "the index of the packs is damaged: rebuild it");
+      return fail(errc::corrupt, "The pack index is damaged and must be rebuilt.");
     places.push_back({static_cast<std::uint32_t>(*pack), *offset, static_cast<std::uint32_t>(*size)});
   }
   return places;

@@ -16,7 +16,7 @@ constexpr std::string_view growing_line = "growing", references_line = "referenc
 constexpr std::string_view sum_word = "sum ", last_line = "end";
 
 error bad_manifest(std::string why) {
-  return fail(errc::malformed, "not the description of a pack: " + std::move(why));
+  return fail(errc::malformed, "Invalid pack manifest: " + std::move(why));
 }
 
 /// One decimal number off the front.
@@ -61,7 +61,7 @@ bool is_sum_of(std::string_view before, std::string_view line) {
 result<std::string> encode(const pack_manifest& m) {
   const auto& file = m.file.native();
   if (file.empty() || file.find('\n') != file.npos || file.find('\0') != file.npos)
-    return fail(errc::invalid_path, "the file of a pack cannot have such a name", file);
+    return fail(errc::invalid_path, "The file name of a pack must not be empty or contain a line break or NUL.", file);
   std::string text{first_line};
   text += "\nid " + std::to_string(m.id) + "\nfile " + file + "\n";
   for (const auto& s : m.segments)
@@ -79,24 +79,24 @@ result<pack_manifest> decode_pack_manifest(std::string_view text) {
   pack_manifest m;
   const auto all = text;
   if (take_line(text) != first_line)
-    return bad_manifest("its first line");
+    return bad_manifest("the first line is wrong.");
   auto id = take_line(text);
   if (!id || !take(*id, "id ") || !take_number(*id, m.id) || !id->empty())
-    return bad_manifest("its id");
+    return bad_manifest("the id is missing or malformed.");
   auto file = take_line(text);
   if (!file || !take(*file, "file ") || file->empty() || file->find('\0') != file->npos)
-    return bad_manifest("its file");
+    return bad_manifest("the file name is missing or malformed.");
   m.file = *file;
   for (;;) {
     auto line = take_line(text);
     if (!line)
-      return bad_manifest("it is cut short");
+      return bad_manifest("it is truncated.");
     if (*line == last_line)
       break;
     if (line->starts_with(sum_word)) {
       const auto before = static_cast<std::size_t>(line->data() - all.data());
       if (!is_sum_of(all.substr(0, before), *line) || text != "end\n")
-        return bad_manifest("its checksum");
+        return bad_manifest("the checksum does not match.");
       continue;
     }
     if ((*line == growing_line || *line == references_line) && !m.growing && !m.references && m.segments.size() == 1
@@ -105,14 +105,14 @@ result<pack_manifest> decode_pack_manifest(std::string_view text) {
       continue;
     }
     if (m.growing || m.references)
-      return bad_manifest("something follows the word that says what it is");
+      return bad_manifest("a line follows the pack type.");
     pack_segment s;
     if (!read_segment(*line, s))
-      return bad_manifest("a segment");
+      return bad_manifest("a segment line is malformed.");
     m.segments.push_back(s);
   }
   if (!text.empty() || m.segments.empty())
-    return bad_manifest(text.empty() ? "it has no segments" : "something follows its end");
+    return bad_manifest(text.empty() ? "it has no segments." : "it has trailing data.");
   return m;
 }
 
@@ -131,7 +131,7 @@ result<std::vector<pack_segment>> find_pack_segments(const std::filesystem::path
       return segments;
   }
   if (car.size == 0)
-    return fail(errc::malformed, "an empty file is no CAR", file.string());
+    return fail(errc::malformed, "The file is empty and is not a CAR.", file.string());
   return std::vector<pack_segment>{{car.offset, car.size}};
 }
 

@@ -90,7 +90,7 @@ status pack_set::read(const found& where, bytes& out) {
   out.resize(where.place.size);
   WEIR_TRY(auto n, read_at(where.in->fd.get(), out, where.place.offset, where.in->file));
   if (n < out.size())
-    return fail(errc::corrupt, "a pack is shorter than it was", where.in->file.string());
+    return fail(errc::corrupt, "The pack file is truncated.", where.in->file.string());
   return {};
 }
 
@@ -138,7 +138,7 @@ status pack_set::scan_frames(const pack& p, const std::function<status(const car
         return done.error();
     return {};
   };
-  auto done = p.is_here() ? scan_all() : status{fail(errc::malformed, "the file of a pack was deleted")};
+  auto done = p.is_here() ? scan_all() : status{fail(errc::malformed, "The pack file was deleted.")};
   if (done || !stopped || done.error().code == errc::io || done.error().code == errc::not_found)
     return done;
   p.damaged = true;

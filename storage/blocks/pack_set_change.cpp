@@ -18,7 +18,7 @@ result<std::vector<pack_segment>> whole_file(const fs::path& file) {
   std::error_code code;
   const auto size = fs::file_size(file, code);
   if (code)
-    return os_error(code.value(), "a pack could not be read", file);
+    return os_error(code.value(), "The pack file could not be read", file);
   return std::vector<pack_segment>{{0, size}};
 }
 
@@ -54,7 +54,7 @@ status pack_set::fill(const pack& p, bool verify, const on_progress& go_on) {
 result<pack_set::pack_pointer> pack_set::prepare(const fs::path& file, bool verify, const on_progress& go_on) {
   std::lock_guard one_at_a_time{changing_};
   if (find(file))
-    return fail(errc::already_exists, "this file is a pack of the store already", file.string());
+    return fail(errc::already_exists, "The file is already a pack of the block store.", file.string());
   auto absolute = absolute_name(file);
   const bool references = is_reference_name(absolute);
   WEIR_TRY(auto segments, references ? whole_file(absolute) : find_pack_segments(absolute));
@@ -132,7 +132,7 @@ status pack_set::drop(const fs::path& file) {
   std::lock_guard one_at_a_time{changing_};
   auto p = find(file);
   if (!p)
-    return fail(errc::not_found, "this file is no pack of the store", file.string());
+    return fail(errc::not_found, "The file is not a pack of the block store.", file.string());
   WEIR_CHECK(remove_file(list_entry(p->manifest.id)));
   WEIR_CHECK(sync_folder(folder_));
   {

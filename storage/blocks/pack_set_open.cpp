@@ -50,7 +50,7 @@ status pack_set::list_own() {
       unlisted.push_back(it->path());
   }
   if (code)
-    return os_error(code.value(), "the folder of packs could not be read", folder_);
+    return os_error(code.value(), "The pack folder could not be read", folder_);
   for (const auto& file : unlisted)
     WEIR_CHECK(list_again(file));
   return {};
@@ -121,7 +121,7 @@ status pack_set::read_list() {
     WEIR_CHECK(keep_latest(p));
   }
   if (code)
-    return os_error(code.value(), "the list of packs could not be read", folder_);
+    return os_error(code.value(), "The list of packs could not be read", folder_);
   return {};
 }
 

@@ -16,7 +16,7 @@ constexpr const char* index_put_aside = "index.before";
 status remove_folder(const fs::path& folder) {
   std::error_code code;
   fs::remove_all(folder, code);
-  return code ? status{os_error(code.value(), "an index of the packs could not be removed", folder)} : status{};
+  return code ? status{os_error(code.value(), "The pack index could not be removed", folder)} : status{};
 }
 
 } // namespace

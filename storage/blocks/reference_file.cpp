@@ -21,7 +21,7 @@ constexpr std::size_t buffered = 256 << 10;
 constexpr std::uint64_t furthest = 1ull << 62; ///< place in a file of the user
 
 error bad_record(const fs::path& file) {
-  return fail(errc::corrupt, "the list of referred blocks is damaged", file.string());
+  return fail(errc::corrupt, "The list of blocks added by reference is damaged.", file.string());
 }
 
 /// Takes a record off the front. Nothing when it is none, or is cut short.
@@ -56,7 +56,7 @@ result<bytes> record_at(int fd, std::uint64_t place, const fs::path& file, char 
 }
 
 error gone(const std::string& source, const char* how) {
-  return fail(errc::corrupt, std::string{"a file that the block store refers to "} + how, source);
+  return fail(errc::corrupt, std::string{"A file added by reference "} + how, source);
 }
 
 } // namespace
@@ -78,7 +78,7 @@ status reference_file::take(bytes_view body) {
 status reference_file::begin(const fs::path& source) {
   const auto& path = source.native();
   if (!source.is_absolute() || path.size() >= largest_record || path.find('\0') != path.npos)
-    return fail(errc::invalid_path, "a file can be referred to by its whole path only", path);
+    return fail(errc::invalid_path, "A file can be added by reference only with a valid absolute path.", path);
   source_ = out_.size();
   bytes body{'f'};
   body.insert(body.end(), path.begin(), path.end());
@@ -99,7 +99,7 @@ status scan_references(int fd, std::uint64_t size, const fs::path& file,
   bytes buffer(buffered);
   WEIR_TRY(auto first, read_at(fd, std::span{buffer}.first(references_mark.size()), 0, file));
   if (first != references_mark.size() || as_text(bytes_view{buffer}.first(first)) != references_mark)
-    return fail(errc::malformed, "not a list of referred blocks", file.string());
+    return fail(errc::malformed, "The file is not a list of blocks added by reference.", file.string());
   for (std::uint64_t at = first; at < size;) {
     WEIR_TRY(auto got, read_at(fd, buffer, at, file));
     bytes_view in{buffer.data(), got};
@@ -108,13 +108,13 @@ status scan_references(int fd, std::uint64_t size, const fs::path& file,
       const auto before = in.size();
       auto body = take_record(in);
       if (!body)
-        return fail(errc::malformed, "the list of referred blocks is cut short", file.string());
+        return fail(errc::malformed, "The list of blocks added by reference is truncated.", file.string());
       if (auto block = decode_block(*body))
         WEIR_CHECK(visit(*block, at));
       at += before - in.size();
     }
     if (at == begin) // it is shorter than it was
-      return fail(errc::malformed, "the list of referred blocks is cut short", file.string());
+      return fail(errc::malformed, "The list of blocks added by reference is truncated.", file.string());
   }
   return {};
 }
@@ -136,15 +136,15 @@ status read_reference(int fd, std::uint64_t place, const fs::path& file, bytes& 
   file_descriptor opened{
       file_system::current().open(source.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0)};
   if (!opened && (errno == EMFILE || errno == ENFILE || errno == ENOMEM || errno == EINTR)) // it may be as it was
-    return os_error(errno, "a file that the block store refers to could not be opened", source);
+    return os_error(errno, "A file added by reference could not be opened", source);
   if (!opened)
-    return gone(source, "cannot be opened any more");
+    return gone(source, "can no longer be opened.");
   struct stat info;
   if (::fstat(opened.get(), &info) < 0 || !S_ISREG(info.st_mode))
-    return gone(source, "is no file any more");
+    return gone(source, "is no longer a regular file.");
   out.resize(where.size);
   WEIR_TRY(auto got, read_at(opened.get(), out, where.offset, source));
-  return got == out.size() ? status{} : status{gone(source, "is shorter than it was")};
+  return got == out.size() ? status{} : status{gone(source, "has been truncated.")};
 }
 
 } // namespace weir

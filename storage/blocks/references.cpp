@@ -24,8 +24,9 @@ public:
     files_ += source_ != file;
     source_ = file;
     begun_ = false;
-    return file.is_absolute() ? status{}
-                              : fail(errc::invalid_path, "a file is referred to by its whole path only", file);
+    return file.is_absolute()
+               ? status{}
+               : fail(errc::invalid_path, "A file can be added by reference only with an absolute path.", file);
   }
 
   status add(const cid& id, std::uint64_t offset, std::uint32_t size) override {

@@ -127,7 +127,7 @@ status write_group::read(bytes_view multihash, bytes& out) const {
     std::lock_guard lock{mutex_};
     const auto* p = find(group_key(multihash));
     if (p == nullptr)
-      return fail(errc::not_found, "the block is not on its way to disk");
+      return fail(errc::not_found, "The block has no pending write.");
     path = p->file.file;
     size = p->file.size;
   }

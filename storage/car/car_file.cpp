@@ -46,7 +46,7 @@ public:
 
 private:
   error here(errc code, std::string why) const {
-    return fail(code, std::move(why) + " (in the frame at byte " + std::to_string(at_) + " of the CAR)",
+    return fail(code, std::move(why) + " The error is in the frame at byte " + std::to_string(at_) + " of the CAR.",
                 path_.string());
   }
 
@@ -62,13 +62,13 @@ private:
     auto rest = seen_;
     auto size = take_varint(rest, multiformats_varint_max);
     if (!size || *size == 0)
-      return here(errc::malformed, "not a CAR");
+      return here(errc::malformed, "The file is not a CAR.");
     if (*size > max_car_header)
-      return here(errc::too_large, "the header is too long");
+      return here(errc::too_large, "The CAR header is too long.");
     at_ += seen_.size() - rest.size();
     WEIR_CHECK(peek(*size));
     if (seen_.size() < *size)
-      return here(errc::malformed, "the CAR is cut short");
+      return here(errc::malformed, "The CAR is truncated.");
     WEIR_TRY(auto roots, decode_car_header(seen_));
     at_ += *size;
     return roots;
@@ -78,9 +78,9 @@ private:
     auto rest = seen_;
     auto size = take_varint(rest, multiformats_varint_max);
     if (!size || *size == 0)
-      return here(errc::malformed, "the length of a frame is not valid, or the CAR is cut short");
+      return here(errc::malformed, "A frame length is invalid, or the CAR is truncated.");
     if (rest.size() < *size && seen_.size() < peek_size)
-      return here(errc::malformed, "the CAR is cut short");
+      return here(errc::malformed, "The CAR is truncated.");
     const auto body = at_ + (seen_.size() - rest.size());
     auto in_frame = rest.first(std::min<std::uint64_t>(rest.size(), *size));
     const auto in_frame_size = in_frame.size();
@@ -89,10 +89,10 @@ private:
       return here(id.error().code, id.error().message);
     const auto id_size = in_frame_size - in_frame.size();
     if (*size - id_size > limits_.block_size)
-      return here(errc::too_large, "a block is too large");
+      return here(errc::too_large, "A block is too large.");
     at_ = body + *size;
     if (++frames_ > limits_.blocks)
-      return here(errc::too_large, "too many blocks");
+      return here(errc::too_large, "The CAR has too many blocks.");
     WEIR_CHECK(last_byte_is_there());
     return visit({*std::move(id), body + id_size, *size - id_size});
   }
@@ -101,7 +101,7 @@ private:
     std::uint8_t last;
     WEIR_TRY(auto n, read_at(fd_, {&last, 1}, at_ - 1, path_));
     if (n == 0 || at_ > end_)
-      return here(errc::malformed, "the CAR is cut short before this byte");
+      return here(errc::malformed, "The CAR is truncated.");
     return {};
   }
 
@@ -109,7 +109,7 @@ private:
     while (!seen_.empty()) {
       for (auto byte : seen_)
         if (byte != 0)
-          return here(errc::malformed, "something follows the zeros after the last frame");
+          return here(errc::malformed, "Data follows the zero padding after the last frame.");
       at_ += seen_.size();
       WEIR_CHECK(peek(piece_size));
     }
@@ -145,7 +145,7 @@ result<car_summary> read_car_at(const fs::path& path, const car_payload& where, 
       static_cast<std::size_t>(std::min<std::uint64_t>(limits.verify ? verified_piece_size : piece_size, where.size))};
   for (std::uint64_t at = 0; at < where.size;) {
     if (interrupted && interrupted())
-      return fail(errc::cancelled, "reading a CAR was stopped", path.string());
+      return fail(errc::cancelled, "Reading the CAR was cancelled.", path.string());
     auto part = std::span{buffer}.first(std::min<std::uint64_t>(buffer.size(), where.size - at));
     WEIR_TRY(auto n, read_at(fd.get(), part, where.offset + at, path));
     if (n == 0)

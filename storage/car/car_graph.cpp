@@ -160,9 +160,11 @@ result<root_choice> car_graph::choose_root(const cid& wanted) const {
     return root_choice{wanted, {}};
   const auto tops = top_blocks();
   if (tops.empty())
-    return fail(errc::not_found, "The CAR has no blocks, not even that of its root.", list_cids(header_roots_));
+    return fail(errc::not_found, "The CAR contains no blocks, not even its root.", list_cids(header_roots_));
   if (!wanted.empty())
-    return fail(errc::not_found, "The CAR does not contain the root " + wanted.text() + ". Its own roots follow.",
+    return fail(errc::not_found,
+                "The CAR does not contain the root " + wanted.text()
+                    + ". The error's value lists the roots that it does contain.",
                 list_cids(tops));
   const auto root = determined_root(tops);
   if (!root) {

@@ -8,7 +8,7 @@ namespace weir {
 namespace {
 
 error bad_header(std::string why) {
-  return fail(errc::malformed, "not a CAR header: " + std::move(why));
+  return fail(errc::malformed, "Invalid CAR header: " + std::move(why));
 }
 
 } // namespace
@@ -43,15 +43,15 @@ result<std::vector<cid>> decode_car_header(bytes_view header) {
     } else if (key == "version" && !version) {
       version = in.uint();
     } else {
-      return bad_header("unknown or repeated field, or out of order");
+      return bad_header("a field is unknown, repeated or out of order.");
     }
   }
   if (auto all = in.finish(); !all)
     return bad_header(all.error().message);
   if (version && *version != 1)
-    return fail(errc::unsupported, "this version of CAR is not read here", std::to_string(*version), "1");
+    return fail(errc::unsupported, "This CAR version is not supported here.", std::to_string(*version), "1");
   if (!version || !has_roots)
-    return bad_header("it has no version or no roots");
+    return bad_header("the version or the roots are missing.");
   return roots;
 }
 

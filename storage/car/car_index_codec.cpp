@@ -54,7 +54,7 @@ void put_buckets(bytes& out, entry_iterator first, entry_iterator last) {
 }
 
 error bad_index(std::string why) {
-  return fail(errc::malformed, "not an index of a CAR: " + std::move(why));
+  return fail(errc::malformed, "Invalid CAR index: " + std::move(why));
 }
 
 class index_reader {
@@ -64,16 +64,16 @@ public:
   result<decoded_car_index> read() {
     auto format = take_varint(in_, multiformats_varint_max);
     if (!format)
-      return bad_index("it does not say of which format it is");
+      return bad_index("the format code is missing.");
     if (*format == static_cast<std::uint64_t>(car_index_format::sorted)) {
       WEIR_CHECK(buckets(0));
     } else if (*format == static_cast<std::uint64_t>(car_index_format::multihash_sorted)) {
       WEIR_CHECK(hashes());
     } else {
-      return fail(errc::unsupported, "this format of index is not read here", std::to_string(*format));
+      return fail(errc::unsupported, "The format of the CAR index is not supported.", std::to_string(*format));
     }
     if (!in_.empty())
-      return bad_index("something follows it");
+      return bad_index("it has trailing data.");
     out_.format = static_cast<car_index_format>(*format);
     return std::move(out_);
   }
@@ -81,7 +81,7 @@ public:
 private:
   result<std::uint64_t> number(std::size_t size) {
     if (in_.size() < size)
-      return bad_index("it is cut short");
+      return bad_index("it is truncated.");
     std::uint64_t value = 0;
     for (std::size_t i = size; i-- > 0;)
       value = value << 8 | in_[i];
@@ -94,7 +94,7 @@ private:
     for (std::optional<std::uint64_t> before; count > 0; --count) {
       WEIR_TRY(auto code, number(8));
       if (before && code <= *before)
-        return bad_index("its hash functions are not sorted");
+        return bad_index("its hash functions are not sorted.");
       before = code;
       WEIR_CHECK(buckets(code));
     }
@@ -107,9 +107,9 @@ private:
       WEIR_TRY(auto width, number(4));
       WEIR_TRY(auto size, number(8));
       if (width < offset_size || width > offset_size + max_digest_size || width <= before)
-        return bad_index("a width is not that of an entry, or not sorted");
+        return bad_index("an entry width is invalid or out of order.");
       if (size > in_.size() || size % width != 0)
-        return bad_index("a bucket is longer than the index");
+        return bad_index("a bucket has an invalid length.");
       before = width;
       WEIR_CHECK(entries(hash, width, in_.first(size)));
       in_ = in_.subspan(size);
@@ -122,7 +122,7 @@ private:
     for (; !data.empty(); data = data.subspan(width)) {
       auto digest = data.first(width - offset_size);
       if (std::lexicographical_compare(digest.begin(), digest.end(), before.begin(), before.end()))
-        return bad_index("its digests are not sorted");
+        return bad_index("its digests are not sorted.");
       before = digest;
       std::uint64_t offset = 0;
       for (std::size_t i = width; i-- > width - offset_size;)

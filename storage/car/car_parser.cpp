@@ -25,7 +25,7 @@ bytes pragma_of(bytes_view frame) {
 } // namespace
 
 error car_parser::at_frame(error e, std::uint64_t frame) {
-  e.message += " (in the frame at byte " + std::to_string(frame) + " of the CAR)";
+  e.message += " The error is in the frame at byte " + std::to_string(frame) + " of the CAR.";
   return e;
 }
 
@@ -40,7 +40,7 @@ status car_parser::feed(bytes_view data) {
 status car_parser::finish() {
   const bool short_of_data = v2_ && position_ < v2_->data_offset + v2_->data_size;
   if (state_ && (!roots_ || !length_.empty() || short_of_data))
-    state_ = at_frame(fail(errc::malformed, "the CAR is cut short"));
+    state_ = at_frame(fail(errc::malformed, "The CAR is truncated."));
   return state_;
 }
 
@@ -86,7 +86,7 @@ status car_parser::read_v2_front(bytes_view& data) {
 /// The index is of no use to who reads everything.
 status car_parser::after_end(bytes_view& data) {
   if (!length_.empty())
-    return at_frame(fail(errc::malformed, "the frame is longer than the data of the CAR"));
+    return at_frame(fail(errc::malformed, "A frame extends beyond the CAR's data section."));
   data = {};
   return {};
 }
@@ -104,10 +104,10 @@ status car_parser::read_length(bytes_view& data) {
   bytes_view in = length_;
   size_ = take_varint(in, multiformats_varint_max);
   if (!size_ || *size_ == 0)
-    return at_frame(fail(errc::malformed, "the length of a frame is not valid"));
+    return at_frame(fail(errc::malformed, "A frame length is invalid."));
   const auto limit = roots_ ? limits_.block_size + max_cid_size : max_car_header;
   if (*size_ > limit)
-    return at_frame(fail(errc::too_large, roots_ ? "a frame is too long" : "the header is too long",
+    return at_frame(fail(errc::too_large, roots_ ? "A frame is too long." : "The CAR header is too long.",
                          std::to_string(*size_), std::to_string(limit)));
   return {};
 }
@@ -149,7 +149,7 @@ status car_parser::take_frame(bytes_view frame) {
   if (!id)
     return at_frame(id.error());
   if (block.size() > limits_.block_size)
-    return at_frame(fail(errc::too_large, "a block is too large", id->text(), std::to_string(limits_.block_size)));
+    return at_frame(fail(errc::too_large, "A block is too large.", id->text(), std::to_string(limits_.block_size)));
   waiting_.push_back({*std::move(id), block, {frame_, position_ - block.size(), block.size()}});
   return waiting_.size() < most_waiting ? status{} : give_out();
 }
@@ -170,7 +170,8 @@ status car_parser::give_out() {
     if (limits_.verify && !good[i])
       return at_frame(good[i].error(), where.frame);
     if (++blocks_ > limits_.blocks)
-      return at_frame(fail(errc::too_large, "too many blocks", std::to_string(blocks_), std::to_string(limits_.blocks)),
+      return at_frame(fail(errc::too_large, "The CAR has too many blocks.", std::to_string(blocks_),
+                           std::to_string(limits_.blocks)),
                       where.frame);
     WEIR_CHECK(visit_(id, block, where));
   }
@@ -183,7 +184,7 @@ status car_parser::skip_zeros(bytes_view& data) {
   auto other = std::find_if(data.begin(), data.end(), [](auto byte) { return byte != 0; });
   position_ += static_cast<std::uint64_t>(other - data.begin());
   if (other != data.end())
-    return fail(errc::malformed, "something follows the zeros after the last frame of the CAR",
+    return fail(errc::malformed, "Data follows the zero padding after the last frame of the CAR.",
                 "byte " + std::to_string(position_));
   data = {};
   return {};

@@ -34,13 +34,13 @@ std::uint64_t u64_at(bytes_view in, std::size_t at) {
 }
 
 error bad_v2_header(std::string why) {
-  return fail(errc::malformed, "not a header of a CAR version 2: " + std::move(why));
+  return fail(errc::malformed, "Invalid CARv2 header: " + std::move(why));
 }
 
 result<std::uint64_t> file_size(int fd, const fs::path& path) {
   struct stat info;
   if (::fstat(fd, &info) < 0)
-    return os_error(errno, "the CAR could not be read", path);
+    return os_error(errno, "The CAR could not be read", path);
   return static_cast<std::uint64_t>(info.st_size);
 }
 
@@ -64,7 +64,7 @@ status write_parts(const fs::path& from, const car_payload& payload, const fs::p
     auto part = std::span{buffer}.first(std::min<std::uint64_t>(buffer.size(), payload.size - done));
     WEIR_TRY(auto n, read_at(in.get(), part, payload.offset + done, from));
     if (n < part.size())
-      return fail(errc::changed, "the CAR became shorter while it was read", from.string());
+      return fail(errc::changed, "The CAR was truncated while it was being read.", from.string());
     WEIR_CHECK(write_all(out.get(), part, to));
     done += n;
   }
@@ -90,11 +90,11 @@ bytes car_v2_front(const car_v2_header& header) {
 
 result<car_v2_header> decode_car_v2_header(bytes_view in) {
   if (in.size() != car_v2_header_size)
-    return bad_v2_header("it is cut short");
+    return bad_v2_header("it is truncated.");
   car_v2_header h{(in[0] & fully_indexed_bit) != 0, u64_at(in, 16), u64_at(in, 24), u64_at(in, 32)};
   constexpr std::uint64_t most = std::uint64_t{1} << 62; // sums of two do not overflow
   if (h.data_offset < car_v2_front_size || h.data_offset > most || h.data_size < 1 || h.data_size > most)
-    return bad_v2_header("its data are in an impossible place");
+    return bad_v2_header("the data offset or size is out of range.");
   return h;
 }
 
@@ -108,8 +108,8 @@ result<car_payload> locate_car_payload(const fs::path& path) {
   WEIR_TRY(auto header, decode_car_v2_header(bytes_view{front}.first(n).subspan(car_v2_pragma_size)));
   if (header.data_offset + header.data_size > size)
     return fail(errc::malformed,
-                "the CAR is cut short before the end of its data at byte "
-                    + std::to_string(header.data_offset + header.data_size),
+                "The CAR is truncated: its data section should end at byte "
+                    + std::to_string(header.data_offset + header.data_size) + ".",
                 path.string());
   return car_payload{header.data_offset, header.data_size, header};
 }
@@ -122,9 +122,9 @@ result<std::optional<decoded_car_index>> read_car_v2_index(const fs::path& path,
   WEIR_TRY(auto size, file_size(fd.get(), path));
   const auto at = where.v2->index_offset;
   if (at < where.offset + where.size || at > size)
-    return bad_v2_header("its index overlaps its data, or lies beyond the end of the file");
+    return bad_v2_header("the index overlaps the data or starts beyond the end of the file.");
   if (size - std::min(size, at) > limit)
-    return fail(errc::too_large, "the index of the CAR is too large", std::to_string(size - at), std::to_string(limit));
+    return fail(errc::too_large, "The CAR index is too large.", std::to_string(size - at), std::to_string(limit));
   bytes data(size - std::min(size, at));
   WEIR_TRY(auto n, read_at(fd.get(), data, at, path));
   data.resize(n);

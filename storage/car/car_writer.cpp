@@ -14,13 +14,13 @@ status car_writer::emit(bytes_view data) {
 
 status car_writer::start(const std::vector<cid>& roots) {
   if (size_ > 0)
-    return fail(errc::precondition, "a CAR has one header only");
+    return fail(errc::precondition, "The CAR header was already written.");
   return emit(car_header(roots));
 }
 
 status car_writer::append(const cid& id, bytes_view block, car_position* where) {
   if (size_ == 0)
-    return fail(errc::precondition, "a CAR starts with its header");
+    return fail(errc::precondition, "The CAR header must be written before the first block.");
   prefix_.clear();
   put_varint(prefix_, id.data().size() + block.size());
   prefix_.insert(prefix_.end(), id.data().begin(), id.data().end());

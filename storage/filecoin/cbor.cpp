@@ -82,7 +82,7 @@ void cbor_writer::link_or_null(const cid& target) {
 }
 
 void cbor_reader::refuse(std::string_view why) {
-  refuse(fail(errc::malformed, "not the CBOR that was expected: " + std::string{why}));
+  refuse(fail(errc::malformed, "Invalid CBOR: " + std::string{why} + "."));
 }
 
 void cbor_reader::refuse(error why) {
@@ -93,7 +93,7 @@ void cbor_reader::refuse(error why) {
 
 status cbor_reader::finish() {
   if (ok() && !rest_.empty())
-    refuse("bytes are left over");
+    refuse("it has trailing bytes");
   if (!ok())
     return error_;
   return {};
@@ -101,7 +101,7 @@ status cbor_reader::finish() {
 
 cbor_reader::header cbor_reader::head() {
   if (rest_.empty()) {
-    refuse("it ends too early");
+    refuse("it is truncated");
     return {major_simple, 0};
   }
   unsigned major = rest_[0] >> 5, low = rest_[0] & 31;
@@ -111,7 +111,7 @@ cbor_reader::header cbor_reader::head() {
   }
   std::size_t width = low < 28 ? std::size_t{1} << (low - 24) : 0;
   if (width == 0 || rest_.size() < 1 + width) {
-    refuse(width == 0 ? "indefinite or reserved length" : "it ends too early");
+    refuse(width == 0 ? "a length is indefinite or reserved" : "it is truncated");
     return {major_simple, 0};
   }
   std::uint64_t value = 0;
@@ -146,7 +146,7 @@ bytes_view cbor_reader::string(unsigned major, const char* what, std::size_t max
   if (size > max)
     refuse(fail(errc::too_large, std::string{what} + " is too long", std::to_string(size), std::to_string(max)));
   else if (size > rest_.size())
-    refuse("it ends too early");
+    refuse("it is truncated");
   if (!ok())
     return {};
   auto out = rest_.first(size);
@@ -168,13 +168,13 @@ std::size_t cbor_reader::map() {
 }
 
 std::uint64_t cbor_reader::uint() {
-  return expect(major_uint, "a number that is not negative");
+  return expect(major_uint, "a non-negative integer");
 }
 
 std::int64_t cbor_reader::integer() {
   auto h = head();
   if (ok() && (h.major > major_negative || h.value > std::numeric_limits<std::int64_t>::max()))
-    refuse("a number of 64 bits was expected");
+    refuse("a 64-bit integer was expected");
   if (!ok())
     return 0;
   auto value = static_cast<std::int64_t>(h.value);
@@ -193,9 +193,9 @@ bytes_view cbor_reader::byte_string(std::size_t max) {
 }
 
 std::string_view cbor_reader::text(std::size_t max) {
-  auto out = string(major_text, "a text", max);
+  auto out = string(major_text, "a text string", max);
   if (!valid_utf8(out)) {
-    refuse("a text is not UTF-8");
+    refuse("a text string is not valid UTF-8");
     return {};
   }
   return as_text(out);
@@ -206,7 +206,7 @@ cid cbor_reader::link() {
     refuse("a link was expected");
   auto data = byte_string(max_digest_size + 64);
   if (ok() && (data.empty() || data[0] != 0))
-    refuse("a link does not start with 0");
+    refuse("a link does not start with a zero byte");
   if (!ok())
     return {};
   auto parsed = cid::from_bytes(data.subspan(1));
@@ -281,13 +281,13 @@ void cbor_reader::skip(int depth) {
     break;
   case major_simple:
     if (h.value < simple_false || h.value > simple_null)
-      refuse("an unknown simple value");
+      refuse("a simple value is unknown");
     return;
   default:
     return;
   }
   if (inner > 2 * cbor_max_elements)
-    return refuse("too many elements");
+    return refuse("it has too many elements");
   for (std::uint64_t i = 0; i < inner && ok(); ++i)
     skip(depth - 1);
 }

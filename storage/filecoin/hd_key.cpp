@@ -29,7 +29,7 @@ result<secret_bytes<64>> hmac_sha512(bytes_view key, bytes_view data) {
 }
 
 error no_key() {
-  return fail(errc::invalid_argument, "There is no key at this place; take the next one.");
+  return fail(errc::invalid_argument, "This index does not derive a valid key. Use the next index.");
 }
 
 } // namespace
@@ -43,7 +43,7 @@ result<hd_key> hd_key::from(secret_bytes<64> halves) {
 
 result<hd_key> hd_key::master(bytes_view seed) {
   if (seed.size() < 16 || seed.size() > 64)
-    return fail(errc::invalid_argument, "A seed has 16 to 64 bytes.", std::to_string(seed.size()));
+    return fail(errc::invalid_argument, "A seed must have 16 to 64 bytes.", std::to_string(seed.size()));
   WEIR_TRY(auto halves, hmac_sha512(as_bytes("Bitcoin seed"), seed));
   if (!secp256k1_ec_seckey_verify(curve(), halves.data.data()))
     return no_key();

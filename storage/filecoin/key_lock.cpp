@@ -72,7 +72,7 @@ status only_mine(const fs::path& file) {
   std::error_code failed;
   auto permissions = fs::status(file, failed).permissions();
   if (!failed && (permissions & (fs::perms::group_all | fs::perms::others_all)) != fs::perms::none)
-    return fail(errc::precondition, "others can read the key file; run chmod 600 on it", file.string());
+    return fail(errc::precondition, "The key file is accessible to other users. Run chmod 600 on it.", file.string());
   return {};
 }
 
@@ -105,7 +105,7 @@ result<sealing_key> stretched(const key_secret& given, bytes_view salt) {
   if (EVP_PBE_scrypt(given.words.data(), given.words.size(), salt.data(), salt.size(), scrypt_n, scrypt_r, scrypt_p,
                      scrypt_memory, key.data.data(), key.data.size())
       != 1)
-    return fail(errc::internal, "scrypt failed.");
+    return fail(errc::internal, "Key derivation with scrypt failed.");
   return key;
 }
 
@@ -116,7 +116,7 @@ result<sealing_key> own_key(const fs::path& own) {
   auto raw = from_hex(canonical_secret(key_secret{text}).words); // it may be restored from a copy in an editor
   wipe_memory(text.data(), text.size());
   if (!raw || raw->size() != key_size)
-    return fail(errc::corrupt, "the key file is damaged; restore it from a backup", own.string());
+    return fail(errc::corrupt, "The key file is damaged. Restore it from a backup.", own.string());
   sealing_key key;
   std::copy(raw->begin(), raw->end(), key.data.begin());
   wipe_memory(raw->data(), raw->size());
@@ -140,7 +140,7 @@ result<lock_file> read_lock(const fs::path& path) {
       words.back().push_back(c);
   }
   if (words.size() != 4 || words[0] != first_word || (words[1] != "scrypt" && words[1] != "file"))
-    return fail(errc::corrupt, "the keystore's lock is damaged; restore it from a backup", path.string());
+    return fail(errc::corrupt, "The keystore's lock file is damaged. Restore it from a backup.", path.string());
   return lock_file{words[1], words[2], words[3]};
 }
 
@@ -170,11 +170,12 @@ status wrap(const fs::path& path, const sealing_key& data_key, const fs::path& o
   return write_lock(path, {"file", "-", to_hex(encrypt(outer, "lock", data_key.view()))});
 }
 
-constexpr const char* if_lost = " If it is lost for good, move the folder of keys aside and start the node: "
-                                "`weir wallet restore` brings the addresses back from the words of their seed.";
+constexpr const char* if_lost = " If it is permanently lost, move the keys folder aside, start the node and run `weir "
+                                "wallet restore` to recover the addresses from the seed phrase.";
 
 error other_secret(const fs::path& folder) {
-  return fail(errc::precondition, std::string{"The keys were sealed with another passphrase or key file."} + if_lost,
+  return fail(errc::precondition,
+              std::string{"The keys were encrypted with a different passphrase or key file."} + if_lost,
               folder.string());
 }
 
@@ -194,7 +195,7 @@ result<sealing_key> opened(const lock_file& lock, const fs::path& folder, const 
   if (lock.kind == "scrypt") {
     if (given.words.empty())
       return fail(errc::precondition,
-                  "The keys are sealed with a passphrase or key file: give --wallet-key-file FILE, or "
+                  "The keys are encrypted with a passphrase or key file. Pass --wallet-key-file FILE or set "
                   "WEIR_WALLET_PASSPHRASE.",
                   folder.string());
     for (const auto& secret : candidate_secrets(given)) {
@@ -207,7 +208,7 @@ result<sealing_key> opened(const lock_file& lock, const fs::path& folder, const 
   auto outer = own_key(own);
   if (!outer && outer.error().code == errc::not_found)
     return fail(errc::precondition,
-                std::string{"The keys are sealed with a key file that is gone; restore it from a backup."} + if_lost,
+                std::string{"The key file that encrypts the keys is missing. Restore it from a backup."} + if_lost,
                 own.string());
   if (!outer)
     return outer.error();
@@ -231,7 +232,7 @@ result<key_lock> key_lock::open(const fs::path& folder, const fs::path& own, con
   std::error_code failed;
   bool there = fs::exists(path, failed);
   if (failed)
-    return fail(errc::io, "The keystore's lock cannot be looked at: " + failed.message(), path.string());
+    return fail(errc::io, "The keystore's lock file cannot be accessed: " + failed.message() + ".", path.string());
   if (!there) {
     fill(made.key_.data);
     WEIR_CHECK(wrap(path, made.key_, own, given));
@@ -250,20 +251,20 @@ status key_lock::change(const fs::path& folder, const fs::path& own, const key_s
   auto path = folder / "lock";
   auto lock = read_lock(path);
   if (!lock && lock.error().code == errc::not_found)
-    return fail(errc::not_found, "Nothing is sealed here yet: start the node once, with the secret if you like.",
+    return fail(errc::not_found, "The data folder has no encrypted keystore yet. Start the node once to create it.",
                 folder.string());
   if (!lock)
     return lock.error();
   if (lock->kind == "file" && !given.words.empty())
     return fail(errc::precondition,
-                "The keys are sealed with Weir's own key file, not with a passphrase: give none for the present one.",
+                "The keys are encrypted with Weir's own key file, not with a passphrase. Omit the current passphrase.",
                 own.string());
   WEIR_TRY(auto data_key, opened(*lock, folder, own, given));
   WEIR_CHECK(wrap(path, data_key, own, next));
   WEIR_TRY(auto now, read_lock(path));
   WEIR_TRY(auto same, opened(now, folder, own, next)); // before the former way in is gone
   if (!std::ranges::equal(same.view(), data_key.view()))
-    return fail(errc::internal, "The keys do not open with what they were sealed with.");
+    return fail(errc::internal, "The keys could not be decrypted with the new passphrase or key file.");
   std::error_code failed;
   return next.words.empty() || !fs::exists(own, failed) ? status{} : remove_file(own);
 }
@@ -276,7 +277,8 @@ result<std::string> key_lock::unseal(std::string_view name, std::string_view sea
   auto raw = from_hex(sealed);
   auto plain = raw ? decrypt(key_, name, *std::move(raw)) : std::nullopt;
   if (!plain)
-    return fail(errc::corrupt, "a sealed file of the keystore is damaged; restore it from a backup", std::string{name});
+    return fail(errc::corrupt, "An encrypted file in the keystore is damaged. Restore it from a backup.",
+                std::string{name});
   return *std::move(plain);
 }
 

@@ -76,7 +76,8 @@ secret_key::~secret_key() {
 
 result<secret_key> secret_key::from_bytes(bytes_view data) {
   if (data.size() != size || !secp256k1_ec_seckey_verify(verifier(), data.data()))
-    return fail(errc::invalid_argument, "not a secp256k1 key: it takes 32 bytes below the curve's order");
+    return fail(errc::invalid_argument,
+                "Invalid secp256k1 key: it must be 32 bytes, non-zero and less than the curve order.");
   secret_key key;
   std::copy(data.begin(), data.end(), key.secret_.begin());
   key.derive_address();
@@ -119,12 +120,12 @@ signature secret_key::sign(bytes_view data) const {
 
 status verify(const signature& s, const address& signer, bytes_view data) {
   if (s.kind != signature::type::secp256k1)
-    return fail(errc::unsupported, "only secp256k1 signatures can be verified here",
+    return fail(errc::unsupported, "Only secp256k1 signatures can be verified.",
                 std::to_string(static_cast<int>(s.kind)));
   if (signer.empty() || signer.kind() != address::protocol::secp256k1)
-    return fail(errc::signature, "the signer's address is not that of a secp256k1 key");
+    return fail(errc::signature, "The signer's address is not a secp256k1 (f1) address.");
   if (recover(s.data, blake2b_256(data)) != signer)
-    return fail(errc::signature, "the signature is not the signer's");
+    return fail(errc::signature, "The signature does not match the signer's address.");
   return {};
 }
 

@@ -23,7 +23,7 @@ void wipe(std::string& secret) {
 }
 
 error damaged(const fs::path& path) {
-  return fail(errc::corrupt, "the key file is damaged; restore it from a backup", path.string());
+  return fail(errc::corrupt, "The key file is damaged. Restore it from a backup.", path.string());
 }
 
 /// The words of a line that ends with a newline.
@@ -65,13 +65,14 @@ status nothing_sealed_without(const fs::path& lock) {
     return {}; // told when it is opened
   for (auto& entry : fs::directory_iterator{lock.parent_path(), failed})
     if (auto text = read_small_file(entry.path(), max_file); text && text->starts_with(sealed_prefix))
-      return fail(errc::corrupt, "The keys are sealed, and the keystore's lock is gone; restore it from a backup.",
+      return fail(errc::corrupt,
+                  "The keys are encrypted, but the keystore's lock file is missing. Restore it from a backup.",
                   lock.string());
   return {};
 }
 
 error no_seed() {
-  return fail(errc::not_found, "The node has no seed yet: it makes one with its first address.");
+  return fail(errc::not_found, "The node has no seed yet. It creates one together with its first address.");
 }
 
 } // namespace
@@ -140,9 +141,9 @@ result<std::string> keystore::read_key(const address& of) const {
   std::error_code failed;
   auto permissions = fs::status(path, failed).permissions();
   if (failed || permissions == fs::perms::unknown || !fs::exists(path, failed))
-    return fail(errc::not_found, "this node holds no key for the address", to_text(of));
+    return fail(errc::not_found, "This node has no key for the address.", to_text(of));
   if ((permissions & (fs::perms::group_all | fs::perms::others_all)) != fs::perms::none)
-    return fail(errc::precondition, "others can read the key file; run chmod 600 on it", path.string());
+    return fail(errc::precondition, "The key file is accessible to other users. Run chmod 600 on it.", path.string());
   WEIR_TRY(auto text, read_small_file(path, max_file));
   if (!text.starts_with(sealed_prefix))
     return text;
@@ -179,7 +180,7 @@ result<std::vector<address>> keystore::list() const {
     if (auto a = parse_address(it->path().filename().string()))
       out.push_back(*a);
   if (failed)
-    return os_error(failed.value(), "the folder of keys could not be read", folder_);
+    return os_error(failed.value(), "The keys folder could not be read", folder_);
   std::sort(out.begin(), out.end());
   return out;
 }
@@ -280,7 +281,7 @@ result<secret_key> keystore::make(const fill_random& random) {
   WEIR_TRY(auto line, key_line::of(file.words));
   auto index = file.next++;
   if (index >= hardened)
-    return fail(errc::too_large, "The seed has no more keys.", std::to_string(index));
+    return fail(errc::too_large, "No more keys can be derived from the seed.", std::to_string(index));
   WEIR_CHECK(write_seed(id, file));
   WEIR_TRY(auto key, line.at(index));
   WEIR_CHECK(add(key, key_origin{id, index}));

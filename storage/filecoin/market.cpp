@@ -83,7 +83,8 @@ result<published> decode_published(bytes_view returned) {
   WEIR_CHECK(in.finish());
   WEIR_TRY(p.valid, decode_rle_plus(field, max_published));
   if (p.valid.size() != p.ids.size())
-    return fail(errc::malformed, "a publish message returned as many ids as it has valid deals: not so here",
+    return fail(errc::malformed,
+                "The number of deal ids in the result of a publish message differs from its number of valid deals.",
                 std::to_string(p.ids.size()), std::to_string(p.valid.size()));
   return p;
 }

@@ -31,7 +31,7 @@ void decode(cbor_reader& in, message& m) {
   in.array(message_fields);
   m.version = in.uint();
   if (in.ok() && m.version != 0)
-    in.refuse("a message's version is not 0");
+    in.refuse("the message version is not 0");
   m.to = in.addr();
   m.from = in.addr();
   m.nonce = in.uint();

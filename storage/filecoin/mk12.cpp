@@ -35,7 +35,7 @@ uuid read_uuid(cbor_reader& in) {
   uuid id{};
   auto data = in.byte_string(id.size());
   if (in.ok() && data.size() != id.size())
-    in.refuse("a UUID has 16 bytes");
+    in.refuse("a UUID must have 16 bytes");
   if (in.ok())
     std::copy(data.begin(), data.end(), id.begin());
   return id;
@@ -97,7 +97,7 @@ void decode(cbor_reader& in, deal_params& m) {
     return key == "RemoveUnsealedCopy" && took(m.remove_unsealed, in.boolean());
   });
   if (in.ok() && !proposed)
-    in.refuse("there is no proposal in it");
+    in.refuse("the proposal is missing");
 }
 
 void decode(cbor_reader& in, deal_response& m) {
@@ -108,7 +108,7 @@ void decode(cbor_reader& in, deal_response& m) {
     return key == "Accepted" && (answered = took(m.accepted, in.boolean()));
   });
   if (in.ok() && !answered)
-    in.refuse("it says neither accepted nor refused");
+    in.refuse("the response does not say whether the deal was accepted");
 }
 
 void decode(cbor_reader& in, status_request& m) {
@@ -215,7 +215,7 @@ void decode(cbor_reader& in, signed_ask& a) {
     return key == "Signature" && took(a.provider_signature, read_or_null<signature>(in));
   });
   if (in.ok() && !asked)
-    in.refuse("there is no ask in it");
+    in.refuse("the ask is missing");
 }
 
 void decode(cbor_reader& in, ask_response& m) {
@@ -246,7 +246,7 @@ result<uuid> parse_uuid(std::string_view text) {
       break;
   auto data = from_hex(digits);
   if (!data || data->size() != uuid{}.size())
-    return fail(errc::malformed, "not a UUID", std::string{text.substr(0, uuid_text)});
+    return fail(errc::malformed, "Invalid UUID.", std::string{text.substr(0, uuid_text)});
   uuid id;
   std::copy(data->begin(), data->end(), id.begin());
   return id;

@@ -54,7 +54,7 @@ result<std::vector<std::size_t>> numbers_of(std::string_view words) {
     word.clear();
     numbers.push_back(number.value_or(0));
     return number ? status{}
-                  : fail(errc::malformed, "A word is not in the list of BIP-39.",
+                  : fail(errc::malformed, "A word of the seed phrase is not in the BIP-39 word list.",
                          "word " + std::to_string(numbers.size()));
   };
   for (std::size_t i = 0; i < words.size(); ++i) {
@@ -66,7 +66,7 @@ result<std::vector<std::size_t>> numbers_of(std::string_view words) {
     else
       word.push_back(c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c);
     if (word.size() > 16 || numbers.size() > 24)
-      return fail(errc::malformed, "These are no 12, 15, 18, 21 or 24 words of BIP-39.");
+      return fail(errc::malformed, "A BIP-39 seed phrase must have 12, 15, 18, 21 or 24 words.");
   }
   WEIR_CHECK(end_word());
   return numbers;
@@ -91,7 +91,8 @@ void wipe_memory(void* data, std::size_t size) {
 
 result<std::string> words_of(bytes_view entropy) {
   if (!is_size(entropy.size()))
-    return fail(errc::invalid_argument, "Words stand for 16, 20, 24, 28 or 32 bytes.", std::to_string(entropy.size()));
+    return fail(errc::invalid_argument, "The entropy of a seed phrase must be 16, 20, 24, 28 or 32 bytes.",
+                std::to_string(entropy.size()));
   auto bits = with_check(entropy);
   auto count = entropy.size() * 8 * 33 / 32 / bits_per_word;
   std::string words;
@@ -110,8 +111,8 @@ result<bytes> entropy_of(std::string_view words) {
   WEIR_TRY(auto numbers, numbers_of(words));
   auto size = numbers.size() * bits_per_word * 32 / 33 / 8;
   if (numbers.size() % 3 != 0 || !is_size(size))
-    return fail(errc::malformed, "These are no 12, 15, 18, 21 or 24 words of BIP-39.", std::to_string(numbers.size()),
-                "24 words");
+    return fail(errc::malformed, "A BIP-39 seed phrase must have 12, 15, 18, 21 or 24 words.",
+                std::to_string(numbers.size()), "24 words");
   bytes bits(size + 1);
   for (std::size_t i = 0; i < numbers.size() * bits_per_word; ++i)
     if ((numbers[i / bits_per_word] >> (bits_per_word - 1 - i % bits_per_word)) & 1)
@@ -121,7 +122,7 @@ result<bytes> entropy_of(std::string_view words) {
   auto mask = static_cast<std::uint8_t>(0xff << (8 - size / 4));
   if (check != (with_check(bits).back() & mask)) {
     wipe_memory(bits.data(), bits.size());
-    return fail(errc::malformed, "The words do not fit together: one is wrong, or in another place.");
+    return fail(errc::malformed, "The checksum of the seed phrase does not match: a word is wrong or out of order.");
   }
   return bits;
 }

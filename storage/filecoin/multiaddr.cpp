@@ -69,7 +69,7 @@ bool valid_host(std::string_view name) {
 result<bytes> ip_bytes(int family, std::size_t size, const std::string& text) {
   bytes out(size);
   if (inet_pton(family, text.c_str(), out.data()) != 1)
-    return fail(errc::malformed, "not an IP address", text);
+    return fail(errc::malformed, "Invalid IP address.", text);
   return out;
 }
 
@@ -82,7 +82,7 @@ result<bytes> port_bytes(std::string_view text) {
   std::uint16_t port = 0;
   auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), port);
   if (code != std::errc{} || end != text.data() + text.size())
-    return fail(errc::malformed, "not a port number", std::string{text});
+    return fail(errc::malformed, "Invalid port number.", std::string{text});
   return bytes{static_cast<std::uint8_t>(port >> 8), static_cast<std::uint8_t>(port)};
 }
 
@@ -106,7 +106,7 @@ result<bytes> encode_value(kind what, const std::string& text) {
     return port_bytes(text);
   case kind::host:
     if (!valid_host(text))
-      return fail(errc::malformed, "not a host name", text);
+      return fail(errc::malformed, "Invalid host name.", text);
     return with_length(as_bytes(text));
   case kind::peer: {
     WEIR_TRY(auto hash, parse_peer_id(text));
@@ -129,7 +129,7 @@ result<std::string> decode_value(kind what, bytes_view data) {
     return std::to_string(data[0] << 8 | data[1]);
   case kind::host:
     if (!valid_host(as_text(data)))
-      return fail(errc::malformed, "a host name has characters that are not allowed", to_hex(data));
+      return fail(errc::malformed, "The host name contains characters that are not allowed.", to_hex(data));
     return std::string{as_text(data)};
   case kind::peer: {
     auto text = peer_id_text(data);
@@ -141,7 +141,7 @@ result<std::string> decode_value(kind what, bytes_view data) {
 }
 
 error cut_short() {
-  return fail(errc::malformed, "a multiaddress ends too early");
+  return fail(errc::malformed, "The multiaddress is truncated.");
 }
 
 std::optional<std::size_t> value_size(kind what, bytes_view& in) {
@@ -160,7 +160,8 @@ std::optional<std::size_t> value_size(kind what, bytes_view& in) {
 }
 
 error too_large(std::size_t size) {
-  return fail(errc::too_large, "a multiaddress is too long", std::to_string(size), std::to_string(multiaddr::max_size));
+  return fail(errc::too_large, "The multiaddress is too long.", std::to_string(size),
+              std::to_string(multiaddr::max_size));
 }
 
 } // namespace
@@ -182,9 +183,9 @@ result<multiaddr> multiaddr::parse(std::string_view text) {
     auto name = next();
     auto known = name ? by_name(*name) : nullptr;
     if (!name || name->empty())
-      return fail(errc::malformed, "not a multiaddress", std::string{text});
+      return fail(errc::malformed, "Invalid multiaddress.", std::string{text});
     if (!known)
-      return fail(errc::unsupported, "a multiaddress has an unknown part", *name);
+      return fail(errc::unsupported, "The multiaddress contains an unsupported protocol.", *name);
     part p{known->code, {}};
     if (known->value != kind::nothing) {
       auto value = next();
@@ -198,7 +199,7 @@ result<multiaddr> multiaddr::parse(std::string_view text) {
     out.parts_.push_back(std::move(p));
   }
   if (out.parts_.empty())
-    return fail(errc::malformed, "a multiaddress is empty");
+    return fail(errc::malformed, "The multiaddress is empty.");
   return out;
 }
 
@@ -209,10 +210,10 @@ result<multiaddr> multiaddr::from_bytes(bytes_view data) {
   for (auto rest = data; !rest.empty();) {
     auto code = take_varint(rest, multiformats_varint_max);
     if (!code)
-      return fail(errc::malformed, "not a multiaddress", to_hex(data));
+      return fail(errc::malformed, "Invalid multiaddress.", to_hex(data));
     auto known = by_code(*code);
     if (!known)
-      return fail(errc::unsupported, "a multiaddress has an unknown part", std::to_string(*code));
+      return fail(errc::unsupported, "The multiaddress contains an unsupported protocol.", std::to_string(*code));
     auto size = value_size(known->value, rest);
     if (!size || *size > rest.size())
       return cut_short();
@@ -221,7 +222,7 @@ result<multiaddr> multiaddr::from_bytes(bytes_view data) {
     out.parts_.push_back({*code, std::move(value)});
   }
   if (out.parts_.empty())
-    return fail(errc::malformed, "a multiaddress is empty");
+    return fail(errc::malformed, "The multiaddress is empty.");
   return out;
 }
 
@@ -247,7 +248,7 @@ bytes multiaddr::data() const {
 }
 
 result<std::string> multiaddr::base_url() const {
-  auto refused = [&] { return fail(errc::unsupported, "no HTTP is spoken at the address", text()); };
+  auto refused = [&] { return fail(errc::unsupported, "The multiaddress is not an HTTP endpoint.", text()); };
   auto at = [&](std::size_t i) { return i < parts_.size() ? parts_[i].code : 0; };
   bool named = at(0) == dns || at(0) == dns4 || at(0) == dns6;
   if ((!named && at(0) != ip4 && at(0) != ip6) || at(1) != tcp)
@@ -273,7 +274,7 @@ result<std::vector<std::string>> base_urls(const std::vector<std::string>& multi
       urls.push_back(*std::move(url));
   }
   if (urls.empty())
-    return fail(errc::unsupported, "the provider has no address that speaks HTTP",
+    return fail(errc::unsupported, "The provider has no HTTP address.",
                 multiaddrs.empty() ? std::string{} : multiaddrs.front());
   return urls;
 }
@@ -283,7 +284,7 @@ std::string peer_id_text(bytes_view multihash) {
 }
 
 result<bytes> parse_peer_id(std::string_view text) {
-  auto refused = [&] { return fail(errc::malformed, "not a peer id", std::string{text.substr(0, 128)}); };
+  auto refused = [&] { return fail(errc::malformed, "Invalid peer id.", std::string{text.substr(0, 128)}); };
   if (text.empty() || text.size() > 128)
     return refused();
   if (text[0] != 'Q' && text[0] != '1') {

@@ -83,7 +83,7 @@ private:
 };
 
 error malformed(bytes_view data) {
-  return fail(errc::malformed, "not an RLE+ bit field", to_hex(data.first(std::min<std::size_t>(data.size(), 64))));
+  return fail(errc::malformed, "Invalid RLE+ bit field.", to_hex(data.first(std::min<std::size_t>(data.size(), 64))));
 }
 
 } // namespace
@@ -122,7 +122,7 @@ result<std::vector<std::uint64_t>> decode_rle_plus(bytes_view data, std::size_t 
     if (!length || *length > (std::uint64_t{1} << 63) - 1 - at)
       return malformed(data);
     if (set && *length > max_set - out.size())
-      return fail(errc::too_large, "a bit field has too many bits set", {}, std::to_string(max_set));
+      return fail(errc::too_large, "The bit field has too many bits set.", {}, std::to_string(max_set));
     for (std::uint64_t i = 0; set && i < *length; ++i)
       out.push_back(at + i);
     at += *length;

@@ -12,10 +12,10 @@ bytes signature_bytes(const signature& s) {
 
 result<signature> signature_from_bytes(bytes_view data) {
   if (data.size() < 2 || data.size() > signature::max_size)
-    return fail(errc::malformed, "a signature has a wrong length", std::to_string(data.size()),
+    return fail(errc::malformed, "The signature has an invalid length.", std::to_string(data.size()),
                 std::to_string(signature::max_size));
   if (data[0] < 1 || data[0] > 3)
-    return fail(errc::unsupported, "a signature is of an unknown type", std::to_string(data[0]));
+    return fail(errc::unsupported, "The signature type is unknown.", std::to_string(data[0]));
   return signature{static_cast<signature::type>(data[0]), to_bytes(data.subspan(1))};
 }
 

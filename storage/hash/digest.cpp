@@ -56,7 +56,7 @@ void evp_hash(const EVP_MD* digest, bytes_view data, std::uint8_t* out) {
 
 error unsupported(std::uint64_t hash_code) {
   return fail(
-      errc::unsupported, "Weir does not compute this hash function", "0x" + [&] {
+      errc::unsupported, "The hash function is not supported.", "0x" + [&] {
         bytes big_endian;
         for (int shift = 56; shift >= 0; shift -= 8)
           if (auto byte = static_cast<std::uint8_t>(hash_code >> shift); byte != 0 || !big_endian.empty())
@@ -95,7 +95,7 @@ result<hash_digest> digest_of(std::uint64_t code, bytes_view data) {
   if (code != hash_code::identity)
     return unsupported(code);
   if (data.size() > max_digest_size)
-    return fail(errc::too_large, "too long to be its own hash", std::to_string(data.size()),
+    return fail(errc::too_large, "The data is too long for an identity hash.", std::to_string(data.size()),
                 std::to_string(max_digest_size));
   hash_digest out{data.size()};
   std::copy(data.begin(), data.end(), out.span().begin());

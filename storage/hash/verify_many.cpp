@@ -24,7 +24,7 @@ std::vector<status> verify_blocks(std::span<const named_block> blocks) {
   for (std::size_t n = 0; n < together.size(); ++n) {
     const auto& id = *blocks[together[n]].id;
     if (!std::ranges::equal(id.digest(), digests[n]))
-      out[together[n]] = fail(errc::corrupt, "block does not match its CID", id.text());
+      out[together[n]] = fail(errc::corrupt, "The block does not match its CID.", id.text());
   }
   return out;
 }

@@ -23,8 +23,7 @@ public:
     if (auto known = known_.find(id); known != known_.end())
       return known->second;
     if (depth > limits_.depth)
-      return fail(errc::too_large, "the tree has too many folders in folders", id.text(),
-                  std::to_string(limits_.depth));
+      return fail(errc::too_large, "The folders are nested too deeply.", id.text(), std::to_string(limits_.depth));
     WEIR_TRY(auto info, unixfs::stat_any(blocks_, id));
     counted all;
     if (info.kind == unixfs::node_kind::file)
@@ -41,7 +40,7 @@ public:
 private:
   status add(counted& to, const counted& more) const {
     if (__builtin_add_overflow(to.size, more.size, &to.size) || (to.files += more.files) > limits_.entries)
-      return fail(errc::too_large, "the tree has too many files, or too large ones", {},
+      return fail(errc::too_large, "The folder tree has too many files, or its total size is too large.", {},
                   std::to_string(limits_.entries));
     return {};
   }
@@ -70,7 +69,7 @@ status car_intake::measure(block_source& blocks, taken_car& out) const {
   return walk_dag(out.root, [&](const cid& id, std::vector<cid>& links) -> status {
     const bool inside = id.hash_code() == hash_code::identity;
     if (!graph_.has(id))
-      return fail(errc::malformed, "The CAR does not have this block of its DAG.", id.text());
+      return fail(errc::malformed, "The CAR is missing a block of its DAG.", id.text());
     WEIR_CHECK(blocks.get(id, block));
     out.blocks += inside ? 0 : 1;
     out.dag_size += inside ? 0 : block.size();

@@ -118,11 +118,11 @@ status import_log::open_alone() {
     WEIR_TRY(fd_, open_descriptor(path_, O_RDWR | O_CREAT));
     if (::flock(fd_.get(), LOCK_EX | LOCK_NB) < 0 && errno == EWOULDBLOCK)
       return fail(errc::data_in_use,
-                  "another run is writing pieces into this folder; wait until it ends, or choose another folder",
+                  "Another process is writing pieces into this folder. Wait until it ends, or choose another folder.",
                   path_.parent_path().string());
     struct stat mine, named;
     if (::fstat(fd_.get(), &mine) < 0)
-      return os_error(errno, "the log of the import could not be read", path_);
+      return os_error(errno, "The import log could not be read", path_);
     if (::stat(path_.c_str(), &named) == 0 && named.st_ino == mine.st_ino && named.st_dev == mine.st_dev)
       return {};
     // A run that came to its end has removed it meanwhile.
@@ -152,8 +152,8 @@ status import_log::clear_others(bool replace) const {
     auto piece = parse_piece(words_of(line));
     if (piece && !replace)
       return fail(errc::already_exists,
-                  "a run that was not finished left pieces here, of another source or with other options; finish it as "
-                  "it began, choose another folder, or say --force to drop them",
+                  "The folder contains pieces from an unfinished run with a different source or options. Finish that "
+                  "run, choose another folder, or pass --force to delete the pieces.",
                   path_.parent_path().string());
     if (piece)
       WEIR_CHECK(remove_file(path_.parent_path() / (piece->id.text() + ".car")));
@@ -178,7 +178,7 @@ status import_log::forget_from(std::size_t piece) {
   ends_.resize(piece);
   const auto size = piece == 0 ? 0 : ends_.back();
   if (::ftruncate(fd_.get(), static_cast<off_t>(size)) != 0 || ::lseek(fd_.get(), 0, SEEK_END) < 0)
-    return os_error(errno, "the log of the import could not be cut", path_);
+    return os_error(errno, "The import log could not be truncated", path_);
   text_ = size == 0 ? first_ : "";
   return {};
 }

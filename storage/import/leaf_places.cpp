@@ -45,7 +45,7 @@ result<std::uint64_t> placed_reader::read(bulk_reader& from, unixfs::file_import
 }
 
 error changed_while_read(const std::string& path) {
-  return fail(errc::changed, "a file changed while it was read: start again", path);
+  return fail(errc::changed, "A file changed while it was being read. Run the command again.", path);
 }
 
 } // namespace weir

@@ -15,12 +15,13 @@ result<named_source> resolve_source(const std::filesystem::path& path) {
   const bool is_link = fs::is_symlink(path, code);
   const auto target = fs::status(path, code);
   if (code)
-    return os_error(code.value(), is_link ? "The target of this symbolic link cannot be read" : "This cannot be read",
-                    path);
+    return os_error(code.value(),
+                    is_link ? "The target of this symbolic link cannot be read" : "The source cannot be read", path);
   if (fs::is_fifo(target))
     return named_source{path, false, true};
   if (!fs::is_regular_file(target) && !fs::is_directory(target))
-    return fail(errc::unsupported, "This is a device or a socket. To store its bytes, pipe them in and name -.",
+    return fail(errc::unsupported,
+                "The source is a device or a socket. To store its bytes, pipe them in and use - as the path.",
                 path.string());
   if (!is_link)
     return named_source{path, false, false};
@@ -43,7 +44,7 @@ result<file_descriptor> open_stream(const std::filesystem::path& path) {
       return fail(errc::unsupported, "No program writes to this pipe. Start the writer first.", path.string());
   }
   if (::fcntl(stream.get(), F_SETFL, 0) != 0)
-    return os_error(errno, "This cannot be read", path);
+    return os_error(errno, "The source cannot be read", path);
   return stream;
 }
 

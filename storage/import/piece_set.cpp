@@ -23,7 +23,7 @@ digest_table::key key_of(const cid& id) {
 result<std::pair<dev_t, ino_t>> inode_of(const fs::path& folder) {
   struct stat info;
   if (::stat(folder.c_str(), &info) < 0)
-    return os_error(errno, "the folder could not be read", folder);
+    return os_error(errno, "The folder could not be read", folder);
   return std::pair{info.st_dev, info.st_ino};
 }
 
@@ -130,7 +130,7 @@ private:
 
   status next_piece(const cid& first, std::size_t size) {
     if (car_header({first}).size() + car_frame_size(first, size) > room_)
-      return fail(errc::too_large, "a block does not fit into a piece of this size", std::to_string(size),
+      return fail(errc::too_large, "A block does not fit into a piece of this size.", std::to_string(size),
                   std::to_string(room_));
     if (open_)
       WEIR_CHECK(close(first_));
@@ -163,13 +163,12 @@ std::string profile_text(const tree_import_options& o) {
 
 result<piece_set> import_to_pieces(const fs::path& source, const fs::path& folder, const piece_set_options& options) {
   if (!valid_piece_size(options.piece_size))
-    return fail(errc::invalid_argument, "no piece has this size", std::to_string(options.piece_size),
+    return fail(errc::invalid_argument, "The piece size is invalid.", std::to_string(options.piece_size),
                 "powers of two from 128 B to 64 GiB");
   WEIR_CHECK(make_folder(folder));
   WEIR_TRY(auto own, inode_of(folder));
   if (auto read = inode_of(source); read && *read == own)
-    return fail(errc::invalid_argument, "pieces cannot go into the folder that they are made of; choose another",
-                folder.string());
+    return fail(errc::invalid_argument, "The output folder must differ from the source folder.", folder.string());
   auto fingerprint = profile_text(options.import) + " " + std::to_string(options.piece_size) + " "
                      + to_hex(as_bytes(name_of(source) + options.fingerprint));
   WEIR_TRY(auto log, import_log::open(folder, fingerprint, options.replace));

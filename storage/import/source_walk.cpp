@@ -81,7 +81,7 @@ result<bool> source_walk::enter() {
   const open_folder list{::opendir(path_.c_str()), ::closedir};
   struct stat info;
   if (!list || ::fstat(::dirfd(list.get()), &info) < 0)
-    return os_error(errno, "a folder could not be listed", path_);
+    return os_error(errno, "The folder could not be listed", path_);
   if (depth() > 0 && options_->not_this == std::pair{info.st_dev, info.st_ino})
     return false;
   listing names;
@@ -89,7 +89,7 @@ result<bool> source_walk::enter() {
     if (const std::string_view name{entry->d_name}; is_entry(name) && (options_->hidden || name[0] != '.'))
       names.emplace_back(name, kind_of(::dirfd(list.get()), *entry));
   if (errno != 0)
-    return os_error(errno, "a folder could not be listed", path_);
+    return os_error(errno, "The folder could not be listed", path_);
   std::sort(names.begin(), names.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
   way_.push_back({std::make_shared<const listing>(std::move(names)), 0, path_.size()});
   return true;

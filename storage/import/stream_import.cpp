@@ -21,7 +21,7 @@ result<unixfs::imported> import_stream(int fd, block_sink& sink, const tree_impo
     if (n < 0 && errno == EINTR)
       continue;
     if (n < 0)
-      return os_error(errno, "the input could not be read", name);
+      return os_error(errno, "The input could not be read", name);
     filled += static_cast<std::size_t>(n);
     if (n > 0 && filled < buffer.size())
       continue; // whole chunks are hashed together

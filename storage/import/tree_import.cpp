@@ -36,9 +36,9 @@ int open_in(const source_name& at) {
 result<file_descriptor> look_at(const source_name& at, bool regular, struct stat& info) {
   file_descriptor file{regular ? open_in(at) : -1};
   if (regular && !file && errno != ELOOP && errno != ENXIO)
-    return os_error(errno, "a file could not be read", at.path);
+    return os_error(errno, "The file could not be read", at.path);
   if ((file ? ::fstat(file.get(), &info) : ::fstatat(at.folder, at.name, &info, AT_SYMLINK_NOFOLLOW)) < 0)
-    return os_error(errno, "a file could not be read", at.path);
+    return os_error(errno, "The file could not be read", at.path);
   return file;
 }
 
@@ -46,7 +46,7 @@ result<std::string> target_of(const source_name& at) {
   std::string target(PATH_MAX, '\0');
   auto size = ::readlinkat(at.folder, at.name, target.data(), target.size());
   if (size < 0)
-    return os_error(errno, "a symbolic link could not be read", at.path);
+    return os_error(errno, "The symbolic link could not be read", at.path);
   target.resize(static_cast<std::size_t>(size));
   return target;
 }
@@ -95,7 +95,7 @@ private:
     if (S_ISDIR(info.st_mode))
       return add_folder(info);
     if (!S_ISLNK(info.st_mode))
-      return fail(errc::unsupported, "neither a file nor a folder nor a symbolic link", at.path);
+      return fail(errc::unsupported, "The path is not a regular file, a folder or a symbolic link.", at.path);
     WEIR_TRY(auto target, target_of(at));
     return tree_.add_symlink(inside(), target, attributes_of(info, options_));
   }
@@ -146,7 +146,7 @@ result<unixfs::imported> import_tree(const fs::path& named, block_sink& sink, co
   }
   struct stat info;
   if (::lstat(source.c_str(), &info) < 0)
-    return os_error(errno, "the source could not be read", source);
+    return os_error(errno, "The source could not be read", source);
   const source_name whole{AT_FDCWD, source.c_str(), source.native()};
   if (S_ISREG(info.st_mode))
     return import_file(whole, sink, options);

@@ -29,13 +29,13 @@ public:
   };
 
   error wrong(std::string what) const {
-    return fail(errc::malformed, "not DAG-CBOR: " + std::move(what),
+    return fail(errc::malformed, "Invalid DAG-CBOR: " + std::move(what) + ".",
                 "offset " + std::to_string(begin_.size() - rest_.size()));
   }
 
   result<head> take_head() {
     if (rest_.empty())
-      return wrong("it is cut short");
+      return wrong("it is truncated");
     head h{static_cast<std::uint8_t>(rest_[0] >> 5), static_cast<std::uint8_t>(rest_[0] & 31), 0};
     rest_ = rest_.subspan(1);
     if (h.info < 24) {
@@ -43,10 +43,10 @@ public:
       return h;
     }
     if (h.info > 27)
-      return wrong("indefinite or reserved length");
+      return wrong("a length is indefinite or reserved");
     std::size_t width = std::size_t{1} << (h.info - 24);
     if (rest_.size() < width)
-      return wrong("it is cut short");
+      return wrong("it is truncated");
     for (std::size_t i = 0; i < width; ++i)
       h.argument = h.argument << 8 | rest_[i];
     rest_ = rest_.subspan(width);
@@ -57,7 +57,7 @@ public:
 
   result<bytes_view> take_bytes(std::uint64_t size) {
     if (size > rest_.size())
-      return wrong("a length reaches beyond the end");
+      return wrong("a length extends beyond the end of the input");
     auto out = rest_.first(size);
     rest_ = rest_.subspan(size);
     return out;
@@ -67,7 +67,7 @@ public:
     WEIR_TRY(auto raw, take_bytes(size));
     auto text = as_text(raw);
     if (!lenient_ && !valid_utf8(text))
-      return wrong("text is not UTF-8");
+      return wrong("a string is not valid UTF-8");
     return text;
   }
 
@@ -77,7 +77,7 @@ public:
       return wrong("a link is not a byte string");
     WEIR_TRY(auto raw, take_bytes(h.argument));
     if (raw.empty() || raw[0] != 0)
-      return wrong("a link lacks its leading zero byte");
+      return wrong("a link does not start with a zero byte");
     return cid::from_bytes(raw.subspan(1));
   }
 
@@ -120,7 +120,7 @@ result<value> read_list(cbor_reader& in, std::uint64_t size, std::size_t depth) 
 result<std::string> read_key(cbor_reader& in) {
   WEIR_TRY(auto h, in.take_head());
   if (h.kind != text_string)
-    return in.wrong("a key is not text");
+    return in.wrong("a map key is not a string");
   WEIR_TRY(auto text, in.take_text(h.argument));
   return std::string{text};
 }
@@ -132,7 +132,7 @@ result<value> read_map(cbor_reader& in, std::uint64_t size, std::size_t depth) {
   for (std::uint64_t i = 0; i < size; ++i) {
     WEIR_TRY(auto key, read_key(in));
     if (!in.lenient() && !out.empty() && !key_before(out.back().first, key))
-      return in.wrong("keys are not sorted, or there is one twice");
+      return in.wrong("map keys are unsorted or duplicated");
     WEIR_TRY(auto v, read_value(in, depth + 1));
     out.emplace_back(std::move(key), std::move(v));
   }
@@ -170,7 +170,7 @@ result<value> read_simple(cbor_reader& in, const cbor_reader::head& h) {
     return value{number};
   }
   default:
-    return in.wrong("a simple value that is not allowed");
+    return in.wrong("a simple value is not allowed");
   }
 }
 
@@ -197,7 +197,7 @@ result<value> read_value(cbor_reader& in, std::size_t depth) {
     return read_map(in, h.argument, depth);
   case tag: {
     if (h.argument != link_tag)
-      return in.wrong("a tag that is not 42");
+      return in.wrong("only tag 42 is allowed");
     WEIR_TRY(auto link, in.take_link());
     return value{std::move(link)};
   }
@@ -239,7 +239,7 @@ struct cbor_writer {
   }
   status operator()(double d) const {
     if (!std::isfinite(d))
-      return fail(errc::invalid_argument, "DAG-CBOR has no NaN and no infinities.");
+      return fail(errc::invalid_argument, "DAG-CBOR does not allow NaN or infinities.");
     out.push_back(0xfb);
     auto bits = std::bit_cast<std::uint64_t>(d);
     for (int shift = 56; shift >= 0; shift -= 8)
@@ -248,7 +248,7 @@ struct cbor_writer {
   }
   status operator()(const std::string& s) const {
     if (!valid_utf8(s))
-      return fail(errc::invalid_argument, "DAG-CBOR text is UTF-8.");
+      return fail(errc::invalid_argument, "A DAG-CBOR string must be valid UTF-8.");
     put_raw(out, text_string, as_bytes(s));
     return {};
   }
@@ -277,7 +277,7 @@ struct cbor_writer {
     put_head(out, table, sorted.size());
     for (std::size_t i = 0; i < sorted.size(); ++i) {
       if (i > 0 && sorted[i]->first == sorted[i - 1]->first)
-        return fail(errc::invalid_argument, "A map has a key twice.", sorted[i]->first);
+        return fail(errc::invalid_argument, "A map has a duplicate key.", sorted[i]->first);
       WEIR_CHECK((*this)(sorted[i]->first));
       WEIR_CHECK(write_value(out, sorted[i]->second, depth + 1));
     }
@@ -301,7 +301,7 @@ result<value> decode(bytes_view data, bool lenient) {
   cbor_reader in{data, lenient};
   WEIR_TRY(auto v, read_value(in, 0));
   if (!in.done())
-    return in.wrong("there is more after the value");
+    return in.wrong("data follows the value");
   return v;
 }
 

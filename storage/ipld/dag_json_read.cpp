@@ -18,13 +18,13 @@ public:
     WEIR_TRY(auto v, any(0));
     skip_space();
     if (at_ != text_.size())
-      return wrong("there is more after the value");
+      return wrong("data follows the value");
     return v;
   }
 
 private:
   error wrong(std::string what) const {
-    return fail(errc::malformed, "not DAG-JSON: " + std::move(what), "offset " + std::to_string(at_));
+    return fail(errc::malformed, "Invalid DAG-JSON: " + std::move(what) + ".", "offset " + std::to_string(at_));
   }
 
   void skip_space() {
@@ -77,7 +77,7 @@ private:
 
   result<value> constant(std::string_view word, value v) {
     if (!take_word(word))
-      return wrong("an unknown word");
+      return wrong("expected true, false or null");
     return v;
   }
 
@@ -91,7 +91,7 @@ private:
       out.push_back(std::move(v));
     } while (take(','));
     if (!take(']'))
-      return wrong("a list does not end");
+      return wrong("a list is not closed");
     return value{std::move(out)};
   }
 
@@ -103,17 +103,17 @@ private:
       return value{std::move(out)};
     do {
       if (peek() != '"')
-        return wrong("a key is not text");
+        return wrong("a map key is not a string");
       WEIR_TRY(auto key, string());
       if (!seen.insert(key).second)
-        return wrong("a key is there twice");
+        return wrong("a map has a duplicate key");
       if (!take(':'))
         return wrong("a colon is missing");
       WEIR_TRY(auto v, any(depth + 1));
       out.emplace_back(std::move(key), std::move(v));
     } while (take(','));
     if (!take('}'))
-      return wrong("a map does not end");
+      return wrong("a map is not closed");
     if (dialect_ == json_dialect::strict)
       std::sort(out.begin(), out.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
     return special(std::move(out));
@@ -151,11 +151,11 @@ private:
     bool negative = take_word("-"), leading_zero = at_ < text_.size() && text_[at_] == '0', real = false;
     auto whole = digits();
     if (whole == 0 || (leading_zero && whole > 1))
-      return wrong("this is no value");
+      return wrong("expected a value");
     if (take_word(".")) {
       real = true;
       if (digits() == 0)
-        return wrong("a number ends with a point");
+        return wrong("a number ends with a decimal point");
     }
     if (at_ < text_.size() && (text_[at_] == 'e' || text_[at_] == 'E')) {
       real = true;
@@ -173,7 +173,7 @@ private:
     double number = 0;
     auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), number);
     if (problem != std::errc{} || end != text.data() + text.size())
-      return wrong("a number that 64 bits do not hold");
+      return wrong("a number does not fit into a 64-bit float");
     return value{number};
   }
 
@@ -184,7 +184,7 @@ private:
     auto digits = text.substr(negative ? 1 : 0);
     auto [end, problem] = std::from_chars(digits.data(), digits.data() + digits.size(), magnitude);
     if (problem != std::errc{} || end != digits.data() + digits.size())
-      return wrong("an integer beyond 64 bits");
+      return wrong("an integer does not fit into 64 bits");
     if (negative && magnitude > 0)
       return value{integer{true, magnitude - 1}};
     return value{integer{false, magnitude}};
@@ -196,40 +196,40 @@ private:
     while (at_ < text_.size() && text_[at_] != '"') {
       char c = text_[at_++];
       if (static_cast<unsigned char>(c) < 0x20)
-        return wrong("a control character in text");
+        return wrong("a string contains a control character");
       if (c != '\\')
         out += c;
       else
         WEIR_CHECK(escape(out));
     }
     if (at_ == text_.size())
-      return wrong("text does not end");
+      return wrong("a string is not closed");
     ++at_;
     if (!valid_utf8(out))
-      return wrong("text is not UTF-8");
+      return wrong("a string is not valid UTF-8");
     return out;
   }
 
   status escape(std::string& out) {
     constexpr std::string_view names = "\"\\/bfnrt", meanings = "\"\\/\b\f\n\r\t";
     if (at_ == text_.size())
-      return wrong("text does not end");
+      return wrong("a string is not closed");
     char c = text_[at_++];
     if (auto i = names.find(c); i != std::string_view::npos) {
       out += meanings[i];
       return {};
     }
     if (c != 'u')
-      return wrong("an unknown escape");
+      return wrong("a string contains an unknown escape sequence");
     WEIR_TRY(auto point, four_hex_digits());
     if (point >= 0xdc00 && point < 0xe000)
-      return wrong("a lone surrogate");
+      return wrong("a string contains an unpaired surrogate");
     if (point >= 0xd800 && point < 0xdc00) {
       if (!take_word("\\u"))
-        return wrong("a lone surrogate");
+        return wrong("a string contains an unpaired surrogate");
       WEIR_TRY(auto low, four_hex_digits());
       if (low < 0xdc00 || low >= 0xe000)
-        return wrong("a lone surrogate");
+        return wrong("a string contains an unpaired surrogate");
       point = 0x10000 + ((point - 0xd800) << 10) + (low - 0xdc00);
     }
     put_utf8(out, point);
@@ -241,7 +241,7 @@ private:
     auto digits = text_.substr(at_, 4);
     auto [end, problem] = std::from_chars(digits.data(), digits.data() + digits.size(), point, 16);
     if (digits.size() != 4 || problem != std::errc{} || end != digits.data() + 4)
-      return wrong("an escape lacks its four digits");
+      return wrong("a Unicode escape must have four hexadecimal digits");
     at_ += 4;
     return point;
   }

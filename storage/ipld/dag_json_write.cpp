@@ -91,13 +91,13 @@ struct json_writer {
   status operator()(const integer& n) const { return put(decimal(n)); }
   status operator()(double d) const {
     if (!std::isfinite(d))
-      return fail(errc::invalid_argument, "DAG-JSON has no NaN and no infinities.");
+      return fail(errc::invalid_argument, "DAG-JSON does not allow NaN or infinities.");
     return put(float_text(d));
   }
   status operator()(const std::string& s) const {
     const bool valid = valid_utf8(s);
     if (!valid && !lossy)
-      return fail(errc::invalid_argument, "DAG-JSON text is UTF-8.");
+      return fail(errc::invalid_argument, "A DAG-JSON string must be valid UTF-8.");
     put_text(out, valid ? s : replace_invalid_utf8(s));
     return {};
   }
@@ -124,7 +124,7 @@ struct json_writer {
     out += '{';
     for (std::size_t i = 0; i < sorted.size(); ++i) {
       if (i > 0 && sorted[i]->first == sorted[i - 1]->first)
-        return fail(errc::invalid_argument, "A map has a key twice.", sorted[i]->first);
+        return fail(errc::invalid_argument, "A map has a duplicate key.", sorted[i]->first);
       if (i > 0)
         out += ',';
       WEIR_CHECK((*this)(sorted[i]->first));

@@ -13,32 +13,32 @@ constexpr std::uint32_t node_data = 1, node_links = 2;
 constexpr std::uint32_t link_hash = 1, link_name = 2, link_tsize = 3;
 
 error bad_node(std::string why) {
-  return fail(errc::malformed, "not a dag-pb node: " + std::move(why));
+  return fail(errc::malformed, "Invalid dag-pb node: " + std::move(why));
 }
 
 status read_link_field(pb_link& link, const field& f) {
   switch (f.number) {
   case link_hash: {
     if (f.type != wire::bytes || !link.hash.empty())
-      return bad_node("bad hash in a link");
+      return bad_node("a link has an invalid hash.");
     auto hash = cid::from_bytes(f.data);
     if (!hash)
-      return bad_node("bad hash in a link: " + hash.error().message);
+      return bad_node("a link has an invalid hash. " + hash.error().message);
     link.hash = *std::move(hash);
     return {};
   }
   case link_name:
     if (f.type != wire::bytes || link.name)
-      return bad_node("bad name in a link");
+      return bad_node("a link has an invalid name.");
     link.name = as_text(f.data);
     return {};
   case link_tsize:
     if (f.type != wire::varint || link.tsize)
-      return bad_node("bad size in a link");
+      return bad_node("a link has an invalid size.");
     link.tsize = f.value;
     return {};
   default:
-    return bad_node("unknown field in a link");
+    return bad_node("a link has an unknown field.");
   }
 }
 
@@ -48,14 +48,14 @@ result<pb_link> read_link(bytes_view data) {
   for (protobuf::reader in{data}; !in.done();) {
     auto f = in.next();
     if (!f)
-      return bad_node("broken field in a link");
+      return bad_node("a link has a malformed field.");
     WEIR_CHECK(read_link_field(link, *f));
     if (f->number < last)
-      return bad_node("fields of a link are out of order");
+      return bad_node("the fields of a link are out of order.");
     last = f->number;
   }
   if (link.hash.empty())
-    return bad_node("a link without a hash");
+    return bad_node("a link has no hash.");
   return link;
 }
 
@@ -91,17 +91,17 @@ result<pb_node> decode_dag_pb(bytes_view block) {
   for (protobuf::reader in{block}; !in.done();) {
     auto f = in.next();
     if (!f || f->type != wire::bytes)
-      return bad_node("broken field");
+      return bad_node("a field is malformed.");
     if (f->number == node_links) {
       if (links_ended)
-        return bad_node("links on both sides of the data");
+        return bad_node("links appear both before and after the data.");
       WEIR_TRY(auto link, read_link(f->data));
       node.links.push_back(std::move(link));
     } else if (f->number == node_data && !node.data) {
       node.data = to_bytes(f->data);
       links_ended = !node.links.empty();
     } else {
-      return bad_node(f->number == node_data ? "data twice" : "unknown field");
+      return bad_node(f->number == node_data ? "the data field is repeated." : "a field is unknown.");
     }
   }
   return node;

@@ -34,7 +34,8 @@ status links_of(const cid& id, bytes_view block, std::vector<cid>& out) {
     return read ? read : fail(errc::malformed, read.error().message, id.text());
   }
   default:
-    return fail(errc::unsupported, "Weir does not know the links of this codec", id.text());
+    return fail(errc::unsupported, "Links cannot be read from this block, because its codec is not supported.",
+                id.text());
   }
 }
 
@@ -114,13 +115,13 @@ status dag_walk::opened(std::vector<cid> links) {
   auto& s = *state_;
   s.found = false;
   if (s.seen.size() > s.limits.blocks)
-    return fail(errc::too_large, "the DAG has too many blocks", s.root.text(), std::to_string(s.limits.blocks));
+    return fail(errc::too_large, "The DAG has too many blocks.", s.root.text(), std::to_string(s.limits.blocks));
   if (links.empty())
     return {};
   s.pending += links.size();
   if (s.way.size() > s.limits.depth || s.pending > s.limits.pending)
-    return fail(errc::too_large, "the DAG is too deep and wide", s.root.text(),
-                std::to_string(s.limits.depth) + " links down, " + std::to_string(s.limits.pending) + " links open");
+    return fail(errc::too_large, "The DAG is too deep or too wide.", s.root.text(),
+                std::to_string(s.limits.depth) + " levels, " + std::to_string(s.limits.pending) + " pending links");
   s.way.push_back({std::move(links), 0});
   return {};
 }

@@ -43,7 +43,7 @@ result<value> decode_node(const cid& id, bytes_view block) {
     return value{std::move(out)};
   }
   default:
-    return fail(errc::unsupported, "Weir does not read blocks of this codec.", id.text());
+    return fail(errc::unsupported, "The codec of the block is not supported.", id.text());
   }
 }
 

@@ -22,10 +22,10 @@ result<cid> find_link(const value& block, std::string_view& rest, const cid& id)
   while (!std::holds_alternative<cid>(here->is)) {
     auto name = take_name(rest);
     if (name.empty())
-      return fail(errc::invalid_path, "the path ends inside of this block", id.text());
+      return fail(errc::invalid_path, "The path ends inside this block instead of at a link.", id.text());
     here = child_of(*here, name);
     if (here == nullptr)
-      return fail(errc::not_found, "this block has nothing of the path's next name", id.text());
+      return fail(errc::not_found, "The block has no entry for the next path segment.", id.text());
   }
   return std::get<cid>(here->is);
 }
@@ -56,7 +56,7 @@ result<path_end> follow_path(block_source& source, const cid& root, std::string_
     if (auto rest = at.rest; take_name(rest).empty())
       return path_end{at.id, {}};
     if (blocks == most_blocks_of_path)
-      return fail(errc::too_large, "the path is too long", root.text(),
+      return fail(errc::too_large, "The path is too long.", root.text(),
                   std::to_string(most_blocks_of_path) + " blocks");
     WEIR_CHECK(source.get(at.id, block));
     WEIR_TRY(auto value, decode_node(at.id, block));

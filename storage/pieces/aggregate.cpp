@@ -8,7 +8,7 @@ namespace weir {
 namespace {
 
 error bad_aggregate(const char* why, std::uint64_t value) {
-  return fail(errc::invalid_argument, std::string{"not an aggregate: "} + why, std::to_string(value));
+  return fail(errc::invalid_argument, std::string{"Invalid aggregate: "} + why, std::to_string(value));
 }
 
 constexpr std::size_t many_leaves = 16;
@@ -36,24 +36,24 @@ piece_node walk(const tree_proof& proof, piece_node node) {
 }
 
 error not_proved(const char* why) {
-  return fail(errc::invalid_argument, std::string{"the inclusion proof does not hold: "} + why);
+  return fail(errc::invalid_argument, std::string{"The inclusion proof is invalid: "} + why);
 }
 
 } // namespace
 
 result<aggregate> aggregate::create(std::uint64_t padded_size, std::vector<data_segment> segments) {
   if (!valid_piece_size(padded_size))
-    return bad_aggregate("no piece has this size", padded_size);
+    return bad_aggregate("the piece size is invalid.", padded_size);
   if (segments.size() > index_capacity(padded_size))
-    return bad_aggregate("it has more segments than its index has entries", segments.size());
+    return bad_aggregate("it has more segments than its index can hold.", segments.size());
   std::sort(segments.begin(), segments.end(), [](auto& a, auto& b) { return a.offset < b.offset; });
   std::uint64_t end = 0;
   auto limit = index_offset(padded_size);
   for (auto& s : segments) {
     if (!valid_piece_size(s.size) || s.offset % s.size != 0)
-      return bad_aggregate("a segment is not aligned to its size", s.offset);
+      return bad_aggregate("a segment is not aligned to its size.", s.offset);
     if (s.offset < end || s.offset > limit || s.size > limit - s.offset)
-      return bad_aggregate("a segment overlaps another one or the index", s.offset);
+      return bad_aggregate("a segment overlaps another segment or the index.", s.offset);
     end = s.offset + s.size;
   }
   aggregate out;
@@ -132,20 +132,20 @@ result<proved_aggregate> verify_inclusion(const inclusion_proof& proof, const pi
                                           std::uint64_t segment_size) {
   constexpr std::size_t max_path = 40;
   if (!valid_piece_size(segment_size) || (segment_root[31] & 0xc0) != 0)
-    return not_proved("the segment is not a piece");
+    return not_proved("the segment is not a valid piece.");
   if (proof.subtree.path.size() > max_path || proof.entry.path.size() > max_path)
-    return not_proved("a path is too long");
+    return not_proved("a Merkle path is too long.");
   auto size = segment_size << proof.subtree.path.size();
   if (size > max_piece_size || size != index_entry_size << proof.entry.path.size())
-    return not_proved("its two paths are of trees of different sizes");
+    return not_proved("its two Merkle paths belong to trees of different sizes.");
   if (proof.subtree.index >> proof.subtree.path.size() != 0 || proof.entry.index >> proof.entry.path.size() != 0)
-    return not_proved("a node lies outside of its tree");
+    return not_proved("a node is outside its tree.");
   if (proof.entry.index < index_offset(size) / index_entry_size)
-    return not_proved("the entry does not lie in the index");
+    return not_proved("the entry is outside the index.");
   auto root = walk(proof.subtree, segment_root);
   data_segment claimed{segment_root, proof.subtree.index * segment_size, segment_size};
   if (walk(proof.entry, hash_entry(claimed)) != root)
-    return not_proved("its two paths lead to different roots");
+    return not_proved("its two Merkle paths lead to different roots.");
   return proved_aggregate{root, size};
 }
 

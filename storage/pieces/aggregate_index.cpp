@@ -83,7 +83,8 @@ std::uint64_t aggregate_size_for(std::uint64_t padded, std::size_t segments, std
 result<aggregate_layout> lay_out_aggregate(std::span<const std::uint64_t> sizes, std::uint64_t least,
                                            std::uint64_t most) {
   if (!valid_piece_size(least) || !valid_piece_size(most))
-    return fail(errc::invalid_argument, "the bounds of an aggregate are powers of two of at least 128 bytes");
+    return fail(errc::invalid_argument,
+                "The minimum and maximum size of an aggregate must be powers of two from 128 B to 64 GiB.");
   aggregate_layout out{least, std::vector<std::uint64_t>(sizes.size())};
   std::vector<std::size_t> order(sizes.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
@@ -92,7 +93,8 @@ result<aggregate_layout> lay_out_aggregate(std::span<const std::uint64_t> sizes,
   std::uint64_t end = 0;
   for (auto i : order) {
     if (!valid_piece_size(sizes[i]))
-      return fail(errc::invalid_argument, "no piece has this size", std::to_string(sizes[i]));
+      return fail(errc::invalid_argument, "A piece size must be a power of two from 128 B to 64 GiB.",
+                  std::to_string(sizes[i]));
     out.offsets[i] = end;
     end += sizes[i];
     if (end > most)
@@ -100,7 +102,7 @@ result<aggregate_layout> lay_out_aggregate(std::span<const std::uint64_t> sizes,
   }
   out.padded_size = aggregate_size_for(end, sizes.size(), least);
   if (out.padded_size > most)
-    return fail(errc::too_large, "the segments and their index do not fit into one piece", std::to_string(end),
+    return fail(errc::too_large, "The segments and their index do not fit into one piece.", std::to_string(end),
                 std::to_string(most));
   return out;
 }

@@ -10,7 +10,7 @@ namespace weir {
 namespace {
 
 error not_a_piece(const cid& c) {
-  return fail(errc::invalid_cid, "not a piece CID", c.empty() ? std::string{} : c.text());
+  return fail(errc::invalid_cid, "The CID is not a piece CID.", c.empty() ? std::string{} : c.text());
 }
 
 constexpr std::size_t node_size = 32;

@@ -30,7 +30,7 @@ public:
 
   status take(bytes_view data) {
     if (data.size() > left_)
-      return fail(errc::changed, "a content gives more bytes than it has", path_.string());
+      return fail(errc::changed, "A content produced more bytes than its declared size.", path_.string());
     left_ -= data.size();
     commp_.update(data);
     while (!data.empty()) {
@@ -45,7 +45,7 @@ public:
 
   result<commitment> finish() {
     if (left_ != 0)
-      return fail(errc::changed, "a content gives fewer bytes than it has", path_.string());
+      return fail(errc::changed, "A content produced fewer bytes than its declared size.", path_.string());
     WEIR_CHECK(flush());
     return commp_.finish();
   }
@@ -68,14 +68,15 @@ private:
 /// Where the segments go. A single one needs no index.
 result<aggregate_layout> lay_out(std::span<const std::uint64_t> sizes, const piece_limits& limits) {
   if (sizes.empty() || !valid_piece_size(limits.least) || !valid_piece_size(limits.most))
-    return fail(errc::invalid_argument, "a piece needs a segment and limits that are powers of two");
+    return fail(errc::invalid_argument,
+                "A piece requires at least one segment, and size limits that are powers of two.");
   std::vector<std::uint64_t> padded;
   for (auto size : sizes)
     padded.push_back(piece_size_for(size));
   if (sizes.size() > 1)
     return lay_out_aggregate(padded, limits.least, limits.most);
   if (padded[0] > limits.most)
-    return fail(errc::too_large, "the content does not fit into one piece", std::to_string(sizes[0]),
+    return fail(errc::too_large, "The content does not fit into one piece.", std::to_string(sizes[0]),
                 std::to_string(unpadded_size_of(limits.most)));
   return aggregate_layout{std::max(padded[0], limits.least), {0}};
 }
@@ -113,7 +114,7 @@ result<written_piece> write_all_segments(const fs::path& path, std::span<const s
                                          const aggregate_layout& layout) {
   WEIR_TRY(auto file, open_descriptor(path, O_WRONLY | O_CREAT | O_TRUNC));
   if (::ftruncate(file.get(), static_cast<off_t>(unpadded_size_of(layout.padded_size))) != 0)
-    return os_error(errno, "the piece file could not be made", path);
+    return os_error(errno, "The piece file could not be created", path);
   written_piece out;
   out.padded_size = layout.padded_size;
   for (std::size_t i = 0; i < sources.size(); ++i) {
@@ -146,7 +147,7 @@ result<written_piece> write_piece_file(const fs::path& path, std::span<const seg
 status name_piece_file(const fs::path& from, const fs::path& to) {
   crash_point("piece.written");
   if (::rename(from.c_str(), to.c_str()) != 0)
-    return os_error(errno, "the piece file could not be named", to);
+    return os_error(errno, "The piece file could not be renamed", to);
   crash_point("piece.named");
   return sync_folder(to.parent_path());
 }
@@ -155,7 +156,7 @@ result<commitment> commp_of_file(const fs::path& path, const std::function<statu
   WEIR_TRY(auto file, open_descriptor(path, O_RDONLY));
   const auto end = ::lseek(file.get(), 0, SEEK_END); // a block device has no other size
   if (end < 0)
-    return os_error(errno, "the file could not be read", path);
+    return os_error(errno, "The file could not be read", path);
   bulk_reader reader;
   reader.begin(file.get(), 0, static_cast<std::uint64_t>(end), path);
   commp_stream stream;
@@ -172,7 +173,8 @@ result<commitment> commp_of_file(const fs::path& path, const std::function<statu
 
 result<std::vector<data_segment>> read_piece_index(const fs::path& path, std::uint64_t padded_size) {
   if (!valid_piece_size(padded_size))
-    return fail(errc::invalid_argument, "no piece has this size", std::to_string(padded_size));
+    return fail(errc::invalid_argument, "A piece size must be a power of two from 128 B to 64 GiB.",
+                std::to_string(padded_size));
   WEIR_TRY(auto file, open_descriptor(path, O_RDONLY));
   auto at = unpadded_size_of(index_offset(padded_size)), end = unpadded_size_of(padded_size);
   constexpr std::size_t slice = buffer_size / quad_payload * quad_payload;
@@ -182,7 +184,7 @@ result<std::vector<data_segment>> read_piece_index(const fs::path& path, std::ui
     auto wanted = std::span{buffer}.first(std::min<std::uint64_t>(buffer.size(), end - at));
     WEIR_TRY(auto size, read_at(file.get(), wanted, at, path));
     if (size != wanted.size())
-      return fail(errc::corrupt, "the piece file is shorter than its piece", path.string());
+      return fail(errc::corrupt, "The piece file is truncated.", path.string());
     auto found = parse_index(wanted, padded_size);
     out.insert(out.end(), found.begin(), found.end());
     at += size;

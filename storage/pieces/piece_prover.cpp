@@ -96,12 +96,12 @@ result<piece_prover> piece_prover::open(fs::path file, const cid& piece, std::ui
   out.padded_size_ = padded_size;
   std::error_code wrong;
   if (!fs::exists(file, wrong))
-    return fail(errc::not_found, "The file of this piece is not here.", piece.text());
+    return fail(errc::not_found, "The piece file is not stored on this node.", piece.text());
   if (segments > 1) {
     WEIR_TRY(auto found, read_piece_index(file, padded_size));
     WEIR_TRY(auto whole, aggregate::create(padded_size, std::move(found)));
     if (whole.root() != root)
-      return fail(errc::corrupt, "The index in this piece's file does not lead to its CID.", piece.text());
+      return fail(errc::corrupt, "The index in the piece file does not match the piece CID.", piece.text());
     out.whole_ = std::make_shared<const aggregate>(std::move(whole));
   }
   out.file_ = std::move(file);
@@ -112,12 +112,14 @@ status piece_prover::prove_segment(std::uint64_t offset, content_proof& out) con
   if (!whole_) {
     WEIR_TRY(auto root, piece_root(piece_));
     out.segment = {root, 0, padded_size_};
-    return offset == 0 ? status{} : status{fail(errc::corrupt, "This piece has one segment only.", piece_.text())};
+    return offset == 0 ? status{}
+                       : status{fail(errc::corrupt, "The piece has only one segment, which must start at offset 0.",
+                                     piece_.text())};
   }
   auto& all = whole_->segments();
   auto at = std::find_if(all.begin(), all.end(), [&](auto& s) { return unpadded_size_of(s.offset) == offset; });
   if (at == all.end())
-    return fail(errc::corrupt, "The index of this piece does not have the segment.", piece_.text());
+    return fail(errc::corrupt, "The segment is not in the piece's index.", piece_.text());
   auto proof = whole_->prove(static_cast<std::size_t>(at - all.begin()));
   out.segment = *at;
   out.subtree = std::move(proof.subtree);
@@ -137,7 +139,7 @@ result<content_proof> piece_prover::prove(std::uint64_t offset, std::uint64_t le
   bytes car(length);
   WEIR_TRY(auto got, read_at(fd.get(), car, offset, file_));
   if (got != length)
-    return fail(errc::corrupt, "The piece's file is shorter than its piece.", piece_.text());
+    return fail(errc::corrupt, "The piece file is truncated.", piece_.text());
   WEIR_TRY(out.place, prove_in_car(car, out.segment.size, root));
   return out;
 }
@@ -148,10 +150,10 @@ result<proved_content> verify(const content_proof& proof) {
   if (proof.entry) {
     WEIR_TRY(auto proved, verify_inclusion({proof.subtree, *proof.entry}, s.root, s.size));
     if (proved.root != wanted || proved.padded_size != proof.piece_size)
-      return fail(errc::invalid_argument, "The proof holds for another piece.", piece_cid_v1(proved.root).text(),
+      return fail(errc::invalid_argument, "The proof is for a different piece.", piece_cid_v1(proved.root).text(),
                   proof.piece.text());
     if (s.offset != proof.subtree.index * s.size)
-      return fail(errc::invalid_argument, "The segment does not lie where the proof says.", std::to_string(s.offset));
+      return fail(errc::invalid_argument, "The segment's offset does not match the proof.", std::to_string(s.offset));
   } else if (s.root != wanted || s.offset != 0 || s.size != proof.piece_size || proof.subtree != tree_proof{}) {
     return fail(errc::invalid_argument, "The proof has no index entry, and its segment is not the whole piece.",
                 proof.piece.text());
@@ -160,7 +162,8 @@ result<proved_content> verify(const content_proof& proof) {
   if (!proof.place)
     return out;
   if (proof.place->blocks.empty() || proof.place->blocks[0].id != proof.root)
-    return fail(errc::invalid_argument, "The place that is proved is not that of the content.", proof.root.text());
+    return fail(errc::invalid_argument, "The placement proof does not start with the content's root block.",
+                proof.root.text());
   WEIR_TRY(out.whole, verify_places(*proof.place, s.root, s.size));
   out.placed = true;
   return out;

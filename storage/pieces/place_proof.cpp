@@ -12,7 +12,7 @@ namespace weir {
 namespace {
 
 error place_not_proved(const char* why) {
-  return fail(errc::invalid_argument, std::string{"the proof of its place does not hold: "} + why);
+  return fail(errc::invalid_argument, std::string{"The placement proof is invalid: "} + why);
 }
 
 /// Four leaves out of 127 bytes, hashed up to the quad's node.
@@ -59,7 +59,7 @@ struct verifier {
     auto* found = first_shown(proof.shown, begin, end);
     if (!found) {
       if (used == proof.nodes.size())
-        return place_not_proved("nodes of its tree are missing");
+        return place_not_proved("Merkle tree nodes are missing.");
       return proof.nodes[used++];
     }
     if (padded == quad_padded)
@@ -82,7 +82,7 @@ result<std::vector<shown_bytes>> quads_of(bytes_view car, std::uint64_t end, std
   std::uint64_t sum = 0;
   for (auto& b : blocks) {
     if (!lies_in(b, car.size()))
-      return fail(errc::invalid_argument, "a block does not lie in the segment", b.id.text());
+      return fail(errc::invalid_argument, "A block is outside the segment.", b.id.text());
     if (b.length == 0)
       continue;
     auto from = b.offset / quad_payload * quad_payload;
@@ -95,7 +95,7 @@ result<std::vector<shown_bytes>> quads_of(bytes_view car, std::uint64_t end, std
   std::vector<shown_bytes> out;
   for (auto [from, to] : ranges) {
     if ((sum += to - from) > max_shown_bytes)
-      return fail(errc::too_large, "a proof would show too many bytes", std::to_string(sum),
+      return fail(errc::too_large, "The proof would include too many bytes.", std::to_string(sum),
                   std::to_string(max_shown_bytes));
     auto data = to_bytes(car.subspan(from, std::min<std::uint64_t>(to, car.size()) - from));
     data.resize(to - from);
@@ -109,7 +109,7 @@ result<bytes_view> data_of(const placed_block& b, const std::vector<shown_bytes>
     return bytes_view{};
   auto* found = first_shown(shown, b.offset, b.offset + 1);
   if (!found || b.length > found->offset + found->data.size() - b.offset)
-    return place_not_proved("a block is not shown");
+    return place_not_proved("the bytes of a block are not included.");
   return bytes_view{found->data}.subspan(b.offset - found->offset, b.length);
 }
 
@@ -117,21 +117,23 @@ status check_shape(const place_proof& proof, std::uint64_t end) {
   std::uint64_t last = 0, sum = 0;
   for (auto& s : proof.shown) {
     if (s.data.empty() || s.data.size() % quad_payload != 0 || s.offset % quad_payload != 0)
-      return place_not_proved("it does not show whole quads");
+      return place_not_proved("an included range is not aligned to 127 bytes.");
     if (s.offset >= end || s.data.size() > end - s.offset || (&s != proof.shown.data() && s.offset <= last))
-      return place_not_proved("what it shows overlaps, or is outside of the segment");
+      return place_not_proved("the included ranges overlap or are outside the segment.");
     last = s.offset + s.data.size();
     if ((sum += s.data.size()) > max_shown_bytes)
-      return place_not_proved("it shows too much");
+      return place_not_proved("it includes too many bytes.");
   }
-  return proof.blocks.empty() ? status{place_not_proved("it names no block")} : status{};
+  return proof.blocks.empty() ? status{place_not_proved("it lists no blocks.")} : status{};
 }
 
 } // namespace
 
 result<place_proof> prove_places(bytes_view car, std::uint64_t padded_size, std::vector<placed_block> blocks) {
   if (!valid_piece_size(padded_size) || car.size() > unpadded_size_of(padded_size) || blocks.empty())
-    return fail(errc::invalid_argument, "a place is proved of blocks in a segment", std::to_string(padded_size));
+    return fail(errc::invalid_argument,
+                "A placement proof requires at least one block and a segment size that holds the CAR.",
+                std::to_string(padded_size));
   place_proof out;
   WEIR_TRY(out.shown, quads_of(car, unpadded_size_of(padded_size), blocks));
   prover{car, out.shown, out.nodes}.walk(0, padded_size);
@@ -141,16 +143,16 @@ result<place_proof> prove_places(bytes_view car, std::uint64_t padded_size, std:
 
 result<bool> verify_places(const place_proof& proof, const piece_node& segment_root, std::uint64_t segment_size) {
   if (!valid_piece_size(segment_size))
-    return place_not_proved("the segment is not a piece");
+    return place_not_proved("the segment is not a valid piece.");
   WEIR_CHECK(check_shape(proof, unpadded_size_of(segment_size)));
   verifier tree{proof};
   WEIR_TRY(auto root, tree.walk(0, segment_size));
   if (tree.used != proof.nodes.size() || root != segment_root)
-    return place_not_proved("it leads to another root");
+    return place_not_proved("it leads to a different root.");
   memory_blocks blocks;
   for (auto& b : proof.blocks) {
     if (!lies_in(b, unpadded_size_of(segment_size)))
-      return place_not_proved("a block lies outside of the segment");
+      return place_not_proved("a block is outside the segment.");
     WEIR_TRY(auto data, data_of(b, proof.shown));
     WEIR_CHECK(verify_block(b.id, data));
     WEIR_CHECK(blocks.put(b.id, data));

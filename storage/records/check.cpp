@@ -13,7 +13,7 @@ status check_as(std::string_view key, std::string_view value) {
   if (!record)
     return record.error();
   if (encode_key(table_of<R>::key(*record)) != key)
-    return fail(errc::corrupt, "the record does not belong to its key");
+    return fail(errc::corrupt, "The record does not match its key.");
   return {};
 }
 
@@ -49,7 +49,7 @@ std::string place(std::string_view key) {
 status check_value(std::string_view key, std::string_view sealed) {
   auto value = layout::unseal(key, sealed);
   if (!value)
-    return fail(errc::corrupt, "the record does not match its checksum");
+    return fail(errc::corrupt, "The record does not match its checksum.");
   bool good = true;
   if (key[0] == layout::record && key.size() > 2) {
     auto record = layout::decode_record(*value);
@@ -58,7 +58,7 @@ status check_value(std::string_view key, std::string_view sealed) {
       return check_record(static_cast<table_id>(key[1]), key.substr(2), record->value);
   } else if (key[0] == layout::history)
     good = layout::decode_before(*value).has_value();
-  return good ? status{} : status{fail(errc::corrupt, "the record does not have its format")};
+  return good ? status{} : status{fail(errc::corrupt, "The record cannot be decoded.")};
 }
 
 /// Everything in one database.
@@ -98,7 +98,7 @@ status check(const journal& all, revision from, std::size_t limit, std::vector<d
     if (read && good)
       continue;
     auto damaged = good ? from.value++ : from.value - 1;
-    found.push_back({"journal/" + std::to_string(damaged), "the journal is damaged"});
+    found.push_back({"journal/" + std::to_string(damaged), "The journal is damaged."});
   }
   return {};
 }

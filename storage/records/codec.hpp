@@ -196,14 +196,14 @@ result<R> decode(std::string_view data) {
   wire_reader in{data};
   auto version = in.number();
   if (!in.failed() && version > R::version)
-    return fail(errc::data_too_new, "a record was written by a newer Weir; run that one", std::to_string(version),
-                std::to_string(R::version));
+    return fail(errc::data_too_new, "A record was written by a newer version of Weir. Run that version.",
+                std::to_string(version), std::to_string(R::version));
   R record;
   detail::decoder visitor{in, static_cast<std::uint32_t>(version)};
   if (version != 0)
     R::fields(record, visitor);
   if (version == 0 || !in.complete())
-    return fail(errc::corrupt, "a record does not have its format");
+    return fail(errc::corrupt, "A record cannot be decoded.");
   return record;
 }
 

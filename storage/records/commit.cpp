@@ -55,7 +55,7 @@ status record_store::write(transaction_group::impl& g) {
     if (!now)
       return now.error();
     if (*now != g.target || impl_->head.load() != g.base)
-      return fail(errc::io, "the record store was opened anew meanwhile: the transaction is not there; try it again");
+      return fail(errc::io, "The record store was reopened, and the transaction was not committed. Retry it.");
   }
   engine::put_number(g.changes->batch, "head", g.upto);
   crash_point("records.commit.before");

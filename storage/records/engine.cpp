@@ -13,14 +13,14 @@ namespace weir::records {
 error from_leveldb(const leveldb::Status& s, std::string what) {
   auto text = s.ToString();
   if (s.IsCorruption())
-    return fail(errc::corrupt, "the record store is damaged: " + text, std::move(what));
+    return fail(errc::corrupt, "The record store is damaged: " + text + ".", std::move(what));
   // LevelDB keeps of the system's error only the text.
   for (int number : {ENOSPC, EDQUOT, EFBIG})
     if (text.find(std::strerror(number)) != text.npos)
-      return fail(errc::disk_full, "the record store has no space left: " + text, std::move(what));
+      return fail(errc::disk_full, "The record store is out of disk space: " + text + ".", std::move(what));
   if (text.find("lock ") != text.npos)
-    return fail(errc::data_in_use, "the record store is used by another process", std::move(what));
-  return fail(errc::io, "the record store could not be used: " + text, std::move(what));
+    return fail(errc::data_in_use, "The record store is in use by another process.", std::move(what));
+  return fail(errc::io, "The record store could not be accessed: " + text + ".", std::move(what));
 }
 
 result<std::shared_ptr<engine>> engine::open(const std::filesystem::path& folder, const engine_options& options) {

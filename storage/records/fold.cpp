@@ -166,7 +166,7 @@ status record_store::compact() {
     WEIR_TRY(folded, target->number("folded"));
     WEIR_TRY(erased, target->number("erased"));
   }
-  const auto more = fail(errc::timeout, "A part of the records is compacted; call again for the next one.");
+  const auto more = fail(errc::timeout, "Compaction is incomplete. Call again to continue it.");
   auto& work = impl_->cleaning;
   if (!work.begun()) {
     target->flush();

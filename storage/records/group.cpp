@@ -9,19 +9,19 @@ namespace {
 
 status check_sizes(const transaction& t) {
   if (t.mutations.empty() && t.events.empty())
-    return fail(errc::invalid_argument, "a transaction without mutations and events says nothing");
+    return fail(errc::invalid_argument, "A transaction must contain at least one mutation or event.");
   if (t.mutations.size() > max_transaction_mutations)
-    return fail(errc::too_large, "the transaction has too many mutations", std::to_string(t.mutations.size()),
+    return fail(errc::too_large, "The transaction has too many mutations.", std::to_string(t.mutations.size()),
                 std::to_string(max_transaction_mutations));
   std::size_t bytes = 0;
   for (auto& m : t.mutations) {
     if (table_name(m.table).empty() || m.key.empty() || m.key.size() > max_key_size)
-      return fail(errc::invalid_argument, "a mutation has no valid table or key", describe(m.table, m.key),
+      return fail(errc::invalid_argument, "A mutation has an invalid table or key.", describe(m.table, m.key),
                   std::to_string(max_key_size));
     bytes += m.key.size() + (m.value ? m.value->size() : 0);
   }
   if (bytes > max_transaction_bytes)
-    return fail(errc::too_large, "the transaction is too large", std::to_string(bytes),
+    return fail(errc::too_large, "The transaction is too large.", std::to_string(bytes),
                 std::to_string(max_transaction_bytes));
   return {};
 }
@@ -88,8 +88,9 @@ status transaction_group::impl::check(const precondition& p) {
     holds = *record->at == p.at;
   if (holds)
     return {};
-  auto found = record->at ? "written at revision " + std::to_string(record->at->value) : "absent";
-  return fail(errc::conflict, "a record is not as the transaction expects: it is " + found, describe(p.table, p.key));
+  auto found = record->at ? "at revision " + std::to_string(record->at->value) : "absent";
+  return fail(errc::conflict, "A precondition of the transaction failed: the record is " + found + ".",
+              describe(p.table, p.key));
 }
 
 transaction_group::transaction_group(std::unique_ptr<impl> parts) : impl_{std::move(parts)} {}

@@ -37,9 +37,10 @@ result<std::vector<committed_ptr>> record_store::read_log(revision after, log_li
   };
   auto too_old = [&] {
     auto first = impl_->oldest.load();
-    return after.value + 1 < first ? status{fail(errc::compacted, "that part of the journal is no longer kept",
-                                                 std::to_string(after.value), std::to_string(first))}
-                                   : status{};
+    return after.value + 1 < first
+               ? status{fail(errc::compacted, "The requested revision was compacted and is no longer in the journal.",
+                             std::to_string(after.value), std::to_string(first))}
+               : status{};
   };
   WEIR_CHECK(too_old());
   auto read = after.value < newest ? impl_->log->each(after, add) : status{};
@@ -105,8 +106,8 @@ result<std::vector<std::pair<table_id, std::string>>> record_store::changes_sinc
       for (auto& m : entry->mutations)
         found.emplace(m.table, m.key);
     if (found.size() > limit)
-      return fail(errc::too_large, "too many records changed; read the whole table", std::to_string(found.size()),
-                  std::to_string(limit));
+      return fail(errc::too_large, "Too many records have changed. Read the whole table instead.",
+                  std::to_string(found.size()), std::to_string(limit));
     after = entries.back()->rev;
   }
 }

@@ -28,7 +28,7 @@ std::optional<std::uint64_t> first_of(const std::string& name) {
 }
 
 error damaged(std::uint64_t rev) {
-  return fail(errc::corrupt, "the journal is damaged", "journal/" + std::to_string(rev));
+  return fail(errc::corrupt, "The journal is damaged.", "journal/" + std::to_string(rev));
 }
 
 /// Corrects a single wrong byte in the entry at `offset`; returns whether there was one.
@@ -75,7 +75,7 @@ status journal::list() {
       WEIR_CHECK(remove_file(at->path())); // of a rewriting that did not come to its end
   }
   if (code)
-    return os_error(code.value(), "The journal's folder cannot be read", folder_);
+    return os_error(code.value(), "The journal folder cannot be read", folder_);
   return {};
 }
 
@@ -181,7 +181,8 @@ status journal::append(std::string_view entries, revision upto) {
     unsettled_ = true;
     if (settle())
       return done;
-    return fail(errc::outcome_unknown, "the commit may or may not be there: " + done.error().message, folder_.string());
+    return fail(errc::outcome_unknown, "The commit may or may not have been applied: " + done.error().message,
+                folder_.string());
   }
   end_ += entries.size();
   last_ = upto.value;
@@ -193,8 +194,8 @@ result<journal::opened> journal::reader_at(std::uint64_t wanted) const {
   std::lock_guard guard{lock_};
   auto file = files_.upper_bound(wanted);
   if (file == files_.begin())
-    return fail(errc::compacted, "that part of the journal is no longer kept", std::to_string(wanted - 1),
-                files_.empty() ? "" : std::to_string(*files_.begin()));
+    return fail(errc::compacted, "The requested revision was compacted and is no longer in the journal.",
+                std::to_string(wanted - 1), files_.empty() ? "" : std::to_string(*files_.begin()));
   place from{*--file, *file, 0};
   for (auto& known : places_)
     if (known.file == *file && known.rev <= wanted && known.rev > from.rev)

@@ -156,7 +156,7 @@ result<std::vector<journal_file_damage>> inspect_journal(const std::filesystem::
       files.push_back({at->path(), revision{first}, {}, {}, {}});
   }
   if (failure && failure != std::errc::no_such_file_or_directory)
-    return os_error(failure.value(), "The journal's folder cannot be read", folder);
+    return os_error(failure.value(), "The journal folder cannot be read", folder);
   std::ranges::sort(files, {}, &journal_file_damage::first);
   if (newest_only && !files.empty())
     files.erase(files.begin(), files.end() - 1);

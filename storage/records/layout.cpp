@@ -200,7 +200,7 @@ std::optional<committed> decode_committed(std::string_view data) {
 }
 
 error damaged(std::string where) {
-  return fail(errc::corrupt, "the record does not match its checksum", std::move(where));
+  return fail(errc::corrupt, "The record does not match its checksum.", std::move(where));
 }
 
 } // namespace weir::records::layout

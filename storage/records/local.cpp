@@ -11,7 +11,7 @@ namespace {
 status check_name(std::string_view table) {
   auto allowed = [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-'; };
   if (table.empty() || table.size() > 64 || !std::ranges::all_of(table, allowed))
-    return fail(errc::invalid_argument, "not the name of a local table", std::string{table});
+    return fail(errc::invalid_argument, "The name of the local table is invalid.", std::string{table});
   return {};
 }
 
@@ -26,7 +26,7 @@ status record_store::local_write(std::span<const local_mutation> mutations, dura
   for (auto& m : mutations) {
     WEIR_CHECK(check_name(m.table));
     if (m.key.size() > max_key_size)
-      return fail(errc::invalid_argument, "the key of a local record is too long", place(m.table, m.key),
+      return fail(errc::invalid_argument, "The key of the local record is too long.", place(m.table, m.key),
                   std::to_string(max_key_size));
     auto key = layout::local_key(m.table, m.key);
     if (m.value)

@@ -29,7 +29,7 @@ status remove_tables(const std::filesystem::path& folder) {
     if (at->is_regular_file(wrong))
       files.push_back(at->path());
   if (wrong)
-    return os_error(wrong.value(), "the folder of the records could not be read", folder);
+    return os_error(wrong.value(), "The records folder could not be read", folder);
   for (const auto& file : files)
     WEIR_CHECK(remove_file(file));
   return {};
@@ -59,7 +59,7 @@ result<std::unique_ptr<record_store>> open_anew(const std::filesystem::path& fol
   WEIR_TRY(bool all, journal_has_all(folder));
   if (!all)
     return fail(errc::corrupt,
-                "The records are damaged, and what is here cannot make them again: take this folder from a backup.",
+                "The records are damaged and cannot be rebuilt from the journal. Restore this folder from a backup.",
                 folder.string());
   WEIR_CHECK(remove_tables(folder));
   return record_store::open(folder);

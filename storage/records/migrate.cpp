@@ -56,8 +56,8 @@ status convert(const std::shared_ptr<engine>& target, std::span<const migration>
   WEIR_TRY(auto found, target->number("format"));
   std::uint64_t newest = steps.empty() ? first_format : steps.back().to;
   if (found > newest)
-    return fail(errc::data_too_new, "the record store was written by a newer Weir; run that one", std::to_string(found),
-                std::to_string(newest));
+    return fail(errc::data_too_new, "The record store was written by a newer version of Weir. Run that version.",
+                std::to_string(found), std::to_string(newest));
   if (found == 0) { // new: nothing to convert
     leveldb::WriteBatch batch;
     engine::put_number(batch, "format", newest);
@@ -104,7 +104,7 @@ status order_contents(const std::shared_ptr<engine>& target) {
       WEIR_CHECK(write(*target, batch));
   }
   if (!at.status().ok())
-    return from_leveldb(at.status(), "the order of the contents");
+    return from_leveldb(at.status(), "content order index");
   engine::put_number(batch, mark, 1);
   WEIR_CHECK(write(*target, batch));
   if (pending > 0)
@@ -140,7 +140,8 @@ status mark_generation(engine& target) {
 status refuse_newer(engine& target) {
   WEIR_TRY(auto found, target.number(generation_mark));
   if (found > own_generation())
-    return fail(errc::data_too_new, "a newer Weir has used this data folder; run that one, or restore the backup",
+    return fail(errc::data_too_new,
+                "A newer version of Weir has used this data folder. Run that version, or restore a backup.",
                 std::to_string(found), std::to_string(own_generation()));
   return {};
 }

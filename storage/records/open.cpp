@@ -39,7 +39,7 @@ result<std::shared_ptr<engine>> record_store::impl::open_records() {
   if (first) {
     WEIR_TRY(log, journal::open(folder / "journal", revision{applied}, options.journal_file));
     if (log->empty() && applied != 0)
-      return fail(errc::corrupt, "the journal is missing", (folder / "journal").string());
+      return fail(errc::corrupt, "The journal is missing.", (folder / "journal").string());
   }
   WEIR_CHECK(catch_up(opened));
   if (first)
@@ -77,7 +77,8 @@ status record_store::impl::catch_up(const std::shared_ptr<engine>& target) {
   constexpr std::size_t slice = 1000;
   WEIR_TRY(auto applied, target->number("head"));
   if (applied + 1 < log->first().value)
-    return fail(errc::corrupt, "the records are older than the journal", folder.string(), std::to_string(applied));
+    return fail(errc::corrupt, "The records are older than the first revision in the journal.", folder.string(),
+                std::to_string(applied));
   while (applied < log->last().value) {
     transaction_group::impl group{target, applied, nullptr, 0};
     status good;

@@ -91,7 +91,7 @@ template <class R>
 result<stored<R>> reader::get(const typename table_of<R>::key_type& key) const {
   WEIR_TRY(auto record, find<R>(key));
   if (!record)
-    return fail(errc::not_found, "there is no such record", describe(table_of<R>::id, encode_key(key)));
+    return fail(errc::not_found, "The record was not found.", describe(table_of<R>::id, encode_key(key)));
   return *std::move(record);
 }
 
@@ -136,7 +136,7 @@ result<std::vector<typename Index::key_type>> reader::keys(const Parts&... parts
     if (parsed)
       found.push_back(*std::move(parsed));
     else
-      failed = fail(errc::corrupt, "an index has a key that is none", describe(Index::id, key));
+      failed = fail(errc::corrupt, "An index contains an invalid key.", describe(Index::id, key));
     return parsed.has_value();
   }));
   if (!failed)

@@ -28,7 +28,7 @@ bool was_there(revision written, revision state) {
 status ended(const cursor& at, table_id table, const std::string& last) {
   if (at.status().ok())
     return {};
-  return from_leveldb(at.status(), "behind " + describe(table, last));
+  return from_leveldb(at.status(), "after " + describe(table, last));
 }
 
 /// Steps through the history of a table, and tells for each record what it
@@ -105,11 +105,11 @@ status past_reader::reachable() const {
   WEIR_TRY(auto head, pin_.source()->number("head", pin_.at()));
   WEIR_TRY(auto oldest, pin_.source()->number("oldest", pin_.at()));
   if (at_.value > head)
-    return fail(errc::invalid_argument, "there is no such revision yet", std::to_string(at_.value),
+    return fail(errc::invalid_argument, "The revision does not exist yet.", std::to_string(at_.value),
                 std::to_string(head));
   if (at_.value + 1 < oldest)
-    return fail(errc::compacted, "the state at that revision is no longer kept", std::to_string(at_.value),
-                std::to_string(oldest));
+    return fail(errc::compacted, "The state at this revision was compacted and is no longer available.",
+                std::to_string(at_.value), std::to_string(oldest));
   return {};
 }
 

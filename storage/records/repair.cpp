@@ -92,14 +92,14 @@ result<revision> repair_journal_files(const std::filesystem::path& folder,
     for (const auto& [rev, fix] : file.corrections) {
       WEIR_CHECK(write_correction(file.path, fix));
       report.actions.push_back("One wrong byte in " + revisions_text(rev, rev)
-                               + " of the journal was corrected by its checksum. Nothing of it is lost.");
+                               + " of the journal was corrected by its checksum. No data was lost.");
     }
     if (!file.gaps.empty() && file.gaps.back().last > applied) {
       if (mode != repair_mode::salvage)
         return fail(errc::corrupt,
                     "The journal is damaged at " + gap_text(file.gaps.back())
                         + ", and the records lack those changes. Restore the folder from a backup, or run `weir store "
-                          "check --data DIR --salvage`, which gives up the unreadable transactions and lists them.",
+                          "check --data DIR --salvage`, which discards the unreadable transactions and lists them.",
                     file.path.string());
       WEIR_CHECK(salvage_file(folder, file, applied, report));
       replaced = file.gaps.back().last;
@@ -167,8 +167,8 @@ void report_history(const record_store& store, revision was_oldest, repair_repor
     if (first <= last)
       report.losses.push_back({"webhook-events", first, last,
                                "Webhook " + hook.value.id + " of instance " + hook.value.instance.value
-                                   + " will not get the events of " + revisions_text(first, last)
-                                   + " that it has not got yet."});
+                                   + " will not receive the undelivered events of " + revisions_text(first, last)
+                                   + "."});
   });
 }
 
@@ -185,9 +185,8 @@ result<std::unique_ptr<record_store>> repair(const std::filesystem::path& folder
     report.losses.push_back({"journal",
                              {},
                              {},
-                             "The journal was lost. The records are those of "
-                                 + revisions_text(tables.head, tables.head)
-                                 + "; if the node did not stop cleanly, later transactions are gone."});
+                             "The journal was lost. The records are at " + revisions_text(tables.head, tables.head)
+                                 + ". If the node did not stop cleanly, later transactions are lost."});
   std::error_code ignored;
   const auto set_aside = folder / "local.damaged";
   const auto set_aside_at = std::filesystem::last_write_time(set_aside, ignored);
@@ -196,9 +195,9 @@ result<std::unique_ptr<record_store>> repair(const std::filesystem::path& folder
     report.losses.push_back({"local-tables",
                              {},
                              {},
-                             "The local tables did not open and were moved to " + set_aside.string()
-                                 + ". The next start rebuilds the references of contents and pins; unfinished uploads, "
-                                   "idempotency keys and the claims of external hot layers are gone."});
+                             "The local tables could not be opened and were moved to " + set_aside.string()
+                                 + ". The next start rebuilds the block references of contents and pins. Unfinished "
+                                   "uploads, idempotency keys and the claims of external hot layers are lost."});
   if (mode == repair_mode::salvage)
     WEIR_CHECK(rebuild_indexes(*store, now, report));
   // A watcher that resumes before a lost transaction must be told that it has missed something.

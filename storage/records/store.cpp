@@ -19,7 +19,7 @@ result<std::unique_ptr<record_store>> record_store::open(const std::filesystem::
   if (auto opened = parts->open(); !opened && opened.error().code == errc::corrupt)
     return fail(errc::corrupt,
                 opened.error().message
-                    + "; `weir store check --data DIR --repair` repairs it, or says what a repair would lose",
+                    + " Run `weir store check --data DIR --repair` to repair it or to see what a repair would lose.",
                 opened.error().value);
   else if (!opened)
     return opened.error();

@@ -132,7 +132,7 @@ status bulk_reader::on_miss() {
     return {};
   file_descriptor own{::fcntl(fd_, F_DUPFD_CLOEXEC, 0)};
   if (!own)
-    return os_error(errno, "the file could not be read", path_);
+    return os_error(errno, "The file could not be read", path_);
   if (!ring_)
     ring_ = std::make_unique<ring>();
   ring_->start(std::move(own), at_, end_, path_);

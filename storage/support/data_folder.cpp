@@ -34,11 +34,11 @@ status check_is_ours(const fs::path& root) {
     auto name = it->path().filename().string();
     bool known = std::ranges::count(own_files, name) != 0 || std::ranges::count(subfolders, name) != 0;
     if (!known)
-      return fail(errc::precondition, "the folder is not empty and not a data folder of Weir; choose another",
+      return fail(errc::precondition, "The folder is not empty and is not a Weir data folder. Choose another folder.",
                   it->path().string());
   }
   if (problem)
-    return os_error(problem.value(), "the data folder could not be read", root);
+    return os_error(problem.value(), "The data folder could not be read", root);
   return {};
 }
 
@@ -47,11 +47,11 @@ status check_is_ours(const fs::path& root) {
 status keep_private(const fs::path& root) {
   struct stat found {};
   if (::stat(root.c_str(), &found) < 0)
-    return os_error(errno, "the data folder could not be looked at", root);
+    return os_error(errno, "The data folder could not be accessed", root);
   if (found.st_uid != ::geteuid() || (found.st_mode & 077) == 0)
     return {};
   if (::chmod(root.c_str(), 0700) < 0)
-    return os_error(errno, "the data folder could not be closed to other users", root);
+    return os_error(errno, "The permissions of the data folder could not be set to 0700", root);
   return {};
 }
 
@@ -60,16 +60,16 @@ result<file_descriptor> lock_folder(const fs::path& root) {
   WEIR_TRY(auto fd, open_descriptor(path, O_RDWR | O_CREAT, 0644));
   if (::flock(fd.get(), LOCK_EX | LOCK_NB) < 0) {
     if (errno != EWOULDBLOCK)
-      return os_error(errno, "the data folder could not be locked", path);
+      return os_error(errno, "The data folder could not be locked", path);
     auto holder = read_small_file(path, 64).value_or("");
     return fail(errc::data_in_use,
-                "another node uses this data folder (process " + std::string{line_of(holder)}
-                    + "); stop it or choose another folder",
+                "The data folder is in use by another node (process " + std::string{line_of(holder)}
+                    + "). Stop that node or choose another folder.",
                 root.string());
   }
   auto holder = std::to_string(::getpid()) + "\n";
   if (::ftruncate(fd.get(), 0) < 0)
-    return os_error(errno, "the lock could not be written", path);
+    return os_error(errno, "The lock file could not be written", path);
   (void)write_all_at(fd.get(), as_bytes(holder), 0, path); // for people; a full disk is no obstacle
   return fd;
 }
@@ -80,7 +80,7 @@ result<data_folder> data_folder::open(const fs::path& root) {
   std::error_code problem;
   fs::create_directories(root, problem);
   if (problem)
-    return os_error(problem.value(), "the data folder could not be made", root);
+    return os_error(problem.value(), "The data folder could not be created", root);
   WEIR_CHECK(check_is_ours(root));
   WEIR_CHECK(keep_private(root));
   WEIR_TRY(auto lock, lock_folder(root));
@@ -103,10 +103,10 @@ status data_folder::check_version() {
   std::uint32_t found = 0;
   auto [end, code] = std::from_chars(line.data(), line.data() + line.size(), found);
   if (code != std::errc{} || end != line.data() + line.size() || found == 0)
-    return fail(errc::corrupt, "the version file of the data folder is damaged", path.string());
+    return fail(errc::corrupt, "The version file of the data folder is damaged.", path.string());
   if (found > format_version)
-    return fail(errc::data_too_new, "the data folder was written by a newer Weir; run that one", std::to_string(found),
-                std::to_string(format_version));
+    return fail(errc::data_too_new, "The data folder was written by a newer version of Weir. Run that version.",
+                std::to_string(found), std::to_string(format_version));
   return {};
 }
 
@@ -140,15 +140,18 @@ status data_folder::read_network() {
 
 status data_folder::belong_to(std::string_view network, const cid& genesis) {
   if (network.empty() || network.size() > 200 || network.find('\n') != network.npos)
-    return fail(errc::invalid_argument, "not the name of a network", std::string{network});
+    return fail(errc::invalid_argument, "The network name is invalid.", std::string{network});
   if (!network_.empty() && network != network_)
-    return fail(errc::wrong_network, "the data folder belongs to the network '" + network_ + "' for ever",
+    return fail(errc::wrong_network,
+                "The data folder belongs to the network '" + network_
+                    + "' and cannot be used with another. Choose another folder.",
                 std::string{network}, network_);
   auto first = genesis.empty() ? genesis_ : genesis.text();
   if (!genesis_.empty() && first != genesis_)
     return fail(errc::wrong_network,
-                "the data folder belongs to another chain of the network '" + network_
-                    + "', which began anew: the deals of this folder are not on it; choose another folder",
+                "The data folder belongs to a chain of the network '" + network_
+                    + "' with a different genesis block. The network may have been reset, and this folder's deals are "
+                      "not on the current chain. Choose another folder.",
                 first, genesis_);
   if (!network_.empty() && first == genesis_)
     return {};

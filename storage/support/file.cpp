@@ -47,6 +47,7 @@ error os_error(int number, std::string message, const fs::path& path) {
     message.pop_back();
   message += ": ";
   message += std::strerror(number);
+  message += '.';
   switch (number) {
   case ENOSPC:
   case EDQUOT:
@@ -62,7 +63,7 @@ error os_error(int number, std::string message, const fs::path& path) {
 result<file_descriptor> open_descriptor(const fs::path& path, int flags, mode_t mode) {
   int fd = uninterrupted([&] { return calls().open(path.c_str(), flags | O_CLOEXEC, mode); });
   if (fd < 0)
-    return os_error(errno, "the file could not be opened", path);
+    return os_error(errno, "The file could not be opened", path);
   return file_descriptor{fd};
 }
 
@@ -70,7 +71,7 @@ status write_all(int fd, bytes_view data, const fs::path& path) {
   while (!data.empty()) {
     auto n = uninterrupted([&] { return calls().write(fd, data.data(), data.size()); });
     if (n < 0)
-      return os_error(errno, "the file could not be written", path);
+      return os_error(errno, "The file could not be written", path);
     data = data.subspan(static_cast<std::size_t>(n));
   }
   return {};
@@ -80,7 +81,7 @@ status write_all_at(int fd, bytes_view data, std::uint64_t offset, const fs::pat
   while (!data.empty()) {
     auto n = uninterrupted([&] { return calls().pwrite(fd, data.data(), data.size(), offset); });
     if (n < 0)
-      return os_error(errno, "the file could not be written", path);
+      return os_error(errno, "The file could not be written", path);
     data = data.subspan(static_cast<std::size_t>(n));
     offset += static_cast<std::uint64_t>(n);
   }
@@ -89,7 +90,7 @@ status write_all_at(int fd, bytes_view data, std::uint64_t offset, const fs::pat
 
 status cut_file(int fd, std::uint64_t size, const fs::path& path) {
   if (uninterrupted([&] { return calls().ftruncate(fd, size); }) < 0)
-    return os_error(errno, "the file could not be cut", path);
+    return os_error(errno, "The file could not be truncated", path);
   return {};
 }
 
@@ -98,7 +99,7 @@ result<std::size_t> read_at(int fd, std::span<std::uint8_t> into, std::uint64_t 
   while (done < into.size()) {
     auto n = uninterrupted([&] { return calls().pread(fd, into.data() + done, into.size() - done, offset + done); });
     if (n < 0)
-      return os_error(errno, "the file could not be read", path);
+      return os_error(errno, "The file could not be read", path);
     if (n == 0)
       break;
     done += static_cast<std::size_t>(n);
@@ -134,32 +135,32 @@ bool set_direct(int fd, bool on) {
 
 status sync_file(int fd, const fs::path& path) {
   if (uninterrupted([&] { return calls().fdatasync(fd); }) < 0)
-    return os_error(errno, "the file could not be synced", path);
+    return os_error(errno, "The file could not be synced", path);
   return {};
 }
 
 status sync_folder(const fs::path& folder) {
   WEIR_TRY(auto fd, open_descriptor(folder, O_RDONLY | O_DIRECTORY));
   if (uninterrupted([&] { return calls().fsync(fd.get()); }) < 0)
-    return os_error(errno, "the folder could not be synced", folder);
+    return os_error(errno, "The folder could not be synced", folder);
   return {};
 }
 
 status sync_file_system(int fd, const fs::path& path) {
   if (uninterrupted([&] { return calls().syncfs(fd); }) < 0)
-    return os_error(errno, "the file system could not be synced", path);
+    return os_error(errno, "The file system could not be synced", path);
   return {};
 }
 
 status rename_file(const fs::path& from, const fs::path& to) {
   if (calls().rename(from.c_str(), to.c_str()) < 0)
-    return os_error(errno, "the file could not be renamed", to);
+    return os_error(errno, "The file could not be renamed", to);
   return {};
 }
 
 status remove_file(const fs::path& path) {
   if (calls().unlink(path.c_str()) < 0 && errno != ENOENT)
-    return os_error(errno, "the file could not be removed", path);
+    return os_error(errno, "The file could not be removed", path);
   return {};
 }
 
@@ -169,7 +170,7 @@ status write_new(const fs::path& path, bytes_view data, mode_t mode) {
   WEIR_TRY(auto fd, open_descriptor(path, O_WRONLY | O_CREAT | O_TRUNC, mode));
   WEIR_CHECK(write_all(fd.get(), data, path));
   if (uninterrupted([&] { return calls().fsync(fd.get()); }) < 0)
-    return os_error(errno, "the file could not be synced", path);
+    return os_error(errno, "The file could not be synced", path);
   return {};
 }
 
@@ -198,7 +199,7 @@ result<std::string> read_small_file(const fs::path& path, std::size_t limit) {
     WEIR_TRY(auto got, read_at(fd.get(), into, size, path));
     size += got;
     if (size > limit)
-      return fail(errc::too_large, "the file is larger than expected", path.string(), std::to_string(limit));
+      return fail(errc::too_large, "The file is larger than expected.", path.string(), std::to_string(limit));
     if (got < into.size()) {
       text.resize(size);
       return text;
@@ -213,7 +214,7 @@ status make_folder(const fs::path& folder, mode_t mode) {
   struct stat found {};
   if (number == EEXIST && ::stat(folder.c_str(), &found) == 0 && S_ISDIR(found.st_mode))
     return {};
-  return os_error(number, "the folder could not be made", folder);
+  return os_error(number, "The folder could not be created", folder);
 }
 
 } // namespace weir

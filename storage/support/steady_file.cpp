@@ -13,10 +13,10 @@ namespace {
 
 error unreadable(int number, const fs::path& path) {
   if (number == EACCES || number == EPERM)
-    return fail(errc::forbidden, "This file may not be read.", path.string());
+    return fail(errc::forbidden, "Permission to read the file was denied.", path.string());
   if (number == ELOOP)
-    return fail(errc::invalid_argument, "This is a symbolic link; name the file itself.", path.string());
-  return os_error(number, "This file cannot be read", path);
+    return fail(errc::invalid_argument, "The path is a symbolic link. Give the path of its target.", path.string());
+  return os_error(number, "The file cannot be read", path);
 }
 
 /// The name under which the descriptor's file was opened, without links.
@@ -51,10 +51,9 @@ result<steady_file> steady_file::open(const fs::path& path, int flags) {
   if (!out.fd_ || ::fstat(out.fd_.get(), &out.before_) != 0)
     return unreadable(errno, path);
   if (!S_ISREG(out.before_.st_mode))
-    return fail(errc::invalid_argument, "This is no regular file.", path.string());
+    return fail(errc::invalid_argument, "The path is not a regular file.", path.string());
   if (has_wrong_size(out.fd_.get(), out.before_))
-    return fail(errc::unsupported, "This file does not report its real size. Copy it, then name the copy.",
-                path.string());
+    return fail(errc::unsupported, "The file does not report its real size. Copy it and add the copy.", path.string());
   out.path_ = path;
   out.reader_.begin(out.fd_.get(), 0, out.size(), path);
   return out;
@@ -67,7 +66,7 @@ result<steady_file> steady_file::open(const fs::path& path) {
 result<steady_file> steady_file::open_itself(const fs::path& path) {
   WEIR_TRY(auto out, open(path, O_NOFOLLOW));
   if (name_of(out.fd_.get()) != path)
-    return fail(errc::invalid_argument, "There is a symbolic link on the way to this file.", path.string());
+    return fail(errc::invalid_argument, "The path contains a symbolic link. Give the resolved path.", path.string());
   return out;
 }
 
@@ -86,7 +85,8 @@ status steady_file::unchanged() const {
 }
 
 error steady_file::changed() const {
-  return fail(errc::changed, "The file changed while it was read; nothing was added. Add it again.", path_.string());
+  return fail(errc::changed, "The file changed while it was being read, so nothing was added. Add it again.",
+              path_.string());
 }
 
 } // namespace weir

@@ -11,7 +11,7 @@ namespace {
 
 /// Follows one name from a folder or from a DAG-PB node that is not UnixFS.
 result<cid> named_link(block_source& source, const cid& id, std::string_view name) {
-  const auto no_folder = fail(errc::invalid_path, "The path leads through a node that is not a folder.", id.text());
+  const auto no_folder = fail(errc::invalid_path, "The path passes through a node that is not a folder.", id.text());
   if (id.codec() != codec::dag_pb)
     return no_folder;
   auto entry = tree_reader{source}.find(id, name);
@@ -23,7 +23,7 @@ result<cid> named_link(block_source& source, const cid& id, std::string_view nam
   WEIR_TRY(auto node, decode_dag_pb(block));
   const auto link = std::ranges::find(node.links, name, name_in);
   if (link == node.links.end())
-    return fail(errc::not_found, "The DAG-PB node has no link of this name.", std::string{name.substr(0, 512)});
+    return fail(errc::not_found, "The dag-pb node has no link with this name.", std::string{name.substr(0, 512)});
   return link->hash;
 }
 
@@ -53,7 +53,7 @@ result<node_info> resolve_any(block_source& source, const cid& root, std::string
       return stat_any(source, at.id);
     WEIR_TRY(at.id, named_link(source, at.id, name));
   }
-  return fail(errc::too_large, "The path has too many names.", root.text(), std::to_string(max_names));
+  return fail(errc::too_large, "The path has too many segments.", root.text(), std::to_string(max_names));
 }
 
 } // namespace weir::unixfs

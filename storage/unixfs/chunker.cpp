@@ -16,8 +16,8 @@ constexpr std::size_t rabin_least = 16;
 constexpr std::size_t rabin_default = 256 << 10;
 
 error not_a_chunker(std::string_view text) {
-  return fail(errc::malformed, "not a chunker", std::string{text}.substr(0, 100),
-              "size-BYTES, rabin, rabin-AVERAGE, rabin-LEAST-AVERAGE-MOST, buzhash");
+  return fail(errc::malformed, "Invalid chunker.", std::string{text}.substr(0, 100),
+              "size-BYTES, rabin, rabin-AVERAGE, rabin-MIN-AVERAGE-MAX, buzhash");
 }
 
 std::vector<std::string_view> split(std::string_view text) {
@@ -110,13 +110,13 @@ std::string chunking::text() const {
 
 status check(const chunking& c) {
   if (c.most < 1 || c.most > chunk_limit)
-    return fail(errc::invalid_argument, "chunk size is out of range", std::to_string(c.most),
+    return fail(errc::invalid_argument, "The chunk size is out of range.", std::to_string(c.most),
                 "1 to " + std::to_string(chunk_limit));
   if (c.how == chunking::method::rabin && (c.least < rabin_least || c.least >= c.average || c.average >= c.most))
-    return fail(errc::invalid_argument, "the chunker's least, average and most must be in this order, from 16 on",
+    return fail(errc::invalid_argument, "The sizes of the rabin chunker must satisfy 16 <= MIN < AVERAGE < MAX.",
                 c.text());
   if (c.how == chunking::method::buzhash && c != chunking::buzhash())
-    return fail(errc::invalid_argument, "buzhash has no sizes to choose");
+    return fail(errc::invalid_argument, "The buzhash chunker takes no sizes.");
   return {};
 }
 

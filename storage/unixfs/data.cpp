@@ -25,7 +25,7 @@ constexpr std::uint32_t n_seconds = 1, n_nanoseconds = 2;
 constexpr std::uint32_t second = 1'000'000'000;
 
 error bad_message(std::string why) {
-  return fail(errc::malformed, "not a UnixFS node: " + std::move(why));
+  return fail(errc::malformed, "Invalid UnixFS node: " + std::move(why) + ".");
 }
 
 bytes encode_time(const timestamp& t) {
@@ -45,7 +45,7 @@ result<timestamp> decode_time(bytes_view message) {
   for (protobuf::reader in{message}; !in.done();) {
     auto f = in.next();
     if (!f)
-      return bad_message("broken time");
+      return bad_message("the modification time is malformed");
     if (f->number == n_seconds && f->type == wire::varint) {
       t.seconds = static_cast<std::int64_t>(f->value);
       has_seconds = true;
@@ -54,14 +54,14 @@ result<timestamp> decode_time(bytes_view message) {
     }
   }
   if (!has_seconds || t.nanoseconds >= second)
-    return bad_message("impossible time");
+    return bad_message("the modification time is out of range");
   return t;
 }
 
 /// A number that may stand only once.
 status once(std::optional<std::uint64_t>& into, const field& f) {
   if (f.type != wire::varint || into)
-    return bad_message("bad number in field " + std::to_string(f.number));
+    return bad_message("there is an invalid number in field " + std::to_string(f.number));
   into = f.value;
   return {};
 }
@@ -72,11 +72,11 @@ status read_block_sizes(data& d, const field& f) {
     return {};
   }
   if (f.type != wire::bytes)
-    return bad_message("bad block sizes");
+    return bad_message("the block sizes are malformed");
   for (auto packed = f.data; !packed.empty();) {
     auto value = take_varint(packed);
     if (!value)
-      return bad_message("bad block sizes");
+      return bad_message("the block sizes are malformed");
     d.block_sizes.push_back(*value);
   }
   return {};
@@ -92,7 +92,7 @@ status read_field(data& d, raw_numbers& raw, const field& f) {
     return once(raw.type, f);
   case n_content:
     if (f.type != wire::bytes || d.content)
-      return bad_message("bad data field");
+      return bad_message("the data field is malformed");
     d.content = to_bytes(f.data);
     return {};
   case n_file_size:
@@ -107,7 +107,7 @@ status read_field(data& d, raw_numbers& raw, const field& f) {
     return once(raw.mode, f);
   case n_mtime: {
     if (f.type != wire::bytes || d.attr.mtime)
-      return bad_message("bad time");
+      return bad_message("the modification time is malformed");
     WEIR_TRY(d.attr.mtime, decode_time(f.data));
     return {};
   }
@@ -144,11 +144,11 @@ result<data> decode(bytes_view message) {
   for (protobuf::reader in{message}; !in.done();) {
     auto f = in.next();
     if (!f)
-      return bad_message("broken field");
+      return bad_message("a field is malformed");
     WEIR_CHECK(read_field(d, raw, *f));
   }
   if (!raw.type || *raw.type > static_cast<std::uint64_t>(data_type::hamt_shard))
-    return bad_message("unknown type");
+    return bad_message("the type is unknown");
   d.type = static_cast<data_type>(*raw.type);
   if (raw.mode)
     d.attr.mode = static_cast<std::uint32_t>(*raw.mode & 07777);

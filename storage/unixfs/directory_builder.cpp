@@ -40,13 +40,14 @@ error bad_path(std::string why, std::string_view path) {
 
 status check_name(std::string_view name, std::string_view path, const directory_limits& limits) {
   if (name.empty() || name == "." || name == "..")
-    return bad_path("a path inside a content has no empty names, no \".\" and no \"..\"", path);
+    return bad_path("A path inside a content must not contain an empty, \".\" or \"..\" segment.", path);
   if (name.find('\0') != name.npos)
-    return bad_path("a name cannot have a NUL character", path);
+    return bad_path("A file name must not contain a NUL character.", path);
   if (!ipld::valid_utf8(name))
-    return bad_path("a name that is not UTF-8 cannot be stored: rename the file", path);
+    return bad_path("The file name is not valid UTF-8. Rename the file.", path);
   if (name.size() > limits.name_size)
-    return fail(errc::too_large, "a name is too long", shown(name), std::to_string(limits.name_size) + " bytes");
+    return fail(errc::too_large, "The file name is too long.", shown(name),
+                std::to_string(limits.name_size) + " bytes");
   return {};
 }
 
@@ -59,7 +60,7 @@ directory_builder::~directory_builder() = default;
 
 status directory_builder::count_entry(std::string_view path) {
   if (++entries_ > limits_.entries)
-    return fail(errc::too_large, "too many files in one content", shown(path), std::to_string(limits_.entries));
+    return fail(errc::too_large, "The content has too many files.", shown(path), std::to_string(limits_.entries));
   return {};
 }
 
@@ -71,7 +72,7 @@ result<directory_builder::folder*> directory_builder::enter(folder& parent, cons
     it->second.below = std::make_unique<folder>();
   }
   if (!it->second.below)
-    return fail(errc::already_exists, "there is a file where a folder is needed", shown(path));
+    return fail(errc::already_exists, "A parent of the path is a file, not a folder.", shown(path));
   return it->second.below.get();
 }
 
@@ -81,7 +82,7 @@ result<directory_builder::place> directory_builder::find_place(std::string_view 
   auto rest = path;
   for (std::size_t depth = 1;; ++depth) {
     if (depth > limits_.depth)
-      return fail(errc::too_large, "a path has too many folders", shown(path), std::to_string(limits_.depth));
+      return fail(errc::too_large, "The path is nested too deeply.", shown(path), std::to_string(limits_.depth));
     auto slash = rest.find('/');
     auto name = rest.substr(0, slash);
     WEIR_CHECK(check_name(name, path, limits_));
@@ -99,7 +100,7 @@ status directory_builder::insert(std::string_view path, child node) {
   const auto before = entries.size();
   const auto it = entries.try_emplace(entries.end(), std::move(p.name)); // they mostly come in their order
   if (entries.size() == before)
-    return fail(errc::already_exists, "two files have the same path", shown(path),
+    return fail(errc::already_exists, "Two files have the same path.", shown(path),
                 it->second.below ? std::string{} : it->second.node.id.text());
   it->second.node = std::move(node);
   return count_entry(path);
@@ -113,7 +114,7 @@ status directory_builder::add(std::string_view path, const imported& node) {
 
 status directory_builder::add_symlink(std::string_view path, std::string_view target, attributes attr) {
   if (target.empty() || target.size() > limits_.target_size)
-    return fail(errc::too_large, "the target of a symbolic link is empty or too long", shown(path),
+    return fail(errc::too_large, "The target of the symbolic link is empty or too long.", shown(path),
                 std::to_string(limits_.target_size) + " bytes");
   WEIR_CHECK(usable_);
   WEIR_TRY(auto node, writer_.put_symlink(target, attr));
@@ -136,7 +137,7 @@ status directory_builder::close_directory(std::string_view path) {
   WEIR_TRY(auto p, find_place(path));
   auto found = p.parent->entries.find(p.name);
   if (found == p.parent->entries.end() || !found->second.below)
-    return bad_path("there is no open folder of this name", path);
+    return bad_path("No open folder has this path.", path);
   WEIR_TRY(found->second.node, write(*found->second.below));
   found->second.below.reset();
   return {};

@@ -69,7 +69,8 @@ result<child> put_flat(node_writer& writer, std::vector<directory_entry>& entrie
   }
   put_pb_data(block, directory_message(attr));
   if (block.size() > max_block_size)
-    return fail(errc::too_large, "a folder does not fit in one block and the profile does not shard it",
+    return fail(errc::too_large,
+                "The folder does not fit into one block, and the import profile does not shard folders.",
                 std::to_string(block.size()), std::to_string(max_block_size));
   return writer.put_node(block, below, sum_of_sizes(entries));
 }
@@ -89,7 +90,7 @@ public:
   /// `range` is sorted by hash, and equal in the bits above this level.
   result<child> put(std::span<const hashed> range, unsigned level) {
     if ((level + 1) * bits_ > 64)
-      return fail(errc::too_large, "too many names of a folder have the same hash", range.front().entry->name);
+      return fail(errc::too_large, "Too many names in the folder have the same hash.", range.front().entry->name);
     const auto shift = 64 - (level + 1) * bits_;
     bytes links, field(fanout_ / 8, 0);
     std::uint64_t below = 0, size = 0;

@@ -9,7 +9,7 @@ file_importer::file_importer(block_sink& sink, const profile& p, attributes attr
   if (usable_)
     chunker_ = make_chunker(p.chunks);
   if (usable_ && p.raw_leaves && !attr.empty())
-    usable_ = fail(errc::invalid_argument, "mode and time cannot be kept with raw leaves");
+    usable_ = fail(errc::invalid_argument, "Mode and modification time cannot be preserved with raw leaves.");
 }
 
 status file_importer::put_chunk(bytes_view chunk) {
@@ -42,7 +42,8 @@ std::size_t file_importer::together() const {
 status file_importer::add_known(const child& leaf) {
   WEIR_CHECK(usable_);
   if (!chunk_.empty() || !attr_.empty())
-    return fail(errc::precondition, "a known leaf begins a chunk, of a file without attributes");
+    return fail(errc::precondition,
+                "A precomputed leaf can be added only at a chunk boundary of a file without attributes.");
   size_ += leaf.file_size;
   writer_.count_known();
   return add_unlinked(leaf);
@@ -52,10 +53,11 @@ status file_importer::write_chunks(std::span<const bytes_view> chunks) {
   WEIR_CHECK(usable_);
   const auto& how = writer_.settings().chunks;
   if (!chunk_.empty() || !attr_.empty() || how.how != chunking::method::size || chunks.size() > together())
-    return fail(errc::precondition, "whole chunks begin on the edge of one, of a file without attributes");
+    return fail(errc::precondition, "Whole chunks can be added only at a chunk boundary of a file without attributes.");
   for (const auto& chunk : chunks) {
     if (chunk.size() != how.most)
-      return fail(errc::precondition, "not a whole chunk", std::to_string(chunk.size()), std::to_string(how.most));
+      return fail(errc::precondition, "The chunk does not have the configured chunk size.",
+                  std::to_string(chunk.size()), std::to_string(how.most));
     size_ += chunk.size();
   }
   leaves_.clear();

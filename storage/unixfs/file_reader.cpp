@@ -18,7 +18,7 @@ struct file_reader::node {
 namespace {
 
 error bad_file(const cid& id, std::string why) {
-  return fail(errc::malformed, "not a UnixFS file: " + std::move(why), id.text());
+  return fail(errc::malformed, "Invalid UnixFS file: " + std::move(why), id.text());
 }
 
 } // namespace
@@ -51,25 +51,25 @@ result<std::shared_ptr<const file_reader::node>> file_reader::load(const cid& id
     return std::shared_ptr<const node>{n};
   }
   if (id.codec() != codec::dag_pb)
-    return fail(errc::unsupported, "files are made of raw and dag-pb blocks only", id.text());
+    return fail(errc::unsupported, "A UnixFS file must consist of raw and dag-pb blocks.", id.text());
   auto pb = decode_dag_pb(block_);
   if (!pb || !pb->data)
-    return bad_file(id, pb ? "it has no data" : pb.error().message);
+    return bad_file(id, pb ? "the node has no data field." : pb.error().message);
   auto message = decode(*pb->data);
   if (!message)
     return bad_file(id, message.error().message);
   if (message->type != data_type::file && message->type != data_type::raw)
-    return fail(errc::precondition, "this is not a file", id.text());
+    return fail(errc::precondition, "The CID or path is not a file.", id.text());
   if (message->block_sizes.size() != pb->links.size())
-    return bad_file(id, "it has not as many sizes as links");
+    return bad_file(id, "the number of block sizes differs from the number of links.");
   if (message->content)
     n->content = *std::move(message->content);
   n->size = n->content.size();
   for (auto size : message->block_sizes)
     if (__builtin_add_overflow(n->size, size, &n->size))
-      return bad_file(id, "it is larger than any file");
+      return bad_file(id, "its size does not fit into 64 bits.");
   if (message->file_size.value_or(n->size) != n->size)
-    return bad_file(id, "its sizes do not add up");
+    return bad_file(id, "its block sizes do not add up to the file size.");
   n->sizes = std::move(message->block_sizes);
   for (auto& link : pb->links)
     n->children.push_back(std::move(link.hash));
@@ -89,7 +89,7 @@ void file_reader::enter(std::shared_ptr<const node> n) {
 
 status file_reader::seek(std::uint64_t offset) {
   if (offset > root_->size)
-    return fail(errc::invalid_range, "the file ends before this byte", std::to_string(offset),
+    return fail(errc::invalid_range, "The offset is beyond the end of the file.", std::to_string(offset),
                 std::to_string(root_->size));
   way_.clear();
   in_a_row_ = 0;
@@ -122,13 +122,13 @@ status file_reader::to_next_leaf() {
       continue;
     }
     if (way_.size() >= max_file_depth)
-      return fail(errc::too_large, "the DAG of this file is too deep", top.parent->children[child].text(),
+      return fail(errc::too_large, "The DAG of the file is too deep.", top.parent->children[child].text(),
                   std::to_string(max_file_depth));
     expect_from(top, child);
     auto keep = top.parent; // `enter` may move `way_`
     WEIR_TRY(auto n, load(keep->children[child]));
     if (n->size != size)
-      return bad_file(keep->children[child], "its size is not what its parent says");
+      return bad_file(keep->children[child], "the size of a block differs from the size that its parent records.");
     ++top.next_child; // only now: after an error the same one is tried again
     enter(std::move(n));
   }

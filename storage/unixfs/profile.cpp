@@ -11,7 +11,7 @@ namespace {
 
 status in_range(const char* field, std::size_t value, std::size_t low, std::size_t high) {
   if (value < low || value > high)
-    return fail(errc::invalid_argument, std::string{field} + " is out of range", std::to_string(value),
+    return fail(errc::invalid_argument, std::string{field} + " is out of range.", std::to_string(value),
                 std::to_string(low) + " to " + std::to_string(high));
   return {};
 }
@@ -58,22 +58,22 @@ result<profile> find_profile(std::string_view name) {
     names += ", ";
     names += p.name;
   }
-  return fail(errc::not_found, "there is no such import profile", std::string{name}, std::move(names));
+  return fail(errc::not_found, "Unknown import profile.", std::string{name}, std::move(names));
 }
 
 status check(const profile& p) {
-  WEIR_CHECK(in_range("cid version", static_cast<std::size_t>(p.cid_version), 0, 1));
+  WEIR_CHECK(in_range("The CID version", static_cast<std::size_t>(p.cid_version), 0, 1));
   if (p.cid_version == 0 && p.hash != hash_code::sha2_256)
-    return fail(errc::invalid_argument, "CIDs of version 0 are always SHA-256");
+    return fail(errc::invalid_argument, "CIDv0 requires SHA-256.");
   if (!hash_supported(p.hash) || p.hash == hash_code::identity)
-    return fail(errc::invalid_argument, "this hash function cannot name blocks", std::to_string(p.hash));
+    return fail(errc::invalid_argument, "This hash function cannot be used for block CIDs.", std::to_string(p.hash));
   WEIR_CHECK(check(p.chunks));
-  WEIR_CHECK(in_range("file links", p.file_links, 2, 8192));
-  WEIR_CHECK(in_range("hamt fanout", p.hamt_fanout, 8, 1024));
+  WEIR_CHECK(in_range("The number of links per file node", p.file_links, 2, 8192));
+  WEIR_CHECK(in_range("The HAMT fanout", p.hamt_fanout, 8, 1024));
   if (!std::has_single_bit(p.hamt_fanout))
-    return fail(errc::invalid_argument, "hamt fanout is not a power of two", std::to_string(p.hamt_fanout));
-  WEIR_CHECK(in_range("shard threshold", p.shard_threshold, 0, max_block_size));
-  return in_range("inline limit", p.inline_limit, 0, max_digest_size);
+    return fail(errc::invalid_argument, "The HAMT fanout must be a power of two.", std::to_string(p.hamt_fanout));
+  WEIR_CHECK(in_range("The shard threshold", p.shard_threshold, 0, max_block_size));
+  return in_range("The inline limit", p.inline_limit, 0, max_digest_size);
 }
 
 } // namespace weir::unixfs

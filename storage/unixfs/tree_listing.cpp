@@ -66,10 +66,10 @@ private:
     WEIR_TRY(auto n, std::move(loaded));
     auto& links = n.pb.links;
     if (!n.is_folder() || (above != nullptr && n.message.type != data_type::hamt_shard))
-      return fail(above ? errc::malformed : errc::precondition, "this is not a folder", id.text());
+      return fail(above ? errc::malformed : errc::precondition, "The CID or path is not a folder.", id.text());
     const open_links open{open_, links.size()};
     if (open_ > limits_.open_links)
-      return fail(errc::too_large, "the folders of this tree are too deep and wide", id.text(),
+      return fail(errc::too_large, "The folder tree is too deep or too wide.", id.text(),
                   std::to_string(limits_.open_links) + " links");
     if (!std::ranges::is_sorted(links, {}, name_in))
       std::ranges::stable_sort(links, {}, name_in);
@@ -77,7 +77,7 @@ private:
       return list_flat(links);
     WEIR_TRY(auto fanout, fanout_of(id, n.message));
     if (above != nullptr && (above->fanout != fanout || links.empty()))
-      return bad_folder(id, "an empty shard, or one with another fanout than the one above it");
+      return bad_folder(id, "a shard is empty or has a different fanout than its parent");
     if (above == nullptr && !after_.empty())
       way.emplace(after_, fanout);
     return list_shard(id, links, {above, 0, fanout, above ? above->depth + 1 : 0}, way);
@@ -100,9 +100,9 @@ private:
     for (const auto& link : links) {
       auto slot = slot_of(name_in(link), here.fanout);
       if (!slot)
-        return bad_folder(id, "a name without its index");
+        return bad_folder(id, "a link name has no shard index");
       if (std::exchange(last, slot) == slot)
-        return bad_folder(id, "two names in one place");
+        return bad_folder(id, "two links have the same shard index");
       if (*slot < first)
         continue;
       here.slot = *slot;
@@ -118,12 +118,12 @@ private:
     auto name = name_in(link).substr(hamt_prefix_size(here.fanout));
     if (name.empty()) {
       if ((here.depth + 2) * static_cast<std::size_t>(std::countr_zero(here.fanout)) > 64)
-        return bad_folder(id, "it is deeper than its hash function allows");
+        return bad_folder(id, "its shards are nested deeper than the hash function allows");
       return list(link.hash, &here, way);
     }
     hamt_path path{name, here.fanout};
     if (!shard_place::fits(&here, path))
-      return bad_folder(id, "a name stands where it does not belong");
+      return bad_folder(id, "an entry is in the wrong shard");
     return way && !is_behind(name) ? result<bool>{true} : visit_(link_of(link, name));
   }
 

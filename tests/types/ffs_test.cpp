@@ -61,20 +61,20 @@ TEST(ffs_config, every_contradiction_is_named) {
       {"cold.publishTimeout", [](auto& c) { c.cold.publish_timeout = c.cold.deal_start_offset + 1; }},
       {"cold.sealTimeout", [](auto& c) { c.cold.seal_timeout = -1; }},
       {"cold.dealTimeout", [](auto& c) { c.cold.deal_timeout = 3'680'641; }},
-      {"trusted and excluded", [=](auto& c) { c.cold.trusted_miners = c.cold.excluded_miners = {miner}; }},
-      {"twice",
+      {"also in cold.excludedMiners", [=](auto& c) { c.cold.trusted_miners = c.cold.excluded_miners = {miner}; }},
+      {"duplicate entry",
        [=](auto& c) {
          c.cold.trusted_miners = {miner, miner};
        }},
       {"cold.countryCodes", [](auto& c) { c.cold.country_codes = {"Switzerland"}; }},
-      {"too long", [](auto& c) { c.cold.country_codes.resize(1001); }},
+      {"too many entries", [](auto& c) { c.cold.country_codes.resize(1001); }},
       {"cold.renewThreshold", [](auto& c) { c.cold.renew = true; }},
-      {"not shorter", [](auto& c) { c.cold.renew = true, c.cold.renew_threshold = 600'000; }},
-      {"needs hot", [](auto& c) { c.cold.renew = true, c.hot.enabled = false, c.cold.renew_threshold = 10; }},
-      {"needs cold", [](auto& c) { c.cold.renew = true, c.cold.enabled = false, c.cold.renew_threshold = 10; }},
-      {"choice of miners", [=](auto& c) { c.cold.share_piece = true, c.cold.trusted_miners = {miner}; }},
-      {"price to the node", [](auto& c) { c.cold.share_piece = true, c.cold.max_price = token_amount{1}; }},
-      {"DataCap", [](auto& c) { c.cold.share_piece = true, c.cold.verified_deal = true; }},
+      {"less than cold.dealMinDuration", [](auto& c) { c.cold.renew = true, c.cold.renew_threshold = 600'000; }},
+      {"requires hot", [](auto& c) { c.cold.renew = true, c.hot.enabled = false, c.cold.renew_threshold = 10; }},
+      {"requires cold", [](auto& c) { c.cold.renew = true, c.cold.enabled = false, c.cold.renew_threshold = 10; }},
+      {"cold.trustedMiners", [=](auto& c) { c.cold.share_piece = true, c.cold.trusted_miners = {miner}; }},
+      {"cold.maxPrice", [](auto& c) { c.cold.share_piece = true, c.cold.max_price = token_amount{1}; }},
+      {"cold.verifiedDeal", [](auto& c) { c.cold.share_piece = true, c.cold.verified_deal = true; }},
   };
   for (auto& r : rules) {
     cid_config c;
