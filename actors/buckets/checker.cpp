@@ -60,20 +60,21 @@ struct checker_state {
   void check_all() {
     auto seen = d.look()->each<piece>([&](const stored<piece>& p) { check(p.value.cid); });
     if (!seen)
-      spdlog::error("bucket_checker: the pieces cannot be read: {}", to_string(seen.error()));
+      spdlog::error("bucket_checker: cannot read the piece records: {}", to_string(seen.error()));
   }
 
   void check_content(const content_id& id) {
     auto seen = d.look()->each<placement>([&](const stored<placement>& p) { check(p.value.piece); },
                                           {records::encode_prefix(id), {}});
     if (!seen)
-      spdlog::error("bucket_checker: the placements of {} cannot be read: {}", id.value, to_string(seen.error()));
+      spdlog::error("bucket_checker: cannot read the placements of content {}: {}", id.value, to_string(seen.error()));
   }
 
   void check(const cid& piece_id) {
     auto lacks = lacks_deals(*d.look(), piece_id);
     if (!lacks)
-      spdlog::error("bucket_checker: piece {}: {}", piece_id.text(), to_string(lacks.error()));
+      spdlog::error("bucket_checker: cannot check the deals of piece {}: {}", piece_id.text(),
+                    to_string(lacks.error()));
     else if (*lacks)
       self->send(maker, atom::wake_v, piece_id);
   }

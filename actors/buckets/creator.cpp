@@ -85,7 +85,7 @@ struct creator_state {
       if (s)
         crash_point("bucket.assigned");
       else
-        spdlog::error("bucket_creator: {} contents stay unassigned: {}", batch->size(), to_string(s.error()));
+        spdlog::error("bucket_creator: cannot assign {} contents to a bucket: {}", batch->size(), to_string(s.error()));
     });
   }
 

@@ -15,9 +15,10 @@ namespace {
 /// As that of a content; the one that is everybody's has no name and is called so.
 status check_bucket_name(const std::string& name) {
   if (name.empty())
-    return fail(errc::invalid_argument, "A bucket needs a name.");
+    return fail(errc::invalid_argument, "The bucket name must not be empty.");
   if (name == "global")
-    return fail(errc::invalid_argument, "So the bucket is called that everybody shares; take another name.", name);
+    return fail(errc::invalid_argument,
+                "The bucket name 'global' is reserved for the shared bucket. Choose another name.", name);
   return check_name(name, content_options{}.max_name);
 }
 
@@ -113,12 +114,13 @@ status bucket_draft::assign(const content_id& id) {
 result<bucket> bucket_draft::create(const create_bucket& spec) {
   WEIR_CHECK(check_bucket_name(spec.name));
   if (spec.every < 0)
-    return fail(errc::invalid_argument, "A schedule cannot be negative.", std::to_string(spec.every));
+    return fail(errc::invalid_argument, "The bucket's schedule interval cannot be negative.",
+                std::to_string(spec.every));
   if (spec.max_count > set_.policy.max_count)
-    return fail(errc::invalid_argument, "No bucket takes so many contents.", std::to_string(spec.max_count),
-                std::to_string(set_.policy.max_count));
+    return fail(errc::invalid_argument, "The bucket's maximum number of contents exceeds the node's limit.",
+                std::to_string(spec.max_count), std::to_string(set_.policy.max_count));
   if (find_open({spec.owner, spec.name}))
-    return fail(errc::already_exists, "You have an open bucket of this name; take another one.", spec.name);
+    return fail(errc::already_exists, "An open bucket with this name already exists. Choose another name.", spec.name);
   return make(spec).after;
 }
 
@@ -146,7 +148,7 @@ result<bucket> bucket_draft::close(const close_bucket& which) {
   if (id.value.empty()) {
     auto named = find_open({which.owner, which.name});
     if (!named)
-      return fail(errc::not_found, "No open bucket has this name.", which.name);
+      return fail(errc::not_found, "There is no open bucket with this name.", which.name);
     id = *named;
   }
   WEIR_TRY(auto* d, look(id));
@@ -155,12 +157,13 @@ result<bucket> bucket_draft::close(const close_bucket& which) {
   if (!theirs)
     return fail(errc::not_found, "There is no such bucket.", id.value);
   if (b.ready != bucket_ready::open)
-    return fail(errc::precondition, "The bucket takes no contents any more.", std::string{to_string(b.ready)});
+    return fail(errc::precondition, "The bucket is closed and accepts no more contents.",
+                std::string{to_string(b.ready)});
   WEIR_TRY(auto late, on_their_way(state_, b));
   for (const auto& each : late)
     WEIR_CHECK(assign(each));
   if (b.count == 0)
-    return fail(errc::precondition, "The bucket is empty: there is nothing to pack.", b.name);
+    return fail(errc::precondition, "The bucket is empty, so there is nothing to pack.", b.name);
   settle(*d, bucket_ready::closed);
   b.allow_padding |= which.allow_padding; // after the successor was made
   return b;

@@ -170,7 +170,7 @@ struct gc_state {
           steps.push_back([this, now, id = c.value.id](auto& s) { return forget_content(s, id, now, policy); });
       });
     if (!seen)
-      spdlog::error("bucket_gc: records cannot be read: {}", to_string(seen.error()));
+      spdlog::error("bucket_gc: cannot read the records: {}", to_string(seen.error()));
     next();
   }
 
@@ -179,7 +179,7 @@ struct gc_state {
       return;
     d.commits.commit(self, steps.front(), [this](const status& s) {
       if (!s)
-        spdlog::warn("bucket_gc: {}", to_string(s.error()));
+        spdlog::warn("bucket_gc: cannot commit a cleanup step: {}", to_string(s.error()));
       steps.pop_front();
       self->send(bucket_gc_actor{self}, atom::wake_v); // a turn of its own: others go first
     });

@@ -28,7 +28,7 @@ struct processor_state {
         ready.mark(b.value.id);
     });
     if (!seen)
-      spdlog::error("bucket_processor: the buckets cannot be read: {}", to_string(seen.error()));
+      spdlog::error("bucket_processor: cannot read the bucket records: {}", to_string(seen.error()));
     follow_log(self, d, state->at(), {event_kind::bucket_ready});
     work();
   }
@@ -143,7 +143,7 @@ struct processor_state {
   void fail_bucket(const bucket_id& id, const error& e) {
     if (d.stopping->load())
       return;
-    spdlog::error("bucket {} cannot be packed, tried again: {}", id.value, to_string(e));
+    spdlog::error("bucket {} cannot be packed, will retry: {}", id.value, to_string(e));
     if (e.code != errc::shutting_down) // the builder died, and is being started anew
       show_problem(id, e);
     auto& wait = waits[id];
@@ -158,7 +158,7 @@ struct processor_state {
 
   void show_problem(const bucket_id& id, error e) {
     if (e.code == errc::disk_full)
-      e.message = "There is no space left to pack the bucket; it is tried again. (" + e.message + ")";
+      e.message = "There is not enough disk space to pack the bucket. Packing will be retried. " + e.message;
     auto build = [id, e](const records::reader& newest) -> result<transaction_builder> {
       transaction_builder t;
       WEIR_TRY(auto b, newest.find<bucket>(id));

@@ -38,7 +38,7 @@ status check_not_kept(const records::reader& state, const owner_id& owner, const
   WEIR_TRY(auto entry, state.find<ffs::cid_entry>({instance, id}));
   if (!entry || ffs::is_disowned(entry->value))
     return {};
-  return fail(errc::precondition, "The instance keeps its CID: " + instead, id.text());
+  return fail(errc::precondition, "The CID is managed by an FFS instance. " + instead, id.text());
 }
 
 result<transaction_builder> create(const records::reader& state, const records::record_store& local,
@@ -65,11 +65,12 @@ result<transaction_builder> change(const records::reader& state, const change_co
     out.name = wanted.name;
   }
   if (wanted.copies > limits.max_copies)
-    return fail(errc::invalid_argument, "So many copies cannot be promised.", std::to_string(wanted.copies),
-                std::to_string(limits.max_copies));
+    return fail(errc::invalid_argument,
+                "The number of copies must be between 1 and " + std::to_string(limits.max_copies) + ".",
+                std::to_string(wanted.copies), std::to_string(limits.max_copies));
   if (wanted.copies != 0 && wanted.copies != out.copies) {
     WEIR_CHECK(check_not_kept(state, out.owner, out.cid,
-                              "push a config with another cold.repFactor, with `weir ffs push CID`."));
+                              "Push a config with a different cold.repFactor instead: `weir ffs push CID`."));
     out.copies = wanted.copies;
   }
   transaction_builder t;
@@ -88,11 +89,12 @@ result<transaction_builder> offload(const records::reader& state, const offload_
     return t;
   if (out.state != content_state::active)
     return fail(errc::precondition,
-                "Only what has all its promised deals active can be offloaded; `weir explain` says what is missing.",
+                "A content can be offloaded only when all its required deals are active. Run `weir explain` to see "
+                "what is missing.",
                 std::string{to_string(out.state)}, std::string{to_string(content_state::active)});
   WEIR_TRY(auto old, state.find<placement>({out.id, old_part}));
   if (old)
-    return fail(errc::precondition, "It is being packed anew; it can be offloaded when its new deals are active.",
+    return fail(errc::precondition, "The content is being repacked. It can be offloaded when its new deals are active.",
                 out.id.value);
   out.local = false;
   t.update(before, out);
@@ -108,7 +110,8 @@ result<transaction_builder> remove(const records::reader& state, const remove_co
   if (out.state == content_state::removed)
     return t;
   if (!wanted.kept_too)
-    WEIR_CHECK(check_not_kept(state, out.owner, out.cid, "remove it there, with `weir ffs remove CID`."));
+    WEIR_CHECK(
+        check_not_kept(state, out.owner, out.cid, "Remove it from the instance instead: `weir ffs remove CID`."));
   WEIR_TRY(bool waits, awaits_packing(state, out));
   if (waits) {
     WEIR_TRY(auto b, state.find<bucket>(out.bucket));

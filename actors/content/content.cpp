@@ -23,7 +23,7 @@ struct content_actor_state {
 
   void start() {
     if (auto dropped = ledger->drop_leftovers(*d.look()); !dropped)
-      spdlog::error("leftovers of uploads could not be dropped: {}", to_string(dropped.error()));
+      spdlog::error("cannot remove the blocks of abandoned uploads: {}", to_string(dropped.error()));
   }
 
   status check_room(const owner_id& owner) const {
@@ -32,7 +32,7 @@ struct content_actor_state {
         std::ranges::count_if(uploads, [&](auto& each) { return each.second.owner == owner; }));
     if (uploads.size() < options.uploads && theirs < most)
       return {};
-    return fail(errc::overloaded, "Too many uploads at once: commit or drop some, or try again.", {},
+    return fail(errc::overloaded, "Too many uploads are open. Commit or abort some, or try again later.", {},
                 std::to_string(uploads.size() < options.uploads ? most : options.uploads));
   }
 
@@ -40,8 +40,9 @@ struct content_actor_state {
     WEIR_CHECK(check_room(wanted.owner));
     WEIR_CHECK(check_name(wanted.name, options.max_name));
     if (wanted.copies == 0 || wanted.copies > options.max_copies)
-      return fail(errc::invalid_argument, "So many copies cannot be promised.", std::to_string(wanted.copies),
-                  std::to_string(options.max_copies));
+      return fail(errc::invalid_argument,
+                  "The number of copies must be between 1 and " + std::to_string(options.max_copies) + ".",
+                  std::to_string(wanted.copies), std::to_string(options.max_copies));
     WEIR_CHECK(check_bucket(wanted));
     content_id id{d.world.uuid()};
     WEIR_CHECK(ledger->start_upload(id));
@@ -67,7 +68,7 @@ struct content_actor_state {
     for (auto& [id, one] : uploads)
       if (looks - one.used > 2)
         self->request(one.worker, drop_time, atom::abort_v, upload_id{id})
-            .then([id = id](nothing) { spdlog::info("upload {}: nothing was sent for long; it was dropped", id); },
+            .then([id = id](nothing) { spdlog::info("upload {} was aborted: it was idle for too long", id); },
                   [](const caf::error&) {}); // it is being committed
     look_later();
   }
@@ -81,7 +82,7 @@ struct content_actor_state {
       return !open;
     }));
     if (!open)
-      return fail(errc::not_found, "There is no open bucket of this name; `weir bucket create` makes one.",
+      return fail(errc::not_found, "There is no open bucket with this name. Create one with `weir bucket create`.",
                   wanted.bucket_name);
     return {};
   }
@@ -111,7 +112,7 @@ struct content_actor_state {
         uploads.erase(i);
         auto record = d.look()->find<content>(id);
         if (down.reason && record && !*record && !ledger->release(id))
-          spdlog::warn("upload {}: its blocks stay until the next start", id.value);
+          spdlog::warn("upload {}: cannot release its blocks; they are kept until the next start", id.value);
         return;
       }
   }
@@ -154,7 +155,7 @@ struct content_actor_state {
 
   caf::result<content> restore(const restore_content& wanted) {
     if (!restorer)
-      return to_caf(fail(errc::no_network, "Neither devnet nor chain is configured."));
+      return to_caf(fail(errc::no_network, "No chain is configured. Start the node with --devnet or --chain URL."));
     (void)note_borrowed(d.records(), wanted.id, false); // it is wanted here
     return self->delegate(restorer, wanted);
   }

@@ -23,7 +23,7 @@ void dropper_state::start() {
     seen =
         state->each<piece>([&](const stored<piece>& p) { self->send(dropper_actor{self}, atom::wake_v, p.value.cid); });
   if (!seen)
-    spdlog::error("dropper: records cannot be read: {}", to_string(seen.error()));
+    spdlog::error("eviction: cannot read the records: {}", to_string(seen.error()));
   for (auto& id : shelf->files()) // that no record speaks of
     if (auto p = state->find<piece>(id); p && !*p)
       self->send(dropper_actor{self}, atom::wake_v, id);
@@ -80,7 +80,7 @@ void dropper_state::drop_contents(const std::vector<content_id>& ids) {
   for (auto& id : ids)
     if (drop_blocks(id))
       if (auto seen = d.look()->each<placement>(note, {records::encode_prefix(id), {}}); !seen)
-        spdlog::error("dropper: the placements of {} cannot be read: {}", id.value, to_string(seen.error()));
+        spdlog::error("eviction: cannot read the placements of content {}: {}", id.value, to_string(seen.error()));
   for (auto& id : pieces)
     throttle.request(self, d, id, [this, id] { drop_piece(id); });
 }
@@ -96,7 +96,7 @@ bool dropper_state::drop_blocks(const content_id& id) {
   else
     crash_point("offload.before_drop");
   if (auto released = shelf->ledger().release(id); !released)
-    spdlog::error("content {}: its blocks could not be dropped: {}", id.value, to_string(released.error()));
+    spdlog::error("content {}: cannot delete its local blocks: {}", id.value, to_string(released.error()));
   crash_point("offload.after_drop");
   return true;
 }
@@ -116,7 +116,7 @@ void dropper_state::complete_soon() {
       return {};
     });
     if (!seen)
-      spdlog::error("dropper: the contents cannot be read: {}", to_string(seen.error()));
+      spdlog::error("eviction: cannot read the content records: {}", to_string(seen.error()));
     auto pins = pin_holders(d.records());
     for (std::size_t i = 0; pins && i < pins->size(); ++i)
       complete_content((*pins)[i]);
@@ -135,7 +135,7 @@ void dropper_state::compact() {
     return d.stopping->load() ? status{fail(errc::cancelled, "The node is stopping.")} : status{};
   };
   if (auto done = shelf->ledger().compact(go_on); !done && done.error().code != errc::cancelled)
-    spdlog::error("packs could not be made smaller: {}", to_string(done.error()));
+    spdlog::error("pack compaction failed: {}", to_string(done.error()));
 }
 
 namespace {

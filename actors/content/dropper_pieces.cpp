@@ -60,16 +60,16 @@ void dropper_state::shelve_piece(const cid& id) {
   auto done = shelf->put_up(id);
   crash_point("piece.shelved");
   if (auto indexed = block_index{d.commits.records}.complete(id, shelf->path_of(id)); !indexed)
-    spdlog::warn("piece {}: where its blocks lie is not known: {}", id.text(), to_string(indexed.error()));
+    spdlog::warn("piece {}: cannot index its blocks: {}", id.text(), to_string(indexed.error()));
   auto contents = state->keys<records::piece_contents>(id);
   for (std::size_t i = 0; done && contents && i < contents->size(); ++i)
     done = shelf->release_packed(*state, std::get<1>((*contents)[i]));
   if (!done)
-    spdlog::error("piece {}: its blocks stay loose: {}", id.text(), to_string(done.error()));
+    spdlog::error("piece {}: cannot delete the loose copies of its blocks: {}", id.text(), to_string(done.error()));
 }
 
 void dropper_state::lose_piece(const cid& id) {
-  spdlog::error("piece {}: its file is gone or cut off: {}", id.text(), shelf->path_of(id).string());
+  spdlog::error("piece {}: its file is missing or truncated: {}", id.text(), shelf->path_of(id).string());
   auto build = [this, id](const records::reader& newest) { return losses->lose(newest, id); };
   d.commits.commit(self, build, [this, id](const status&) {
     delete_file(id);
@@ -140,9 +140,9 @@ void dropper_state::delete_file(const cid& id) {
   };
   auto deleted = shelf->take_down(id, may, forget);
   if (!deleted)
-    spdlog::error("piece {}: its file or its index stays: {}", id.text(), to_string(deleted.error()));
+    spdlog::error("piece {}: cannot delete its file or its block index: {}", id.text(), to_string(deleted.error()));
   else if (*deleted)
-    spdlog::info("piece {}: its file was dropped", id.text());
+    spdlog::info("piece {}: its local file was deleted", id.text());
 }
 
 /// Others may have the same blocks, and nowhere else: they are read from its providers as long as there are any.

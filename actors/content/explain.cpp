@@ -42,15 +42,16 @@ status explain_bucket(const records::reader& state, explanation& e, epoch now) {
   auto& b = found->value;
   auto name = b.global() ? std::string{"the global bucket"} : "the bucket '" + b.name + "'";
   if (b.problem.any())
-    e.sentences.push_back("Packing is held up: " + b.problem.message);
+    e.sentences.push_back("Packing is blocked: " + b.problem.message);
   if (b.ready != bucket_ready::open) {
-    e.sentences.push_back("Its bucket takes no more contents (" + std::string{to_string(b.ready)} + ").");
-    e.next = "The bucket is packed into pieces now.";
+    e.sentences.push_back("The content's bucket is closed (" + std::string{to_string(b.ready)} + ").");
+    e.next = "The bucket is being packed into pieces.";
     return {};
   }
-  e.sentences.push_back("It waits in " + name + ", which holds " + count_of(b.size, "byte") + " of "
-                        + std::to_string(b.threshold) + " in " + count_of(b.count, "content") + ".");
-  e.next = "The bucket is packed when it is over its size, full, closed by hand, or by its age or schedule "
+  e.sentences.push_back("The content is waiting in " + name + ", which holds " + count_of(b.size, "byte")
+                        + " (threshold: " + std::to_string(b.threshold) + ") in " + count_of(b.count, "content") + ".");
+  e.next = "The bucket is packed when it reaches its size or count limit or is closed manually, or else by its age or "
+           "schedule "
            + wait_text(b.due_at, now) + ".";
   e.next_at = b.due_at;
   return {};
@@ -60,14 +61,15 @@ status explain_bucket(const records::reader& state, explanation& e, epoch now) {
 void explain_stored(explanation& e) {
   auto& why = e.content.problem;
   if (e.content.use == content_use::stage) {
-    e.sentences.push_back("Its bytes are staged here for its FFS instance; it goes into no bucket.");
-    e.next = "It is stored when the instance pushes a config for its CID: `weir ffs push CID`.";
+    e.sentences.push_back("The content is staged for its FFS instance and is not put in a bucket.");
+    e.next = "The content is stored when the instance pushes a config for its CID: `weir ffs push CID`.";
   } else if (has_holes(e.content)) {
-    e.sentences.push_back("Its bytes are not whole here; it is in no bucket until they are.");
-    e.next = "It is tried again once a day; add it again if you still have it.";
+    e.sentences.push_back("Some blocks of the content are missing or damaged on this node, so it is not in a bucket.");
+    e.next = "Weir retries once a day. Add the content again if you still have it.";
   } else {
-    e.sentences.push_back("Its bytes are durable here; it is in no bucket yet.");
-    e.next = why.any() ? "It is put in a bucket again within a day." : "It is put in a bucket.";
+    e.sentences.push_back("The content is stored on this node and is not in a bucket yet.");
+    e.next =
+        why.any() ? "The content will be put in a bucket again within a day." : "The content will be put in a bucket.";
   }
 }
 
@@ -76,11 +78,11 @@ std::string deal_sentence(const deal& d, epoch now) {
   case deal_state::intended:
     return "is being proposed";
   case deal_state::proposed:
-    return "was accepted and has to be on chain by its start " + wait_text(d.start, now);
+    return "was accepted and must be published on chain by its start " + wait_text(d.start, now);
   case deal_state::published:
-    return "is on chain and has to be sealed by its start " + wait_text(d.start, now);
+    return "is on chain and must be sealed by its start " + wait_text(d.start, now);
   case deal_state::activated:
-    return "is active, and waits for the chain's finality";
+    return "is active and is waiting for chain finality";
   case deal_state::active:
     return "is active until epoch " + std::to_string(d.end.value);
   default:
@@ -96,8 +98,8 @@ bool has_no_copy(const content& c, const piece& p, const deal_tally& t) {
 /// Only whoever added it may still have it.
 void explain_loss(explanation& e, const piece& p) {
   e.sentences.push_back("No copy of piece " + p.cid.text()
-                        + " is known any more: it is not here, and no provider has a deal of it.");
-  e.next = "Nothing can be done here: add the content again from where it came.";
+                        + " is left: it is not on this node, and no provider has a deal for it.");
+  e.next = "Weir cannot recover the content. Add it again from its source.";
 }
 
 /// What is wrong with the copy that this deal stands for; empty if nothing is known.
@@ -105,13 +107,13 @@ std::string defect_sentence(const deal& d) {
   auto name = "Provider " + filecoin::to_text(d.provider);
   if (d.fate_unknown && is_good(d.state))
     return "It is not known whether " + filecoin::to_text(d.provider) + " published deal " + d.uuid.value
-           + "; it is not replaced until that is settled.";
+           + ". The deal is not replaced until that is resolved.";
   if (d.state != deal_state::active)
     return {};
   if (d.alert.any())
     return d.alert.message;
   if (d.faulty_since != no_epoch)
-    return name + " has a faulty sector since epoch " + std::to_string(d.faulty_since.value) + ".";
+    return name + " has had a faulty sector since epoch " + std::to_string(d.faulty_since.value) + ".";
   return d.check_problem.any() ? name + " failed its last retrieval check: " + d.check_problem.message : std::string{};
 }
 
@@ -127,7 +129,7 @@ void explain_deals(explanation& e, piece_explanation& p, bool kept, epoch now) {
   auto t = tally(p.deals);
   auto copies = e.content.copies;
   auto active =
-      copies == 0 ? count_of(t.active, "deal") : std::to_string(t.active) + " of " + count_of(copies, "promised deal");
+      copies == 0 ? count_of(t.active, "deal") : std::to_string(t.active) + " of " + count_of(copies, "required deal");
   e.sentences.push_back("Piece " + p.piece.cid.text() + ": " + active + " active"
                         + some(t.activated - t.active, "waiting for finality")
                         + some(t.published - t.activated, "on chain") + some(t.proposed - t.published, "accepted")
@@ -139,17 +141,17 @@ void explain_deals(explanation& e, piece_explanation& p, bool kept, epoch now) {
     e.sentences.push_back(p.piece.problem.message);
   auto missing = copies > t.good ? copies - t.good : 0;
   if (p.piece.problem.code == errc::corrupt)
-    e.next = "Add it again from where it came: no provider can be given these bytes.";
+    e.next = "The piece is damaged and cannot be sent to providers. Add the content again from its source.";
   else if (missing > 0 && p.piece.problem.code == errc::insufficient_funds)
-    e.next = "Send it the FIL that it lacks: the deals are made when that has arrived.";
+    e.next = "Send the missing FIL to the wallet. The deals are made when the funds arrive.";
   else if (missing > 0 && p.piece.problem.code == errc::needs_approval)
     e.next = "The deals are made once the operator has run `weir piece approve " + p.piece.cid.text() + "`.";
   else if (missing > 0 && p.piece.problem.code == errc::over_budget)
     e.next = "The deals are made when the budget has room again, or after --budget is raised.";
   else if (missing > 0)
-    e.next = count_of(missing, "more provider") + " must be found; "
-             + (e.content.terms.own ? "by the next job of its instance for this CID."
-                                    : "it is tried again when a provider or the chain changes.");
+    e.next = count_of(missing, "more provider") + " must be found. "
+             + (e.content.terms.own ? "The instance's next job for this CID will retry."
+                                    : "Weir retries when a provider or the chain changes.");
   for (auto& d : p.deals)
     if (is_good(d.state) && d.state != deal_state::active && (e.next_at == no_epoch || d.start < e.next_at)) {
       e.next_at = d.start;
@@ -191,8 +193,9 @@ result<piece_explanation> look_at_piece(const records::reader& state, const cont
 status explain_dead_bytes(const records::reader& state, explanation& e, const piece& p) {
   WEIR_TRY(auto wanted, wanted_part_of(state, p.cid));
   if (is_little(wanted, p))
-    e.sentences.push_back("Little of piece " + p.cid.text()
-                          + " is still wanted, but it is renewed whole: the content lies in several pieces.");
+    e.sentences.push_back(
+        "Only a small part of piece " + p.cid.text()
+        + " is still needed, but the whole piece is renewed because the content spans several pieces.");
   return {};
 }
 
@@ -200,15 +203,16 @@ status explain_dead_bytes(const records::reader& state, explanation& e, const pi
 status explain_old_place(const records::reader& state, explanation& e, const placement& old, epoch now) {
   WEIR_TRY(auto p, look_at_piece(state, e.content.id, old.piece));
   auto why = p.piece.state == piece_state::retired
-                 ? "little else of piece " + old.piece.text() + " is still wanted"
-                 : "more copies of it are promised than of what else is in piece " + old.piece.text();
-  e.sentences.push_back("It is packed anew, as " + why + "; " + count_of(tally(p.deals).active, "active deal")
-                        + " of that piece keep it until it has new ones.");
+                 ? "most of piece " + old.piece.text() + " is no longer needed"
+                 : "it requires more copies than the other contents of piece " + old.piece.text();
+  e.sentences.push_back("The content is being repacked, because " + why + "; "
+                        + count_of(tally(p.deals).active, "active deal")
+                        + " of that piece will keep it until its new deals are active.");
   const bool packed = !e.pieces.empty();
   e.pieces.push_back(std::move(p));
   if (packed && !e.safe)
     return {};
-  e.next = packed ? "The deals of its new piece are made." : "It is put in a bucket.";
+  e.next = packed ? "Deals will be made for the content's new piece." : "The content will be put in a bucket.";
   return packed ? status{} : explain_bucket(state, e, now);
 }
 
@@ -248,7 +252,7 @@ status explain_config(const records::reader& state, explanation& e) {
   auto ends = " ends at epoch " + std::to_string(last.value) + ".";
   if (!wanted.cold.enabled)
     e.next =
-        "Cold storage of it is switched off: " + (last == no_epoch ? "no deals are made." : "the last deal" + ends);
+        "Cold storage is disabled for this CID: " + (last == no_epoch ? "no deals are made." : "the last deal" + ends);
   else if (last != no_epoch && !wanted.cold.renew && !wanted.repairable)
     e.next =
         "The deals are not renewed: the last one" + ends + " Push a config with repairable=true to keep it for longer.";
@@ -282,7 +286,7 @@ result<explanation> explain(const records::reader& state, const content_id& id, 
   if (e.content.problem.any())
     e.sentences.push_back(e.content.problem.message);
   if (e.content.copies == 0)
-    e.sentences.push_back("No copies of it are promised any more.");
+    e.sentences.push_back("No copies of the content are required any longer.");
   if (e.content.terms.own)
     WEIR_CHECK(explain_own_terms(state, e));
   if (e.content.state == content_state::stored) {
@@ -290,36 +294,40 @@ result<explanation> explain(const records::reader& state, const content_id& id, 
   } else if (e.content.state == content_state::in_bucket) {
     WEIR_CHECK(explain_bucket(state, e, now));
     if (has_holes(e.content)) {
-      e.next = "It cannot be packed as it is: add it again if you still have it.";
+      e.next =
+          "The content cannot be packed, because blocks are missing or damaged. Add it again if you still have it.";
       e.next_at = no_epoch;
     }
   } else if (e.content.state == content_state::removed) {
-    e.sentences.push_back("Its owner removed it.");
+    e.sentences.push_back("The content was removed by its owner.");
   }
   WEIR_TRY(auto places, places_of(state, id));
   WEIR_CHECK(explain_pieces(state, e, places, now));
   if (e.content.state == content_state::removed || e.content.state == content_state::failed) {
-    e.next = e.content.state == content_state::failed ? "It is not tried any more: add it again." : "";
+    e.next = e.content.state == content_state::failed
+                 ? "Weir has stopped trying to make deals for the content. Add it again."
+                 : "";
     e.next_at = no_epoch;
   }
   if (e.safe) {
     e.sentences.insert(e.sentences.begin(),
                        e.content.at_risk
-                           ? "Every promised copy is active and final, but not all are independent and retrievable."
-                           : "Every promised copy is active and final.");
-    e.next = "The deals are watched, and renewed before they end.";
+                           ? "All required copies are active and final, but not all are independent and retrievable."
+                           : "All required copies are active and final.");
+    e.next = "The deals are monitored, and renewed before they expire.";
     e.next_at = kept_until(e);
   }
   if (places.old && e.content.state <= content_state::degraded)
     WEIR_CHECK(explain_old_place(state, e, *places.old, now));
   if (e.pieces.empty() && e.content.state == content_state::degraded) {
-    e.sentences.push_back("Every provider has lost it. It is whole here, and is packed anew.");
-    e.next = "It is put in a bucket.";
+    e.sentences.push_back("All providers have lost the content. The local copy is intact and will be repacked.");
+    e.next = "The content will be put in a bucket.";
     WEIR_CHECK(explain_bucket(state, e, now));
   }
   WEIR_CHECK(explain_config(state, e));
   if (!core && !e.next.empty() && e.content.state != content_state::failed) {
-    e.next = "Nothing, as this node's role is api: start it with --role both, which packs contents and makes deals.";
+    e.next =
+        "Nothing happens while this node's role is api. Start it with --role both to pack contents and make deals.";
     e.next_at = no_epoch;
   }
   return e;

@@ -43,7 +43,7 @@ void content_holes::start(const records::reader& state) {
     return {};
   });
   if (!seen)
-    spdlog::error("mender: the contents cannot be read: {}", to_string(seen.error()));
+    spdlog::error("block repair: cannot read the content records: {}", to_string(seen.error()));
   look();
 }
 
@@ -51,8 +51,8 @@ void content_holes::note(const cid& block) {
   auto holders = shelf_->ledger().holders(block, most_told);
   for (auto& id : holders ? *holders : std::vector<content_id>{}) {
     known_[id] = block;
-    tell(id, {errc::corrupt, "A block of it is damaged, and there is no other copy (" + block.text()
-                                 + "): add it again if you still have it."});
+    tell(id, {errc::corrupt, "A block of the content is damaged, and there is no other copy (" + block.text()
+                                 + "). Add the content again if you still have it."});
   }
 }
 

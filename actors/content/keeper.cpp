@@ -89,7 +89,7 @@ struct keeper_state {
         return;
       }
       if (auto undone = pins->undo(made, before); !undone)
-        spdlog::warn("pin of {}: {}", made.cid.text(), to_string(undone.error()));
+        spdlog::warn("pin {}: cannot roll back the unfinished pin: {}", made.cid.text(), to_string(undone.error()));
       answer.deliver(to_caf(s.error()));
     });
     return answer;
@@ -112,9 +112,10 @@ keeper_actor::behavior_type keeper(self_of<keeper_actor, keeper_state> self, dom
   state.ledger = std::move(ledger);
   state.restorer = std::move(restorer);
   if (auto settled = state.pins->settle(); !settled)
-    spdlog::error("pins: what unfinished ones held could not be dropped: {}", to_string(settled.error()));
+    spdlog::error("pins: cannot release the blocks of unfinished pins: {}", to_string(settled.error()));
   if (auto parted = state.pins->part(*state.d.look(), until_stopped(state.d)); !parted)
-    spdlog::error("pins: some that an instance made are still those of its configs: {}", to_string(parted.error()));
+    spdlog::error("pins: cannot separate the pins of FFS instances from those of their storage configs: {}",
+                  to_string(parted.error()));
   return {
       [self](const add_pin& wanted) { return self->state.add(wanted); },
       [self](const remove_pin& wanted) { return reply(self->state.pins->remove(wanted)); },

@@ -35,8 +35,9 @@ status block_ledger::hold_dag(const content& c) {
       return {};
     auto block = blocks_->get(id);
     if (auto read = block ? links_of(id, *block, links) : status{block.error()}; !read)
-      spdlog::error("content {}: what is below its block {} cannot be kept: {}", c.id.value, id.text(),
-                    to_string(read.error()));
+      spdlog::error(
+          "content {}: cannot read block {}, so the blocks that it links to are not protected from deletion: {}",
+          c.id.value, id.text(), to_string(read.error()));
     return {};
   };
   WEIR_CHECK(walk_dag(c.cid, open));
@@ -68,9 +69,10 @@ void block_ledger::hold_again(const records::reader& state) {
   };
   complete_ = whole ? each_waiting(state, look) : look_at_all();
   if (count > 0)
-    spdlog::warn("local tables were lost or cut off: {} contents hold their blocks again", count);
+    spdlog::warn("local tables were lost or truncated: rebuilt the block references of {} contents", count);
   if (!complete_)
-    spdlog::error("who needs which block is not known, so none is removed: {}", to_string(complete_.error()));
+    spdlog::error("cannot rebuild the block references, so no blocks will be deleted: {}",
+                  to_string(complete_.error()));
 }
 
 } // namespace weir

@@ -58,9 +58,9 @@ struct mender_state {
 
   void damaged(const cid& block, const std::string& file) {
     if (file.empty())
-      spdlog::error("block {} is damaged; it was moved aside", block.text());
+      spdlog::error("block {} is damaged and was quarantined", block.text());
     else
-      spdlog::error("{} is not what it was: block {} is no longer served from it", file, block.text());
+      spdlog::error("file {} has changed or is damaged: block {} is no longer served from it", file, block.text());
     say_damaged(block, file);
     if (std::find(waiting.begin(), waiting.end(), block) != waiting.end())
       return;
@@ -112,7 +112,7 @@ struct mender_state {
     }
     auto ranges = ranges_of(*d.look(), *index, block);
     if (!fetcher || !ranges || ranges->empty()) {
-      spdlog::warn("block {}: no provider has it", block.text());
+      spdlog::warn("block {} cannot be repaired: no provider has it", block.text());
       holes->note(block);
       next();
       return;
@@ -129,7 +129,7 @@ struct mender_state {
   void ask(const cid& block, std::shared_ptr<std::deque<fetch_range>> ranges) {
     if (ranges->empty() || served(block)) {
       if (!served(block)) {
-        spdlog::warn("block {}: no provider could give it", block.text());
+        spdlog::warn("block {} cannot be repaired: retrieval failed from every provider", block.text());
         holes->note(block);
       }
       next();
@@ -162,7 +162,7 @@ struct mender_state {
   void replace(const cid& block, const bytes& data) {
     auto done = put_back(block, data);
     if (!done) {
-      spdlog::error("block {} could not be replaced: {}", block.text(), to_string(done.error()));
+      spdlog::error("block {} could not be repaired: {}", block.text(), to_string(done.error()));
       return;
     }
     say({event_kind::store_repaired, block.text(), {}, {}});

@@ -26,7 +26,7 @@ std::string readable(const std::string& name) {
 }
 
 error taken_by(const cid& id) {
-  return fail(errc::already_exists, "The content has its file already.", {}, id.text());
+  return fail(errc::already_exists, "The upload already has its root file or CAR.", {}, id.text());
 }
 
 /// Whoever lost the answer to a file sends it again: the same bytes in the same place are no second file.
@@ -37,23 +37,24 @@ bool is_there_already(const status& placed, const cid& id) {
 /// The bytes of each file.
 result<std::vector<bytes_view>> split(const add_batch& batch) {
   if (batch.files.size() > max_batch_files)
-    return fail(errc::too_large, "The batch has too many files; send several.", std::to_string(batch.files.size()),
-                std::to_string(max_batch_files));
+    return fail(errc::too_large, "The batch has too many files. Split it into several batches.",
+                std::to_string(batch.files.size()), std::to_string(max_batch_files));
   bytes_view rest{*batch.data};
   if (rest.size() > max_chunk)
-    return fail(errc::too_large, "The files of the batch are too large; send several, and large files by themselves.",
+    return fail(errc::too_large,
+                "The batch is too large. Split it into several batches, and send large files separately.",
                 std::to_string(rest.size()), std::to_string(max_chunk));
   std::vector<bytes_view> parts;
   for (const auto& f : batch.files) {
     if (f.path.empty())
-      return fail(errc::invalid_path, "A batch has files of a folder: each needs a path.");
+      return fail(errc::invalid_path, "Every file in a batch must have a path.");
     if (f.size > rest.size())
-      return fail(errc::malformed, "The bytes of the batch end before this file does.", readable(f.path));
+      return fail(errc::malformed, "The batch's data ends before the end of this file.", readable(f.path));
     parts.push_back(rest.first(f.size));
     rest = rest.subspan(f.size);
   }
   if (!rest.empty())
-    return fail(errc::malformed, "The batch has bytes behind its last file.", std::to_string(rest.size()));
+    return fail(errc::malformed, "The batch has trailing bytes after its last file.", std::to_string(rest.size()));
   return parts;
 }
 
@@ -61,11 +62,11 @@ result<std::vector<bytes_view>> split(const add_batch& batch) {
 
 status check_name(const std::string& name, std::size_t limit) {
   if (name.empty())
-    return fail(errc::invalid_argument, "A content needs a name.");
+    return fail(errc::invalid_argument, "The content name must not be empty.");
   if (name.size() > limit)
     return fail(errc::too_large, "The name is too long.", std::to_string(name.size()), std::to_string(limit));
   if (std::any_of(name.begin(), name.end(), is_control) || !ipld::valid_utf8(name))
-    return fail(errc::invalid_argument, "A name is UTF-8 without control characters.", readable(name));
+    return fail(errc::invalid_argument, "A name must be valid UTF-8 without control characters.", readable(name));
   return {};
 }
 
@@ -79,14 +80,14 @@ status upload_session::claim(const std::string& path) {
   if (file && (only_file_ || whole_))
     return {};
   if ((file && inside_ > 0) || is_file_)
-    return fail(errc::invalid_path, "A content is either one file or a folder.", path);
+    return fail(errc::invalid_path, "A content must be either a single file or a folder, not both.", path);
   file ? void(is_file_ = true) : void(++inside_);
   return {};
 }
 
 result<file_ticket> upload_session::open(const std::string& path, bool car, const cid& root) {
   if (car && !path.empty())
-    return fail(errc::invalid_path, "A CAR is a whole content, and has no path.", path);
+    return fail(errc::invalid_path, "A CAR is imported as a whole content and cannot have a path.", path);
   if (open_.size() >= limits_.open_files)
     return fail(errc::overloaded, "Too many files of this upload are open at once.", path,
                 std::to_string(limits_.open_files));
@@ -105,7 +106,7 @@ result<file_ticket> upload_session::open(const std::string& path, bool car, cons
 result<upload_session::open_file_entry*> upload_session::find(std::uint32_t file) {
   auto found = open_.find(file);
   if (found == open_.end())
-    return fail(errc::not_found, "No such file of this upload is open.", std::to_string(file));
+    return fail(errc::not_found, "The upload has no open file with this number.", std::to_string(file));
   return &found->second;
 }
 
@@ -113,7 +114,7 @@ status upload_session::write(std::uint32_t file, const chunk& data) {
   WEIR_TRY(auto* entry, find(file));
   const auto size = data ? data->size() : 0;
   if (size > max_chunk)
-    return fail(errc::too_large, "The chunk is too long.", std::to_string(size), std::to_string(max_chunk));
+    return fail(errc::too_large, "The chunk is too large.", std::to_string(size), std::to_string(max_chunk));
   if (size_ + size > limits_.size)
     return fail(errc::too_large, "The content is too large.", {}, std::to_string(limits_.size));
   if (size == 0)
@@ -174,7 +175,7 @@ result<referred_file> upload_session::refer(const std::string& path, const std::
 result<referred_file> upload_session::refer_more(std::uint32_t file) {
   WEIR_TRY(auto* entry, find(file));
   if (!entry->referred)
-    return fail(errc::precondition, "This file is sent, not referred to.", entry->path);
+    return fail(errc::precondition, "The file was not added by reference.", entry->path);
   WEIR_CHECK(sink_.refer_to(entry->referred_name, entry->size));
   auto done = read_referred(file, *entry);
   sink_.end_reference();

@@ -73,7 +73,7 @@ struct upload_state {
           }
           crash_point("content.after_commit");
           if (auto finished = ledger->finish_upload(order.id); !finished)
-            spdlog::warn("upload {}: {}", order.id.value, to_string(finished.error()));
+            spdlog::warn("upload {}: cleanup after the commit failed: {}", order.id.value, to_string(finished.error()));
           for (auto& promise : asking)
             promise.deliver(record);
           self->quit();
@@ -89,13 +89,14 @@ struct upload_state {
     if (e.code == errc::precondition)
       return; // a file is still open: the sender can close it
     if (auto dropped = drop(); !dropped)
-      spdlog::warn("upload {}: its blocks stay until the next start: {}", order.id.value, to_string(dropped.error()));
+      spdlog::warn("upload {}: cannot release its blocks; they are kept until the next start: {}", order.id.value,
+                   to_string(dropped.error()));
   }
 
   /// Once its record is on the way nobody else may drop it.
   status abort() {
     if (committing)
-      return fail(errc::precondition, "The upload is being committed.", order.id.value);
+      return fail(errc::precondition, "The upload is being committed and cannot be aborted.", order.id.value);
     return drop();
   }
 

@@ -31,7 +31,7 @@ struct rollup_state {
         pieces.mark(p.value.cid);
     });
     if (!seen)
-      spdlog::error("rollup: the pieces cannot be read: {}", to_string(seen.error()));
+      spdlog::error("rollup: cannot read the piece records: {}", to_string(seen.error()));
     follow_log(self, d, state->at(), kinds());
     work();
   }
@@ -65,7 +65,7 @@ struct rollup_state {
     };
     auto seen = d.look()->each<placement>(mark, {records::encode_prefix(id), {}});
     if (!seen)
-      spdlog::error("rollup: the placements of {} cannot be read: {}", id.value, to_string(seen.error()));
+      spdlog::error("rollup: cannot read the placements of content {}: {}", id.value, to_string(seen.error()));
   }
 
   void work() {
@@ -83,7 +83,7 @@ struct rollup_state {
     };
     d.commits.commit(self, build, [this, id, more](const status& s) {
       if (!s && s.error().code != errc::shutting_down)
-        spdlog::error("rollup of piece {}: {}", id.text(), to_string(s.error()));
+        spdlog::error("rollup: cannot update the state of piece {}: {}", id.text(), to_string(s.error()));
       if (s && *more)
         pieces.mark(id);
       pieces.done(id);

@@ -108,7 +108,7 @@ struct rolling {
     auto entry = state.find<ffs::cid_entry>({ffs::instance_of(c.owner), c.cid});
     if (!entry || (*entry && (*entry)->value.hot.enabled))
       return {};
-    return {errc::not_found, "Its deals have ended, and it is not here: add it again."};
+    return {errc::not_found, "The content's deals have ended, and there is no local copy. Add it again."};
   }
 
   /// Whether the piece is here or with a provider, under any tenant's deal.

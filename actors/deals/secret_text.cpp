@@ -30,14 +30,13 @@ result<filecoin::secret_key> from_key_info(std::string_view json) {
   if (!member(json, "ciphertext").empty())
     return fail(errc::unsupported, "This is an encrypted key store. Export the private key from the wallet instead.");
   if (json.find('}') == json.npos)
-    return unreadable_key("The exported key is cut short.");
+    return unreadable_key("The exported key is truncated.");
   if (!trim_spaces(json.substr(json.find('}') + 1)).empty())
     return unreadable_key("More text follows the exported key; import one key at a time.");
   const auto type = ascii_lower(member(json, "type"));
   if (type == "bls")
-    return fail(errc::unsupported,
-                "Only secp256k1 keys can be imported. Of a BLS key give the f3 address instead, where the Lotus "
-                "node of --chain has it: that node signs then.");
+    return fail(errc::unsupported, "Only secp256k1 keys can be imported. For a BLS key, import its f3 address instead: "
+                                   "the Lotus node of --chain must hold the key and will sign with it.");
   if (type == "delegated")
     return fail(errc::unsupported, "This is the key of a delegated (f410 or 0x) address, for which Weir cannot sign. "
                                    "Send its funds to an f1 address of this node instead.");
@@ -62,13 +61,13 @@ result<filecoin::secret_key> parse_secret(std::string_view text) {
   const auto digits = std::string_view{joined}.substr(joined.starts_with("0x") || joined.starts_with("0X") ? 2 : 0);
   if (digits.empty() || digits.find_first_not_of("0123456789abcdefABCDEF") != digits.npos)
     return unreadable_key(spaces >= 11 ? "This is more than a key; for seed words use `weir wallet restore`."
-                                       : "This is not one key and nothing else.");
+                                       : "The input must be exactly one key.");
   const auto raw = from_hex(digits).value_or(bytes{});
   // A random key begins with these seven bytes once in 2^56 times.
   if (ascii_lower(as_text(raw)).starts_with(R"({"type")") || (raw.size() > key_size && raw[0] == '{'))
     return from_key_info(as_text(raw));
   if (raw.size() != key_size)
-    return unreadable_key("This has " + std::to_string(digits.size()) + " hexadecimal digits"
+    return unreadable_key("The input has " + std::to_string(digits.size()) + " hexadecimal digits"
                           + (digits.size() >= 4 * key_size ? "; import one key at a time." : "."));
   return filecoin::secret_key::from_bytes(raw);
 }

@@ -19,7 +19,7 @@ void block_filler::fill(const content_id& id, done_fn done) {
     done(lacking ? status{} : status{lacking.error()});
     return;
   }
-  spdlog::warn("{}: {} of its blocks are not here; providers are asked", holder_text(id), lacking->size());
+  spdlog::warn("{}: {} blocks are missing locally; fetching them from providers", holder_text(id), lacking->size());
   auto x = std::make_shared<filling>();
   x->lacking.assign(lacking->begin(), lacking->end());
   x->done = std::move(done);
@@ -38,7 +38,8 @@ void block_filler::next(filling_ptr x) {
       return ask(x, ranges->front());
     if (x->problem)
       x->problem =
-          ranges ? fail(errc::unreachable, "No provider can give a block of it.", block.text()) : ranges.error();
+          ranges ? fail(errc::unreachable, "A missing block could not be retrieved from any provider.", block.text())
+                 : ranges.error();
   }
   x->done(x->problem);
 }

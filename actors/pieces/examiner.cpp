@@ -56,7 +56,8 @@ struct examiner_state {
     if (nobody)
       WEIR_CHECK(salvage(*state, id));
     if (nobody && !lost)
-      return fail(errc::corrupt, "A part of it is damaged here, and no provider has it.", shelf->path_of(id).string());
+      return fail(errc::corrupt, "The local piece file is partly damaged, and no provider has a copy.",
+                  shelf->path_of(id).string());
     return false;
   }
 
@@ -76,7 +77,7 @@ struct examiner_state {
     salvaged.insert(id);
     if (whole.empty())
       return {};
-    spdlog::warn("piece {}: nobody else has it; {} contents of it are packed anew", id.text(), whole.size());
+    spdlog::warn("piece {}: no provider has a copy; repacking {} of its contents", id.text(), whole.size());
     auto build = [this, id, whole = std::move(whole)](const records::reader& newest) {
       return take_out(newest, id, whole, d.clock->now(), d.world.wall());
     };
@@ -98,7 +99,7 @@ struct examiner_state {
         return transaction_builder{};
       WEIR_TRY(auto t, forgive_providers(newest, id, d.clock->now()));
       t.say(event_kind::store_damaged, id.text(), {},
-            {fact("message", std::string{"The file of a piece is damaged."}), fact("file", file)});
+            {fact("message", std::string{"A piece file is damaged."}), fact("file", file)});
       return t;
     };
     d.commits.commit(self, build, [](const status&) {});
@@ -125,7 +126,7 @@ struct examiner_state {
       return false;
     }
     WEIR_CHECK(name_piece_file(fresh, file));
-    spdlog::info("piece {}: its file was written anew", p.cid.text());
+    spdlog::info("piece {}: its file was rebuilt", p.cid.text());
     WEIR_CHECK(shelf->put_up(p.cid, true));
     return true;
   }
@@ -137,7 +138,7 @@ struct examiner_state {
       auto part = std::span{buffer}.first(std::min<std::uint64_t>(buffer.size(), at.length - done));
       WEIR_TRY(auto got, read_at(from, part, at.offset + done, file));
       if (got != part.size())
-        return fail(errc::changed, "The file of a piece is cut off.", file.string());
+        return fail(errc::changed, "The piece file is truncated.", file.string());
       WEIR_CHECK(sink(part));
       done += got;
     }

@@ -36,7 +36,7 @@ struct host_state {
       if (is_good(x.state) && !x.transfer_token.empty() && same_secret(x.transfer_token, wanted.token))
         shown = x;
     if (!shown)
-      return fail(errc::unauthenticated, "A piece is given to whoever shows the token of one of its live deals.");
+      return fail(errc::unauthenticated, "Downloading a piece requires the transfer token of one of its live deals.");
     return *shown;
   }
 
@@ -47,7 +47,7 @@ struct host_state {
     std::error_code failed;
     auto size = std::filesystem::file_size(path, failed);
     if (failed)
-      return fail(errc::not_found, "The file of this piece is not here.", shown->piece.text());
+      return fail(errc::not_found, "The piece file is not stored on this node.", shown->piece.text());
     if (shown->state <= deal_state::proposed)
       meter->open(*shown); // the provider can be quicker than the transfer monitor
     return hosted_piece{path.string(), size, std::bind_front(&transfer_meter::report, meter, shown->uuid)};

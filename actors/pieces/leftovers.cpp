@@ -45,7 +45,7 @@ struct leaver_state {
       if (!s || !*left)
         release(who);
       else
-        spdlog::info("{} contents leave piece {} and are packed anew", who.size(), id.text());
+        spdlog::info("repacking {} contents of piece {}", who.size(), id.text());
       s ? promise.deliver(*left) : promise.deliver(to_caf(s.error()));
     });
     return promise;
@@ -73,7 +73,8 @@ struct leaver_state {
     auto state = d.look();
     for (auto& id : who)
       if (auto done = release(*state, id); !done)
-        spdlog::warn("content {} keeps its blocks twice: {}", id.value, to_string(done.error()));
+        spdlog::warn("content {}: cannot release the duplicate copies of its blocks: {}", id.value,
+                     to_string(done.error()));
   }
   status release(const records::reader& state, const content_id& id) {
     WEIR_TRY(auto c, state.get<content>(id));

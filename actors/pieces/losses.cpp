@@ -65,7 +65,7 @@ result<transaction_builder> piece_losses::lose(const records::reader& state, con
   after.local = false;
   t.update(*p, after);
   auto file = shelf_->path_of(id).string();
-  auto what = shelf_->has_file(id) ? "The file of a piece is cut off." : "The file of a piece is gone.";
+  auto what = shelf_->has_file(id) ? "A piece file is truncated." : "A piece file is missing.";
   t.say(event_kind::store_damaged, id.text(), owners.size() == 1 ? *owners.begin() : owner_id{},
         {fact("message", std::string{what}), fact("file", file), fact("contents", lost.size())});
   return t;

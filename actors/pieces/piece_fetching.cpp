@@ -78,7 +78,7 @@ void piece_fetching::mend(const cid& id) {
   shelf_->note_good(id, std::nullopt);
   bring(id, [id](const status& s) {
     if (!s)
-      spdlog::warn("piece {}: its file could not be mended: {}", id.text(), to_string(s.error()));
+      spdlog::warn("piece {}: its file could not be repaired: {}", id.text(), to_string(s.error()));
   });
 }
 
@@ -92,7 +92,7 @@ void piece_fetching::examine(const cid& id) {
               return;
             }
             if (shelf_->has_whole(downloads_[id].what))
-              downloads_[id].problems = " Its file here is damaged.";
+              downloads_[id].problems = " The local piece file is damaged.";
             next_source(id);
           },
           [this, id](const caf::error& e) { finish(id, from_caf(e)); });
@@ -101,7 +101,7 @@ void piece_fetching::examine(const cid& id) {
 void piece_fetching::next_source(const cid& id) {
   auto& x = downloads_[id];
   if (x.sources.empty()) {
-    finish(id, fail(errc::unreachable, "No provider could give the piece back." + x.problems, id.text()));
+    finish(id, fail(errc::unreachable, "The piece could not be retrieved from any provider." + x.problems, id.text()));
     return;
   }
   auto from = x.sources.front();
@@ -127,7 +127,9 @@ void piece_fetching::verify(const cid& id, const provider_endpoint& from, const 
   }
   std::error_code ignored;
   std::filesystem::remove(file, ignored);
-  failed(id, from, found ? fail(errc::corrupt, "What it gave is not the piece.") : found.error());
+  failed(id, from,
+         found ? fail(errc::corrupt, "The data that the provider returned does not match the piece CID.")
+               : found.error());
 }
 
 void piece_fetching::failed(const cid& id, const provider_endpoint& from, const error& e) {
@@ -155,7 +157,7 @@ void piece_fetching::here(const cid& id, bool fresh) {
     return;
   }
   if (auto indexed = block_index{domain_.commits.records}.complete(id, shelf_->path_of(id)); !indexed)
-    spdlog::warn("piece {}: where its blocks lie is not known: {}", id.text(), to_string(indexed.error()));
+    spdlog::warn("piece {}: cannot index its blocks: {}", id.text(), to_string(indexed.error()));
   auto build = [this, id](const records::reader& newest) { return losses_.regain(newest, id); };
   domain_.commits.commit(self_, build, [this, id](const status& s) {
     if (s)

@@ -19,7 +19,8 @@ struct prover_state {
     WEIR_TRY(auto found, state.get<piece>(id));
     auto opened = piece_prover::open(piece_path(folder, id), id, found.value.padded_size, found.value.segments);
     if (!opened && opened.error().code == errc::not_found)
-      return fail(errc::precondition, "The file of its piece is not here; bring the content back first.", id.text());
+      return fail(errc::precondition,
+                  "The piece file is not stored on this node. Run `weir restore` on the content first.", id.text());
     WEIR_TRY(last, std::move(opened));
     return {};
   }
@@ -29,7 +30,7 @@ struct prover_state {
     WEIR_TRY(auto all, places_of(*state, wanted.content));
     auto places = all.readable();
     if (places.empty())
-      return fail(errc::precondition, "It is not packed into a piece yet.", wanted.content.value);
+      return fail(errc::precondition, "The content is not packed into a piece yet.", wanted.content.value);
     auto out = std::make_shared<proof_list>();
     for (auto& p : places) {
       WEIR_CHECK(open(*state, p.piece));

@@ -175,7 +175,7 @@ struct repacker_state {
       auto old = d.look()->get<piece>(id);
       bool replaced = old && old->value.state == piece_state::retired;
       if (replaced)
-        spdlog::info("piece {} was repacked, because too few providers take its size", id.text());
+        spdlog::info("piece {} was repacked, because too few providers accept its size", id.text());
       promise.deliver(replaced);
     });
     return promise;

@@ -100,7 +100,8 @@ struct restorer_state {
     auto walked = for_each_block(x.what.cid, source, [this](const cid&, bytes_view) { return go_on(); });
     if (walked || walked.error().code == errc::cancelled)
       return walked;
-    return fail(errc::corrupt, "The piece does not hold what the label of the imported deal says.", x.what.cid.text());
+    return fail(errc::corrupt, "The piece does not contain the DAG that the imported deal's label names.",
+                x.what.cid.text());
   }
 
   status go_on() const {

@@ -150,7 +150,7 @@ result<bool> piece_shelf::take_down(const cid& piece, const std::function<bool()
   std::error_code code;
   bool was = fs::remove(file, code);
   if (code)
-    return fail(errc::io, "The file of a piece could not be deleted: " + code.message(), file.string());
+    return fail(errc::io, "The piece file could not be deleted: " + code.message() + ".", file.string());
   note_good(piece, std::nullopt);
   if (gone)
     WEIR_CHECK(gone());

@@ -34,7 +34,8 @@ void keep_look(records::record_store& store, const last_look& done) {
   put_varint(value, static_cast<std::uint64_t>(done.second.value));
   records::local_mutation row{looks_table, looks_key, std::move(value)};
   if (auto written = store.local_write({&row, 1}, records::durability::lazy); !written)
-    spdlog::warn("miner_selector: {}", to_string(written.error())); // they are all looked at again after a restart
+    spdlog::warn("miner_selector: cannot save when providers were last queried: {}",
+                 to_string(written.error())); // they are all looked at again after a restart
 }
 
 } // namespace

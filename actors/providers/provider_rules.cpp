@@ -53,7 +53,7 @@ provider with_ask(provider p, const storage_ask& ask, epoch now) {
 
 provider without_answer(provider p, const error& why) {
   p.reachable = false;
-  p.problem = {why.code, why.message.empty() ? "It does not answer." : why.message};
+  p.problem = {why.code, why.message.empty() ? "The provider does not respond." : why.message};
   return p;
 }
 

@@ -47,25 +47,26 @@ struct screening {
   /// Code none when it is eligible.
   rejection look(const provider& p) const {
     if (!limits.only.empty() && !listed(limits.only, p.id))
-      return no(p, errc::forbidden, "It is not on the operator's list of providers.");
+      return no(p, errc::forbidden, "The provider is not on the node's list of allowed providers.");
     if (listed(limits.excluded, p.id))
-      return no(p, errc::forbidden, "The node's --exclude-providers lists it.");
+      return no(p, errc::forbidden, "The provider is excluded by the node's --exclude-providers.");
     if (auto against = look_at_terms(p); against.code != errc::none)
       return against;
     if (listed(wanted.exclude, p.id))
-      return no(p, errc::already_exists, "It holds a deal of this piece already, or just refused one.");
+      return no(p, errc::already_exists, "The provider already has a deal for this piece, or has just rejected one.");
     if (p.avoid_until > now && !ignore_pauses) // its words may be about what is another owner's
       return no(p, errc::deal_rejected,
-                "It failed or refused lately, and is left alone until epoch " + epoch_text(p.avoid_until) + ".");
+                "The provider recently failed or rejected a deal and is skipped until epoch "
+                    + epoch_text(p.avoid_until) + ".");
     if (!p.reachable)
-      return no(p, errc::unreachable, p.problem.any() ? p.problem.message : "It does not answer.");
+      return no(p, errc::unreachable, p.problem.any() ? p.problem.message : "The provider does not respond.");
     if (p.ask_expiry != no_epoch && p.ask_expiry <= now && !ignore_pauses)
-      return no(p, errc::precondition, "Its ask has expired.", epoch_text(now), epoch_text(p.ask_expiry));
+      return no(p, errc::precondition, "The provider's ask has expired.", epoch_text(now), epoch_text(p.ask_expiry));
     if (is_wholly_faulty(p))
-      return no(p, errc::precondition, "All of its sectors are faulty.");
+      return no(p, errc::precondition, "All of the provider's sectors are faulty.");
     if (fails_checks(p, now) && p.check_failed_at - p.checks_failing_since >= epochs_per_day)
       return no(p, errc::precondition,
-                "Its retrieval checks have failed since epoch " + epoch_text(p.checks_failing_since) + ".");
+                "The provider has failed its retrieval checks since epoch " + epoch_text(p.checks_failing_since) + ".");
     return look_at_size(p);
   }
 
@@ -74,13 +75,16 @@ struct screening {
     auto& terms = wanted.terms;
     if (!terms.only.empty() && !listed(terms.only, p.id))
       return no(p, errc::forbidden,
-                terms.own ? "It is not on the scheduler's list of providers." : "It is not among the named providers.");
+                terms.own ? "The provider is not on the scheduler's list of allowed providers."
+                          : "The provider is not among the named providers.");
     if (listed(terms.excluded, p.id))
-      return no(p, errc::forbidden, terms.own ? "The config excludes it." : "The upload or its bucket excludes it.");
+      return no(p, errc::forbidden,
+                terms.own ? "The provider is excluded by the storage config."
+                          : "The provider is excluded by the upload or its bucket.");
     auto& where = terms.countries;
     if (!where.empty() && std::find(where.begin(), where.end(), p.country) == where.end())
-      return no(p, errc::forbidden, "It is in none of the wanted countries.", p.country.empty() ? "unknown" : p.country,
-                countries_text(where));
+      return no(p, errc::forbidden, "The provider is not in any of the allowed countries.",
+                p.country.empty() ? "unknown" : p.country, countries_text(where));
     return no(p, errc::none, {});
   }
 
@@ -94,13 +98,16 @@ struct screening {
   rejection look_at_size(const provider& p) const {
     auto size = std::to_string(wanted.padded_size);
     if (wanted.padded_size != 0 && wanted.padded_size < p.min_piece)
-      return no(p, errc::precondition, "The piece is below its minimum.", size, std::to_string(p.min_piece));
+      return no(p, errc::precondition, "The piece is smaller than the provider's minimum piece size.", size,
+                std::to_string(p.min_piece));
     if (p.max_piece != 0 && wanted.padded_size > p.max_piece)
-      return no(p, errc::too_large, "The piece is over its maximum.", size, std::to_string(p.max_piece));
+      return no(p, errc::too_large, "The piece is larger than the provider's maximum piece size.", size,
+                std::to_string(p.max_piece));
     if (p.sector_size != 0 && wanted.padded_size > p.sector_size)
-      return no(p, errc::too_large, "The piece is larger than its sectors.", size, std::to_string(p.sector_size));
+      return no(p, errc::too_large, "The piece is larger than the provider's sector size.", size,
+                std::to_string(p.sector_size));
     if (price_of(p) > price_limit())
-      return no(p, errc::price_too_high, "Its ask is over the price limit (attoFIL per GiB and epoch).",
+      return no(p, errc::price_too_high, "The provider's price exceeds the price limit (attoFIL per GiB per epoch).",
                 price_of(p).decimal(), price_limit().decimal());
     return no(p, errc::none, {});
   }
@@ -146,7 +153,7 @@ selection_answer choose(const selection_request& wanted, const std::vector<provi
   }
   for (auto& id : wanted.terms.only.empty() ? limits.only : wanted.terms.only)
     if (std::ranges::find(known, id, &provider::id) == known.end())
-      answer.rejections.push_back({id, errc::not_found, "It was named, but is not known as a provider.", {}, {}});
+      answer.rejections.push_back({id, errc::not_found, "The address was named, but is not a known provider.", {}, {}});
   std::sort(eligible.begin(), eligible.end(), [&](auto* a, auto* b) { return screen.better(*a, *b); });
   const operator_groups operators{known};
   std::map<address, address> holder_of; // by operator
@@ -156,14 +163,14 @@ selection_answer choose(const selection_request& wanted, const std::vector<provi
     if (auto held = holder_of.find(operators.of(p->id)); held != holder_of.end()) {
       answer.rejections.push_back(
           no(*p, errc::conflict,
-             "It has the same operator as " + filecoin::to_text(held->second)
-                 + " (same peer id, host, owner or worker), and one copy per operator counts."));
+             "The provider has the same operator as " + filecoin::to_text(held->second)
+                 + " (same peer id, host, owner or worker), and only one copy per operator counts."));
     } else if (answer.chosen.size() < wanted.wanted) {
       holder_of.emplace(operators.of(p->id), p->id);
       answer.chosen.push_back(*p);
     } else {
-      answer.rejections.push_back(
-          no(*p, errc::none, "Eligible, but enough better ones were found.", screen.price_of(*p).decimal()));
+      answer.rejections.push_back(no(*p, errc::none, "The provider is eligible, but enough others ranked higher.",
+                                     screen.price_of(*p).decimal()));
     }
   }
   keep_telling(answer.rejections);
@@ -182,7 +189,7 @@ std::optional<error> too_large_for_all(const selection_answer& answer) {
   }
   if (roomiest == nullptr || !answer.chosen.empty())
     return std::nullopt;
-  return fail(errc::too_large, "The piece is larger than what any eligible provider takes.", roomiest->value,
+  return fail(errc::too_large, "The piece is larger than any eligible provider accepts.", roomiest->value,
               roomiest->limit);
 }
 
@@ -191,7 +198,7 @@ error lack_of_providers(const selection_answer& answer, std::uint32_t wanted, st
   auto missing = wanted - static_cast<std::uint32_t>(answer.chosen.size());
   auto why = too_large_for_all(answer).value_or(fail(errc::no_providers, ""));
   auto words = why.message.empty() ? "Only " + std::to_string(copies - missing) + " of " + std::to_string(copies)
-                                         + " providers can be found."
+                                         + " required providers were found."
                                    : why.message;
   std::size_t shown = 0;
   auto rejections = answer.rejections; // providers outside of a list are many, and tell the least

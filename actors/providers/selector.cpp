@@ -60,7 +60,7 @@ struct selector_state {
     self->request(chain, look_time, chain::list_miners{})
         .then([this](const std::vector<address>& all) { learn(all); },
               [this](const caf::error& e) {
-                spdlog::warn("miner_selector: the providers cannot be listed: {}", to_string(from_caf(e)));
+                spdlog::warn("miner_selector: cannot list the providers: {}", to_string(from_caf(e)));
                 listed_at = no_epoch; // with the next tick
                 look_around_done();
               });
@@ -69,7 +69,7 @@ struct selector_state {
   void learn(const std::vector<address>& all) {
     auto recorded = providers();
     if (!recorded) {
-      spdlog::error("miner_selector: the providers cannot be read: {}", to_string(recorded.error()));
+      spdlog::error("miner_selector: cannot read the provider records: {}", to_string(recorded.error()));
       listed_at = no_epoch;
       return;
     }
@@ -101,7 +101,7 @@ struct selector_state {
         found.push_back(x.value.provider);
     });
     if (!seen)
-      spdlog::error("miner_selector: the deals cannot be read: {}", to_string(seen.error()));
+      spdlog::error("miner_selector: cannot read the deal records: {}", to_string(seen.error()));
     return found;
   }
 
@@ -120,7 +120,7 @@ struct selector_state {
         asking.mark(p.value.id);
     });
     if (!seen)
-      spdlog::error("miner_selector: the providers cannot be read: {}", to_string(seen.error()));
+      spdlog::error("miner_selector: cannot read the provider records: {}", to_string(seen.error()));
   }
 
   void work() {
@@ -205,7 +205,7 @@ struct selector_state {
 
   void ask_provider(const provider& p) {
     if (p.multiaddrs.empty()) {
-      learned(without_answer(p, fail(errc::unreachable, "It has no address on the chain.")));
+      learned(without_answer(p, fail(errc::unreachable, "The provider has no network address on chain.")));
       times.unusable(p.id, d.clock->now());
       return;
     }
@@ -222,7 +222,7 @@ struct selector_state {
     auto build = [this, p](const records::reader& newest) { return note_provider(newest, p, d.clock->now()); };
     d.commits.commit(self, build, [this, id = p.id](const status& s) {
       if (!s)
-        spdlog::error("provider {}: {}", filecoin::to_text(id), to_string(s.error()));
+        spdlog::error("provider {}: cannot update its record: {}", filecoin::to_text(id), to_string(s.error()));
       unheard.erase(id);
       done_with(id);
     });

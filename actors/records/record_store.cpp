@@ -41,12 +41,12 @@ unix_ms record_store_state::moment() {
 
 caf::result<committed_ptr> record_store_state::commit(transaction t) {
   if (ending_)
-    return to_caf(fail(errc::shutting_down, "the node ends; the transaction was not begun"));
+    return to_caf(fail(errc::shutting_down, "The node is stopping. The transaction was not started."));
   auto size = size_of(t);
   if (waiting_.size() + slot_->used().transactions >= options_.max_waiting
       || waiting_bytes_ + size > options_.max_waiting_bytes)
-    return to_caf(fail(errc::overloaded, "too many transactions wait to be committed", std::to_string(waits()),
-                       std::to_string(options_.max_waiting)));
+    return to_caf(fail(errc::overloaded, "Too many transactions are waiting to be committed. Retry later.",
+                       std::to_string(waits()), std::to_string(options_.max_waiting)));
   asked who{looks_, self->make_response_promise<committed_ptr>(), false};
   auto answer = who.answer;
   waiting_.push_back({std::move(t), size, std::move(who)});
@@ -116,11 +116,13 @@ void record_store_state::look() {
   auto overdue = [this](const asked& one) { return !one.told && looks_ - one.since > options_.patience; };
   for (auto& one : askers_)
     if (overdue(one) && !std::exchange(one.told, true))
-      one.answer.deliver(to_caf(fail(errc::outcome_unknown, "the disk does not answer: the commit may come or not")));
+      one.answer.deliver(to_caf(fail(
+          errc::outcome_unknown,
+          "The commit timed out waiting for the disk and may still be applied. Read the record before retrying.")));
   for (; !waiting_.empty() && overdue(waiting_.front().who); waiting_.pop_front()) {
     waiting_bytes_ -= waiting_.front().bytes;
     waiting_.front().who.answer.deliver(
-        to_caf(fail(errc::timeout, "the disk does not answer: the transaction was not begun")));
+        to_caf(fail(errc::timeout, "The transaction timed out waiting for the disk and was not started.")));
   }
   if (waits() != 0)
     watch_time();
@@ -151,7 +153,7 @@ void record_store_state::announce(std::vector<committed_ptr> entries) {
   self->request(hub_, hub_time, new_entries{std::move(entries), newest_})
       .then([answered](nothing) { answered(); },
             [answered](const caf::error& e) {
-              spdlog::warn("record_store: the watch hub does not answer: {}", to_string(from_caf(e)));
+              spdlog::warn("record_store: the watch hub does not respond: {}", to_string(from_caf(e)));
               answered();
             });
 }

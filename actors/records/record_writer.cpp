@@ -21,7 +21,7 @@ void record_writer_state::write(const group_slot_ptr& from, const write_listener
 void record_writer_state::fold(const fold_log& wish) {
   auto first = store->first_since(wish.before);
   if (!first) {
-    spdlog::error("record_writer: the journal cannot be folded: {}", to_string(first.error()));
+    spdlog::error("record_writer: journal compaction failed: {}", to_string(first.error()));
     return;
   }
   keep_from_ = std::max(keep_from_, *first);
@@ -32,7 +32,7 @@ void record_writer_state::fold(const fold_log& wish) {
 void record_writer_state::fold_slice() {
   auto done = store->retain(keep_from_);
   if (!done)
-    spdlog::error("record_writer: the journal cannot be folded: {}", to_string(done.error()));
+    spdlog::error("record_writer: journal compaction failed: {}", to_string(done.error()));
   folding_ = done && !*done;
   if (folding_)
     self->send(record_writer_impl{self}, atom::wake_v);

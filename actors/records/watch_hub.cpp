@@ -43,16 +43,17 @@ status watch_hub_state::check(revision after, std::size_t subjects) {
   if (after > head_)
     catch_up(std::min(after, store_->head())); // the store has it, and its word of it is on the way
   if (after > head_)
-    return fail(errc::invalid_argument, "there is no such revision yet", std::to_string(after.value),
+    return fail(errc::invalid_argument, "The revision does not exist yet.", std::to_string(after.value),
                 std::to_string(head_.value));
   if (after.value + 1 < store_->oldest().value)
-    return fail(errc::compacted, "that part of the journal is no longer kept", std::to_string(after.value),
-                std::to_string(store_->oldest().value));
+    return fail(errc::compacted, "The requested revision was compacted and is no longer in the journal.",
+                std::to_string(after.value), std::to_string(store_->oldest().value));
   if (subjects > max_watch_subjects)
-    return fail(errc::too_large, "a watch has too many subjects", std::to_string(subjects),
+    return fail(errc::too_large, "The watch has too many subjects.", std::to_string(subjects),
                 std::to_string(max_watch_subjects));
   if (logs_->size() + states_->size() >= options_.max_watches)
-    return fail(errc::overloaded, "there are too many watches", {}, std::to_string(options_.max_watches));
+    return fail(errc::overloaded, "Too many watches are open. Close some or retry later.", {},
+                std::to_string(options_.max_watches));
   return {};
 }
 
@@ -137,8 +138,8 @@ void watch_hub_state::catch_up(revision head) {
   while (head_ < head) {
     auto read = store_->read_log(head_, {256u << 10, 1000});
     if (!read || read->empty()) {
-      spdlog::error("watch_hub: the journal behind {} cannot be read: {}", head_.value,
-                    read ? "it ends early" : to_string(read.error()));
+      spdlog::error("watch_hub: cannot read the journal after revision {}: {}", head_.value,
+                    read ? "it is truncated" : to_string(read.error()));
       // Level watches must not step over the gap: they fall behind and are told when they read it.
       logs_->all_behind(head_);
       states_->all_behind(head_);

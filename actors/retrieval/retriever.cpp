@@ -43,7 +43,7 @@ result<content> retriever_state::find_content(const open_read& wanted) const {
   if (!wanted.owner.value.empty() && found->value.owner != wanted.owner)
     return none;
   if (wanted.from == read_from::local && !found->value.local)
-    return fail(errc::precondition, "Its local copy was dropped; read it from a provider, or restore it.",
+    return fail(errc::precondition, "The content has no local copy. Read it from a provider, or restore it.",
                 wanted.content.value);
   return found->value;
 }
@@ -108,7 +108,7 @@ result<retriever_state::read_ptr> retriever_state::find(std::uint64_t number) co
   auto found = reads.find(number);
   if (found == reads.end())
     return fail(errc::not_found,
-                "This read is not open any more: it was closed, or stood still while others waited. Open it again.",
+                "The read is no longer open: it was closed, or was idle while other reads were waiting. Open it again.",
                 std::to_string(number));
   return found->second;
 }
@@ -121,8 +121,8 @@ caf::typed_response_promise<chunk> retriever_state::read(const read_bytes& wante
     return answer;
   }
   if (wanted.length > max_chunk) {
-    answer.deliver(to_caf(fail(errc::too_large, "So much is not given at once.", std::to_string(wanted.length),
-                               std::to_string(max_chunk))));
+    answer.deliver(to_caf(fail(errc::too_large, "The requested length exceeds the maximum for one read.",
+                               std::to_string(wanted.length), std::to_string(max_chunk))));
     return answer;
   }
   auto data = std::make_shared<bytes>();

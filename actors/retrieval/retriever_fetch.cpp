@@ -58,7 +58,8 @@ void retriever_state::next_source(read_ptr r, const cid& block, bool damaged,
                                   std::shared_ptr<std::vector<fetch_range>> sources, std::string problems,
                                   finish done) {
   if (sources->empty()) {
-    auto what = problems.empty() ? "Nobody who can be asked has the block." : "No provider could give the block:";
+    auto what = problems.empty() ? "No available provider has the block."
+                                 : "The block could not be retrieved from any provider:";
     done(fail(errc::unreachable, what + problems, block.text()));
     return;
   }
@@ -74,7 +75,7 @@ void retriever_state::next_source(read_ptr r, const cid& block, bool damaged,
       .then(
           [this, r, block, damaged, range, failed, done](const chunk& data) {
             if (!data || !verify_block(block, *data)) {
-              failed(fail(errc::corrupt, "What it gave is not the block."));
+              failed(fail(errc::corrupt, "The data that the provider returned does not match the block's CID."));
               return;
             }
             fetched(r, block, damaged, range, *data);

@@ -66,7 +66,7 @@ void committer::failed(caf::scheduled_actor* self, const std::shared_ptr<pending
   }
   if (e.code == errc::disk_full && work->options.blocked && !std::exchange(work->told, true))
     work->options.blocked(e);
-  spdlog::debug("commit is tried again: {}", to_string(e));
+  spdlog::debug("retrying a commit: {}", to_string(e));
   run_after(self, timer, work->wait.next(), [this, self, work] { attempt(self, work); });
 }
 

@@ -48,7 +48,7 @@ void prepare(caf::scheduled_actor* self) {
   });
   self->set_down_handler([](caf::scheduled_actor*, caf::down_msg&) {});
   self->set_exception_handler([name](caf::scheduled_actor*, std::exception_ptr& thrown) -> caf::error {
-    spdlog::error("{}: died of an exception: {}", name, words(thrown));
+    spdlog::error("{}: terminated by an exception: {}", name, words(thrown));
     return to_caf(fail(errc::internal, words(thrown)));
   });
 }

@@ -161,7 +161,7 @@ void take_turn(const stored<ffs::instance>& i, transaction_builder& t) {
 
 status take_sum(const stored<ffs::instance>& i, const sizes& held, transaction_builder& t) {
   if (auto sum = sum_of(held); sum > i.value.limits.bytes)
-    return fail(errc::disk_full, "The instance would keep more bytes than its quota allows; remove something first.",
+    return fail(errc::disk_full, "The instance would exceed its storage quota. Remove some data first.",
                 std::to_string(sum), std::to_string(i.value.limits.bytes));
   take_turn(i, t);
   return {};
@@ -238,9 +238,9 @@ status take_spend(const records::reader& state, const instance_id& of, const tok
   auto& limit = i->value.limits.spend;
   if (auto sum = before + more; sum > limit)
     return fail(errc::insufficient_funds,
-                "The instance may not spend so much: of its quota of " + limit.fil() + " " + before.fil()
-                    + " are spent or promised, and this takes " + more.fil() + ", " + (sum - limit).fil()
-                    + " too much.",
+                "The instance would exceed its spending quota of " + limit.fil() + ": " + before.fil()
+                    + " is spent or reserved, and this needs " + more.fil() + ", which is " + (sum - limit).fil()
+                    + " more than the quota allows.",
                 sum.decimal(), limit.decimal());
   take_turn(*i, t);
   return {};

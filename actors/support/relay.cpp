@@ -13,7 +13,7 @@ void refuse(const caf::mailbox_element& request, caf::actor_id, bool closed, caf
   if (!request.mid.is_request() || !request.sender)
     return;
   auto e = closed ? fail(errc::shutting_down, "The node is stopping.")
-                  : fail(errc::overloaded, "This part of the node is being restarted; try again.");
+                  : fail(errc::overloaded, "This part of the node is restarting; try again.");
   request.sender->enqueue(nullptr, request.mid.response_id(), caf::make_message(to_caf(e)), host);
 }
 

@@ -12,7 +12,7 @@ void follow_log(caf::scheduled_actor* self, const domain& d, revision seen, std:
   auto request = open_log_watch{seen, {kinds, {}, {}}};
   auto again = [self, d, seen, kinds = std::move(kinds)](const caf::error& e) {
     auto why = from_caf(e);
-    spdlog::warn("{}: the log watch was refused, tried again: {}", self->name(), to_string(why));
+    spdlog::warn("{}: cannot watch the journal, will retry: {}", self->name(), to_string(why));
     if (why.code == errc::shutting_down)
       return;
     run_after(self, d.commits.timer, std::chrono::seconds{1},

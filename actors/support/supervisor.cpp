@@ -51,13 +51,13 @@ struct supervisor_state {
     while (now - c.deaths.front() > policy.within)
       c.deaths.pop_front();
     if (c.deaths.size() > policy.limit) {
-      spdlog::error("{} died {} times within {} s: giving up", c.spec.name, c.deaths.size(), policy.within.count());
-      give_up = to_caf(fail(errc::internal, c.spec.name + " cannot be kept running: " + to_string(from_caf(reason))));
+      spdlog::error("{} crashed {} times within {} s: giving up", c.spec.name, c.deaths.size(), policy.within.count());
+      give_up = to_caf(fail(errc::internal, c.spec.name + " keeps crashing: " + to_string(from_caf(reason))));
       stop();
       return;
     }
     c.wait = c.deaths.size() == 1 ? policy.first : std::min(c.wait * 2, policy.most);
-    spdlog::warn("{} died ({}); started again in {} ms", c.spec.name, to_string(from_caf(reason)), c.wait.count());
+    spdlog::warn("{} crashed ({}); restarting in {} ms", c.spec.name, to_string(from_caf(reason)), c.wait.count());
     self->delayed_send(self, c.wait, atom::start_v, index);
   }
 
@@ -88,7 +88,7 @@ struct supervisor_state {
     auto& c = children[index];
     if (!stopping || !c.running)
       return;
-    spdlog::warn("{} did not end in {} ms: killed", c.spec.name, policy.grace.count());
+    spdlog::warn("{} did not stop within {} ms and was killed", c.spec.name, policy.grace.count());
     self->send_exit(caf::actor_cast<caf::actor>(c.running), caf::exit_reason::kill);
     c.running = nullptr; // a blocked thread cannot be ended; what it holds is dropped with the process
     stop_next();

@@ -84,7 +84,7 @@ result<transaction_builder> intend(const records::reader& state, const chain_mes
   WEIR_TRY(auto found, state.find<chain_message>(m.id));
   if (found && !waits_for_signature(found->value))
     return found->value.cid == m.cid ? result<transaction_builder>{std::move(made)}
-                                     : fail(errc::precondition, "It was sent already.", m.id);
+                                     : fail(errc::precondition, "The message was already sent.", m.id);
   WEIR_CHECK(quotas::take_spend(state, m, made));
   found ? made.update(*found, m) : made.create(m);
   WEIR_TRY(auto owner, owner_of(state, m));
@@ -128,7 +128,8 @@ result<transaction_builder> mark_landed(const records::reader& state, const std:
     m.exit_code = receipt.exit_code;
     m.landed_at = receipt.height;
     if (!good)
-      m.problem = {errc::chain_error, "The chain refused it with exit code " + std::to_string(receipt.exit_code) + "."};
+      m.problem = {errc::chain_error,
+                   "The message failed on chain with exit code " + std::to_string(receipt.exit_code) + "."};
     return true;
   });
 }

@@ -22,7 +22,7 @@ void wallet_state::start() {
   });
   auto messages = open_messages(*state, d.clock->finalized());
   if (!seen || !messages)
-    spdlog::error("wallet: records cannot be read: {}", to_string(seen ? messages.error() : seen.error()));
+    spdlog::error("wallet: cannot read the records: {}", to_string(seen ? messages.error() : seen.error()));
   else
     for (auto& m : *messages)
       if (waits_for_signature(m))
@@ -77,7 +77,7 @@ whole_wallet::behavior_type wallet(self_of<whole_wallet, wallet_state> self, dom
       },
       [self](const chain::get_datacap& of) -> caf::result<token_amount> {
         if (!self->state.chain)
-          return to_caf(fail(errc::no_network, "Neither devnet nor chain is configured."));
+          return to_caf(fail(errc::no_network, "No chain is configured. Start the node with --devnet or --chain URL."));
         return self->delegate(caf::actor_cast<datacap_chain_actor>(self->state.chain), of);
       },
   };

@@ -17,8 +17,8 @@ caf::typed_response_promise<nothing> wallet_state::want_datacap(const datacap_ne
   auto promise = self->make_response_promise<nothing>();
   if (!chain || n.padded_size < least_allocation) {
     promise.deliver(
-        to_caf(!chain ? fail(errc::no_network, "Neither devnet nor chain is configured.")
-                      : fail(errc::no_providers, "The chain takes verified deals from 1 MiB on; this piece is smaller.",
+        to_caf(!chain ? fail(errc::no_network, "No chain is configured. Start the node with --devnet or --chain URL.")
+                      : fail(errc::no_providers, "A verified deal requires a piece of at least 1 MiB.",
                              std::to_string(n.padded_size), std::to_string(least_allocation))));
     return promise;
   }
@@ -50,17 +50,17 @@ status wallet_state::enough_datacap(const datacap_need& n, const token_amount& h
   auto who = filecoin::to_text(n.wallet);
   if (held >= wanted) // until the chain has taken it for those deals, or they came to nothing
     return fail(errc::overloaded,
-                "Of the " + held.decimal() + " bytes of DataCap of " + who + " " + taken.decimal()
-                    + " are held for deals that are not published yet; this waits for them.",
+                "Of the " + held.decimal() + " bytes of DataCap that " + who + " holds, " + taken.decimal()
+                    + " are reserved for deals that are not published yet. The new deals wait for those.",
                 wanted.decimal(), held.decimal());
   auto missing = (wanted - held).decimal() + " bytes of DataCap are missing";
   if (held.zero())
     return fail(errc::insufficient_funds,
-                "The address " + who + " is no verified client: " + missing + ". A notary grants it.", "0",
-                wanted.decimal());
+                "The address " + who + " is not a verified client: " + missing + ". Request DataCap from a notary.",
+                "0", wanted.decimal());
   return fail(errc::insufficient_funds,
-              "The DataCap of the address " + who + " does not suffice: it has " + held.decimal()
-                  + " bytes, these deals take " + wanted.decimal() + "; " + missing + ".",
+              "The DataCap of the address " + who + " is insufficient: it has " + held.decimal()
+                  + " bytes, and these deals need " + wanted.decimal() + "; " + missing + ".",
               held.decimal(), wanted.decimal());
 }
 

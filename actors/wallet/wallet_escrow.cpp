@@ -12,7 +12,7 @@ using records::fact;
 namespace {
 
 error no_chain() {
-  return fail(errc::no_network, "Neither devnet nor chain is configured: start the node with --devnet or --chain URL.");
+  return fail(errc::no_network, "No chain is configured. Start the node with --devnet or --chain URL.");
 }
 
 } // namespace
@@ -107,8 +107,8 @@ void wallet_state::look_up(need_ptr n) {
                 return refuse(*n, why);
               if (awaits_funds(n->wallet))
                 return refuse(*n, no_funds_yet(n->wallet));
-              auto words = "The chain does not know the wallet " + filecoin::to_text(n->wallet)
-                           + " yet, and providers take no deals from it: send it some FIL, however little.";
+              auto words = "The wallet " + filecoin::to_text(n->wallet)
+                           + " does not exist on chain yet, so providers reject its deals. Send it any amount of FIL.";
               say_low(n->wallet, words);
               refuse(*n, fail(errc::insufficient_funds, words));
             });
@@ -123,7 +123,7 @@ void wallet_state::refill(need_ptr n, const token_amount& missing, const token_a
     auto needed = missing + options.gas_reserve;
     auto words = "The wallet " + filecoin::to_text(n->wallet) + " lacks " + (needed - balance).fil()
                  + ": the escrow needs " + missing.fil() + " more, and " + options.gas_reserve.fil()
-                 + " stay in the wallet for gas.";
+                 + " must stay in the wallet for gas.";
     say_low(n->wallet, words);
     refuse(*n, fail(errc::insufficient_funds, words, balance.fil(), needed.fil()));
     return;
@@ -171,7 +171,7 @@ caf::typed_response_promise<cid> wallet_state::add_escrow(const escrow_request& 
     return pay(std::move(what));
   }
   auto promise = self->make_response_promise<cid>();
-  promise.deliver(to_caf(fail(errc::invalid_argument, "The amount must be more than nothing.", r.amount.decimal())));
+  promise.deliver(to_caf(fail(errc::invalid_argument, "The amount must be greater than zero.", r.amount.decimal())));
   return promise;
 }
 

@@ -65,7 +65,7 @@ void wallet_state::replace(const std::string& id, const filecoin::message& old, 
     auto replacement = read ? filecoin::encode(filecoin::signed_message{m, *read}) : bytes{};
     auto build = [id, replacement](const records::reader& newest) -> result<transaction_builder> {
       if (replacement.empty())
-        return fail(errc::signature, "The replacement could not be signed.");
+        return fail(errc::signature, "The replacement message could not be signed.");
       return mark_replaced(newest, id, replacement);
     };
     d.commits.commit(self, build, [this, id, replacement](const status& s) { push_replacement(id, replacement, s); });

@@ -81,7 +81,8 @@ void wallet_state::scan_keys(const std::shared_ptr<key_scan>& scan) {
               scan->unused = std::max(scan->unused, index + 1);
               scan->ahead = std::max(scan->ahead, unused_in_a_row);
               if (scan->unused - scan->first > max_skipped)
-                scan->problem = fail(errc::too_large, "The chain knows too many of the seed's next addresses.");
+                scan->problem =
+                    fail(errc::too_large, "Too many of the seed's next addresses are already in use on chain.");
               answered();
             },
             [scan, answered](const caf::error& e) {
@@ -98,15 +99,16 @@ void wallet_state::end_key_scan(key_scan& scan) {
   status outcome;
   bool found_used = scan.unused > scan.first;
   if (found_used) {
-    spdlog::warn("the chain knows addresses of this seed up to index {}, and this data folder only those below {}: was "
-                 "it restored from a backup? They go to no new owner; `weir wallet restore` brings their keys back",
+    spdlog::warn("addresses of this seed are in use on chain up to index {}, but this data folder has only those below "
+                 "{}. It may have been restored from a backup. They will not be reused; run `weir wallet restore` to "
+                 "recover their keys",
                  scan.unused - 1, scan.first);
     if (auto skipped = keys->take_over(scan.words, scan.unused); !skipped)
       outcome = skipped.error();
   }
   if (outcome && !scan.problem && (found_used || !keys_scanned))
     outcome = fail(scan.problem.error().code,
-                   "No address was made, because the chain node cannot confirm that the next one is unused: "
+                   "No address was created, because the chain node cannot confirm that the next one is unused: "
                        + scan.problem.error().message);
   keys_scanned = outcome.ok();
   scanning_keys = false;

@@ -26,9 +26,9 @@ bool wallet_state::awaits_funds(const address& of) const {
 
 /// Not errc::insufficient_funds, with which a job would end: whoever asks comes again.
 error wallet_state::no_funds_yet(const address& of) const {
-  auto words = "Deals wait for the first funds of " + filecoin::to_text(of);
+  auto words = "Deals are waiting for the initial funds of " + filecoin::to_text(of);
   bool lacks = awaiting.contains(of) && !funds_problem.empty();
-  return fail(errc::overloaded, words + (lacks ? ": " + funds_problem : ", which are on their way."));
+  return fail(errc::overloaded, words + (lacks ? ": " + funds_problem : ", which are being transferred."));
 }
 
 /// Whoever was deleted meanwhile gets nothing.
@@ -63,7 +63,7 @@ void wallet_state::funded(const address& from, const std::string& id, const resu
   if (sent)
     low.erase(from);
   else if (sent.error().code == errc::insufficient_funds)
-    say_low(from, "New FFS instances wait for their first funds: " + funds_problem);
+    say_low(from, "New FFS instances are waiting for their initial funds: " + funds_problem);
   look_at_funds(id);
 }
 

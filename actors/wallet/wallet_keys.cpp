@@ -21,7 +21,7 @@ result<wallet_address> wallet_state::find_default() const {
   for (auto& w : all)
     if (w.value.is_default)
       return w.value;
-  return fail(errc::not_found, "The node holds no address yet.");
+  return fail(errc::not_found, "The node has no wallet address yet.");
 }
 
 caf::typed_response_promise<address> wallet_state::default_address() {
@@ -137,12 +137,13 @@ caf::typed_response_promise<bytes> wallet_state::sign(const signature_request& r
 void wallet_state::sign_elsewhere(const signature_request& r, const std::function<void(const result<bytes>&)>& then) {
   constexpr const char* who = "Only the Lotus node of --chain can sign for a BLS address, and ";
   if (!chain)
-    return then(fail(errc::no_network, std::string{who} + "there is none.", filecoin::to_text(r.signer)));
+    return then(fail(errc::no_network, std::string{who} + "no chain is configured.", filecoin::to_text(r.signer)));
   self->request(caf::actor_cast<signing_chain_actor>(chain), chain_time, chain::sign{r.signer, r.message})
       .then([then](const bytes& signature) { then(signature); },
             [then, by = r.signer](const caf::error& e) {
               auto why = from_caf(e);
-              then(fail(why.code, std::string{who} + "it did not: " + why.message, filecoin::to_text(by)));
+              then(fail(why.code, std::string{who} + "its signing request failed: " + why.message,
+                        filecoin::to_text(by)));
             });
 }
 
@@ -185,7 +186,8 @@ void wallet_state::make_default(const address& addr, std::function<void(const re
     transaction_builder t;
     WEIR_TRY(auto chosen, newest.get<wallet_address>(addr));
     if (!chosen.value.instance.value.empty())
-      return fail(errc::precondition, "The address belongs to an instance.", filecoin::to_text(addr));
+      return fail(errc::precondition, "The address belongs to an FFS instance and cannot be the node's default.",
+                  filecoin::to_text(addr));
     WEIR_TRY(auto all, newest.list<wallet_address>());
     for (auto& w : all) {
       auto after = w.value;

@@ -21,8 +21,9 @@ void wallet_state::send(order_ptr o) {
 /// Whoever asked gives up soon, and asks again: one that has not begun must not be paid later.
 void wallet_state::drop(const order_ptr& o) {
   if (std::erase(senders[o->what.from].orders, o) > 0)
-    o->made(fail(errc::overloaded, "Another message of " + filecoin::to_text(o->what.from)
-                                       + " is still under way; nothing was sent. Try again when it has landed."));
+    o->made(
+        fail(errc::overloaded, "Another message from " + filecoin::to_text(o->what.from)
+                                   + " is still pending, so nothing was sent. Try again when it has been executed."));
 }
 
 /// An order waits until the message before it is known to have landed or failed. What the escrow lacks goes first:
@@ -59,8 +60,9 @@ void wallet_state::make_message(order_ptr o) {
           [this, o, fails](std::uint64_t nonce) {
             if (taken_back(o->what.from, nonce)) {
               finish_order(o, fail(errc::overloaded,
-                                   "The chain took an earlier message of " + filecoin::to_text(o->what.from)
-                                       + " back, which goes first; nothing was sent. Try again when it has landed."));
+                                   "A chain reorganization reverted an earlier message from "
+                                       + filecoin::to_text(o->what.from)
+                                       + ", which must be executed first, so nothing was sent. Try again after that."));
               return;
             }
             chain_call call{o->what.from, o->what.to, o->what.value, nonce, o->what.method, o->what.params, 0, {}, {}};
@@ -70,8 +72,9 @@ void wallet_state::make_message(order_ptr o) {
                       priced.nonce = nonce;
                       auto capped = within_max_fee(priced);
                       if (capped.gas_fee_cap < priced.gas_fee_cap)
-                        spdlog::warn("the gas of a message of {} is limited by --max-fee ({}), so it may land late",
-                                     filecoin::to_text(priced.from), options.max_fee.fil());
+                        spdlog::warn(
+                            "the gas fee of a message from {} is capped by --max-fee ({}), so it may be executed late",
+                            filecoin::to_text(priced.from), options.max_fee.fil());
                       sign_message(o, capped);
                     },
                     fails);

@@ -177,8 +177,8 @@ void wallet_state::land_again(const std::string& id, std::function<void()> then)
 /// before it tells others, which may fail.
 void wallet_state::look_for_traces(const std::string& id, const error& why, const push_done& done) {
   auto over = [this, id, why, done] {
-    auto words = is_overtaken(fate_in(why)) ? "Another message of the address was quicker to take its nonce: "
-                                            : "The chain node refused it: ";
+    auto words = is_overtaken(fate_in(why)) ? "Another message from the same address used its nonce first: "
+                                            : "The chain node rejected the message: ";
     lost(id, words + why.message, [why, done] { done(why); });
   };
   auto kept = [this, id, done] {
@@ -203,7 +203,7 @@ void wallet_state::nonce_used(const std::string& id, const error& why, bool fina
   if (m.used_at == no_epoch) {
     m.used_at = d.clock->now();
   } else if (final && fate_in(why) == message_fate::replaced) {
-    lost(id, "Another message took its nonce: " + why.message, [] {});
+    lost(id, "Another message used its nonce: " + why.message, [] {});
   } else if (final && !std::exchange(m.settled, true)) {
     unblock(m.message.from);
   }

@@ -18,10 +18,9 @@ bool says_unknown(const error& e) {
 }
 
 error none_known(std::uint32_t gap) {
-  return fail(errc::not_found,
-              "The chain never saw the first " + std::to_string(gap)
-                  + " addresses of this seed, so none came back. Check the words, or say with --addresses NUMBER "
-                    "(`addresses`) how many there were.");
+  return fail(errc::not_found, "None of the first " + std::to_string(gap)
+                                   + " addresses of this seed exists on chain, so none was restored. Check the seed "
+                                     "phrase, or give the number of addresses with --addresses NUMBER (`addresses`).");
 }
 
 } // namespace
@@ -52,15 +51,16 @@ status wallet_state::may_restore(const restore_seed& wish, const filecoin::seed_
     return now.error();
   if (now && now->id != what.id && !wish.replace)
     return fail(errc::already_exists,
-                "The node has another seed. With 'replace' new keys come from this one; the keys that are here stay, "
-                "and so does the other seed, in the keystore.",
+                "The node already has a different seed. Pass --replace (`replace`) to derive new keys from this one. "
+                "The existing keys and the old seed stay in the keystore.",
                 now->id);
   auto most = std::max(wish.addresses.value_or(0), wish.gap);
   if (most > most_addresses)
-    return fail(errc::too_large, "So many addresses cannot be brought back at once.", std::to_string(most),
+    return fail(errc::too_large, "Too many addresses to restore at once.", std::to_string(most),
                 std::to_string(most_addresses));
   if (!wish.addresses && !chain)
-    return fail(errc::no_network, "No chain can say which addresses were used: say how many there were.");
+    return fail(errc::no_network, "No chain is configured to show which addresses were used. Give their number with "
+                                  "--addresses NUMBER (`addresses`).");
   return {};
 }
 
@@ -118,8 +118,8 @@ void wallet_state::looked(restoring_ptr r, bool used) {
     r->found = r->at;
   if (r->found <= most_addresses)
     return look_for_next(r);
-  r->answer.deliver(to_caf(fail(errc::too_large, "So many addresses cannot be brought back at once.",
-                                std::to_string(r->found), std::to_string(most_addresses))));
+  r->answer.deliver(to_caf(fail(errc::too_large, "Too many addresses to restore at once.", std::to_string(r->found),
+                                std::to_string(most_addresses))));
 }
 
 /// The seed first: after a crash its keys come back with the same command.

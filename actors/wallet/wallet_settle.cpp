@@ -63,7 +63,7 @@ void wallet_state::send_settlement(const address& of, const std::vector<deal>& l
   auto made = [this, of, locked](const result<chain_message>& m) {
     if (m)
       return;
-    spdlog::warn("the escrow of {} failed deals of {} stays locked for now: {}", locked.size(), filecoin::to_text(of),
+    spdlog::warn("cannot unlock the escrow of {} failed deals of {} yet: {}", locked.size(), filecoin::to_text(of),
                  to_string(m.error()));
     if (fate_in(m.error()) == message_fate::unheard)
       settle_later(of, locked);

@@ -35,7 +35,7 @@ void wallet_state::record_new_key(const create_address& wanted, caf::typed_respo
       if (w.value.addr == made->addr && w.value.instance == made->instance)
         return t;
       if (w.value.instance == made->instance && w.value.name == made->name)
-        return fail(errc::already_exists, "The instance has an address of this name.", made->name);
+        return fail(errc::already_exists, "The instance already has an address with this name.", made->name);
     }
     if (made->addr.empty()) {
       WEIR_TRY(auto key, keys->make(d.world.random));
@@ -90,7 +90,7 @@ result<cid> wallet_state::sent_before(message_order& what) const {
 /// What is lacking is said before anything is signed.
 void wallet_state::pay(message_order what, std::function<void(const result<cid>&)> done) {
   if (!chain)
-    return done(fail(errc::no_network, "Neither devnet nor chain is configured."));
+    return done(fail(errc::no_network, "No chain is configured. Start the node with --devnet or --chain URL."));
   const auto id = what.id;
   if (auto sent = sent_before(what); !sent || !sent->empty())
     return done(sent);

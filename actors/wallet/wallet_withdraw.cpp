@@ -13,11 +13,11 @@ constexpr epoch_delta time_to_commit = 10;
 
 error not_free(const address& wallet, const market_balance& market, const token_amount& for_deals,
                const token_amount& free, const token_amount& wanted) {
-  auto words = "Of the " + market.escrow.fil() + " that " + filecoin::to_text(wallet) + " has in the market's escrow "
-               + free.fil() + " can be taken back: " + market.locked.fil() + " are locked for deals on the chain, and "
-               + for_deals.fil() + " are kept for deals that are being made.";
+  auto words = "Of the " + market.escrow.fil() + " that " + filecoin::to_text(wallet) + " has in the market escrow, "
+               + free.fil() + " can be withdrawn: " + market.locked.fil() + " is locked for on-chain deals, and "
+               + for_deals.fil() + " is reserved for pending deals.";
   if (wanted > free)
-    words += " " + (wanted - free).fil() + " are missing.";
+    words += " " + (wanted - free).fil() + " is missing.";
   return fail(errc::insufficient_funds, words, wanted.fil(), free.fil());
 }
 
@@ -26,7 +26,7 @@ error not_free(const address& wallet, const market_balance& market, const token_
 caf::typed_response_promise<cid> wallet_state::withdraw(const withdraw_escrow& r) {
   if (r.amount && (r.amount->zero() || r.amount->negative())) {
     auto promise = self->make_response_promise<cid>();
-    promise.deliver(to_caf(fail(errc::invalid_argument, "The amount must be more than nothing.", r.amount->decimal())));
+    promise.deliver(to_caf(fail(errc::invalid_argument, "The amount must be greater than zero.", r.amount->decimal())));
     return promise;
   }
   auto what = withdrawal_order(r.wallet, r.amount);

@@ -29,7 +29,7 @@ void maker_state::start() {
         mark_content(c.value.id);
     });
   if (!seen)
-    spdlog::error("deal_maker: records cannot be read: {}", to_string(seen.error()));
+    spdlog::error("deal_maker: cannot read the records: {}", to_string(seen.error()));
   follow_log(self, d, state->at(), kinds());
   self->request(d.ticker, std::chrono::seconds{30}, atom::subscribe_v, caf::actor_cast<tick_listener>(self))
       .then([this](const tick& t) { hear(t); }, [](const caf::error&) {});
@@ -39,7 +39,7 @@ std::vector<promise_key> maker_state::promises_of(const records::reader& state, 
   std::vector<promise_key> found{{p.cid, {}}};
   auto own = contents_on_own_terms(state, p);
   if (!own)
-    spdlog::error("deal_maker: the contents of {} cannot be read: {}", p.cid.text(), to_string(own.error()));
+    spdlog::error("deal_maker: cannot read the contents of piece {}: {}", p.cid.text(), to_string(own.error()));
   for (std::size_t i = 0; own && i < own->size(); ++i)
     found.push_back({p.cid, (*own)[i].id});
   return found;
@@ -88,7 +88,7 @@ void maker_state::mark_content(const content_id& id) {
       },
       {records::encode_prefix(id), {}});
   if (!seen)
-    spdlog::error("deal_maker: the placements of {} cannot be read: {}", id.value, to_string(seen.error()));
+    spdlog::error("deal_maker: cannot read the placements of content {}: {}", id.value, to_string(seen.error()));
   work();
 }
 

@@ -73,7 +73,8 @@ void maker_state::look_at_leftovers(plan_ptr p) {
             planned(p->key);
           },
           [this, p](const caf::error& e) {
-            spdlog::warn("piece {} gets deals as it is: {}", p->key.piece.text(), to_string(from_caf(e)));
+            spdlog::warn("piece {} cannot be repacked, so deals are made for it unchanged: {}", p->key.piece.text(),
+                         to_string(from_caf(e)));
             ask_wallet(p);
           });
 }

@@ -60,8 +60,11 @@ status maker_state::keep_to_budget(plan_in_hand& p) {
     kept = kept - funds_of(p.intents.back());
     dropped = dropped + funds_of(p.intents.back());
     p.intents.pop_back();
-    p.answer.rejections.push_back(
-        {p.answer.chosen.back().id, errc::over_budget, "Its deal would exceed the node's budget.", {}, {}});
+    p.answer.rejections.push_back({p.answer.chosen.back().id,
+                                   errc::over_budget,
+                                   "A deal with this provider would exceed the node's budget.",
+                                   {},
+                                   {}});
     p.answer.chosen.pop_back();
   }
   if (!dropped.zero())

@@ -20,7 +20,7 @@ constexpr std::chrono::seconds carrier_time{120};
 void maker_state::resume(const promise_key& key) {
   auto deals = deals_of_piece(*d.look(), key.piece);
   if (!deals)
-    return spdlog::error("deals of piece {} cannot be read: {}", key.piece.text(), to_string(deals.error()));
+    return spdlog::error("cannot read the deals of piece {}: {}", key.piece.text(), to_string(deals.error()));
   for (auto& x : deals_for(key.own, *deals))
     if (x.state == deal_state::intended)
       deliver(x, true);
@@ -82,9 +82,11 @@ void maker_state::heard_status(delivery_ptr x, const provider_deal_status& s) {
 /// The provider does not have it. Until now a job may have been cancelled, or a content removed.
 void maker_state::sign(delivery_ptr x) {
   if (auto wanted = is_wanted(*d.look(), x->record, policy, d.clock->now()); wanted && !*wanted)
-    return ended(x, deal_state::failed, errc::cancelled, "Nobody wanted it any more when it was to be sent.");
+    return ended(x, deal_state::failed, errc::cancelled,
+                 "The deal was no longer needed when its proposal was due to be sent.");
   if (x->may_have_arrived && d.clock->now() + policy.resend_margin >= x->record.start)
-    return ended(x, deal_state::failed, errc::timeout, "It could not be sent again before its start.");
+    return ended(x, deal_state::failed, errc::timeout,
+                 "The proposal could not be resent before the deal's start epoch.");
   auto proposal = filecoin::encode(proposal_of(x->record));
   self->request(parts.wallet, sign_time, signature_request{x->record.client, proposal})
       .then(
@@ -100,8 +102,8 @@ void maker_state::not_signed(delivery_ptr x, const error& e) {
   if (d.stopping->load())
     return;
   if (d.clock->now() + policy.resend_margin >= x->record.start)
-    return ended(x, deal_state::failed, errc::signature, "It could not be signed: " + e.message);
-  spdlog::warn("deal {} cannot be signed, tried again: {}", x->record.uuid.value, to_string(e));
+    return ended(x, deal_state::failed, errc::signature, "The proposal could not be signed: " + e.message);
+  spdlog::warn("deal {} cannot be signed, will retry: {}", x->record.uuid.value, to_string(e));
   leave_slot();
   later(x);
 }
@@ -143,7 +145,7 @@ void maker_state::ask_later(delivery_ptr x) {
   leave_slot();
   if (d.clock->finalized() >= x->record.start) {
     ++delivering;
-    ended(x, deal_state::failed, errc::timeout, "The provider never said whether it took the proposal.");
+    ended(x, deal_state::failed, errc::timeout, "The provider never confirmed whether it accepted the proposal.");
     return;
   }
   // The time that silent requests took counts as much as the pauses between them.
@@ -151,8 +153,8 @@ void maker_state::ask_later(delivery_ptr x) {
   if (now - x->unknown_since.value_or(now) >= policy.patience) {
     ++delivering;
     ended(x, deal_state::failed, errc::timeout,
-          "The provider did not say within " + std::to_string(policy.patience.count())
-              + " s of waiting whether it took the proposal; another one is asked.");
+          "The provider did not confirm within " + std::to_string(policy.patience.count())
+              + " s whether it accepted the proposal. Another provider will be asked.");
     return;
   }
   x->may_have_arrived = true;
@@ -185,7 +187,7 @@ void maker_state::ended(delivery_ptr x, deal_state how, errc code, const std::st
   };
   d.commits.commit(self, build, [this, x, how, words](const status&) {
     if (auto now = d.look()->get<deal>(x->record.uuid); now && now->value.state == how)
-      spdlog::info("deal {} with its provider: {}: {}", x->record.uuid.value, to_string(how), words);
+      spdlog::info("deal {} ended as {}: {}", x->record.uuid.value, to_string(how), words);
     finished(x);
   });
 }

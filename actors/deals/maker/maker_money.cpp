@@ -52,10 +52,9 @@ void maker_state::watch_money(plan_ptr p) {
   run_after(self, d.commits.timer, money_is_slow, [this, p] {
     auto m = p->awaits_money ? message_under_way(*d.look(), p->client) : std::nullopt;
     if (m)
-      show_problem(p->key, fail(errc::overloaded, "The deals wait for money that is on its way into the market escrow: "
-                                                  "message "
-                                                      + m->cid.text() + " of " + filecoin::to_text(p->client)
-                                                      + " has not landed yet."));
+      show_problem(p->key, fail(errc::overloaded, "The deals are waiting for a deposit into the market escrow: message "
+                                                      + m->cid.text() + " from " + filecoin::to_text(p->client)
+                                                      + " has not been executed yet."));
   });
 }
 

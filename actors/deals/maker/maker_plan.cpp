@@ -27,7 +27,7 @@ void add_own_words(selection_answer& answer, const std::vector<deal>& deals) {
       if (d.provider == r.provider && d.problem.any() && (!last || d.created > last->created))
         last = &d;
     if (last && r.code == errc::deal_rejected)
-      r.reason += " Of this data it said: \"" + last->problem.message + "\".";
+      r.reason += " Its last deal for this data ended with: \"" + last->problem.message + "\".";
   }
 }
 
@@ -237,7 +237,7 @@ void maker_state::committed_plan(plan_ptr p, const error& why) {
 /// Not for good: the piece, or the content, shows why, and is tried again. Of a part of the node that died with the
 /// question, and is being started anew, there is nothing to show.
 void maker_state::put_off(const promise_key& key, const error& e) {
-  spdlog::warn("deals of piece {}: {}", key.piece.text(), to_string(e));
+  spdlog::warn("piece {}: deal making is postponed: {}", key.piece.text(), to_string(e));
   try_again_at(key, d.clock->now() + retry_soon);
   if (e.code == errc::shutting_down)
     return;

@@ -20,8 +20,9 @@ std::string start_text(const deal& d) {
 
 /// What was active, if only for a while, is not said to have failed to become it.
 verdict given_up(const deal& d, std::string why) {
-  return d.state == activated ? ended(slashed, errc::chain_error, "The chain ended the deal before its end.")
-                              : ended(failed, errc::timeout, std::move(why));
+  return d.state == activated
+             ? ended(slashed, errc::chain_error, "The deal was terminated on chain before its end epoch.")
+             : ended(failed, errc::timeout, std::move(why));
 }
 
 /// The id is not there (any more), or was never known.
@@ -30,10 +31,11 @@ verdict judge_missing(const deal& d, const chain_sight& sight) {
     bool final_miss = sight.missing_since != no_epoch && sight.finalized >= sight.missing_since;
     if (sight.finalized >= d.end)
       return ended(expired, errc::none, {});
-    return final_miss ? ended(slashed, errc::chain_error, "The chain ended the deal before its end.") : stays(d);
+    return final_miss ? ended(slashed, errc::chain_error, "The deal was terminated on chain before its end epoch.")
+                      : stays(d);
   }
   if (sight.finalized >= d.start)
-    return given_up(d, "It was not on chain by its start epoch " + start_text(d) + ".");
+    return given_up(d, "The deal was not published on chain by its start epoch " + start_text(d) + ".");
   if (d.state == published || d.state == activated)
     return {proposed, {}, true};
   return stays(d);
@@ -46,11 +48,11 @@ verdict judge(const deal& d, const chain_sight& sight) {
     return judge_missing(d, sight);
   auto& on_chain = *sight.found;
   if (sight.finalized >= d.end)
-    return on_chain.sector_start == no_epoch && d.state != active ? given_up(d, "It never became active.")
+    return on_chain.sector_start == no_epoch && d.state != active ? given_up(d, "The deal never became active.")
                                                                   : ended(expired, errc::none, {});
   if (on_chain.slashed != no_epoch)
     return ended(slashed, errc::chain_error,
-                 "The chain ended the deal at epoch " + std::to_string(on_chain.slashed.value) + ".");
+                 "The deal was slashed at epoch " + std::to_string(on_chain.slashed.value) + ".");
   if (on_chain.sector_start != no_epoch) {
     auto state = sight.finalized >= on_chain.sector_start || d.state == active ? active : activated;
     return {state, {}, false};
@@ -58,7 +60,7 @@ verdict judge(const deal& d, const chain_sight& sight) {
   if (d.state == active)
     return stays(d); // that was final: the chain node is behind
   if (sight.finalized >= d.start)
-    return given_up(d, "It was published, but not active by its start epoch " + start_text(d) + ".");
+    return given_up(d, "The deal was published, but was not active by its start epoch " + start_text(d) + ".");
   return {published, {}, d.state == activated};
 }
 

@@ -127,7 +127,7 @@ void tracker_state::on_events_error(const error& why) {
   auto gap_before = c.gap_until(), read_before = c.read_until();
   bool at_once = c.failed(why.code, now);
   if (why.code != errc::out_of_sync && why.code != errc::compacted && !std::exchange(events_failing, true))
-    spdlog::warn("deal_tracker: market events cannot be read: {}", to_string(why));
+    spdlog::warn("deal_tracker: cannot read market events: {}", to_string(why));
   after_events(read_before, gap_before, at_once);
 }
 

@@ -43,7 +43,8 @@ void tracker_state::decide_without_id(const deal& x) {
   if (passed && !has_gap)
     return commit_end(x, judge(x, {std::nullopt, now, finalized}));
   if (passed && finalized >= x.end)
-    return commit_end(x, {deal_state::failed, {errc::cancelled, "Its end passed while its fate was unknown."}});
+    return commit_end(
+        x, {deal_state::failed, {errc::cancelled, "The deal reached its end epoch while its fate was unknown."}});
   if (x.fate_unknown || (!passed && !history.stuck()))
     return looked(x.uuid);
   commit_unknown(x);
@@ -83,7 +84,7 @@ caf::typed_response_promise<nothing> tracker_state::resolve(const resolve_deal& 
   } else {
     auto build = [this, require_unknown](const records::reader& newest) -> result<transaction_builder> {
       WEIR_TRY(auto unknown, require_unknown(newest));
-      problem why{errc::cancelled, "The operator gave it up while its fate was unknown."};
+      problem why{errc::cancelled, "The operator abandoned the deal while its fate was unknown."};
       return end_deal(newest, unknown.uuid, deal_state::failed, why, policy, moment_now());
     };
     d.commits.commit(self, build, done, {.patient = false});
@@ -93,7 +94,7 @@ caf::typed_response_promise<nothing> tracker_state::resolve(const resolve_deal& 
 
 void tracker_state::resolve_as_published(const deal& x, deal_id id, const std::function<void(const status&)>& done) {
   auto other = fail(errc::invalid_argument,
-                    "The deal with this id on chain has another client, provider, piece, start, end or price.",
+                    "The on-chain deal with this id has a different client, provider, piece, start, end or price.",
                     std::to_string(id.value));
   self->request(parts.chain, tracker_timeout, chain::get_deal{id})
       .then(

@@ -10,7 +10,7 @@ namespace weir::ffs {
 cold_fil_state::~cold_fil_state() {
   if (!d.stopping || d.stopping->load())
     return;
-  auto why = to_caf(fail(errc::overloaded, "The cold layer is being restarted; try again."));
+  auto why = to_caf(fail(errc::overloaded, "The cold storage service is restarting; try again."));
   for (auto& [which, w] : waiting)
     if (!w->over)
       w->answer.deliver(why);
@@ -30,7 +30,9 @@ caf::typed_response_promise<cold_answer> cold_fil_state::store(const cold_store&
   w->wish = wish;
   w->answer = self->make_response_promise<cold_answer>();
   if (!parts.makes_deals) {
-    w->answer.deliver(to_caf(fail(errc::no_network, "Neither devnet nor chain is configured: no deals can be made.")));
+    w->answer.deliver(
+        to_caf(fail(errc::no_network,
+                    "No chain is configured, so no deals can be made. Start the node with --devnet or --chain URL.")));
     return w->answer;
   }
   waiting[{wish.instance, wish.cid}] = w;
@@ -47,7 +49,8 @@ caf::typed_response_promise<cold_answer> cold_fil_state::store(const cold_store&
 void cold_fil_state::with_content(waiter_ptr w, const content_id& id) {
   auto c = d.look()->find<content>(id);
   if (c && *c && (*c)->value.dag_size < options.least_size)
-    return finish(w, fail(errc::invalid_argument, "It is smaller than what this scheduler makes deals for.",
+    return finish(w, fail(errc::invalid_argument,
+                          "The data is smaller than the scheduler's minimum size for deals (least-size).",
                           std::to_string((*c)->value.dag_size), std::to_string(options.least_size)));
   auto build = [this, w, id](const records::reader& newest) { return open_terms(newest, id, w->wish, options); };
   d.commits.commit(self, build, [this, w, id](const status& s) {
@@ -66,7 +69,7 @@ void cold_fil_state::with_content(waiter_ptr w, const content_id& id) {
 
 void cold_fil_state::stop(const key& which) {
   if (auto known = waiting.find(which); known != waiting.end())
-    finish(known->second, fail(errc::cancelled, "The job was ended, or another one took its place."));
+    finish(known->second, fail(errc::cancelled, "The job has ended or was superseded by another job."));
 }
 
 void cold_fil_state::finish(waiter_ptr w, result<cold_answer> how) {
@@ -83,9 +86,9 @@ caf::typed_response_promise<token_amount> cold_fil_state::fetch(const cold_fetch
   auto answer = self->make_response_promise<token_amount>();
   auto found = cold_content(*d.look(), wish.instance, wish.cid);
   if (!found || !*found || (*found)->state < content_state::packed) {
-    answer.deliver(to_caf(
-        !found ? found.error()
-               : fail(errc::not_found, "No provider holds it: it has no deals, or none any more.", wish.cid.text())));
+    answer.deliver(
+        to_caf(!found ? found.error()
+                      : fail(errc::not_found, "No provider stores the CID: it has no deals.", wish.cid.text())));
     return answer;
   }
   restore_content order{owner_of(wish.instance), (*found)->id};

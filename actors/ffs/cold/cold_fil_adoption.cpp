@@ -64,7 +64,7 @@ void cold_fil_state::commit_adopted(waiter_ptr w, content made) {
       return;
     }
     if (auto done = adopted(*parts.ledger, id); !done)
-      spdlog::warn("content {}: {}", id.value, to_string(done.error()));
+      spdlog::warn("content {}: cleanup after the commit failed: {}", id.value, to_string(done.error()));
     if (!w->over)
       with_content(w, id);
   });
@@ -77,7 +77,8 @@ void cold_fil_state::not_adopted(const content_id& id, const error& why) {
   self->request(start_adopter(*this), walk_time, atom::abort_v, id)
       .then([](nothing) {},
             [id](const caf::error& e) {
-              spdlog::warn("content {}: its blocks stay until the next start: {}", id.value, to_string(from_caf(e)));
+              spdlog::warn("content {}: cannot release its blocks; they are kept until the next start: {}", id.value,
+                           to_string(from_caf(e)));
             });
 }
 

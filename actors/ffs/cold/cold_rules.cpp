@@ -93,7 +93,7 @@ std::vector<deal_error> errors_of(const cold_view& seen, const job_id& round) {
 err_cause why_not(const cold_view& seen, const std::vector<deal_error>& errors) {
   if (!errors.empty())
     return {errc::deal_rejected,
-            "No deal became active; the last one failed: " + errors.back().message + " " + seen.shortage.message,
+            "No deal became active. The last one failed: " + errors.back().message + " " + seen.shortage.message,
             filecoin::to_text(errors.back().provider),
             {}};
   return seen.shortage;
@@ -260,9 +260,9 @@ std::optional<cold_answer> judge_cold(const cold_view& seen, const cold_store& w
   bool no_more_come = seen.shortage.any() || (seen.overdue && !seen.unplaced);
   bool over = enough || late || (no_more_come && !seen.under_way);
   if (seen.what.state == content_state::removed)
-    a.err = {errc::not_found, "Its content was removed.", seen.what.id.value, {}};
+    a.err = {errc::not_found, "The CID's content was removed.", seen.what.id.value, {}};
   else if (seen.lost && !seen.under_way && !seen.overdue)
-    a.err = {errc::not_found, "Neither this node nor a provider has its blocks any more.", wish.cid.text(), {}};
+    a.err = {errc::not_found, "Neither this node nor any provider still has the CID's blocks.", wish.cid.text(), {}};
   else if (!over)
     return std::nullopt;
   else if (seen.active == 0 && (late || seen.overdue)) {
@@ -278,14 +278,14 @@ err_cause what_lacks(const cold_view& seen, const cold_store& wish, const std::v
   if (seen.active >= wish.config.rep_factor)
     return {};
   auto have = std::to_string(seen.active), want = std::to_string(wish.config.rep_factor);
-  auto words = have + " of " + want + " copies are active: ";
+  auto words = have + " of " + want + " copies are active. ";
   if (seen.overdue)
     return {errc::timeout, words + seen.overdue->message, have, want};
   if (seen.shortage.any())
     return {seen.shortage.code, words + seen.shortage.message, have, want};
   if (!errors.empty())
-    return {errc::deal_rejected, words + "the last deal that failed: " + errors.back().message, have, want};
-  return {errc::timeout, words + "the others did not become so in time.", have, want};
+    return {errc::deal_rejected, words + "The last deal failed: " + errors.back().message, have, want};
+  return {errc::timeout, words + "The others did not become active in time.", have, want};
 }
 
 std::string deal_words(const deal& d) {

@@ -34,8 +34,8 @@ bool has_passed(epoch_delta limit, epoch since, epoch now) {
 std::optional<err_cause> job_overdue(const cold_store& wish, epoch now) {
   if (!has_passed(wish.config.deal_timeout, wish.started, now))
     return std::nullopt;
-  return err_cause{errc::timeout, "Its deals did not become active in time.", std::to_string(now - wish.started),
-                   std::to_string(wish.config.deal_timeout)};
+  return err_cause{errc::timeout, "The deals did not become active within cold.dealTimeout.",
+                   std::to_string(now - wish.started), std::to_string(wish.config.deal_timeout)};
 }
 
 std::optional<err_cause> deal_overdue(const deal& d, const cold_store& wish, epoch now) {
@@ -45,7 +45,7 @@ std::optional<err_cause> deal_overdue(const deal& d, const cold_store& wish, epo
     return std::nullopt;
   return err_cause{errc::timeout,
                    filecoin::to_text(d.provider) + " did not " + rule->step + " its deal within cold." + rule->step
-                       + "Timeout; push again to wait longer.",
+                       + "Timeout. Push the config again to wait longer.",
                    std::to_string(now - since), std::to_string(wish.config.*rule->limit)};
 }
 
@@ -54,8 +54,9 @@ std::vector<deal_error> left_waiting(const std::vector<deal>& deals, epoch now) 
   for (auto& d : deals)
     if (is_good(d.state) && d.state != deal_state::active)
       errors.push_back({d.uuid, d.provider,
-                        "It was " + std::string{to_string(d.state)} + " for " + std::to_string(now - in_state_since(d))
-                            + " epochs when the job's time was over; it may still become active."});
+                        "The deal had been " + std::string{to_string(d.state)} + " for "
+                            + std::to_string(now - in_state_since(d))
+                            + " epochs when the job timed out. It may still become active."});
   return errors;
 }
 

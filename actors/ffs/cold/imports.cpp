@@ -31,12 +31,14 @@ result<std::optional<placement>> known_place(const records::reader& state, const
 
 status check_pieces(const import_order& order, epoch now) {
   if (order.deals.empty())
-    return fail(errc::invalid_argument, "No deal is named.");
+    return fail(errc::invalid_argument, "At least one deal id is required for an import.");
   auto& first = order.deals.front().what;
   for (auto& d : order.deals) {
     WEIR_CHECK(check_import(d.what, now));
     if (d.what.piece != first.piece || d.what.padded_size != first.padded_size)
-      return fail(errc::invalid_argument, "The deals hold different pieces.", d.what.piece.text(), first.piece.text());
+      return fail(errc::invalid_argument,
+                  "The deals are for different pieces. Imported deals must all be for the same piece.",
+                  d.what.piece.text(), first.piece.text());
   }
   return {};
 }
@@ -49,10 +51,9 @@ result<std::optional<content>> packed_content(const records::reader& state, cons
   WEIR_TRY(auto p, state.find<placement>({own->id, 0}));
   auto& piece_id = order.deals.front().what.piece;
   if (p && p->value.parts > 1)
-    return fail(errc::unsupported, "The CID is spread over several pieces; a deal of one cannot be imported.",
-                order.cid.text());
+    return fail(errc::unsupported, "The CID spans several pieces, so its deals cannot be imported.", order.cid.text());
   if (p && p->value.piece != piece_id)
-    return fail(errc::invalid_argument, "The deal holds another piece than the one that the CID lies in.",
+    return fail(errc::invalid_argument, "The deal is for a different piece than the one that contains the CID.",
                 piece_id.text(), p->value.piece.text());
   return own;
 }
@@ -63,11 +64,10 @@ status add_place(const records::reader& state, const import_order& order, transa
   auto& d = order.deals.front().what;
   WEIR_TRY(auto known, known_place(state, order.cid, d.piece));
   if (!known && d.label != order.cid.text())
-    return fail(errc::invalid_argument, "The deal's label names something else, and this node does not know the piece.",
+    return fail(errc::invalid_argument, "The deal's label is not this CID, and the piece is unknown to this node.",
                 d.label, order.cid.text());
   if (known && known->parts > 1)
-    return fail(errc::unsupported, "The CID is spread over several pieces; a deal of one cannot be imported.",
-                order.cid.text());
+    return fail(errc::unsupported, "The CID spans several pieces, so its deals cannot be imported.", order.cid.text());
   WEIR_TRY(auto before, state.find<piece>(d.piece));
   auto p = before ? before->value : piece{};
   if (!before) {
@@ -171,7 +171,7 @@ status check_import(const chain_deal& d, epoch now) {
   if (d.sector_start == no_epoch)
     return fail(errc::precondition, "The deal is not active yet.", id_text(d));
   if (d.end <= now)
-    return fail(errc::precondition, "The deal has come to its end.", id_text(d), std::to_string(d.end.value));
+    return fail(errc::precondition, "The deal has expired.", id_text(d), std::to_string(d.end.value));
   return {};
 }
 

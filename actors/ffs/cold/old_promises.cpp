@@ -36,7 +36,8 @@ void end_from(caf::scheduled_actor* self, const domain& d, const entry_key& afte
   auto build = [after, last](const records::reader& newest) { return end_next(newest, *last = after); };
   d.commits.commit(self, build, [self, d, last](const status& s) {
     if (!s)
-      return spdlog::warn("contents without cold storage are still promised copies: {}", to_string(s.error()));
+      return spdlog::warn("cannot clear the replication target of contents whose cold storage is disabled: {}",
+                          to_string(s.error()));
     if (*last)
       return end_from(self, d, *last);
     records::local_mutation done{steps_table, ended, std::string{}};

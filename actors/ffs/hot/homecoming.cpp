@@ -85,7 +85,7 @@ struct homecoming_state {
   }
 
   error another_dag(const cid& got) const {
-    return weir::fail(errc::corrupt, "The hot layer gave another DAG than the one that it was asked for.", got.text(),
+    return weir::fail(errc::corrupt, "The hot layer returned a different DAG than the one requested.", got.text(),
                       what.cid.text());
   }
   std::function<void(const caf::error&)> refused() {

@@ -27,7 +27,8 @@ checker_actor::behavior_type checker(checker_actor::pointer self, std::shared_pt
 }
 
 error not_here() {
-  return fail(errc::unsupported, "This layer keeps its blocks in the node's own store.");
+  return fail(errc::unsupported,
+              "This hot layer is the node's own block store, which does not support this operation.");
 }
 
 struct hot_store_state {

@@ -14,7 +14,7 @@ bool among(const std::vector<std::string>& names, const std::string& name) {
 
 result<transaction_builder> begin_hot(const records::reader& state, const instance_id& of, const job_id& id,
                                       const hot_layer_set& layers, job_moment at) {
-  WEIR_TRY(auto t, note_job(state, of, id, {"Storing it hot.", job_step::hot}, at));
+  WEIR_TRY(auto t, note_job(state, of, id, {"Adding the CID to hot storage.", job_step::hot}, at));
   WEIR_TRY(auto j, state.find<job>({of, id}));
   if (layers.all.size() < 2 || !j || j->value.state != job_state::in_progress)
     return t;

@@ -48,7 +48,7 @@ void remove_pins(Self self, const hot_layer_set& layers, const hot_remove& what,
           },
           [next, name, out](const caf::error& e) mutable {
             out.kept = from_caf(e);
-            out.kept.message = "Hot layer '" + name + "' does not let go of it: " + cause_of(out.kept).message;
+            out.kept.message = "Hot layer '" + name + "' could not unpin the CID: " + cause_of(out.kept).message;
             next(std::move(out));
           });
 }

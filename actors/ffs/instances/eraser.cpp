@@ -62,7 +62,7 @@ struct eraser_state {
     };
     WEIR_TRY(at, d.records().erase_from_history(named, named, at));
     forgotten = at >= upto;
-    return fail(errc::timeout, "The disk has it still.");
+    return fail(errc::timeout, "The instance's history has not been completely erased from disk yet.");
   }
 
   void end(const status& how) {

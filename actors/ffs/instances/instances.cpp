@@ -132,7 +132,8 @@ result<transaction_builder> erase_records(const records::reader& state, const in
 status check_name(const std::string& name) {
   bool printable = std::all_of(name.begin(), name.end(), [](unsigned char c) { return c >= 0x20 && c != 0x7f; });
   if (name.empty() || name.size() > max_name || !printable)
-    return fail(errc::invalid_argument, "A name has 1 to 100 printable characters.", name, std::to_string(max_name));
+    return fail(errc::invalid_argument, "The name must have 1 to 100 printable characters.", name,
+                std::to_string(max_name));
   return {};
 }
 
@@ -142,7 +143,8 @@ status check_rename(const records::reader& state, const instance& renamed) {
   WEIR_CHECK(state.each<instance>([&](const stored<instance>& i) {
     taken = taken || (i.value.id != renamed.id && has_name(i.value, renamed.name));
   }));
-  return taken ? status{fail(errc::already_exists, "There is an instance of this name.", renamed.name)} : status{};
+  return taken ? status{fail(errc::already_exists, "An instance with this name already exists.", renamed.name)}
+               : status{};
 }
 
 result<transaction_builder> create(const records::reader& state, const instance& made, const access_token& first) {
@@ -157,9 +159,10 @@ result<transaction_builder> create(const records::reader& state, const instance&
   if (done)
     return t;
   if (taken)
-    return fail(errc::already_exists, "There is an instance of this name.", made.name);
+    return fail(errc::already_exists, "An instance with this name already exists.", made.name);
   if (count >= max_instances)
-    return fail(errc::overloaded, "The node has as many instances as it can.", {}, std::to_string(max_instances));
+    return fail(errc::overloaded, "The node has reached its maximum number of instances.", {},
+                std::to_string(max_instances));
   t.create(made);
   t.create(first);
   t.say(event_kind::instance_created, made.id.value, owner_of(made.id), {fact("name", made.name)});
@@ -221,7 +224,7 @@ result<transaction_builder> add_token(const records::reader& state, const access
     return t;
   WEIR_TRY(auto taken, find_token(state, made.instance, made.name));
   if (taken)
-    return fail(errc::already_exists, "There is a token of this name; revoke it first.", made.name);
+    return fail(errc::already_exists, "A token with this name already exists. Revoke it first.", made.name);
   t.create(made);
   t.say(event_kind::token_created, made.name, owner_of(made.instance), {fact("scopes", scopes_text(made.scopes))});
   return t;

@@ -50,7 +50,7 @@ struct manager_state {
         left.push_back(i.value.id);
     });
     if (!seen)
-      spdlog::error("ffs_manager: the instances cannot be read: {}", to_string(seen.error()));
+      spdlog::error("ffs_manager: cannot read the instance records: {}", to_string(seen.error()));
     for (auto& of : left) {
       leaving[of];
       begin(of);
@@ -95,7 +95,7 @@ struct manager_state {
 
   void dropped(const instance_id& of, const status& how) {
     if (!how)
-      spdlog::warn("instance {} is not yet deleted and will be tried again: {}", of.value, to_string(how.error()));
+      spdlog::warn("instance {} could not be deleted, will retry: {}", of.value, to_string(how.error()));
     auto asked = leaving.extract(of);
     for (auto& who : asked.mapped())
       how ? who.deliver(nothing{}) : who.deliver(to_caf(how.error()));

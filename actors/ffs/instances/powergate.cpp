@@ -48,9 +48,10 @@ result<wiring> powergate_state::wired() {
 result<wiring> powergate_state::wiring_of(const instance& i) const {
   auto found = parts.known.find(i.scheduler);
   if (found == parts.known.end())
-    return fail(errc::precondition,
-                "The configuration has the instance's scheduler no more; the operator can move it to another one.",
-                i.scheduler, scheduler_names(parts.known));
+    return fail(
+        errc::precondition,
+        "The instance's scheduler is no longer configured. The operator can move the instance to another scheduler.",
+        i.scheduler, scheduler_names(parts.known));
   return found->second;
 }
 
@@ -103,7 +104,7 @@ result<enqueue> powergate_state::wish_of(const replace_cid& m) const {
     return fail(errc::invalid_argument, "The old and the new CID are the same.", m.to.text());
   WEIR_TRY(auto from, d.look()->find<cid_entry>({of, m.from}));
   if (!from || is_disowned(from->value))
-    return fail(errc::not_found, "The instance does not keep the CID that is to be replaced.", m.from.text());
+    return fail(errc::not_found, "The instance has no storage config for the CID to be replaced.", m.from.text());
   return enqueue{of, m.to, from->value.config, job_cause::replace, m.from, true, false};
 }
 

@@ -26,8 +26,8 @@ powergate_state::content_promise powergate_state::stage(const stage_cid& m) {
     refresh(**known, answer);
   else if (!to->layers.outside())
     answer.deliver(to_caf(fail(errc::unsupported,
-                               "The instance's hot layer is the node's own store, which finds no blocks elsewhere: "
-                               "upload them.",
+                               "The instance's hot layer is the node's own block store, which cannot fetch blocks from "
+                               "elsewhere. Upload the data instead.",
                                m.cid.text())));
   else
     fetch(to->layers.own(), hot_get{m.cid, m.timeout}, answer);
@@ -74,7 +74,7 @@ powergate_state::done_promise powergate_state::bring(const cid& id) {
   else if (*known || own)
     answer.deliver(nothing{});
   else if (!layer)
-    answer.deliver(to_caf(fail(errc::not_found, "It is not in hot storage.", id.text())));
+    answer.deliver(to_caf(fail(errc::not_found, "The CID is not in hot storage.", id.text())));
   else if (auto& line = bringing[id]; (line.push_back(answer), line.size() == 1))
     bring_from(layer, hot_get{id, (*e)->value.config.hot.add_timeout});
   return answer;

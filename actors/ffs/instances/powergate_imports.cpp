@@ -27,9 +27,10 @@ status powergate_state::check_imports(const push_config& m, const cid_config& co
   WEIR_TRY(auto e, d.look()->find<cid_entry>({of, m.cid}));
   WEIR_CHECK(check_override(e ? std::optional{e->value.config} : std::nullopt, config, m.override_config));
   if (!parts.chain)
-    return fail(errc::no_network, "Neither devnet nor chain is configured: there are no deals.");
+    return fail(errc::no_network,
+                "No chain is configured, so deals cannot be imported. Start the node with --devnet or --chain URL.");
   if (m.imports.size() > most_imports)
-    return fail(errc::too_large, "So many deals cannot be imported at once.", std::to_string(m.imports.size()),
+    return fail(errc::too_large, "Too many deals for one import.", std::to_string(m.imports.size()),
                 std::to_string(most_imports));
   return {};
 }
@@ -48,8 +49,8 @@ void powergate_state::look_up(std::shared_ptr<import_order> order, std::vector<d
   };
   auto failed = [answer, next](const caf::error& e) mutable {
     bool unknown = from_caf(e).code == errc::not_found;
-    answer.deliver(unknown ? to_caf(fail(errc::not_found, "The chain has no such deal.", std::to_string(next.value)))
-                           : e);
+    answer.deliver(
+        unknown ? to_caf(fail(errc::not_found, "The deal was not found on chain.", std::to_string(next.value))) : e);
   };
   self->request(parts.chain, chain_time, chain::get_deal{next}).then(std::move(found), std::move(failed));
 }

@@ -138,7 +138,7 @@ struct history_state {
   template <class Build>
   void finish(const result<bool>& more, stage next, bool nothing_goes, Build build) {
     if (!more)
-      spdlog::error("ffs_history: records cannot be read: {}", to_string(more.error()));
+      spdlog::error("ffs_history: cannot read the records: {}", to_string(more.error()));
     if (!more)
       at = stage::idle; // the next round tries again
     else if (!*more) {
@@ -149,7 +149,7 @@ struct history_state {
       return at == stage::idle ? void() : go_on();
     d.commits.commit(self, build, [this](const status& s) {
       if (!s)
-        spdlog::warn("ffs_history: {}", to_string(s.error()));
+        spdlog::warn("ffs_history: cannot commit a cleanup step: {}", to_string(s.error()));
       if (at != stage::idle)
         go_on();
     });

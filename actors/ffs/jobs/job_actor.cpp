@@ -78,7 +78,7 @@ cold_store job_state_of::cold_wish() const {
 }
 
 void job_state_of::store_cold() {
-  note({"Storing it cold.", job_step::cold}, [this] {
+  note({"Adding the CID to cold storage.", job_step::cold}, [this] {
     self->request(parts.cold, deals_time, cold_wish())
         .then([this](const cold_answer& answer) { cold_done(answer); },
               [this](const caf::error& e) { cold_refused(from_caf(e)); });
@@ -105,7 +105,7 @@ void job_state_of::cold_done(const cold_answer& answer) {
     return end(job_state::failed, answer.err.any() ? answer.err : hot_problem);
   if (auto seen = look_at_cold(*d.look(), answer.info.content, cold_wish(), d.clock->now()))
     how.err = what_lacks(*seen, cold_wish(), answer.errors);
-  note({how.err.any() ? "It is stored cold, but " + how.err.message : "It is stored cold."},
+  note({how.err.any() ? "The CID is in cold storage, but only " + how.err.message : "The CID is in cold storage."},
        [this] { check_before_release(); });
 }
 
@@ -135,8 +135,8 @@ void job_state_of::release_refused(const error& why, bool local) {
     return;
   how.retry_release = what.config.cold.fast_retrieval; // sealed-only deals would be refused again
   if (!local)
-    return fail(
-        {why.code, why.message + " To use it, run `weir restore` and push the config again.", why.value, why.limit});
+    return fail({why.code, why.message + " To use that override, first run `weir restore` and push the config again.",
+                 why.value, why.limit});
   keeps_local = true;
   if (!how.err.any())
     how.err = cause_of(why);
@@ -173,7 +173,7 @@ void job_state_of::drop_pins() {
     how.left = pins.kept.code != errc::none;
     how.swept = pins.gone;
     auto then = [this, stays] { stays ? drop_staged() : drop_local(); };
-    how.left ? note({pins.kept.message + " It will be asked again."}, then) : then();
+    how.left ? note({pins.kept.message + " Unpinning will be retried."}, then) : then();
   });
 }
 
@@ -209,7 +209,7 @@ void job_state_of::end(job_state state, err_cause why) {
   d.commits.commit(self, build, [this](const status& s) {
     crash_point("ffs.ended");
     if (!s)
-      spdlog::error("job {}: its end could not be written: {}", what.id.value, to_string(s.error()));
+      spdlog::error("job {}: cannot record its result: {}", what.id.value, to_string(s.error()));
     self->send(parts.scheduler, job_ended{what.instance, what.id});
     if (what.why == job_cause::replace) // the CID that it replaced is due
       self->send(parts.scheduler, tick{d.clock->now(), d.clock->finalized()});

@@ -34,7 +34,7 @@ struct job_alarm_state {
         moved[key] = d.clock->now();
     }
     if (!keys)
-      spdlog::error("job_alarm: the open jobs cannot be read: {}", to_string(keys.error()));
+      spdlog::error("job_alarm: cannot read the open jobs: {}", to_string(keys.error()));
     follow_log(self, d, state->at(), kinds());
     self->request(d.ticker, std::chrono::seconds{30}, atom::subscribe_v, caf::actor_cast<tick_listener>(self))
         .then([](const tick&) {}, [](const caf::error&) {});

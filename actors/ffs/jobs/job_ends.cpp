@@ -111,14 +111,15 @@ result<transaction_builder> cancel_job_now(const records::reader& state, const c
   if (!before)
     return fail(errc::not_found, "There is no such job.", which.job.value);
   if (is_final(before->value.state))
-    return fail(errc::precondition, "The job has ended already.", std::string{to_string(before->value.state)});
+    return fail(errc::precondition, "The job has already ended.", std::string{to_string(before->value.state)});
   if (before->value.step == job_step::finish) {
     WEIR_TRY(auto going, is_going(state, which.instance));
     if (!going)
-      return fail(errc::precondition, "The job is at its last step: what is not wanted any more is being let go of.");
+      return fail(errc::precondition,
+                  "The job cannot be cancelled: it is in its last step, which releases data that is no longer needed.");
   }
   out = before->value;
-  marks::end(out, job_state::cancelled, {errc::cancelled, "It was cancelled on request.", {}, {}}, at.time);
+  marks::end(out, job_state::cancelled, {errc::cancelled, "The job was cancelled on request.", {}, {}}, at.time);
   t.update(*before, out);
   WEIR_TRY(auto e, state.find<cid_entry>({which.instance, out.cid}));
   if (e) {

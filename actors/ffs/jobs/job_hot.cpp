@@ -44,7 +44,8 @@ void job_state_of::check_hot() {
         if (info.enabled)
           return hot_done(info);
         how.hot = hot_info{}; // what the entry says, unless it comes back
-        parts.layers.outside() ? mend_hot() : hot_refused(weir::fail(errc::not_found, "The hot copy lost blocks."));
+        parts.layers.outside() ? mend_hot()
+                               : hot_refused(weir::fail(errc::not_found, "The hot copy is missing blocks."));
       },
       [this](const caf::error& e) { hot_refused(from_caf(e)); });
 }
@@ -78,8 +79,8 @@ void job_state_of::keep_hot() {
 /// A layer outside may have it again by itself: from this node, or from where it finds blocks.
 void job_state_of::mend_hot() {
   if (std::exchange(mending, true))
-    return hot_refused(weir::fail(errc::not_found, "The hot copy lost blocks."));
-  note({"The hot copy lost blocks: the layer is given them again."}, [this] {
+    return hot_refused(weir::fail(errc::not_found, "The hot copy is missing blocks."));
+  note({"The hot copy is missing blocks. Restoring them to the hot layer."}, [this] {
     auto done = [this](const hot_info&) { check_hot(); };
     auto refused = [this](const caf::error& e) { hot_refused(from_caf(e)); };
     if (here())
@@ -90,7 +91,7 @@ void job_state_of::mend_hot() {
 }
 
 void job_state_of::bring_home(const std::string& from, next then, std::function<void(const error&)> otherwise) {
-  note({"Reading it out of the hot layer " + from + "."}, [this, from, then, otherwise] {
+  note({"Importing the CID from hot layer " + from + "."}, [this, from, then, otherwise] {
     hot_get wish{what.cid, what.config.hot.add_timeout};
     auto helper = spawn_homecoming(self->system(), parts.layers.all.at(from), parts.contents, what.instance, wish);
     self->request(helper, walk_time, atom::start_v)
@@ -108,7 +109,7 @@ void job_state_of::hot_failed(const error& e) {
   if (what.why != job_cause::renew && what.why != job_cause::repair)
     return fail(e);
   hot_problem = cause_of(e);
-  note({"It is not stored hot: " + hot_problem.message}, [this] { cold(); });
+  note({"The CID could not be added to hot storage: " + hot_problem.message}, [this] { cold(); });
 }
 
 void job_state_of::hot_refused(const error& e) {
@@ -122,11 +123,11 @@ void job_state_of::hot_refused(const error& e) {
     mending = false; // what it was asked for has not been tried
     if (!silent_since) {
       silent_since = now;
-      return note({name + "does not answer; it is asked again for " + time}, again);
+      return note({name + "is not responding. Retrying for up to " + time}, again);
     }
     if (now - *silent_since < most)
       return again();
-    return hot_failed({e.code, name + "did not answer for " + time, e.value, e.limit});
+    return hot_failed({e.code, name + "did not respond for " + time, e.value, e.limit});
   }
   bool lost = e.code == errc::not_found || e.code == errc::corrupt || e.code == errc::timeout;
   if (!lost)
@@ -143,12 +144,13 @@ void job_state_of::hot_refused(const error& e) {
         },
         [this, e](const caf::error&) { hot_refused(e); });
   if (!what.config.hot.allow_unfreeze)
-    return hot_failed(
-        {e.code,
-         "The hot layer does not find its blocks, and hot.allowUnfreeze is off; stage them again or allow it. "
-             + e.message,
-         e.value, e.limit});
-  note({"The hot layer does not have it: retrieving it from a provider.", job_step::unfreeze}, [this] { unfreeze(); });
+    return hot_failed({e.code,
+                       "The hot layer cannot find the CID's blocks, and hot.allowUnfreeze is off. Stage the data again "
+                       "or enable hot.allowUnfreeze. "
+                           + e.message,
+                       e.value, e.limit});
+  note({"The hot layer does not have the CID. Retrieving it from a provider.", job_step::unfreeze},
+       [this] { unfreeze(); });
 }
 
 /// The record says that it is under way, then what came of it.
@@ -169,7 +171,7 @@ void job_state_of::unfreeze() {
 
 void job_state_of::pin_again(const token_amount& paid) {
   put_retrieval(false, {}, paid, [this] {
-    note({"It was retrieved from a provider and verified.", job_step::hot, true}, [this] {
+    note({"The CID was retrieved from a provider and verified.", job_step::hot, true}, [this] {
       auto refused = [this](const caf::error& e) { fail(from_caf(e)); };
       auto add = [this, refused](nothing) {
         hot_add wish{what.instance, what.cid, what.config.hot.add_timeout};
@@ -228,7 +230,7 @@ void job_state_of::keep_it(const hot_info& info) {
   crash_point("ffs.hot_done");
   how.hot = info;
   how.hot->layer = parts.layers.mine;
-  auto words = "It is stored hot (" + parts.layers.mine + ", " + std::to_string(info.size) + " bytes).";
+  auto words = "The CID is in hot storage (" + parts.layers.mine + ", " + std::to_string(info.size) + " bytes).";
   auto build = [this, words](const records::reader& newest) {
     return reach_hot(newest, what.instance, what.id, how, words, at());
   };

@@ -24,11 +24,11 @@ result<std::optional<stored<job>>> older_job(const records::reader& state, const
 /// The older job gives way.
 void supersede(const stored<job>& before, const job_id& by, job_moment at, transaction_builder& t) {
   auto after = before.value;
-  marks::end(after, job_state::cancelled, {errc::cancelled, "A newer job of the CID took its place.", by.value, {}},
-             at.time);
+  marks::end(after, job_state::cancelled,
+             {errc::cancelled, "The job was superseded by a newer job for the same CID.", by.value, {}}, at.time);
   t.update(before, after);
   marks::say(t, event_kind::job_cancelled, after);
-  marks::log(t, after, at.time, "Job " + after.id.value + " was cancelled: a newer one took its place.");
+  marks::log(t, after, at.time, "Job " + after.id.value + " was cancelled: a newer job superseded it.");
 }
 
 job new_job(const enqueue& wish, const job_id& id, const std::string& scheduler, job_moment at) {
@@ -83,7 +83,7 @@ status add_enqueued(const records::reader& state, const records::record_store& l
   if (of == nullptr || of->deleting)
     return fail(errc::not_found, "There is no such instance.", wish.instance.value);
   if (of->scheduler != to.scheduler)
-    return fail(errc::precondition, "The instance was moved to another scheduler at this moment; do it again.",
+    return fail(errc::precondition, "The instance has just been moved to another scheduler. Retry the request.",
                 of->scheduler);
   out.made = wish.no_exec ? job_id{} : id;
   if (!to.is_new) {
@@ -92,8 +92,8 @@ status add_enqueued(const records::reader& state, const records::record_store& l
       return {};
   }
   if (auto most = of->limits.jobs; most != 0 && !wish.no_exec && !by_itself(wish.why) && to.waiting >= most)
-    return fail(errc::overloaded, "The instance has as many jobs as its quota allows.", std::to_string(to.waiting),
-                std::to_string(most));
+    return fail(errc::overloaded, "The instance has reached its job quota. Wait for a job to finish.",
+                std::to_string(to.waiting), std::to_string(most));
   WEIR_TRY(auto before, state.find<cid_entry>({wish.instance, wish.cid}));
   auto e = before ? before->value : cid_entry{};
   if (by_itself(wish.why) && (!before || !e.queued.value.empty() || !e.running.value.empty())) {
@@ -154,7 +154,7 @@ result<transaction_builder> begin_job(const records::reader& state, const instan
   entry.running = id;
   t.update(e, entry);
   marks::say(t, event_kind::job_started, after);
-  marks::log(t, after, at.time, "Job " + id.value + " began.");
+  marks::log(t, after, at.time, "Job " + id.value + " started.");
   return t;
 }
 
@@ -244,12 +244,13 @@ result<transaction_builder> forget_cid(const records::reader& state, const remov
   transaction_builder t;
   WEIR_TRY(auto e, state.find<cid_entry>({which.instance, which.cid}));
   if (!e || is_disowned(e->value))
-    return fail(errc::not_found, "The instance does not keep this CID.", which.cid.text());
+    return fail(errc::not_found, "The instance has no storage config for this CID.", which.cid.text());
   if (e->value.config.hot.enabled || e->value.config.cold.enabled)
-    return fail(errc::precondition, "Hot or cold storage is enabled; push a config that disables both first.",
+    return fail(errc::precondition,
+                "Hot or cold storage is still enabled for the CID. Push a config that disables both first.",
                 which.cid.text());
   if (!e->value.queued.value.empty() || !e->value.running.value.empty())
-    return fail(errc::precondition, "A job of it has not ended.",
+    return fail(errc::precondition, "The CID has a queued or running job. Wait for it or cancel it.",
                 e->value.running.value.empty() ? e->value.queued.value : e->value.running.value);
   auto gone = e->value;
   disown(gone, at.now, at.time);

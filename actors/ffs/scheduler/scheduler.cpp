@@ -35,7 +35,7 @@ void scheduler_state::start() {
     }
   }
   if (!keys)
-    spdlog::error("scheduler {}: the open jobs cannot be read: {}", options.name, to_string(keys.error()));
+    spdlog::error("scheduler {}: cannot read the open jobs: {}", options.name, to_string(keys.error()));
   for (auto& e : queued)
     waiting.add(std::move(e));
   resume_moves();
@@ -90,7 +90,7 @@ result<transaction_builder> scheduler_state::build(const records::reader& newest
   const auto& of = together.front().wish.instance;
   const auto* owner = known(of);
   if (together.size() > 1 && (owner == nullptr || owner->limits.bytes != 0)) // then each is committed by itself
-    return fail(errc::precondition, "Each has to see what the one before took of the quota.");
+    return fail(errc::precondition, "Pushes that count against a byte quota must be committed one at a time.");
   auto waits = waiting.size(of);
   for (auto& one : together) {
     job_place to{one.id, options.name, waits, owner, std::exchange(one.is_new, false)};
@@ -156,7 +156,7 @@ void scheduler_state::begin(const job_queue::entry& next) {
   d.commits.commit(self, build, [this, next](const status& s) {
     crash_point("ffs.begun");
     if (!s)
-      spdlog::error("job {} does not begin: {}", next.job.value, to_string(s.error()));
+      spdlog::error("job {} cannot be started: {}", next.job.value, to_string(s.error()));
     s ? launch(next) : free_slot(next.job);
   });
 }
@@ -205,13 +205,13 @@ void scheduler_state::died(const job_id& id) {
   r.actor = {};
   if (d.stopping->load())
     return;
-  spdlog::error("the actor of job {} died", id.value);
+  spdlog::error("job {}: its actor crashed", id.value);
   if (++r.deaths < most_deaths)
     return run_after(self, d.commits.timer, std::chrono::seconds{1u << r.deaths},
                      [this, what = r.what] { launch(what); });
   job_end how;
   how.how = job_state::failed;
-  how.err = {errc::internal, "Its actor died again and again; the node's log says why.", {}, {}};
+  how.err = {errc::internal, "The job crashed repeatedly. See the node's log for the cause.", {}, {}};
   auto build = [this, of = r.what.instance, id, how](const records::reader& newest) {
     return end_job(newest, of, id, how, at());
   };

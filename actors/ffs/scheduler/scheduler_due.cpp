@@ -28,7 +28,8 @@ void scheduler_state::hear(const tick& t) {
         return due.size() < due_at_once;
       });
   if (!scanned)
-    spdlog::error("scheduler {}: what is due cannot be read: {}", options.name, to_string(scanned.error()));
+    spdlog::error("scheduler {}: cannot read the due renewals and repairs: {}", options.name,
+                  to_string(scanned.error()));
   for (auto& e : due)
     make_due(e, t.now);
 }
@@ -53,7 +54,7 @@ void scheduler_state::make_due(const cid_entry& e, epoch now) {
     if (s)
       committed(wish, *out);
     else
-      spdlog::warn("{} of {}: {}", to_string(wish.why), wish.cid.text(), to_string(s.error()));
+      spdlog::warn("cannot queue a {} job for {}: {}", to_string(wish.why), wish.cid.text(), to_string(s.error()));
   });
 }
 

@@ -16,7 +16,7 @@ void scheduler_state::resume_moves() {
       moving.push_back(i.value.id);
   });
   if (!seen)
-    spdlog::error("scheduler {}: the instances cannot be read: {}", options.name, to_string(seen.error()));
+    spdlog::error("scheduler {}: cannot read the instance records: {}", options.name, to_string(seen.error()));
   for (auto& of : moving)
     take_over(of);
 }
@@ -39,7 +39,7 @@ void scheduler_state::take_over(const instance_id& of) {
   d.commits.commit(self, build, [this, of, out](const status& s) {
     crash_point("ffs.taken_over");
     if (!s)
-      return spdlog::error("scheduler {}: instance {} cannot be taken over: {}", options.name, of.value,
+      return spdlog::error("scheduler {}: cannot take over instance {}: {}", options.name, of.value,
                            to_string(s.error()));
     taken(*out);
     if (out->more)

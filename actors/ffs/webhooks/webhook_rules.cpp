@@ -62,8 +62,8 @@ result<std::vector<event_kind>> webhook_kinds(const std::vector<std::string>& na
       if (can_concern(info.kind) && (name == to_string(info.kind) || name == group_of(info.kind)))
         kinds.push_back(info.kind);
     if (kinds.size() == before)
-      return fail(errc::invalid_argument, "There is no such event of an instance.", name.substr(0, 100),
-                  "names as in job.done, kinds as in job, or alerts");
+      return fail(errc::invalid_argument, "Unknown event name for an instance's webhook.", name.substr(0, 100),
+                  "an event such as job.done, a group such as job, or alerts");
   }
   std::sort(kinds.begin(), kinds.end());
   kinds.erase(std::unique(kinds.begin(), kinds.end()), kinds.end());
@@ -97,7 +97,7 @@ result<transaction_builder> create_webhook(const records::reader& state, const w
   std::size_t count = 0;
   WEIR_CHECK(state.each<webhook>([&](const auto&) { ++count; }, {records::encode_prefix(made.instance), {}}));
   if (count >= max_webhooks)
-    return fail(errc::overloaded, "The instance has as many webhooks as one may have.", std::to_string(count),
+    return fail(errc::overloaded, "The instance has reached its maximum number of webhooks.", std::to_string(count),
                 std::to_string(max_webhooks));
   t.create(made);
   say(t, made, "created");

@@ -53,7 +53,7 @@ struct sender_state {
       return;
     if (why.code == errc::compacted)
       return skip_to(d.records().oldest());
-    spdlog::warn("webhook {}: the log watch was refused, tried again: {}", hook.id, to_string(why));
+    spdlog::warn("webhook {}: cannot watch the journal, will retry: {}", hook.id, to_string(why));
     run_after(self, d.commits.timer, std::chrono::seconds{1}, [this] { follow(); });
   }
 
@@ -61,7 +61,7 @@ struct sender_state {
   void skip_to(revision oldest) {
     now.told = revision{oldest.value - 1};
     now.err = {errc::compacted,
-               "Events before this revision are no longer kept, and were not delivered.",
+               "Events before this revision were compacted and could not be delivered.",
                std::to_string(oldest.value),
                {}};
     note([this] { follow(); });
@@ -156,7 +156,7 @@ struct sender_state {
     };
     d.commits.commit(self, build, [this, then](const status& done) {
       if (!done && done.error().code != errc::shutting_down)
-        spdlog::warn("webhook {}: its state could not be kept: {}", hook.id, to_string(done.error()));
+        spdlog::warn("webhook {}: cannot save its state: {}", hook.id, to_string(done.error()));
       saved = done.ok();
       then();
     });

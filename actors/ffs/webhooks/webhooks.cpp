@@ -31,7 +31,7 @@ struct webhooks_state {
     auto state = d.look();
     auto seen = state->each<webhook>([&](const records::stored<webhook>& w) { send_for(w.value); });
     if (!seen)
-      spdlog::error("webhooks: records cannot be read: {}", to_string(seen.error()));
+      spdlog::error("webhooks: cannot read the records: {}", to_string(seen.error()));
     follow_log(self, d, state->at(), kinds());
   }
 

@@ -47,7 +47,7 @@ TEST_F(explained, a_safe_content_by_when_its_deals_have_to_be_renewed) {
   ASSERT_TRUE(found && found->safe);
   EXPECT_EQ(found->next_at, all<deal>().front().end);
   auto words = words_of(c);
-  EXPECT_TRUE(says(words, "2 of 2 promised deals active.")) << words;
+  EXPECT_TRUE(says(words, "2 of 2 required deals active.")) << words;
 }
 
 TEST_F(explained, a_content_with_a_missing_block) {
@@ -57,7 +57,7 @@ TEST_F(explained, a_content_with_a_missing_block) {
   run();
   auto words = words_of(c);
   EXPECT_TRUE(says(words, "missing or damaged")) << words;
-  EXPECT_FALSE(says(words, "durable")) << words;
+  EXPECT_FALSE(says(words, "is stored on this node")) << words;
 }
 
 TEST_F(explained, a_damaged_content_as_soon_as_the_damage_is_found_and_until_it_is_added_again) {
@@ -73,12 +73,12 @@ TEST_F(explained, a_damaged_content_as_soon_as_the_damage_is_found_and_until_it_
   run();
   auto words = words_of(c);
   EXPECT_TRUE(says(words, "damaged")) << words;
-  EXPECT_TRUE(says(words, "add it again")) << words;
+  EXPECT_TRUE(says(words, "again if you still have it")) << words;
   restart();
   EXPECT_EQ(words_of(c), words);
   upload("again", data);
   words = words_of(c);
-  EXPECT_FALSE(says(words, "damaged") || says(words, "add it again")) << words;
+  EXPECT_FALSE(says(words, "damaged") || says(words, "again if you still have it")) << words;
 }
 
 TEST_F(explained, a_staged_content_waits_for_its_instance_not_for_a_bucket) {
@@ -92,7 +92,7 @@ TEST_F(explained, a_staged_content_waits_for_its_instance_not_for_a_bucket) {
   ASSERT_TRUE(records->commit(std::move(t).take(), unix_ms{wall}));
   auto words = words_of(c);
   EXPECT_TRUE(says(words, "instance")) << words;
-  EXPECT_FALSE(says(words, "It is put in a bucket")) << words;
+  EXPECT_FALSE(says(words, "will be put in a bucket")) << words;
 }
 
 TEST_F(explained, a_node_that_packs_nothing_promises_nothing) {

@@ -45,7 +45,7 @@ TEST_F(unheard_answers, who_came_for_the_bytes_has_taken_the_deal_and_no_other_i
   EXPECT_EQ(get<deal>(theirs.uuid).state, deal_state::proposed);
   ASSERT_TRUE(ask<hosted_piece>(domain_tree.piece_host, wanted));
   live(60);
-  EXPECT_EQ(log.text().find(theirs.uuid.value + " with its provider: failed"), std::string::npos) << log.text();
+  EXPECT_EQ(log.text().find(theirs.uuid.value + " ended as failed"), std::string::npos) << log.text();
   EXPECT_EQ(providers->taken().size(), 6u);
   EXPECT_EQ(deal_states()[deal_state::proposed], 6);
   all_publish();
@@ -55,7 +55,7 @@ TEST_F(unheard_answers, who_came_for_the_bytes_has_taken_the_deal_and_no_other_i
 TEST_F(unheard_answers, a_deal_that_was_given_up_on_is_followed_when_it_is_published) {
   log_lines log;
   live(60);
-  EXPECT_NE(log.text().find(theirs.uuid.value + " with its provider: failed"), std::string::npos) << log.text();
+  EXPECT_NE(log.text().find(theirs.uuid.value + " ended as failed"), std::string::npos) << log.text();
   ASSERT_EQ(get<deal>(theirs.uuid).state, deal_state::failed);
   EXPECT_FALSE(ask<hosted_piece>(domain_tree.piece_host, piece_access{theirs.piece, theirs.transfer_token}));
   restart();

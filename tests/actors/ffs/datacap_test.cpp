@@ -27,7 +27,7 @@ TEST_F(datacap, without_any_nothing_is_proposed_and_no_fil_is_locked) {
   auto job = job_of(a, push_verified(id, 2));
   EXPECT_EQ(job.state, job_state::failed);
   EXPECT_EQ(job.err.code, errc::insufficient_funds);
-  EXPECT_NE(job.err.message.find("is no verified client: " + std::to_string(2 * piece_size)), std::string::npos)
+  EXPECT_NE(job.err.message.find("is not a verified client: " + std::to_string(2 * piece_size)), std::string::npos)
       << job.err.message;
   EXPECT_TRUE(all<deal>().empty());
   EXPECT_TRUE(chain->pushed.empty());

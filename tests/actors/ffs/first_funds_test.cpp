@@ -90,7 +90,7 @@ TEST_F(first_funds_of_instances, a_push_right_after_the_creation_waits_for_them)
   auto job = *push(fresh, id, both());
   live(3);
   EXPECT_EQ(job_of(fresh, job).state, job_state::in_progress) << job_of(fresh, job).err.message;
-  EXPECT_NE(log_of(fresh, id).find("first funds"), std::string::npos) << log_of(fresh, id);
+  EXPECT_NE(log_of(fresh, id).find("initial funds"), std::string::npos) << log_of(fresh, id);
   chain->slow = false;
   chain->execute();
   live(3);

@@ -244,12 +244,12 @@ TEST_F(ffs_jobs, what_no_provider_takes_fails_with_each_ones_reason) {
   auto ended = job_of(a, *job);
   EXPECT_EQ(ended.state, job_state::failed);
   EXPECT_EQ(ended.err.code, errc::no_providers);
-  EXPECT_NE(ended.err.message.find("wanted countries"), std::string::npos) << ended.err.message;
+  EXPECT_NE(ended.err.message.find("allowed countries"), std::string::npos) << ended.err.message;
   auto why = explain(*records->snapshot(), all<content>()[0].id, chain->head);
   ASSERT_TRUE(why && why->pieces.size() == 1);
   ASSERT_FALSE(why->pieces[0].rejections.empty()) << "its content's own selection says why";
   EXPECT_EQ(why->pieces[0].rejections[0].limit, "CH");
-  EXPECT_NE(why->next.find("next job of its instance"), std::string::npos) << why->next;
+  EXPECT_NE(why->next.find("instance's next job"), std::string::npos) << why->next;
 }
 
 TEST(ffs_queue, instances_take_turns) {

@@ -55,16 +55,16 @@ TEST_F(ffs_lasting, only_what_is_renewed_says_so) {
     return why ? why->next : to_string(why.error());
   };
   auto kept = stored(renewed()), ends = stored(cold_only()), off = stored(renewed());
-  EXPECT_EQ(next_of(kept), "The deals are watched, and renewed before they end.");
+  EXPECT_EQ(next_of(kept), "The deals are monitored, and renewed before they expire.");
   auto last = std::to_string(end_of(ends).value);
   EXPECT_EQ(next_of(ends), "The deals are not renewed: the last one ends at epoch " + last
                                + ". Push a config with repairable=true to keep it for longer.");
   (void)push(a, off, hot_only());
-  EXPECT_EQ(next_of(off), "Cold storage of it is switched off: the last deal ends at epoch "
+  EXPECT_EQ(next_of(off), "Cold storage is disabled for this CID: the last deal ends at epoch "
                               + std::to_string(end_of(off).value) + ".");
   pass_to(end_of(off));
   days(2);
-  EXPECT_EQ(next_of(off), "Cold storage of it is switched off: no deals are made.");
+  EXPECT_EQ(next_of(off), "Cold storage is disabled for this CID: no deals are made.");
 }
 
 TEST_F(ffs_lasting, what_nothing_is_promised_of_any_more_is_no_loss) {

@@ -80,7 +80,7 @@ TEST_F(ffs_layers, a_layer_that_is_down_for_a_moment_is_asked_again) {
   auto job = push(a, id, hot_only());
   advance(std::chrono::seconds{5});
   EXPECT_EQ(job_of(a, *job).state, job_state::in_progress);
-  EXPECT_EQ(told(id, "Hot layer 'far' does not answer; it is asked again for "), 1);
+  EXPECT_EQ(told(id, "Hot layer 'far' is not responding. Retrying for up to "), 1);
   far->refuses = errc::none;
   advance(std::chrono::seconds{20});
   EXPECT_EQ(job_of(a, *job).state, job_state::done) << job_of(a, *job).err.message;
@@ -96,7 +96,7 @@ TEST_F(ffs_layers, a_layer_that_stays_down_fails_the_job) {
     advance(std::chrono::seconds{10});
   EXPECT_EQ(job_of(a, *job).state, job_state::failed);
   EXPECT_EQ(job_of(a, *job).err.code, errc::unreachable);
-  EXPECT_NE(job_of(a, *job).err.message.find("Hot layer 'far' did not answer for 60 s"), std::string::npos)
+  EXPECT_NE(job_of(a, *job).err.message.find("Hot layer 'far' did not respond for 60 s"), std::string::npos)
       << job_of(a, *job).err.message;
 }
 

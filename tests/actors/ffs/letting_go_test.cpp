@@ -77,7 +77,7 @@ TEST_F(ffs_letting_go, the_log_says_why_a_layer_keeps_it) {
   far->holds_on = errc::forbidden;
   (void)push(a, id, nothing_wanted());
   auto lines = all<ffs::log_line>();
-  auto why = "Hot layer 'far' does not let go of it: " + std::string{info(errc::forbidden).title};
+  auto why = "Hot layer 'far' could not unpin the CID: " + std::string{info(errc::forbidden).title};
   EXPECT_TRUE(std::ranges::any_of(lines, [&](const auto& l) { return l.message.starts_with(why); }));
 }
 

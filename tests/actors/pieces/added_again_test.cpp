@@ -49,7 +49,7 @@ TEST_F(added_again, what_was_not_alone_lives_again) {
   lose_all_copies();
   add_again();
   EXPECT_EQ(get<content>(other.id).state, content_state::degraded);
-  EXPECT_NE(explain(*records->snapshot(), other.id, chain->head)->next.find("add the content again"),
+  EXPECT_NE(explain(*records->snapshot(), other.id, chain->head)->next.find("cannot recover the content"),
             std::string::npos);
 }
 

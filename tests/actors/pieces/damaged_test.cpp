@@ -101,7 +101,8 @@ TEST_F(damaged_piece, that_nobody_else_has_lets_its_whole_contents_go_on) {
   restart();
   come_back();
   EXPECT_EQ(get<content>(damaged.id).problem.code, errc::corrupt) << "its owner is told";
-  EXPECT_NE(explain(*records->snapshot(), damaged.id, chain->head)->next.find("Add it again"), std::string::npos);
+  EXPECT_NE(explain(*records->snapshot(), damaged.id, chain->head)->next.find("Add the content again"),
+            std::string::npos);
   ASSERT_TRUE(close_global());
   settle();
   for (auto& c : {large, small})

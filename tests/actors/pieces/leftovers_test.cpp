@@ -240,7 +240,7 @@ TEST_F(leftovers, of_a_split_content_are_renewed_whole_and_that_is_said) {
   ASSERT_EQ(all<piece>().size(), 2u);
   auto dead = [&] {
     auto said = explain(*records->snapshot(), kept.id, chain->head)->sentences;
-    return std::ranges::count_if(said, [](auto& s) { return s.find("renewed whole") != s.npos; });
+    return std::ranges::count_if(said, [](auto& s) { return s.find("whole piece is renewed") != s.npos; });
   };
   EXPECT_EQ(dead(), 0);
   ASSERT_TRUE(ask<content>(domain_tree.content, remove_content{{}, gone.id}));
