@@ -15,15 +15,16 @@ struct blocking_client::impl {
   /// Until the call has ended, was cancelled, or libcurl gave up.
   status drive(curl_call& transfer, const bool& refused) {
     if (!transfer.headers_valid())
-      return fail(errc::invalid_argument, "A request header has a line break or NUL; nothing was sent.");
+      return fail(errc::invalid_argument,
+                  "A request header contains a line break or NUL, so the request was not sent.");
     int running = 1;
     while (running > 0) {
       if (cancelled || refused)
-        return fail(errc::cancelled, "The call was cancelled.");
+        return fail(errc::cancelled, "The request was cancelled.");
       if (curl_multi_perform(multi, &running) != CURLM_OK)
         return fail(errc::internal, "The HTTP client failed.");
       if (transfer.upload_waits)
-        return fail(errc::invalid_argument, "A blocking upload cannot wait.");
+        return fail(errc::invalid_argument, "The body of a blocking upload cannot be paused.");
       if (running > 0 && !refused)
         curl_multi_poll(multi, nullptr, 0, 1000, nullptr);
     }
@@ -58,7 +59,7 @@ status blocking_client::stream(client_request what, blocking_sink sink) {
   curl_multi_add_handle(impl_->multi, transfer.easy());
   auto how = impl_->drive(transfer, refused);
   curl_multi_remove_handle(impl_->multi, transfer.easy());
-  return refused ? status{fail(errc::cancelled, "The call was cancelled.")} : how;
+  return refused ? status{fail(errc::cancelled, "The request was cancelled.")} : how;
 }
 
 result<client_response> blocking_client::fetch(client_request what) {

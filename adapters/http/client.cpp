@@ -24,7 +24,7 @@ public:
     if (!core)
       return;
     core->outside(
-        [self = shared_from_this(), core] { core->end(self, fail(errc::cancelled, "The call was cancelled.")); });
+        [self = shared_from_this(), core] { core->end(self, fail(errc::cancelled, "The request was cancelled.")); });
   }
   void pause() override { transfer.receive_paused = true; }
   void resume() override {
@@ -40,7 +40,8 @@ public:
   void refuse_headers() {
     if (auto core = core_.lock())
       core->loop.wake([self = shared_from_this(), core] {
-        core->end(self, fail(errc::invalid_argument, "A request header has a line break or NUL; nothing was sent."));
+        core->end(self, fail(errc::invalid_argument,
+                             "A request header contains a line break or NUL, so the request was not sent."));
       });
   }
 
@@ -99,7 +100,7 @@ void client::core::close() {
     return;
   auto all = calls;
   for (const auto& each : all)
-    end(each, fail(errc::cancelled, "The client was stopped."));
+    end(each, fail(errc::cancelled, "The HTTP client was stopped."));
   while (!tunnel_ends.empty()) {
     auto last = std::move(tunnel_ends.begin()->second);
     tunnel_ends.erase(tunnel_ends.begin());
@@ -241,7 +242,7 @@ void client::stop() {
 call_ptr client::stream(client_request what, call_events events) {
   auto fresh = std::make_shared<running_call>(core_, std::move(what), std::move(events), core_->options);
   if (core_->multi == nullptr)
-    fresh->transfer.finish(fail(errc::shutting_down, "The client was stopped."));
+    fresh->transfer.finish(fail(errc::shutting_down, "The HTTP client was stopped."));
   else
     core_->add(fresh);
   return fresh;

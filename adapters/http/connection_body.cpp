@@ -33,7 +33,7 @@ std::size_t connection::feed_body(std::string_view data) {
     return used;
   }
   if (stage_ == stage::body) {
-    auto why = fail(errc::malformed, "The body is not well-formed.");
+    auto why = fail(errc::malformed, "The request body is malformed.");
     refuse(400, why);
   }
   return data.size();
@@ -50,7 +50,8 @@ void connection::body_bytes(bytes_view data) {
     discarding_ = true;
     body_seen_ = 0;
     keep_alive_ = false;
-    return body_ended(fail(errc::too_large, "The body is too large.", {}, std::to_string(body_limit_) + " bytes"));
+    return body_ended(
+        fail(errc::too_large, "The request body is too large.", {}, std::to_string(body_limit_) + " bytes"));
   }
   if (reader_.data) {
     auto keep = reader_.data; // the call may end the exchange
@@ -69,7 +70,7 @@ void connection::start_body(body_reader reader, std::uint64_t limit) {
   reader_ = std::move(reader);
   body_limit_ = std::min(limit, core_.options.max_body);
   if (body_length_ && *body_length_ > body_limit_)
-    return body_ended(fail(errc::too_large, "The body is too large.", std::to_string(*body_length_),
+    return body_ended(fail(errc::too_large, "The request body is too large.", std::to_string(*body_length_),
                            std::to_string(body_limit_) + " bytes"));
   if (stage_ == stage::complete)
     return body_ended({});

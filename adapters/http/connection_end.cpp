@@ -99,8 +99,8 @@ void connection::dropped(bool begun) {
   auto self = shared_from_this();
   if (begun)
     return abort(fail(errc::internal));
-  spdlog::error("{}: a handler gave no answer", core_.options.name);
-  refuse(500, fail(errc::internal, "The request was not answered."));
+  spdlog::error("{}: a request handler sent no response", core_.options.name);
+  refuse(500, fail(errc::internal, "The request handler sent no response."));
 }
 
 void connection::close_now(bool reset) {
@@ -124,17 +124,17 @@ void connection::set_linger_deadline() {
 void connection::check_deadlines(loop::milliseconds now) {
   auto self = shared_from_this();
   if (takes_no_data(now))
-    return stage_ == stage::upgraded ? on_broken(fail(errc::timeout, "The peer takes no data."))
-                                     : abort(fail(errc::timeout, "The client takes no data."));
+    return stage_ == stage::upgraded ? on_broken(fail(errc::timeout, "The peer stopped reading data."))
+                                     : abort(fail(errc::timeout, "The client stopped reading the response."));
   if (stream_.queued() > 0 && stage_ != stage::body)
     return; // idle and linger times begin when the answer is out
   if (deadline_ == loop::milliseconds{0} || now < deadline_)
     return;
   switch (stage_) {
   case stage::head:
-    return refuse(408, fail(errc::timeout, "The request's header did not come in time."));
+    return refuse(408, fail(errc::timeout, "Timed out waiting for the request header."));
   case stage::body:
-    return refuse(408, fail(errc::timeout, "The request's body did not come in time."));
+    return refuse(408, fail(errc::timeout, "Timed out waiting for the request body."));
   case stage::idle:
   case stage::lingering:
     return close_now(false);

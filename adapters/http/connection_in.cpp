@@ -121,7 +121,7 @@ std::size_t connection::feed_head(std::string_view data) {
   // Both parsers have to see the end at the same byte.
   if (!fine || head_done_ != done || (message_done_ && !done)) {
     bool verb = parsed == HPE_INVALID_METHOD;
-    refuse(verb ? 501 : 400, verb ? fail(errc::unsupported, "This method is not known.")
+    refuse(verb ? 501 : 400, verb ? fail(errc::unsupported, "The HTTP method is unknown.")
                                   : fail(errc::malformed, "The request is not well-formed HTTP/1.1."));
     return data.size();
   }
@@ -135,9 +135,10 @@ void connection::refuse_head(head_scanner::verdict why) {
   if (why == head_scanner::verdict::target_too_long)
     refuse(414, fail(errc::too_large, "The URL is too long.", {}, std::to_string(limits.max_target) + " bytes"));
   else if (why == head_scanner::verdict::head_too_large)
-    refuse(431, fail(errc::too_large, "The header is too large.", {}, std::to_string(limits.max_head) + " bytes"));
+    refuse(431,
+           fail(errc::too_large, "The request header is too large.", {}, std::to_string(limits.max_head) + " bytes"));
   else
-    refuse(400, fail(errc::malformed, "The request's header is not well-formed HTTP/1.1."));
+    refuse(400, fail(errc::malformed, "The request header is not well-formed HTTP/1.1."));
 }
 
 void connection::next_request() {
@@ -159,12 +160,12 @@ void connection::on_eof() {
   auto self = shared_from_this();
   eof_ = true;
   if (stage_ == stage::upgraded)
-    return on_broken(fail(errc::unreachable, "The peer ended the connection."));
+    return on_broken(fail(errc::unreachable, "The peer closed the connection."));
   if (stage_ == stage::lingering)
     return stream_.queued() == 0 ? close_now(false) : void();
   bool streaming = exchange_ != nullptr && exchange_->begun_ && coding_ == coding::chunked;
   if (close_on_eof_ || streaming)
-    return abort(fail(errc::unreachable, "The client left."));
+    return abort(fail(errc::unreachable, "The client disconnected."));
   settle_eof();
 }
 
@@ -179,7 +180,7 @@ void connection::settle_eof() {
   else if (stage_ == stage::body && discarding_)
     linger();
   else if (stage_ == stage::body)
-    abort(fail(errc::unreachable, "The client left in the middle of its body."));
+    abort(fail(errc::unreachable, "The client disconnected before sending the whole request body."));
 }
 
 void connection::on_broken(const error& why) {

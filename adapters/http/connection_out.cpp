@@ -105,8 +105,8 @@ bool connection::write_body(owned_bytes data) {
     return true;
   bool past_end = coding_ == coding::length && size > left_;
   if (stream_.queued() > 8 * watermark || past_end) {
-    spdlog::warn("{}: an answer to {} is written {}", core_.options.name, peer_,
-                 past_end ? "past its length" : "without regard to the queue");
+    spdlog::warn("{}: a response to {} was written {}", core_.options.name, peer_,
+                 past_end ? "beyond its Content-Length" : "while the send queue was full");
     abort(fail(errc::overloaded));
     return false;
   }
@@ -126,7 +126,7 @@ bool connection::write_body(owned_bytes data) {
 
 void connection::end() {
   if (coding_ == coding::length && left_ > 0)
-    return abort(fail(errc::internal, "The answer is shorter than it said."));
+    return abort(fail(errc::internal, "The response is shorter than its Content-Length."));
   if (coding_ == coding::chunked) {
     static constexpr std::string_view last_chunk = "0\r\n\r\n";
     stream_.write({nullptr, as_bytes(last_chunk)});

@@ -35,19 +35,20 @@ status connection::check_framing(int& code) {
   const auto& fields = building_->fields;
   if (parser_.http_major != 1 || parser_.http_minor > 1) {
     code = 505;
-    return fail(errc::unsupported, "Only HTTP/1.0 and HTTP/1.1 are understood.");
+    return fail(errc::unsupported, "Only HTTP/1.0 and HTTP/1.1 are supported.");
   }
   http_1_0_ = parser_.http_minor == 0;
   auto hosts = fields.count("Host");
   if (hosts > 1 || (hosts == 0 && !http_1_0_))
-    return fail(errc::malformed, "A request has exactly one Host field.");
+    return fail(errc::malformed, "A request must have exactly one Host header.");
   auto lengths = fields.count("Content-Length");
   auto codings = fields.count("Transfer-Encoding");
   if (lengths > 1 || (lengths == 1 && codings > 0) || (codings > 0 && http_1_0_))
-    return fail(errc::malformed, "The length of the body is given twice or ambiguously.");
+    return fail(errc::malformed, "The length of the request body is ambiguous. Send either one Content-Length or, with "
+                                 "HTTP/1.1, Transfer-Encoding.");
   if (codings > 1 || (codings == 1 && !same_name(trimmed(*fields.get("Transfer-Encoding")), "chunked"))) {
     code = 501;
-    return fail(errc::unsupported, "The only transfer coding understood is chunked.");
+    return fail(errc::unsupported, "Only the chunked transfer coding is supported.");
   }
   body_length_ = codings > 0 ? std::nullopt : std::optional<std::uint64_t>{0};
   if (lengths == 1) {
@@ -60,7 +61,7 @@ status connection::check_framing(int& code) {
   }
   if (body_length_ > core_.options.max_body) {
     code = 413;
-    return fail(errc::too_large, "The body is too large.", std::to_string(*body_length_),
+    return fail(errc::too_large, "The request body is too large.", std::to_string(*body_length_),
                 std::to_string(core_.options.max_body) + " bytes");
   }
   return {};
@@ -72,11 +73,11 @@ status connection::fill_request(int& code) {
   r.verb = method_of(r.verb_name);
   if (r.verb == method::other && (r.verb_name == "CONNECT" || r.verb_name == "TRACE")) {
     code = 501;
-    return fail(errc::unsupported, "This method is not served.", r.verb_name);
+    return fail(errc::unsupported, "The HTTP method is not supported.", r.verb_name);
   }
   WEIR_TRY(auto parts, split_target(r.raw_target));
   if (parts.path == "*" && r.verb != method::options)
-    return fail(errc::malformed, "Only OPTIONS may ask for \"*\".");
+    return fail(errc::malformed, "The request target \"*\" is allowed only with OPTIONS.");
   r.raw_path = parts.path;
   r.raw_query = parts.query;
   WEIR_TRY(r.path, percent_decode(parts.path));
@@ -97,7 +98,7 @@ status connection::fill_request(int& code) {
   auto expect = r.fields.get("Expect");
   if (expect && !same_name(*expect, "100-continue")) {
     code = 417;
-    return fail(errc::unsupported, "Only Expect: 100-continue is understood.", std::string{*expect});
+    return fail(errc::unsupported, "Only Expect: 100-continue is supported.", std::string{*expect});
   }
   expects_continue_ = expect && !http_1_0_ && r.has_body;
   return {};
@@ -118,7 +119,7 @@ void connection::dispatch() {
   try {
     core_.on_request(std::move(x));
   } catch (const std::exception& e) {
-    spdlog::error("{}: a handler failed: {}", core_.options.name, e.what());
+    spdlog::error("{}: a request handler failed: {}", core_.options.name, e.what());
     if (exchange_ != nullptr && !exchange_->begun_)
       respond(response::problem(fail(errc::internal)));
     else if (exchange_ != nullptr)

@@ -50,8 +50,8 @@ constexpr std::array mime_types{
 };
 
 response beyond(headers fields, std::string asked, std::uint64_t size) {
-  auto out = response::problem(fail(errc::invalid_range, "The range has none of its bytes; ask for others.",
-                                    std::move(asked), std::to_string(size) + " bytes"));
+  auto out = response::problem(fail(errc::invalid_range, "The requested range is outside the file.", std::move(asked),
+                                    std::to_string(size) + " bytes"));
   for (const auto& field : fields)
     out.fields.add(field.name, field.value);
   return out;

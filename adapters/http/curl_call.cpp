@@ -148,7 +148,7 @@ bool curl_call::refuse(error why) {
 bool curl_call::header_line(std::string_view line) {
   heads_ += line.size();
   if (heads_ > max_head)
-    return refuse(fail(errc::protocol, "The answer's header is too large.", {}, std::to_string(max_head) + " bytes"));
+    return refuse(fail(errc::protocol, "The response header is too large.", {}, std::to_string(max_head) + " bytes"));
   while (line.ends_with('\n') || line.ends_with('\r'))
     line.remove_suffix(1);
   if (line.starts_with("HTTP/")) {
@@ -178,7 +178,7 @@ bool curl_call::head_arrived() {
     auto got = parse_content_range(head_.fields.get("Content-Range").value_or(""));
     auto wanted = *request_.range;
     if (status != 206 || !got || got->offset != wanted.offset || got->length > wanted.length)
-      return refuse(fail(errc::protocol, "The peer did not answer with the range that was asked for.", request_.url));
+      return refuse(fail(errc::protocol, "The server did not return the requested range.", request_.url));
   } else if (request_.range) {
     allowed_ = request_.max_body; // an error's text
   }
@@ -195,7 +195,8 @@ bool curl_call::length_fits() {
   if (length && request_.verb != "HEAD") {
     std::from_chars(length->data(), length->data() + length->size(), size);
     if (size > allowed_)
-      return refuse(fail(errc::too_large, "The answer is too large.", std::to_string(size), std::to_string(allowed_)));
+      return refuse(
+          fail(errc::too_large, "The response is too large.", std::to_string(size), std::to_string(allowed_)));
   }
   return true;
 }
@@ -205,7 +206,7 @@ std::size_t curl_call::body_arrived(bytes_view data) {
     return CURL_WRITEFUNC_PAUSE;
   received_ += data.size();
   if (received_ > allowed_) {
-    refuse(fail(errc::too_large, "The answer is longer than allowed.", {}, std::to_string(allowed_) + " bytes"));
+    refuse(fail(errc::too_large, "The response is too large.", {}, std::to_string(allowed_) + " bytes"));
     return 0;
   }
   if (events_.data)
@@ -233,13 +234,14 @@ std::size_t curl_call::body_wanted(std::span<std::uint8_t> into) {
   case upload_step::kind::failed:
     break;
   }
-  refuse(fail(errc::cancelled, "The body to send could not be read to its end."));
+  refuse(fail(errc::cancelled, "The request body could not be read completely."));
   return CURL_READFUNC_ABORT;
 }
 
 status curl_call::outcome(CURLcode code) {
   if (barred_ && code != CURLE_OK)
-    return fail(errc::unreachable, "The address is not of the public internet: it is not called.", request_.url);
+    return fail(errc::unreachable, "The request was blocked, because the host is not a public internet address.",
+                request_.url);
   return refusal_ ? status{*refusal_} : curl_outcome(code, message_, request_.url, head_told_);
 }
 

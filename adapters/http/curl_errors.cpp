@@ -18,21 +18,20 @@ std::string peer_of(const std::string& text) {
 
 error untrusted(const std::string& peer, const char* message, CURLcode code) {
   std::string why = message[0] != '\0' ? message : curl_easy_strerror(code);
-  return fail(
-      errc::unreachable,
-      "With " + peer + " no encrypted connection can be had: look at its certificate, and whether it speaks TLS.", why);
+  return fail(errc::unreachable,
+              "The TLS connection to " + peer + " failed. Check its certificate and that the port serves TLS.", why);
 }
 
 /// Not the time that libcurl names: it counts from the start of a transfer that may have paused.
 error too_late(const std::string& peer, bool answering) {
-  return fail(errc::timeout, answering ? peer + " stopped in the middle of its answer; try again."
-                                       : peer + " did not answer in time; see whether it runs, and try again.");
+  return fail(errc::timeout, answering ? peer + " timed out in the middle of its response; try again."
+                                       : peer + " did not respond in time. Check that it is running, and try again.");
 }
 
 error broken(const std::string& peer, bool answering) {
-  return fail(errc::unreachable, "The connection to " + peer + " broke off "
-                                     + (answering ? "in the middle of the answer" : "before an answer came")
-                                     + "; try again, and see whether it still runs.");
+  return fail(errc::unreachable, "The connection to " + peer + " was lost "
+                                     + (answering ? "in the middle of the response" : "before a response arrived")
+                                     + ". Check that the server is still running, and try again.");
 }
 
 } // namespace
@@ -43,22 +42,23 @@ status curl_outcome(CURLcode code, const char* message, const std::string& url, 
   case CURLE_OK:
     return {};
   case CURLE_URL_MALFORMAT:
-    return fail(errc::invalid_argument, "This is not a URL to call.", url);
+    return fail(errc::invalid_argument, "The URL is not a valid HTTP URL.", url);
   case CURLE_ABORTED_BY_CALLBACK:
-    return fail(errc::cancelled, "The call was cancelled.");
+    return fail(errc::cancelled, "The request was cancelled.");
   case CURLE_UNSUPPORTED_PROTOCOL: // of the URL, or of an answer that does not begin as HTTP/1.1 does
     if (auto to = parse_url(url); !to || !to->scheme.starts_with("http"))
-      return fail(errc::invalid_argument, "This is not a URL to call.", url);
+      return fail(errc::invalid_argument, "The URL is not a valid HTTP URL.", url);
     [[fallthrough]];
   case CURLE_WEIRD_SERVER_REPLY:
   case CURLE_BAD_CONTENT_ENCODING:
   case CURLE_HTTP2:
-    return fail(errc::protocol, peer + " does not answer in HTTP; is that the right port?");
+    return fail(errc::protocol, peer + " did not send a valid HTTP response. Check the port.");
   case CURLE_COULDNT_RESOLVE_HOST:
     return fail(errc::unreachable,
-                "Nobody knows the name of " + peer + "; see how it is written, and whether DNS works.");
+                "The host name of " + peer + " cannot be resolved. Check its spelling and the DNS settings.");
   case CURLE_COULDNT_CONNECT:
-    return fail(errc::unreachable, peer + " takes no connections; see whether it runs, and whether the port is right.");
+    return fail(errc::unreachable,
+                peer + " does not accept connections. Check that it is running and that the port is correct.");
   case CURLE_OPERATION_TIMEDOUT:
     return too_late(peer, answering);
   case CURLE_SSL_CONNECT_ERROR:

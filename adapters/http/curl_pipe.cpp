@@ -24,7 +24,7 @@ void curl_pipe::connect(client& by, client_request what, std::shared_ptr<upgrade
                         std::function<void(error)> failed) {
   auto core = by.shared_core();
   if (core->multi == nullptr)
-    return failed(fail(errc::shutting_down, "The client was stopped."));
+    return failed(fail(errc::shutting_down, "The HTTP client was stopped."));
   auto pipe = std::make_shared<curl_pipe>(core);
   pipe->protocol_ = std::move(protocol);
   core->outside([pipe, what = std::move(what), failed = std::move(failed)] { pipe->start(what, failed); });
@@ -47,7 +47,7 @@ void curl_pipe::start(client_request what, std::function<void(error)> failed) {
     bool open = self->socket_ != CURL_SOCKET_BAD;
     open ? self->broken() : self->close();
     if (!open)
-      failed(fail(errc::cancelled, "The client was stopped."));
+      failed(fail(errc::cancelled, "The HTTP client was stopped."));
   });
   curl_multi_add_handle(core_->multi, easy_);
 }

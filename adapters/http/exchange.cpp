@@ -17,7 +17,7 @@ void exchange::read(body_reader reader, std::uint64_t limit) {
   if (connection_ != nullptr)
     connection_->start_body(std::move(reader), limit);
   else if (reader.end)
-    reader.end(fail(errc::unreachable, "The client left."));
+    reader.end(fail(errc::unreachable, "The client disconnected."));
 }
 
 void exchange::read_all(std::uint64_t limit, std::function<void(result<std::string>)> done) {

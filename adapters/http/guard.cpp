@@ -29,11 +29,12 @@ status check_origin(const guard_rules& rules, const request& what) {
   // A browser that says so has compared them itself: a proxy may have put another name into Host.
   bool same = site == "same-origin";
   if (origin && !same && !same_origin(*origin, what.host) && !listed(rules.origins, *origin))
-    return fail(errc::forbidden, "A web page of another origin may not do this.", std::string{*origin});
+    return fail(errc::forbidden, "This request is not allowed from a web page of another origin.",
+                std::string{*origin});
   bool own = !site || same || *site == "none" || (origin && listed(rules.origins, *origin));
   bool link = what.header("Sec-Fetch-Mode") == "navigate" && (what.verb == method::get || what.verb == method::head);
   if (!own && !link)
-    return fail(errc::forbidden, "A web page of another origin may not do this.", std::string{*site});
+    return fail(errc::forbidden, "This request is not allowed from a web page of another origin.", std::string{*site});
   return {};
 }
 
@@ -44,8 +45,8 @@ status check_guard(const guard_rules& rules, const request& what) {
     auto host = parse_host_port(what.host);
     if (!host || (!loopback(host->host) && !listed(rules.hosts, host->host)))
       return fail(errc::forbidden,
-                  "This node answers only to names of its own machine. Behind a proxy that hands on another one, start "
-                  "it with --tls-in-front.",
+                  "The Host header must name this machine's loopback address. Behind a proxy that forwards another "
+                  "host name, start the node with --tls-in-front.",
                   what.host, "localhost, 127.0.0.1");
   }
   return rules.same_origin ? check_origin(rules, what) : status{};

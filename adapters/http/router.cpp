@@ -123,7 +123,7 @@ struct router::table {
   static void refuse_method(const node& where, exchange& x) {
     auto asked = x.request().verb == method::options;
     auto answer = asked ? response::empty(204)
-                        : response::problem(fail(errc::unsupported, "This method is not allowed here.",
+                        : response::problem(fail(errc::unsupported, "The HTTP method is not allowed for this path.",
                                                  x.request().verb_name, where.allow()),
                                             405);
     answer.fields.add("Allow", where.allow());
@@ -133,7 +133,7 @@ struct router::table {
 
 router::router() : table_{std::make_shared<table>()} {
   table_->fallback = [](const exchange_ptr& x) {
-    x->respond(response::problem(fail(errc::not_found, "There is nothing at this path.", x->request().path)));
+    x->respond(response::problem(fail(errc::not_found, "No route matches this path.", x->request().path)));
   };
 }
 
@@ -143,7 +143,7 @@ void router::add(std::string_view verb, std::string_view pattern, http::handler 
   table_->routes.emplace_back(verb, pattern);
   auto* place = pattern.starts_with('/') ? table_->place(pattern) : nullptr;
   if (place == nullptr || !place->handlers.emplace(verb, std::move(what)).second) {
-    spdlog::critical("the route {} {} is malformed or there already", verb, pattern);
+    spdlog::critical("the route {} {} is malformed or already registered", verb, pattern);
     std::abort();
   }
 }

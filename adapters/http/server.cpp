@@ -29,8 +29,9 @@ void close_and_delete(uv_stream_s* stream) {
 
 error cannot_listen(int code, const std::string& where) {
   if (code == UV_EADDRINUSE)
-    return fail(errc::already_exists, "Another program already listens on this address; choose another port.", where);
-  return fail(errc::io, std::string{"Cannot listen here: "} + uv_strerror(code) + ".", where);
+    return fail(errc::already_exists, "Another program is already listening on this address. Choose another port.",
+                where);
+  return fail(errc::io, std::string{"Cannot listen on this address: "} + uv_strerror(code) + ".", where);
 }
 
 result<sockaddr_storage> address_of(const server_options& options) {
@@ -38,7 +39,8 @@ result<sockaddr_storage> address_of(const server_options& options) {
   auto host = options.host == "localhost" ? std::string{"127.0.0.1"} : options.host;
   if (uv_ip4_addr(host.c_str(), options.port, reinterpret_cast<sockaddr_in*>(&out)) != 0
       && uv_ip6_addr(host.c_str(), options.port, reinterpret_cast<sockaddr_in6*>(&out)) != 0)
-    return fail(errc::invalid_argument, "A listener needs an IP address or \"localhost\".", options.host);
+    return fail(errc::invalid_argument, "The host of a listen address must be an IP address or \"localhost\".",
+                options.host);
   return out;
 }
 

@@ -106,13 +106,13 @@ result<target> split_target(std::string_view text) {
   if (auto scheme = text.find("://"); scheme != std::string_view::npos && !text.starts_with('/')) {
     auto name = lower_case(text.substr(0, scheme));
     if (name != "http" && name != "https")
-      return fail(errc::malformed, "The request target has a foreign scheme.", std::string{text});
+      return fail(errc::malformed, "The scheme of the request target must be http or https.", std::string{text});
     text.remove_prefix(scheme + 3);
     auto end = std::min(text.find_first_of("/?"), text.size());
     out.authority = text.substr(0, end);
     text.remove_prefix(end);
     if (out.authority.empty() || out.authority.find('@') != std::string_view::npos)
-      return fail(errc::malformed, "The request target has no proper host.", std::string{out.authority});
+      return fail(errc::malformed, "The request target has an invalid host.", std::string{out.authority});
     if (text.empty())
       text = "/";
   }
@@ -122,15 +122,17 @@ result<target> split_target(std::string_view text) {
   if (out.path.empty() && !out.authority.empty())
     out.path = "/";
   if (out.path != "*" && !out.path.starts_with('/'))
-    return fail(errc::malformed, "A request target begins with \"/\".", std::string{text});
+    return fail(errc::malformed, "The request target must start with \"/\".", std::string{text});
   if (text.find('#') != std::string_view::npos)
-    return fail(errc::malformed, "A request target has no fragment.", std::string{text});
+    return fail(errc::malformed, "The request target must not contain a fragment.", std::string{text});
   return out;
 }
 
 result<host_port> parse_host_port(std::string_view text) {
   host_port out;
-  auto bad = [&] { return fail(errc::malformed, "This is not HOST or HOST:PORT.", std::string{text}); };
+  auto bad = [&] {
+    return fail(errc::malformed, "The address must have the form HOST or HOST:PORT.", std::string{text});
+  };
   std::string_view rest;
   if (text.starts_with('[')) {
     auto end = text.find(']');
@@ -162,11 +164,11 @@ result<url> parse_url(std::string_view text) {
   auto bad = [&](const char* why) { return fail(errc::malformed, why, std::string{text}); };
   auto mark = text.find("://");
   if (mark == std::string_view::npos)
-    return bad("A URL begins with http:// or https://.");
+    return bad("The URL must start with http:// or https://.");
   url out;
   out.scheme = lower_case(text.substr(0, mark));
   if (out.scheme != "http" && out.scheme != "https" && out.scheme != "ws" && out.scheme != "wss")
-    return bad("Only http, https, ws and wss URLs are understood.");
+    return bad("Only http, https, ws and wss URLs are supported.");
   auto rest = text.substr(mark + 3);
   rest = rest.substr(0, rest.find('#'));
   auto end = std::min(rest.find_first_of("/?"), rest.size());
@@ -176,7 +178,7 @@ result<url> parse_url(std::string_view text) {
     out.target.insert(0, "/");
   for (char c : out.target)
     if (static_cast<unsigned char>(c) <= 0x20 || c == 0x7f)
-      return bad("Spaces and control characters in a URL must be percent-coded.");
+      return bad("Spaces and control characters in a URL must be percent-encoded.");
   WEIR_TRY(auto where, parse_host_port(authority));
   out.host = std::move(where.host);
   out.port = where.port != 0 ? where.port : port_of(out.scheme);

@@ -31,8 +31,9 @@ websocket_ptr websocket::accept(const exchange_ptr& x, loop::uv_loop& owner, web
                  && has_token(asked.fields.joined("Connection"), "upgrade")
                  && has_token(asked.fields.joined("Upgrade"), "websocket") && key.size() == 24;
   if (!upgrade || asked.header("Sec-WebSocket-Version") != "13") {
-    auto answer = response::problem(fail(errc::malformed, "This address speaks WebSocket, version 13, by GET."),
-                                    upgrade ? 426 : 400);
+    auto answer = response::problem(
+        fail(errc::malformed, "This endpoint requires a GET request that upgrades to WebSocket version 13."),
+        upgrade ? 426 : 400);
     answer.fields.add("Sec-WebSocket-Version", "13");
     x->respond(std::move(answer));
     return nullptr;
@@ -52,7 +53,7 @@ void websocket::on_open(std::shared_ptr<byte_pipe> pipe) {
 /// cannot be judged.
 void websocket::beat() {
   if (pinged_ && !heard_ && !paused_)
-    return ended(ws_code::abnormal, "The peer fell silent.");
+    return ended(ws_code::abnormal, "The peer did not respond to a ping.");
   heard_ = false;
   pinged_ = true;
   send(ws_opcode::ping, {});
@@ -69,7 +70,7 @@ void websocket::on_data(bytes_view data) {
     write_frame(ws_opcode::close, ws_close_payload(refusal, {}));
   closing_ = true;
   close_code_ = refusal;
-  close_reason_ = "The peer broke the protocol.";
+  close_reason_ = "The peer violated the WebSocket protocol.";
   pipe_->shutdown_write();
   timer_.start(options_.close_timeout, [this] { ended(close_code_, close_reason_); });
 }
@@ -80,7 +81,7 @@ bool websocket::send(ws_opcode opcode, std::string_view data) {
   write_frame(opcode, data);
   if (pipe_->queued() > options_.max_queue) {
     auto self = shared_from_this();
-    ended(ws_code::abnormal, "The peer takes no data.");
+    ended(ws_code::abnormal, "The peer stopped reading data.");
     return false;
   }
   return pipe_->queued() <= options_.watermark;
@@ -106,7 +107,7 @@ void websocket::close(std::uint16_t code, std::string_view reason) {
   closing_ = true;
   close_code_ = ws_code::abnormal; // until the peer has answered
   pipe_->pause_reading(false);
-  timer_.start(options_.close_timeout, [this] { ended(close_code_, "The peer did not answer the close."); });
+  timer_.start(options_.close_timeout, [this] { ended(close_code_, "The peer did not respond to the close frame."); });
 }
 
 void websocket::peer_closed(std::uint16_t code, std::string reason) {

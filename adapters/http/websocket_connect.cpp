@@ -25,7 +25,7 @@ status check_answer(std::string_view text, const std::string& key) {
   auto line_end = text.find("\r\n");
   auto status_line = text.substr(0, line_end);
   if (!status_line.starts_with("HTTP/1.1 101"))
-    return fail(errc::protocol, "The peer does not offer a WebSocket at this address.",
+    return fail(errc::protocol, "The peer does not offer a WebSocket at this URL.",
                 std::string{status_line.substr(0, 64)});
   headers fields;
   for (text.remove_prefix(line_end + 2); !text.starts_with("\r\n"); text.remove_prefix(text.find("\r\n") + 2)) {
@@ -35,7 +35,7 @@ status check_answer(std::string_view text, const std::string& key) {
   }
   if (!has_token(fields.joined("Upgrade"), "websocket") || !has_token(fields.joined("Connection"), "upgrade")
       || fields.get("Sec-WebSocket-Accept") != ws_accept(key) || fields.has("Sec-WebSocket-Extensions"))
-    return fail(errc::protocol, "The peer's WebSocket handshake is wrong.");
+    return fail(errc::protocol, "The peer's WebSocket handshake is invalid.");
   return {};
 }
 
@@ -50,8 +50,7 @@ public:
 
   void on_open(std::shared_ptr<byte_pipe> pipe) override {
     pipe_ = std::static_pointer_cast<curl_pipe>(pipe);
-    timer_.start(patience_,
-                 [this] { give_up(fail(errc::timeout, "The peer did not answer the WebSocket handshake.")); });
+    timer_.start(patience_, [this] { give_up(fail(errc::timeout, "The WebSocket handshake timed out.")); });
     pipe_->write(std::move(request_));
   }
   void on_data(bytes_view data) override {
@@ -78,7 +77,7 @@ public:
   void on_closed() override {
     auto self = shared_from_this();
     pipe_.reset();
-    give_up(fail(errc::unreachable, "The peer ended the WebSocket handshake."));
+    give_up(fail(errc::unreachable, "The peer closed the connection during the WebSocket handshake."));
   }
   void on_stopping() override {}
   void give_up(error why) {
@@ -107,7 +106,7 @@ void websocket::connect(client& by, client_request what, websocket_options optio
                         std::function<void(result<websocket_ptr>)> done) {
   auto where = parse_url(what.url);
   if (!where || !where->scheme.starts_with("ws"))
-    return done(where ? fail(errc::invalid_argument, "A WebSocket's URL begins with ws:// or wss://.", what.url)
+    return done(where ? fail(errc::invalid_argument, "A WebSocket URL must start with ws:// or wss://.", what.url)
                       : where.error());
   auto& owner = by.loop();
   auto patience = what.connect_timeout;

@@ -22,7 +22,7 @@ char* read_buffer() {
 }
 
 error broken(const char* what, int code) {
-  return fail(errc::unreachable, std::string{what} + ": " + uv_strerror(code));
+  return fail(errc::unreachable, std::string{what} + ": " + uv_strerror(code) + ".");
 }
 
 } // namespace
@@ -89,7 +89,7 @@ struct tcp_stream::impl {
       wants_read = false;
       owner->on_eof();
     } else if (count < 0) {
-      fail_with(broken("The connection broke", static_cast<int>(count)));
+      fail_with(broken("The connection was lost", static_cast<int>(count)));
     } else {
       owner->on_data({reinterpret_cast<const std::uint8_t*>(buffer->base), static_cast<std::size_t>(count)});
     }
@@ -205,7 +205,7 @@ status tcp_stream::connect(const std::string& ip, std::uint16_t port) {
   sockaddr_storage address{};
   if (uv_ip4_addr(ip.c_str(), port, reinterpret_cast<sockaddr_in*>(&address)) != 0
       && uv_ip6_addr(ip.c_str(), port, reinterpret_cast<sockaddr_in6*>(&address)) != 0)
-    return fail(errc::invalid_argument, "This is not an IP address.", ip);
+    return fail(errc::invalid_argument, "The IP address is invalid.", ip);
   impl_->connecting.data = impl_;
   int code = uv_tcp_connect(&impl_->connecting, &impl_->tcp, reinterpret_cast<const sockaddr*>(&address),
                             [](uv_connect_t* request, int result) {
@@ -213,11 +213,11 @@ status tcp_stream::connect(const std::string& ip, std::uint16_t port) {
                               if (self->owner == nullptr)
                                 return;
                               if (result != 0)
-                                return self->fail_with(broken("No connection", result));
+                                return self->fail_with(broken("The connection could not be established", result));
                               self->opened();
                               self->owner->on_connected();
                             });
-  return code == 0 ? status{} : status{broken("No connection", code)};
+  return code == 0 ? status{} : status{broken("The connection could not be established", code)};
 }
 
 void tcp_stream::read_start() {

@@ -65,7 +65,8 @@ std::uint64_t download::length_of(std::uint64_t chunk) const {
 /// download and counts for nothing.
 status download::open() {
   if (what_.size == 0 || what_.chunk == 0)
-    return fail(errc::invalid_argument, "nothing to download", what_.url);
+    return fail(errc::invalid_argument, "The size and the chunk size of a download must be greater than zero.",
+                what_.url);
   WEIR_TRY(part_, open_descriptor(part_path_, O_RDWR | O_CREAT));
   WEIR_TRY(marks_, open_descriptor(marks_path_, O_RDWR | O_CREAT));
   bytes marks(chunks() + 1);
@@ -73,11 +74,11 @@ status download::open() {
   if (got != chunks()) {
     marks.assign(chunks(), 0);
     if (::ftruncate(marks_.get(), 0) != 0)
-      return os_error(errno, "cannot start a download", marks_path_);
+      return os_error(errno, "The download could not be started", marks_path_);
     WEIR_CHECK(write_all_at(marks_.get(), marks, 0, marks_path_));
   }
   if (::ftruncate(part_.get(), static_cast<off_t>(what_.size)) != 0)
-    return os_error(errno, "cannot make room for a download", part_path_);
+    return os_error(errno, "Disk space for the download could not be allocated", part_path_);
   for (std::uint64_t i = 0; i < chunks(); ++i)
     if (marks[i] != 1)
       missing_.insert(i);
@@ -125,7 +126,7 @@ void download::on_data(range_call& c, bytes_view data) {
   if (over_ || !c.problem)
     return;
   if (data.size() > c.end - c.at) {
-    c.problem = fail(errc::protocol, "the host sends more than was asked for", what_.url);
+    c.problem = fail(errc::protocol, "The server sent more bytes than requested.", what_.url);
     return;
   }
   if (auto s = write_all_at(part_.get(), data, c.at, part_path_); !s) {
@@ -144,7 +145,7 @@ void download::on_done(std::uint64_t chunk, const std::shared_ptr<range_call>& c
   if (over_ || breaking_off_)
     return;
   if (s && c->at != c->end)
-    s = fail(errc::protocol, "the host sent less than was asked for", what_.url);
+    s = fail(errc::protocol, "The server sent fewer bytes than requested.", what_.url);
   if (s) {
     failures_ = 0;
     unmarked_.push_back(chunk);
@@ -181,7 +182,7 @@ void download::sync_then_mark(bool last) {
     if (self->over_)
       return;
     if (code < 0) {
-      self->finish(os_error(-code, "cannot sync a download", self->part_path_));
+      self->finish(os_error(-code, "The download could not be synced to disk", self->part_path_));
       return;
     }
     for (auto chunk : chunks)
@@ -194,7 +195,7 @@ void download::sync_then_mark(bool last) {
 }
 
 void download::cancel() {
-  finish(fail(errc::cancelled, "the download was stopped", what_.url));
+  finish(fail(errc::cancelled, "The download was cancelled.", what_.url));
 }
 
 void download::finish(status s) {
@@ -212,7 +213,7 @@ void download::finish(status s) {
     std::error_code ec;
     std::filesystem::rename(part_path_, what_.into, ec);
     if (ec)
-      s = os_error(ec.value(), "cannot give a download its name", what_.into);
+      s = os_error(ec.value(), "The downloaded file could not be renamed", what_.into);
     else
       std::filesystem::remove(marks_path_, ec);
     if (s)

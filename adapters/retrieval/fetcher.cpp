@@ -33,7 +33,7 @@ struct fetcher_state {
         t->call->cancel();
       if (t->whole)
         t->whole->cancel();
-      t->give_up(fail(errc::shutting_down, "the node is stopping"));
+      t->give_up(fail(errc::shutting_down, "The node is stopping."));
     }
   }
 
@@ -45,7 +45,8 @@ struct fetcher_state {
 
   result<trip_ptr> set_out(const provider_endpoint& at) {
     if (running.size() >= options.max_waiting)
-      return fail(errc::overloaded, "too many fetches are under way", {}, std::to_string(options.max_waiting));
+      return fail(errc::overloaded, "Too many retrievals are in progress. Retry later.", {},
+                  std::to_string(options.max_waiting));
     WEIR_TRY(auto bases, filecoin::base_urls(at.multiaddrs));
     auto t = std::make_shared<trip>();
     t->bases = std::move(bases);
@@ -87,7 +88,7 @@ struct fetcher_state {
   caf::typed_response_promise<chunk> range(const fetch_range& what) {
     auto promise = self->make_response_promise<chunk>();
     if (what.length == 0 || what.length > options.max_range) {
-      promise.deliver(to_caf(fail(errc::too_large, "a range is 1 byte to 4 MiB long", std::to_string(what.length),
+      promise.deliver(to_caf(fail(errc::too_large, "A range must be 1 byte to 4 MiB long.", std::to_string(what.length),
                                   std::to_string(options.max_range))));
       return promise;
     }

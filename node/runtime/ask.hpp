@@ -14,7 +14,7 @@ template <class Answer, class Handle, class... Message>
 result<Answer> ask_and_wait(caf::actor_system& system, std::chrono::milliseconds time, const Handle& whom,
                             Message... message) {
   caf::scoped_actor self{system};
-  result<Answer> out = fail(errc::timeout, "An actor did not answer.");
+  result<Answer> out = fail(errc::timeout, "An internal request timed out.");
   self->request(whom, time, std::move(message)...)
       .receive([&](const Answer& a) { out = a; }, [&](const caf::error& e) { out = from_caf(e); });
   return out;

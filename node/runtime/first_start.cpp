@@ -62,8 +62,7 @@ result<filecoin::key_secret> wallet_secret(const std::string& key_file) {
   if (key_file.empty())
     return given;
   if (!given.words.empty())
-    return fail(errc::usage,
-                "Both --wallet-key-file and WEIR_WALLET_PASSPHRASE are given: one of them opens the keys.");
+    return fail(errc::usage, "Both --wallet-key-file and WEIR_WALLET_PASSPHRASE are set. Use only one of them.");
   return filecoin::read_key_file(key_file);
 }
 

@@ -23,7 +23,7 @@ void write_landmark(const std::filesystem::path& data, const tipset& final) {
   for (auto& id : final.cids)
     text += id.text() + "\n";
   if (auto kept = write_file_durably(data / "landmark", as_bytes(text)); !kept)
-    spdlog::warn("what is final of the chain could not be noted: {}", to_string(kept.error()));
+    spdlog::warn("cannot save the chain checkpoint (file `landmark`): {}", to_string(kept.error()));
 }
 
 } // namespace weir

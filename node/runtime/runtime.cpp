@@ -74,7 +74,7 @@ status runtime::impl::open_storage() {
   WEIR_TRY(auto ring, filecoin::keystore::open(folder.keys(), secret));
   keys = std::make_shared<filecoin::keystore>(std::move(ring));
   blocks->on_damage(
-      [](const cid& id, const std::string&) { spdlog::error("block {} is damaged; it was moved aside", id.text()); });
+      [](const cid& id, const std::string&) { spdlog::error("block {} is damaged and was quarantined", id.text()); });
   return {};
 }
 
@@ -199,7 +199,7 @@ void runtime::stop() {
   if (i.domain.supervisor) {
     weir::stop(i.domain);
     if (!end_and_wait(*i.system, i.domain.supervisor, domain_end))
-      spdlog::warn("some actors did not end in time; what they did is resumed at the next start");
+      spdlog::warn("some actors did not stop in time; their work resumes at the next start");
   }
   if (i.doors)
     i.say(event_kind::node_stopped);

@@ -24,7 +24,7 @@ status runtime::impl::open_network() {
   if (genesis)
     return know(*info, *genesis);
   net->know_name(folder.network());
-  spdlog::warn("the chain does not answer yet: {}", to_string(genesis.error()));
+  spdlog::warn("the chain node does not respond yet: {}", to_string(genesis.error()));
   return {};
 }
 
@@ -32,8 +32,8 @@ status runtime::impl::know(const chain_info& info, const tipset& genesis) {
   WEIR_CHECK(folder.belong_to(info.network, genesis.cids.empty() ? cid{} : genesis.cids.front()));
   net->know_name(info.network);
   if (net->is_real() && is_local_url(doors->public_url()))
-    spdlog::warn("storage providers cannot download pieces from {}: every deal will fail. Say with --public-url how "
-                 "they reach --pieces from outside",
+    spdlog::warn("storage providers cannot download pieces from {}: every deal will fail. Set --public-url to the URL "
+                 "at which they can reach the --pieces listener",
                  doors->public_url());
   chain = info;
   return {};

@@ -137,7 +137,7 @@ def a_disk_that_is_full_while_packing_packs_later(folder):
             weir(api, "bucket", "close", "one")
             said = watch.wait_for(lambda e: e["kind"].endswith(".problem"))
             check(said["fields"]["code"] == "disk-full", f"the problem is {said}")
-            check("There is no space left" in said["fields"]["message"], f"the problem is {said}")
+            check("not enough disk space" in said["fields"]["message"], f"the problem is {said}")
             ballast.unlink()
             watch.wait_for(event("content.active", content))
             six_with_six(api, content)

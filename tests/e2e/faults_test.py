@@ -229,7 +229,7 @@ def a_provider_that_hangs(folder):
         for who in ("f01001", "f01004"):
             deal = next(d for d in deals if d["provider"] == who)
             said = watch.wait_for(event("deal.failed", deal["uuid"]))["fields"]["message"]
-            check(deal["problem"]["code"] == "timeout" and "did not say within" in said, f"{who}: {deal} {said}")
+            check(deal["problem"]["code"] == "timeout" and "did not confirm within" in said, f"{who}: {deal} {said}")
             weir(api, "devnet", "set", who, "hang=off")
         nothing_is_sent_twice(api)
         check(node.child.poll() is None, node.tail())
@@ -284,7 +284,7 @@ def lies_of_all_providers_are_an_error(folder):
         cid = api.get(f"/api/v1/contents/{content}")["cid"]
         deals = six_with_six(api, content)
         weir(api, "offload", cid)
-        for corrupt, how, words in (("on", "normal", "not the block"), ("off", "flood", "longer than allowed"),
+        for corrupt, how, words in (("on", "normal", "does not match"), ("off", "flood", "response is too large"),
                                     ("off", "garbage", "range")):
             for deal in deals:
                 weir(api, "devnet", "set", deal["provider"], f"retrieval={how}", f"corrupt-retrieval={corrupt}")

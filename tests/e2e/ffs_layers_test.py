@@ -15,7 +15,7 @@ def f1_f2_f3_filters(folder):
         a.done(a.push(second, {"cold": {"excludedMiners": [chosen], "trustedMiners": [others[3]]}}))
         check([d["provider"] for d in active(a.cid(second))] == [others[3]], "the trusted one was not taken")
         reasons = {r["provider"]: r["reason"] for s in a.cid(second)["selections"] for r in s["rejections"]}
-        check("excludes" in reasons[chosen], f"{reasons}")
+        check("is excluded" in reasons[chosen], f"{reasons}")
         api.request("PATCH", f"/api/v1/providers/{others[1]}", {"country": "CH"})
         third = a.stage(b"f3" * 3000)
         a.done(a.push(third, {"cold": {"countryCodes": ["CH"]}}))
@@ -315,7 +315,7 @@ def by_the_command_line(folder):
         source.write_bytes(b"by hand" * 1000)
         cid = weir(api, "ffs", "stage", source, *mine)[0]["cid"]
         told = weir(api, "ffs", "push", cid, "--set", "cold.repFactor=2", "--watch", *mine, json_lines=False)
-        check("began" in told and "stored hot" in told and told.strip().endswith("done"), told)
+        check("started" in told and "in hot storage" in told and told.strip().endswith("done"), told)
         job = weir(api, "ffs", "jobs", *mine)[0]["id"]
         check(weir(api, "ffs", "job", job, *mine)[0]["config"]["cold"]["repFactor"] == 2, "ffs job")
         check(weir(api, "ffs", "cid", cid, *mine)[0]["hot"]["enabled"], "ffs cid")

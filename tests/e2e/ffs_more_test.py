@@ -353,10 +353,10 @@ def f6_verified_deals(folder):
             check(a.cid(cid)["proposals"] == [], "a proposal left")
             return int(told.split(" bytes of DataCap are missing")[0].split()[-1])
 
-        needed = missing("is no verified client")
+        needed = missing("is not a verified client")
         check(needed % (2 << 20) == 0, f"{needed}")
         weir(api, "devnet", "datacap", pays, needed - (1 << 20))
-        check(missing("does not suffice") == 1 << 20, "another amount is missing")
+        check(missing("is insufficient") == 1 << 20, "another amount is missing")
         weir(api, "devnet", "datacap", pays, 1 << 20)
         a.done(a.push(cid, verified, override=True))
         deals = active(a.cid(cid))

@@ -14,7 +14,8 @@ def s9_a_deal_that_sticks_ends_with_the_timeout(folder):
         ended = a.failed(job, "timeout")
         check(ended["step"] == "cold", f"it does not say where it failed: {ended['step']}")
         check(ended["err"]["limit"] == "100", f"{ended['err']}")
-        check([e["message"].startswith("It was published for ") for e in ended["dealErrors"]] == [True], f"{ended['dealErrors']}")
+        check([e["message"].startswith("The deal had been published for ") for e in ended["dealErrors"]] == [True],
+              f"{ended['dealErrors']}")
 
 
 def s9_each_state_has_its_own_timeout(folder):
@@ -34,7 +35,7 @@ def s9_each_state_has_its_own_timeout(folder):
         watch.wait_for(lambda e: e["kind"] == "deal.active")
         weir(api, "devnet", "advance", "1d")
         said = a.done(job)["err"]["message"]
-        check(said.startswith("1 of 2 copies are active: f01001 did not publish"), said)
+        check(said.startswith("1 of 2 copies are active. f01001 did not publish"), said)
 
 
 run_tests([s9_a_deal_that_sticks_ends_with_the_timeout, s9_each_state_has_its_own_timeout])

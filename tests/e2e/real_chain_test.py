@@ -100,7 +100,7 @@ def deals_in_unread_history_wait_for_the_operator(folder):
         deals = {d["provider"]: d for d in net.deals()}
         check(len(net.deals()) == 2 and all(d["fateUnknown"] for d in deals.values()), f"deals: {deals}")
         resolve = ["deal", "resolve"]
-        refused(net.api, "invalid-argument", *resolve, deals[missing]["uuid"], "--id", "1", words=["another client"])
+        refused(net.api, "invalid-argument", *resolve, deals[missing]["uuid"], "--id", "1", words=["different client"])
         refused(net.api, "usage", *resolve, deals[missing]["uuid"], status=2)
         check(weir(net.api, *resolve, deals[on_chain]["uuid"], "--id", "1")[0]["id"] == 1, "the id was not taken")
         check(weir(net.api, *resolve, deals[missing]["uuid"], "--replace")[0]["state"] == "failed", "it did not fail")

@@ -50,7 +50,7 @@ def words_bring_addresses_back_on_another_machine(folder):
     check(phrase not in at_rest(folder), "the words are on the disk, or in the log")
     with devnet_node(folder / "b") as (_, api, _w):
         refused_words = restore(api, words, "--addresses", "3", expect=1)
-        check("another seed" in refused_words, refused_words)
+        check("different seed" in refused_words, refused_words)
         own = addresses(api)
         back = restore(api, words, "--addresses", "3", "--replace")
         check(sorted(back["addresses"]) == sorted(made) and back["next"] == 3, f"{back} of {made}")
@@ -135,7 +135,7 @@ def keys_open_with_their_passphrase_only(folder):
             with devnet_node(folder, **wrong):
                 pass
         except Failure as ended:
-            check("sealed with" in str(ended), f"{ended}")
+            check("encrypted with" in str(ended), f"{ended}")
         else:
             raise Failure("it opened")
     with devnet_node(folder, WEIR_WALLET_PASSPHRASE="a long passphrase") as (_, api, _w):
@@ -162,13 +162,14 @@ def another_passphrase_takes_the_place_of_the_former(folder):
     with devnet_node(folder) as (_, api, _w):
         before = addresses(api)
         words = words_of(api)
-        check("another node uses" in reseal(folder, "--new", first, expect=1), "the node runs")
+        check("in use by another node" in reseal(folder, "--new", first, expect=1), "the node runs")
     check("--new FILE" in reseal(folder, expect=2), "what the new one is was not said")
     check("--new FILE" in reseal(folder, "--new", first, "--own", expect=2), "both")
     check(reseal(folder, "--new", first) == {"sealedWith": "given"}, "another answer")
     check(not (folder / "node" / "keys.key").exists(), "two ways in")
-    check("sealed with" in reseal(folder, "--new", second, expect=1), "no present one")
-    check("another passphrase" in reseal(folder, "--wallet-key-file", second, "--new", second, expect=1), "a wrong one")
+    check("encrypted with" in reseal(folder, "--new", second, expect=1), "no present one")
+    check("different passphrase" in reseal(folder, "--wallet-key-file", second, "--new", second, expect=1),
+          "a wrong one")
     reseal(folder, "--wallet-key-file", first, "--new", second)
     with devnet_node(folder, "--wallet-key-file", second) as (_, api, _w):
         check(addresses(api) == before and words_of(api) == words, "other keys")

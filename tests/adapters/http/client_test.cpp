@@ -107,11 +107,12 @@ TEST_F(http_client, errors_say_whom_it_called_what_happened_and_what_to_do) {
   auto said = [&](const std::string& url) { return fetch({.url = url}).error().message; };
   for (auto* path : {"/cut", "/mute"}) {
     auto text = said(base + path);
-    EXPECT_TRUE(text.starts_with("The connection to " + peer + " broke off ")) << text;
+    EXPECT_TRUE(text.starts_with("The connection to " + peer + " was lost ")) << text;
   }
   auto gone = base;
   server->stop();
-  EXPECT_EQ(said(gone + "/"), peer + " takes no connections; see whether it runs, and whether the port is right.");
+  EXPECT_EQ(said(gone + "/"),
+            peer + " does not accept connections. Check that it is running and that the port is correct.");
 }
 
 TEST_F(http_client, a_range_is_exactly_what_was_asked_for) {

@@ -25,16 +25,18 @@ TEST(curl_errors, a_broken_answer_is_told_from_none) {
   auto broken = [](bool answering) {
     return http::curl_outcome(CURLE_RECV_ERROR, "", "http://provider.example/x", answering).error().message;
   };
-  EXPECT_EQ(broken(true), "The connection to provider.example:80 broke off in the middle of the answer; try again, and "
-                          "see whether it still runs.");
-  EXPECT_NE(broken(false).find("before an answer came"), std::string::npos);
+  EXPECT_EQ(broken(true), "The connection to provider.example:80 was lost in the middle of the response. Check that "
+                          "the server is still running, and try again.");
+  EXPECT_NE(broken(false).find("before a response arrived"), std::string::npos);
 }
 
 TEST(curl_errors, a_name_that_nobody_knows_is_told_from_a_port_that_nobody_listens_at) {
   auto unknown = outcome_of(CURLE_COULDNT_RESOLVE_HOST, "http://nowhere.example:81/x").message;
   auto closed = outcome_of(CURLE_COULDNT_CONNECT, "http://nowhere.example:81/x").message;
-  EXPECT_EQ(unknown, "Nobody knows the name of nowhere.example:81; see how it is written, and whether DNS works.");
-  EXPECT_EQ(closed, "nowhere.example:81 takes no connections; see whether it runs, and whether the port is right.");
+  EXPECT_EQ(unknown,
+            "The host name of nowhere.example:81 cannot be resolved. Check its spelling and the DNS settings.");
+  EXPECT_EQ(closed,
+            "nowhere.example:81 does not accept connections. Check that it is running and that the port is correct.");
 }
 
 TEST(curl_errors, a_peer_that_speaks_something_else_is_not_a_wrong_url) {

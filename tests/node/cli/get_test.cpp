@@ -39,7 +39,7 @@ TEST_F(getting_back, a_damaged_file_keeps_no_other_from_being_written) {
   auto said = get(made["cid"].text);
   EXPECT_EQ(said.status, 1);
   EXPECT_EQ(said.err.find("No node answers"), std::string::npos) << said.err;
-  EXPECT_NE(said.err.find("b/large: block is not here (value: bafk"), std::string::npos) << said.err;
+  EXPECT_NE(said.err.find("b/large: The block was not found. (value: bafk"), std::string::npos) << said.err;
   EXPECT_EQ(read("a"), "first");
   EXPECT_EQ(read("b/z"), "after it");
   EXPECT_EQ(read("c"), "last");
@@ -52,7 +52,7 @@ TEST_F(getting_back, a_damaged_file_says_why_it_does_not_come) {
   auto said = get(made["cid"].text);
   EXPECT_EQ(said.status, 1);
   EXPECT_EQ(said.err.find("No node answers"), std::string::npos) << said.err;
-  EXPECT_NE(said.err.find("block is not here (value: bafk"), std::string::npos) << said.err;
+  EXPECT_NE(said.err.find("The block was not found. (value: bafk"), std::string::npos) << said.err;
 }
 
 TEST_F(getting_back, a_node_that_does_not_answer_is_told_as_such) {

@@ -26,7 +26,7 @@ bool calls_a_provider_on_loopback(const std::string& network_name, bool private_
                    0,
                    1};
   auto got = ask_and_wait<chunk>(system, std::chrono::minutes{1}, net->fetcher, wish);
-  return got || got.error().message.find("not of the public internet") == std::string::npos;
+  return got || got.error().message.find("not a public internet address") == std::string::npos;
 }
 
 TEST(providers_inside, are_not_called_on_a_real_network) {

@@ -109,7 +109,7 @@ TEST_F(store_commands, a_stopped_node_is_checked_on_its_folder) {
     test::running_node node{folder.path()};
     cid = node.add("checked", {{"", std::string(100'000, 'x')}})["cid"].text;
     EXPECT_EQ(weir({"store", "check", "--data", folder.path()}), 1) << "it runs";
-    EXPECT_NE(err.str().find("another node uses"), std::string::npos) << err.str();
+    EXPECT_NE(err.str().find("in use by another node"), std::string::npos) << err.str();
     ASSERT_EQ(weir({"store", "check", "--json", "--api", node.url("api")}), 0) << err.str();
     EXPECT_TRUE(said()["whole"].boolean());
     node.node->stop();
