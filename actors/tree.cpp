@@ -1,107 +1,154 @@
 #include "actors/tree.hpp"
 
-#include "actors/content/dropper.hpp"
-#include "actors/content/mender.hpp"
 #include "actors/content/pins.hpp"
-#include "actors/tree_grower.hpp"
+#include "actors/support/supervisor.hpp"
 #include "messages/support/log.hpp"
 
 namespace weir {
 
 namespace {
 
-/// If it still lives.
-template <class Handle, class... Words>
-void tell(const caf::weak_actor_ptr& whom, const Words&... words) {
-  if (auto alive = whom.lock())
-    caf::anon_send(caf::actor_cast<Handle>(alive), words...);
+/// Sends a message unless the receiver is gone.
+template <class Handle, class... Arguments>
+void send_if_alive(const caf::weak_actor_ptr& receiver, const Arguments&... arguments) {
+  if (auto alive = receiver.lock())
+    caf::anon_send(caf::actor_cast<Handle>(alive), arguments...);
 }
+
+/// Starts the actors of tree_table.hpp, whose expressions are evaluated in the scope of this class. The supervisor
+/// keeps the builder alive, because it evaluates a row's `spawn` again to restart the actor.
+class tree_builder : public std::enable_shared_from_this<tree_builder> {
+public:
+  tree_builder(caf::actor_system& system, tree_parts parts, tree_options options)
+      : system{system}, parts{std::move(parts)}, options{std::move(options)} {
+    actors.clock = std::make_shared<domain_clock>();
+    actors.stopping = std::make_shared<std::atomic<bool>>(false);
+  }
+
+  tree start() {
+    ledger->hold_again(*parts.records->snapshot());
+    if (auto pinned = pin_again(*parts.records, *ledger, pins); !pinned)
+      spdlog::error("pins: cannot restore the lost pins: {}", to_string(pinned.error()));
+    read_table();
+    auto made = spawn_supervisor(system, children_.size(), [this](const auto& relays) { return specs(relays); });
+    auto handles = actors;
+    handles.supervisor = made.supervisor; // not in `actors`, or the supervisor would keep itself alive
+    return handles;
+  }
+
+private:
+  struct child {
+    std::function<void(const caf::strong_actor_ptr&)> set_handle;
+    std::function<caf::strong_actor_ptr()> spawn;
+  };
+
+  /// Lists the actors that this node runs.
+  void read_table() {
+#define WEIR_ACTOR(name, interface, placement, runs, ...)                                                              \
+  if (runs)                                                                                                            \
+    add(#name, actor_placement::placement, actors.name, [this] { return __VA_ARGS__; });
+#define WEIR_ACTOR_PER_SCHEDULER(member, interface, placement, runs, ...)                                              \
+  actors.member.resize((runs) ? options.ffs.schedulers.size() : 0);                                                    \
+  for (std::size_t i = 0; i < actors.member.size(); ++i)                                                               \
+    add(#member " " + options.ffs.schedulers[i].name, actor_placement::placement, actors.member[i],                    \
+        [this, i] { return __VA_ARGS__; });
+#include "actors/tree_table.hpp"
+  }
+
+  template <class Handle, class Spawn>
+  void add(std::string name, actor_placement placement, Handle& handle, Spawn spawn) {
+    static_assert(std::is_same_v<decltype(spawn()), Handle>, "The row's spawn expression must return its interface.");
+    actors.started.push_back({std::move(name), placement});
+    children_.push_back({[&handle](const caf::strong_actor_ptr& relay) { handle = caf::actor_cast<Handle>(relay); },
+                         [spawn] { return caf::actor_cast<caf::strong_actor_ptr>(spawn()); }});
+  }
+
+  /// A handle points to the actor's relay, so it stays valid across restarts. All are set before any actor starts.
+  std::vector<child_spec> specs(const std::vector<caf::strong_actor_ptr>& relays) {
+    std::vector<child_spec> list;
+    for (std::size_t i = 0; i < children_.size(); ++i) {
+      children_[i].set_handle(relays[i]);
+      list.push_back({actors.started[i].name, [self = shared_from_this(), i] { return self->children_[i].spawn(); }});
+    }
+    forward_store_events();
+    return list;
+  }
+
+  /// The stores outlive the actors, so their callbacks hold weak handles.
+  void forward_store_events() {
+    auto evictor = caf::actor_cast<caf::weak_actor_ptr>(actors.evictor);
+    auto repairer = caf::actor_cast<caf::weak_actor_ptr>(actors.block_repairer);
+    ledger->on_release([evictor] { send_if_alive<dropper_actor>(evictor, atom::flush_v); });
+    shelf->on_unclaimed([evictor](const cid& piece) { send_if_alive<dropper_actor>(evictor, atom::wake_v, piece); });
+    parts.blocks->on_damage([repairer](const cid& block, const std::string& file) {
+      send_if_alive<mender_actor>(repairer, atom::wake_v, block, file);
+    });
+  }
+
+  // The rest is for the rows of the table.
+
+  bool makes_deals() const {
+    return options.core && parts.chain && parts.carrier && parts.fetcher;
+  }
+  /// An FFS job both receives data and makes deals, so it needs both roles.
+  bool runs_ffs() const {
+    return options.api && options.core;
+  }
+
+  domain env() const {
+    return {.commits = {parts.store, parts.records, actors.timer},
+            .hub = parts.hub,
+            .ticker = actors.ticker,
+            .world = parts.world,
+            .clock = actors.clock,
+            .detach = parts.detach,
+            .stopping = actors.stopping};
+  }
+
+  copy_check_options check_options() const {
+    auto checks = options.checks;
+    checks.scheduled = checks.scheduled && makes_deals();
+    return checks;
+  }
+
+  /// The hot layers of scheduler `i`. An unknown layer name, which the configuration rejects, means the node's own.
+  ffs::hot_layer_set hot_layers(std::size_t i) const {
+    ffs::hot_layer_set set{parts.hot_layers, options.ffs.schedulers[i].hot};
+    set.all[ffs::own_layer] = actors.hot_store;
+    if (!set.all.contains(set.mine))
+      set.mine = ffs::own_layer;
+    return set;
+  }
+
+  std::vector<std::string> scheduler_names() const {
+    std::vector<std::string> names;
+    for (const auto& scheduler : options.ffs.schedulers)
+      names.push_back(scheduler.name);
+    return names;
+  }
+
+  ffs::schedulers schedulers() const {
+    ffs::schedulers by_name;
+    for (std::size_t i = 0; i < actors.scheduler.size(); ++i)
+      by_name[options.ffs.schedulers[i].name] = {actors.scheduler[i], hot_layers(i)};
+    return by_name;
+  }
+
+  caf::actor_system& system;
+  const tree_parts parts;
+  const tree_options options;
+  pin_copy pins{parts.pieces.parent_path() / "pins"};
+  std::shared_ptr<block_ledger> ledger = std::make_shared<block_ledger>(parts.records, parts.blocks);
+  std::shared_ptr<piece_shelf> shelf = std::make_shared<piece_shelf>(ledger, parts.pieces);
+  std::shared_ptr<transfer_meter> meter = std::make_shared<transfer_meter>(parts.records);
+  tree actors;
+  std::vector<child> children_; ///< parallel to `actors.started`
+};
 
 } // namespace
 
-tree_grower::tree_grower(caf::actor_system& system, tree_parts parts, tree_options options)
-    : system_{system}, parts_{std::move(parts)}, options_{std::move(options)}, pins_{parts_.pieces.parent_path()
-                                                                                     / "pins"} {
-  ledger_ = std::make_shared<block_ledger>(parts_.records, parts_.blocks);
-  shelf_ = std::make_shared<piece_shelf>(ledger_, parts_.pieces);
-}
-
-tree tree_grower::grow() {
-  ledger_->hold_again(*parts_.records->snapshot());
-  if (auto pinned = pin_again(*parts_.records, *ledger_, pins_); !pinned)
-    spdlog::error("pins: those that were lost could not be made again: {}", to_string(pinned.error()));
-  auto made = spawn_supervisor(system_, child_count(), [this](const auto& relays) { return specs(relays); });
-  relays_ = made.relays;
-  auto t = handles();
-  t.supervisor = made.supervisor;
-  return t;
-}
-
-tree tree_grower::handles() const {
-  tree t;
-  t.clock = clock_;
-  t.stopping = stopping_;
-  t.ticker = of<ticker_actor>(ticker_child);
-  t.wallet = of<wallet_actor>(wallet_child);
-  t.eraser = of<ffs::eraser_actor>(eraser_child);
-  if (options_.api) {
-    t.content = of<content_actor>(content_child);
-    t.retriever = of<retriever_actor>(retriever_child);
-    t.keeper = of<keeper_actor>(keeper_child);
-  }
-  if (options_.core) {
-    t.bucket_creator = of<bucket_creator_actor>(creator_child);
-    t.bucket_processor = of<bucket_processor_actor>(processor_child);
-    t.bucket_gc = of<bucket_gc_actor>(gc_child);
-    t.piece_host = of<piece_host_actor>(host_child);
-    t.piece_prover = of<piece_prover_actor>(prover_child);
-  }
-  if (runs_ffs())
-    t.ffs = of<ffs::manager_actor>(manager_child());
-  for (std::size_t i = 0; runs_ffs() && i < options_.ffs.schedulers.size(); ++i)
-    t.cold.push_back(of<ffs::cold_layer_actor>(cold_child(i)));
-  if (delivers())
-    t.webhooks = of<ffs::webhooks_actor>(webhooks_child);
-  if (makes_deals()) {
-    t.bucket_checker = of<bucket_checker_actor>(checker_child);
-    t.miner_selector = of<miner_selector_actor>(selector_child);
-    t.deal_maker = of<deal_maker_actor>(maker_child);
-    t.deal_tracker = of<deal_tracker_actor>(tracker_child);
-  }
-  if (parts_.chain)
-    t.chain_watcher = of<chain_watcher_actor>(watcher_child);
-  return t;
-}
-
-/// The store outlives the actors: it must not keep them.
-void tree_grower::hear_store() {
-  auto dropper = caf::actor_cast<caf::weak_actor_ptr>(relays_[dropper_child]);
-  auto mender = caf::actor_cast<caf::weak_actor_ptr>(relays_[mender_child]);
-  ledger_->on_release([dropper] { tell<dropper_actor>(dropper, atom::flush_v); });
-  shelf_->on_unclaimed([dropper](const cid& piece) { tell<dropper_actor>(dropper, atom::wake_v, piece); });
-  parts_.blocks->on_damage(
-      [mender](const cid& block, const std::string& file) { tell<mender_actor>(mender, atom::wake_v, block, file); });
-}
-
-std::vector<child_spec> tree_grower::specs(const std::vector<caf::strong_actor_ptr>& relays) {
-  relays_ = relays;
-  hear_store();
-  std::vector<child_spec> list(child_count());
-  auto self = std::make_shared<tree_grower>(*this); // lives as long as a child may be started anew
-  const add_child add = [&](child which, std::string name, bool runs, const starter& start) {
-    list[which].name = std::move(name);
-    if (runs)
-      list[which].start = [self, start] { return start(*self); };
-  };
-  add_below(add);
-  add_deals(add);
-  add_above(add);
-  add_ffs(add);
-  return list;
-}
-
 tree spawn_tree(caf::actor_system& system, tree_parts parts, tree_options options) {
-  return tree_grower{system, std::move(parts), std::move(options)}.grow();
+  return std::make_shared<tree_builder>(system, std::move(parts), std::move(options))->start();
 }
 
 void stop(const tree& t) {

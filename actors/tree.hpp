@@ -11,12 +11,11 @@
 #include "actors/checks/options.hpp"
 #include "actors/content/options.hpp"
 #include "actors/deals/maker/plan.hpp"
-#include "actors/ffs/instances/eraser.hpp"
 #include "actors/ffs/options.hpp"
 #include "actors/pieces/options.hpp"
 #include "actors/providers/select.hpp"
 #include "actors/support/domain.hpp"
-#include "actors/wallet/wallet.hpp"
+#include "actors/tree_table.hpp"
 #include "messages/actors/buckets.hpp"
 #include "messages/actors/content.hpp"
 #include "messages/actors/deals.hpp"
@@ -72,29 +71,28 @@ struct tree_parts {
   bool detach = true; ///< false: everything inline, for deterministic tests
 };
 
+/// Where an actor runs in a cluster. A single node runs all three kinds.
+enum class actor_placement : std::uint8_t {
+  every_node,
+  leader_only,
+  leased, ///< on the node that holds the lease for the work
+};
+
+struct started_actor {
+  std::string name;
+  actor_placement placement;
+};
+
+/// One handle for each row of actors/tree_table.hpp. It is null if this node does not run the actor.
 struct tree {
   caf::actor supervisor;
   std::shared_ptr<domain_clock> clock; ///< newest epoch, for reading
   std::shared_ptr<std::atomic<bool>> stopping;
-  ticker_actor ticker;
-  content_actor content; ///< null without the role api; so are retriever and keeper
-  retriever_actor retriever;
-  keeper_actor keeper;
-  bucket_creator_actor bucket_creator; ///< null without the role core; so are those below
-  bucket_processor_actor bucket_processor;
-  bucket_checker_actor bucket_checker;
-  bucket_gc_actor bucket_gc;
-  piece_host_actor piece_host;
-  piece_prover_actor piece_prover;
-  wallet_actor wallet;                 ///< keeps keys even without a network
-  miner_selector_actor miner_selector; ///< null without a network; so are those below
-  deal_maker_actor deal_maker;
-  deal_tracker_actor deal_tracker;
-  chain_watcher_actor chain_watcher;
-  std::vector<ffs::cold_layer_actor> cold; ///< of each scheduler, in their order
-  ffs::eraser_actor eraser;
-  ffs::manager_actor ffs;       ///< null without both roles
-  ffs::webhooks_actor webhooks; ///< null without both roles, or a poster
+  std::vector<started_actor> started; ///< in start order
+
+#define WEIR_ACTOR(name, interface, ...) interface name;
+#define WEIR_ACTOR_PER_SCHEDULER(name, interface, ...) std::vector<interface> name;
+#include "actors/tree_table.hpp"
 };
 
 tree spawn_tree(caf::actor_system& system, tree_parts parts, tree_options options = {});

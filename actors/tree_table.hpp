@@ -1,0 +1,140 @@
+// The table of actors. To add an actor, include its header here and add one row:
+//
+//   WEIR_ACTOR(name, interface, placement, runs, spawn)
+//
+//   name       the member of `tree` that holds its handle, and its name in the log
+//   interface  its typed actor interface
+//   placement  where it runs in a cluster: an `actor_placement`
+//   runs       whether this node starts it; if not, its handle is null
+//   spawn      starts it, and starts it again after a crash
+//
+// `runs` and `spawn` are expressions over the members of `tree_builder` (tree.cpp), in which `actors` holds the
+// handles. Actors start in the order of the rows and stop in reverse, so put an actor below the actors that it uses.
+// WEIR_ACTOR_PER_SCHEDULER starts one actor for each FFS scheduler: its handle is a vector, and `i` is the index.
+//
+// There is no include guard. This file provides the includes when WEIR_ACTOR is undefined, and the rows otherwise.
+#ifndef WEIR_ACTOR
+
+#include "actors/buckets/checker.hpp"
+#include "actors/buckets/creator.hpp"
+#include "actors/buckets/gc.hpp"
+#include "actors/buckets/processor.hpp"
+#include "actors/checks/alert_log.hpp"
+#include "actors/checks/copy_checker.hpp"
+#include "actors/checks/transfer_monitor.hpp"
+#include "actors/content/content.hpp"
+#include "actors/content/dropper.hpp"
+#include "actors/content/keeper.hpp"
+#include "actors/content/mender.hpp"
+#include "actors/deals/maker/deal_maker.hpp"
+#include "actors/deals/rollup.hpp"
+#include "actors/deals/tracker/chain_watcher.hpp"
+#include "actors/deals/tracker/deal_tracker.hpp"
+#include "actors/ffs/cold/cold_fil.hpp"
+#include "actors/ffs/hot/hot_store.hpp"
+#include "actors/ffs/instances/eraser.hpp"
+#include "actors/ffs/instances/powergate.hpp"
+#include "actors/ffs/jobs/history.hpp"
+#include "actors/ffs/jobs/job_alarm.hpp"
+#include "actors/ffs/scheduler/scheduler.hpp"
+#include "actors/ffs/webhooks/webhooks.hpp"
+#include "actors/pieces/builder.hpp"
+#include "actors/pieces/host.hpp"
+#include "actors/pieces/prover.hpp"
+#include "actors/pieces/restorer.hpp"
+#include "actors/providers/selector.hpp"
+#include "actors/retrieval/retriever.hpp"
+#include "actors/support/ticker.hpp"
+#include "actors/support/timer.hpp"
+#include "actors/wallet/wallet.hpp"
+
+#else
+// clang-format off
+
+WEIR_ACTOR(timer,            timer_actor,            every_node,  true,
+           spawn_timer(system))
+WEIR_ACTOR(ticker,           ticker_actor,           every_node,  true,
+           spawn_ticker(system, actors.clock))
+WEIR_ACTOR(alert_log,        alert_log_actor,        every_node,  true,
+           spawn_alert_log(system, env()))
+WEIR_ACTOR(wallet,           wallet_actor,           leader_only, true,
+           spawn_wallet(system, env(), parts.keys, parts.chain, options.wallet))
+WEIR_ACTOR(miner_selector,   miner_selector_actor,   leader_only, makes_deals(),
+           spawn_miner_selector(system, env(), parts.chain, parts.carrier, {.limits = options.limits}))
+
+// Pieces and local storage
+WEIR_ACTOR(piece_builder,    piece_builder_actor,    leased,      options.core,
+           spawn_piece_builder(system, env(), shelf, options.pieces, options.limits))
+WEIR_ACTOR(piece_host,       piece_host_actor,       every_node,  options.core,
+           spawn_piece_host(system, env(), parts.pieces, meter))
+WEIR_ACTOR(piece_prover,     piece_prover_actor,     every_node,  options.core,
+           spawn_piece_prover(system, env(), parts.pieces))
+WEIR_ACTOR(restorer,         restorer_actor,         every_node,  parts.fetcher,
+           spawn_restorer(system, env(), shelf, parts.fetcher))
+WEIR_ACTOR(evictor,          dropper_actor,          every_node,  true,
+           spawn_dropper(system, env(), shelf, actors.restorer, options.deals))
+WEIR_ACTOR(block_repairer,   mender_actor,           every_node,  true,
+           spawn_mender(system, env(), shelf, parts.fetcher))
+
+// Deals
+WEIR_ACTOR(rollup,           rollup_actor,           leader_only, options.core,
+           spawn_rollup(system, env()))
+WEIR_ACTOR(transfer_monitor, transfer_monitor_actor, every_node,  makes_deals(),
+           spawn_transfer_monitor(system, env(), meter, options.transfers, options.deals))
+WEIR_ACTOR(copy_checker,     copy_checker_actor,     leader_only, parts.chain && parts.fetcher,
+           spawn_copy_checker(system, env(), parts.chain, parts.fetcher, check_options()))
+WEIR_ACTOR(deal_maker,       deal_maker_actor,       leader_only, makes_deals(),
+           spawn_deal_maker(system, env(),
+                            {parts.chain, parts.carrier, actors.wallet, actors.miner_selector, actors.restorer,
+                             parts.piece_url, shelf, options.pieces, options.limits, meter},
+                            options.deals))
+WEIR_ACTOR(deal_tracker,     deal_tracker_actor,     leader_only, makes_deals(),
+           spawn_deal_tracker(system, env(), {parts.chain, parts.carrier, actors.wallet}, options.deals))
+WEIR_ACTOR(chain_watcher,    chain_watcher_actor,    every_node,  parts.chain,
+           spawn_chain_watcher(system, env(), parts.chain, actors.deal_tracker))
+
+// Buckets
+WEIR_ACTOR(bucket_checker,   bucket_checker_actor,   leader_only, makes_deals(),
+           spawn_bucket_checker(system, env(), actors.deal_maker))
+WEIR_ACTOR(bucket_processor, bucket_processor_actor, leader_only, options.core,
+           spawn_bucket_processor(system, env(), actors.piece_builder,
+                                  options.pieces.follow_asks ? actors.miner_selector : miner_selector_actor{}))
+WEIR_ACTOR(bucket_creator,   bucket_creator_actor,   leader_only, options.core,
+           spawn_bucket_creator(system, env(), options.buckets))
+WEIR_ACTOR(bucket_gc,        bucket_gc_actor,        leader_only, options.core,
+           spawn_bucket_gc(system, env(), options.buckets))
+
+// Uploads and downloads
+WEIR_ACTOR(retriever,        retriever_actor,        every_node,  options.api,
+           spawn_retriever(system, env(), {parts.blocks, parts.pieces, parts.fetcher, actors.block_repairer},
+                           options.contents))
+WEIR_ACTOR(keeper,           keeper_actor,           every_node,  options.api,
+           spawn_keeper(system, env(), ledger, pins, actors.restorer))
+WEIR_ACTOR(content,          content_actor,          every_node,  options.api,
+           spawn_content(system, env(), ledger, actors.restorer, actors.copy_checker, options.contents))
+
+// FFS
+WEIR_ACTOR(hot_store,        ffs::hot_layer_actor,   leader_only, runs_ffs(),
+           ffs::spawn_hot_store(system, env(), ledger, actors.keeper))
+WEIR_ACTOR(job_alarm,        ffs::job_alarm_actor,   leader_only, runs_ffs(),
+           ffs::spawn_job_alarm(system, env(), options.ffs.stuck_after))
+WEIR_ACTOR(ffs_history,      ffs::history_actor,     leader_only, runs_ffs(),
+           ffs::spawn_history(system, env(), options.ffs.history))
+WEIR_ACTOR(eraser,           ffs::eraser_actor,      every_node,  true,
+           ffs::spawn_eraser(system, env()))
+WEIR_ACTOR(webhooks,         ffs::webhooks_actor,    leader_only, runs_ffs() && parts.poster,
+           ffs::spawn_webhooks(system, env(), parts.poster))
+WEIR_ACTOR_PER_SCHEDULER(cold,      ffs::cold_layer_actor, leader_only, runs_ffs(),
+           ffs::spawn_cold_fil(system, env(), {ledger, actors.content, makes_deals()}, options.ffs.schedulers[i]))
+WEIR_ACTOR_PER_SCHEDULER(scheduler, ffs::scheduler_actor,  leader_only, runs_ffs(),
+           ffs::spawn_scheduler(system, env(),
+                                {hot_layers(i), actors.cold[i], actors.content, scheduler_names(), actors.copy_checker},
+                                options.ffs.schedulers[i]))
+WEIR_ACTOR(ffs,              ffs::manager_actor,     leader_only, runs_ffs(),
+           ffs::spawn_manager(system, env(),
+                              {schedulers(), actors.content, options.ffs.limits, parts.chain, actors.keeper}))
+
+// clang-format on
+#undef WEIR_ACTOR
+#undef WEIR_ACTOR_PER_SCHEDULER
+#endif
