@@ -1,5 +1,6 @@
 #include "actors/content/ledger.hpp"
 
+#include "actors/content/pin_holders.hpp"
 #include "storage/ipld/links.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -114,6 +115,20 @@ result<std::vector<content_id>> block_ledger::holders(const cid& block, std::siz
                                       found.emplace_back(std::get<1>(*parts));
                                     return found.size() < limit;
                                   }));
+  return found;
+}
+
+result<std::vector<content_id>> holders_of_block(const records::record_store& records, const cid& block,
+                                                 const content_id& after, std::size_t limit) {
+  std::vector<content_id> found;
+  const auto multihash = text_of(block);
+  const auto from = after.value.empty() ? std::string{} : key_of(multihash, after.value);
+  WEIR_CHECK(records.local_scan(holders_table, {records::encode_prefix(multihash), from},
+                                [&](std::string_view key, std::string_view) {
+                                  if (auto parts = records::decode_key<pair_key>(key))
+                                    found.emplace_back(std::get<1>(*parts));
+                                  return found.size() < limit;
+                                }));
   return found;
 }
 

@@ -31,7 +31,7 @@ std::string encode_pin(const pin& p) {
 }
 
 result<pin> decode_pin(std::string_view key, std::string_view value) {
-  auto bad = fail(errc::corrupt, "The record of a pin cannot be read.");
+  auto bad = fail(errc::corrupt, "The pin record is damaged.");
   auto parts = records::decode_key<std::tuple<std::string, cid>>(key);
   auto rest = as_bytes(value);
   auto recursive = take_varint(rest), created = take_varint(rest);
@@ -90,6 +90,11 @@ result<std::optional<pin>> find_pin(const records::record_store& records, const 
     return std::optional<pin>{};
   WEIR_TRY(auto p, decode_pin(key, *value));
   return std::optional{std::move(p)};
+}
+
+result<std::optional<pin>> pin_of_holder(const records::record_store& records, const content_id& holder) {
+  auto parts = records::decode_key<std::tuple<std::string, cid>>(holder.value.substr(pin_holder_prefix.size()));
+  return parts ? find_pin(records, owner_id{std::get<0>(*parts)}, std::get<1>(*parts)) : std::optional<pin>{};
 }
 
 std::string holder_text(const content_id& holder) {
@@ -157,11 +162,11 @@ status pin_again(records::record_store& records, block_ledger& ledger, pin_copy&
     WEIR_CHECK(records.local_write({&m, 1}, durability::synced));
     count += all.emplace(key, value).second;
     if (lacking > 0)
-      spdlog::error("the pin of {} by {} stands, but {} of its blocks are gone", p->cid.text(), p->owner.value,
+      spdlog::error("the pin of {} by {} was restored, but {} of its blocks are missing", p->cid.text(), p->owner.value,
                     lacking);
   }
   if (count > 0)
-    spdlog::warn("local tables were lost or cut off: {} pins were made again", count);
+    spdlog::warn("local tables were lost or truncated: restored {} pins", count);
   if (mark && !whole) {
     local_mutation m{std::string{records::local_mark_table}, std::string{records::local_mark}, std::string{}};
     WEIR_CHECK(records.local_write({&m, 1}, durability::synced));
@@ -204,8 +209,7 @@ status pin_set::hold_all(const content_id& holder, pin& p, const on_progress& go
 result<pin> pin_set::add(const add_pin& wanted, std::int64_t now, const on_progress& go_on) {
   WEIR_TRY(auto known, find_pin(*records_, wanted.owner, wanted.cid));
   if (known && known->recursive && !wanted.recursive)
-    return fail(errc::precondition, "It is pinned with all below it already; remove that pin first.",
-                wanted.cid.text());
+    return fail(errc::precondition, "The CID is already pinned recursively. Remove that pin first.", wanted.cid.text());
   pin p{wanted.owner, wanted.cid, wanted.recursive, wanted.name, known ? known->created : now};
   if (known && known->recursive == p.recursive) {
     p.blocks = known->blocks;

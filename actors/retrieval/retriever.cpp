@@ -179,6 +179,7 @@ retriever_impl::behavior_type retriever(self_of<retriever_impl, retriever_state>
         next();
       },
       [self](const read_attributes& wanted) { return self->state.read(wanted); },
+      [self](const run_read_step& request) { return self->state.run(request); },
   };
 }
 

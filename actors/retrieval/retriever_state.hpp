@@ -1,8 +1,10 @@
 #pragma once
 // The retriever's logic (internal to actors/retrieval; see retriever.hpp).
+#include "actors/retrieval/retrieval_queue.hpp"
 #include "actors/retrieval/retriever.hpp"
 #include "actors/retrieval/sources.hpp"
 #include "messages/actors/attributes.hpp"
+#include "messages/actors/block_reads.hpp"
 #include "storage/ipld/links.hpp"
 #include "storage/unixfs/file_reader.hpp"
 #include "storage/unixfs/tree_reader.hpp"
@@ -65,16 +67,19 @@ struct attributes_page {
 };
 
 /// It says `wake` to itself between the parts of what takes long, and others are heard in between.
-using retriever_impl = retriever_actor::extend<caf::reacts_to<atom::wake>>::extend_with<attributes_actor>;
+using retriever_impl =
+    retriever_actor::extend<caf::reacts_to<atom::wake>>::extend_with<attributes_actor, block_reader_actor>;
 
 struct retriever_state {
   explicit retriever_state(retriever_impl::pointer self) : self{self} {}
+
+  static constexpr std::size_t read_cache_bytes = 16 << 20;
 
   struct open_one {
     content what;
     directory_entry entry;
     read_from from = read_from::local_or_provider;
-    block_cache cache{16 << 20};
+    block_cache cache{read_cache_bytes};
     std::unique_ptr<read_source> source;
     std::set<address> avoid; ///< lied or vanished during this read
     std::set<address> used;
@@ -97,6 +102,10 @@ struct retriever_state {
   caf::typed_response_promise<dag_part> read(const read_dag& wanted);
   void close(const close_read& which);
 
+  struct running_step;
+  caf::typed_response_promise<nothing> run(const run_read_step& request);
+  void try_step(const std::shared_ptr<running_step>& running);
+
   /// Does `what`; when a block is missing, fetches it and does it again.
   void with_blocks(read_ptr r, attempt what, finish done);
   void fetch(read_ptr r, const cid& block, bool damaged, finish done);
@@ -117,6 +126,7 @@ struct retriever_state {
   std::unique_ptr<block_index> index;
   std::unique_ptr<piece_source> pieces;
   std::map<std::uint64_t, read_ptr> reads;
+  retrieval_queue retrievals;
   std::deque<std::function<void()>> later; ///< one for each `wake` on its way
   std::uint64_t last = 0;
 };

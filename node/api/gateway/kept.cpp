@@ -1,6 +1,8 @@
 #include "node/api/gateway/kept.hpp"
 
 #include "actors/content/pins.hpp"
+#include "actors/retrieval/block_search.hpp"
+#include "messages/actors/block_reads.hpp"
 #include "node/ffs/desk.hpp"
 #include "storage/hash/cid_names.hpp"
 
@@ -40,15 +42,40 @@ std::optional<kept_dag> kept_hot(const call& c, const records::reader& r, const 
   return {};
 }
 
+/// Searches on the retriever's thread. A failed search is not-found too, because its error would reveal that another
+/// owner's block is in the same piece.
+void find_inner_block(const call& c, const cid& block, read_from from,
+                      const std::function<void(const result<kept_dag>&)>& then) {
+  auto search = std::make_shared<block_search>(c.node->commits.records,
+                                               search_scope{c.who.owner, c.who.instance, c.who.admin}, block);
+  auto none = fail(errc::not_found, "None of your contents or pins contains this CID.", block.text());
+  if (!c.node->retriever)
+    return then(none);
+  auto searched = [search, block, then, none](nothing) {
+    const auto& holder = search->found();
+    then(holder ? result<kept_dag>{kept_dag{{holder->owner, {}, {}, {}, block}, block.text(), holder->local}} : none);
+  };
+  auto failed = [then, none](const caf::error& e) {
+    auto why = from_caf(e);
+    then(why.code == errc::overloaded || why.code == errc::shutting_down ? why : none);
+  };
+  run_read_step request{[search](block_source& blocks) { return search->run(blocks); }, from,
+                        std::make_shared<read_session>()};
+  c.node->self->request(caf::actor_cast<block_reader_actor>(c.node->retriever), slow_ask_time, std::move(request))
+      .then(searched, failed);
+}
+
 } // namespace
 
-void find_kept(const call& c, const cid& root, std::function<void(const result<kept_dag>&)> then) {
+void find_kept(const call& c, const cid& root, std::function<void(const result<kept_dag>&)> then, read_from from) {
   auto r = c.node->newest();
   auto names = names_of(root);
   auto stored = content_of(c.who, *r, names);
   if (!stored)
     return then(stored.error());
-  auto as_content = [&] { return kept_dag{{(*stored)->owner, (*stored)->id, {}, {}, {}}, (*stored)->name}; };
+  auto as_content = [&] {
+    return kept_dag{{(*stored)->owner, (*stored)->id, {}, {}, {}}, (*stored)->name, (*stored)->local};
+  };
   if (*stored && (*stored)->local)
     return then(as_content());
   auto pin = pinned(c, names);
@@ -56,13 +83,16 @@ void find_kept(const call& c, const cid& root, std::function<void(const result<k
     return then(pin.error());
   if (*pin)
     return then(**pin);
-  if (auto hot = kept_hot(c, *r, names))
+  auto hot = kept_hot(c, *r, names);
+  if (hot && from == read_from::local)
+    return then(*hot);
+  if (hot)
     return c.node->desk->bring(
         c.node->self, {c.who.instance, hot->read.root},
         [then, hot](const result<nothing>& here) { then(here ? result<kept_dag>{*hot} : here.error()); });
   if (*stored)
     return then(as_content());
-  then(fail(errc::not_found, "You keep nothing with this CID: no content, and no pin.", root.text()));
+  find_inner_block(c, root, from, then);
 }
 
 } // namespace weir::api

@@ -45,6 +45,8 @@ struct kept_without_a_content : testing::Test {
     ASSERT_EQ(weir({"dag", "export", cid, "-o", files / "tree.car"}), 0) << err.str();
     EXPECT_NE(out.str().find(cid), std::string::npos);
     EXPECT_EQ(gateway(cid + "/sub/a.txt").body, "a's text");
+    ASSERT_EQ(weir({"cid", files / "tree/b"}), 0) << err.str();
+    EXPECT_EQ(gateway(out.str().substr(0, out.str().find_first_of(" \n"))).body, "b's") << "by its own CID";
     EXPECT_EQ(gateway(cid + "?format=car").body, text_of("tree.car"));
   }
 
@@ -64,6 +66,24 @@ TEST_F(kept_without_a_content, a_pinned_folder_comes_back) {
   EXPECT_EQ(weir({"get", cid, "-o", files / "bobs"}), 1) << "the pin is alice's";
   EXPECT_NE(err.str().find("not-found"), std::string::npos) << err.str();
   EXPECT_EQ(gateway(cid + "/b").status, 404);
+}
+
+TEST_F(kept_without_a_content, an_inner_cid_is_readable_only_while_the_caller_keeps_a_root_above_it) {
+  token = node.post("/tokens", R"({"name":"alice"})").json["token"].text;
+  const http::headers alice{{"Authorization", "Bearer " + token}};
+  const http::headers bob{{"Authorization", "Bearer " + node.post("/tokens", R"({"name":"bob"})").json["token"].text}};
+  const auto root = add_tree();
+  const auto listing = node.call("GET", "/api/v1/contents/" + root + "/files?path=sub", "", alice);
+  const auto inner = "/api/v1/contents/" + listing.json["entries"].items.at(0)["cid"].text + "/data/";
+  EXPECT_EQ(node.call("GET", inner, "", alice).body, "a's text");
+  EXPECT_EQ(node.call("GET", inner).body, "a's text") << "the operator";
+  EXPECT_EQ(node.call("GET", inner, "", bob).status, 404);
+  ASSERT_EQ(weir({"pin", "add", root}), 0) << err.str();
+  ASSERT_EQ(weir({"rm", root}), 0) << err.str();
+  EXPECT_EQ(node.call("GET", inner, "", alice).body, "a's text") << "through the pin";
+  EXPECT_EQ(node.call("GET", inner, "", bob).status, 404);
+  ASSERT_EQ(weir({"pin", "rm", root}), 0) << err.str();
+  EXPECT_EQ(node.call("GET", inner, "", alice).status, 404);
 }
 
 TEST_F(kept_without_a_content, a_tenants_hot_folder_comes_back) {

@@ -1,0 +1,116 @@
+#include "actors/retrieval/block_search.hpp"
+
+#include "actors/content/pin_holders.hpp"
+#include "actors/content/pins.hpp"
+#include "actors/pieces/block_index.hpp"
+#include "messages/types/ffs.hpp"
+
+#include <algorithm>
+
+namespace weir {
+
+status block_search::run(block_source& blocks) {
+  if (!indexes_searched_) {
+    // The ledger comes first: a content leaves it only after its placement is committed.
+    WEIR_CHECK(search_ledger());
+    if (!found_)
+      WEIR_CHECK(search_pieces());
+    indexes_searched_ = true;
+  }
+  return search_links(blocks);
+}
+
+result<std::optional<content>> block_search::content_in_scope(const records::reader& state,
+                                                              const content_id& id) const {
+  WEIR_TRY(auto found, state.find<content>(id));
+  if (!found || found->value.state == content_state::removed || (!scope_.all && found->value.owner != scope_.owner))
+    return std::optional<content>{};
+  return std::optional{std::move(found->value)};
+}
+
+result<std::optional<block_holder>> block_search::holder_in_scope(const records::reader& state,
+                                                                  const content_id& holder) const {
+  const std::optional<block_holder> none;
+  if (!is_pin(holder)) {
+    WEIR_TRY(const auto found, content_in_scope(state, holder));
+    return found ? std::optional{block_holder{found->owner, found->local}} : none;
+  }
+  WEIR_TRY(const auto found, pin_of_holder(*records_, holder));
+  if (!found)
+    return none;
+  bool counts = scope_.all || found->owner == pins_as(scope_.owner);
+  if (!counts && !scope_.instance.value.empty() && found->owner == ffs::owner_of(scope_.instance)) {
+    WEIR_TRY(const auto entry, state.find<ffs::cid_entry>({scope_.instance, found->cid}));
+    counts = entry && entry->value.hot.enabled;
+  }
+  return counts ? std::optional{block_holder{found->owner, true}} : none;
+}
+
+status block_search::search_ledger() {
+  constexpr std::size_t page_size = 256;
+  const auto state = records_->snapshot();
+  for (content_id after;;) {
+    WEIR_TRY(const auto holders, holders_of_block(*records_, block_, after, page_size));
+    for (const auto& holder : holders) {
+      WEIR_TRY(found_, holder_in_scope(*state, holder));
+      if (found_)
+        return {};
+    }
+    if (holders.size() < page_size)
+      return {};
+    after = holders.back();
+  }
+}
+
+status block_search::search_pieces() {
+  const auto state = records_->snapshot();
+  WEIR_TRY(const auto places, block_index{records_}.find(block_));
+  for (const auto& place : places) {
+    WEIR_TRY(const auto keys, state->keys<records::piece_contents>(place.piece));
+    for (const auto& key : keys) {
+      WEIR_TRY(const auto owned, content_in_scope(*state, std::get<1>(key)));
+      if (!owned)
+        continue;
+      WEIR_TRY(const auto part, state->get<placement>({owned->id, std::get<2>(key)}));
+      const auto& segment = part.value;
+      const block_holder holder{owned->owner, owned->local};
+      // The placement of an unverified import covers the whole piece, and proves nothing.
+      if (!owned->unverified && place.offset >= segment.offset && place.offset - segment.offset < segment.length) {
+        found_ = holder;
+        return {};
+      }
+      candidates_.emplace_back(owned->cid, holder);
+    }
+  }
+  return {};
+}
+
+status block_search::search_links(block_source& blocks) {
+  constexpr std::uint64_t min_block_cost = 4096;
+  const auto is_wanted = [this](const cid& id) { return std::ranges::equal(id.multihash(), block_.multihash()); };
+  bytes block;
+  while (!found_ && !candidates_.empty() && searched_bytes_ < max_searched_bytes) {
+    const auto& [root, holder] = candidates_.back();
+    if (!walk_)
+      walk_.emplace(root);
+    const auto* id = walk_->next();
+    if (id == nullptr) {
+      walk_.reset();
+      candidates_.pop_back();
+      continue;
+    }
+    std::vector<cid> links;
+    if (id->codec() != codec::raw) {
+      WEIR_CHECK(blocks.get(*id, block));
+      searched_bytes_ += std::max<std::uint64_t>(block.size(), min_block_cost);
+      WEIR_CHECK(links_of(*id, block, links));
+    }
+    if (is_wanted(*id) || std::ranges::any_of(links, is_wanted))
+      found_ = holder;
+    std::erase_if(links, [](const cid& link) { return link.codec() == codec::raw; });
+    WEIR_CHECK(walk_->opened(std::move(links)));
+  }
+  return {};
+}
+
+} // namespace weir

@@ -1,0 +1,58 @@
+#pragma once
+// Finds a content or a pin that contains a block, so that a caller can read any block of its DAGs by the block's CID.
+//
+// Pins and unpacked contents have a row in the ledger for each block. For a packed content, the piece index gives the
+// block's offset, which lies in the content's segment. The index has one offset for each block and piece, so where
+// several contents of one piece share the block, the caller's contents in that piece are searched by their links.
+#include "messages/types/records.hpp"
+#include "storage/ipld/links.hpp"
+#include "storage/records/store.hpp"
+
+#include <memory>
+#include <optional>
+
+namespace weir {
+
+/// Whose contents and pins count.
+struct search_scope {
+  owner_id owner;
+  instance_id instance; ///< the FFS instance whose hot CIDs count; may be empty
+  bool all = false;     ///< those of every owner
+};
+
+struct block_holder {
+  owner_id owner;
+  bool local = true; ///< false if the content is offloaded
+};
+
+class block_search {
+public:
+  /// The search by links gives up after this many bytes. A block counts as at least 4 KiB.
+  static constexpr std::uint64_t max_searched_bytes = 64 << 20;
+
+  block_search(std::shared_ptr<records::record_store> records, search_scope scope, cid block)
+      : records_{std::move(records)}, scope_{std::move(scope)}, block_{std::move(block)} {}
+
+  /// Reads from disk. After an error of `blocks` it can be called again, and continues.
+  status run(block_source& blocks);
+  /// Empty if nothing in the scope contains the block.
+  const std::optional<block_holder>& found() const { return found_; }
+
+private:
+  status search_ledger();
+  status search_pieces();
+  status search_links(block_source& blocks);
+  result<std::optional<content>> content_in_scope(const records::reader& state, const content_id& id) const;
+  result<std::optional<block_holder>> holder_in_scope(const records::reader& state, const content_id& holder) const;
+
+  std::shared_ptr<records::record_store> records_;
+  search_scope scope_;
+  cid block_;
+  std::optional<block_holder> found_;
+  bool indexes_searched_ = false;
+  std::vector<std::pair<cid, block_holder>> candidates_; ///< roots still to be searched by links
+  std::optional<dag_walk> walk_;                         ///< of the last candidate
+  std::uint64_t searched_bytes_ = 0;
+};
+
+} // namespace weir
