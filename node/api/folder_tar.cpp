@@ -2,9 +2,9 @@
 // file and one page of each folder on the way down.
 #include "node/api/reading.hpp"
 #include "node/api/streamed_answer.hpp"
-#include "node/api/tar.hpp"
 
 #include "adapters/http/url.hpp"
+#include "storage/export/tar.hpp"
 
 #include <algorithm>
 #include <deque>

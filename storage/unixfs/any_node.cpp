@@ -7,9 +7,6 @@
 
 namespace weir::unixfs {
 
-namespace {
-
-/// Follows one name from a folder or from a DAG-PB node that is not UnixFS.
 result<cid> named_link(block_source& source, const cid& id, std::string_view name) {
   const auto no_folder = fail(errc::invalid_path, "The path passes through a node that is not a folder.", id.text());
   if (id.codec() != codec::dag_pb)
@@ -26,8 +23,6 @@ result<cid> named_link(block_source& source, const cid& id, std::string_view nam
     return fail(errc::not_found, "The dag-pb node has no link with this name.", std::string{name.substr(0, 512)});
   return link->hash;
 }
-
-} // namespace
 
 bool is_not_unixfs(const error& e) {
   return e.code == errc::malformed || e.code == errc::unsupported;

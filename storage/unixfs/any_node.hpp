@@ -8,6 +8,9 @@ namespace weir::unixfs {
 /// Whether an error of `tree_reader` means that the block was read but is not valid UnixFS.
 bool is_not_unixfs(const error& e);
 
+/// Follows one name from a folder or from a DAG-PB node that is not UnixFS.
+result<cid> named_link(block_source& source, const cid& id, std::string_view name);
+
 /// Like `tree_reader::stat`, but succeeds for any block, with `node_info::unixfs` false where it is not UnixFS.
 result<node_info> stat_any(block_source& source, const cid& id);
 

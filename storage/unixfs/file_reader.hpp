@@ -33,6 +33,8 @@ public:
   /// The next bytes, at least one and at most `max`, valid until the next call;
   /// empty at the end.
   result<bytes_view> next(std::size_t max);
+  /// Keeps the bytes that `next` returned last valid beyond the next call.
+  std::shared_ptr<const void> leaf_owner() const { return leaf_owner_; }
   /// `length` bytes from `offset` on, less when the file ends before. Stops at the first error of `sink`. Going on
   /// where the last one ended reads no block twice. After an error it can be called again.
   status read(std::uint64_t offset, std::uint64_t length, const std::function<status(bytes_view)>& sink);

@@ -1,10 +1,10 @@
 #include "node/api/gateway/doors.hpp"
 
+#include "adapters/gateway/routes.hpp"
 #include "adapters/http/content.hpp"
-#include "adapters/http/guard.hpp"
 #include "adapters/http/ranges.hpp"
+#include "messages/actors/block_reads.hpp"
 #include "node/api/gateway/kept.hpp"
-#include "node/api/reading.hpp"
 #include "node/api/token_uses.hpp"
 #include "storage/support/file.hpp"
 
@@ -18,73 +18,36 @@ void health(const http::exchange_ptr& x) {
   x->respond(http::response::json(200, R"({"status":"ok"})"));
 }
 
-void serve_file(const call& c, kept_dag kept) {
-  auto path = c.capture("path");
-  auto name = path.empty() ? kept.name : path.substr(path.rfind('/') + 1);
-  kept.read.path = path;
-  ask(
-      c, c.node->retriever, kept.read,
-      [c, path, name, read = kept.read](const read_ticket& t) {
-        if (t.entry.type == directory_entry::kind::file)
-          return send_bytes(c, read, t, name, false);
-        open_ticket closes{*c.node, t};
-        c.fail(fail(errc::invalid_path, "This is not a file; name a file inside it.", path));
-      },
-      slow_ask_time);
+/// The operator also gets any local block as a block or a CAR, even if nothing keeps it.
+void authorize_root(const call& c, const gateway::root_query& query,
+                    const std::function<void(const result<gateway::root_access>&)>& done) {
+  auto found = [done, any_local = c.who.admin && query.verifiable](const result<kept_dag>& kept) {
+    if (kept)
+      done(gateway::root_access{kept->name, kept->local, true});
+    else
+      done(any_local ? result<gateway::root_access>{gateway::root_access{{}, true, false}} : kept.error());
+  };
+  find_kept(c, query.root, found, query.cached_only ? read_from::local : read_from::local_or_provider);
 }
 
-constexpr std::string_view raw_type = "application/vnd.ipld.raw";
-constexpr std::string_view car_type = "application/vnd.ipld.car";
-
-/// What a verifying client asks for (specs.ipfs.tech/http-gateways/trustless-gateway); empty: the file itself.
-std::string verifiable_type(const http::request& r) {
-  if (auto format = r.params.get("format"))
-    return "application/vnd.ipld." + std::string{*format};
-  auto accept = r.header("accept").value_or("");
-  auto first = http::trimmed(accept.substr(0, accept.find_first_of(",;")));
-  return std::string{first.starts_with("application/vnd.ip") ? first : ""};
+result<gateway::client> gateway_client(services& node, const access_rules& rules, const http::request& r) {
+  WEIR_TRY(auto who, identify(r, *node.newest(), rules, node.clock()));
+  WEIR_CHECK(check_scope(who, r.verb, ffs::scope::read));
+  node.uses->note(who.token_hash, node.clock());
+  return gateway::client{who.owner.value, std::bind_front(authorize_root, call{nullptr, who, &node, nullptr, {}})};
 }
 
-/// Such a client takes anything else than what it asked for for damage: better nothing.
-status check_verifiable(const call& c, const std::string& type) {
-  if (type != raw_type && type != car_type)
-    return fail(errc::unsupported, "The gateway gives files, blocks (format=raw) and CARs (format=car).", type);
-  if (!c.capture("path").empty())
-    return fail(errc::unsupported, "Blocks and CARs are given by their own CID, without a path.", c.capture("path"));
-  auto scope = c.param("dag-scope");
-  if (!c.param("entity-bytes").empty() || (!scope.empty() && scope != "all" && scope != "block"))
-    return fail(errc::unsupported, "A CAR has the whole DAG or its first block.", scope, "dag-scope=all or block");
-  return {};
-}
-
-/// By the very name that was asked for. The operator gets any block that is here: who verifies
-/// goes from one to the next.
-void serve_verifiable(const call& c, const cid& root, const std::string& type) {
-  if (auto can = check_verifiable(c, type); !can)
-    return c.reply(http::response::problem(can.error(), 406));
-  find_kept(c, root, [c, root, type](const result<kept_dag>& kept) {
-    if (!kept && !c.who.admin)
-      return c.fail(kept.error());
-    auto from = kept ? read_from::local_or_provider : read_from::local;
-    ask(
-        c, c.node->retriever, open_read{c.who.owner, {}, {}, from, root},
-        [c, type](const read_ticket& t) {
-          type == raw_type ? send_block(c, t) : send_dag(c, t, c.param("dag-scope") == "block");
-        },
-        slow_ask_time);
-  });
-}
-
-void serve_ipfs(const call& c) {
-  auto root = cid::parse(c.capture("cid"));
-  if (!good(c, root))
-    return;
-  if (auto type = verifiable_type(c.x->request()); !type.empty())
-    return serve_verifiable(c, *root, type);
-  find_kept(c, *root, [c](const result<kept_dag>& kept) {
-    if (good(c, kept))
-      serve_file(c, *kept);
-  });
+gateway::block_reader retriever_reader(services& node, bool may_retrieve) {
+  return [&node, from = may_retrieve ? read_from::local_or_provider : read_from::local,
+          session = std::make_shared<read_session>()](std::function<status(block_source&)> step,
+                                                      const std::function<void(const status&)>& done) {
+    if (!node.retriever)
+      return done(not_in_this_role<retriever_actor>());
+    node.self
+        ->request(caf::actor_cast<block_reader_actor>(node.retriever), slow_ask_time,
+                  run_read_step{std::move(step), from, session})
+        .then([done](nothing) { done({}); }, [done](const caf::error& e) { done(from_caf(e)); });
+  };
 }
 
 void send_piece(const http::exchange_ptr& x, const cid& id, const hosted_piece& piece) {
@@ -118,22 +81,17 @@ void serve_piece(services& node, const piece_host_actor& host, const http::excha
 
 http::router gateway_routes(services& node, access_rules rules) {
   http::router routes;
-  auto serve = [&node, rules](const http::exchange_ptr& x) {
-    auto who = identify(x->request(), *node.newest(), rules, node.clock());
-    auto enough = who ? check_scope(*who, x->request().verb, ffs::scope::read) : status{who.error()};
-    if (enough)
-      node.uses->note(who->token_hash, node.clock());
-    enough ? serve_ipfs(call{x, *who, &node, nullptr, {}}) : x->respond(http::response::problem(enough.error()));
-  };
   routes.add("GET", "/health", health);
-  routes.add("GET", "/ipfs/{cid}", serve);
-  routes.add("GET", "/ipfs/{cid}/{path*}", serve);
+  gateway::backend backend;
+  backend.authenticate = [&node, rules](const http::request& r) { return gateway_client(node, rules, r); };
+  backend.open_reader = [&node](bool may_retrieve) { return retriever_reader(node, may_retrieve); };
+  backend.clock = [&node] { return node.clock(); };
+  gateway::add_routes(routes, std::move(backend));
   return routes;
 }
 
 http::handler gateway_handler(services& node, access_rules rules) {
-  return http::guarded({.hosts = {}, .any_host = rules.need_token, .origins = {}, .same_origin = true},
-                       gateway_routes(node, rules).handler());
+  return gateway::guarded(rules.need_token, gateway_routes(node, rules).handler());
 }
 
 http::router pieces_routes(services& node, const piece_host_actor& host) {

@@ -9,7 +9,7 @@
 namespace weir::api {
 
 http::router gateway_routes(services& node, access_rules rules);
-/// GET /ipfs/{cid}/{path}: a file of a content with that root.
+/// GET /ipfs/{cid}/{path}: the IPFS gateway of adapters/gateway, over what the caller keeps.
 http::handler gateway_handler(services& node, access_rules rules);
 
 http::router pieces_routes(services& node, const piece_host_actor& host);

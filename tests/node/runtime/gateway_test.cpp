@@ -47,7 +47,7 @@ TEST_F(gateway, who_verifies_gets_blocks_and_cars_from_the_gateway) {
   EXPECT_LT(one.body.size(), car.body.size());
   EXPECT_NE(one.fields.get("etag"), car.fields.get("etag"));
   EXPECT_EQ(ask(root + "?format=car", {}, "HEAD").status, 200);
-  for (auto other : {"?format=dag-json", "?format=car&dag-scope=entity", "/c?format=raw"})
+  for (auto other : {"?format=dag-json", "?format=car&dag-scope=most", "/c?format=zip"})
     EXPECT_EQ(ask(root + other).status, 406) << other;
   EXPECT_EQ(ask(cid::v1(codec::raw, hash_code::sha2_256, sha2_256(as_bytes("none"))).text() + "?format=raw").status,
             404);

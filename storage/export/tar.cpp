@@ -1,4 +1,4 @@
-#include "node/api/tar.hpp"
+#include "storage/export/tar.hpp"
 
 #include <algorithm>
 #include <array>
@@ -6,7 +6,7 @@
 #include <numeric>
 #include <string_view>
 
-namespace weir::api {
+namespace weir {
 
 namespace {
 
@@ -108,4 +108,4 @@ void add_tar_padding(bytes& to, std::uint64_t file_size) {
   to.resize(to.size() + (tar_block - file_size % tar_block) % tar_block);
 }
 
-} // namespace weir::api
+} // namespace weir

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string>
 
-namespace weir::api {
+namespace weir {
 
 struct tar_entry {
   enum class kind : char { file = '0', symlink = '2', folder = '5' } type = kind::file;
@@ -26,4 +26,4 @@ void add_tar_header(bytes& to, const tar_entry& e);
 /// Fills the last block of a file whose bytes were added.
 void add_tar_padding(bytes& to, std::uint64_t file_size);
 
-} // namespace weir::api
+} // namespace weir

@@ -1,0 +1,55 @@
+#pragma once
+// What the gateway needs from a node. Every function is called on the HTTP thread, must not block, and calls its
+// callback once, on that thread.
+#include "adapters/http/message.hpp"
+#include "messages/types/ids.hpp"
+#include "storage/blocks/block_io.hpp"
+
+#include <functional>
+
+namespace weir::gateway {
+
+struct root_query {
+  cid root;
+  bool verifiable = false;  ///< a raw block or a CAR is requested
+  bool cached_only = false; ///< nothing may be retrieved from elsewhere
+};
+
+/// Permission to read a root and everything below it.
+struct root_access {
+  std::string name;        ///< its extension gives the type of a single file
+  bool local = true;       ///< false if it is offloaded
+  bool retrievable = true; ///< missing blocks may be retrieved from providers
+};
+
+struct client {
+  std::string owner; ///< concurrent responses are shared fairly among owners
+  /// Fails with errc::not_found for a root that this client may not read.
+  std::function<void(const root_query&, std::function<void(const result<root_access>&)>)> authorize;
+};
+
+/// Runs `step` on a thread that may block. If it fails on a block that can be retrieved, runs it again with that
+/// block. Then passes its outcome to `done`.
+using block_reader =
+    std::function<void(std::function<status(block_source&)> step, std::function<void(const status&)> done)>;
+
+struct resolved_name {
+  cid root;
+  std::string path; ///< below `root`
+  std::uint32_t ttl_s = 0;
+};
+
+struct backend {
+  /// Identifies the sender by its token or cookie, or as the operator where none is needed.
+  std::function<result<client>(const http::request&)> authenticate;
+  /// Returns the reader for one response.
+  std::function<block_reader(bool may_retrieve)> open_reader;
+  std::function<unix_ms()> clock;
+
+  /// Optional. A public root is served to every client and origin, without a token.
+  std::function<bool(const cid& root)> is_public;
+  /// Optional. Resolves an IPNS key or a DNSLink name. Without it there is no /ipns.
+  std::function<void(const std::string& name, std::function<void(const result<resolved_name>&)>)> resolve_name;
+};
+
+} // namespace weir::gateway

@@ -1,0 +1,17 @@
+#pragma once
+// Content-Type and Content-Disposition for files whose names and bytes are untrusted.
+#include "messages/types/bytes.hpp"
+
+namespace weir::gateway {
+
+inline constexpr std::string_view unknown_type = "application/octet-stream";
+/// `sniff_type` needs no more bytes than this.
+inline constexpr std::size_t sniff_size = 16 << 10;
+
+/// Guesses a media type from the first bytes of a file. `complete` says that they are the whole file.
+std::string_view sniff_type(bytes_view start, bool complete);
+
+/// The value of Content-Disposition. A name that is not plain ASCII is also given percent-encoded (RFC 8187).
+std::string content_disposition(bool attachment, std::string_view filename);
+
+} // namespace weir::gateway

@@ -1,0 +1,39 @@
+#pragma once
+// A gateway request after content negotiation (https://specs.ipfs.tech/http-gateways/path-gateway/). It is a plain
+// value, so the thread that reads blocks can use it.
+#include "adapters/http/message.hpp"
+#include "storage/export/car_selector.hpp"
+
+namespace weir::gateway {
+
+enum class format : std::uint8_t { automatic, raw, car, tar, dag_json, dag_cbor, json, cbor };
+
+/// The value of the `format` parameter. Empty for format::automatic.
+std::string_view name_of(format f);
+/// The media type, without parameters. Empty for format::automatic.
+std::string_view media_type_of(format f);
+
+struct request {
+  std::string url_path; ///< decoded, such as "/ipfs/CID/a/b/"
+  std::string query;    ///< as it was sent
+  bool head = false;
+  bool cached_only = false; ///< Cache-Control: only-if-cached
+
+  format wanted = format::automatic;
+  bool format_in_url = false; ///< otherwise `wanted` comes from Accept
+  bool wants_html = false;    ///< Accept prefers text/html
+  car_selection car;
+
+  std::string filename;
+  bool download = false;
+  http::headers conditions; ///< Range, If-Range and If-None-Match
+};
+
+/// The `format` and `car-*` parameters take precedence over Accept. Fails with errc::unsupported, which is a 406, for a
+/// format or CAR variant that the gateway lacks, and with errc::invalid_argument for other bad parameters.
+result<request> parse_request(const http::request& r);
+
+/// Splits a header's value at `separator`, and trims the items.
+std::vector<std::string_view> split_list(std::string_view text, char separator);
+
+} // namespace weir::gateway

@@ -1,0 +1,244 @@
+#include "adapters/gateway/responder.hpp"
+
+#include "adapters/gateway/html.hpp"
+#include "adapters/gateway/media_type.hpp"
+#include "adapters/http/ranges.hpp"
+#include "storage/export/tar_stream.hpp"
+#include "storage/hash/digest.hpp"
+#include "storage/ipld/plain_codecs.hpp"
+#include "storage/unixfs/any_node.hpp"
+
+namespace weir::gateway {
+
+namespace {
+
+constexpr std::string_view html_type = "text/html; charset=utf-8";
+
+/// The format that a block of this codec has as it is. format::automatic for any other codec.
+format native_format(const cid& id) {
+  switch (id.codec()) {
+  case codec::dag_json:
+    return format::dag_json;
+  case codec::dag_cbor:
+    return format::dag_cbor;
+  case codec::json:
+    return format::json;
+  case codec::cbor:
+    return format::cbor;
+  default:
+    return format::automatic;
+  }
+}
+
+/// General HTTP clients send `Accept: application/json` with every request, so that is a preference only.
+bool is_binding(const request& r) {
+  return r.format_in_url || (r.wanted != format::automatic && r.wanted != format::json && r.wanted != format::cbor);
+}
+
+response_plan not_acceptable(const request& r) {
+  const auto why = fail(errc::unsupported,
+                        "The data is not in this format, and the gateway does not convert it. Use format=raw or car.",
+                        std::string{name_of(r.wanted)});
+  return {{}, {}, http::response::problem(why, 406)};
+}
+
+template <class Stream>
+body_producer stream_body(std::shared_ptr<Stream> stream) {
+  return [stream = std::move(stream)](body_part& part) -> status {
+    WEIR_CHECK(stream->append(part.buffer, part_size));
+    part.last = stream->done();
+    return {};
+  };
+}
+
+} // namespace
+
+void responder::step_source::expect(std::span<const cid> ids) {
+  if (current != nullptr)
+    current->expect(ids);
+}
+
+status responder::step_source::read(const cid& id, bytes& out) {
+  if (id == cached_id) {
+    out.assign(cached.view.begin(), cached.view.end());
+    return {};
+  }
+  auto outcome = current != nullptr ? current->get(id, out) : status{block_not_found(id)};
+  failed = !outcome;
+  return outcome;
+}
+
+responder::responder(request r, content_target target)
+    : request_{std::move(r)}, target_{std::move(target)}, path_{target_.root, target_.path} {}
+
+status responder::step(block_source& blocks) {
+  source_.current = target_.inline_only ? nullptr : &blocks;
+  source_.failed = false;
+  if (!planned_) {
+    WEIR_TRY(plan, make_plan());
+    planned_ = true;
+  }
+  if (plan.complete || request_.head)
+    return {};
+  WEIR_CHECK(plan.body(part));
+  source_.cached_id = {};
+  source_.cached = {};
+  return {};
+}
+
+result<response_plan> responder::make_plan() {
+  WEIR_CHECK(path_.run(source_));
+  const auto& id = path_.target();
+  WEIR_TRY(source_.cached, source_.get(id));
+  source_.cached_id = id;
+  if (request_.wanted == format::car)
+    return plan_car();
+  if (request_.wanted == format::raw)
+    return plan_sized(request_.conditions, memory_content(source_.cached), media_type_of(format::raw),
+                      http::entity_tag(id.text() + ".raw"), format_fields(".bin", true));
+  if (const auto native = native_format(id); native != format::automatic)
+    return plan_codec(native);
+  if (id.codec() == codec::raw)
+    return plan_unixfs({});
+  WEIR_TRY(const auto node, unixfs::stat_any(source_, id));
+  return plan_unixfs(node);
+}
+
+result<response_plan> responder::plan_unixfs(const unixfs::node_info& node) {
+  const auto& id = path_.target();
+  const bool is_file = node.unixfs && node.kind == unixfs::node_kind::file;
+  if (request_.wanted == format::tar && node.unixfs)
+    return plan_tar();
+  if (is_binding(request_) && !(is_file && request_.wanted == format::json))
+    return not_acceptable(request_);
+  if (node.kind == unixfs::node_kind::directory)
+    return plan_folder();
+  if (is_file) {
+    std::string_view path = target_.path;
+    path = path.substr(0, path.find_last_not_of('/') + 1);
+    return plan_file(id, path.empty() ? target_.name : path.substr(path.rfind('/') + 1));
+  }
+  const bool is_symlink = node.kind == unixfs::node_kind::symlink;
+  return plan_sized(request_.conditions, memory_content(is_symlink ? http::owned_bytes{node.target} : source_.cached),
+                    is_symlink ? "inode/symlink" : unknown_type, http::entity_tag(id.text()), common_fields());
+}
+
+result<response_plan> responder::plan_folder() {
+  const auto& id = path_.target();
+  if (!request_.url_path.ends_with('/')) {
+    auto redirect = http::response::empty(301);
+    redirect.fields = common_fields();
+    redirect.fields.add("Location", http::percent_encode(request_.url_path, true) + "/"
+                                        + (request_.query.empty() ? "" : "?" + request_.query));
+    return response_plan{{}, {}, std::move(redirect)};
+  }
+  const auto index = unixfs::tree_reader{source_}.find(id, "index.html");
+  if (!index && (source_.failed || index.error().code != errc::not_found))
+    return index.error();
+  if (index) {
+    WEIR_TRY(const auto node, unixfs::stat_any(source_, index->id));
+    if (node.unixfs && node.kind == unixfs::node_kind::file)
+      return plan_file(index->id, index->name);
+  }
+  return plan_stream(http::entity_tag("DirIndex-" + std::string{html_version} + "_CID-" + id.text()), html_type,
+                     common_fields(true), listing_body(source_, id, request_.url_path));
+}
+
+result<response_plan> responder::plan_file(const cid& file, std::string_view name) {
+  auto content = memory_content(source_.cached);
+  if (file != path_.target() || file.codec() != codec::raw) {
+    WEIR_TRY(content, file_content(source_, file));
+  }
+  if (!request_.filename.empty())
+    name = request_.filename;
+  auto fields = common_fields();
+  if (request_.download || !request_.filename.empty())
+    fields.add("Content-Disposition", content_disposition(request_.download, name));
+  const auto type = request_.format_in_url ? media_type_of(request_.wanted) : http::mime_type(name);
+  return plan_sized(request_.conditions, content, type == unknown_type ? std::string_view{} : type,
+                    http::entity_tag(path_.target().text()), std::move(fields));
+}
+
+/// Blocks are returned as they are stored, without conversion between codecs (IPIP-524).
+result<response_plan> responder::plan_codec(format native) {
+  const auto& id = path_.target();
+  if (request_.wants_html && !request_.download)
+    return plan_sized(request_.conditions, memory_content(block_preview(request_.url_path, id, source_.cached.view)),
+                      html_type, http::entity_tag("DagIndex-" + std::string{html_version} + "_CID-" + id.text()),
+                      common_fields(true));
+  const bool is_json = native == format::json || native == format::dag_json;
+  const bool matches = request_.wanted == native || request_.wanted == (is_json ? format::json : format::cbor);
+  if (!matches && is_binding(request_))
+    return not_acceptable(request_);
+  const auto served = matches ? request_.wanted : native;
+  return plan_sized(request_.conditions, memory_content(source_.cached), media_type_of(served),
+                    http::entity_tag(id.text() + "." + std::string{name_of(served)}),
+                    format_fields(is_json ? ".json" : ".cbor", !is_json));
+}
+
+response_plan responder::plan_car() {
+  const auto& car = request_.car;
+  std::string tag = car.scope == dag_scope::all ? "all." : car.scope == dag_scope::block ? "block." : "entity.";
+  tag += target_.root.text();
+  if (path_.roots().size() > 1)
+    tag += "." + to_hex(sha2_256(as_bytes(target_.path))).substr(0, 32);
+  if (car.range != entity_range{})
+    tag += "." + std::to_string(car.range.from) + ":" + std::to_string(car.range.to);
+  tag += car.duplicates ? ".dups.car" : ".car";
+  const auto type =
+      std::string{media_type_of(format::car)} + "; version=1; order=dfs; dups=" + (car.duplicates ? "y" : "n");
+  return plan_stream(http::entity_tag(tag), type, format_fields(".car", true),
+                     stream_body(std::make_shared<car_selector>(source_, path_, car)));
+}
+
+response_plan responder::plan_tar() {
+  const auto& id = path_.target();
+  return plan_stream(http::entity_tag(id.text() + ".x-tar", true), media_type_of(format::tar),
+                     format_fields(".tar", true),
+                     stream_body(std::make_shared<tar_stream>(source_, id, id.text(), target_.now_s)));
+}
+
+response_plan responder::plan_stream(const std::string& etag, std::string_view type, http::headers fields,
+                                     body_producer body) const {
+  fields.add("ETag", etag);
+  if (http::none_match(request_.conditions.get("If-None-Match").value_or(""), etag))
+    return {{}, {}, http::response{304, std::move(fields), {}}};
+  fields.add("Content-Type", std::string{type});
+  fields.add("Accept-Ranges", "none");
+  return {{200, std::move(fields), {}}, std::move(body), {}};
+}
+
+http::headers responder::common_fields(bool generated_page) const {
+  std::string roots;
+  for (const auto& root : path_.roots())
+    roots.append(roots.empty() ? "" : ",").append(root.text());
+  std::string caching = target_.shared_caches ? "public, max-age=" : "private, max-age=";
+  if (target_.ttl_s)
+    caching += std::to_string(*target_.ttl_s);
+  else
+    caching += generated_page ? "604800, stale-while-revalidate=2678400" : "29030400, immutable";
+  http::headers fields;
+  fields.add("X-Ipfs-Path", http::percent_encode(request_.url_path, true));
+  fields.add("X-Ipfs-Roots", std::move(roots));
+  fields.add("Cache-Control", std::move(caching));
+  fields.add("Weir-Source", target_.local ? "local" : "provider");
+  fields.add("X-Content-Type-Options", "nosniff");
+  // All CIDs share one origin, so a stored page must not run scripts or load anything with the reader's rights.
+  fields.add("Content-Security-Policy",
+             generated_page ? "default-src 'none'; style-src 'unsafe-inline'" : "sandbox; default-src 'none'");
+  return fields;
+}
+
+http::headers responder::format_fields(std::string_view extension, bool attachment) const {
+  auto fields = common_fields();
+  const auto name = request_.filename.empty() ? path_.target().text().append(extension) : request_.filename;
+  fields.add("Content-Disposition", content_disposition(attachment || request_.download, name));
+  if (is_binding(request_) && !request_.format_in_url)
+    fields.add("Content-Location", http::percent_encode(request_.url_path, true) + "?" + request_.query
+                                       + (request_.query.empty() ? "format=" : "&format=")
+                                       + std::string{name_of(request_.wanted)}
+                                       + (request_.car.duplicates ? "&car-dups=y" : ""));
+  return fields;
+}
+
+} // namespace weir::gateway

@@ -1,0 +1,20 @@
+#pragma once
+// The IPFS path and trustless gateway (https://specs.ipfs.tech/http-gateways/): authorization, CORS and routes.
+//
+// A browser adds cookies by itself, and on loopback a request needs no credentials at all. A page of another origin
+// must not use either, so its requests are refused unless they carry a token or name a public root.
+#include "adapters/gateway/backend.hpp"
+#include "adapters/http/router.hpp"
+
+namespace weir::gateway {
+
+inline constexpr std::size_t default_max_transfers = 512;
+
+/// Adds GET and HEAD of /ipfs, and of /ipns if the backend resolves names.
+void add_routes(http::router& routes, backend node, std::size_t max_transfers = default_max_transfers);
+
+/// Wraps the listener's handler. Checks Host against DNS rebinding unless `any_host` is set, answers CORS preflights,
+/// and keeps other origins away from every route but those of `add_routes`, which check for themselves.
+http::handler guarded(bool any_host, http::handler routes);
+
+} // namespace weir::gateway

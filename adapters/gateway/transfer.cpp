@@ -1,0 +1,145 @@
+#include "adapters/gateway/transfer.hpp"
+
+#include <atomic>
+#include <utility>
+
+namespace weir::gateway {
+
+namespace {
+
+void add_fields(http::headers& to, const http::headers& more) {
+  for (const auto& field : more)
+    to.add(field.name, field.value);
+}
+
+} // namespace
+
+void respond_error(http::exchange& x, const error& why, const http::headers& fields, int status) {
+  auto response = http::response::problem(why, status);
+  response.fields.add("Cache-Control", "no-store");
+  add_fields(response.fields, fields);
+  x.respond(std::move(response));
+}
+
+/// Lives as long as a step is running or a part waits for the client. It touches the responder only between steps.
+class transfer_pool::transfer : public std::enable_shared_from_this<transfer> {
+public:
+  transfer(std::shared_ptr<transfer_pool> pool, job work)
+      : work{std::move(work)}, pool_{std::move(pool)}, place_{pool_->running_.insert(pool_->running_.end(), this)} {
+    ++pool_->per_owner_[this->work.owner];
+    this->work.exchange->on_close([cancelled = cancelled_] { *cancelled = true; });
+  }
+  transfer(const transfer&) = delete;
+  transfer& operator=(const transfer&) = delete;
+  ~transfer() { leave_pool(); }
+
+  void read_part() {
+    auto step = [source = work.source, cancelled = cancelled_](block_source& blocks) {
+      return *cancelled ? status{fail(errc::cancelled)} : source->step(blocks);
+    };
+    work.reader(std::move(step), [me = shared_from_this()](const status& outcome) { me->on_part(outcome); });
+  }
+
+  void evict() {
+    const auto me = shared_from_this();
+    leave_pool();
+    work.exchange->abort();
+  }
+
+  job work;
+  std::optional<unix_ms> waiting_since; ///< for the client to take the previous part
+
+private:
+  void leave_pool() {
+    if (place_ == pool_->running_.end())
+      return;
+    pool_->running_.erase(std::exchange(place_, pool_->running_.end()));
+    if (--pool_->per_owner_[work.owner] == 0)
+      pool_->per_owner_.erase(work.owner);
+  }
+
+  void on_part(const status& outcome) {
+    auto& x = *work.exchange;
+    if (!x.open())
+      return;
+    if (!outcome)
+      return on_error(outcome.error());
+    if (!x.begun())
+      return begin();
+    waiting_since = pool_->clock_();
+    x.on_drain([me = shared_from_this()] { me->write_part(); });
+  }
+
+  void on_error(const error& why) {
+    if (work.exchange->begun())
+      return work.exchange->abort(); // The status is sent, so only a broken connection can tell the client.
+    const bool not_cached = work.cached_only && why.code == errc::not_found && work.source->lacked_block();
+    respond_error(*work.exchange, why, work.fields, not_cached ? 412 : 0);
+  }
+
+  void begin() {
+    auto& x = *work.exchange;
+    auto& plan = work.source->plan;
+    auto& part = work.source->part;
+    if (!plan.complete && part.last && (part.buffer.empty() || part.tail.view.empty()))
+      plan.complete = {plan.head.status, std::move(plan.head.fields),
+                       part.buffer.empty() ? std::move(part.tail) : http::owned_bytes{std::move(part.buffer)}};
+    if (plan.complete) {
+      if (plan.complete->status >= 400)
+        plan.complete->fields.set("Cache-Control", "no-store");
+      add_fields(plan.complete->fields, work.fields);
+      return x.respond(*std::move(plan.complete));
+    }
+    add_fields(plan.head.fields, work.fields);
+    x.begin(std::move(plan.head));
+    x.request().verb == http::method::head ? x.end() : write_part();
+  }
+
+  void write_part() {
+    waiting_since.reset();
+    auto& x = *work.exchange;
+    auto part = std::exchange(work.source->part, {});
+    x.write(std::move(part.buffer));
+    x.write(std::move(part.tail));
+    if (part.last)
+      x.end();
+    else if (x.open())
+      read_part();
+  }
+
+  std::shared_ptr<transfer_pool> pool_;
+  std::list<transfer*>::iterator place_;
+  std::shared_ptr<std::atomic<bool>> cancelled_ = std::make_shared<std::atomic<bool>>(false);
+};
+
+bool transfer_pool::make_room(const std::string& owner) {
+  constexpr std::int64_t min_wait_ms = 2000;
+  const auto count_of = [this](const std::string& name) {
+    const auto found = per_owner_.find(name);
+    return found == per_owner_.end() ? 0 : found->second;
+  };
+  const auto own = count_of(owner);
+  if (own + running_.size() < max_transfers_)
+    return true;
+  transfer* slowest = nullptr;
+  auto oldest = clock_().value - min_wait_ms;
+  for (auto* other : running_)
+    if (other->waiting_since && other->waiting_since->value <= oldest && count_of(other->work.owner) >= own) {
+      slowest = other;
+      oldest = other->waiting_since->value;
+    }
+  if (slowest != nullptr)
+    slowest->evict();
+  return slowest != nullptr;
+}
+
+void transfer_pool::start(job work) {
+  if (!make_room(work.owner))
+    return respond_error(*work.exchange,
+                         fail(errc::overloaded, "The gateway is sending too many responses. Retry later.", {},
+                              std::to_string(max_transfers_)),
+                         work.fields);
+  std::make_shared<transfer>(shared_from_this(), std::move(work))->read_part();
+}
+
+} // namespace weir::gateway
