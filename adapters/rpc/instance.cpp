@@ -1,11 +1,11 @@
 // Scope read of an FFS instance: what is wanted, what is, and watches.
 #include "adapters/rpc/instance.hpp"
 
-#include "adapters/rpc/download.hpp"
+#include "node/api/rpc/download.hpp"
 #include "adapters/rpc/filters.hpp"
-#include "adapters/rpc/outlet.hpp"
+#include "node/api/rpc/outlet.hpp"
 #include "adapters/rpc/records.hpp"
-#include "adapters/rpc/state_watch.hpp"
+#include "node/api/rpc/state_watch.hpp"
 
 namespace weir::rpc {
 

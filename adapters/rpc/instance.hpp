@@ -1,6 +1,6 @@
 #pragma once
 // The capabilities of one FFS instance, and what they share.
-#include "adapters/rpc/core.hpp"
+#include "node/api/rpc/core.hpp"
 
 namespace weir::rpc {
 

@@ -1,6 +1,6 @@
 #pragma once
 // The operator's capabilities of the node itself.
-#include "adapters/rpc/core.hpp"
+#include "node/api/rpc/core.hpp"
 
 namespace weir::rpc {
 

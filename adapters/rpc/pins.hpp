@@ -1,6 +1,6 @@
 #pragma once
 // Pins: what `Reading.listPins`, `Storing.addPin` and `Storing.removePin` do.
-#include "adapters/rpc/core.hpp"
+#include "node/api/rpc/core.hpp"
 
 namespace weir::rpc {
 

@@ -1,8 +1,8 @@
 // Scope read: lists and single records, downloads, watches.
-#include "adapters/rpc/download.hpp"
+#include "node/api/rpc/download.hpp"
 #include "adapters/rpc/pins.hpp"
 #include "adapters/rpc/records.hpp"
-#include "adapters/rpc/watch.hpp"
+#include "node/api/rpc/watch.hpp"
 #include "messages/types/ask_summary.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/records/belongings.hpp"

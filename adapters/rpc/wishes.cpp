@@ -1,6 +1,6 @@
 // Records out of the schema's form. By hand, as each push brings a config:
 // by the schema's own lists of fields it took a twelfth of what a push costs.
-#include "adapters/rpc/core.hpp"
+#include "node/api/rpc/core.hpp"
 #include "adapters/rpc/records.hpp"
 #include "storage/filecoin/address_text.hpp"
 

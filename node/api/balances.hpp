@@ -3,7 +3,7 @@
 #include "adapters/json/writer.hpp"
 #include "messages/actors/purse.hpp"
 #include "messages/actors/wallets.hpp"
-#include "node/api/call.hpp"
+#include "node/api/core/call.hpp"
 
 #include <caf/actor_cast.hpp>
 #include <functional>

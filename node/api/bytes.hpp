@@ -2,7 +2,7 @@
 // Bytes of a content going out over HTTP: ranges, ETag, back-pressure. What
 // strangers uploaded is never shown as a page of this origin (attachment,
 // nosniff, a sandbox without rights).
-#include "node/api/call.hpp"
+#include "node/api/core/call.hpp"
 
 namespace weir::api {
 

@@ -3,7 +3,7 @@
 #include "node/api/gateway/kept.hpp"
 #include "node/api/join.hpp"
 #include "node/api/lists.hpp"
-#include "node/api/tally.hpp"
+#include "node/operations/summary/tally.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/records/content_order.hpp"
 

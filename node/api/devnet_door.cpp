@@ -1,7 +1,7 @@
 // Passes /devnet on to the control endpoints of the devnet that the node runs.
 #include "adapters/http/url.hpp"
 #include "node/api/endpoints.hpp"
-#include "node/desk/devnet_control.hpp"
+#include "node/operations/node/devnet_control.hpp"
 
 namespace weir::api {
 

@@ -1,5 +1,5 @@
 #pragma once
-#include "node/api/call.hpp"
+#include "node/api/core/call.hpp"
 
 namespace weir::api {
 

@@ -1,7 +1,7 @@
 #pragma once
 // The API as data: each endpoint with who may use it, what it is for and the
 // handler. The router, /openapi.json and the conformance test walk this table.
-#include "node/api/call.hpp"
+#include "node/api/core/call.hpp"
 
 #include <span>
 #include <string_view>

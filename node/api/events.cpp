@@ -1,7 +1,7 @@
 // The journal by pages: every transaction with its events.
 #include "actors/ffs/webhooks/webhook_rules.hpp"
 #include "node/api/endpoints.hpp"
-#include "node/api/transactions.hpp"
+#include "node/operations/events/transactions.hpp"
 #include "node/cli/units.hpp"
 
 namespace weir::api {

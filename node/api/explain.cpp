@@ -2,7 +2,7 @@
 #include "actors/content/explain.hpp"
 #include "node/api/endpoints.hpp"
 #include "node/api/join.hpp"
-#include "node/api/token_uses.hpp"
+#include "node/operations/core/token_uses.hpp"
 #include "node/cli/times.hpp"
 #include "node/json/record.hpp"
 

@@ -5,7 +5,7 @@
 #include "node/api/ffs_door.hpp"
 #include "node/api/join.hpp"
 #include "node/cli/units.hpp"
-#include "node/ffs/known_cid.hpp"
+#include "node/operations/ffs/known_cid.hpp"
 #include "node/json/ffs.hpp"
 
 namespace weir::api {

@@ -3,7 +3,7 @@
 #include "adapters/loop/hosted.hpp"
 #include "node/api/endpoints.hpp"
 #include "node/api/lists.hpp"
-#include "node/api/watch.hpp"
+#include "node/api/streams/watch.hpp"
 #include "node/ffs/desk.hpp"
 
 namespace weir::api {

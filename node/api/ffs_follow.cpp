@@ -5,7 +5,7 @@
 //   data: {"of":["INSTANCE/CID"],"record":{…}}
 #include "node/api/endpoints.hpp"
 #include "node/api/ffs_door.hpp"
-#include "node/ffs/known_cid.hpp"
+#include "node/operations/ffs/known_cid.hpp"
 #include "node/json/ffs.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 // Jobs of an FFS instance: listed, watched, cancelled; and their logs.
 #include "node/api/endpoints.hpp"
 #include "node/api/ffs_door.hpp"
-#include "node/ffs/known_cid.hpp"
+#include "node/operations/ffs/known_cid.hpp"
 #include "node/json/ffs.hpp"
 
 namespace weir::api {

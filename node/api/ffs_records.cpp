@@ -4,7 +4,7 @@
 #include "node/api/past_summaries.hpp"
 #include "node/cli/times.hpp"
 #include "node/cli/units.hpp"
-#include "node/ffs/retrieval_page.hpp"
+#include "node/operations/ffs/retrieval_page.hpp"
 #include "node/json/ffs.hpp"
 #include "storage/filecoin/address_text.hpp"
 

@@ -3,7 +3,7 @@
 #include "node/api/balances.hpp"
 #include "node/api/endpoints.hpp"
 #include "node/api/ffs_door.hpp"
-#include "node/api/idempotency.hpp"
+#include "node/api/core/idempotency.hpp"
 #include "node/json/record.hpp"
 
 namespace weir::api {

@@ -1,7 +1,7 @@
 #pragma once
 // What belongs together: the pieces and deals of a content, the deals of a
 // piece. One joiner for one answer: contents that share a piece share the look-up.
-#include "node/api/call.hpp"
+#include "node/api/core/call.hpp"
 #include "storage/records/belongings.hpp"
 
 #include <map>

@@ -1,7 +1,7 @@
 #pragma once
 // Lists by key: {"items":[…],"next":KEY|null,"revision":N}. A filtered list
 // looks at a bounded number of records; `next` goes on from there.
-#include "node/api/call.hpp"
+#include "node/api/core/call.hpp"
 #include "node/json/record.hpp"
 
 #include <algorithm>

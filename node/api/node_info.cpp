@@ -3,7 +3,7 @@
 #include "node/api/doctor.hpp"
 #include "node/api/endpoints.hpp"
 #include "node/api/past_summaries.hpp"
-#include "node/api/tally.hpp"
+#include "node/operations/summary/tally.hpp"
 #include "node/cli/units.hpp"
 #include "node/json/record.hpp"
 #include "node/version.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 // What GET /node answers; the watch sends it too when it changed.
-#include "node/api/services.hpp"
+#include "node/operations/core/services.hpp"
 
 namespace weir::api {
 

@@ -2,7 +2,7 @@
 
 #include "adapters/loop/aside.hpp"
 #include "node/api/lists.hpp"
-#include "node/api/tally.hpp"
+#include "node/operations/summary/tally.hpp"
 
 #include <algorithm>
 #include <map>

@@ -4,7 +4,7 @@
 // answers are kept: a past does not change. Lists that look for something, or in
 // the past, wait in two rows, so that the quick ones need not wait for the past.
 // Loop thread only.
-#include "node/api/call.hpp"
+#include "node/api/core/call.hpp"
 
 #include <deque>
 

@@ -1,6 +1,6 @@
 #pragma once
 // The members that uploads and buckets share: providers, excludeProviders and allowPadding.
-#include "node/api/call.hpp"
+#include "node/api/core/call.hpp"
 
 namespace weir::api {
 

@@ -2,7 +2,7 @@
 #include "actors/pieces/old_place.hpp"
 #include "node/api/endpoints.hpp"
 #include "node/api/join.hpp"
-#include "node/json/proof.hpp"
+#include "node/operations/contents/proof.hpp"
 
 namespace weir::api {
 

@@ -1,7 +1,7 @@
 #pragma once
 // An answer that is sent part by part, the next one asked for only when the
 // last is on its way: memory holds one part, however long the answer.
-#include "node/api/call.hpp"
+#include "node/api/core/call.hpp"
 
 namespace weir::api {
 

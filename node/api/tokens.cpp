@@ -3,7 +3,7 @@
 
 #include "node/api/endpoints.hpp"
 #include "node/api/lists.hpp"
-#include "node/api/token_uses.hpp"
+#include "node/operations/core/token_uses.hpp"
 #include "node/cli/units.hpp"
 
 namespace weir::api {

@@ -2,7 +2,7 @@
 // The body of a PUT on its way to the content actor, in chunks whose answers
 // are the credit: the socket is read only while fewer than `upload_window`
 // chunks are on their way. Memory does not depend on the file's size.
-#include "node/api/call.hpp"
+#include "node/api/core/call.hpp"
 
 namespace weir::api {
 

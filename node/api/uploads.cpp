@@ -1,7 +1,7 @@
 // Uploads: open one, send files as raw bytes, commit it to become a content.
 #include "node/api/endpoints.hpp"
 #include "node/api/placement.hpp"
-#include "node/api/reference_paths.hpp"
+#include "node/operations/contents/reference_paths.hpp"
 #include "node/api/upload_stream.hpp"
 #include "node/json/record.hpp"
 #include "storage/filecoin/provider_filter.hpp"

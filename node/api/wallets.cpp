@@ -3,7 +3,7 @@
 #include "messages/actors/payments.hpp"
 #include "node/api/balances.hpp"
 #include "node/api/endpoints.hpp"
-#include "node/api/idempotency.hpp"
+#include "node/api/core/idempotency.hpp"
 #include "node/json/record.hpp"
 #include "storage/filecoin/address_text.hpp"
 

@@ -4,7 +4,7 @@
 #include "adapters/http/sse.hpp"
 #include "messages/types/ids.hpp"
 #include "messages/types/text.hpp"
-#include "node/json/problem.hpp"
+#include "node/api/core/problem.hpp"
 
 #include <optional>
 

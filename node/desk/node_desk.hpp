@@ -4,7 +4,7 @@
 // is the face's to say. What FFS is asked is at the desk of node/ffs.
 #include "adapters/rpc/node_services.hpp"
 #include "messages/actors/chain.hpp"
-#include "node/desk/devnet_control.hpp"
+#include "node/operations/node/devnet_control.hpp"
 
 #include <caf/event_based_actor.hpp>
 #include <chrono>

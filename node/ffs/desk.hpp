@@ -9,7 +9,7 @@
 #include "adapters/rpc/ffs_services.hpp"
 #include "messages/actors/wallets.hpp"
 #include "messages/actors/webhooks.hpp"
-#include "node/ffs/deal_feed.hpp"
+#include "node/operations/ffs/deal_feed.hpp"
 
 #include <caf/event_based_actor.hpp>
 #include <map>

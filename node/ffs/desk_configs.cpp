@@ -1,7 +1,7 @@
 // Configs: defaults, and what is asked of an instance's powergate.
 #include "actors/ffs/instances/push_rules.hpp"
 #include "node/ffs/desk.hpp"
-#include "node/ffs/known_cid.hpp"
+#include "node/operations/ffs/known_cid.hpp"
 
 namespace weir::ffs {
 

@@ -3,7 +3,7 @@
 #include "actors/ffs/instances/instances.hpp"
 #include "actors/ffs/instances/push_rules.hpp"
 #include "actors/wallet/outbox.hpp"
-#include "node/api/access.hpp"
+#include "node/operations/core/access.hpp"
 #include "node/ffs/desk.hpp"
 
 #include <caf/actor_cast.hpp>

@@ -1,8 +1,8 @@
 // Deal records, independent of jobs; what instances hold, and what nobody asked for.
 #include "actors/support/quota.hpp"
 #include "node/ffs/desk.hpp"
-#include "node/ffs/known_cid.hpp"
-#include "node/ffs/retrieval_page.hpp"
+#include "node/operations/ffs/known_cid.hpp"
+#include "node/operations/ffs/retrieval_page.hpp"
 
 namespace weir::ffs {
 

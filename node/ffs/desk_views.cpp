@@ -2,7 +2,7 @@
 #include "actors/ffs/hot/disowned.hpp"
 #include "actors/ffs/instances/instances.hpp"
 #include "node/ffs/desk.hpp"
-#include "node/ffs/known_cid.hpp"
+#include "node/operations/ffs/known_cid.hpp"
 
 #include <algorithm>
 

@@ -3,7 +3,7 @@
 #include "actors/ffs/webhooks/webhook_rules.hpp"
 #include "adapters/http/url.hpp"
 #include "adapters/webhooks/poster.hpp"
-#include "node/api/access.hpp"
+#include "node/operations/core/access.hpp"
 #include "node/ffs/desk.hpp"
 #include "storage/hash/digest.hpp"
 #include "storage/records/tables.hpp"

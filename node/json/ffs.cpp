@@ -2,7 +2,7 @@
 
 #include "messages/types/text.hpp"
 #include "node/cli/units.hpp"
-#include "node/json/powergate_config.hpp"
+#include "node/operations/ffs/powergate_config.hpp"
 #include "node/json/visitor.hpp"
 #include "storage/filecoin/address_text.hpp"
 

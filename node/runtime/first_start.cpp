@@ -1,6 +1,6 @@
 #include "node/runtime/first_start.hpp"
 
-#include "node/api/access.hpp"
+#include "node/operations/core/access.hpp"
 #include "node/runtime/ask.hpp"
 #include "node/runtime/wall_clock.hpp"
 #include "storage/records/transaction_builder.hpp"

@@ -3,8 +3,8 @@
 // are bound first, so that their ports are known, and answer 503 until the
 // domain is there (`open_doors`).
 #include "actors/tree.hpp"
-#include "node/api/services.hpp"
-#include "node/api/token_uses.hpp"
+#include "node/operations/core/services.hpp"
+#include "node/operations/core/token_uses.hpp"
 #include "node/config/options.hpp"
 #include "node/runtime/listeners.hpp"
 

@@ -1,8 +1,8 @@
 #include "node/runtime/remote.hpp"
 
 #include "actors/content/explain.hpp"
-#include "adapters/rpc/server.hpp"
-#include "node/api/access.hpp"
+#include "node/api/rpc/server.hpp"
+#include "node/operations/core/access.hpp"
 #include "node/runtime/wall_clock.hpp"
 #include "node/version.hpp"
 

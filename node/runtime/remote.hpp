@@ -3,7 +3,7 @@
 #include "actors/tree.hpp"
 #include "adapters/rpc/ffs_services.hpp"
 #include "adapters/rpc/node_services.hpp"
-#include "node/api/token_uses.hpp"
+#include "node/operations/core/token_uses.hpp"
 #include "node/config/options.hpp"
 #include "node/runtime/listeners.hpp"
 

@@ -3,7 +3,7 @@
 #include "node/cli/tools/csv.hpp"
 #include "node/cli/units.hpp"
 #include "node/config/options.hpp"
-#include "node/json/document.hpp"
+#include "node/config/document.hpp"
 #include "node/json/ffs.hpp"
 #include "tests/fuzz/fuzz.hpp"
 

@@ -1,7 +1,7 @@
 // Every HTTP route and every method of the remote API with every kind of
 // caller, against the table of authorization.hpp: done-when 4 of issue 5.
 #include "node/api/gateway/doors.hpp"
-#include "node/api/server.hpp"
+#include "node/api/core/server.hpp"
 #include "node/runtime/wall_clock.hpp"
 #include "storage/support/file.hpp"
 #include "tests/rpc/authorization.hpp"

@@ -1,5 +1,5 @@
 // A server that cannot start says why, instead of never a word.
-#include "adapters/rpc/server.hpp"
+#include "node/api/rpc/server.hpp"
 #include "tests/support/temp_dir.hpp"
 
 #include <caf/actor_system_config.hpp>

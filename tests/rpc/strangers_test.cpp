@@ -1,5 +1,5 @@
 // Who has not authenticated: few connections over TCP, and few bytes.
-#include "adapters/rpc/doorkeeper.hpp"
+#include "node/api/rpc/doorkeeper.hpp"
 #include "tests/rpc/rpc_fixture.hpp"
 
 namespace weir {

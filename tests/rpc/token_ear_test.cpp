@@ -1,4 +1,4 @@
-#include "adapters/rpc/token_ear.hpp"
+#include "node/api/rpc/token_ear.hpp"
 #include "tests/actors/records/record_actors_fixture.hpp"
 
 namespace weir {

@@ -5,7 +5,7 @@
 #include "adapters/http/ranges.hpp"
 #include "messages/actors/block_reads.hpp"
 #include "node/api/gateway/kept.hpp"
-#include "node/api/token_uses.hpp"
+#include "node/operations/core/token_uses.hpp"
 #include "storage/support/file.hpp"
 
 #include <fcntl.h>

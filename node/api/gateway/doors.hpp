@@ -4,7 +4,7 @@
 // piece host, where providers download with the token of their deal.
 #include "adapters/http/router.hpp"
 #include "messages/actors/pieces.hpp"
-#include "node/api/services.hpp"
+#include "node/operations/core/services.hpp"
 
 namespace weir::api {
 

@@ -1,7 +1,7 @@
 #pragma once
 // What a caller can read by its CID alone, whoever keeps it for them: a content,
 // a pin, or for an instance of FFS a config that wants it hot.
-#include "node/api/call.hpp"
+#include "node/api/core/call.hpp"
 
 namespace weir::api {
 

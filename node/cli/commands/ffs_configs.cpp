@@ -2,8 +2,8 @@
 #include "adapters/json/writer.hpp"
 #include "messages/types/text.hpp"
 #include "node/cli/commands/ffs_shared.hpp"
-#include "node/json/document.hpp"
-#include "node/json/powergate_config.hpp"
+#include "node/config/document.hpp"
+#include "node/operations/ffs/powergate_config.hpp"
 #include "storage/support/text_file.hpp"
 
 #include <algorithm>

@@ -5,7 +5,7 @@
 #include "messages/types/text.hpp"
 #include "node/cli/tools/csv.hpp"
 #include "node/cli/units.hpp"
-#include "node/json/document.hpp"
+#include "node/config/document.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/pieces/piece_tree.hpp"
 #include "storage/support/text_file.hpp"

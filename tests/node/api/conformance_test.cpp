@@ -1,6 +1,6 @@
 // The table of endpoints against a running node: who may call what, and what
 // comes back. Without a network, so nothing here waits for a chain.
-#include "node/api/access.hpp"
+#include "node/operations/core/access.hpp"
 #include "node/api/endpoints.hpp"
 #include "node/cli/context.hpp"
 #include "tests/node/runtime/node_fixture.hpp"

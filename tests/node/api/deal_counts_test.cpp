@@ -1,5 +1,5 @@
 // What a tenant may know of the node's deals: those of pieces with a content of theirs.
-#include "node/api/deal_counts.hpp"
+#include "node/operations/summary/deal_counts.hpp"
 
 #include "storage/hash/digest.hpp"
 

@@ -1,5 +1,5 @@
 // Which files may be referred to, and by whom.
-#include "node/api/reference_paths.hpp"
+#include "node/operations/contents/reference_paths.hpp"
 #include "tests/node/runtime/node_fixture.hpp"
 
 #include <fstream>

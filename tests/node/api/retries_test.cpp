@@ -1,6 +1,6 @@
 // Whoever did not get an answer asks again.
 #include "adapters/http/server.hpp"
-#include "node/api/idempotency.hpp"
+#include "node/api/core/idempotency.hpp"
 #include "storage/records/store.hpp"
 #include "tests/node/runtime/node_fixture.hpp"
 

@@ -1,6 +1,6 @@
 // The totals of the overview, against records.
 #include "adapters/json/value.hpp"
-#include "node/api/tally.hpp"
+#include "node/operations/summary/tally.hpp"
 #include "storage/hash/digest.hpp"
 #include "storage/records/store.hpp"
 #include "storage/records/transaction_builder.hpp"

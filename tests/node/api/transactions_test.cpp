@@ -1,5 +1,5 @@
 // What a watcher with `records=1` is told of: what is left after what he may not see.
-#include "node/api/transactions.hpp"
+#include "node/operations/events/transactions.hpp"
 
 #include "storage/records/transaction_builder.hpp"
 

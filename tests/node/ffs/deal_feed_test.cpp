@@ -1,5 +1,5 @@
 // Deal records by pages: their order, and what a page looks at.
-#include "node/ffs/deal_feed.hpp"
+#include "node/operations/ffs/deal_feed.hpp"
 #include "storage/records/store.hpp"
 #include "storage/records/transaction_builder.hpp"
 #include "tests/support/temp_dir.hpp"

@@ -1,5 +1,5 @@
 // Retrieval records by pages: their order, their filters, and each of them once.
-#include "node/ffs/retrieval_page.hpp"
+#include "node/operations/ffs/retrieval_page.hpp"
 #include "storage/records/store.hpp"
 #include "storage/records/transaction_builder.hpp"
 #include "tests/support/temp_dir.hpp"

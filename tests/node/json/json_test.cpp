@@ -1,5 +1,5 @@
 #include "adapters/json/value.hpp"
-#include "node/json/problem.hpp"
+#include "node/api/core/problem.hpp"
 #include "node/json/record.hpp"
 #include "storage/filecoin/address_text.hpp"
 

@@ -1,6 +1,6 @@
 // What a start does with a data folder that another one left.
 #include "adapters/devnet/devnet.hpp"
-#include "node/api/access.hpp"
+#include "node/operations/core/access.hpp"
 #include "node/runtime/listeners.hpp"
 #include "storage/records/store.hpp"
 #include "storage/records/transaction_builder.hpp"

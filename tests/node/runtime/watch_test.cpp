@@ -1,5 +1,5 @@
 // An event stream and the token that it was opened with.
-#include "node/api/access.hpp"
+#include "node/operations/core/access.hpp"
 #include "node/runtime/wall_clock.hpp"
 #include "storage/records/store.hpp"
 #include "storage/records/transaction_builder.hpp"

@@ -1,0 +1,120 @@
+// Collects the facts for the set-up checks. All probes run concurrently on the API's loop.
+#include "node/api/doctor.hpp"
+
+#include "adapters/chain/rpc_client.hpp"
+#include "adapters/http/client.hpp"
+#include "node/operations/node/setup_checks.hpp"
+
+#include <algorithm>
+
+namespace weir::api {
+
+namespace {
+
+constexpr std::chrono::seconds probe_timeout{20};
+
+class setup_probes : public std::enable_shared_from_this<setup_probes> {
+public:
+  explicit setup_probes(call c) : call_{std::move(c)} {}
+
+  void start() {
+    const auto& node = *call_.node;
+    facts_.options = node.options;
+    facts_.figures = node.figures();
+    if (node.options.devnet || !node.options.chain.empty()) {
+      if (!public_url_is_unusable(facts_))
+        fetch({.url = node.options.public_url + "/health"}, facts_.public_url);
+      request(node.wallet, atom::list_v, facts_.wallets);
+      request(node.selector, selection_request{.wanted = default_copies}, facts_.providers);
+    }
+    if (!node.options.chain.empty())
+      call_chain("ChainHead", "[]", facts_.head, [this] { probe_endpoint(); });
+    finish_one();
+  }
+
+  /// The file is read again, because the API does not hold the token.
+  status read_token() {
+    if (const auto& file = call_.node->options.chain_token_file; !file.empty()) {
+      WEIR_TRY(token_, lotus::read_token_file(file));
+    }
+    return {};
+  }
+
+private:
+  /// Runs after the head has arrived. Lotus has indexed a tipset's events only once its child is applied.
+  void probe_endpoint() {
+    facts_.now = call_.node->clock().value / 1000;
+    auto reply = facts_.head->ok() ? json::parse((*facts_.head)->body) : json::value{};
+    auto head = reply ? (*reply)["result"]["Height"].i64() : std::nullopt;
+    if (!head)
+      return;
+    const auto height = std::to_string(std::max<std::int64_t>(*head - 5, 0));
+    call_chain("AuthVerify", "[" + json::quoted(token_) + "]", facts_.token);
+    if (*head > 0)
+      call_chain("GetActorEventsRaw",
+                 R"([{"addresses":["f05"],"fromHeight":)" + height + R"(,"toHeight":)" + height + "}]", facts_.events);
+  }
+
+  void call_chain(std::string method, std::string params, probe_response& into, std::function<void()> then = {}) {
+    http::client_request post{.verb = "POST", .url = facts_.options.chain, .fields = lotus::bearer_fields(token_)};
+    post.fields.set("Content-Type", "application/json");
+    post.body = http::owned_bytes{lotus::request_text(1, {std::move(method), std::move(params)})};
+    fetch(std::move(post), into, std::move(then));
+  }
+
+  void fetch(http::client_request what, probe_response& into, std::function<void()> then = {}) {
+    ++pending_;
+    what.timeout = probe_timeout;
+    what.max_body = 4U << 20;
+    call_.node->http_client->fetch(std::move(what), [self = shared_from_this(), &into,
+                                                     then = std::move(then)](result<http::client_response> response) {
+      into = std::move(response);
+      if (then)
+        then();
+      self->finish_one();
+    });
+  }
+
+  template <class Handle, class Message, class Answer>
+  void request(const Handle& actor, Message message, std::optional<result<Answer>>& into) {
+    if (!actor)
+      return;
+    ++pending_;
+    auto keep = [self = shared_from_this(), &into](result<Answer> answer) {
+      into = std::move(answer);
+      self->finish_one();
+    };
+    call_.node->self->request(actor, probe_timeout, std::move(message))
+        .then([keep](const Answer& answer) { keep(answer); }, [keep](const caf::error& e) { keep(from_caf(e)); });
+  }
+
+  void finish_one() {
+    if (--pending_ > 0)
+      return;
+    facts_.figures = call_.node->figures();
+    const auto checks = check_setup(facts_);
+    json::writer w;
+    w.begin_object().member("ok", std::ranges::count(checks, check_status::failed, &setup_check::status) == 0);
+    w.key("checks").begin_array();
+    for (const auto& one : checks) {
+      w.begin_object().member("name", one.name).member("status", to_string(one.status));
+      w.member("detail", one.detail).member("fix", one.fix).end_object();
+    }
+    call_.json(200, w.end_array().end_object());
+  }
+
+  call call_;
+  setup_facts facts_;
+  std::string token_;
+  unsigned pending_ = 1; ///< `start` counts as one
+};
+
+} // namespace
+
+void show_doctor(call c) {
+  auto probes = std::make_shared<setup_probes>(c);
+  if (good(c, probes->read_token()))
+    probes->start();
+}
+
+} // namespace weir::api

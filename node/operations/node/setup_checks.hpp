@@ -1,0 +1,37 @@
+#pragma once
+// The checks of `weir doctor`, as a pure function of what the node observed.
+#include "adapters/http/client_types.hpp"
+#include "node/operations/core/services.hpp"
+
+#include <optional>
+
+namespace weir::api {
+
+/// The response to one probe; empty when the probe does not apply.
+using probe_response = std::optional<result<http::client_response>>;
+
+struct setup_facts {
+  node_options options;
+  node_figures figures;
+  std::int64_t now = 0; ///< seconds since 1970, when `head` arrived
+  probe_response head, token, events, public_url;
+  std::optional<result<std::vector<wallet_balance>>> wallets;
+  std::optional<result<selection_answer>> providers; ///< for `default_copies` copies of a piece of any size
+};
+
+enum class check_status : std::uint8_t { ok, warning, failed, skipped };
+std::string_view to_string(check_status status);
+
+struct setup_check {
+  std::string_view name;
+  check_status status = check_status::ok;
+  std::string detail;
+  std::string fix{}; ///< set for every warning and failure
+};
+
+/// Whether providers of a real network would be sent to an address that they cannot reach.
+bool public_url_is_unusable(const setup_facts& facts);
+
+std::vector<setup_check> check_setup(const setup_facts& facts);
+
+} // namespace weir::api

@@ -1,0 +1,367 @@
+#include "node/operations/summary/tally.hpp"
+
+#include "actors/content/holes.hpp"
+#include "storage/filecoin/address_text.hpp"
+#include "storage/records/codec.hpp"
+#include "storage/records/tables.hpp"
+
+#include <algorithm>
+
+namespace weir::api {
+
+namespace {
+
+constexpr std::uint64_t flow_revisions = 5000;
+constexpr std::int64_t flow_kept_ms = 24 * 3600 * 1000;
+
+std::size_t index(content_state s) {
+  return static_cast<std::size_t>(s);
+}
+
+/// The rollup flags packed contents. Before packing, and after a failure, the record itself says so.
+bool is_lost(const content& c) {
+  return has_holes(c) || (!c.local && (c.lost || c.state == content_state::failed));
+}
+
+/// What a person would do about it.
+std::string advice(const content& c) {
+  if (is_lost(c) && c.problem.code != errc::corrupt && !c.terms.own)
+    return "add it again";
+  switch (c.problem.code) {
+  case errc::needs_approval:
+    return "weir piece approve";
+  case errc::over_budget:
+    return "raise --budget or wait";
+  case errc::insufficient_funds:
+    return "add-escrow";
+  case errc::corrupt:
+    return "restore";
+  case errc::no_network:
+    return "start the node with --devnet or --chain";
+  default:
+    return c.state == content_state::failed ? "add it again" : "explain";
+  }
+}
+
+/// A content that failed, or bytes that are not here as they should be.
+trouble::weight weight_of(const problem& p, bool failed, bool degraded) {
+  if (failed || p.code == errc::corrupt || p.code == errc::not_found)
+    return trouble::weight::lost;
+  return degraded ? trouble::weight::fewer : trouble::weight::waits;
+}
+
+trouble::weight weight_of(upkeep::standing s) {
+  using enum upkeep::standing;
+  return s == none ? trouble::weight::lost : s == fewer || s == unmade ? trouble::weight::fewer : trouble::weight::ends;
+}
+
+template <class R>
+std::optional<R> decoded(const mutation& m) {
+  auto record = records::decode<R>(*m.value);
+  return record ? std::optional{*std::move(record)} : std::nullopt;
+}
+
+} // namespace
+
+status tally::load(const records::reader& r) {
+  *this = {};
+  at_ = r.at();
+  WEIR_CHECK(r.each<content>([&](const stored<content>& c) { put(c.value, false); }));
+  WEIR_CHECK(r.each<placement>([&](const stored<placement>& p) { put(p.value); }));
+  WEIR_CHECK(r.each<deal>([&](const stored<deal>& d) { put(d.value); }));
+  WEIR_CHECK(r.each<bucket>([&](const stored<bucket>& b) { put(b.value); }));
+  WEIR_CHECK(r.each<ffs::cid_entry>([&](const stored<ffs::cid_entry>& e) { put(e.value); }));
+  WEIR_CHECK(load_running_jobs(r));
+  return r.each<piece>([&](const stored<piece>& p) { put(p.value); });
+}
+
+status tally::load_running_jobs(const records::reader& r) {
+  WEIR_TRY(auto open, r.keys<records::ffs_open_jobs>());
+  for (const auto& [scheduler, id, instance] : open) {
+    WEIR_TRY(auto job, r.find<ffs::job>({instance, id}));
+    if (job && job->value.state == ffs::job_state::in_progress)
+      running_jobs_.insert(id.value);
+  }
+  return {};
+}
+
+void tally::follow_job(const event& e) {
+  if (e.kind == event_kind::job_started)
+    running_jobs_.insert(e.subject);
+  else if (e.kind == event_kind::job_done || e.kind == event_kind::job_failed || e.kind == event_kind::job_cancelled)
+    running_jobs_.erase(e.subject);
+}
+
+status tally::load_with_flow(const records::record_store& store, unix_ms now) {
+  auto head = store.head().value;
+  auto begins = std::max(store.oldest().value, head > flow_revisions ? head - flow_revisions : 0);
+  auto then = begins > 0 ? store.view_at(revision{begins}) : store.view_at(revision{0});
+  if (!then)
+    return load(*store.snapshot());
+  WEIR_CHECK(load(**then));
+  while (at_ < store.head()) {
+    WEIR_TRY(auto log, store.read_log(at_));
+    for (const auto& t : log)
+      apply(*t);
+    if (log.empty())
+      break;
+  }
+  auto oldest = now.value - flow_kept_ms;
+  std::erase_if(steps_, [oldest](const step& s) { return s.begins < oldest; });
+  event_counts_.clear(); // since the start
+  return {};
+}
+
+void tally::apply(const committed& t) {
+  if (t.rev <= at_)
+    return;
+  at_ = t.rev;
+  now_ = t.time;
+  for (const auto& m : t.mutations)
+    mutate(m);
+  for (const auto& e : t.events) {
+    ++event_counts_[to_string(e.kind)];
+    follow_job(e);
+  }
+}
+
+void tally::mutate(const mutation& m) {
+  if (!m.value)
+    return forget(m.table, m.key);
+  switch (m.table) {
+  case table_id::contents:
+    if (auto r = decoded<content>(m))
+      put(*r, true);
+    return;
+  case table_id::placements:
+    if (auto r = decoded<placement>(m))
+      put(*r);
+    return;
+  case table_id::deals:
+    if (auto r = decoded<deal>(m))
+      put(*r);
+    return;
+  case table_id::buckets:
+    if (auto r = decoded<bucket>(m))
+      put(*r);
+    return;
+  case table_id::pieces:
+    if (auto r = decoded<piece>(m))
+      put(*r);
+    return;
+  case table_id::ffs_cids:
+    if (m.fresh)
+      return; // nothing is kept for it yet, and of pushes there are many
+    if (auto r = decoded<ffs::cid_entry>(m))
+      put(*r);
+    return;
+  default:
+    return;
+  }
+}
+
+content_health tally::content_entry::health() const {
+  if (lost)
+    return content_health::lost;
+  if (!promised || staged || state == content_state::failed || stands == upkeep::standing::unmade)
+    return content_health::unprotected;
+  if (state == content_state::degraded || at_risk || stands == upkeep::standing::fewer)
+    return content_health::under_replicated;
+  return state == content_state::active ? content_health::replicated : content_health::in_progress;
+}
+
+void tally::count(const content_entry& e, std::int64_t sign) {
+  auto add = [&](std::map<std::string, by_state>& to) {
+    auto& total = to[e.owner.value][index(e.state)];
+    total.count += static_cast<std::uint64_t>(sign);
+    total.bytes += static_cast<std::uint64_t>(sign) * e.size;
+  };
+  add(owners_);
+  if (e.state != content_state::removed) {
+    auto& total = health_[e.owner.value][static_cast<std::size_t>(e.health())];
+    total.count += static_cast<std::uint64_t>(sign);
+    total.bytes += static_cast<std::uint64_t>(sign) * e.size;
+  }
+  if (!e.promised || e.lost || e.stands == upkeep::standing::none || e.stands == upkeep::standing::unmade)
+    add(let_go_);
+  if (e.stands != upkeep::standing::kept && e.state == content_state::degraded)
+    unrepaired_[e.owner.value] += static_cast<std::uint64_t>(sign);
+  local_blocks_ += static_cast<std::uint64_t>(sign) * e.local_blocks;
+}
+
+void tally::put(const content& c, bool live) {
+  auto [place, fresh] = contents_.try_emplace(c.id.value);
+  auto before = place->second;
+  if (!fresh)
+    count(before, -1);
+  else
+    of_owner_[c.owner.value].insert(place->first);
+  place->second = {c.owner,
+                   c.state,
+                   c.size,
+                   c.local ? c.blocks : 0,
+                   c.copies != 0,
+                   upkeep::standing::kept,
+                   is_lost(c),
+                   c.at_risk,
+                   c.use == content_use::stage};
+  count(place->second, 1);
+  // Bytes of contents at each gate, so that what lies between two gates can be
+  // read off; deals would count the same bytes once for each copy.
+  auto passed = [&](content_state gate) {
+    return live && c.state >= gate && c.state <= content_state::active && (fresh || before.state < gate);
+  };
+  if (live && fresh)
+    flow(came_in, c);
+  if (passed(content_state::packed))
+    flow(packed, c);
+  if (passed(content_state::proposed))
+    flow(proposed, c);
+  if (passed(content_state::active))
+    flow(active, c);
+  troubles_.put("c" + c.id.value, {"content", c.id.value, c.name, c.owner, c.problem, advice(c),
+                                   weight_of(c.problem, c.state == content_state::failed || is_lost(c),
+                                             c.state == content_state::degraded)});
+  upkeep_.put(c);
+  look_after(c.id);
+}
+
+void tally::look_after(const content_id& id) {
+  auto known = contents_.find(id.value);
+  const auto* e = upkeep_.find(id);
+  if (known == contents_.end() || e == nullptr)
+    return;
+  auto s = e->stands();
+  count(known->second, -1);
+  known->second.stands = s;
+  count(known->second, 1);
+  tell(id, *e, s);
+}
+
+void tally::tell(const content_id& id, const upkeep::entry& e, upkeep::standing s) {
+  troubles_.put("k" + id.value, {"config", e.cid.text(), e.name, e.owner, e.has_problem ? problem{} : problem_of(s),
+                                 "push", weight_of(s)});
+}
+
+void tally::reach(epoch now) {
+  for (const auto& id : upkeep_.ending(now))
+    tell(id, *upkeep_.find(id), upkeep::standing::ending);
+}
+
+owner_id tally::owner_of(const content_id& id) const {
+  auto known = contents_.find(id.value);
+  return known == contents_.end() ? owner_id{} : known->second.owner;
+}
+
+void tally::put(const deal& d) {
+  deals_.put(d, owner_of(d.content));
+  // A deal that is written off shows as its degraded contents.
+  bool alerts = d.state == deal_state::active && !d.written_off;
+  troubles_.put("d" + d.uuid.value,
+                {"deal", d.uuid.value, alerts && d.alert.any() ? filecoin::to_text(d.provider) : "",
+                 owner_of(d.content), alerts ? d.alert : problem{}, "explain", trouble::weight::fewer});
+  upkeep_.put(d);
+  look_after(d.content);
+}
+
+void tally::put(const ffs::cid_entry& e) {
+  upkeep_.put(e);
+  look_after(e.cold.content);
+}
+
+void tally::put(const placement& p) {
+  deals_.place(records::encode_key(records::table_of<placement>::key(p)), p.piece, owner_of(p.content));
+}
+
+void tally::put(const bucket& b) {
+  buckets_[b.id.value] = {b.owner, b.state, b.ready};
+  troubles_.put("b" + b.id.value, {"bucket", b.id.value, b.global() ? "global" : b.name, b.owner, b.problem, "show"});
+}
+
+void tally::put(const piece& p) {
+  auto key = std::string{as_text(p.cid.data())};
+  forget_piece(key);
+  auto bytes = p.local ? p.unpadded_size() : 0;
+  pieces_[key] = bytes;
+  local_piece_bytes_ += bytes;
+  troubles_.put("p" + p.cid.text(), {"piece",
+                                     p.cid.text(),
+                                     p.cid.text(),
+                                     {},
+                                     p.problem,
+                                     "show",
+                                     weight_of(p.problem, false, p.state == piece_state::degraded)});
+}
+
+void tally::forget_content(const std::string& key) {
+  auto known = contents_.find(key);
+  if (known == contents_.end())
+    return;
+  count(known->second, -1);
+  auto& own = of_owner_[known->second.owner.value];
+  own.erase(known->first);
+  if (own.empty())
+    of_owner_.erase(known->second.owner.value);
+  contents_.erase(known);
+  troubles_.forget("c" + key);
+  troubles_.forget("k" + key);
+  upkeep_.forget(content_id{key});
+}
+
+void tally::forget_piece(const std::string& key) {
+  if (auto known = pieces_.find(key); known != pieces_.end()) {
+    local_piece_bytes_ -= known->second;
+    pieces_.erase(known);
+  }
+}
+
+void tally::forget(table_id table, const std::string& key) {
+  if (table == table_id::contents)
+    return forget_content(key);
+  if (table == table_id::buckets) {
+    buckets_.erase(key);
+    troubles_.forget("b" + key);
+  }
+  if (table == table_id::pieces) {
+    forget_piece(key);
+    if (auto id = cid::from_bytes(as_bytes(key)))
+      troubles_.forget("p" + id->text());
+  }
+  if (table == table_id::deals) {
+    deals_.forget(key);
+    troubles_.forget("d" + key);
+  }
+  if (table == table_id::placements)
+    deals_.remove_place(key);
+}
+
+std::optional<std::vector<content_id>> tally::contents_of(const owner_id& owner, std::size_t most) const {
+  std::vector<content_id> ids;
+  if (auto own = of_owner_.find(owner.value); own != of_owner_.end()) {
+    if (own->second.size() >= most)
+      return std::nullopt;
+    for (auto id : own->second)
+      ids.push_back(content_id{std::string{id}});
+  }
+  return ids;
+}
+
+void tally::flow(series which, const content& c) {
+  auto begins = now_.value / step_ms * step_ms;
+  // A clock that was set back adds to the newest step.
+  if (steps_.empty() || steps_.back().begins < begins)
+    steps_.push_back({begins, {}});
+  steps_.back().bytes[c.owner][which] += c.size;
+  if (steps_.size() > kept_steps)
+    steps_.pop_front();
+}
+
+std::map<std::string_view, std::uint64_t> tally::contents_by_state() const {
+  std::map<std::string_view, std::uint64_t> out;
+  for (const auto& [owner, states] : owners_)
+    for (std::size_t i = 0; i < states.size(); ++i)
+      out[to_string(static_cast<content_state>(i))] += states[i].count;
+  return out;
+}
+
+} // namespace weir::api

@@ -1,0 +1,148 @@
+#pragma once
+// The totals of the overview, kept from the transactions as they are
+// committed: nothing is counted anew for a request. One pass over the records
+// at the start; afterwards each transaction costs what it changes.
+//
+// A content is *safe* when all its promised deals are active, *on its way*
+// while it is in a piece whose deals are being made or replaced, and *none*
+// before that, when it failed, when nothing is promised of it any more, or when
+// no copy is there and nobody makes one, or when it is lost. `health` divides the
+// same contents more finely (content_health).
+#include "messages/types/records.hpp"
+#include "messages/types/transaction.hpp"
+#include "node/operations/core/access.hpp"
+#include "node/operations/summary/deal_counts.hpp"
+#include "node/operations/summary/troubles.hpp"
+#include "node/operations/summary/upkeep.hpp"
+#include "storage/records/reader.hpp"
+#include "storage/records/store.hpp"
+
+#include <array>
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <unordered_set>
+
+namespace weir::api {
+
+using records::stored;
+
+/// The members of `health` in the summary. Each content that is not removed has exactly one.
+enum class content_health : std::uint8_t {
+  replicated,       ///< every promised copy is active, independent and not failing its checks
+  under_replicated, ///< it has copies with providers or had them, but fewer than promised
+  in_progress,      ///< its first copies are being made
+  lost,             ///< neither this node nor a provider has all of it
+  unprotected,      ///< no copies are promised, or nothing is making them
+};
+
+class tally {
+public:
+  /// Starts over with these records.
+  status load(const records::reader& r);
+  /// Starts over at the newest state, with the flow of the last day as far as
+  /// the journal has it (bounded, so that a start stays quick).
+  status load_with_flow(const records::record_store& store, unix_ms now);
+  /// The next transaction; older ones than what was loaded are ignored.
+  void apply(const committed& t);
+
+  /// What ends soon is told from this epoch on.
+  void reach(epoch now);
+
+  revision at() const { return at_; }
+  /// Of the caller's contents (an admin: of all).
+  std::string summary_json(const caller& who) const;
+  /// Bytes of the caller's contents for each step of the last `window` seconds: in, packed, proposed, active.
+  std::string flow_json(const caller& who, unix_ms now, std::int64_t window) const;
+  /// Transactions since the start, by the kind of their events, for metrics.
+  const std::map<std::string_view, std::uint64_t>& event_counts() const { return event_counts_; }
+  std::map<std::string_view, std::uint64_t> contents_by_state() const;
+  const deal_counts& deals() const { return deals_; }
+  /// Jobs of FFS that an actor works on.
+  std::uint64_t running_jobs() const { return running_jobs_.size(); }
+  /// Blocks of the contents that are held here (one that two contents share counts twice).
+  std::uint64_t local_blocks() const { return local_blocks_; }
+  /// The contents of an owner, by their ids; nothing when they are `most` or more.
+  std::optional<std::vector<content_id>> contents_of(const owner_id& owner, std::size_t most) const;
+  /// Bytes of the piece files that are held here.
+  std::uint64_t local_piece_bytes() const { return local_piece_bytes_; }
+
+private:
+  static constexpr std::size_t content_states = static_cast<std::size_t>(content_state::removed) + 1;
+  static constexpr std::int64_t step_ms = 10'000;
+  static constexpr std::size_t kept_steps = 24 * 360;
+
+  struct sum {
+    std::uint64_t count = 0;
+    std::uint64_t bytes = 0;
+  };
+  struct content_entry {
+    owner_id owner;
+    content_state state = content_state::stored;
+    std::uint64_t size = 0;
+    std::uint64_t local_blocks = 0;
+    bool promised = true;
+    upkeep::standing stands = upkeep::standing::kept;
+    bool lost = false;
+    bool at_risk = false;
+    bool staged = false;
+
+    content_health health() const;
+  };
+  struct bucket_entry {
+    owner_id owner;
+    bucket_state state = bucket_state::init;
+    bucket_ready ready = bucket_ready::open;
+  };
+  using by_state = std::array<sum, content_states>;
+  using by_health = std::array<sum, static_cast<std::size_t>(content_health::unprotected) + 1>;
+  enum series : std::size_t { came_in, packed, proposed, active, series_count };
+  struct step {
+    std::int64_t begins = 0;
+    std::map<owner_id, std::array<std::uint64_t, series_count>> bytes; ///< of who had any
+  };
+
+  void put(const content& c, bool live);
+  void put(const deal& d);
+  void put(const placement& p);
+  void put(const bucket& b);
+  void put(const piece& p);
+  void put(const ffs::cid_entry& e);
+  void write_health(json::writer& w, const caller& who) const;
+  void look_after(const content_id& id);
+  void tell(const content_id& id, const upkeep::entry& e, upkeep::standing s);
+  void forget(table_id table, const std::string& key);
+  void forget_content(const std::string& key);
+  status load_running_jobs(const records::reader& r);
+  void follow_job(const event& e);
+  void mutate(const mutation& m);
+  void count(const content_entry& e, std::int64_t sign);
+  void forget_piece(const std::string& key);
+  void flow(series which, const content& c);
+  owner_id owner_of(const content_id& id) const;
+
+  revision at_;
+  unix_ms now_; ///< of the transaction that is applied
+  std::unordered_map<std::string, content_entry> contents_;
+  std::unordered_map<std::string, std::set<std::string_view>> of_owner_; ///< keys of `contents_`
+  deal_counts deals_;
+  std::unordered_map<std::string, bucket_entry> buckets_;
+  std::unordered_map<std::string, std::uint64_t> pieces_; ///< bytes of the local file
+  std::uint64_t local_blocks_ = 0;
+  std::uint64_t local_piece_bytes_ = 0;
+  std::map<std::string, by_state> owners_;
+  std::map<std::string, by_state> let_go_;          ///< those of them of which nothing is promised any more
+  std::map<std::string, std::uint64_t> unrepaired_; ///< degraded ones of each owner that nothing repairs
+  std::map<std::string, by_health> health_;
+  upkeep upkeep_;
+  troubles troubles_;
+  std::deque<step> steps_;
+  std::map<std::string_view, std::uint64_t> event_counts_;
+  std::unordered_set<std::string> running_jobs_; ///< bounded by what the schedulers run at once
+};
+
+} // namespace weir::api

@@ -1,0 +1,81 @@
+#include "node/operations/summary/troubles.hpp"
+
+#include "node/json/record.hpp"
+
+#include <algorithm>
+
+namespace weir::api {
+
+namespace {
+
+constexpr std::size_t most_shown = 100;
+
+/// A content and its piece say the same words; what a config keeps is looked at in its instance.
+std::string cause_of(const trouble& t) {
+  bool apart = t.kind == "bucket" || t.kind == "config";
+  return (apart ? t.kind + " " + t.owner.value + " " : std::string{}) + t.problem.message;
+}
+
+void write_one(json::writer& w, const trouble& t, std::size_t count, std::size_t pieces) {
+  w.begin_object().member("kind", t.kind).member("subject", t.subject).member("name", t.name);
+  w.member("owner", t.owner.value).member("count", count).member("pieces", pieces).key("problem");
+  json::write(w, t.problem);
+  w.member("action", t.action).end_object();
+}
+
+} // namespace
+
+void troubles::put(const std::string& key, trouble t) {
+  forget(key);
+  if (!t.problem.any())
+    return;
+  auto& c = causes_[cause_of(t)];
+  (t.kind == "piece" ? c.pieces : c.keys[t.owner]).insert(key);
+  all_.emplace(key, std::move(t));
+}
+
+void troubles::forget(const std::string& key) {
+  auto known = all_.find(key);
+  if (known == all_.end())
+    return;
+  auto of = causes_.find(cause_of(known->second));
+  auto& [keys, pieces] = of->second;
+  pieces.erase(key);
+  if (auto mine = keys.find(known->second.owner); mine != keys.end() && mine->second.erase(key) && mine->second.empty())
+    keys.erase(mine);
+  if (keys.empty() && pieces.empty())
+    causes_.erase(of);
+  all_.erase(known);
+}
+
+troubles::seen troubles::look(const cause& c, const caller& who) const {
+  seen s;
+  for (const auto& [owner, keys] : c.keys) {
+    if (!who.sees(owner))
+      continue;
+    s.count += keys.size();
+    if (s.first == nullptr)
+      s.first = &all_.at(*keys.begin());
+  }
+  if (who.admin && !c.pieces.empty()) {
+    s.pieces = c.pieces.size();
+    s.first = &all_.at(*c.pieces.begin());
+  }
+  return s;
+}
+
+void troubles::write(json::writer& w, const caller& who) const {
+  std::vector<seen> found;
+  for (const auto& [words, c] : causes_)
+    if (auto s = look(c, who); s.first != nullptr)
+      found.push_back(s);
+  std::ranges::stable_sort(found, [](const seen& a, const seen& b) {
+    return std::pair{a.first->heavy, a.count} > std::pair{b.first->heavy, b.count};
+  });
+  w.key("attention").begin_array();
+  for (std::size_t i = 0; i < std::min(found.size(), most_shown); ++i)
+    write_one(w, *found[i].first, found[i].count, found[i].pieces);
+  w.end_array().member("needs", found.size());
+}
+
+} // namespace weir::api
