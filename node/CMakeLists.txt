@@ -1,10 +1,10 @@
 # The only place that knows everything: configuration, the API's routes, the
 # command line, and the program `weir`.
 add_library(weir_node STATIC)
-_weir_sources(_node_sources json config cli ffs desk operations api runtime)
+_weir_sources(_node_sources config cli operations api runtime)
 weir_batch(_node_sources weir_node 10 ${_node_sources})
 target_sources(weir_node PRIVATE ${_node_sources} version.cpp)
-target_link_libraries(weir_node PUBLIC weir_actors weir_rpc weir_adapters weir_storage weir_messages weir_webui
+target_link_libraries(weir_node PUBLIC weir_actors weir_adapters weir_storage weir_messages weir_webui
   nlohmann_json::nlohmann_json spdlog::spdlog)
 target_link_libraries(weir_node PRIVATE tomlplusplus::tomlplusplus weir_wire CapnProto::kj-tls)
 weir_precompile(weir_node REUSE_FROM weir_messages)

@@ -1,7 +1,7 @@
 // The configuration file, TOML or JSON, as the texts of its settings.
 #include "messages/types/text.hpp"
-#include "node/config/options.hpp"
 #include "node/config/document.hpp"
+#include "node/config/options.hpp"
 
 #include <toml++/toml.h>
 

@@ -4,14 +4,15 @@
 #include "adapters/http/client.hpp"
 #include "adapters/loop/hosted.hpp"
 #include "messages/support/log.hpp"
-#include "node/api/ffs_door.hpp"
-#include "node/api/gateway/doors.hpp"
 #include "node/api/core/idempotency.hpp"
-#include "node/api/past_summaries.hpp"
 #include "node/api/core/server.hpp"
-#include "node/operations/summary/tally.hpp"
+#include "node/api/gateway/doors.hpp"
 #include "node/api/streams/watch.hpp"
-#include "node/desk/node_desk.hpp"
+#include "node/operations/core/read_queue.hpp"
+#include "node/operations/ffs/deal_feed.hpp"
+#include "node/operations/ffs/instance_actors.hpp"
+#include "node/operations/node/devnet.hpp"
+#include "node/operations/summary/tally.hpp"
 #include "node/runtime/chain_ear.hpp"
 #include "node/runtime/chain_question.hpp"
 #include "node/runtime/door.hpp"
@@ -34,13 +35,13 @@ status load_tally(api::tally& to, const records::record_store& from) {
   auto loaded = to.load_with_flow(from, wall_clock());
   if (loaded)
     return {};
-  spdlog::error("the overview begins without the flow of the last day: {}; see `weir store check`",
+  spdlog::error("The summary starts without the last day's flow: {}. Run `weir store check`.",
                 to_string(loaded.error()));
   auto plain = to.load(*from.snapshot());
   if (plain || plain.error().code != errc::corrupt)
     return plain;
   return fail(errc::corrupt,
-              plain.error().message + "; `weir store check --data DIR --repair` makes it again if the journal has it",
+              plain.error().message + " Run `weir store check --data DIR --repair` to rebuild it from the journal.",
               plain.error().value);
 }
 
@@ -59,14 +60,13 @@ struct front::impl {
   std::map<std::string, door> doors;
   api::services node;
   caf::actor gate_handle;
-  tree domain;
   std::shared_ptr<chain_ear> ear = std::make_shared<chain_ear>();
   std::int64_t genesis = mainnet_genesis;
   std::string network = "none";
 
   api::node_figures figures();
   void furnish(const node_options& options);
-  void meet(const tree& all, std::shared_ptr<ffs::desk> desk, const chain_actor& chain, const std::string& control);
+  void meet(const tree& all, const chain_actor& chain, const std::string& control);
 };
 
 front::front(std::unique_ptr<impl> i) : impl_{std::move(i)} {}
@@ -106,11 +106,15 @@ void front::impl::furnish(const node_options& options) {
   node.commits.timer = parts.timer;
   node.http_client = client.get();
   node.clock = wall_clock;
-  node.uuid = make_uuid;
+  node.hub = parts.hub;
   node.started = wall_clock();
   node.figures = [this] { return figures(); };
   node.tally = std::make_shared<api::tally>();
-  node.past = std::make_shared<api::past_summaries>(loop);
+  node.reads = std::make_shared<api::read_queue>(loop);
+  node.summaries = std::make_shared<api::summary_cache>();
+  node.instances = std::make_shared<api::instance_actors>();
+  node.deal_feed =
+      std::make_shared<ffs::deal_feed>([log = parts.records](revision after) { return log->read_log(after); });
   node.uses = parts.uses;
 }
 
@@ -118,11 +122,11 @@ api::node_figures front::impl::figures() {
   api::node_figures f;
   f.network = network;
   f.genesis_time = genesis;
-  f.now = domain.clock ? domain.clock->now() : no_epoch;
-  f.finalized = domain.clock ? domain.clock->finalized() : no_epoch;
+  f.now = node.actors.clock ? node.actors.clock->now() : no_epoch;
+  f.finalized = node.actors.clock ? node.actors.clock->finalized() : no_epoch;
   f.chain_connected = ear->connected();
-  bool has_chain = node.options.devnet || !node.options.chain.empty(); // that did not answer yet has no name
-  f.chain_problem = has_chain ? ear->problem() : fail(errc::no_network, std::string{info(errc::no_network).title});
+  f.chain_problem =
+      node.has_network() ? ear->problem() : fail(errc::no_network, std::string{info(errc::no_network).title});
   f.chain_lag = f.now == no_epoch || f.finalized == no_epoch ? 0 : f.now - f.finalized;
   f.blocks = node.tally->local_blocks();
   f.block_bytes = parts.blocks->own_bytes(); // the others are in the pieces
@@ -138,39 +142,25 @@ api::node_figures front::impl::figures() {
 }
 
 /// What the handlers ask exists from now on.
-void front::impl::meet(const tree& all, std::shared_ptr<ffs::desk> desk, const chain_actor& chain,
-                       const std::string& control) {
-  domain = all;
-  node.contents = domain.content;
-  node.retriever = domain.retriever;
-  node.buckets = domain.bucket_creator;
-  node.wallet = domain.wallet;
-  node.tracker = domain.deal_tracker;
-  node.prover = domain.piece_prover;
-  node.keeper = domain.keeper;
-  node.selector = domain.miner_selector;
-  node.watches = std::make_shared<api::watch_service>(node, parts.hub, *host, loop);
+void front::impl::meet(const tree& all, const chain_actor& chain, const std::string& control) {
+  node.actors = all;
+  node.chain = chain;
+  node.watches = std::make_shared<api::watch_service>(node, *host, loop);
   node.watches->follow_tally();
-  if (domain.ffs)
-    node.ffs = std::make_shared<api::ffs_door>(*host, loop, parts.hub);
-  node.desk = std::move(desk);
-  devnet_control_actor devnet;
-  if (!control.empty()) {
-    node.devnet = std::make_shared<devnet_control>(*client, control);
-    devnet = host->spawn(devnet_words, node.devnet);
-  }
-  node.own = std::make_shared<node_desk>(
-      node_desk_parts{parts.records, domain.wallet, domain.keeper, chain, std::move(devnet)});
+  if (!control.empty())
+    node.devnet = host->spawn(api::devnet_control, client.get(), control);
   if (chain)
     listen_to_chain(*host, ear, chain);
   api::forget_old_answers(node);
 }
 
-status front::open_doors(const tree& domain, std::shared_ptr<ffs::desk> desk, const chain_actor& chain,
-                         const std::string& control) {
+status front::open_doors(const tree& domain, const outside_world& world, const ffs::config_limits& limits,
+                         const chain_actor& chain, const std::string& control) {
   auto& i = *impl_;
   WEIR_CHECK(load_tally(*i.node.tally, *i.parts.records));
-  i.loop.run([&] { i.meet(domain, desk, chain, control); });
+  i.node.world = world;
+  i.node.config_limits = limits;
+  i.loop.run([&] { i.meet(domain, chain, control); });
   const auto& options = i.node.options;
   i.doors["api"].let_in(i.loop, api::api_handler(i.node));
   i.doors["gateway"].let_in(i.loop,
@@ -220,19 +210,9 @@ void front::stop() {
   i.loop.run([&i] {
     i.hour.reset();
     i.question.reset();
-    i.node.contents = content_actor{};
-    i.node.retriever = retriever_actor{};
-    i.node.buckets = bucket_creator_actor{};
-    i.node.wallet = wallet_actor{};
-    i.node.tracker = deal_tracker_actor{};
-    i.node.prover = piece_prover_actor{};
-    i.node.keeper = keeper_actor{};
-    i.node.selector = miner_selector_actor{};
-    i.node.devnet.reset();
-    i.node.own.reset();
-    i.node.ffs.reset();
-    i.node.desk.reset();
-    i.domain = tree{};
+    i.node.actors = tree{};
+    i.node.chain = chain_actor{};
+    i.node.devnet = api::devnet_control_actor{};
   });
   i.client->stop();
   i.gate_handle = {};
@@ -243,8 +223,8 @@ void front::stop() {
   i.host.reset();
 }
 
-std::shared_ptr<node_desk> front::desk() const {
-  return impl_->node.own;
+api::services& front::services() const {
+  return impl_->node;
 }
 
 std::map<std::string, std::string> front::urls() const {

@@ -3,9 +3,9 @@
 // are bound first, so that their ports are known, and answer 503 until the
 // domain is there (`open_doors`).
 #include "actors/tree.hpp"
+#include "node/config/options.hpp"
 #include "node/operations/core/services.hpp"
 #include "node/operations/core/token_uses.hpp"
-#include "node/config/options.hpp"
 #include "node/runtime/listeners.hpp"
 
 #include <map>
@@ -15,7 +15,6 @@
 namespace weir {
 
 struct watch_counts;
-class node_desk;
 
 class front {
 public:
@@ -36,16 +35,16 @@ public:
   ~front();
 
   /// Reads the totals, then serves. `chain` may be null; `control` is the devnet's, or empty.
-  status open_doors(const tree& domain, std::shared_ptr<ffs::desk> desk, const chain_actor& chain,
-                    const std::string& control);
+  status open_doors(const tree& domain, const outside_world& world, const ffs::config_limits& limits,
+                    const chain_actor& chain, const std::string& control);
   /// What the chain said of itself, once that is known.
   void know_chain(const chain_info& info);
   /// Asks the chain who it is until it answers, then tells on the loop thread.
   void ask_chain(const chain_actor& chain, std::function<void(const chain_info&, const tipset& genesis)> known);
   /// Calls it on the loop thread now and every hour.
   void hourly(std::function<void()> what);
-  /// What both APIs ask of the node itself; once the doors are open.
-  std::shared_ptr<node_desk> desk() const;
+  /// What the operations of every transport use; complete once the doors are open.
+  api::services& services() const;
   /// Ends the streams, then the listeners.
   void close_doors();
   /// Ends what lives on the loop; after the domain.

@@ -1,10 +1,6 @@
 #pragma once
-// The remote API (adapters/rpc) of a running node.
-#include "actors/tree.hpp"
-#include "adapters/rpc/ffs_services.hpp"
-#include "adapters/rpc/node_services.hpp"
-#include "node/operations/core/token_uses.hpp"
-#include "node/config/options.hpp"
+// The remote API (node/api/rpc) of a running node.
+#include "node/operations/core/services.hpp"
 #include "node/runtime/listeners.hpp"
 
 #include <caf/actor_system.hpp>
@@ -19,12 +15,8 @@ namespace weir {
 class remote {
 public:
   /// Listens and serves. `data` is the node's folder.
-  static result<std::unique_ptr<remote>> start(caf::actor_system& system, const node_options& options,
-                                               const listener_memory& memory, const std::filesystem::path& data,
-                                               std::shared_ptr<records::record_store> records, watch_hub_actor hub,
-                                               const tree& domain, std::shared_ptr<rpc::ffs_services> desk,
-                                               std::shared_ptr<rpc::node_services> own,
-                                               std::shared_ptr<api::token_uses> uses);
+  static result<std::unique_ptr<remote>> start(caf::actor_system& system, api::services& node,
+                                               const listener_memory& memory, const std::filesystem::path& data);
   ~remote(); ///< stops
   void stop();
   /// What the chain said of itself, once that is known. Any thread.

@@ -2,8 +2,6 @@
 
 #include "actors/records/record_store.hpp"
 #include "messages/support/log.hpp"
-#include "node/config/schedulers.hpp"
-#include "node/desk/node_desk.hpp"
 #include "node/runtime/ask.hpp"
 #include "node/runtime/first_start.hpp"
 #include "node/runtime/runtime_parts.hpp"
@@ -45,7 +43,7 @@ result<std::unique_ptr<runtime>> runtime::start(node_options options) {
   i.grow();
   WEIR_CHECK(i.make_first_token());
   WEIR_CHECK(i.prepare_wallet());
-  WEIR_CHECK(i.doors->open_doors(i.domain, i.desk, i.net->chain, i.net->control_url()));
+  WEIR_CHECK(i.doors->open_doors(i.domain, i.world, i.config_limits, i.net->chain, i.net->control_url()));
   WEIR_CHECK(i.open_remote());
   if (i.chain)
     i.tell_chain(*i.chain);
@@ -97,17 +95,16 @@ status runtime::impl::bind() {
 }
 
 void runtime::impl::grow() {
-  outside_world world{wall_clock, make_uuid, fill_random};
+  world = {wall_clock, make_uuid, fill_random};
   auto rules = tree_settings(options, folder.network());
-  auto limits = rules.ffs.limits;
-  domain = spawn_tree(*system, parts_of_tree(world), std::move(rules));
-  open_desk(world, limits);
+  config_limits = rules.ffs.limits;
+  domain = spawn_tree(*system, parts_of_tree(), std::move(rules));
   layers->read_from(domain.retriever);
   if (!net->exists())
     ticks = std::make_unique<wall_ticks>(domain.ticker);
 }
 
-tree_parts runtime::impl::parts_of_tree(const outside_world& world) const {
+tree_parts runtime::impl::parts_of_tree() const {
   tree_parts parts;
   parts.records = records;
   parts.store = store;
@@ -123,18 +120,6 @@ tree_parts runtime::impl::parts_of_tree(const outside_world& world) const {
   parts.hot_layers = layers->all();
   parts.world = world;
   return parts;
-}
-
-void runtime::impl::open_desk(const outside_world& world, const ffs::config_limits& limits) {
-  ffs::desk_parts parts{
-      {store, records, timer}, domain.content, domain.wallet, domain.ffs, limits, world, domain.clock};
-  parts.webhooks = domain.webhooks;
-  parts.eraser = domain.eraser;
-  parts.schedulers = schedulers_of(options.schedulers, options.hot_layer);
-  if (!options.ffs_share_address)
-    parts.first_funds = options.ffs_first_funds;
-  parts.last_use = [uses = uses](const std::string& hash) { return uses->last(hash); };
-  desk = std::make_shared<ffs::desk>(std::move(parts));
 }
 
 /// Who is asked for a token needs a first one.
@@ -154,8 +139,7 @@ status runtime::impl::prepare_wallet() {
 
 status runtime::impl::open_remote() {
   listener_memory memory{folder.root()};
-  WEIR_TRY(programs,
-           remote::start(*system, options, memory, folder.root(), records, hub, domain, desk, doors->desk(), uses));
+  WEIR_TRY(programs, remote::start(*system, doors->services(), memory, folder.root()));
   auto ports = doors->ports();
   ports["capnp"] = programs->port();
   memory.remember(ports);
@@ -213,7 +197,6 @@ void runtime::stop() {
   end_and_wait(*i.system, caf::actor_cast<caf::actor>(i.store), store_end);
   end_and_wait(*i.system, caf::actor_cast<caf::actor>(i.hub), store_end);
   caf::anon_send_exit(i.timer, caf::exit_reason::user_shutdown);
-  i.desk.reset();
   i.timer = timer_actor{};
   i.store = record_store_actor{};
   i.hub = watch_hub_actor{};

@@ -3,7 +3,6 @@
 #include "actors/records/watch_hub.hpp"
 #include "actors/support/scheduler.hpp"
 #include "actors/tree.hpp"
-#include "node/ffs/desk.hpp"
 #include "node/runtime/front.hpp"
 #include "node/runtime/hot_layers.hpp"
 #include "node/runtime/network.hpp"
@@ -38,7 +37,8 @@ struct runtime::impl {
   std::shared_ptr<const watch_counts> watches;
   record_store_actor store;
   timer_actor timer; ///< of what the faces wait for
-  std::shared_ptr<ffs::desk> desk;
+  outside_world world;
+  ffs::config_limits config_limits;
   std::shared_ptr<api::token_uses> uses; ///< of both APIs
   std::unique_ptr<network> net;
   std::unique_ptr<hot_layers> layers;
@@ -55,8 +55,7 @@ struct runtime::impl {
   void start_records();
   status bind();
   void grow();
-  tree_parts parts_of_tree(const outside_world& world) const;
-  void open_desk(const outside_world& world, const ffs::config_limits& limits);
+  tree_parts parts_of_tree() const;
   status make_first_token();
   status prepare_wallet();
   status open_remote();

@@ -2,9 +2,9 @@
 #include "node/cli/times.hpp"
 #include "node/cli/tools/csv.hpp"
 #include "node/cli/units.hpp"
-#include "node/config/options.hpp"
 #include "node/config/document.hpp"
-#include "node/json/ffs.hpp"
+#include "node/config/options.hpp"
+#include "node/operations/ffs/configs.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace weir;
@@ -21,7 +21,7 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     fuzz::require(back && back->size() == 1 && back->front().ends_with(text));
   }
   json::object_splitter objects{"input", [](const json::value& object, std::size_t) {
-                                  (void)json::config_from(object, {});
+                                  (void)api::patched_config({}, {{object}});
                                   return status{};
                                 }};
   (void)objects.add_line(text, 1);

@@ -3,7 +3,7 @@
 
 messages/types knows nothing but std; adapters/devnet is reached only from
 node/ and tests/; nlohmann/json only in adapters/ and node/; Cap'n Proto only
-in adapters/rpc; LevelDB only in storage/; libuv only in adapters/.
+in adapters/rpc and node/api/rpc; LevelDB only in storage/; libuv only in adapters/.
 """
 import re
 
@@ -24,8 +24,8 @@ FOREIGN = {
     "uv.h": ("adapters",),
     "curl/": ("adapters",),
     "llhttp": ("adapters",),
-    "capnp/": ("adapters/rpc", "messages/rpc"),
-    "kj/": ("adapters/rpc", "messages/rpc"),
+    "capnp/": ("adapters/rpc", "node/api/rpc", "messages/rpc"),
+    "kj/": ("adapters/rpc", "node/api/rpc", "messages/rpc"),
     "openssl/": ("storage", "adapters"),
     "secp256k1": ("storage",),
     "spdlog/": ("messages/support", "node"),  # log lines: messages/support/log.hpp

@@ -113,6 +113,7 @@ inline constexpr access_row http_rows[] = {
     // FFS: an instance's own
     {"GET /api/v1/ffs/instances/{instance}", "ro"},
     {"GET /api/v1/ffs/instances/{instance}/config", "ro"},
+    {"POST /api/v1/ffs/instances/{instance}/config/validate", "ro"},
     {"PUT /api/v1/ffs/instances/{instance}/config", "ao"},
     {"GET /api/v1/ffs/instances/{instance}/tokens", "ao"},
     {"POST /api/v1/ffs/instances/{instance}/tokens", "ao"},

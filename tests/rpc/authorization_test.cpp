@@ -1,7 +1,8 @@
 // Every HTTP route and every method of the remote API with every kind of
 // caller, against the table of authorization.hpp: done-when 4 of issue 5.
-#include "node/api/gateway/doors.hpp"
+#include "node/api/core/routes.hpp"
 #include "node/api/core/server.hpp"
+#include "node/api/gateway/doors.hpp"
 #include "node/runtime/wall_clock.hpp"
 #include "storage/support/file.hpp"
 #include "tests/rpc/authorization.hpp"
@@ -203,6 +204,18 @@ TEST_F(authorization, every_route_of_the_piece_host_has_a_row) {
   EXPECT_EQ(there.size(), std::size(test::piece_rows));
   for (auto& [letter, token] : tokens)
     EXPECT_NE(node->call("GET", "/piece/nothing", "", {{"Authorization", "Bearer " + token}}, "pieces").status, 200);
+}
+
+TEST(other_listeners, serve_the_routes_that_the_operation_table_describes) {
+  api::services none;
+  for (const auto& [listener, router] :
+       {std::pair{"gateway", api::gateway_routes(none, {})}, std::pair{"pieces", api::pieces_routes(none, {})}}) {
+    std::set<std::pair<std::string, std::string>> described{{"GET", "/health"}};
+    for (const auto& op : api::all_operations())
+      if (op.listener == listener)
+        described.emplace(op.verb, op.path);
+    EXPECT_EQ(described, std::set(router.routes().begin(), router.routes().end())) << listener;
+  }
 }
 
 // ------------------------------------------------------------- the remote API

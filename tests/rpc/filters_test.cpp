@@ -1,5 +1,5 @@
 // What the remote API is asked for: filters of lists and watches, configs.
-#include "adapters/rpc/records.hpp"
+#include "node/api/rpc/conversion.hpp"
 #include "tests/rpc/rpc_fixture.hpp"
 
 #include <capnp/message.h>
@@ -77,6 +77,11 @@ struct field_changer {
   }
 };
 
+template <class Record>
+struct whole : Record {
+  void describe(schema::builder& f) { f.record<Record>(*this); }
+};
+
 TEST(remote_records, a_config_and_a_quota_come_through_with_every_field) {
   capnp::MallocMessageBuilder message;
   ffs::cid_config config;
@@ -84,15 +89,15 @@ TEST(remote_records, a_config_and_a_quota_come_through_with_every_field) {
   change("", config);
   auto sent = message.initRoot<wire::CidConfig>();
   rpc::fill(sent, config);
-  auto taken = rpc::config_from(sent.asReader());
+  auto taken = rpc::decode<whole<ffs::cid_config>>(sent.asReader());
   ASSERT_TRUE(taken) << to_string(taken.error());
-  EXPECT_EQ(*taken, config);
+  EXPECT_EQ(static_cast<ffs::cid_config&>(*taken), config);
 
   ffs::quota quota;
   change("", quota);
   auto limits = message.initRoot<wire::Quota>();
   rpc::fill(limits, quota);
-  auto back = rpc::quota_from(limits.asReader());
+  auto back = rpc::decode<whole<ffs::quota>>(limits.asReader());
   ASSERT_TRUE(back) << to_string(back.error());
   EXPECT_EQ(std::tie(back->bytes, back->jobs, back->spend), std::tie(quota.bytes, quota.jobs, quota.spend));
 }

@@ -36,8 +36,9 @@ TEST(starting, without_a_file_to_open_ends_with_a_sentence) {
   caf::actor_system system{config};
   rpc::server_options wish;
   wish.socket = folder / "rpc.sock";
+  api::services node;
   no_more_files none;
-  auto started = rpc::server::start(system, wish, {});
+  auto started = rpc::server::start(system, wish, node, {});
   ASSERT_FALSE(started);
   EXPECT_EQ(started.error().code, errc::io);
   EXPECT_NE(started.error().message.find("open more files"), std::string::npos) << started.error().message;

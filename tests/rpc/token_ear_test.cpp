@@ -5,14 +5,15 @@ namespace weir {
 namespace {
 
 struct token_ear_test : test::record_actors_fixture {
-  rpc::core node;
+  api::services services;
+  rpc::core node{&services};
   unsigned looked = 0;
 };
 
 /// A thousand watches looked at their instance and token each time that the log was a thousand revisions further.
 TEST_F(token_ear_test, watches_look_at_their_tokens_only_when_one_was_revoked) {
-  node.node.records = records;
-  node.node.hub = watch_hub_actor{hub};
+  services.commits.records = records;
+  services.hub = watch_hub_actor{hub};
   node.on_revocation[this] = [this] { ++looked; };
   auto ear = sys.spawn(rpc::token_ear, &node);
   run();

@@ -1,119 +1,80 @@
 #include "node/api/core/call.hpp"
 
 #include "node/api/core/idempotency.hpp"
-#include "node/api/member_types.hpp"
-#include "node/cli/options.hpp"
-#include "node/cli/units.hpp"
-
-#include <algorithm>
-#include <array>
 
 namespace weir::api {
 
 namespace {
 
-constexpr std::size_t max_body = 1 << 20;
-constexpr std::size_t max_limit = 1000;
+bool came_through_proxy(const http::request& r) {
+  return r.fields.has("forwarded") || r.fields.has("x-forwarded-for") || r.fields.has("x-real-ip");
+}
 
-/// Reads page by page, and at a revision, whatever it reads: what comes whole, or has no past, takes no notice.
-constexpr std::string_view of_every_read = "at limit after";
-constexpr std::array<std::string_view, 4> flags{"ascending", "records", "removed", "usage"};
-
-/// What nobody reads would be a wish that is silently not granted. `what` is where these names stand.
-template <class Pairs>
-status check_names(const Pairs& given, std::string_view allowed, std::string_view also, const char* what) {
-  std::vector<std::string_view> names;
-  for (auto rest : {allowed, also})
-    while (!rest.empty()) {
-      auto end = std::min(rest.find(' '), rest.size());
-      names.push_back(rest.substr(0, end));
-      rest.remove_prefix(std::min(rest.size(), end + 1));
-    }
-  for (const auto& [name, value] : given) {
-    if (std::ranges::find(names, name) != names.end())
-      continue;
-    auto near = cli::nearest(name, names);
-    return weir::fail(errc::invalid_argument,
-                      std::string{what} + " that is not known." + (near.empty() ? "" : " Did you mean " + near + "?"),
-                      name, std::string{allowed});
+std::string cookie_value(std::string_view cookies, std::string_view name) {
+  while (!cookies.empty()) {
+    auto end = std::min(cookies.find(';'), cookies.size());
+    auto pair = http::trimmed(cookies.substr(0, end));
+    cookies.remove_prefix(std::min(cookies.size(), end + 1));
+    auto equals = pair.find('=');
+    if (equals != pair.npos && pair.substr(0, equals) == name)
+      return std::string{pair.substr(equals + 1)};
   }
   return {};
 }
 
 } // namespace
 
-status check_query(const http::request& r, std::string_view known) {
-  if (known == "*")
-    return {};
-  bool reads = r.verb == http::method::get || r.verb == http::method::head;
-  WEIR_CHECK(check_names(r.params, known, reads ? of_every_read : "", "The URL has a parameter"));
-  for (const auto& [name, value] : r.params)
-    if (std::ranges::find(flags, name) != flags.end() && !value.empty() && value != "0" && value != "1")
-      return weir::fail(errc::invalid_argument, name + " is 1 or 0.", value, "1 or 0");
-  return {};
-}
-
-std::string call::param(std::string_view name) const {
-  return std::string{x->request().params.get(name).value_or("")};
-}
-
-result<snapshot> call::view() const {
-  auto at = param("at");
-  if (at.empty())
-    return node->newest();
-  WEIR_TRY(auto number, cli::parse_number(at));
-  return node->commits.records->view_at(revision{number});
-}
-
-void call::json(int status, std::string body) const {
-  reply(http::response::json(status, std::move(body)));
-}
-
 void call::fail(const error& e) const {
   auto c = *this;
   if (info(e.code).retry)
     forget_write(c);
-  c.reply(http::response::problem(e));
+  auto response = http::response::problem(e);
+  if (e.code == errc::unauthenticated)
+    response.fields.add("WWW-Authenticate", "Bearer realm=\"weir\"");
+  c.respond(std::move(response));
 }
 
-void call::reply(http::response answer) const {
-  answer.fields.set("Cache-Control", "no-store");
+void call::respond(http::response response) const {
+  response.fields.set("Cache-Control", "no-store");
   if (once)
-    remember_answer(*this, std::move(answer));
+    remember_answer(*this, std::move(response));
   else
-    x->respond(std::move(answer));
+    x->respond(std::move(response));
 }
 
-result<page> page_of(const call& c) {
-  page out;
-  out.after = c.param("after");
-  auto limit = c.param("limit");
-  if (limit.empty())
-    return out;
-  WEIR_TRY(auto number, cli::parse_number(limit));
-  if (number == 0 || number > max_limit)
-    return weir::fail(errc::invalid_argument, "limit is a number of items.", limit,
-                      "1 to " + std::to_string(max_limit));
-  out.limit = number;
-  return out;
+std::string bearer_of(const http::request& r) {
+  const auto field = r.header("authorization").value_or("");
+  const auto space = field.find(' ');
+  if (space != field.npos && http::same_name(field.substr(0, space), "bearer"))
+    return std::string{http::trimmed(field.substr(space + 1))};
+  return std::string{field}; // another scheme is refused as an unknown token
 }
 
-void with_body(call c, std::function<void(call, const json::value&)> run) {
-  c.x->read_all(max_body, [c, run](const result<std::string>& body) {
-    if (!good(c, body))
-      return;
-    auto parsed = body->empty() ? result<json::value>{json::value{json::value::kind::object, false, {}, {}, {}}}
-                                : json::parse(*body);
-    if (!good(c, parsed))
-      return;
-    if (!parsed->is_object())
-      return c.fail(weir::fail(errc::malformed, "The body has to be a JSON object."));
-    if (c.members != "*"
-        && (!good(c, check_names(parsed->members, c.members, {}, "The body has a member"))
-            || !good(c, check_types(*parsed))))
-      return;
-    answer_once(c, *body, [run, parsed](const call& ready) { run(ready, *parsed); });
-  });
+result<caller> identify(const http::request& r, const records::reader& records, const access_rules& rules,
+                        unix_ms now) {
+  auto token = bearer_of(r);
+  if (r.fields.count("authorization") > (token.empty() ? 0 : 1))
+    return fail(errc::unauthenticated, "The Authorization header is empty or repeated. Send one, as Bearer TOKEN.");
+  if (token.empty())
+    token = cookie_value(r.header("cookie").value_or(""), rules.cookie);
+  if (!token.empty())
+    return caller_of(token, records, now);
+  if (rules.need_token)
+    return fail(errc::unauthenticated, "This listener requires a token: send `Authorization: Bearer TOKEN`. The first "
+                                       "one is in the file admin-token in the node's data folder.");
+  if (came_through_proxy(r))
+    return fail(errc::unauthenticated, "This request came through a proxy and has no token. Start the node with "
+                                       "--tls-in-front, which creates a token for the operator.");
+  return local_operator;
+}
+
+result<caller> admit(const http::request& r, const services& node, const access_rules& rules, access needed) {
+  if (needed.needs == access::role::anyone)
+    return caller{};
+  WEIR_TRY(auto who, identify(r, *node.newest(), rules, node.clock()));
+  WEIR_CHECK(authorize(who, needed));
+  node.uses->note(who.token_hash, node.clock());
+  return who;
 }
 
 } // namespace weir::api

@@ -64,7 +64,7 @@ void forget_hourly(services& node) {
   forget_old_answers(node);
   std::vector<records::local_mutation> puts{{swept, "hour", hour}};
   if (auto done = node.commits.records->local_write(puts, records::durability::lazy); !done)
-    spdlog::warn("old answers are looked for again: {}", to_string(done.error()));
+    spdlog::warn("Cannot record the cleanup of idempotency keys: {}", to_string(done.error()));
 }
 
 } // namespace
@@ -74,11 +74,11 @@ void answer_once(call c, std::string_view body, const std::function<void(call)>&
   if (!key)
     return run(c);
   if (key->empty() || key->size() > max_key)
-    return c.fail(weir::fail(errc::invalid_argument, "An Idempotency-Key has 1 to 255 characters.", {}, "255"));
+    return c.fail(weir::fail(errc::invalid_argument, "The Idempotency-Key must have 1 to 255 characters.", {}, "255"));
   auto hash = hash_of(c.x->request(), body);
   auto kept = kept_answer(c, std::string{*key});
-  if (!good(c, kept))
-    return;
+  if (!kept)
+    return c.fail(kept.error());
   if (*kept && (*kept)->request_hash != hash)
     return c.fail(
         weir::fail(errc::invalid_argument, "This Idempotency-Key was used for another request.", std::string{*key}));
@@ -114,7 +114,7 @@ void remember_answer(call c, http::response answer) {
   // An answer that cannot be kept is given all the same: the write has happened.
   std::vector<records::local_mutation> puts{{kept_answers, key, records::encode(kept)}};
   if (auto done = c.node->commits.records->local_write(puts, records::durability::lazy); !done)
-    spdlog::warn("an answer is not kept for its idempotency key: {}", to_string(done.error()));
+    spdlog::warn("Cannot store the response for an idempotency key: {}", to_string(done.error()));
   c.node->busy_keys.erase(key);
   c.x->respond(std::move(answer));
 }
@@ -132,7 +132,7 @@ void forget_old_answers(services& node) {
   if (read && !old.empty())
     read = store.local_write(old, records::durability::lazy);
   if (!read)
-    spdlog::warn("old answers are not forgotten: {}", to_string(read.error()));
+    spdlog::warn("Cannot delete expired idempotency keys: {}", to_string(read.error()));
 }
 
 } // namespace weir::api

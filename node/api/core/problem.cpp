@@ -8,7 +8,7 @@ namespace weir::json {
 error read_problem(int status, const std::string& body) {
   auto parsed = parse(body);
   if (!parsed || !parsed->has("code"))
-    return fail(errc::protocol, "The node answered something that is not an answer of Weir; is --api right?",
+    return fail(errc::protocol, "The server's response is not from Weir. Check --api.",
                 "status " + std::to_string(status));
   const auto& document = *parsed;
   return fail(errc_from_name(document["code"].string()), document["detail"].string(), document["value"].string(),

@@ -1,73 +1,69 @@
-// A browser's session: the token, once entered, in a cookie that scripts
-// cannot read and other sites cannot send.
-#include "node/api/endpoints.hpp"
+// A browser's session: the token, once entered, in a cookie that scripts cannot read and other sites cannot send.
+#include "node/api/core/routes.hpp"
+#include "node/operations/schema/json.hpp"
 
 namespace weir::api {
 
-namespace {
+namespace session_ops {
 
-std::string cookie(const services& node, std::string_view token, std::string_view age) {
-  std::string out{node.rules.cookie};
-  out += "=";
-  out += token;
-  out += "; Path=/; HttpOnly; SameSite=Strict; Max-Age=";
-  out += age;
-  if (node.options.tls_in_front)
-    out += "; Secure";
-  return out;
+struct session_view {
+  caller who;
+  bool signed_in = false;
+  std::string token_name, instance_name;
+  void describe(schema::builder& f) {
+    f.named("Session");
+    f("owner", who.owner);
+    f("admin", who.admin);
+    f("signedIn", signed_in, "The caller sent a token.");
+    f("tokenName", token_name);
+    f("instance", who.instance);
+    f("instanceName", instance_name);
+  }
+};
+
+result<session_view> session_of(const caller& who, const records::reader& r) {
+  WEIR_TRY(const auto token, r.find<access_token>(who.token_hash));
+  WEIR_TRY(const auto instance, r.find<ffs::instance>(who.instance));
+  return session_view{who, token.has_value(), token ? token->value.name : "", instance ? instance->value.name : ""};
 }
 
-void open_session(call c) {
-  with_body(c, [](const call& ready, const json::value& body) {
-    if (ready.once)
-      ready.once->secret = true;
-    auto token = body["token"].string();
-    auto who = caller_of(token, *ready.node->newest(), ready.node->clock());
-    if (!good(ready, who))
-      return;
-    json::writer w;
-    w.begin_object().member("owner", who->owner.value).member("admin", who->admin).end_object();
-    auto answer = http::response::json(200, w.take());
-    answer.fields.add("Set-Cookie", cookie(*ready.node, token, "2592000"));
-    ready.reply(std::move(answer));
-  });
+void respond_with_cookie(const call& c, http::response response, const std::string& token, const char* seconds) {
+  response.fields.add("Set-Cookie", c.node->rules.cookie + "=" + token + "; Path=/; HttpOnly; SameSite=Strict; Max-Age="
+                                        + seconds + (c.node->options.tls_in_front ? "; Secure" : ""));
+  c.respond(std::move(response));
 }
 
-result<std::string> session_json(const call& c) {
-  auto state = c.node->newest();
-  WEIR_TRY(auto who, identify(c.x->request(), *state, c.node->rules, c.node->clock()));
-  WEIR_TRY(auto token, state->find<access_token>(who.token_hash));
-  WEIR_TRY(auto instance, state->find<ffs::instance>(who.instance));
-  json::writer w;
-  w.begin_object().member("owner", who.owner.value).member("admin", who.admin);
-  w.member("signedIn", token.has_value()).member("tokenName", token ? token->value.name : std::string{});
-  w.member("instance", who.instance.value).member("instanceName", instance ? instance->value.name : std::string{});
-  w.end_object();
-  return w.take();
+result<session_view> show(const context& c, const no_request&) {
+  return session_of(c.who, *c.newest());
 }
 
-/// Identifies the caller itself, so that a token without the `read` scope can also learn whose it is.
-void show_session(call c) {
-  auto text = session_json(c);
-  if (good(c, text))
-    c.json(200, *std::move(text));
+struct open_request {
+  std::string token;
+  void describe(schema::builder& f) { f("token", token, "An access token."); }
+};
+
+status open(const call& c, const open_request& q, const reply<session_view>&) {
+  WEIR_TRY(const auto who, caller_of(q.token, *c.newest(), c.node->clock()));
+  WEIR_TRY(const auto view, session_of(who, *c.newest()));
+  respond_with_cookie(c, http::response::json(200, schema::to_json(view)), q.token, "2592000");
+  return {};
 }
 
-void close_session(call c) {
-  auto answer = http::response::empty(204);
-  answer.fields.add("Set-Cookie", cookie(*c.node, "", "0"));
-  c.reply(std::move(answer));
+status close(const call& c, const no_request&) {
+  respond_with_cookie(c, http::response::empty(204), "", "0");
+  return {};
 }
 
-} // namespace
+} // namespace session_ops
 
-endpoints session_endpoints() {
+operations session_operations() {
+  using namespace session_ops;
   return {
-      {"GET", "/session", access::open, "Identifies the caller: owner, token name and FFS instance.", "", "", 200,
-       "{owner:text admin:bool signedIn:bool tokenName:text instance:text instanceName:text}", show_session},
-      {"POST", "/session", access::open, "Exchanges a token for a browser's cookie.", "", "token", 200,
-       "{owner:text admin:bool}", open_session},
-      {"DELETE", "/session", access::open, "Forgets the cookie.", "", "", 204, "", close_session},
+      define<show>("session.get", "GET /session", access{access::role::user}, "Identify the caller."),
+      define<session_ops::open>("session.open", "POST /session", allow::anyone,
+                                "Exchange a token for a session cookie.", {.secret = true}),
+      define<session_ops::close>("session.close", "DELETE /session", allow::anyone, "Delete the session cookie.",
+                                 {.secret = true}),
   };
 }
 

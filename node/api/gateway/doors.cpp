@@ -4,7 +4,8 @@
 #include "adapters/http/content.hpp"
 #include "adapters/http/ranges.hpp"
 #include "messages/actors/block_reads.hpp"
-#include "node/api/gateway/kept.hpp"
+#include "node/api/core/call.hpp"
+#include "node/operations/contents/kept.hpp"
 #include "node/operations/core/token_uses.hpp"
 #include "storage/support/file.hpp"
 
@@ -19,7 +20,7 @@ void health(const http::exchange_ptr& x) {
 }
 
 /// The operator also gets any local block as a block or a CAR, even if nothing keeps it.
-void authorize_root(const call& c, const gateway::root_query& query,
+void authorize_root(const context& c, const gateway::root_query& query,
                     const std::function<void(const result<gateway::root_access>&)>& done) {
   auto found = [done, any_local = c.who.admin && query.verifiable](const result<kept_dag>& kept) {
     if (kept)
@@ -31,20 +32,18 @@ void authorize_root(const call& c, const gateway::root_query& query,
 }
 
 result<gateway::client> gateway_client(services& node, const access_rules& rules, const http::request& r) {
-  WEIR_TRY(auto who, identify(r, *node.newest(), rules, node.clock()));
-  WEIR_CHECK(check_scope(who, r.verb, ffs::scope::read));
-  node.uses->note(who.token_hash, node.clock());
-  return gateway::client{who.owner.value, std::bind_front(authorize_root, call{nullptr, who, &node, nullptr, {}})};
+  WEIR_TRY(auto who, admit(r, node, rules, allow::reader));
+  return gateway::client{who.owner.value, std::bind_front(authorize_root, context{who, &node, node.self})};
 }
 
 gateway::block_reader retriever_reader(services& node, bool may_retrieve) {
   return [&node, from = may_retrieve ? read_from::local_or_provider : read_from::local,
           session = std::make_shared<read_session>()](std::function<status(block_source&)> step,
                                                       const std::function<void(const status&)>& done) {
-    if (!node.retriever)
+    if (!node.actors.retriever)
       return done(not_in_this_role<retriever_actor>());
     node.self
-        ->request(caf::actor_cast<block_reader_actor>(node.retriever), slow_ask_time,
+        ->request(caf::actor_cast<block_reader_actor>(node.actors.retriever), slow_ask_time,
                   run_read_step{std::move(step), from, session})
         .then([done](nothing) { done({}); }, [done](const caf::error& e) { done(from_caf(e)); });
   };

@@ -3,9 +3,9 @@
 // and the books of one connection and of one session. KJ thread only.
 #include "adapters/loop/hosted.hpp"
 #include "adapters/rpc/errors.hpp"
-#include "adapters/rpc/services.hpp"
 #include "messages/actors/roles.hpp"
 #include "messages/rpc/weir.capnp.h"
+#include "node/api/rpc/methods.hpp"
 
 #include <caf/event_based_actor.hpp>
 #include <functional>
@@ -15,6 +15,9 @@
 #include <unordered_map>
 
 namespace weir::rpc {
+
+using api::caller;
+using api::services;
 
 /// Of a watch: calls to a client that it has not answered.
 inline constexpr std::uint32_t max_window = 256;
@@ -44,7 +47,8 @@ private:
 };
 
 struct core {
-  services node;
+  services* node = nullptr;
+  std::function<std::string()> network;   ///< the name of the chain
   caf::event_based_actor* gate = nullptr; ///< sends the requests of methods; null at the end
   std::set<open_answer*> open;
   loop::loop_unit* unit = nullptr; ///< where actors of this thread live
@@ -99,6 +103,7 @@ public:
     auto go = kj::mv(fulfiller_);
     r ? go->fulfill(*std::move(r)) : go->reject(to_exception(r.error()));
   }
+  bool waiting() { return fulfiller_.get() != nullptr && fulfiller_->isWaiting(); }
   void give_up(const error& why) override {
     node_ = nullptr; // it may outlive the node: CAF keeps what waits for an answer
     set(why);
@@ -140,7 +145,7 @@ struct connection_books {
   status room_for(std::size_t more) const {
     if (capabilities + more <= max_capabilities)
       return {};
-    return fail(errc::overloaded, "This connection holds too many capabilities; release some.",
+    return fail(errc::overloaded, "This connection holds too many capabilities. Release some.",
                 std::to_string(capabilities), std::to_string(max_capabilities));
   }
 };
@@ -172,7 +177,11 @@ public:
   const caller& who() const { return who_; }
   const books_ptr& books() const { return books_; }
   core& node() const { return books_->node; }
-  const services& world() const { return books_->node.node; }
+  const services& world() const { return *books_->node.node; }
+  api::context context_for(const instance_id& instance) const { return {who_, node().node, node().gate, instance}; }
+  /// Runs an operation by `start`. `write` gets its response, unless the call has ended by then.
+  kj::Promise<void> run(const std::function<status(const api::completion&)>& start,
+                        std::function<void(const void*)> write) const;
   /// errc::unauthenticated once the token is no longer valid.
   status valid();
   /// Resolves when the token has expired; it has an end.
@@ -185,23 +194,32 @@ private:
 };
 using session_ptr = std::shared_ptr<session>;
 
-/// The base of every capability that needs a token: refuses all calls when it is no longer valid.
+kj::Promise<void> call_operation(const session& s, const instance_id& instance, const bound_method& method,
+                                 capnp::CallContext<capnp::AnyPointer, capnp::AnyPointer> call);
+
+/// The base of every capability that needs a token: refuses all calls when it is no longer valid. Methods that
+/// are bound to operations (methods.cpp) need no code in a subclass.
 template <class Interface>
 class guarded : public Interface::Server {
 public:
-  explicit guarded(session_ptr s)
-      : session_{std::move(s)}, counted_{counter(session_->books(), &connection_books::capabilities)} {}
+  explicit guarded(session_ptr s, instance_id instance = {})
+      : session_{std::move(s)}, instance_{std::move(instance)}, counted_{counter(session_->books(),
+                                                                                 &connection_books::capabilities)} {}
 
   capnp::Capability::Server::DispatchCallResult
   dispatchCall(std::uint64_t interface_id, std::uint16_t method,
                capnp::CallContext<capnp::AnyPointer, capnp::AnyPointer> context) override {
     if (auto good = session_->valid(); !good)
       return {to_exception(good.error()), false};
-    return Interface::Server::dispatchCall(interface_id, method, context);
+    const auto* bound = find_method(interface_id, method, context.getParams());
+    if (bound == nullptr)
+      return Interface::Server::dispatchCall(interface_id, method, context);
+    return {call_operation(*session_, instance_, *bound, context), false};
   }
 
 protected:
   session_ptr session_;
+  instance_id instance_; ///< empty unless the capability belongs to an FFS instance
 
 private:
   counted counted_;
@@ -222,18 +240,5 @@ kj::Promise<Answer> ask(core& node, const Handle& whom, std::chrono::millisecond
 inline std::string text(capnp::Text::Reader t) {
   return {t.begin(), t.size()};
 }
-inline kj::StringPtr view(const std::string& s) {
-  return {s.c_str(), s.size()};
-}
-
-// The capabilities of a session.
-wire::Reading::Client make_reading(session_ptr s);
-wire::Storing::Client make_storing(session_ptr s);
-wire::Weir::Client make_entrance(books_ptr books);
-
-/// The content, if the caller may know of it; errc::not_found.
-result<content> find_content(const session& s, const std::string& id, revision at = {});
-/// The records as they are, or as they were.
-result<std::shared_ptr<const records::reader>> look(const session& s, std::uint64_t at);
 
 } // namespace weir::rpc

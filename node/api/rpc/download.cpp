@@ -46,7 +46,7 @@ private:
     }
     return coming.then([this](chunk data) -> kj::Promise<void> {
       if (!data || data->empty())
-        return to_exception(fail(errc::corrupt, "The file ends before its size."));
+        return to_exception(fail(errc::corrupt, "The file has fewer bytes than its recorded size."));
       at_ += data->size();
       auto next = next_part();
       return send(std::move(data), 0).then([this, next = kj::mv(next)]() mutable { return step(kj::mv(next)); });
@@ -74,12 +74,14 @@ private:
     });
   }
   kj::Promise<chunk> part(std::uint32_t length) {
-    return ask<chunk>(session_->node(), session_->world().retriever, slow_time, read_bytes{read_, at_, length});
+    return ask<chunk>(session_->node(), session_->world().actors.retriever, api::slow_ask_time,
+                      read_bytes{read_, at_, length});
   }
   /// While the sink took nothing the retriever gave its place to others: it waits for one as long as the caller does.
   kj::Promise<chunk> again(std::uint32_t length) {
     read_ = 0;
-    return ask<read_ticket>(session_->node(), session_->world().retriever, slow_time, open_read{wanted_})
+    return ask<read_ticket>(session_->node(), session_->world().actors.retriever, api::slow_ask_time,
+                            open_read{wanted_})
         .then(
             [this, length](read_ticket t) {
               read_ = t.read;
@@ -93,11 +95,11 @@ private:
   }
   void let_go() {
     if (auto read = std::exchange(read_, 0))
-      caf::anon_send(session_->world().retriever, close_read{read});
+      caf::anon_send(session_->world().actors.retriever, close_read{read});
   }
   kj::Promise<void> late() const {
     return session_->node().timer->afterDelay(sink_time).then([]() -> kj::Promise<void> {
-      return to_exception(fail(errc::timeout, "The sink took no bytes for a minute."));
+      return to_exception(fail(errc::timeout, "The sink accepted no bytes for a minute."));
     });
   }
 
@@ -113,9 +115,9 @@ private:
 result<std::uint64_t> end_of(const read_ticket& t, const std::string& path, std::uint64_t offset,
                              std::uint64_t length) {
   if (t.entry.type == directory_entry::kind::directory)
-    return fail(errc::invalid_path, "This is a folder; name a file inside it.", path);
+    return fail(errc::invalid_path, "The path is a folder. Name a file inside it.", path);
   if (offset > t.entry.size)
-    return fail(errc::invalid_range, "The range begins behind the end.", std::to_string(offset),
+    return fail(errc::invalid_range, "The range starts after the end of the file.", std::to_string(offset),
                 std::to_string(t.entry.size));
   auto rest = t.entry.size - offset;
   return offset + (length == 0 ? rest : std::min(length, rest));
@@ -129,7 +131,7 @@ kj::Promise<void> run(session_ptr s, open_read wanted, Call c) {
   // From now on, not from the answer: calls can come faster than answers.
   auto place = kj::heap<counted>(counter(s->books(), &connection_books::downloads));
   auto& node = s->node();
-  return ask<read_ticket>(node, node.node.retriever, slow_time, open_read{wanted})
+  return ask<read_ticket>(node, node.node->actors.retriever, api::slow_ask_time, open_read{wanted})
       .then([s, c, wanted](read_ticket t) mutable -> kj::Promise<void> {
         auto p = c.getParams();
         auto end = end_of(t, text(p.getPath()), p.getOffset(), p.getLength());

@@ -1,16 +1,63 @@
 // The bootstrap capability, and sessions.
-#include "adapters/rpc/instance.hpp"
-#include "adapters/rpc/node.hpp"
+#include "node/api/rpc/capabilities.hpp"
+#include "node/version.hpp"
+
+#include <bit>
 
 namespace weir::rpc {
 
 namespace {
 
-constexpr std::uint32_t newest_protocol = wire::PROTOCOL;
+namespace allow = api::allow;
 
-error no_scope(std::string_view name) {
-  return fail(errc::forbidden, "This token does not have the scope for that.", std::string{name});
+result<caller> identify(const services& node, const std::string& token) {
+  WEIR_TRY(auto who, api::caller_of(token, *node.newest(), node.clock()));
+  node.uses->note(who.token_hash, node.clock());
+  return who;
 }
+
+/// The capability that `make` creates, or one that refuses every call if the caller lacks the access.
+template <class Interface, class Make>
+typename Interface::Client grant(const session& s, api::access needed, Make make) {
+  const auto allowed = api::authorize(s.who(), needed);
+  return allowed ? typename Interface::Client{make()} : typename Interface::Client{to_exception(allowed.error())};
+}
+
+/// The same for an interface whose methods are all bound to operations.
+template <class Interface>
+typename Interface::Client grant(const session_ptr& s, api::access needed, const instance_id& of = {}) {
+  return grant<Interface>(*s, needed, [&] { return kj::heap<guarded<Interface>>(s, of); });
+}
+
+status fill_instance(wire::Instance::Builder to, const session_ptr& s, const instance_id& of) {
+  to.setId(of.value.c_str());
+  if (of.value.empty()) {
+    const auto refusal = to_exception(fail(errc::not_found, "This token is not of an FFS instance."));
+    to.setReading(kj::cp(refusal));
+    to.setStoring(kj::cp(refusal));
+    to.setWallets(kj::cp(refusal));
+    to.setAdmin(kj::cp(refusal));
+    return {};
+  }
+  WEIR_CHECK(s->books()->room_for(4));
+  to.setReading(grant<wire::InstanceReading>(*s, allow::tenant_reader, [&] { return make_instance_reading(s, of); }));
+  to.setStoring(grant<wire::InstanceStoring>(s, allow::tenant_writer, of));
+  to.setWallets(grant<wire::InstanceWallets>(s, allow::tenant_wallet, of));
+  to.setAdmin(grant<wire::InstanceAdmin>(s, allow::tenant_admin, of));
+  return {};
+}
+
+class manager final : public guarded<wire::Manager> {
+public:
+  using guarded::guarded;
+
+protected:
+  kj::Promise<void> open(OpenContext c) override {
+    const auto id =
+        api::authorize_instance(session_->who(), text(c.getParams().getId()), *session_->world().commits.records);
+    return answered(id ? fill_instance(c.getResults().initInstance(), session_, *id) : id.error());
+  }
+};
 
 class entrance final : public wire::Weir::Server {
 public:
@@ -26,46 +73,44 @@ private:
 };
 
 kj::Promise<void> entrance::about(AboutContext c) {
-  const auto& node = books_->node.node;
-  auto now = node.node();
+  const auto& node = *books_->node.node;
   auto to = c.getResults().initAbout();
-  to.setVersion(now.version.c_str());
-  to.setNetwork(now.network.c_str());
-  to.setProtocol(newest_protocol);
-  to.setEpoch(now.now.value);
-  to.setRevision(node.records->head().value);
-  to.setOldestRevision(node.records->oldest().value);
+  to.setVersion(std::string{version()}.c_str());
+  to.setNetwork(books_->node.network().c_str());
+  to.setProtocol(wire::PROTOCOL);
+  to.setEpoch((node.actors.clock ? node.actors.clock->now() : no_epoch).value);
+  to.setRevision(node.commits.records->head().value);
+  to.setOldestRevision(node.commits.records->oldest().value);
   return kj::READY_NOW;
 }
 
 kj::Promise<void> entrance::authenticate(AuthenticateContext c) {
   auto token = text(c.getParams().getToken());
-  caller who{owner_id{"local"}, 0xf, {}, {}};
-  if (!token.empty() || !books_->operator_without_token) {
-    auto known = books_->node.node.identify(token);
-    if (!known)
-      return to_exception(known.error());
-    who = *known;
-  }
+  const auto who =
+      token.empty() && books_->operator_without_token ? api::local_operator : identify(*books_->node.node, token);
+  if (!who)
+    return to_exception(who.error());
   books_->authenticated = true;
-  auto given = static_cast<std::size_t>(who.has(scope::read)) + who.has(scope::store)
-               + (who.admin() ? 1 + operator_capabilities : 0);
-  if (auto room = books_->room_for(given); !room)
+  // A user's token has no wallet and nothing to administer.
+  const auto bits = who->admin || !who->instance.value.empty() ? who->scopes : ffs::scope::read | ffs::scope::store;
+  const auto given = std::popcount(bits & (ffs::scope::read | ffs::scope::store)) + (who->admin ? 4 : 0);
+  if (auto room = books_->room_for(static_cast<std::size_t>(given)); !room)
     return to_exception(room.error());
-  auto s = std::make_shared<session>(books_, std::move(token), who);
+  auto s = std::make_shared<session>(books_, std::move(token), *who);
   auto to = c.getResults().initSession();
-  to.setOwner(who.owner.value.c_str());
-  auto scopes = to.initScopes(static_cast<unsigned>(__builtin_popcount(who.scopes)));
-  for (unsigned i = 0, at = 0; i < scope_count; ++i)
-    if (who.has(static_cast<scope>(i)))
-      scopes.set(at++, static_cast<wire::Scope>(i));
-  to.setReading(who.has(scope::read) ? make_reading(s) : wire::Reading::Client{to_exception(no_scope("read"))});
-  to.setStoring(who.has(scope::store) ? make_storing(s) : wire::Storing::Client{to_exception(no_scope("store"))});
-  to.setManager(who.admin() ? make_manager(s)
-                            : wire::Manager::Client{to_exception(
-                                fail(errc::forbidden, "Only the operator may do this: it needs an admin token."))});
-  fill_operator(to.initOperator(), s);
-  return answered(fill_instance(to.initInstance(), s, who.instance, who.scopes));
+  to.setOwner(who->owner.value.c_str());
+  auto scopes = to.initScopes(static_cast<unsigned>(std::popcount(bits & ffs::scope::all)));
+  for (unsigned bit = 0, at = 0; at < scopes.size(); ++bit)
+    if ((bits >> bit & 1) != 0)
+      scopes.set(at++, static_cast<wire::Scope>(bit));
+  to.setReading(grant<wire::Reading>(*s, allow::reader, [&] { return make_reading(s); }));
+  to.setStoring(grant<wire::Storing>(*s, allow::writer, [&] { return make_storing(s); }));
+  to.setManager(grant<wire::Manager>(*s, allow::admin, [&] { return kj::heap<manager>(s); }));
+  auto of_node = to.initOperator();
+  of_node.setWallets(grant<wire::NodeWallets>(s, allow::admin));
+  of_node.setStore(grant<wire::NodeStore>(s, allow::admin));
+  of_node.setDevnet(grant<wire::Devnet>(*s, allow::admin, [&] { return make_devnet(s); }));
+  return answered(fill_instance(to.initInstance(), s, who->instance));
 }
 
 } // namespace
@@ -73,8 +118,8 @@ kj::Promise<void> entrance::authenticate(AuthenticateContext c) {
 /// Its last use is noted by whoever identifies it: hence once a second at least.
 status known_tokens::check(const services& node, const std::string& token) {
   constexpr std::size_t most = 1024;
-  constexpr std::int64_t longest = 1000; // ms
-  auto at = node.records->head();        // before the token is looked at
+  constexpr std::int64_t longest = 1000;  // ms
+  auto at = node.commits.records->head(); // before the token is looked at
   auto now = node.clock();
   if (auto known = newest_.find(token); known != newest_.end()) {
     auto& k = known->second;
@@ -82,7 +127,7 @@ status known_tokens::check(const services& node, const std::string& token) {
     if (k.at == at && !expired && now.value - k.looked.value < longest && now >= k.looked)
       return {};
   }
-  auto found = node.identify(token);
+  auto found = identify(node, token);
   if (!found) {
     newest_.erase(token);
     return found.error();
@@ -109,18 +154,27 @@ wire::Weir::Client make_entrance(books_ptr books) {
   return kj::heap<entrance>(std::move(books));
 }
 
-result<std::shared_ptr<const records::reader>> look(const session& s, std::uint64_t at) {
-  if (at == 0)
-    return s.world().records->snapshot();
-  return s.world().records->view_at(revision{at});
+kj::Promise<void> session::run(const std::function<status(const api::completion&)>& start,
+                               std::function<void(const void*)> write) const {
+  auto begin = [&](const std::shared_ptr<answer_slot<nothing>>& slot) {
+    const auto started =
+        start(api::completion{[slot, write = std::move(write)](const error* failure, const void* value) {
+          if (failure != nullptr || !slot->waiting())
+            return slot->set(failure != nullptr ? *failure : fail(errc::cancelled));
+          const auto thrown = kj::runCatchingExceptions([&] { write(value); });
+          slot->set(thrown == nullptr ? result<nothing>{nothing{}}
+                                      : fail(errc::internal, "The response cannot be encoded."));
+        }});
+    if (!started)
+      slot->set(started.error());
+  };
+  return answer_of<nothing>(node(), begin).ignoreResult();
 }
 
-result<content> find_content(const session& s, const std::string& id, revision at) {
-  WEIR_TRY(auto r, look(s, at.value));
-  WEIR_TRY(auto found, r->find<content>(content_id{id}));
-  if (!found || !s.who().sees(found->value.owner))
-    return fail(errc::not_found, "There is no such content.", id);
-  return std::move(found->value);
+kj::Promise<void> call_operation(const session& s, const instance_id& instance, const bound_method& method,
+                                 capnp::CallContext<capnp::AnyPointer, capnp::AnyPointer> call) {
+  return s.run([&](const api::completion& done) { return method.run(s.context_for(instance), call.getParams(), done); },
+               [&method, call](const void* response) { method.write_results(call, response); });
 }
 
 } // namespace weir::rpc

@@ -48,6 +48,8 @@ result<std::string> pem(const std::string& file) {
   if (!text)
     return fail(errc::invalid_argument, "The certificate or key cannot be read: " + text.error().message,
                 raw ? file : raw.error().value);
+  if (text->find("-----BEGIN ") == std::string::npos)
+    return fail(errc::invalid_argument, "The certificate or key is not a PEM file: it has no -----BEGIN line.", file);
   return *std::move(text);
 }
 
@@ -65,7 +67,8 @@ result<kj::Own<kj::TlsContext>> make_tls(const server_options& o, kj::Timer& tim
     out = kj::heap<kj::TlsContext>(options);
   });
   if (problem != nullptr) // its words may hold parts of the key
-    return fail(errc::invalid_argument, "The certificate and key are not a pair of PEM files.", o.certificate);
+    return fail(errc::invalid_argument, "The certificate and the key must be PEM files that belong together.",
+                o.certificate);
   return out;
 }
 
@@ -117,9 +120,10 @@ kj::TlsContext& tls_pair::newest() {
   if (now == read_)
     return *context_;
   if (auto again = read(*options_, *timer_); again)
-    spdlog::info("rpc: the certificate was read again");
+    spdlog::info("Reloaded the Cap'n Proto certificate");
   else if (std::exchange(refused_, now) != now)
-    spdlog::warn("rpc: the former certificate stays: {}", to_string(again.error()));
+    spdlog::warn("Cannot reload the Cap'n Proto certificate, so the old one stays in use: {}",
+                 to_string(again.error()));
   return *context_;
 }
 

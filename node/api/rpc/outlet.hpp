@@ -2,8 +2,8 @@
 // What the watches of a remote client have in common, whatever is watched: a
 // window of things that the client has not answered, batches of the hub that
 // are asked for one by one, an end that is told, a token that may be revoked.
-#include "node/api/rpc/core.hpp"
 #include "messages/support/log.hpp"
+#include "node/api/rpc/core.hpp"
 
 #include <caf/send.hpp>
 #include <deque>
@@ -13,8 +13,7 @@ namespace weir::rpc {
 /// The window is 1 to 256; errc::overloaded when the connection has too many watches.
 inline status check_window(const session& s, std::uint32_t window) {
   if (window == 0 || window > max_window)
-    return fail(errc::invalid_argument, "window is a number of things that are not answered.", std::to_string(window),
-                "1 to 256");
+    return fail(errc::invalid_argument, "`window` must be between 1 and 256.", std::to_string(window), "1 to 256");
   if (s.books()->watches >= max_watches)
     return fail(errc::overloaded, "This connection has too many watches.", std::to_string(s.books()->watches),
                 std::to_string(max_watches));
@@ -34,7 +33,7 @@ public:
       return;
     waiting_.clear();
     auto call = client_.endedRequest(capnp::MessageSize{64, 0});
-    fill(call.initProblem(), why);
+    fill(call.initProblem(), problem{why.code, to_string(why)});
     tasks_.add(call.send().ignoreResult());
   }
   void cancel() {
@@ -74,7 +73,7 @@ private:
   void taskFailed(kj::Exception&& e) override {
     if (e.getType() != kj::Exception::Type::DISCONNECTED)
       return end(watcher_failed(e));
-    spdlog::debug("a remote watcher is gone: {}", e.getDescription().cStr());
+    spdlog::debug("A Cap'n Proto watcher disconnected: {}", e.getDescription().cStr());
     cancel();
   }
 

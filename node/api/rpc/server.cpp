@@ -1,12 +1,12 @@
 #include "node/api/rpc/server.hpp"
 
-#include "node/api/rpc/core.hpp"
-#include "node/api/rpc/doorkeeper.hpp"
-#include "node/api/rpc/listen.hpp"
 #include "adapters/rpc/paced_stream.hpp"
-#include "node/api/rpc/token_ear.hpp"
 #include "adapters/rpc/waker.hpp"
 #include "messages/support/log.hpp"
+#include "node/api/rpc/capabilities.hpp"
+#include "node/api/rpc/doorkeeper.hpp"
+#include "node/api/rpc/listen.hpp"
+#include "node/api/rpc/token_ear.hpp"
 
 #include <atomic>
 #include <capnp/rpc-twoparty.h>
@@ -70,9 +70,10 @@ void notice_dead_peers(kj::AsyncIoStream& stream) {
 } // namespace
 
 struct server::impl : private kj::TaskSet::ErrorHandler {
-  impl(caf::actor_system& s, server_options o, services n)
+  impl(caf::actor_system& s, server_options o, services& n, std::function<std::string()> network)
       : system{s}, options{std::move(o)}, door{places_among(options.max_connections, open_file_limit())} {
-    node.node = std::move(n);
+    node.node = &n;
+    node.network = std::move(network);
   }
 
   caf::actor_system& system;
@@ -200,9 +201,10 @@ void server::impl::run() {
     serve(io);
   });
   KJ_IF_MAYBE (e, problem) {
-    spdlog::error("rpc: the thread ended: {}", e->getDescription().cStr());
+    spdlog::error("The Cap'n Proto thread stopped: {}", e->getDescription().cStr());
     // Whoever starts the server waits for a word, also when KJ could not even begin.
-    tell(fail(errc::io, "The remote API cannot start; may the process open more files?", e->getDescription().cStr()));
+    tell(fail(errc::io, "The Cap'n Proto API cannot start. Check that the process may open more files.",
+              e->getDescription().cStr()));
   }
 }
 
@@ -212,8 +214,9 @@ server::~server() {
   stop();
 }
 
-result<std::unique_ptr<server>> server::start(caf::actor_system& system, server_options options, services node) {
-  std::unique_ptr<server> out{new server{std::make_unique<impl>(system, std::move(options), std::move(node))}};
+result<std::unique_ptr<server>> server::start(caf::actor_system& system, server_options options, services& node,
+                                              std::function<std::string()> network) {
+  std::unique_ptr<server> out{new server{std::make_unique<impl>(system, std::move(options), node, std::move(network))}};
   auto& i = *out->impl_;
   auto ready = i.ready.get_future();
   pthread_attr_t how;

@@ -6,7 +6,7 @@
 // what is queued for one that does not read (its requests wait then), what a
 // watcher has not acknowledged, the size of a message, and what somebody may
 // send who has not authenticated.
-#include "adapters/rpc/services.hpp"
+#include "node/operations/core/services.hpp"
 
 #include <caf/actor_system.hpp>
 
@@ -26,8 +26,9 @@ struct server_options {
 class server {
 public:
   /// errc::already_exists: the port is taken; errc::invalid_argument: the
-  /// certificate or key is none; errc::io.
-  static result<std::unique_ptr<server>> start(caf::actor_system& system, server_options options, services node);
+  /// certificate or key is none; errc::io. `node` outlives the server. `network` returns the name of the chain.
+  static result<std::unique_ptr<server>> start(caf::actor_system& system, server_options options, api::services& node,
+                                               std::function<std::string()> network);
   ~server(); ///< stops
 
   std::uint16_t port() const; ///< of TCP; 0 without

@@ -1,7 +1,7 @@
 #include "node/api/rpc/state_watch.hpp"
 
+#include "actors/ffs/instances/instances.hpp"
 #include "node/api/rpc/outlet.hpp"
-#include "adapters/rpc/records.hpp"
 
 #include <capnp/message.h>
 #include <unordered_map>
@@ -76,7 +76,7 @@ private:
   /// A token was revoked, perhaps because the instance is no more, or ours has expired. Nothing else ends what it
   /// may, so it is not looked at for each thing that is told, as long as somebody hears of revocations.
   void look_again() {
-    auto of = session_->world().ffs->find(*session_->world().records->snapshot(), of_);
+    auto of = ffs::find(*session_->world().newest(), of_);
     auto good = session_->valid();
     if (!good)
       this->end(good.error());
@@ -156,7 +156,7 @@ state_listener::behavior_type listener(state_listener::stateful_pointer<listener
 std::optional<revision> start_of(const session& s, std::uint64_t from) {
   if (from == 0)
     return std::nullopt;
-  return from == wire::FROM_NOW ? s.world().records->head() : revision{from};
+  return from == wire::FROM_NOW ? s.world().commits.records->head() : revision{from};
 }
 
 template <class Record, class Client, class Filter>
@@ -168,7 +168,7 @@ kj::Promise<wire::Subscription::Client> open(session_ptr s, const instance_id& o
       std::make_shared<outlet>(std::move(s), of, std::move(wants), window, wish.after.has_value(), kj::mv(client));
   out->hosted_by(node.spawn_patient(listener<outlet>, out));
   wire::Subscription::Client made = kj::heap<subscription<outlet>>(out);
-  return ask<nothing>(node, node.node.hub, hub_time, atom::watch_v, std::move(wish), out->self())
+  return ask<nothing>(node, node.node->hub, hub_time, atom::watch_v, std::move(wish), out->self())
       .then([made](nothing) mutable { return kj::mv(made); });
 }
 
@@ -178,18 +178,15 @@ kj::Promise<wire::Subscription::Client> watch_jobs(session_ptr s, const instance
                                                    std::uint64_t from, std::uint32_t window,
                                                    wire::JobWatcher::Client watcher) {
   open_state_watch wish{{table_id::ffs_jobs}, records::encode_prefix(of), start_of(*s, from)};
-  // What is over is not of the first state, unless somebody asked for it by name.
-  auto wants = [f = std::move(filter)](const ffs::job& j, bool first) {
-    return f.wants(j) && !(first && !f.named() && ffs::is_final(j.state));
-  };
+  auto wants = [f = std::move(filter)](const ffs::job& j, bool first) { return api::is_watched(f, j, first); };
   return open<ffs::job>(std::move(s), of, std::move(wish), std::move(wants), window, kj::mv(watcher));
 }
 
-kj::Promise<wire::Subscription::Client> watch_log(session_ptr s, const instance_id& of, const cid& id, std::string job,
-                                                  std::uint64_t from, std::uint32_t window,
+kj::Promise<wire::Subscription::Client> watch_log(session_ptr s, const instance_id& of, std::string prefix,
+                                                  api::log_selector selector, std::uint64_t from, std::uint32_t window,
                                                   wire::LogWatcher::Client watcher) {
-  open_state_watch wish{{table_id::ffs_logs}, records::encode_prefix(of, id), start_of(*s, from)};
-  auto wants = [job = std::move(job)](const ffs::log_line& line, bool) { return job.empty() || line.job.value == job; };
+  open_state_watch wish{{table_id::ffs_logs}, std::move(prefix), start_of(*s, from)};
+  auto wants = [selector = std::move(selector)](const ffs::log_line& line, bool) { return selector.matches(line); };
   return open<ffs::log_line>(std::move(s), of, std::move(wish), std::move(wants), window, kj::mv(watcher));
 }
 

@@ -5,6 +5,7 @@
 // does not answer costs one window and one batch, and gets the newest state of
 // each record when it goes on.
 #include "node/api/rpc/core.hpp"
+#include "node/operations/ffs/jobs.hpp"
 
 namespace weir::rpc {
 
@@ -12,9 +13,9 @@ namespace weir::rpc {
 kj::Promise<wire::Subscription::Client> watch_jobs(session_ptr s, const instance_id& of, ffs::job_filter filter,
                                                    std::uint64_t from, std::uint32_t window,
                                                    wire::JobWatcher::Client watcher);
-/// Of one job, or of all with an empty one.
-kj::Promise<wire::Subscription::Client> watch_log(session_ptr s, const instance_id& of, const cid& id, std::string job,
-                                                  std::uint64_t from, std::uint32_t window,
+/// `prefix` is that of the selector.
+kj::Promise<wire::Subscription::Client> watch_log(session_ptr s, const instance_id& of, std::string prefix,
+                                                  api::log_selector selector, std::uint64_t from, std::uint32_t window,
                                                   wire::LogWatcher::Client watcher);
 
 } // namespace weir::rpc

@@ -9,11 +9,11 @@ namespace weir::rpc {
 
 log_listener::behavior_type token_ear(log_listener::stateful_pointer<ear_state> self, core* node) {
   auto me = caf::actor_cast<log_listener>(self);
-  open_log_watch wish{node->node.records->head(), {{event_kind::token_revoked}, {}, {}}};
-  self->request(node->node.hub, std::chrono::seconds{30}, atom::watch_v, std::move(wish), me)
+  open_log_watch wish{node->node->commits.records->head(), {{event_kind::token_revoked}, {}, {}}};
+  self->request(node->node->hub, std::chrono::seconds{30}, atom::watch_v, std::move(wish), me)
       .then([node](nothing) { node->hears_revocations = true; },
             [](const caf::error& e) {
-              spdlog::error("revoked tokens are noticed when a watch has something to tell: {}",
+              spdlog::error("Cannot watch for revoked tokens, so a watch ends only at its next message: {}",
                             to_string(from_caf(e)));
             });
   return {[self, node](const log_batch& batch) {
@@ -23,7 +23,7 @@ log_listener::behavior_type token_ear(log_listener::stateful_pointer<ear_state> 
       for (auto& [who, look] : all)
         look();
     }
-    self->send(node->node.hub, atom::ack_v, caf::actor_cast<log_listener>(self));
+    self->send(node->node->hub, atom::ack_v, caf::actor_cast<log_listener>(self));
   }};
 }
 

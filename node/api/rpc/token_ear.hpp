@@ -1,7 +1,7 @@
 #pragma once
 // Hears of revoked tokens, so that watches that are silent end too.
-#include "node/api/rpc/core.hpp"
 #include "messages/actors/records.hpp"
+#include "node/api/rpc/core.hpp"
 
 namespace weir::rpc {
 

@@ -1,9 +1,6 @@
 #include "node/api/rpc/watch.hpp"
 
-#include "adapters/rpc/filters.hpp"
 #include "node/api/rpc/outlet.hpp"
-#include "adapters/rpc/records.hpp"
-#include "storage/records/belongings.hpp"
 
 #include <algorithm>
 
@@ -12,24 +9,6 @@ namespace weir::rpc {
 namespace {
 
 constexpr capnp::MessageSize small_call{64, 0}; // words: the message's first segment, not 8 KiB
-
-bool may_see(const caller& who, const content& r) {
-  return who.sees(r.owner);
-}
-bool may_see(const caller& who, const bucket& r) {
-  return r.global() || who.sees(r.owner);
-}
-bool may_see(const caller&, const provider&) {
-  return true;
-}
-bool may_see(const caller&, const deal&) {
-  return true; // see is_theirs
-}
-/// These name no owner: they are the operator's to watch.
-template <class R>
-bool may_see(const caller& who, const R&) {
-  return who.admin();
-}
 
 class outlet : public outlet_of<log_listener, wire::Watcher::Client, committed_ptr> {
 public:
@@ -60,12 +39,10 @@ private:
       ask_for_more();
   }
 
-  bool shows(const event& e) const { return session_->who().sees(e.owner) && wants(wish_.filter, e); }
-
   void send(const committed& t) {
     std::vector<const event*> shown;
     for (const auto& e : t.events)
-      if (shows(e))
+      if (wish_.filter.shows(e))
         shown.push_back(&e);
     if (shown.empty())
       return;
@@ -86,67 +63,30 @@ private:
   revision told_; ///< the last one that went out; where the watch begins, before
 };
 
-void fill_record(wire::Change::Record::Builder to, const content& r) {
-  fill(to.initContent(), r);
-}
-void fill_record(wire::Change::Record::Builder to, const bucket& r) {
-  fill(to.initBucket(), r);
-}
-void fill_record(wire::Change::Record::Builder to, const piece& r) {
-  fill(to.initPiece(), r);
-}
-void fill_record(wire::Change::Record::Builder to, const placement& r) {
-  fill(to.initPlacement(), r);
-}
-void fill_record(wire::Change::Record::Builder to, const deal& r) {
-  fill(to.initDeal(), r);
-}
-void fill_record(wire::Change::Record::Builder to, const provider& r) {
-  fill(to.initProvider(), r);
-}
+/// The member of Change.record that holds a type of record.
+struct change_member {
+  capnp::StructSchema::Field field;
+  struct_mapping mapping;
+};
 
-/// A change of a table that is shown; nothing for what the caller may not see.
-using change_writer = std::function<void(wire::Change::Builder)>;
-
-template <class R>
-change_writer change_of(const caller& who, const mutation& m) {
-  if (!m.value)
-    return {};
-  auto record = records::decode<R>(*m.value);
-  if (!record || !may_see(who, *record))
-    return {};
-  return [r = *std::move(record)](wire::Change::Builder to) { fill_record(to.getRecord(), r); };
-}
-
-change_writer change_of(const caller& who, const mutation& m) {
-  switch (m.table) {
-  case table_id::contents:
-    return change_of<content>(who, m);
-  case table_id::buckets:
-    return change_of<bucket>(who, m);
-  case table_id::pieces:
-    return change_of<piece>(who, m);
-  case table_id::placements:
-    return change_of<placement>(who, m);
-  case table_id::deals:
-    return change_of<deal>(who, m);
-  case table_id::providers:
-    return change_of<provider>(who, m);
-  default:
-    return {};
-  }
-}
-
-/// Of deals, those that were made for a content of the caller; of whole pieces they are the node's.
-bool is_theirs(const session& s, const mutation& m) {
-  if (s.who().admin() || m.table != table_id::deals)
-    return true;
-  auto d = m.value ? records::decode<deal>(*m.value) : result<deal>{fail(errc::not_found)};
-  if (!d)
-    return false;
-  auto state = s.world().records->snapshot();
-  auto theirs = records::belongings{*state, s.who().owner}.ordered(*d);
-  return theirs && *theirs;
+/// Null for the tables that the schema has no member for, and for deletions.
+const change_member* change_member_of(const schema::type* record) {
+  static const auto members = [] {
+    std::map<const schema::type*, change_member> made;
+    auto add = [&](const char* name, const schema::type& of) {
+      const auto field = capnp::Schema::from<wire::Change::Record>().getFieldByName(name);
+      made.emplace(&of, change_member{field, {field.getType().asStruct(), of}});
+    };
+    add("content", schema::type_of<content>());
+    add("bucket", schema::type_of<bucket>());
+    add("piece", schema::type_of<piece>());
+    add("placement", schema::type_of<placement>());
+    add("deal", schema::type_of<deal>());
+    add("provider", schema::type_of<provider>());
+    return made;
+  }();
+  const auto found = members.find(record);
+  return found == members.end() ? nullptr : &found->second;
 }
 
 void outlet::write(wire::Transaction::Builder to, const committed& t, const std::vector<const event*>& shown) const {
@@ -163,16 +103,16 @@ void outlet::write(wire::Transaction::Builder to, const committed& t, const std:
       facts[f].setValue(shown[i]->fields[f].second.c_str());
     }
   }
-  if (!wish_.records)
+  if (!wish_.filter.with_records)
     return;
-  std::vector<std::pair<const mutation*, change_writer>> changes;
-  for (const auto& m : t.mutations)
-    if (auto writer = is_theirs(*session_, m) ? change_of(session_->who(), m) : change_writer{})
-      changes.emplace_back(&m, std::move(writer));
+  auto changes = wish_.filter.changes_of(t);
+  std::erase_if(changes, [](const api::record_change& c) { return change_member_of(c.record.of) == nullptr; });
   auto list = to.initChanges(static_cast<unsigned>(changes.size()));
   for (unsigned i = 0; i < changes.size(); ++i) {
-    list[i].setTable(std::string{records::table_name(changes[i].first->table)}.c_str());
-    changes[i].second(list[i]);
+    const auto& member = *change_member_of(changes[i].record.of);
+    list[i].setTable(changes[i].table.c_str());
+    member.mapping.write(capnp::toDynamic(list[i].getRecord()).init(member.field).as<capnp::DynamicStruct>(),
+                         changes[i].record.value.get());
   }
 }
 
@@ -189,25 +129,13 @@ log_listener::behavior_type watcher(log_listener::stateful_pointer<watcher_state
 
 } // namespace
 
-result<watch_wish> watch_wish_of(const session& s, wire::Reading::WatchParams::Reader p) {
-  watch_wish w;
-  if (!p.hasWatcher())
-    return fail(errc::invalid_argument, "A watch needs a watcher.");
-  WEIR_TRY(w.filter, log_filter_of(p.getFilter()));
-  w.records = p.getFilter().getRecords();
-  w.after = p.getFromRevision() == wire::FROM_NOW ? s.world().records->head() : revision{p.getFromRevision()};
-  w.window = p.getWindow();
-  WEIR_CHECK(check_window(s, w.window));
-  return w;
-}
-
 kj::Promise<wire::Subscription::Client> open_watch(session_ptr s, watch_wish wish, wire::Watcher::Client client) {
   auto& node = s->node();
   auto out = std::make_shared<outlet>(std::move(s), std::move(wish), kj::mv(client));
   out->hosted_by(node.spawn_patient(watcher, out));
   wire::Subscription::Client made = kj::heap<subscription<outlet>>(out);
-  return ask<nothing>(node, node.node.hub, hub_time, atom::watch_v,
-                      open_log_watch{out->wish().after, out->wish().filter}, out->self())
+  return ask<nothing>(node, node.node->hub, hub_time, atom::watch_v,
+                      open_log_watch{out->wish().after, out->wish().filter.wanted}, out->self())
       .then([made](nothing) mutable { return kj::mv(made); });
 }
 

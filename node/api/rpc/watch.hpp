@@ -4,17 +4,15 @@
 // batch is asked for when all of the last one has left, so a client that does
 // not answer costs one window and one batch, and reads on from the journal.
 #include "node/api/rpc/core.hpp"
+#include "node/operations/events/transactions.hpp"
 
 namespace weir::rpc {
 
 struct watch_wish {
-  log_filter filter;
-  bool records = false;
+  api::event_filter filter;
   revision after;
   std::uint32_t window = 32;
 };
-
-result<watch_wish> watch_wish_of(const session& s, wire::Reading::WatchParams::Reader p);
 
 /// Begins it; the subscription ends it when it is dropped.
 kj::Promise<wire::Subscription::Client> open_watch(session_ptr s, watch_wish wish, wire::Watcher::Client watcher);

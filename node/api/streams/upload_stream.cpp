@@ -1,6 +1,8 @@
-#include "node/api/upload_stream.hpp"
-
-#include "node/json/record.hpp"
+// The body of a PUT on its way to the content actor, in chunks whose answers
+// are the credit: the socket is read only while fewer than `upload_window`
+// chunks are on their way. Memory does not depend on the file's size.
+#include "node/api/core/routes.hpp"
+#include "node/operations/contents/uploads.hpp"
 
 namespace weir::api {
 
@@ -8,12 +10,12 @@ namespace {
 
 class receiver : public std::enable_shared_from_this<receiver> {
 public:
-  receiver(call c, upload_id upload) : call_{std::move(c)}, upload_{std::move(upload)} {}
+  receiver(call c, upload_id upload, reply<imported_file> done)
+      : call_{std::move(c)}, upload_{std::move(upload)}, done_{std::move(done)} {}
 
   void start(std::string path, bool car, const cid& root) {
-    car_ = car;
     auto me = shared_from_this();
-    call_.node->self->request(call_.node->contents, ask_time, open_file{upload_, std::move(path), car, root})
+    call_.node->self->request(call_.node->actors.content, ask_time, open_file{upload_, std::move(path), car, root})
         .then([me](const file_ticket& t) { me->opened(t); },
               [me](const caf::error& e) { me->call_.fail(from_caf(e)); });
   }
@@ -46,7 +48,7 @@ private:
     buffer_.reserve(max_chunk);
     ++flying_;
     auto me = shared_from_this();
-    call_.node->self->request(call_.node->contents, slow_ask_time, write_file{upload_, file_, std::move(data)})
+    call_.node->self->request(call_.node->actors.content, slow_ask_time, write_file{upload_, file_, std::move(data)})
         .then([me](nothing) { me->written(); }, [me](const caf::error& e) { me->broke(from_caf(e)); });
   }
 
@@ -77,23 +79,9 @@ private:
   void finish() {
     over_ = true;
     auto me = shared_from_this();
-    call_.node->self->request(call_.node->contents, slow_ask_time, close_file{upload_, file_, false})
-        .then([me](const imported_file& f) { me->done(f); },
+    call_.node->self->request(call_.node->actors.content, slow_ask_time, close_file{upload_, file_, false})
+        .then([me](const imported_file& f) { me->done_(f); },
               [me](const caf::error& e) { me->call_.fail(from_caf(e)); });
-  }
-
-  void done(const imported_file& f) {
-    json::writer w;
-    w.begin_object().key("cid");
-    json::write(w, f.cid);
-    w.member("size", f.size);
-    if (car_) {
-      w.member("unreachable", f.unreachable).key("warnings").begin_array();
-      for (const auto& note : f.notes)
-        w.value(note);
-      w.end_array();
-    }
-    call_.json(201, w.end_object());
   }
 
   void broke(const error& e) {
@@ -101,16 +89,16 @@ private:
       return;
     auto me = shared_from_this();
     auto tell = [me, e] { me->call_.fail(e); };
-    call_.node->self->request(call_.node->contents, ask_time, close_file{upload_, file_, true})
+    call_.node->self->request(call_.node->actors.content, ask_time, close_file{upload_, file_, true})
         .then([tell](const imported_file&) { tell(); }, [tell](const caf::error&) { tell(); });
   }
 
   call call_;
   upload_id upload_;
+  reply<imported_file> done_;
   std::uint32_t file_ = 0;
   bytes buffer_;
   std::size_t flying_ = 0;
-  bool car_ = false;
   bool paused_ = false;
   bool ended_ = false;
   bool over_ = false;
@@ -121,28 +109,30 @@ private:
 bool whole_and_plain(const call& c) {
   const auto& fields = c.x->request().fields;
   if (auto range = fields.get("content-range")) {
-    c.fail(fail(errc::invalid_argument, "An upload cannot be resumed in the middle: send the whole file again.",
-                std::string{*range}, "no Content-Range"));
+    c.fail(fail(errc::invalid_argument, "An upload cannot be resumed. Send the whole file again.", std::string{*range},
+                "no Content-Range"));
     return false;
   }
   auto coding = fields.joined("content-encoding");
   if (coding.empty() || http::same_name(coding, "identity"))
     return true;
-  c.reply(http::response::problem(fail(errc::unsupported,
-                                       "A file is stored as it is sent: send its bytes without a Content-Encoding.",
-                                       coding, "identity"),
-                                  415));
+  c.respond(http::response::problem(
+      fail(errc::unsupported, "Files are stored as they are sent. Remove the Content-Encoding.", coding, "identity"),
+      415));
   return false;
 }
 
-void receive(const call& c, const upload_id& upload, std::string path, bool car, const cid& root = {}) {
-  if (whole_and_plain(c) && runs(c, c.node->contents))
-    std::make_shared<receiver>(c, upload)->start(std::move(path), car, root);
+status receive(const call& c, const upload_reference& q, std::string path, bool car, const cid& root,
+               const reply<imported_file>& done) {
+  WEIR_TRY(const auto upload, find_upload(c, q)); // there is none in a role without the content actor
+  if (whole_and_plain(c))
+    std::make_shared<receiver>(c, upload, done)->start(std::move(path), car, root);
+  return {};
 }
 
 result<add_batch> batch_of(const upload_id& upload, std::string_view body) {
   const auto line = body.substr(0, body.find('\n'));
-  const auto bad = fail(errc::malformed, R"(A batch begins with one line like [{"path":"a/b","size":3}].)");
+  const auto bad = fail(errc::malformed, R"(A batch must begin with a line such as [{"path":"a/b","size":3}].)");
   auto list = json::parse(line);
   if (!list || !list->is_array() || line.size() == body.size())
     return bad;
@@ -156,28 +146,72 @@ result<add_batch> batch_of(const upload_id& upload, std::string_view body) {
   return batch;
 }
 
+struct put_file_request : upload_reference {
+  std::string path;
+  void describe(schema::builder& f) {
+    upload_reference::describe(f);
+    f("path", path, "The path inside the content. An empty path makes the file the whole content.");
+  }
+};
+
+struct stored_file : imported_file {
+  void describe(schema::builder& f) {
+    f.named("File");
+    f("cid", cid);
+    f("size", size);
+  }
+};
+
+status put_file(const call& c, const put_file_request& q, const reply<stored_file>& done) {
+  return receive(c, q, q.path, false, {}, done.from<imported_file>([](const auto& f) { return stored_file{f}; }));
+}
+
+struct put_car_request : upload_reference {
+  cid root;
+  void describe(schema::builder& f) {
+    upload_reference::describe(f);
+    f("root", root, "The root to use. By default the blocks determine it.");
+  }
+};
+
+struct stored_car : imported_file {
+  void describe(schema::builder& f) {
+    f("cid", cid);
+    f("size", size);
+    f("unreachable", unreachable, "Blocks that the root does not reach. They are not stored.");
+    f("warnings", notes);
+  }
+};
+
+status put_car(const call& c, const put_car_request& q, const reply<stored_car>& done) {
+  return receive(c, q, {}, true, q.root, done.from<imported_file>([](const auto& f) { return stored_car{f}; }));
+}
+
+status put_batch(const call& c, const upload_reference& q, const reply<empty_object>& done) {
+  WEIR_TRY(const auto upload, find_upload(c, q));
+  if (whole_and_plain(c))
+    c.x->read_all(2 * max_chunk, done.after<std::string>([c, upload, done](const std::string& body) -> status {
+      WEIR_TRY(auto batch, batch_of(upload, body));
+      return c.ask(done.with<nothing>({}), slow_ask_time, c.node->actors.content, std::move(batch));
+    }));
+  return {};
+}
+
 } // namespace
 
-void receive_file(const call& c, const upload_id& upload, std::string path) {
-  receive(c, upload, std::move(path), false);
-}
-
-void receive_batch(const call& c, const upload_id& upload) {
-  if (!whole_and_plain(c))
-    return;
-  c.x->read_all(2 * max_chunk, [c, upload](const result<std::string>& body) {
-    auto batch = body ? batch_of(upload, *body) : body.error();
-    if (good(c, batch))
-      ask(
-          c, c.node->contents, *std::move(batch), [c](nothing) { c.json(201, std::string{"{}"}); }, slow_ask_time);
-  });
-}
-
-void receive_car(const call& c, const upload_id& upload) {
-  const auto text = c.param("root");
-  const auto root = text.empty() ? result<cid>{cid{}} : cid::parse(text);
-  if (good(c, root))
-    receive(c, upload, {}, true, *root);
+operations upload_stream_operations() {
+  return {
+      define<put_file>("uploads.file", "PUT /uploads/{id}/files/{path*}", allow::writer, "Add a file.",
+                       {.status = 201, .consumes = octet_stream}),
+      define<put_batch>("uploads.batch", "PUT /uploads/{id}/batch", allow::writer, "Add many small files at once.",
+                        {.status = 201,
+                         .description = R"(The body is a line such as `[{"path":"a/b","size":3}]`, followed by the )"
+                                        "bytes of those files: at most 1000 files and 1 MiB.",
+                         .consumes = octet_stream}),
+      define<put_car>("uploads.car", "PUT /uploads/{id}/car", allow::writer,
+                      "Import a CAR of any IPLD DAG as the content.",
+                      {.status = 201, .description = "Every block is verified.", .consumes = octet_stream}),
+  };
 }
 
 } // namespace weir::api

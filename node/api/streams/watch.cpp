@@ -1,11 +1,11 @@
 #include "node/api/streams/watch.hpp"
 
 #include "messages/support/log.hpp"
-#include "node/api/endpoints.hpp"
-#include "node/api/node_info.hpp"
-#include "node/operations/summary/tally.hpp"
-#include "node/operations/events/transactions.hpp"
+#include "node/api/core/routes.hpp"
 #include "node/cli/units.hpp"
+#include "node/operations/node/info.hpp"
+#include "node/operations/schema/json.hpp"
+#include "node/operations/summary/tally.hpp"
 
 #include <algorithm>
 #include <caf/actor_ostream.hpp>
@@ -66,11 +66,11 @@ void watcher_state::take(const log_batch& batch) {
   bool room = true;
   auto end = batch.entries.begin() + static_cast<std::ptrdiff_t>(std::min(batch.entries.size(), told_in_turn));
   for (const auto& t : std::span{batch.entries.begin(), end}) {
-    if (!filter.interested(*t))
+    auto view = filter.view_of(*t);
+    if (!view)
       continue;
-    json::writer w;
-    write_transaction(w, *t, filter, std::exchange(told, t->rev));
-    room = stream->send({std::to_string(t->rev.value), "transaction", w.take()});
+    view->previous = std::exchange(told, t->rev);
+    room = stream->send({std::to_string(t->rev.value), "transaction", schema::to_json(*view)});
   }
   log_batch left{{end, batch.entries.end()}, batch.upto, batch.ended};
   if (left.entries.empty() && batch.ended.code != errc::none)
@@ -137,7 +137,7 @@ log_listener::behavior_type follower(log_listener::stateful_pointer<follower_sta
   auto listener = caf::actor_cast<log_listener>(self);
   self->request(self->state.hub, hub_time, atom::watch_v, open_log_watch{self->state.totals->at(), {}}, listener)
       .then([](nothing) {},
-            [](const caf::error& e) { spdlog::error("the totals are not followed: {}", to_string(from_caf(e))); });
+            [](const caf::error& e) { spdlog::error("The summary will not be updated: {}", to_string(from_caf(e))); });
   return {[self](const log_batch& batch) {
     bool revoked = false;
     for (const auto& t : batch.entries) {
@@ -150,32 +150,23 @@ log_listener::behavior_type follower(log_listener::stateful_pointer<follower_sta
   }};
 }
 
-/// Behind which revision the stream begins: the last id that a browser saw,
-/// or `from`, or now.
-result<revision> start_of(const call& c) {
-  auto last = c.x->request().header("last-event-id");
-  auto text = last ? std::string{*last} : c.param("from");
-  if (text.empty())
-    return c.node->commits.records->head();
-  WEIR_TRY(auto number, cli::parse_number(text));
-  return revision{number};
-}
+struct watch_request : stream_request {
+  event_selector events;
+  bool records = false;
+  void describe(schema::builder& f) {
+    stream_request::describe(f);
+    events.describe(f);
+    f("records", records, "Include the records that each transaction changed.");
+  }
+};
 
-/// What the hub can sort out for us.
-log_filter hub_filter(const event_filter& f) {
-  log_filter out;
-  out.kinds = f.kinds;
-  for (const auto& group : f.groups)
-    for (const auto& e : event_catalogue())
-      if (e.name.substr(0, e.name.find('.')) == group)
-        out.kinds.push_back(e.kind);
-  if (!f.subject.empty())
-    out.subjects.push_back(f.subject);
-  return out;
-}
-
-void open_watch(call c) {
-  c.node->watches->open(c);
+status watch_events(const call& c, const watch_request& q) {
+  WEIR_TRY(const auto from, q.start(c));
+  WEIR_TRY(auto filter, q.events.filter(c.who));
+  filter.with_records = q.records;
+  filter.newest = [node = c.node] { return node->newest(); };
+  c.node->watches->open(c, std::move(filter), from.value_or(c.node->commits.records->head()));
+  return {};
 }
 
 void end_watcher(const caf::actor_addr& who) {
@@ -185,21 +176,27 @@ void end_watcher(const caf::actor_addr& who) {
 
 } // namespace
 
-watch_service::watch_service(services& node, watch_hub_actor hub, loop::host& host, loop::uv_loop& owner)
-    : node_{node}, hub_{std::move(hub)}, host_{host}, owner_{owner} {}
+void stream_request::describe(schema::builder& f) {
+  f("from", from, "Start after this revision. The header Last-Event-ID takes precedence.");
+}
 
-void watch_service::open(const call& c) {
-  auto from = start_of(c);
-  auto filter = filter_of(c.who, c.x->request().params.all("kind"), c.param("subject"));
-  if (!good(c, from) || !good(c, filter))
-    return;
-  filter->with_records = c.param("records") == "1";
-  filter->newest = [node = c.node] { return node->newest(); };
-  host_.spawn_patient(watcher, shared_from_this(), c, *filter, hub_, open_log_watch{*from, hub_filter(*filter)});
+result<std::optional<revision>> stream_request::start(const call& c) const {
+  const auto last = c.x->request().header("last-event-id");
+  if (!last || last->empty())
+    return last ? std::nullopt : from;
+  WEIR_TRY(const auto number, cli::parse_number(*last));
+  return std::optional{revision{number}};
+}
+
+watch_service::watch_service(services& node, loop::host& host, loop::uv_loop& owner)
+    : node_{node}, host_{host}, owner_{owner} {}
+
+void watch_service::open(const call& c, event_filter filter, revision after) {
+  host_.spawn_patient(watcher, shared_from_this(), c, filter, node_.hub, open_log_watch{after, filter.wanted});
 }
 
 void watch_service::follow_tally() {
-  host_.spawn(follower, node_.tally, hub_, weak_from_this());
+  host_.spawn(follower, node_.tally, node_.hub, weak_from_this());
 }
 
 void watch_service::end_all() {
@@ -242,7 +239,7 @@ void watch_service::left(http::sse_stream* stream) {
 }
 
 void watch_service::tell_node() {
-  auto text = live_node_json(node_);
+  auto text = schema::to_json(live_node_view::of(node_));
   if (text == std::exchange(last_told_, text))
     return;
   for (const auto& [stream, w] : streams_)
@@ -250,11 +247,10 @@ void watch_service::tell_node() {
       stream->send({"", "node", text});
 }
 
-endpoints watch_endpoints() {
-  return {
-      {"GET", "/watch", access::user, "The event stream (server-sent events) from a revision, then live.",
-       "from kind subject records", "", 200, "events", open_watch},
-  };
+operations watch_operations() {
+  return {define<watch_events>("events.watch", "GET /watch", allow::reader,
+                               "Stream transactions and their events, from now or from a revision.",
+                               {.produces = event_stream})};
 }
 
 } // namespace weir::api

@@ -14,6 +14,7 @@
 #include "adapters/loop/hosted.hpp"
 #include "messages/actors/records.hpp"
 #include "node/api/core/call.hpp"
+#include "node/operations/events/transactions.hpp"
 
 #include <map>
 #include <memory>
@@ -22,12 +23,20 @@
 
 namespace weir::api {
 
+struct stream_request {
+  std::optional<revision> from;
+
+  void describe(schema::builder& f);
+  /// The revision that the stream starts after. The header Last-Event-ID takes precedence over `from`.
+  result<std::optional<revision>> start(const call& c) const;
+};
+
 class watch_service : public std::enable_shared_from_this<watch_service> {
 public:
   /// `host` lives on `owner`; both outlive the service's watchers.
-  watch_service(services& node, watch_hub_actor hub, loop::host& host, loop::uv_loop& owner);
+  watch_service(services& node, loop::host& host, loop::uv_loop& owner);
 
-  void open(const call& c);
+  void open(const call& c, event_filter filter, revision after);
   /// Feeds the tally from its revision on.
   void follow_tally();
   /// Ends every stream: before the listener stops.
@@ -40,13 +49,13 @@ public:
   void drop_revoked();
   void left(http::sse_stream* stream);
   loop::uv_loop& owner() { return owner_; }
+  loop::host& host() { return host_; }
 
 private:
   void drop_expired();
   void tell_node();
 
   services& node_;
-  watch_hub_actor hub_;
   loop::host& host_;
   loop::uv_loop& owner_;
   std::unique_ptr<loop::timer> pulse_;

@@ -5,34 +5,74 @@
 
 #include <algorithm>
 
+namespace weir::api {
+
+void proof_view::path::describe(schema::builder& f) {
+  f.named("TreePath");
+  f("index", index);
+  f("path", nodes);
+}
+
+void proof_view::range::describe(schema::builder& f) {
+  f("cid", cid);
+  f("offset", offset);
+  f("length", length);
+}
+
+void proof_view::excerpt::describe(schema::builder& f) {
+  f("offset", offset);
+  f("data", data);
+}
+
+void proof_view::position::describe(schema::builder& f) {
+  f("blocks", blocks);
+  f("shown", shown);
+  f("nodes", nodes);
+}
+
+void proof_view::describe(schema::builder& f) {
+  f("pieceCid", piece);
+  f("pieceSize", piece_size);
+  f("segmentCid", segment);
+  f("segmentSize", segment_size);
+  f("offset", offset);
+  f("subtree", subtree);
+  f("entry", entry).omit_empty();
+  f("root", root).omit_empty();
+  f("place", place).omit_empty();
+}
+
+proof_view view_of(const content_proof& proof) {
+  auto in_hex = [](const std::vector<piece_node>& nodes) {
+    std::vector<std::string> texts(nodes.size());
+    std::ranges::transform(nodes, texts.begin(), [](const piece_node& node) { return to_hex(node); });
+    return texts;
+  };
+  proof_view view{proof.piece,        piece_cid_v1(proof.segment.root),
+                  proof.root,         proof.piece_size,
+                  proof.segment.size, proof.segment.offset};
+  view.subtree = {proof.subtree.index, in_hex(proof.subtree.path)};
+  if (proof.entry)
+    view.entry = {proof.entry->index, in_hex(proof.entry->path)};
+  if (!proof.place)
+    return view;
+  view.place = {{}, {}, in_hex(proof.place->nodes)};
+  for (const auto& block : proof.place->blocks)
+    view.place->blocks.push_back({block.id, block.offset, block.length});
+  for (const auto& part : proof.place->shown)
+    view.place->shown.push_back({part.offset, multibase_encode(multibase::base64, part.data)});
+  return view;
+}
+
+} // namespace weir::api
+
 namespace weir::json {
 
 namespace {
 
-void write_path(writer& w, const char* name, const tree_proof& p) {
-  w.key(name).begin_object().member("index", p.index).key("path").begin_array();
-  for (const auto& node : p.path)
-    w.value(to_hex(node));
-  w.end_array().end_object();
-}
-
-void write_place(writer& w, const place_proof& p) {
-  w.begin_object().key("blocks").begin_array();
-  for (const auto& b : p.blocks)
-    w.begin_object().member("cid", b.id.text()).member("offset", b.offset).member("length", b.length).end_object();
-  w.end_array().key("shown").begin_array();
-  for (const auto& s : p.shown) {
-    w.begin_object().member("offset", s.offset);
-    w.member("data", multibase_encode(multibase::base64, s.data)).end_object();
-  }
-  w.end_array().key("nodes").begin_array();
-  for (const auto& node : p.nodes)
-    w.value(to_hex(node));
-  w.end_array().end_object();
-}
-
 error not_a_proof(const char* what) {
-  return fail(errc::malformed, std::string{"This is not an inclusion proof: "} + what + ".");
+  return fail(errc::malformed,
+              std::string{"This is not an inclusion proof: "} + what + " is missing or has the wrong type.");
 }
 
 result<std::uint64_t> read_number(const value& v, const char* name) {
@@ -42,7 +82,7 @@ result<std::uint64_t> read_number(const value& v, const char* name) {
 
 result<std::vector<piece_node>> read_nodes(const value& v) {
   if (!v.is_array())
-    return not_a_proof("a list of nodes is missing");
+    return not_a_proof("a list of nodes");
   std::vector<piece_node> out;
   for (const auto& item : v.items) {
     auto node = from_hex(item.text);
@@ -81,21 +121,13 @@ result<place_proof> read_place(const value& v) {
 } // namespace
 
 void proof_members(writer& w, const content_proof& proof) {
-  w.member("pieceCid", proof.piece.text()).member("pieceSize", proof.piece_size);
-  w.member("segmentCid", piece_cid_v1(proof.segment.root).text()).member("segmentSize", proof.segment.size);
-  w.member("offset", proof.segment.offset);
-  write_path(w, "subtree", proof.subtree);
-  if (proof.entry)
-    write_path(w, "entry", *proof.entry);
-  if (!proof.root.empty())
-    w.member("root", proof.root.text());
-  if (proof.place)
-    write_place(w.key("place"), *proof.place);
+  const auto view = api::view_of(proof);
+  schema::write_members(w, schema::type_of<api::proof_view>(), &view);
 }
 
 result<content_proof> read_proof(const value& v) {
   if (!v.is_object())
-    return not_a_proof("it is no object");
+    return not_a_proof("the enclosing object");
   content_proof out;
   WEIR_TRY(out.piece, cid::parse(v["pieceCid"].text));
   WEIR_TRY(out.piece_size, read_number(v, "pieceSize"));

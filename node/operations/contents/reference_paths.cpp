@@ -25,29 +25,28 @@ bool below_a_root(std::string_view roots, const fs::path& path) {
 result<std::string> allowed_reference(std::string_view roots, const std::string& file) {
   const fs::path given{file};
   if (!given.is_absolute() || file.find('\0') != file.npos)
-    return fail(errc::invalid_argument, "A file is referred to by its whole path.", file);
+    return fail(errc::invalid_argument, "`file` must be an absolute path.", file);
   if (roots.empty())
-    return fail(errc::forbidden,
-                "This node refers to no files; its operator names the folders when he starts it: --reference-root.",
+    return fail(errc::forbidden, "This node adds no files by reference. Start it with --reference-root to allow that.",
                 file);
-  const auto gone = fail(errc::not_found, "There is no such file on the machine of the node.", file);
+  const auto gone = fail(errc::not_found, "The file does not exist on the node's machine.", file);
   std::error_code code;
   const auto folder = fs::canonical(given.parent_path(), code);
   if (code)
     return gone;
   const auto path = folder / given.filename();
   if (!below_a_root(roots, path) || given.filename() == "..")
-    return fail(errc::forbidden, "This file is not below a folder that the operator named: --reference-root.", file);
+    return fail(errc::forbidden, "The file is not under a --reference-root folder of the node.", file);
   switch (fs::symlink_status(path, code).type()) {
   case fs::file_type::regular:
     return path.string();
   case fs::file_type::symlink:
-    return fail(errc::invalid_argument, "This is a symbolic link; name the file itself.", file);
+    return fail(errc::invalid_argument, "The path is a symbolic link. Name the file itself.", file);
   case fs::file_type::none:
   case fs::file_type::not_found:
     return gone;
   default:
-    return fail(errc::invalid_argument, "Only a regular file can be referred to.", file);
+    return fail(errc::invalid_argument, "Only a regular file can be added by reference.", file);
   }
 }
 

@@ -1,17 +1,11 @@
 #pragma once
-// Who is asking (decision 0006). That no foreign page drives the node is the
-// HTTP server's guard.
+// Who is calling, and whether that is enough. Every transport decides access with these functions.
 //
-// A token is "weir_" and 32 random bytes in base64url; the store has only its
-// SHA-256. It comes as `Authorization: Bearer`, or in the session cookie of a
-// browser. Without one, a request on a loopback address is the operator's,
-// unless a proxy stands before it.
-#include "adapters/http/message.hpp"
+// A token is "weir_" and 32 random bytes in base64url. Only its SHA-256 is stored.
 #include "messages/types/ffs.hpp"
-#include "messages/types/ids.hpp"
 #include "messages/types/records.hpp"
 #include "messages/types/result.hpp"
-#include "storage/records/reader.hpp"
+#include "storage/records/store.hpp"
 
 #include <string>
 #include <string_view>
@@ -23,34 +17,53 @@ inline const owner_id operator_owner{"local"};
 struct caller {
   owner_id owner;
   bool admin = false;
-  instance_id instance;                   ///< whose token it is (FFS); empty: a user's or the operator's
-  std::uint32_t scopes = ffs::scope::all; ///< of that token
-  std::string token_hash;                 ///< empty: the operator on loopback
+  instance_id instance;                   ///< of an FFS token; empty for a user's or the operator's
+  std::uint32_t scopes = ffs::scope::all; ///< of an FFS token
+  std::string token_hash;                 ///< empty for the operator on loopback or on the unix socket
   unix_ms expires;                        ///< of the token; 0 is never
 
-  /// Whether this one may know that a thing of `of` exists.
+  /// Whether the caller may know that something of this owner exists.
   bool sees(const owner_id& of) const { return admin || of == owner; }
+  bool sees(const bucket& b) const { return b.global() || sees(b.owner); }
 };
 
-struct access_rules {
-  bool need_token = false; ///< of every request; otherwise one without is the operator's
-  /// Name of the session's cookie. Browsers send a node what another one on the same host gave
-  /// them, whatever its port: so each data folder has a name of its own.
-  std::string cookie = "weir_session";
+inline const caller local_operator{operator_owner, true, {}, ffs::scope::all, {}, {}};
+
+/// What an operation requires of its caller.
+struct access {
+  enum class role : std::uint8_t {
+    anyone, ///< no token is checked
+    user,   ///< any caller; the handler shows only what the caller owns
+    tenant, ///< the operator, or a token of the FFS instance that the call names
+    admin,  ///< the operator
+  };
+  role needs = role::admin;
+  std::uint32_t scope = 0; ///< that an FFS token must have
 };
+
+namespace allow {
+inline constexpr access anyone{access::role::anyone};
+inline constexpr access reader{access::role::user, ffs::scope::read};
+inline constexpr access writer{access::role::user, ffs::scope::store};
+inline constexpr access tenant_reader{access::role::tenant, ffs::scope::read};
+inline constexpr access tenant_writer{access::role::tenant, ffs::scope::store};
+inline constexpr access tenant_wallet{access::role::tenant, ffs::scope::wallet};
+inline constexpr access tenant_admin{access::role::tenant, ffs::scope::admin};
+inline constexpr access admin{access::role::admin};
+} // namespace allow
+
+/// errc::forbidden when the caller lacks the role or the scope.
+status authorize(const caller& who, access rule);
+/// Resolves the instance that a call names; "me" is that of the token. Another tenant's instance is errc::not_found.
+/// The instance of the caller's own token is not looked up, because its tokens are revoked when it is deleted.
+result<instance_id> authorize_instance(const caller& who, const std::string& name, const records::record_store& store);
+/// errc::not_found: "There is no such `kind`." Also the answer for what belongs to another owner.
+error no_such(std::string_view kind, std::string id);
 
 std::string make_token();
-/// The key of the tokens table: SHA-256 in hex.
+/// The key of the tokens table: SHA-256 in hexadecimal.
 std::string token_hash(std::string_view token);
-/// That of the Authorization field; empty is none.
-std::string bearer_of(const http::request& r);
-
-/// errc::unauthenticated when a token is needed, or is not valid.
-result<caller> identify(const http::request& r, const records::reader& records, const access_rules& rules, unix_ms now);
-/// errc::forbidden when a token of an instance lacks the scope: `read` for what
-/// only looks, `store` for what changes, unless the endpoint names another.
-status check_scope(const caller& who, http::method verb, std::uint32_t named);
-/// The caller that a token stands for.
+/// errc::unauthenticated for a token that is unknown, revoked or expired.
 result<caller> caller_of(std::string_view token, const records::reader& records, unix_ms now);
 result<caller> caller_of_hash(const std::string& hash, const records::reader& records, unix_ms now);
 

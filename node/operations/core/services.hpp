@@ -1,17 +1,12 @@
 #pragma once
-// What the handlers of the API use. Lives on the API's loop thread, like the
-// handlers; the actors are reached through the gate, a hosted actor.
+// The parts of the node that operations use. One object serves all transports.
 #include "actors/support/committer.hpp"
-#include "messages/actors/buckets.hpp"
-#include "messages/actors/clock.hpp"
-#include "messages/actors/content.hpp"
-#include "messages/actors/deals.hpp"
-#include "messages/actors/pieces.hpp"
-#include "messages/actors/store.hpp"
+#include "actors/tree.hpp"
 #include "messages/support/latency.hpp"
-#include "node/operations/core/access.hpp"
-#include "node/operations/core/upload_owners.hpp"
 #include "node/config/options.hpp"
+#include "node/operations/core/access.hpp"
+#include "node/operations/core/token_uses.hpp"
+#include "node/operations/core/upload_owners.hpp"
 
 #include <chrono>
 #include <functional>
@@ -24,22 +19,17 @@ namespace weir::http {
 class client;
 }
 namespace weir::ffs {
-class desk;
+class deal_feed;
 }
-namespace weir {
-class devnet_control;
-class node_desk;
-} // namespace weir
 
 namespace weir::api {
 
+class instance_actors;
+class read_queue;
+class summary_cache;
 class tally;
-class past_summaries;
-class token_uses;
 class watch_service;
-class ffs_door;
 
-/// What the node says of itself; asked on the loop thread, must be quick.
 struct node_figures {
   std::string network;
   std::int64_t genesis_time = 0; ///< seconds since 1970
@@ -61,42 +51,48 @@ struct node_figures {
   std::vector<queue> queues;
 };
 
-/// Handles that were not spawned (a role without them) are null: errc::unsupported.
+struct access_rules {
+  bool need_token = false; ///< otherwise a request without a token is the operator's
+  /// Browsers send a cookie to every port of a host, so each data folder has its own name for the session cookie.
+  std::string cookie = "weir_session";
+};
+
+/// Takes a verb, a path below /devnet and a JSON body. Returns the JSON of a success.
+using devnet_control_actor =
+    caf::typed_actor<caf::replies_to<std::string, std::string, std::string>::with<std::string>>;
+
 struct services {
+  // These do not change while requests are served, and any thread may use them.
   node_options options;
-  access_rules rules;
-  caf::event_based_actor* self = nullptr;
   committer commits;
-  content_actor contents;
-  retriever_actor retriever;
-  bucket_creator_actor buckets;
-  wallet_actor wallet;
-  deal_tracker_actor tracker;
-  piece_prover_actor prover;
-  keeper_actor keeper;
-  miner_selector_actor selector;
-  http::client* http_client = nullptr; ///< on this loop
+  watch_hub_actor hub;
+  tree actors;                 ///< a handle is null when this node's role does not run that actor
+  chain_actor chain;           ///< null without a network
+  devnet_control_actor devnet; ///< null without an embedded devnet
+  ffs::config_limits config_limits;
+  outside_world world;
   std::function<unix_ms()> clock;
-  std::function<std::string()> uuid;
-  std::function<node_figures()> figures;
   unix_ms started;
-  std::shared_ptr<api::tally> tally;
-  std::shared_ptr<past_summaries> past;
   std::shared_ptr<token_uses> uses;
+  std::shared_ptr<instance_actors> instances;
+  std::shared_ptr<ffs::deal_feed> deal_feed;
+  std::shared_ptr<summary_cache> summaries;
+
+  // These belong to the HTTP thread.
+  caf::event_based_actor* self = nullptr; ///< sends that thread's requests to actors
+  access_rules rules;
+  http::client* http_client = nullptr;
+  std::function<node_figures()> figures;
+  std::shared_ptr<api::tally> tally;
+  std::shared_ptr<read_queue> reads;
   std::shared_ptr<watch_service> watches;
-  std::shared_ptr<const devnet_control> devnet; ///< null without one
-  std::shared_ptr<ffs_door> ffs;                ///< null without the role that runs it
-  std::shared_ptr<ffs::desk> desk;
-  std::shared_ptr<node_desk> own; ///< of the node itself
-
   upload_owners uploads;
-  /// Idempotency keys whose first request is still running.
-  std::set<std::string> busy_keys;
-
+  std::set<std::string> busy_keys; ///< idempotency keys whose first request is still running
   /// Time until the response's head, by method and route pattern.
   std::map<std::pair<std::string, std::string>, latency_histogram> request_latency;
 
   snapshot newest() const { return commits.records->snapshot(); }
+  bool has_network() const { return options.devnet || !options.chain.empty(); }
 };
 
 /// How long an actor may take for a request of the API.

@@ -1,229 +1,171 @@
 #include "node/operations/events/transactions.hpp"
 
 #include "actors/ffs/webhooks/webhook_rules.hpp"
-#include "node/cli/options.hpp"
-#include "node/json/ffs.hpp"
-#include "node/json/record.hpp"
+#include "node/operations/schema/input.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/records/belongings.hpp"
-#include "storage/records/codec.hpp"
-#include "storage/records/tables.hpp"
 
 #include <algorithm>
+
+namespace weir::schema {
+
+template <>
+const type& type_of<event_kind>() {
+  static const type made{.is = type::kind::text, .text = [](const void* p, std::string&) {
+                           return to_string(*static_cast<const event_kind*>(p));
+                         }};
+  return made;
+}
+
+void describe(builder& f, event& e) {
+  f.named("Event");
+  f("kind", e.kind);
+  f("subject", e.subject);
+  f("owner", e.owner);
+  f("fields", e.fields);
+}
+
+} // namespace weir::schema
 
 namespace weir::api {
 
 namespace {
 
-std::string_view group_of(std::string_view name) {
-  return name.substr(0, name.find('.'));
-}
-
-std::string text_of(const std::string& key) {
+std::string key_text(const std::string& key) {
   return key;
 }
-template <class Tag>
-std::string text_of(const strong<Tag, std::string>& key) {
-  return key.value;
+std::string key_text(std::uint32_t key) {
+  return std::to_string(key);
 }
-std::string text_of(const cid& key) {
+std::string key_text(const cid& key) {
   return key.text();
 }
-std::string text_of(const address& key) {
+std::string key_text(const address& key) {
   return filecoin::to_text(key);
 }
-std::string text_of(const records::ffs_cid_key& key) {
-  return std::get<0>(key).value + "/" + std::get<1>(key).text();
+template <class Tag>
+std::string key_text(const strong<Tag, std::string>& key) {
+  return key.value;
 }
-std::string text_of(const records::ffs_job_key& key) {
-  return std::get<0>(key).value + "/" + std::get<1>(key).value;
-}
-std::string text_of(const records::ffs_hook_key& key) {
-  return std::get<0>(key).value + "/" + std::get<1>(key);
-}
-std::string text_of(const records::placement_key& key) {
-  return std::get<0>(key).value + "/" + std::to_string(std::get<1>(key));
+template <class First, class Second>
+std::string key_text(const std::tuple<First, Second>& key) {
+  return key_text(std::get<0>(key)) + "/" + key_text(std::get<1>(key));
 }
 
-bool may_see(const caller& who, const content& r) {
-  return who.sees(r.owner);
-}
-bool may_see(const caller& who, const bucket& r) {
-  return r.global() || who.sees(r.owner);
-}
-/// These name no owner: they are the operator's to watch.
-template <class R>
-concept of_the_node = std::is_same_v<R, wallet_address> || std::is_same_v<R, chain_message> || std::is_same_v<
-    R, placement> || std::is_same_v<R, piece> || std::is_same_v<R, selection>;
-template <class R>
-bool may_see(const caller&, const R&) {
-  return true;
-}
-
-/// Keys of FFS begin with their instance; that of a stranger is not named, also when its record goes.
-bool may_know(const caller& who, const instance_id& key) {
-  return who.sees(ffs::owner_of(key));
-}
-bool may_know(const caller& who, const records::ffs_cid_key& key) {
-  return may_know(who, std::get<0>(key));
-}
-bool may_know(const caller& who, const records::ffs_job_key& key) {
-  return may_know(who, std::get<0>(key));
-}
-/// As their routes: for the scope that looks after them.
-bool may_know(const caller& who, const records::ffs_hook_key& key) {
-  return may_know(who, std::get<0>(key)) && (who.scopes & ffs::scope::admin) != 0;
-}
-template <class K>
-bool may_know(const caller&, const K&) {
-  return true;
-}
-
-/// Their owner stands in the record alone: when it goes, nobody but the operator knows whose it was.
-template <class R>
-concept says_its_owner = std::is_same_v<R, content> || std::is_same_v<R, bucket>;
-
-/// One change; nothing for a record that the caller may not see.
-template <class R>
-void write_change(json::writer& w, const mutation& m, const caller& who) {
-  auto key = records::decode_key<typename records::table_of<R>::key_type>(m.key);
-  bool nobodys = of_the_node<R> || (says_its_owner<R> && !m.value);
-  if (!key || !may_know(who, *key) || (nobodys && !who.admin))
-    return;
-  std::string record = "null";
-  if (m.value) {
-    auto decoded = records::decode<R>(*m.value);
-    if (!decoded || !may_see(who, *decoded))
-      return;
-    record = json::to_json(*decoded);
-  }
-  w.begin_object().member("table", records::table_name(m.table)).member("key", text_of(*key));
-  w.key("record").raw(record).end_object();
-}
-
-/// Made for a content of the caller. What is of whole pieces is the node's.
-bool may_see_deal(const mutation& m, const event_filter& f) {
-  if (f.who.admin)
-    return true;
-  auto d = m.value ? records::decode<deal>(*m.value) : result<deal>{fail(errc::not_found)};
-  if (!d || !f.newest)
-    return false;
-  auto state = f.newest();
-  auto theirs = records::belongings{*state, f.who.owner}.ordered(*d);
-  return theirs && *theirs;
-}
-
-void write_change(json::writer& w, const mutation& m, const event_filter& f) {
+/// Whether a caller who is not the operator may see the change. `record` is null for a deletion.
+template <class Record, class Key>
+bool visible_to_user(const event_filter& f, const Key& key, const Record* record) {
   const auto& who = f.who;
-  switch (m.table) {
-  case table_id::contents:
-    return write_change<content>(w, m, who);
-  case table_id::buckets:
-    return write_change<bucket>(w, m, who);
-  case table_id::pieces:
-    return write_change<piece>(w, m, who);
-  case table_id::placements:
-    return write_change<placement>(w, m, who);
-  case table_id::deals:
-    return may_see_deal(m, f) ? write_change<deal>(w, m, who) : void();
-  case table_id::providers:
-    return write_change<provider>(w, m, who);
-  case table_id::selections:
-    return write_change<selection>(w, m, who);
-  case table_id::wallets:
-    return write_change<wallet_address>(w, m, who);
-  case table_id::chain_messages:
-    return write_change<chain_message>(w, m, who);
-  case table_id::ffs_instances:
-    return write_change<ffs::instance>(w, m, who);
-  case table_id::ffs_cids:
-    return write_change<ffs::cid_entry>(w, m, who);
-  case table_id::ffs_retrievals:
-    return write_change<ffs::retrieval>(w, m, who);
-  case table_id::ffs_webhooks:
-    return write_change<ffs::webhook>(w, m, who);
-  default:
-    return; // jobs and logs have watches of their own; tokens, kept answers and indexes are nobody's to watch
-  }
+  if constexpr (std::is_same_v<Record, provider>)
+    return true;
+  else if constexpr (std::is_same_v<Record, content>)
+    return record && who.sees(record->owner);
+  else if constexpr (std::is_same_v<Record, bucket>)
+    return record && who.sees(*record);
+  else if constexpr (std::is_same_v<Record, deal>) // the deals of whole pieces are the node's
+    return record && f.newest && records::belongings{*f.newest(), who.owner}.ordered(*record).value_or(false);
+  else if constexpr (std::is_same_v<Record, ffs::instance>)
+    return who.sees(ffs::owner_of(key));
+  else if constexpr (std::is_same_v<Record, ffs::webhook>)
+    return who.sees(ffs::owner_of(std::get<0>(key))) && authorize(who, allow::tenant_admin);
+  else if constexpr (std::is_same_v<Record, ffs::cid_entry> || std::is_same_v<Record, ffs::retrieval>)
+    return who.sees(ffs::owner_of(std::get<0>(key)));
+  else
+    return false;
 }
 
-void write_event(json::writer& w, const event& e) {
-  w.begin_object().member("kind", to_string(e.kind)).member("subject", e.subject).member("owner", e.owner.value);
-  w.key("fields").begin_object();
-  for (const auto& [name, value] : e.fields)
-    w.member(name, value);
-  w.end_object().end_object();
+template <class Record>
+void add_change(const event_filter& f, const mutation& m, std::vector<record_change>& to) {
+  if (m.table != records::table_of<Record>::id)
+    return;
+  const auto key = records::decode_key<typename records::table_of<Record>::key_type>(m.key);
+  std::shared_ptr<const Record> record;
+  if (m.value) {
+    auto decoded = records::decode<Record>(*m.value);
+    if (!decoded)
+      return;
+    record = std::make_shared<const Record>(*std::move(decoded));
+  }
+  if (key && (f.who.admin || visible_to_user(f, *key, record.get())))
+    to.push_back({std::string{records::table_name(m.table)},
+                  key_text(*key),
+                  {record ? &schema::type_of<Record>() : nullptr, record}});
+}
+
+template <class... Records>
+void add_change_of(const event_filter& f, const mutation& m, std::vector<record_change>& to) {
+  (add_change<Records>(f, m, to), ...);
 }
 
 } // namespace
 
-bool event_filter::shows(const event& e) const {
-  if (!who.sees(e.owner))
-    return false;
-  if (!subject.empty() && e.subject != subject)
-    return false;
-  bool of_kind = (kinds.empty() && groups.empty()) || std::find(kinds.begin(), kinds.end(), e.kind) != kinds.end()
-                 || std::find(groups.begin(), groups.end(), group_of(to_string(e.kind))) != groups.end();
-  return of_kind && (!also || also(e));
+void record_change::describe(schema::builder& f) {
+  f.named("Change");
+  f("table", table);
+  f("key", key);
+  f("record", record);
 }
 
-bool event_filter::shows(const mutation& m) const {
-  json::writer w;
-  write_change(w, m, *this);
-  return !w.text().empty();
+void transaction_view::describe(schema::builder& f) {
+  f.named("Transaction");
+  f("revision", rev);
+  f("previous", previous, "In a stream: the revision that was sent before this one.").omit_empty();
+  f("time", time);
+  f("events", events);
+  f("changes", changes, "In a stream with `records`.").omit_empty();
 }
 
-bool event_filter::interested(const committed& t) const {
-  auto shown = [this](const auto& what) { return shows(what); };
-  if (std::any_of(t.events.begin(), t.events.end(), shown))
-    return true;
-  bool unfiltered = kinds.empty() && groups.empty() && subject.empty();
-  return with_records && unfiltered && std::any_of(t.mutations.begin(), t.mutations.end(), shown);
+/// Jobs and logs have their own watches. Tokens and indexes are never shown.
+std::vector<record_change> event_filter::changes_of(const committed& t) const {
+  std::vector<record_change> changes;
+  for (const auto& m : t.mutations)
+    add_change_of<content, bucket, piece, placement, deal, provider, selection, wallet_address, chain_message,
+                  ffs::instance, ffs::cid_entry, ffs::retrieval, ffs::webhook>(*this, m, changes);
+  return changes;
 }
 
-result<event_filter> filter_of(const caller& who, const std::vector<std::string>& kinds, std::string subject) {
-  event_filter f{who, {}, {}, std::move(subject), false, {}};
-  for (const auto& name : kinds) {
+std::optional<transaction_view> event_filter::view_of(const committed& t) const {
+  transaction_view view{t.rev, {}, t.time};
+  std::ranges::copy_if(t.events, std::back_inserter(view.events), [this](const event& e) { return shows(e); });
+  if (with_records && (!view.events.empty() || (wanted.kinds.empty() && wanted.subjects.empty())))
+    view.changes = changes_of(t);
+  if (view.events.empty() && (!view.changes || view.changes->empty()))
+    return std::nullopt;
+  return view;
+}
+
+result<std::vector<event_kind>> parse_event_kinds(const std::vector<std::string>& names) {
+  std::set<event_kind> kinds;
+  for (const auto& name : names) {
     if (name == ffs::alerts) {
-      WEIR_TRY(auto some, ffs::webhook_kinds({name}));
-      f.kinds.insert(f.kinds.end(), some.begin(), some.end());
+      WEIR_TRY(const auto alerts, ffs::webhook_kinds({name}));
+      kinds.insert(alerts.begin(), alerts.end());
       continue;
     }
-    if (auto kind = event_kind_from_name(name)) {
-      f.kinds.push_back(*kind);
-      continue;
-    }
-    std::string group = name.ends_with(".*") ? name.substr(0, name.size() - 2) : name;
-    auto all = event_catalogue();
-    if (std::none_of(all.begin(), all.end(), [&](const event_info& i) { return group_of(i.name) == group; })) {
-      std::vector<std::string_view> names;
-      for (const auto& i : all)
-        names.push_back(i.name);
-      auto near = cli::nearest(name, names);
-      return fail(errc::invalid_argument,
-                  "There is no such kind of event." + (near.empty() ? "" : " Did you mean " + near + "?"), name);
-    }
-    f.groups.push_back(group);
+    const auto group = name.ends_with(".*") ? name.substr(0, name.size() - 2) : name;
+    std::vector<std::string_view> others;
+    for (const auto& e : event_catalogue())
+      if (e.name == name || e.name.substr(0, e.name.find('.')) == group)
+        kinds.insert(e.kind);
+      else
+        others.push_back(e.name);
+    if (others.size() == event_catalogue().size())
+      return fail(errc::invalid_argument, schema::unknown_name("event", name, others).message, name);
   }
-  return f;
+  return std::vector<event_kind>{kinds.begin(), kinds.end()};
 }
 
-void write_transaction(json::writer& w, const committed& t, const event_filter& f, std::optional<revision> previous) {
-  w.begin_object().member("revision", t.rev.value);
-  if (previous)
-    w.member("previous", previous->value);
-  w.member("time", t.time.value).key("events").begin_array();
-  for (const auto& e : t.events)
-    if (f.shows(e))
-      write_event(w, e);
-  w.end_array();
-  if (f.with_records) {
-    w.key("changes").begin_array();
-    for (const auto& m : t.mutations)
-      write_change(w, m, f);
-    w.end_array();
-  }
-  w.end_object();
+void event_selector::describe(schema::builder& f) {
+  f("kind", kinds, "Only these events (job.done), groups of events (job), or `alerts`.");
+  f("subject", subject, "Only events about the object with this id.");
+}
+
+result<event_filter> event_selector::filter(const caller& who) const {
+  event_filter made{who};
+  WEIR_TRY(made.wanted.kinds, parse_event_kinds(kinds));
+  if (!subject.empty())
+    made.wanted.subjects = {subject};
+  return made;
 }
 
 } // namespace weir::api

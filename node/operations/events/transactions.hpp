@@ -1,44 +1,48 @@
 #pragma once
-// A committed transaction as watchers see it: {"revision","time","events",
-// "changes"}; with the events and records that the caller may see.
-#include "actors/support/committer.hpp"
-#include "adapters/json/writer.hpp"
-#include "messages/types/transaction.hpp"
-#include "node/operations/core/access.hpp"
-#include "storage/records/store.hpp"
-
-#include <functional>
-#include <optional>
-#include <string>
-#include <vector>
+// A committed transaction as one caller may see it. The event list and the watches of every transport use this.
+#include "node/operations/core/operation.hpp"
 
 namespace weir::api {
 
-/// Transactions that one page of /events looks at.
-inline constexpr std::size_t max_transactions_looked_at = 50'000;
-
-struct event_filter {
-  caller who;                    ///< who is no admin sees what names them as its owner; what names nobody is the node's
-  std::vector<event_kind> kinds; ///< empty: all
-  std::vector<std::string> groups;
-  std::string subject; ///< empty: all
-  bool with_records = false;
-  std::function<bool(const event&)> also; ///< what else must hold; nothing: no more
-  std::function<snapshot()> newest;       ///< with records: says whose a deal is
-
-  bool shows(const event& e) const;
-  bool shows(const mutation& m) const;
-  /// Something in it is shown (a record's change counts too when they are wanted and nothing is filtered).
-  bool interested(const committed& t) const;
+/// A record as the transaction left it; null when it was deleted.
+struct record_change {
+  std::string table, key;
+  schema::boxed record;
+  void describe(schema::builder& f);
 };
 
-/// `kinds` are names of the event catalogue, or "thing.*", or "thing", or
-/// "alerts": what somebody should look at, as webhooks have it.
-/// errc::invalid_argument names one that does not exist.
-result<event_filter> filter_of(const caller& who, const std::vector<std::string>& kinds, std::string subject);
+struct transaction_view {
+  revision rev;
+  std::optional<revision> previous;
+  unix_ms time;
+  std::vector<event> events;
+  std::optional<std::vector<record_change>> changes;
+  void describe(schema::builder& f);
+};
 
-/// In a stream with `previous`: nothing for its watcher lies between that revision and this one.
-void write_transaction(json::writer& w, const committed& t, const event_filter& f,
-                       std::optional<revision> previous = std::nullopt);
+struct event_filter {
+  caller who; ///< a user sees the events that name them as the owner
+  log_filter wanted;
+  bool with_records = false;
+  std::function<bool(const event&)> also{}; ///< a further condition; may be null
+  std::function<snapshot()> newest{};       ///< needed with records, to find whose a deal is
+
+  bool shows(const event& e) const { return who.sees(e.owner) && wants(wanted, e) && (!also || also(e)); }
+  std::vector<record_change> changes_of(const committed& t) const;
+  /// Nothing when the transaction has nothing to show. A change of a record alone counts only without a filter.
+  std::optional<transaction_view> view_of(const committed& t) const;
+};
+
+/// Each name is an event ("job.done"), a group ("job" or "job.*"), or "alerts". errc::invalid_argument.
+result<std::vector<event_kind>> parse_event_kinds(const std::vector<std::string>& names);
+
+/// The filter fields of the HTTP API.
+struct event_selector {
+  std::vector<std::string> kinds;
+  std::string subject;
+
+  void describe(schema::builder& f);
+  result<event_filter> filter(const caller& who) const;
+};
 
 } // namespace weir::api

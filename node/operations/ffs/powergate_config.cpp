@@ -98,7 +98,7 @@ result<value> from_powergate_shape(const value& config) {
     return count;
   };
   if (!config.is_object())
-    return fail(errc::invalid_argument, "A config is a JSON object.");
+    return fail(errc::invalid_argument, "The config must be a JSON object.");
   if (size(config, size) > max_members)
     return fail(errc::invalid_argument, "The config has too many members.", {}, std::to_string(max_members));
   // `pow config default` prints the whole response.

@@ -5,7 +5,7 @@
 
 namespace weir::json {
 
-/// Returns the config in Weir's shape. Members that it does not know stay as they are, for config_from to refuse.
+/// Returns the config in Weir's shape. Members that it does not know stay as they are, for patched_config to refuse.
 /// errc::invalid_argument for a setting that is given in both shapes, and for notifications.
 result<value> from_powergate_shape(const value& config);
 

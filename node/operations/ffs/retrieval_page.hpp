@@ -20,7 +20,8 @@ struct retrieval_filter {
       *wanted = *wanted || state == name;
     if (pending || done || failed)
       return {};
-    return fail(errc::invalid_argument, "There is no such state of a retrieval.", state, "all pending done failed");
+    return fail(errc::invalid_argument, "`state` must be all, pending, done or failed.", state,
+                "all pending done failed");
   }
   bool wants(const retrieval& r) const {
     bool in_state = r.pending ? pending : r.err.any() ? failed : done;

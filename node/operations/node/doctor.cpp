@@ -1,8 +1,8 @@
 // Collects the facts for the set-up checks. All probes run concurrently on the API's loop.
-#include "node/api/doctor.hpp"
-
 #include "adapters/chain/rpc_client.hpp"
 #include "adapters/http/client.hpp"
+#include "adapters/json/writer.hpp"
+#include "node/operations/node/info.hpp"
 #include "node/operations/node/setup_checks.hpp"
 
 #include <algorithm>
@@ -13,19 +13,38 @@ namespace {
 
 constexpr std::chrono::seconds probe_timeout{20};
 
+struct check_view {
+  std::string name, status, detail, fix;
+  void describe(schema::builder& f) {
+    f("name", name);
+    f("status", status).one_of("ok warning failed skipped");
+    f("detail", detail);
+    f("fix", fix);
+  }
+};
+
+struct doctor_report {
+  bool ok = true;
+  std::vector<check_view> checks;
+  void describe(schema::builder& f) {
+    f("ok", ok, "No check failed.");
+    f("checks", checks);
+  }
+};
+
 class setup_probes : public std::enable_shared_from_this<setup_probes> {
 public:
-  explicit setup_probes(call c) : call_{std::move(c)} {}
+  setup_probes(context c, reply<doctor_report> done) : call_{std::move(c)}, done_{std::move(done)} {}
 
   void start() {
     const auto& node = *call_.node;
     facts_.options = node.options;
     facts_.figures = node.figures();
-    if (node.options.devnet || !node.options.chain.empty()) {
+    if (node.has_network()) {
       if (!public_url_is_unusable(facts_))
         fetch({.url = node.options.public_url + "/health"}, facts_.public_url);
-      request(node.wallet, atom::list_v, facts_.wallets);
-      request(node.selector, selection_request{.wanted = default_copies}, facts_.providers);
+      request(node.actors.wallet, atom::list_v, facts_.wallets);
+      request(node.actors.miner_selector, selection_request{.wanted = default_copies}, facts_.providers);
     }
     if (!node.options.chain.empty())
       call_chain("ChainHead", "[]", facts_.head, [this] { probe_endpoint(); });
@@ -92,29 +111,32 @@ private:
     if (--pending_ > 0)
       return;
     facts_.figures = call_.node->figures();
-    const auto checks = check_setup(facts_);
-    json::writer w;
-    w.begin_object().member("ok", std::ranges::count(checks, check_status::failed, &setup_check::status) == 0);
-    w.key("checks").begin_array();
-    for (const auto& one : checks) {
-      w.begin_object().member("name", one.name).member("status", to_string(one.status));
-      w.member("detail", one.detail).member("fix", one.fix).end_object();
+    doctor_report report;
+    for (const auto& one : check_setup(facts_)) {
+      report.ok = report.ok && one.status != check_status::failed;
+      report.checks.push_back({std::string{one.name}, std::string{to_string(one.status)}, one.detail, one.fix});
     }
-    call_.json(200, w.end_array().end_object());
+    done_(report);
   }
 
-  call call_;
+  context call_;
+  reply<doctor_report> done_;
   setup_facts facts_;
   std::string token_;
   unsigned pending_ = 1; ///< `start` counts as one
 };
 
+status run_doctor(const context& c, const no_request&, const reply<doctor_report>& done) {
+  const auto probes = std::make_shared<setup_probes>(c, done);
+  WEIR_CHECK(probes->read_token());
+  probes->start();
+  return {};
+}
+
 } // namespace
 
-void show_doctor(call c) {
-  auto probes = std::make_shared<setup_probes>(c);
-  if (good(c, probes->read_token()))
-    probes->start();
+operation doctor_operation() {
+  return define<run_doctor>("doctor", "GET /doctor", allow::admin, "Check whether the node is ready to make deals.");
 }
 
 } // namespace weir::api

@@ -14,6 +14,7 @@
 #include "node/operations/summary/deal_counts.hpp"
 #include "node/operations/summary/troubles.hpp"
 #include "node/operations/summary/upkeep.hpp"
+#include "node/operations/summary/views.hpp"
 #include "storage/records/reader.hpp"
 #include "storage/records/store.hpp"
 
@@ -55,9 +56,9 @@ public:
 
   revision at() const { return at_; }
   /// Of the caller's contents (an admin: of all).
-  std::string summary_json(const caller& who) const;
+  summary_view summary(const caller& who) const;
   /// Bytes of the caller's contents for each step of the last `window` seconds: in, packed, proposed, active.
-  std::string flow_json(const caller& who, unix_ms now, std::int64_t window) const;
+  flow_view recent_flow(const caller& who, unix_ms now, std::int64_t window) const;
   /// Transactions since the start, by the kind of their events, for metrics.
   const std::map<std::string_view, std::uint64_t>& event_counts() const { return event_counts_; }
   std::map<std::string_view, std::uint64_t> contents_by_state() const;
@@ -76,10 +77,7 @@ private:
   static constexpr std::int64_t step_ms = 10'000;
   static constexpr std::size_t kept_steps = 24 * 360;
 
-  struct sum {
-    std::uint64_t count = 0;
-    std::uint64_t bytes = 0;
-  };
+  using sum = content_sum;
   struct content_entry {
     owner_id owner;
     content_state state = content_state::stored;
@@ -112,7 +110,6 @@ private:
   void put(const bucket& b);
   void put(const piece& p);
   void put(const ffs::cid_entry& e);
-  void write_health(json::writer& w, const caller& who) const;
   void look_after(const content_id& id);
   void tell(const content_id& id, const upkeep::entry& e, upkeep::standing s);
   void forget(table_id table, const std::string& key);

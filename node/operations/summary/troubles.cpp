@@ -1,6 +1,6 @@
 #include "node/operations/summary/troubles.hpp"
 
-#include "node/json/record.hpp"
+#include "node/operations/summary/views.hpp"
 
 #include <algorithm>
 
@@ -14,13 +14,6 @@ constexpr std::size_t most_shown = 100;
 std::string cause_of(const trouble& t) {
   bool apart = t.kind == "bucket" || t.kind == "config";
   return (apart ? t.kind + " " + t.owner.value + " " : std::string{}) + t.problem.message;
-}
-
-void write_one(json::writer& w, const trouble& t, std::size_t count, std::size_t pieces) {
-  w.begin_object().member("kind", t.kind).member("subject", t.subject).member("name", t.name);
-  w.member("owner", t.owner.value).member("count", count).member("pieces", pieces).key("problem");
-  json::write(w, t.problem);
-  w.member("action", t.action).end_object();
 }
 
 } // namespace
@@ -64,7 +57,7 @@ troubles::seen troubles::look(const cause& c, const caller& who) const {
   return s;
 }
 
-void troubles::write(json::writer& w, const caller& who) const {
+void troubles::report(summary_view& into, const caller& who) const {
   std::vector<seen> found;
   for (const auto& [words, c] : causes_)
     if (auto s = look(c, who); s.first != nullptr)
@@ -72,10 +65,9 @@ void troubles::write(json::writer& w, const caller& who) const {
   std::ranges::stable_sort(found, [](const seen& a, const seen& b) {
     return std::pair{a.first->heavy, a.count} > std::pair{b.first->heavy, b.count};
   });
-  w.key("attention").begin_array();
+  into.needs = found.size();
   for (std::size_t i = 0; i < std::min(found.size(), most_shown); ++i)
-    write_one(w, *found[i].first, found[i].count, found[i].pieces);
-  w.end_array().member("needs", found.size());
+    into.attention.push_back({*found[i].first, found[i].count, found[i].pieces});
 }
 
 } // namespace weir::api

@@ -1,7 +1,6 @@
 #pragma once
 // What needs somebody, by cause: a piece that lacks providers holds up hundreds
 // of contents, and is one problem. Kept as it changes; the worst is told first.
-#include "adapters/json/writer.hpp"
 #include "messages/types/records.hpp"
 #include "node/operations/core/access.hpp"
 
@@ -24,14 +23,16 @@ struct trouble {
   weight heavy = weight::waits;
 };
 
+struct summary_view;
+
 class troubles {
 public:
   /// Without a problem it is forgotten.
   void put(const std::string& key, trouble t);
   void forget(const std::string& key);
 
-  /// Members `attention`, at most a hundred of them, and `needs`, how many there are.
-  void write(json::writer& w, const caller& who) const;
+  /// Sets `attention`, to at most a hundred causes, and `needs`, to how many there are.
+  void report(summary_view& into, const caller& who) const;
 
 private:
   struct cause {

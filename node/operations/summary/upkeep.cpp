@@ -104,15 +104,14 @@ std::vector<content_id> upkeep::ending(epoch now) {
 problem problem_of(upkeep::standing s) {
   switch (s) {
   case upkeep::standing::none:
-    return {errc::precondition, "No provider has a copy of it any more, and nothing repairs that: push a config that "
-                                "does."};
+    return {errc::precondition, "No provider has a copy, and repair is off. Push a config with `repairable` set."};
   case upkeep::standing::unmade:
-    return {errc::precondition, "No provider has a copy of it, and no job makes one: push its config again."};
+    return {errc::precondition, "No provider has a copy, and no job is making one. Push the config again."};
   case upkeep::standing::fewer:
-    return {errc::precondition, "It has fewer copies than were wanted, and nothing repairs that: push a config that "
-                                "does."};
+    return {errc::precondition, "Copies are missing, and repair is off. Push a config with `repairable` set."};
   case upkeep::standing::ending:
-    return {errc::precondition, "Its deals end within two weeks, and nothing renews them: push a config that does."};
+    return {errc::precondition,
+            "The deals end within two weeks, and renewal is off. Push a config with `cold.renew` set."};
   default:
     return {};
   }

@@ -1,8 +1,9 @@
 // The table of endpoints against a running node: who may call what, and what
 // comes back. Without a network, so nothing here waits for a chain.
-#include "node/operations/core/access.hpp"
-#include "node/api/endpoints.hpp"
+#include "node/api/core/routes.hpp"
 #include "node/cli/context.hpp"
+#include "node/operations/core/access.hpp"
+#include "node/operations/core/pages.hpp"
 #include "tests/node/runtime/node_fixture.hpp"
 
 #include <algorithm>
@@ -13,6 +14,14 @@
 
 namespace weir {
 namespace {
+
+using role = api::access::role;
+
+api::operations api_operations() {
+  auto found = api::all_operations();
+  std::erase_if(found, [](const api::operation& op) { return op.prefix != "/api/v1"; });
+  return found;
+}
 
 struct api_table : testing::Test {
   static void SetUpTestSuite() {
@@ -28,7 +37,7 @@ struct api_table : testing::Test {
   }
   static http::headers bearer(const std::string& token) { return {{"Authorization", "Bearer " + token}}; }
   /// With something harmless in each capture.
-  static std::string path_of(const api::endpoint& e) {
+  static std::string path_of(const api::operation& e) {
     return "/api/v1" + std::regex_replace(std::string{e.path}, std::regex{"\\{[^}]*\\}"}, "nothing-of-this-name");
   }
 
@@ -39,8 +48,8 @@ std::unique_ptr<test::temp_dir> api_table::folder;
 std::unique_ptr<test::running_node> api_table::node;
 
 TEST_F(api_table, a_token_that_is_given_must_be_valid) {
-  for (const auto& e : api::all_endpoints()) {
-    if (e.need == api::access::open)
+  for (const auto& e : api_operations()) {
+    if (e.allowed.needs == role::anyone)
       continue;
     auto a = node->call(std::string{e.verb}, path_of(e), "", bearer("weir_wrong"));
     EXPECT_EQ(a.status, 401) << e.verb << " " << e.path;
@@ -51,8 +60,8 @@ TEST_F(api_table, a_token_that_is_given_must_be_valid) {
 
 TEST_F(api_table, who_comes_through_a_proxy_is_not_the_operator) {
   http::headers through{{"X-Forwarded-For", "203.0.113.7"}};
-  for (const auto& e : api::all_endpoints())
-    if (e.need != api::access::open) {
+  for (const auto& e : api_operations())
+    if (e.allowed.needs != role::anyone) {
       EXPECT_EQ(node->call(std::string{e.verb}, path_of(e), "{}", through).status, 401) << e.verb << " " << e.path;
     }
   EXPECT_EQ(node->call("GET", "/ipfs/nothing", "", {{"Forwarded", "for=203.0.113.7"}}, "gateway").status, 401);
@@ -61,8 +70,8 @@ TEST_F(api_table, who_comes_through_a_proxy_is_not_the_operator) {
 TEST_F(api_table, what_is_the_operators_needs_an_admin_token) {
   auto token = token_of("plain");
   ASSERT_TRUE(token.starts_with("weir_")) << token;
-  for (const auto& e : api::all_endpoints()) {
-    if (e.need != api::access::admin)
+  for (const auto& e : api_operations()) {
+    if (e.allowed.needs != role::admin)
       continue;
     auto a = node->call(std::string{e.verb}, path_of(e), "{}", bearer(token));
     EXPECT_EQ(a.status, 403) << e.verb << " " << e.path << a.body;
@@ -70,7 +79,7 @@ TEST_F(api_table, what_is_the_operators_needs_an_admin_token) {
 }
 
 TEST_F(api_table, what_does_not_exist_is_a_problem_that_says_so) {
-  for (const auto& e : api::all_endpoints()) {
+  for (const auto& e : api_operations()) {
     if (e.path.find('{') == e.path.npos || e.path.starts_with("/devnet"))
       continue;
     auto a = node->call(std::string{e.verb}, path_of(e), "{}");
@@ -112,9 +121,9 @@ TEST_F(api_table, bad_input_is_named) {
   EXPECT_NE(mistyped.json["detail"].text.find("Did you mean state?"), std::string::npos) << mistyped.body;
   EXPECT_EQ(node->get("/contents?removed=yes").json["limit"].text, "1 or 0");
   EXPECT_EQ(node->call("DELETE", "/api/v1/pins/bafkqaaa?ownr=x").json["value"].text, "ownr");
-  for (const auto& e : api::all_endpoints())
-    if (e.verb == "GET" && e.answer != "events" && !e.path.starts_with("/devnet")) {
-      EXPECT_NE(node->call("GET", path_of(e) + "?at=1&limit=10&after=").json["detail"].text.substr(0, 8), "The URL ")
+  for (const auto& e : api_operations())
+    if (e.verb == "GET" && e.produces != api::event_stream && !e.path.starts_with("/devnet")) {
+      EXPECT_NE(node->call("GET", path_of(e) + "?at=1&limit=10&after=").json["detail"].text.substr(0, 8), "Unknown ")
           << "who looks at the past, or page by page, need not know which has none: " << e.path;
     }
   EXPECT_EQ(node->get("/events?kind=content.stord").json["code"].text, "invalid-argument");
@@ -218,17 +227,38 @@ TEST_F(api_table, the_session_of_another_node_is_none) {
   EXPECT_EQ(node->call("GET", "/api/v1/wallets", "", with).status, 200) << "browsers send it to every port";
 }
 
-TEST_F(api_table, the_documentation_names_every_endpoint) {
-  std::ifstream file{std::string{WEIR_TEST_DATA} + "/../../docs/api.md"};
-  std::string text{std::istreambuf_iterator<char>{file}, {}};
-  auto openapi = node->get("/openapi.json");
-  ASSERT_TRUE(openapi.json.is_object());
-  for (const auto& e : api::all_endpoints()) {
-    auto line = "`" + std::string{e.verb} + " " + std::string{e.path} + "`";
-    EXPECT_NE(text.find(line), std::string::npos) << line << " is not in docs/api.md";
-    auto path = std::regex_replace("/api/v1" + std::string{e.path}, std::regex{"\\*"}, "");
-    EXPECT_TRUE(openapi.json["paths"].has(path)) << path;
+TEST_F(api_table, the_openapi_document_has_every_operation_under_its_own_id) {
+  const auto paths = node->get("/openapi.json").json["paths"];
+  std::set<std::string_view> names;
+  for (const auto& e : api::all_operations()) {
+    auto path = std::regex_replace(std::string{e.prefix} + std::string{e.path}, std::regex{"\\*"}, "");
+    EXPECT_EQ(paths[path][api::lower(e.verb)]["operationId"].text, e.name) << path;
+    EXPECT_TRUE(names.insert(e.name).second) << e.name;
   }
+}
+
+TEST_F(api_table, every_path_parameter_is_a_field_and_every_field_has_help) {
+  const std::regex parameter{"\\{(\\w+)"};
+  for (const auto& e : api::all_operations()) {
+    const std::string path{e.path};
+    for (std::sregex_iterator at{path.begin(), path.end(), parameter}, end; at != end; ++at)
+      EXPECT_NE(e.request->find((*at)[1].str()) != nullptr, e.allowed.needs == role::tenant && (*at)[1] == "instance")
+          << e.name;
+    EXPECT_LE(e.request->fields.size(), 64u) << e.name;
+    for (const auto& f : e.request->fields)
+      EXPECT_TRUE(f.is_rpc_only || f.help.ends_with('.')) << e.name << " " << f.name;
+  }
+}
+
+TEST_F(api_table, fields_of_capnp_alone_are_refused) {
+  EXPECT_EQ(node->get("/contents?brief=1").json["value"].text, "brief");
+  EXPECT_EQ(node->post("/pins", R"({"cid":"bafkqaaa","direct":true})").json["value"].text, "direct");
+}
+
+TEST_F(api_table, a_missing_field_is_named_and_keeps_the_code_of_its_type) {
+  const auto name = node->post("/buckets", "{}").json, cid = node->post("/pins", "{}").json;
+  EXPECT_EQ(name["code"].text + " " + name["detail"].text, "invalid-argument `name` is required.");
+  EXPECT_EQ(cid["code"].text + " " + cid["detail"].text, "invalid-cid `cid` is required.");
 }
 
 /// Each call of Powergate has a word that exists, and a route that does.
@@ -252,7 +282,7 @@ TEST_F(api_table, the_words_for_powergates_calls_exist) {
             EXPECT_NE(help.find("  " + word + " "), std::string::npos) << word << " of " << line;
           }
       } else if (words.size() == 2 && words[1].starts_with("/")) {
-        auto routed = std::ranges::any_of(api::all_endpoints(), [&](const api::endpoint& e) {
+        auto routed = std::ranges::any_of(api_operations(), [&](const api::operation& e) {
           auto form = std::regex_replace(std::string{e.path}, std::regex{"\\{[^}]*\\}"}, "[^/]+");
           return e.verb == words[0] && std::regex_match(words[1], std::regex{form});
         });

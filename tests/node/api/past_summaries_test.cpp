@@ -1,6 +1,5 @@
-#include "node/api/past_summaries.hpp"
-
-#include "adapters/http/server.hpp"
+#include "adapters/loop/uv_loop.hpp"
+#include "node/operations/core/read_queue.hpp"
 #include "tests/node/runtime/node_fixture.hpp"
 
 #include <future>
@@ -8,82 +7,50 @@
 namespace weir {
 namespace {
 
-/// Each waits for the next: if one held up the loop, or the past what is searched now, there would be no end.
-TEST(past_summaries, lists_that_take_long_hold_up_nobody) {
+struct background_reads : testing::Test {
+  background_reads() { loop.start(); }
+  ~background_reads() override { loop.stop(); }
+
+  status add(
+      bool past, const std::string& owner, std::function<void()> read, std::function<void()> then = [] {}) {
+    status added;
+    loop.run([&] { added = queue->add(past, {owner_id{owner}, {}, std::move(read), std::move(then)}); });
+    return added;
+  }
+
   loop::uv_loop loop{"api"};
-  api::services node;
-  node.past = std::make_shared<api::past_summaries>(loop);
-  std::promise<void> searched, asked;
-  http::server server{loop, {}, [&](http::exchange_ptr x) {
-                        api::call c{x, {}, &node, {}, {}};
-                        auto path = std::string{x->request().path};
-                        if (path == "/now") {
-                          c.json(200, "now");
-                          return asked.set_value();
-                        }
-                        node.past->list(c, [&searched, &asked, path](const api::call&) -> result<std::string> {
-                          path == "/past" ? searched.get_future().wait() : asked.get_future().wait();
-                          if (path == "/search")
-                            searched.set_value();
-                          return path;
-                        });
-                      }};
-  loop.start();
-  auto bound = server.listen();
-  ASSERT_TRUE(bound);
-  auto get = [url = "http://" + bound->text()](const std::string& path) {
-    http::blocking_client client;
-    auto answer = client.fetch({.url = url + path});
-    return answer ? answer->body : to_string(answer.error());
-  };
-  auto past = std::async(std::launch::async, get, "/past?at=1");
-  auto search = std::async(std::launch::async, get, "/search?q=x");
-  EXPECT_EQ(get("/now"), "now");
-  EXPECT_EQ(search.get(), "/search");
-  EXPECT_EQ(past.get(), "/past");
-  server.stop();
-  loop.stop();
+  std::shared_ptr<api::read_queue> queue = std::make_shared<api::read_queue>(loop);
+};
+
+/// Each waits for the next, so the test would hang if a read held up the loop, or the past held up the present.
+TEST_F(background_reads, a_slow_one_holds_up_neither_the_loop_nor_the_other_queue) {
+  std::promise<void> searched, served, finished;
+  ASSERT_TRUE(add(
+      true, "a", [&] { searched.get_future().wait(); }, [&] { finished.set_value(); }));
+  ASSERT_TRUE(add(
+      false, "a", [&] { served.get_future().wait(); }, [&] { searched.set_value(); }));
+  loop.run([&] { served.set_value(); });
+  finished.get_future().wait();
 }
 
-/// One owner's hundred lists wait, and nobody else for them.
-TEST(past_summaries, owners_take_turns) {
-  constexpr int many = 100;
-  loop::uv_loop loop{"api"};
-  api::services node;
-  node.past = std::make_shared<api::past_summaries>(loop);
-  std::promise<void> all_wait;
-  auto begin = all_wait.get_future().share();
+TEST_F(background_reads, owners_take_turns_within_their_limit) {
+  std::promise<void> queued, finished;
   std::vector<std::string> order;
-  int came = 0;
-  http::server server{loop, {}, [&](http::exchange_ptr x) {
-                        api::call c{x, {}, &node, {}, {}};
-                        c.who.owner.value = c.param("owner");
-                        node.past->list(c, [&order, begin](const api::call& asked) -> result<std::string> {
-                          begin.wait();
-                          order.push_back(asked.who.owner.value);
-                          return order.back();
-                        });
-                        if (++came == many + 1)
-                          all_wait.set_value();
-                      }};
-  loop.start();
-  auto bound = server.listen();
-  ASSERT_TRUE(bound);
-  auto ask = [url = "http://" + bound->text()](const std::string& owner) {
-    http::blocking_client client;
-    auto answer = client.fetch({.url = url + "/?owner=" + owner});
-    return answer ? answer->status : 0;
+  ASSERT_TRUE(add(false, "busy", [&] { queued.get_future().wait(); }));
+  auto note = [&](const char* owner) {
+    order.emplace_back(owner);
+    if (order.size() == api::read_queue::max_waiting_per_owner + 1)
+      finished.set_value();
   };
-  std::vector<std::future<int>> asked;
-  for (int i = 0; i < many; ++i)
-    asked.push_back(std::async(std::launch::async, ask, "busy"));
-  EXPECT_EQ(ask("other"), 200);
-  for (auto& a : asked)
-    EXPECT_EQ(a.get(), 200);
-  auto others = std::find(order.begin(), order.end(), "other") - order.begin();
-  EXPECT_LE(others, 2) << "behind the one that ran, and one that was first in the row";
-  server.stop();
-  loop.stop();
+  for (std::size_t i = 0; i < api::read_queue::max_waiting_per_owner; ++i)
+    EXPECT_TRUE(add(
+        false, "busy", [] {}, [&] { note("busy"); }));
+  EXPECT_EQ(add(false, "busy", [] {}).error().code, errc::overloaded);
+  EXPECT_TRUE(add(
+      false, "other", [] {}, [&] { note("other"); }));
+  queued.set_value();
+  finished.get_future().wait();
+  EXPECT_EQ(order.at(1), "other");
 }
 
 TEST(past_summaries, are_those_of_who_asks_and_do_not_change) {

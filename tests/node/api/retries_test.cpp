@@ -54,8 +54,8 @@ TEST(idempotency_key, gives_the_first_answer_for_a_day) {
   node.clock = [&] { return unix_ms{now}; };
   loop::uv_loop loop{"api"};
   http::server server{loop, {}, [&](http::exchange_ptr x) {
-                        api::with_body(api::call{x, {}, &node, {}, "*"}, [&](const api::call& c, const json::value&) {
-                          c.json(200, std::to_string(++done));
+                        api::answer_once(api::call{{{}, &node}, x}, {}, [&](const api::call& c) {
+                          c.respond(http::response::json(200, std::to_string(++done)));
                         });
                       }};
   loop.start();

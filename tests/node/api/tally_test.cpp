@@ -1,5 +1,6 @@
 // The totals of the overview, against records.
 #include "adapters/json/value.hpp"
+#include "node/operations/schema/json.hpp"
 #include "node/operations/summary/tally.hpp"
 #include "storage/hash/digest.hpp"
 #include "storage/records/store.hpp"
@@ -34,7 +35,7 @@ TEST(tally, what_nothing_is_promised_of_any_more_is_neither_safe_nor_on_its_way)
   ASSERT_TRUE(sums.load(*store->snapshot()));
   api::caller everybodys;
   everybodys.admin = true;
-  auto told = *json::parse(sums.summary_json(everybodys));
+  auto told = *json::parse(schema::to_json(sums.summary(everybodys)));
   auto count = [&](const char* what) { return told[what]["count"].u64(); };
   EXPECT_EQ(count("contents"), 5u);
   EXPECT_EQ(count("safe"), 1u);
@@ -82,7 +83,7 @@ json::value told_at(epoch now, records::transaction_builder t) {
   sums.reach(now);
   api::caller everybodys;
   everybodys.admin = true;
-  return *json::parse(sums.summary_json(everybodys));
+  return *json::parse(schema::to_json(sums.summary(everybodys)));
 }
 
 TEST(tally, a_copy_that_nothing_replaces_is_not_on_its_way_and_needs_somebody) {
@@ -147,14 +148,14 @@ TEST(tally, one_cause_is_told_once_however_much_it_holds_up_and_the_worst_first)
   ASSERT_TRUE(sums.load(*store->snapshot()));
   api::caller who;
   who.admin = true;
-  auto told = *json::parse(sums.summary_json(who));
+  auto told = *json::parse(schema::to_json(sums.summary(who)));
   ASSERT_EQ(told["needs"].u64(), 2u);
   EXPECT_EQ(told["attention"].items[0]["subject"].string(), "z");
   EXPECT_EQ(told["attention"].items[1]["subject"].string(), p.cid.text());
   EXPECT_EQ(told["attention"].items[1]["count"].u64(), 300u);
   who.admin = false;
   who.owner.value = "alice";
-  told = *json::parse(sums.summary_json(who));
+  told = *json::parse(schema::to_json(sums.summary(who)));
   ASSERT_EQ(told["needs"].u64(), 1u);
   EXPECT_EQ(told["attention"].items[0]["count"].u64(), 100u);
   EXPECT_EQ(told["attention"].items[0]["pieces"].u64(), 0u);

@@ -25,9 +25,9 @@ TEST(watched_records, somebody_elses_change_is_no_news) {
   content hers;
   hers.id = content_id{"1"};
   hers.owner = owner_id{"alice"};
-  EXPECT_TRUE(with_records(owner_id{"alice"}).interested(changed(hers)));
-  EXPECT_TRUE(with_records(api::operator_owner, true).interested(changed(hers)));
-  EXPECT_FALSE(with_records(owner_id{"bob"}).interested(changed(hers)));
+  EXPECT_TRUE(with_records(owner_id{"alice"}).view_of(changed(hers)));
+  EXPECT_TRUE(with_records(api::operator_owner, true).view_of(changed(hers)));
+  EXPECT_FALSE(with_records(owner_id{"bob"}).view_of(changed(hers)));
 }
 
 TEST(watched_records, what_is_the_nodes_is_the_operators_also_when_it_goes) {
@@ -36,8 +36,8 @@ TEST(watched_records, what_is_the_nodes_is_the_operators_also_when_it_goes) {
   auto gone = changed(p);
   for (auto& m : gone.mutations)
     m.value.reset();
-  EXPECT_TRUE(with_records(api::operator_owner, true).interested(gone));
-  EXPECT_FALSE(with_records(owner_id{"bob"}).interested(gone));
+  EXPECT_TRUE(with_records(api::operator_owner, true).view_of(gone));
+  EXPECT_FALSE(with_records(owner_id{"bob"}).view_of(gone));
 }
 
 TEST(watched_records, a_strangers_bucket_goes_without_a_word) {
@@ -47,8 +47,8 @@ TEST(watched_records, a_strangers_bucket_goes_without_a_word) {
   auto gone = changed(hers);
   for (auto& m : gone.mutations)
     m.value.reset();
-  EXPECT_TRUE(with_records(api::operator_owner, true).interested(gone));
-  EXPECT_FALSE(with_records(owner_id{"bob"}).interested(gone));
+  EXPECT_TRUE(with_records(api::operator_owner, true).view_of(gone));
+  EXPECT_FALSE(with_records(owner_id{"bob"}).view_of(gone));
 }
 
 } // namespace

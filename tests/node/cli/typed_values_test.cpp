@@ -3,7 +3,7 @@
 #include "node/cli/times.hpp"
 #include "node/cli/units.hpp"
 #include "node/config/options.hpp"
-#include "node/json/ffs.hpp"
+#include "node/operations/ffs/configs.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/filecoin/mnemonic.hpp"
 
@@ -100,7 +100,7 @@ TEST(typed_values, seed_words_in_a_list) {
 }
 
 TEST(typed_values, configs_of_powergate) {
-  auto config_of = [](const char* text) { return json::config_from(*json::parse(text), {}); };
+  auto config_of = [](const char* text) { return api::patched_config({}, {{*json::parse(text)}}); };
   const auto own = config_of(R"({"hot":{"addTimeout":"10m"},"cold":{"repFactor":3.0,"renew":true,"renewThreshold":"1h",
       "trustedMiners":["f01000"],"maxPrice":"2 nanoFIL"}})");
   ASSERT_TRUE(own) << to_string(own.error());

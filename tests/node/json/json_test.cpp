@@ -1,6 +1,7 @@
 #include "adapters/json/value.hpp"
 #include "node/api/core/problem.hpp"
-#include "node/json/record.hpp"
+#include "node/operations/schema/json.hpp"
+#include "node/operations/schema/records.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <gtest/gtest.h>
@@ -53,6 +54,8 @@ TEST(json_value, an_object_may_have_very_many_members) {
   EXPECT_EQ(parse(text + "\"234567\":0}").error().value, "234567");
 }
 
+using schema::to_json;
+
 content some_content() {
   content c;
   c.id = content_id{"11111111-1111-4111-8111-111111111111"};
@@ -93,9 +96,13 @@ TEST(record_json, a_deal_never_shows_its_token) {
   EXPECT_EQ(text.find("secret"), std::string::npos);
 }
 
+struct shown_token : access_token {
+  void describe(schema::builder& f) { f.record<access_token>(*this); }
+};
+
 TEST(record_json, tokens_and_messages_hide_their_bytes) {
   access_token t{"abcdef", "laptop", owner_id{"alice"}, true, unix_ms{1}, unix_ms{0}, false};
-  EXPECT_EQ(to_json(t).find("abcdef"), std::string::npos);
+  EXPECT_EQ(to_json(shown_token{t}).find("abcdef"), std::string::npos);
   chain_message m;
   m.params = {1, 2, 3};
   auto v = parse(to_json(m));

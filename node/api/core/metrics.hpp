@@ -1,0 +1,11 @@
+#pragma once
+#include "node/operations/core/services.hpp"
+
+namespace weir::api {
+
+/// The current values in Prometheus' text format. HTTP thread only.
+std::string metrics_text(const services& node);
+/// The same families as a Markdown page. Needs no running node.
+std::string metrics_reference();
+
+} // namespace weir::api

@@ -1,0 +1,53 @@
+// The routes for machines: health checks, metrics and the OpenAPI document.
+#include "node/api/core/metrics.hpp"
+#include "node/api/core/routes.hpp"
+#include "node/api/reference/reference.hpp"
+
+namespace weir::api {
+
+namespace monitoring_ops {
+
+struct health_view {
+  std::string status;
+  void describe(schema::builder& f) { f("status", status); }
+};
+
+result<health_view> health(const context&, const no_request&) {
+  return health_view{"ok"};
+}
+
+result<health_view> ready(const context& c, const no_request&) {
+  WEIR_CHECK(c.newest()->find<content>(content_id{"none"}));
+  const auto chain = c.node->figures().chain_problem;
+  if (chain.code != errc::none && chain.code != errc::no_network)
+    return fail(errc::out_of_sync, chain.message);
+  return health_view{"ready"};
+}
+
+status metrics(const call& c, const no_request&) {
+  c.respond({200, {{"Content-Type", "text/plain; version=0.0.4; charset=utf-8"}}, metrics_text(*c.node)});
+  return {};
+}
+
+status openapi(const call& c, const no_request&) {
+  c.respond(http::response::json(200, openapi_document()));
+  return {};
+}
+
+} // namespace monitoring_ops
+
+operations monitoring_operations() {
+  using namespace monitoring_ops;
+  return {
+      define<openapi>("monitoring.openapi", "GET /openapi.json", allow::anyone, "Get this API as OpenAPI 3.1.",
+                      {.produces = "application/json"}),
+      define<health>("monitoring.health", "GET /health", allow::anyone, "Check that the process runs.",
+                     {.description = "Every listener has this route.", .prefix = ""}),
+      define<ready>("monitoring.ready", "GET /ready", allow::anyone,
+                    "Check that the records can be read and the chain answers.", {.prefix = ""}),
+      define<metrics>("monitoring.metrics", "GET /metrics", allow::admin, "Get the metrics in Prometheus' text format.",
+                      {.produces = "text/plain", .prefix = ""}),
+  };
+}
+
+} // namespace weir::api

@@ -1,0 +1,120 @@
+#include "node/api/core/routes.hpp"
+
+#include "node/api/core/idempotency.hpp"
+#include "node/operations/schema/json.hpp"
+
+#include <algorithm>
+
+namespace weir::api {
+
+namespace {
+
+constexpr std::size_t max_json_body = 1 << 20;
+
+/// Returns null for a name that is ignored. A client may send `at`, `limit` and `after` with every read, without
+/// knowing which lists have pages or a history.
+result<const schema::field*> field_at(const operation& op, field_place place, const std::string& name) {
+  if (const auto* f = op.request->find(name); f != nullptr && op.place_of(*f) == place)
+    return f;
+  if (op.prefix.empty() || (op.verb == "GET" && (name == "at" || name == "limit" || name == "after")))
+    return nullptr;
+  std::vector<std::string_view> known;
+  for (const auto& f : op.request->fields)
+    if (op.place_of(f) == place)
+      known.push_back(f.name);
+  return schema::unknown_name(place == field_place::query ? "query parameter" : "field", name, known);
+}
+
+/// An empty parameter counts as absent. Of a repeated one that is not a list, the first counts.
+status read_url(const operation& op, const http::request& r, schema::request_input& input) {
+  for (const auto& [name, value] : r.captures)
+    if (const auto* f = op.request->find(name))
+      WEIR_CHECK(input.set(*f, value));
+  for (const auto& [name, value] : r.params) {
+    WEIR_TRY(const auto* f, field_at(op, field_place::query, name));
+    if (f != nullptr && !value.empty() && (f->of->is == schema::type::kind::list || r.params.get(name) == value))
+      WEIR_CHECK(input.set(*f, value));
+  }
+  return {};
+}
+
+status read_body(const operation& op, const std::string& text, schema::request_input& input) {
+  WEIR_TRY(const auto body, json::parse(text.empty() ? "{}" : text));
+  if (!body.is_object())
+    return fail(errc::malformed, "The request body must be a JSON object.");
+  const auto& fields = op.request->fields;
+  if (const auto whole = std::ranges::find(fields, true, &schema::field::is_whole_body); whole != fields.end())
+    return schema::read_json(*whole, input.receive(*whole), body);
+  for (const auto& [name, value] : body.members) {
+    WEIR_TRY(const auto* f, field_at(op, field_place::body, name));
+    if (f != nullptr && !value.is_null())
+      WEIR_CHECK(schema::read_json(*f, input.receive(*f), value));
+  }
+  return {};
+}
+
+void run_operation(const operation& op, call c, const void* request) {
+  if (c.once)
+    c.once->secret = op.secret;
+  c.request_id = order_of(c);
+  c.cancelled = [x = c.x] { return !x->open(); };
+  const completion done{[&op, c](const error* failure, const void* response) {
+    if (failure != nullptr)
+      return c.fail(*failure);
+    if (op.response == nullptr)
+      return c.respond(http::response::empty(op.status));
+    json::writer w;
+    schema::write_json(w, *op.response, response);
+    c.respond(http::response::json(op.status, w.take()));
+  }};
+  if (const auto started = op.run(c, request, done); !started)
+    c.fail(started.error());
+}
+
+status start_operation(const operation& op, call c) {
+  const auto& r = c.x->request();
+  WEIR_TRY(c.who, admit(r, *c.node, c.node->rules, op.allowed));
+  if (op.allowed.needs == access::role::tenant) {
+    WEIR_TRY(c.instance, authorize_instance(c.who, std::string{r.capture("instance")}, *c.node->commits.records));
+  }
+  schema::request_input input{*op.request};
+  WEIR_CHECK(read_url(op, r, input));
+  if (op.produces == event_stream && r.verb == http::method::head) { // its body would never end
+    c.x->begin({.fields = {{"Content-Type", std::string{event_stream}}, {"Cache-Control", "no-store"}}});
+    c.x->end();
+  } else if (op.has_json_body()) {
+    c.x->read_all(max_json_body, [&op, c, input](const result<std::string>& body) mutable {
+      const auto decoded = body ? read_body(op, *body, input) : body.error();
+      const auto request = decoded ? input.finish() : decoded.error();
+      if (!request)
+        return c.fail(request.error());
+      answer_once(c, *body, [&](call ready) { run_operation(op, std::move(ready), request->get()); });
+    });
+  } else {
+    WEIR_TRY(const auto request, input.finish());
+    run_operation(op, std::move(c), request.get());
+  }
+  return {};
+}
+
+} // namespace
+
+const operations& all_operations() {
+  static const operations all = [] {
+    auto found = core_operations();
+    for (const auto& group :
+         {upload_stream_operations(), download_operations(), watch_operations(), ffs_watch_operations(),
+          session_operations(), monitoring_operations(), other_listener_operations()})
+      found.insert(found.end(), group.begin(), group.end());
+    return found;
+  }();
+  return all;
+}
+
+void serve_operation(const operation& op, services& node, const http::exchange_ptr& x) {
+  const call c{{{}, &node, node.self}, x};
+  if (const auto started = start_operation(op, c); !started)
+    c.fail(started.error());
+}
+
+} // namespace weir::api

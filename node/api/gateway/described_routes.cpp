@@ -1,0 +1,53 @@
+// Describes the routes of the gateway and the piece listener for the OpenAPI document and the API reference. Their
+// parameters follow outside specifications, so those listeners parse them.
+#include "node/api/core/routes.hpp"
+
+namespace weir::api {
+
+namespace {
+
+struct gateway_root_request {
+  std::string cid, format, scope, bytes, filename, download;
+  void describe(schema::builder& f) {
+    f("cid", cid, "A CID that the caller keeps, or a block below one.");
+    f("format", format, "The response format; the Accept header can name it too.")
+        .one_of("raw car tar json cbor dag-json dag-cbor");
+    f("dag-scope", scope, "How much of the DAG a CAR holds.").one_of("all entity block");
+    f("entity-bytes", bytes, "The byte range that a CAR of a file covers, as FROM:TO.");
+    f("filename", filename, "The file name to suggest.");
+    f("download", download, "Send the file as an attachment.").one_of("true false");
+  }
+};
+
+struct gateway_path_request : gateway_root_request {
+  std::string path;
+  void describe(schema::builder& f) {
+    gateway_root_request::describe(f);
+    f("path", path, "The path inside the DAG.");
+  }
+};
+
+struct piece_download_request {
+  std::string cid;
+  void describe(schema::builder& f) { f("cid", cid, "Piece CID."); }
+};
+
+} // namespace
+
+operations other_listener_operations() {
+  constexpr operation_details gateway{.produces = "*/*", .prefix = "", .listener = "gateway"};
+  return {
+      make_operation("gateway.root", "GET /ipfs/{cid}", allow::reader, "Read a CID as an IPFS gateway serves it.",
+                     gateway, schema::type_of<gateway_root_request>(), nullptr, nullptr),
+      make_operation("gateway.path", "GET /ipfs/{cid}/{path*}", allow::reader, "Read a path inside a CID.", gateway,
+                     schema::type_of<gateway_path_request>(), nullptr, nullptr),
+      make_operation("pieces.download", "GET /piece/{cid}", allow::anyone, "Download a piece, as a provider does.",
+                     {.description = "Needs the transfer token of a deal for this piece. Supports Range.",
+                      .produces = "application/piece",
+                      .prefix = "",
+                      .listener = "pieces"},
+                     schema::type_of<piece_download_request>(), nullptr, nullptr),
+  };
+}
+
+} // namespace weir::api

@@ -1,0 +1,150 @@
+// Downloads: the bytes of files, folders as archives, and DAGs as CARs.
+#include "node/api/streams/downloads.hpp"
+
+#include "adapters/http/ranges.hpp"
+#include "node/api/core/routes.hpp"
+#include "node/api/streams/bytes.hpp"
+#include "node/api/streams/streamed_answer.hpp"
+#include "node/operations/ffs/cids.hpp"
+
+namespace weir::api {
+
+namespace download_ops {
+
+/// Passes errors to the caller and values to `next`.
+template <class T, class Next>
+reply<T> then(const call& c, Next next) {
+  return reply<nothing>{[c](const error* failure, const void*) { c.fail(*failure); }}.template after<T>(next);
+}
+
+struct data_request : file_request {
+  std::string folder;
+  void describe(schema::builder& f) {
+    file_request::describe(f);
+    f("folder", folder, "Set to `tar` to get a folder as an archive.");
+  }
+};
+
+status data(const call& c, const data_request& q) {
+  auto trimmed = q;
+  trimmed.path.erase(trimmed.path.find_last_not_of('/') + 1);
+  return open_path(
+      c, trimmed, then<opened_path>(c, [c, as_tar = q.folder == "tar"](const opened_path& at) -> status {
+        const auto& path = at.dag.read.path;
+        const auto name = path.empty() ? at.dag.name : path.substr(path.rfind('/') + 1);
+        if (at.ticket.entry.type != directory_entry::kind::directory) { // the bytes of a link are its target
+          send_bytes(c, at.dag.read, at.ticket, name, true);
+        } else if (as_tar) {
+          send_tar(c, at.dag.read, at.ticket, name);
+        } else {
+          const open_ticket closes{*c.node, at.ticket};
+          return fail(errc::invalid_path, "The path is a folder. Name a file inside it, or add folder=tar.", path);
+        }
+        return {};
+      }));
+}
+
+class car_sender : public std::enable_shared_from_this<car_sender> {
+public:
+  car_sender(const call& c, const read_ticket& t, bool only_root, http::head head)
+      : ticket_{*c.node, t}, request_{t.read, true, only_root}, out_{c, std::move(head)} {}
+
+  void step() {
+    if (!out_.wanted())
+      return;
+    const auto self = shared_from_this();
+    const auto& node = *out_.asked().node;
+    node.self->request(node.actors.retriever, slow_ask_time, request_)
+        .then([self](const dag_part& part) { self->out_.send(part.car, part.done, [self] { self->step(); }); },
+              [self](const caf::error& e) { self->out_.fail(from_caf(e)); });
+  }
+
+private:
+  open_ticket ticket_;
+  read_dag request_;
+  streamed_answer out_;
+};
+
+struct car_request : file_request {
+  std::string scope;
+  void describe(schema::builder& f) {
+    file_request::describe(f);
+    f("scope", scope, "The whole DAG (the default) or only its root block.").one_of("all block");
+  }
+};
+
+status car(const call& c, const car_request& q) {
+  return open_path(c, q, then<opened_path>(c, [c, only_root = q.scope == "block"](const opened_path& at) {
+                     const auto file = at.ticket.entry.cid.text() + ".car";
+                     http::head head{
+                         .fields = {{"X-Content-Type-Options", "nosniff"},
+                                    {"Content-Disposition", "attachment; filename=\"" + file + "\""},
+                                    {"Content-Type", "application/vnd.ipld.car; version=1; order=dfs; dups=n"},
+                                    {"ETag", http::entity_tag((only_root ? "block." : "all.") + file)}}};
+                     if (c.x->request().verb != http::method::head) {
+                       std::make_shared<car_sender>(c, at.ticket, only_root, std::move(head))->step();
+                       return status{};
+                     }
+                     const open_ticket closes{*c.node, at.ticket};
+                     c.x->begin(std::move(head));
+                     c.x->end();
+                     return status{};
+                   }));
+}
+
+struct ffs_data_request : cid_request {
+  std::string path;
+  void describe(schema::builder& f) {
+    cid_request::describe(f);
+    f("path", path, "The path of a file inside the CID. Empty if the CID is a file.");
+  }
+};
+
+status send_ffs_file(const call& c, const ffs_data_request& q, open_read read) {
+  read.path = q.path;
+  auto opened = [c, read, id = q.cid](const read_ticket& t) -> status {
+    if (t.entry.type == directory_entry::kind::directory) {
+      const open_ticket closes{*c.node, t};
+      return fail(errc::invalid_path, "The path is a folder. Name a file inside it, or use `weir get CID -o FOLDER`.",
+                  read.path);
+    }
+    send_bytes(c, read, t, t.entry.name.empty() ? id.text() : t.entry.name, true);
+    return {};
+  };
+  return c.ask(then<read_ticket>(c, opened), slow_ask_time, c.node->actors.retriever, read);
+}
+
+status hot(const call& c, const ffs_data_request& q) {
+  return prepare_hot_read(c, c.instance, q.cid,
+                          then<open_read>(c, [c, q](const open_read& read) { return send_ffs_file(c, q, read); }));
+}
+
+status cold(const call& c, const ffs_data_request& q) {
+  WEIR_TRY(const auto entry, find_cid(*c.newest(), c.instance, q.cid));
+  if (entry.cold.content.value.empty())
+    return fail(errc::not_found, "The CID is not in cold storage.", q.cid.text());
+  if (!entry.config.hot.allow_unfreeze)
+    return fail(errc::precondition, "hot.allowUnfreeze is off. Push a config that allows retrieval.", q.cid.text());
+  return send_ffs_file(c, q, {ffs::owner_of(c.instance), entry.cold.content, {}, read_from::provider, {}});
+}
+
+} // namespace download_ops
+
+operations download_operations() {
+  using namespace download_ops;
+  constexpr std::string_view ranges = "Supports Range and ETag. The response is always an attachment.";
+  return {
+      define<data>("files.download", "GET /contents/{id}/data/{path*}", allow::reader, "Download a file or a folder.",
+                   {.description = ranges, .produces = "*/*"}),
+      define<car>("files.export", "GET /contents/{id}/car", allow::reader, "Export a DAG as a CAR.",
+                  {.produces = "application/vnd.ipld.car"}),
+      define<hot>("ffs.cids.download", "GET /ffs/instances/{instance}/cids/{cid}/data/{path*}", allow::tenant_reader,
+                  "Download a file from hot storage.", {.description = ranges, .produces = "*/*"}),
+      define<cold>("ffs.cids.retrieve", "GET /ffs/instances/{instance}/cids/{cid}/cold/{path*}", allow::tenant_reader,
+                   "Download a file from a provider without storing it.",
+                   {.description = "Only the requested range is retrieved. The config must have hot.allowUnfreeze.",
+                    .produces = "*/*"}),
+  };
+}
+
+} // namespace weir::api

@@ -1,0 +1,18 @@
+#pragma once
+// Lists contents by key, by an index or in a sort order.
+#include "node/operations/contents/views.hpp"
+
+namespace weir::api {
+
+struct content_list_request : page_request {
+  std::optional<content_state> state;
+  std::string bucket, search, sort;
+  std::optional<weir::cid> cid;
+  std::vector<std::string> ids;
+  bool removed = false;
+  void describe(schema::builder& f);
+};
+
+status list_contents(const context& c, const content_list_request& q, const reply<page<content_with_deals>>& done);
+
+} // namespace weir::api

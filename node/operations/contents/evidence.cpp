@@ -1,0 +1,129 @@
+// Evidence of how a content is stored: an explanation for people and inclusion proofs for programs.
+#include "actors/content/explain.hpp"
+#include "actors/pieces/old_place.hpp"
+#include "node/cli/times.hpp"
+#include "node/operations/contents/proof.hpp"
+#include "node/operations/contents/views.hpp"
+
+#include <algorithm>
+
+namespace weir::api::evidence_ops {
+
+struct explain_request : content_request {
+  std::optional<revision> at;
+  void describe(schema::builder& f) {
+    content_request::describe(f);
+    describe_revision(f, at);
+  }
+};
+
+struct next_step {
+  std::string what, when;
+  epoch at = no_epoch;
+  void describe(schema::builder& f) {
+    f("what", what);
+    f("when", when, "The latest time, in RFC 3339; empty when it is not known.");
+    f("atEpoch", at);
+  }
+};
+
+struct explanation_view : explanation {
+  std::optional<next_step> step;
+  std::vector<rejection> rejections;
+  std::vector<deal_brief> deals;
+  void describe(schema::builder& f) {
+    f.named("Explanation");
+    f("id", content.id);
+    f("state", content.state);
+    f("safe", safe, "Every copy is active and final.");
+    f("sentences", sentences);
+    f("next", step);
+    f("rejections", rejections, "Why providers were not selected.");
+    f("deals", deals);
+    f.rpc_only_from_here();
+    f("nextText", next);
+    f("nextAt", next_at);
+  }
+};
+
+/// Whether providers accepted a deal over an hour ago and no provider has downloaded any piece since.
+bool downloads_missing(const explanation& e, epoch now, unix_ms last_download) {
+  auto waiting = [&](const deal& d) {
+    return (d.state == deal_state::proposed || d.state == deal_state::failed)
+           && now - d.created_at >= 3600 / epoch_seconds && d.created.value > last_download.value + token_uses::once_in;
+  };
+  return std::ranges::any_of(e.pieces, [&](const auto& p) { return std::ranges::any_of(p.deals, waiting); });
+}
+
+result<explanation_view> explain_content(const context& c, const explain_request& q) {
+  WEIR_TRY(const auto r, c.view(q.at));
+  WEIR_TRY(const auto found, find_content(c.who, *r, q.id));
+  const auto now = c.current_epoch();
+  WEIR_TRY(auto explained, explain(*r, found.id, now, c.node->options.role != node_role::api));
+  explanation_view view{std::move(explained)};
+  if (!c.node->has_network())
+    view.sentences.emplace_back("This node has no network, so it makes no deals. Start it with --devnet or --chain.");
+  if (!view.safe && downloads_missing(view, now, c.node->uses->last(token_uses::of_deals)))
+    view.sentences.push_back(
+        "Providers accepted the deals, but none has downloaded the data. Check that they can reach "
+        + c.node->options.public_url + ", or set `weir node --public-url`.");
+  if (!view.next.empty() && c.on_http_thread())
+    view.step = {view.next, cli::epoch_time_text(view.next_at, c.node->figures().genesis_time), view.next_at};
+  for (const auto& p : view.pieces)
+    view.rejections.insert(view.rejections.end(), p.rejections.begin(), p.rejections.end());
+  WEIR_TRY(view.deals, deal_lookup{*r}.of_content(found.id));
+  return view;
+}
+
+/// Each proof is complete, so that `weir piece verify` needs nothing else.
+struct part_proof : proof_view {
+  content_id content;
+  std::string name;
+  weir::cid cid;
+  std::uint32_t part = 0, parts = 0;
+  void describe(schema::builder& f) {
+    f.named("Proof");
+    f("content", content);
+    f("name", name);
+    f("cid", cid);
+    f("part", part);
+    f("parts", parts);
+    proof_view::describe(f);
+  }
+};
+
+struct content_proofs {
+  content_id content;
+  std::vector<part_proof> proofs;
+  void describe(schema::builder& f) {
+    f("content", content);
+    f("proofs", proofs);
+  }
+};
+
+status prove(const context& c, const content_request& q, const reply<content_proofs>& done) {
+  const auto r = c.newest();
+  WEIR_TRY(const auto found, find_content(c.who, *r, q.id));
+  WEIR_TRY(const auto known, places_of(*r, found.id));
+  auto convert = [found, places = known.readable()](const proof_list_ptr& proved) -> result<content_proofs> {
+    if (proved->parts.size() != places.size())
+      return fail(errc::conflict, "The content was repacked during the request. Try again.", found.id.value);
+    content_proofs all{found.id};
+    for (std::size_t i = 0; i < places.size(); ++i)
+      all.proofs.push_back(
+          {view_of(proved->parts[i]), found.id, found.name, found.cid, places[i].part, places[i].parts});
+    return all;
+  };
+  return c.ask(done.from<proof_list_ptr>(convert), slow_ask_time, c.node->actors.piece_prover, prove_content{found.id});
+}
+
+operations table() {
+  return {
+      define<explain_content>("contents.explain", "GET /contents/{id}/explain", allow::reader,
+                              "Explain the state of a content and what happens next."),
+      define<prove>("contents.prove", "GET /contents/{id}/proof", allow::reader,
+                    "Get the proofs that a content is included in its pieces."),
+  };
+}
+
+} // namespace weir::api::evidence_ops

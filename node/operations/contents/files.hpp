@@ -1,0 +1,79 @@
+#pragma once
+// Opens what is inside a content, for listings and for the transports' downloads.
+#include "messages/actors/attributes.hpp"
+#include "node/operations/contents/kept.hpp"
+#include "node/operations/core/pages.hpp"
+
+namespace weir::api {
+
+/// An open read of the retriever. It is closed when this object is destroyed. HTTP thread only.
+class open_ticket {
+public:
+  open_ticket(services& node, const read_ticket& t) : node_{node}, read_{t.read} {}
+  open_ticket(const open_ticket&) = delete;
+  open_ticket& operator=(const open_ticket&) = delete;
+  ~open_ticket();
+  std::uint64_t number() const { return read_; }
+  /// Leaves closing to another owner.
+  void release() { released_ = true; }
+
+private:
+  services& node_;
+  std::uint64_t read_;
+  bool released_ = false;
+};
+
+/// Names a path inside a content.
+struct file_request {
+  std::string id, path, from;
+  void describe(schema::builder& f);
+};
+
+struct opened_path {
+  kept_dag dag; ///< its `read` has the path and the source
+  read_ticket ticket;
+};
+
+/// Opens the path in a content that is named by its id, or in anything that the caller keeps by its CID. Whoever gets
+/// the ticket closes it.
+status open_path(const context& c, const file_request& q, const reply<opened_path>& done);
+
+/// A directory entry. JSON cannot hold a name that is not UTF-8, so its exact bytes follow percent-encoded.
+struct entry_view {
+  directory_entry entry;
+  std::string encoded_name;
+  std::optional<bool> unixfs;
+
+  static entry_view of(const directory_entry& e);
+  void describe(schema::builder& f);
+};
+
+/// Empty for valid UTF-8.
+std::string encoded_unless_utf8(std::string_view name);
+
+struct search_request : file_request {
+  std::string text;
+  std::uint32_t limit = 100;
+  void describe(schema::builder& f);
+};
+
+struct found_entry : entry_view {
+  std::string path, encoded_path;
+  void describe(schema::builder& f);
+};
+
+struct search_result {
+  std::vector<found_entry> entries;
+  std::uint64_t examined = 0;
+  bool complete = true;
+  std::string reason;
+  void describe(schema::builder& f);
+};
+
+status search_names(const context& c, const search_request& q, const reply<search_result>& done);
+
+} // namespace weir::api
+
+namespace weir::schema {
+WEIR_SCHEMA_TYPE(directory_entry::kind)
+}

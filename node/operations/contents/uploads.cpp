@@ -1,0 +1,164 @@
+// Uploads: open one, add to it, and commit it to make a content. The bytes arrive by each transport's own streams.
+#include "node/operations/contents/uploads.hpp"
+
+#include "actors/ffs/instances/instances.hpp"
+#include "node/operations/contents/reference_paths.hpp"
+#include "storage/filecoin/provider_filter.hpp"
+
+#include <filesystem>
+
+namespace weir::api {
+
+void placement_options::describe(schema::builder& f) {
+  f("providers", providers, "Use only these providers.");
+  f("excludeProviders", excluded, "Never use these providers.");
+  f("allowPadding", allow_padding, "Make deals even for a piece that is over 90% padding. Operator only.");
+}
+
+result<provider_filter> placement_options::checked(const caller& who) const {
+  if (allow_padding && !who.admin)
+    return fail(errc::forbidden, "Only the operator may allow padding.");
+  return parse_provider_filter(providers, excluded);
+}
+
+void upload_request::describe(schema::builder& f) {
+  f("name", name, "The name of the content.").required();
+  f("bucket", bucket, "The name of one of your buckets. The default is the global bucket.");
+  f("copies", copies, "The number of copies to keep with providers. The default is 6.").range(1, max_content_copies);
+  f("mayBeDropped", may_be_dropped, "Allow deleting the data if it cannot be placed for three months.");
+  f("instance", instance, "Stage the content for this FFS instance. Operator only.");
+  placement_options::describe(f);
+}
+
+result<open_upload> prepare_upload(const context& c, const upload_request& q) {
+  open_upload opened{c.who.owner, q.name, q.bucket};
+  if (q.instance && ffs::owner_of(*q.instance) != c.who.owner) {
+    if (!c.who.admin)
+      return fail(errc::forbidden, "Only the operator may upload for another owner.");
+    WEIR_CHECK(ffs::find(*c.newest(), *q.instance));
+    opened.owner = ffs::owner_of(*q.instance);
+  }
+  WEIR_TRY(opened.providers, q.checked(c.who));
+  opened.copies = q.copies.value_or(default_copies_for(opened.providers));
+  opened.may_be_dropped = q.may_be_dropped;
+  opened.allow_padding = q.allow_padding;
+  return opened;
+}
+
+result<upload_id> find_upload(const context& c, const upload_reference& q) {
+  const auto* owner = c.node->uploads.find(q.id);
+  if (owner == nullptr || !c.who.sees(*owner))
+    return fail(errc::not_found, "There is no such upload. It may have been committed or abandoned.", q.id);
+  return upload_id{q.id};
+}
+
+namespace upload_ops {
+
+status open(const context& c, const upload_request& q, const reply<upload_reference>& done) {
+  WEIR_TRY(auto request, prepare_upload(c, q));
+  auto remember = [c](const upload_id& id) {
+    c.node->uploads.add(id.value, c.who.owner);
+    return upload_reference{id.value};
+  };
+  return c.ask(done.from<upload_id>(remember), ask_time, c.node->actors.content, std::move(request));
+}
+
+struct path_request : upload_reference {
+  std::string path;
+  void describe(schema::builder& f) {
+    upload_reference::describe(f);
+    f("path", path, "The path inside the content.");
+  }
+};
+
+struct reference_request : path_request {
+  std::string file;
+  std::optional<std::uint64_t> size;
+  std::optional<std::uint32_t> more;
+  void describe(schema::builder& f) {
+    path_request::describe(f);
+    f("file", file, "The absolute path on the node's machine, under --reference-root.");
+    f("size", size, "The size that the client sees, in bytes. The request fails if the node sees another.");
+    f("more", more, "Continue the file: `more` from the previous response.").range(1, UINT32_MAX);
+  }
+};
+
+struct reference_progress {
+  std::optional<std::uint64_t> more, done, size;
+  weir::cid cid;
+  void describe(schema::builder& f) {
+    f("cid", cid).omit_empty();
+    f("size", size).omit_empty();
+    f("more", more, "Present until the whole file has been read.").omit_empty();
+    f("done", done, "Bytes read so far.").omit_empty();
+  }
+};
+
+status add_reference(const context& c, const reference_request& q, const reply<reference_progress>& done) {
+  WEIR_TRY(const auto upload, find_upload(c, q));
+  refer_file request{upload, {}, {}, q.more.value_or(0)};
+  if (!q.more) {
+    WEIR_TRY(request.file, allowed_reference(c.node->options.reference_root, q.file));
+    request.path = q.path;
+    if (std::error_code ignored; q.size && *q.size != std::filesystem::file_size(request.file, ignored))
+      return fail(errc::changed, "The node sees a file of another size at this path. Is it the same machine?",
+                  request.file);
+  }
+  auto convert = [](const referred_file& f) {
+    return f.more != 0 ? reference_progress{f.more, f.done} : reference_progress{{}, {}, f.made.size, f.made.cid};
+  };
+  return c.ask(done.from<referred_file>(convert), slow_ask_time, c.node->actors.content, std::move(request));
+}
+
+struct symlink_request : path_request {
+  std::string target;
+  void describe(schema::builder& f) {
+    path_request::describe(f);
+    f("target", target, "What the link points to.");
+  }
+};
+
+status symlink(const context& c, const symlink_request& q, const reply<empty_object>& done) {
+  WEIR_TRY(const auto upload, find_upload(c, q));
+  return c.ask(done.with<nothing>({}), ask_time, c.node->actors.content, add_symlink{upload, q.path, q.target});
+}
+
+status folder(const context& c, const path_request& q, const reply<empty_object>& done) {
+  WEIR_TRY(const auto upload, find_upload(c, q));
+  return c.ask(done.with<nothing>({}), ask_time, c.node->actors.content, add_folder{upload, q.path});
+}
+
+template <class Atom, class Response>
+status finish(const context& c, const upload_reference& q, const reply<Response>& done) {
+  WEIR_TRY(const auto upload, find_upload(c, q));
+  auto forget = [node = c.node, upload](const Response& response) {
+    node->uploads.forget(upload.value);
+    return response;
+  };
+  return c.ask(done.template from<Response>(forget), slow_ask_time, c.node->actors.content, Atom::value, upload);
+}
+
+operations table() {
+  return {
+      define<open>("uploads.open", "POST /uploads", allow::writer, "Open an upload, which becomes one content.",
+                   {.status = 201}),
+      define<add_reference>("uploads.reference", "POST /uploads/{id}/references", allow::admin,
+                            "Add a file that stays in place on the node's machine.",
+                            {.status = 201,
+                             .description = "A large file is read in parts. While the response has `more`, repeat the "
+                                            "request with only that field."}),
+      define<symlink>("uploads.symlink", "POST /uploads/{id}/symlinks", allow::writer, "Add a symbolic link.",
+                      {.status = 201}),
+      define<folder>("uploads.folder", "POST /uploads/{id}/folders", allow::writer, "Add an empty folder.",
+                     {.status = 201}),
+      define<finish<atom::commit, content>>(
+          "uploads.commit", "POST /uploads/{id}/commit", allow::writer, "Finish an upload and create its content.",
+          {.status = 201, .description = "The response is sent when the data is durable."}),
+      define<finish<atom::abort, nothing>>("uploads.abandon", "DELETE /uploads/{id}", allow::writer,
+                                           "Abandon an upload and discard its data."),
+  };
+}
+
+} // namespace upload_ops
+
+} // namespace weir::api

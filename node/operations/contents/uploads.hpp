@@ -1,0 +1,37 @@
+#pragma once
+// What the upload operations share with the transports' upload streams.
+#include "node/operations/core/operation.hpp"
+
+namespace weir::api {
+
+inline constexpr std::uint32_t max_content_copies = 64;
+
+/// The fields that uploads and buckets share.
+struct placement_options {
+  std::vector<std::string> providers, excluded;
+  bool allow_padding = false;
+
+  void describe(schema::builder& f);
+  /// Also errc::forbidden for `allow_padding`, unless the caller is the operator, whose money the approval protects.
+  result<provider_filter> checked(const caller& who) const;
+};
+
+struct upload_request : placement_options {
+  std::string name, bucket;
+  std::optional<std::uint32_t> copies;
+  bool may_be_dropped = false;
+  std::optional<instance_id> instance;
+  void describe(schema::builder& f);
+};
+
+/// Names an open upload.
+struct upload_reference {
+  std::string id;
+  void describe(schema::builder& f) { f("id", id, "Upload id."); }
+};
+
+result<open_upload> prepare_upload(const context& c, const upload_request& q);
+/// errc::not_found also for another owner's upload. HTTP thread only.
+result<upload_id> find_upload(const context& c, const upload_reference& q);
+
+} // namespace weir::api

@@ -1,0 +1,56 @@
+#pragma once
+// Contents together with their pieces and deals, as far as the caller may see them.
+#include "node/operations/core/pages.hpp"
+#include "storage/records/belongings.hpp"
+
+#include <map>
+
+namespace weir::api {
+
+/// The fields of a deal that lists show. Cap'n Proto gets the whole deal.
+struct deal_brief : deal {
+  std::string check;
+  void describe(schema::builder& f);
+};
+
+struct content_with_deals : content {
+  std::vector<deal_brief> deals;
+  std::vector<weir::cid> pieces;
+  void describe(schema::builder& f);
+};
+
+/// Names one content.
+struct content_request {
+  std::string id;
+  void describe(schema::builder& f) { f("id", id, "Content id."); }
+};
+
+/// errc::not_found also for another owner's content.
+result<content> find_content(const caller& who, const records::reader& r, const std::string& id);
+
+/// Looks up the deals and pieces of one response. Contents that share a piece share the lookup.
+class deal_lookup {
+public:
+  /// Without a caller it returns every deal, for contents that the caller is already known to own.
+  explicit deal_lookup(const records::reader& r, const caller& who = local_operator);
+
+  /// Pieces and deals have no owner. They are visible to the owners of the contents in them.
+  result<bool> visible(const cid& piece) { return owned_ ? owned_->has(piece) : true; }
+  result<bool> visible(const deal& d) { return owned_ ? owned_->has(d) : true; }
+  /// The number of records that `visible` has read.
+  std::size_t examined() const { return owned_ ? owned_->looked() : 0; }
+
+  /// The visible deals of a piece, oldest first. The list lives as long as this object.
+  result<const std::vector<deal_brief>*> of_piece(const cid& piece);
+  /// The content with the deals that count for it: its own if it has its own terms, else those of its pieces.
+  result<content_with_deals> join(content c);
+  /// Empty when there is no such content.
+  result<std::vector<deal_brief>> of_content(const content_id& id);
+
+private:
+  const records::reader& records_;
+  std::optional<records::belongings> owned_;
+  std::map<cid, std::vector<deal_brief>> deals_;
+};
+
+} // namespace weir::api

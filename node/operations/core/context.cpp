@@ -1,0 +1,44 @@
+#include "node/operations/core/context.hpp"
+
+#include "node/operations/core/read_queue.hpp"
+
+namespace weir::api {
+
+completion::completion(function f) : function_{std::make_shared<const function>(std::move(f))} {}
+
+void completion::operator()(const error& failure) const {
+  (*function_)(&failure, nullptr);
+}
+
+void completion::succeed(const void* value) const {
+  (*function_)(nullptr, value);
+}
+
+void context::on_error::operator()(const caf::error& e) const {
+  done(from_caf(e));
+}
+
+result<snapshot> context::view(const std::optional<revision>& at) const {
+  return at ? node->commits.records->view_at(*at) : newest();
+}
+
+epoch context::current_epoch() const {
+  return node->actors.clock ? node->actors.clock->now() : no_epoch;
+}
+
+status context::run_commit(build_transaction build, std::shared_ptr<const void> value, const completion& done,
+                           commit_options options) const {
+  auto finish = [value = std::move(value), done](const status& s) { s ? done.succeed(value.get()) : done(s.error()); };
+  node->commits.commit(self, std::move(build), std::move(finish), std::move(options));
+  return {};
+}
+
+status context::queue_read(bool past, std::function<void()> read, std::function<void()> then) const {
+  if (on_http_thread())
+    return node->reads->add(past, {who.owner, cancelled, std::move(read), std::move(then)});
+  read();
+  then();
+  return {};
+}
+
+} // namespace weir::api

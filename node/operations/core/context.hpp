@@ -1,0 +1,73 @@
+#pragma once
+// One call of an operation as its handler sees it. It is the same for every transport.
+//
+// The functions that take a reply follow the rule of handlers: they either return an error, or return success and
+// complete the reply exactly once.
+#include "messages/actors/roles.hpp"
+#include "node/operations/core/reply.hpp"
+#include "node/operations/core/services.hpp"
+
+#include <caf/event_based_actor.hpp>
+
+namespace weir::api {
+
+struct context {
+  caller who;
+  services* node = nullptr;
+  caf::event_based_actor* self = nullptr; ///< sends requests from the transport's thread
+  instance_id instance{};                 ///< authorized, for an operation with the role `tenant`
+  std::string request_id{};               ///< the same for every retry with one Idempotency-Key; else empty
+  std::function<bool()> cancelled{};      ///< whether the caller has gone; may be null
+
+  /// Whether the second half of `services` may be used.
+  bool on_http_thread() const { return self == node->self; }
+  bool is_cancelled() const { return cancelled && cancelled(); }
+  snapshot newest() const { return node->newest(); }
+  /// The records at a revision, or the newest.
+  result<snapshot> view(const std::optional<revision>& at) const;
+  epoch current_epoch() const;
+
+  /// Sends a request to an actor. errc::unsupported when this node's role does not run it.
+  template <class Answer, class Handle, class... Message>
+  status ask(const reply<Answer>& done, std::chrono::milliseconds timeout, const Handle& to, Message... message) const {
+    if (!to)
+      return not_in_this_role<Handle>();
+    self->request(to, timeout, std::move(message)...).then(on_answer<Answer>{done}, on_error{done});
+    return {};
+  }
+
+  /// Commits the transaction that `build` makes, and replies with the value that it set. `build` takes the newest
+  /// records and a T, and runs again after each conflict.
+  template <class T, class Build>
+  status commit(const reply<T>& done, Build build, commit_options options = {}) const {
+    auto value = std::make_shared<T>();
+    return run_commit([build, value](const records::reader& newest) { return build(newest, *value); }, value, done,
+                      std::move(options));
+  }
+
+  /// Replies with the result of `read`, which runs on another thread where the transport has one. It must use only the
+  /// first half of `services`. Reads of `past` revisions have their own queue. errc::overloaded when too many wait.
+  template <class T, class Read>
+  status in_background(const reply<T>& done, bool past, Read read) const {
+    auto outcome = std::make_shared<std::optional<result<T>>>();
+    return queue_read(
+        past, [outcome, read] { outcome->emplace(read()); }, [outcome, done] { done(**outcome); });
+  }
+
+private:
+  template <class Answer>
+  struct on_answer {
+    completion done;
+    void operator()(const Answer& answer) const { done.succeed(&answer); }
+  };
+  struct on_error {
+    completion done;
+    void operator()(const caf::error& e) const;
+  };
+
+  status run_commit(build_transaction build, std::shared_ptr<const void> value, const completion& done,
+                    commit_options options) const;
+  status queue_read(bool past, std::function<void()> read, std::function<void()> then) const;
+};
+
+} // namespace weir::api

@@ -1,0 +1,81 @@
+#include "node/operations/core/operation.hpp"
+
+#include <algorithm>
+
+namespace weir::api {
+
+// Each file that defines operations has one of these functions. Their order is that of the references.
+#define WEIR_EACH_OPERATION_GROUP(X)                                                                                   \
+  X(node)                                                                                                              \
+  X(summary)                                                                                                           \
+  X(content)                                                                                                           \
+  X(evidence)                                                                                                          \
+  X(file)                                                                                                              \
+  X(upload)                                                                                                            \
+  X(bucket)                                                                                                            \
+  X(estimate)                                                                                                          \
+  X(piece)                                                                                                             \
+  X(deal)                                                                                                              \
+  X(provider)                                                                                                          \
+  X(store)                                                                                                             \
+  X(pin)                                                                                                               \
+  X(wallet)                                                                                                            \
+  X(seed)                                                                                                              \
+  X(token)                                                                                                             \
+  X(event)                                                                                                             \
+  X(ffs_instance)                                                                                                      \
+  X(ffs_token)                                                                                                         \
+  X(ffs_config)                                                                                                        \
+  X(ffs_cid)                                                                                                           \
+  X(ffs_job)                                                                                                           \
+  X(ffs_record)                                                                                                        \
+  X(ffs_staging)                                                                                                       \
+  X(ffs_wallet)                                                                                                        \
+  X(ffs_webhook)                                                                                                       \
+  X(devnet)
+
+#define WEIR_DECLARE_GROUP_(group)                                                                                     \
+  namespace group##_ops {                                                                                              \
+    operations table();                                                                                                \
+  }
+WEIR_EACH_OPERATION_GROUP(WEIR_DECLARE_GROUP_)
+#undef WEIR_DECLARE_GROUP_
+
+const operations& core_operations() {
+  static const operations all = [] {
+    operations found;
+#define WEIR_GROUP_TABLE_(group) group##_ops::table(),
+    for (const auto& group : {WEIR_EACH_OPERATION_GROUP(WEIR_GROUP_TABLE_)})
+      found.insert(found.end(), group.begin(), group.end());
+#undef WEIR_GROUP_TABLE_
+    return found;
+  }();
+  return all;
+}
+
+const operation* find_operation(const operations& among, std::string_view name) {
+  const auto found = std::ranges::find(among, name, &operation::name);
+  return found == among.end() ? nullptr : &*found;
+}
+
+operation make_operation(std::string_view name, std::string_view route, access allowed, std::string_view summary,
+                         const operation_details& details, const schema::type& request, const schema::type* response,
+                         operation_function run) {
+  const auto space = route.find(' ');
+  operation made{details, name, route.substr(0, space), route.substr(space + 1), allowed, summary, &request, response};
+  made.run = run;
+  if (response == nullptr && details.produces.empty() && details.status == 200)
+    made.status = 204;
+  return made;
+}
+
+field_place operation::place_of(const schema::field& f) const {
+  if (f.is_rpc_only)
+    return field_place::none;
+  for (auto open = path.find('{'); open != std::string_view::npos; open = path.find('{', open + 1))
+    if (path.substr(open + 1, path.find_first_of("*}", open) - open - 1) == f.name)
+      return field_place::path;
+  return f.is_in_query || !has_json_body() ? field_place::query : field_place::body;
+}
+
+} // namespace weir::api

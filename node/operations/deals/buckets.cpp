@@ -1,0 +1,107 @@
+// Buckets: the global ones, and those that users create.
+#include "node/operations/deals/buckets.hpp"
+#include "node/operations/contents/uploads.hpp"
+
+namespace weir::api {
+
+result<bucket> find_bucket(const caller& who, const records::reader& r, const std::string& id) {
+  WEIR_TRY(auto found, r.find<bucket>(bucket_id{id}));
+  if (!found || !who.sees(found->value))
+    return no_such("bucket", id);
+  return std::move(found->value);
+}
+
+namespace bucket_ops {
+
+struct list_request : page_request {
+  std::string state, name;
+  void describe(schema::builder& f) {
+    page_request::describe(f);
+    f("state", state, "Only buckets in this state. Open buckets still take contents.").one_of("open init complete");
+    f("name", name, "Only buckets with this name.");
+  }
+};
+
+result<page<bucket>> read(const context& c, const list_request& q) {
+  WEIR_TRY(const auto r, c.view(q.at));
+  page<bucket> found;
+  auto take = [&](bucket& b) {
+    const bool in_state =
+        q.state.empty() || to_string(b.state) == q.state || (q.state == "open" && b.ready == bucket_ready::open);
+    if (in_state && c.who.sees(b) && (q.name.empty() || b.name == q.name))
+      found.items.push_back(std::move(b));
+    return status{};
+  };
+  WEIR_CHECK(scan_page<bucket>(*r, range_after(q.after), q.limit, found, take, [](auto& b) { return b.id.value; }));
+  return found;
+}
+
+status list(const context& c, const list_request& q, const reply<page<bucket>>& done) {
+  return read_page(c, q, done, !q.state.empty() || !q.name.empty(), read);
+}
+
+struct get_request {
+  std::string id;
+  std::optional<revision> at;
+  void describe(schema::builder& f) {
+    f("id", id, "Bucket id.");
+    describe_revision(f, at);
+  }
+};
+
+result<bucket> get(const context& c, const get_request& q) {
+  WEIR_TRY(const auto r, c.view(q.at));
+  return find_bucket(c.who, *r, q.id);
+}
+
+struct create_request : placement_options {
+  create_bucket wanted;
+  void describe(schema::builder& f) {
+    f("name", wanted.name, "The name that uploads refer to.").required();
+    f("threshold", wanted.threshold, "Pack the bucket when it holds this much.").in(schema::unit::bytes);
+    f("maxCount", wanted.max_count, "Pack the bucket when it holds this many contents.");
+    f("every", wanted.every, "Pack the bucket at this interval.").in(schema::unit::epochs);
+    placement_options::describe(f);
+  }
+};
+
+status create(const context& c, const create_request& q, const reply<bucket>& done) {
+  if (q.wanted.every < 0)
+    return fail(errc::invalid_argument, "`every` must not be negative.", std::to_string(q.wanted.every));
+  auto request = q.wanted;
+  request.owner = c.who.owner;
+  request.allow_padding = q.allow_padding;
+  WEIR_TRY(request.providers, q.checked(c.who));
+  return c.ask(done, ask_time, c.node->actors.bucket_creator, std::move(request));
+}
+
+struct close_request {
+  std::string id;
+  bool allow_padding = false;
+  void describe(schema::builder& f) {
+    f("id", id, "Bucket id.");
+    f("allowPadding", allow_padding, "Make deals even for a piece that is over 90% padding. Operator only.");
+  }
+};
+
+status close(const context& c, const close_request& q, const reply<bucket>& done) {
+  WEIR_TRY(const auto found, find_bucket(c.who, *c.newest(), q.id));
+  if (found.global() && !c.who.admin)
+    return fail(errc::forbidden, "Only the operator may close the global bucket.");
+  WEIR_CHECK((placement_options{{}, {}, q.allow_padding}.checked(c.who)));
+  return c.ask(done, ask_time, c.node->actors.bucket_creator, close_bucket{found.owner, found.id, {}, q.allow_padding});
+}
+
+operations table() {
+  return {
+      define<list>("buckets.list", "GET /buckets", allow::reader, "List your buckets and the global ones."),
+      define<create>("buckets.create", "POST /buckets", allow::writer, "Create a bucket with its own packing rules.",
+                     {.status = 201}),
+      define<get>("buckets.get", "GET /buckets/{id}", allow::reader, "Show a bucket."),
+      define<close>("buckets.close", "POST /buckets/{id}/close", allow::writer, "Close a bucket and pack it now."),
+  };
+}
+
+} // namespace bucket_ops
+
+} // namespace weir::api

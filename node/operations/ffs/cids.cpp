@@ -1,0 +1,190 @@
+// The CIDs of an FFS instance: their configs and storage status, pushing, replacing and removing.
+#include "node/operations/ffs/cids.hpp"
+
+#include "actors/ffs/hot/disowned.hpp"
+#include "actors/ffs/instances/instances.hpp"
+#include "node/operations/contents/views.hpp"
+#include "node/operations/ffs/configs.hpp"
+#include "node/operations/ffs/instance_actors.hpp"
+#include "node/operations/ffs/known_cid.hpp"
+
+namespace weir::api {
+
+result<ffs::cid_entry> find_cid(const records::reader& r, const instance_id& of, const cid& id) {
+  WEIR_TRY(const auto known, ffs::known_as(r, of, id));
+  WEIR_TRY(auto found, r.find<ffs::cid_entry>({of, known}));
+  if (!found || ffs::is_disowned(found->value))
+    return fail(errc::not_found, "The instance does not store this CID.", id.text());
+  return std::move(found->value);
+}
+
+result<open_read> hot_read(const records::reader& r, const instance_id& of, const cid& id) {
+  WEIR_TRY(auto entry, find_cid(r, of, id));
+  if (!entry.hot.enabled)
+    return fail(errc::precondition, "The CID is not in hot storage. Push a config that enables it.", id.text());
+  return open_read{ffs::owner_of(of), {}, {}, read_from::local, std::move(entry.cid)};
+}
+
+status prepare_hot_read(const context& c, const instance_id& of, const cid& id, const reply<open_read>& done) {
+  const auto r = c.newest();
+  WEIR_TRY(const auto read, hot_read(*r, of, id));
+  WEIR_TRY(const auto entry, find_cid(*r, of, id));
+  if (entry.hot.layer != ffs::own_layer)
+    return c.node->instances->ask(c, done.with<nothing>(read), ffs::bring_hot{of, read.root}, slow_ask_time);
+  done(read);
+  return {};
+}
+
+namespace ffs_cid_ops {
+
+struct list_request : page_request {
+  std::string prefix;
+  void describe(schema::builder& f) {
+    page_request::describe(f, false);
+    f("q", prefix, "Only CIDs that start with this text.");
+  }
+};
+
+struct cid_with_deals : ffs::cid_entry {
+  std::vector<deal_brief> deals;
+  void describe(schema::builder& f) {
+    f.named("CidWithDeals");
+    f.record<ffs::cid_entry>(*this);
+    f("deals", deals);
+  }
+};
+
+result<page<cid_with_deals>> list(const context& c, const list_request& q) {
+  WEIR_TRY(const auto r, c.view(q.at));
+  records::scan_range range{records::encode_prefix(c.instance), {}};
+  if (!q.after.empty()) {
+    WEIR_TRY(const auto after, cid::parse(q.after));
+    range.after = records::encode_key(records::ffs_cid_key{c.instance, after});
+  }
+  deal_lookup lookup{*r};
+  page<cid_with_deals> found;
+  auto take = [&](ffs::cid_entry& e) -> status {
+    if (ffs::is_disowned(e) || (!q.prefix.empty() && !e.cid.text().starts_with(q.prefix)))
+      return {};
+    WEIR_TRY(auto deals, q.brief ? std::vector<deal_brief>{} : lookup.of_content(e.cold.content));
+    found.items.push_back({std::move(e), std::move(deals)});
+    return {};
+  };
+  WEIR_CHECK(scan_page<ffs::cid_entry>(*r, range, q.limit, found, take, [](auto& e) { return e.cid.text(); }));
+  return found;
+}
+
+struct cid_with_proposals : ffs::cid_entry {
+  std::vector<deal> proposals;
+  std::vector<selection> selections;
+  bool unverified = false;
+  void describe(schema::builder& f) {
+    f.named("CidWithProposals");
+    f.record<ffs::cid_entry>(*this);
+    f("proposals", proposals);
+    f("selections", selections, "Which providers were selected, and why the others were not.");
+    f("unverified", unverified, "The CID was imported by a deal's label, and the piece has not been read.");
+  }
+};
+
+result<cid_with_proposals> get(const context& c, const cid_request& q) {
+  const auto r = c.newest();
+  WEIR_TRY(auto entry, find_cid(*r, c.instance, q.cid));
+  WEIR_TRY(const auto deals, deal_lookup{*r}.of_content(entry.cold.content));
+  WEIR_TRY(auto selected, r->find<content_selection>(entry.cold.content));
+  WEIR_TRY(const auto cold, r->find<content>(entry.cold.content));
+  return cid_with_proposals{std::move(entry),
+                            {deals.begin(), deals.end()},
+                            selected ? std::move(selected->value.made) : std::vector<selection>{},
+                            cold && cold->value.unverified};
+}
+
+struct job_reference : ffs::push_answer {
+  void describe(schema::builder& f) { f("job", job, "The id of the job; null when none was created.").nullable(); }
+};
+
+reply<ffs::push_answer> with_job(const reply<job_reference>& done) {
+  return done.from<ffs::push_answer>([](const ffs::push_answer& a) { return job_reference{a}; });
+}
+
+struct push_request : cid_request {
+  config_patch config;
+  bool overrides = false, no_exec = false;
+  std::vector<deal_id> imports;
+  void describe(schema::builder& f) {
+    cid_request::describe(f);
+    f("config", config, "The settings that differ from the instance's default.");
+    f("override", overrides, "Replace a different config that the CID already has.");
+    f("noExec", no_exec, "Store the config without starting a job.");
+    f("importDeals", imports, "Adopt these active on-chain deals, which hold the CID.").range(1, INT64_MAX);
+  }
+};
+
+status push(const context& c, const push_request& q, const reply<job_reference>& done) {
+  ffs::push_config request{c.instance, q.cid, q.config.whole, q.overrides, q.no_exec, q.imports};
+  if (!q.config.members.is_null()) {
+    WEIR_TRY(const auto instance, ffs::find(*c.newest(), c.instance));
+    WEIR_TRY(request.config, patched_config(instance.defaults, q.config));
+  }
+  if (q.cid.codec() == codec::dag_pb) { // only these CIDs have a second version
+    WEIR_TRY(request.cid, ffs::known_as(*c.newest(), c.instance, q.cid));
+  }
+  return c.node->instances->ask(c, with_job(done), std::move(request));
+}
+
+struct replace_request : cid_request {
+  weir::cid by;
+  void describe(schema::builder& f) {
+    cid_request::describe(f);
+    f("by", by, "The CID that takes over the config.").required();
+  }
+};
+
+status replace(const context& c, const replace_request& q, const reply<job_reference>& done) {
+  const auto r = c.newest();
+  WEIR_TRY(const auto from, ffs::known_as(*r, c.instance, q.cid));
+  WEIR_TRY(const auto to, ffs::known_as(*r, c.instance, q.by));
+  return c.node->instances->ask(c, with_job(done), ffs::replace_cid{c.instance, from, to});
+}
+
+status remove(const context& c, const cid_request& q, const reply<nothing>& done) {
+  WEIR_TRY(const auto known, ffs::known_as(*c.newest(), c.instance, q.cid));
+  return c.node->instances->ask(c, done, ffs::remove_cid{c.instance, known});
+}
+
+struct stage_request {
+  weir::cid cid;
+  std::uint64_t timeout = 0;
+  void describe(schema::builder& f) {
+    f("cid", cid, "The CID to fetch.").required();
+    f("timeout", timeout, "How long to wait for the first bytes.").in(schema::unit::seconds);
+  }
+};
+
+status stage(const context& c, const stage_request& q, const reply<content>& done) {
+  WEIR_TRY(const auto known, ffs::known_as(*c.newest(), c.instance, q.cid));
+  return c.node->instances->ask(c, done, ffs::stage_cid{c.instance, known, q.timeout}, slow_ask_time);
+}
+
+operations table() {
+  return {
+      define<list>("ffs.cids.list", "GET /ffs/instances/{instance}/cids", allow::tenant_reader,
+                   "List CIDs and their storage status."),
+      define<get>("ffs.cids.get", "GET /ffs/instances/{instance}/cids/{cid}", allow::tenant_reader,
+                  "Show the config, storage status and deals of a CID."),
+      define<push>("ffs.cids.push", "PUT /ffs/instances/{instance}/cids/{cid}", allow::tenant_writer,
+                   "Set the storage config of a CID and start a job that applies it.", {.status = 202}),
+      define<remove>("ffs.cids.remove", "DELETE /ffs/instances/{instance}/cids/{cid}", allow::tenant_writer,
+                     "Remove a CID whose hot and cold storage are disabled."),
+      define<replace>("ffs.cids.replace", "POST /ffs/instances/{instance}/cids/{cid}/replace", allow::tenant_writer,
+                      "Replace a CID by another with the same config.",
+                      {.status = 202, .description = "The old CID stays until the job succeeds."}),
+      define<stage>("ffs.cids.stage", "POST /ffs/instances/{instance}/stage", allow::tenant_writer,
+                    "Fetch a CID through the instance's hot layer and stage it.",
+                    {.status = 201, .description = "This needs an external hot layer."}),
+  };
+}
+
+} // namespace ffs_cid_ops
+
+} // namespace weir::api

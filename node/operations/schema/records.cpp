@@ -1,0 +1,50 @@
+#include "node/operations/schema/records.hpp"
+
+#include "storage/records/codec.hpp"
+
+namespace weir::schema {
+
+namespace {
+
+template <class State>
+type state_type(std::string_view name) {
+  auto made = enumeration({}, name);
+  for (std::uint64_t i = 0; i < records::enum_size<State>; ++i)
+    made.values.push_back(to_string(static_cast<State>(i)));
+  return made;
+}
+
+/// The records that users write accept units for their numbers.
+template <class Record>
+unit unit_of(const field& f) {
+  if (std::is_same_v<Record, ffs::quota> && f.name == "bytes")
+    return unit::bytes;
+  if (std::is_same_v<Record, ffs::hot_config> && f.name == "addTimeout")
+    return unit::seconds;
+  return std::is_same_v<Record, ffs::cold_config> && f.of->is_signed ? unit::epochs : unit::none;
+}
+
+template <class Record>
+type record_type(std::string_view name) {
+  type made{.is = type::kind::object, .name = name};
+  Record example{};
+  builder{made, &example}.record(example);
+  for (auto& f : made.fields)
+    f.in(unit_of<Record>(f));
+  return made;
+}
+
+} // namespace
+
+#define WEIR_RECORD_(T, name) WEIR_DEFINE_SCHEMA_TYPE(T, record_type<T>(name))
+#define WEIR_STATE_(T, name) WEIR_DEFINE_SCHEMA_TYPE(T, state_type<T>(name))
+WEIR_EACH_SHOWN_RECORD(WEIR_RECORD_)
+WEIR_EACH_SHOWN_STATE(WEIR_STATE_)
+WEIR_STATE_(content_state, "ContentState")
+WEIR_STATE_(deal_state, "DealState")
+#undef WEIR_RECORD_
+#undef WEIR_STATE_
+WEIR_DEFINE_SCHEMA_TYPE(message_state, enumeration("intended sent landed failed"))
+WEIR_DEFINE_SCHEMA_TYPE(deal_terms, type{}) // hidden
+
+} // namespace weir::schema

@@ -1,0 +1,10 @@
+#pragma once
+// The block store's statistics and the result of its check. The API and `weir store` on a stopped node share them.
+#include "actors/content/store_report.hpp"
+
+namespace weir::json {
+
+std::string to_json(const store_stat& s);
+std::string to_json(const store_report& r);
+
+} // namespace weir::json

@@ -1,0 +1,110 @@
+// The block store: statistics, the check, garbage collection.
+#include "node/operations/core/operation.hpp"
+#include "node/operations/schema/json.hpp"
+#include "node/operations/store/report.hpp"
+
+namespace weir::schema {
+
+void describe(builder& f, store_stat& s) {
+  f.named("StoreStat");
+  f.group("loose", [&](builder& g) {
+    g("blocks", s.loose_blocks);
+    g("bytes", s.loose_bytes);
+  });
+  f.group("packed", [&](builder& g) {
+    g("blocks", s.packed_blocks);
+    g("bytes", s.packed_bytes);
+  });
+  f.group("packs", [&](builder& g) {
+    g("files", s.packs);
+    g("bytes", s.pack_bytes);
+    g("references", s.reference_packs, "Packs whose blocks are in the user's own files.");
+    g("missing", s.missing_packs);
+  });
+  f("quarantined", s.quarantined, "Damaged blocks that were moved aside.");
+}
+
+void describe(builder& f, store_report::missing_block& m) {
+  f("cid", m.id);
+  f("content", m.content);
+  f("name", m.name);
+}
+
+void describe(builder& f, records::damage& d) {
+  f("where", d.where);
+  f("what", d.what);
+}
+
+void describe(builder& f, garbage& g) {
+  f("blocks", g.blocks);
+  f("bytes", g.bytes);
+  f("packs", g.packs, "Packs that were shrunk or deleted.");
+  f("packBytes", g.pack_bytes);
+}
+
+} // namespace weir::schema
+
+namespace weir::api::store_ops {
+
+struct check_view : store_report {
+  bool healthy = false;
+  std::vector<std::string> unreadable;
+
+  static check_view of(const store_report& r) {
+    return {r, r.whole(), {r.blocks.unreadable.begin(), r.blocks.unreadable.end()}};
+  }
+  void describe(schema::builder& f) {
+    f.named("StoreCheck");
+    f("whole", healthy, "No damage remains.");
+    f("blocks", blocks.blocks);
+    f("bytes", blocks.bytes);
+    f("damaged", blocks.damaged);
+    f("mended", blocks.mended, "Damaged blocks that were repaired from another copy.");
+    f("doubled", blocks.doubled, "Loose blocks that a pack also holds.");
+    f("unreadable", unreadable);
+    f("unindexed", blocks.unindexed);
+    f("missing", missing);
+    f("records", records);
+  }
+};
+
+status stat(const context& c, const no_request&, const reply<store_stat>& done) {
+  return c.ask(done.from<store_stat_ptr>([](const store_stat_ptr& s) { return *s; }), slow_ask_time,
+               c.node->actors.keeper, atom::status_v);
+}
+
+struct check_request {
+  bool repair = false;
+  void describe(schema::builder& f) { f("repair", repair, "Repair damaged blocks from other copies."); }
+};
+
+status check(const context& c, const check_request& q, const reply<check_view>& done) {
+  return c.ask(done.from<store_report_ptr>([](const store_report_ptr& r) { return check_view::of(*r); }), slow_ask_time,
+               c.node->actors.keeper, check_store{q.repair});
+}
+
+status collect(const context& c, const no_request&, const reply<garbage>& done) {
+  return c.ask(done, slow_ask_time, c.node->actors.keeper, collect_garbage{});
+}
+
+operations table() {
+  return {
+      define<stat>("store.stat", "GET /store", allow::admin, "Show statistics of the block store."),
+      define<check>("store.check", "POST /store/check", allow::admin, "Verify every block and record."),
+      define<collect>("store.gc", "POST /store/gc", allow::admin, "Delete blocks that nothing refers to."),
+  };
+}
+
+} // namespace weir::api::store_ops
+
+namespace weir::json {
+
+std::string to_json(const store_stat& s) {
+  return schema::to_json(s);
+}
+
+std::string to_json(const store_report& r) {
+  return schema::to_json(api::store_ops::check_view::of(r));
+}
+
+} // namespace weir::json

@@ -1,0 +1,113 @@
+// The overview: totals by replication status, what needs attention, and the recent flow of data.
+#include "node/operations/core/pages.hpp"
+#include "node/operations/summary/tally.hpp"
+
+#include <algorithm>
+
+namespace weir::api {
+
+void content_sum::describe(schema::builder& f) {
+  f.named("Sum");
+  f("count", count);
+  f("bytes", bytes);
+}
+
+void attention_item::describe(schema::builder& f) {
+  f.named("Attention");
+  f("kind", kind);
+  f("subject", subject);
+  f("name", name);
+  f("owner", owner);
+  f("count", count, "The contents, buckets or configs that are affected.");
+  f("pieces", pieces);
+  f("problem", problem);
+  f("action", action);
+}
+
+void summary_view::describe(schema::builder& f) {
+  f.named("Summary");
+  f("contents", contents);
+  f("safe", safe, "Contents whose deals are all active.");
+  f("onTheirWay", in_progress, "Contents whose deals are being made or replaced.");
+  f("none", unprotected, "All other contents.");
+  f.group("health", [&](schema::builder& g) {
+    std::size_t i = 0;
+    for (const char* name : {"replicated", "underReplicated", "inProgress", "lost", "unprotected"})
+      g(name, health.at(i++));
+  });
+  f("attention", attention, "The 100 worst causes.");
+  f("needs", needs, "The number of causes.");
+  f("unrepaired", unrepaired, "Contents that lost copies which nothing replaces.");
+  f("byState", by_state);
+  f.group("buckets", [&](schema::builder& g) {
+    g("open", open_buckets);
+    g("ready", ready_buckets);
+    g("complete", complete_buckets);
+  });
+  f("deals", deals);
+  f("revision", at);
+}
+
+void flow_view::describe(schema::builder& f) {
+  f.named("Flow");
+  f("step", step, "Seconds for each value.");
+  f("from", from, "When the first step begins.");
+  f.group("series", [&](schema::builder& g) {
+    std::size_t i = 0;
+    for (const char* name : {"in", "packed", "proposed", "active"})
+      g(name, series.at(i++));
+  });
+}
+
+result<summary_view> summary_cache::summary_at(const records::reader& past, const caller& who) {
+  const std::lock_guard lock{mutex_};
+  const auto owner = who.admin ? std::nullopt : std::optional{who.owner};
+  for (const auto& [of, summary] : entries_)
+    if (of == owner && summary.at == past.at())
+      return summary;
+  tally totals;
+  WEIR_CHECK(totals.load(past));
+  entries_.resize(std::min(entries_.size(), max_entries - 1));
+  return entries_.emplace_front(owner, totals.summary(who)).second;
+}
+
+namespace summary_ops {
+
+struct summary_request {
+  std::optional<revision> at;
+  void describe(schema::builder& f) { describe_revision(f, at); }
+};
+
+status summary(const context& c, const summary_request& q, const reply<summary_view>& done) {
+  if (q.at) {
+    WEIR_TRY(const auto past, c.view(q.at));
+    return c.in_background(done, true, [c, past] { return c.node->summaries->summary_at(*past, c.who); });
+  }
+  c.node->tally->reach(c.current_epoch());
+  done(c.node->tally->summary(c.who));
+  return {};
+}
+
+struct flow_request {
+  std::int64_t window = 3600;
+  void describe(schema::builder& f) {
+    f("window", window, "How far to look back. The default is 1h.").in(schema::unit::seconds).range(10, 86'400);
+  }
+};
+
+result<flow_view> flow(const context& c, const flow_request& q) {
+  return c.node->tally->recent_flow(c.who, c.node->clock(), q.window);
+}
+
+operations table() {
+  return {
+      define<summary>("summary", "GET /summary", allow::reader,
+                      "Summarise the replication status of your contents and what needs attention."),
+      define<flow>("flow", "GET /flow", allow::reader,
+                   "Show the bytes that were added, packed, proposed and activated over time."),
+  };
+}
+
+} // namespace summary_ops
+
+} // namespace weir::api

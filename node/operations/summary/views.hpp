@@ -1,0 +1,56 @@
+#pragma once
+// The responses of GET /summary and GET /flow.
+#include "node/operations/schema/records.hpp"
+#include "node/operations/summary/troubles.hpp"
+
+#include <array>
+#include <deque>
+#include <mutex>
+
+namespace weir::api {
+
+struct content_sum {
+  std::uint64_t count = 0;
+  std::uint64_t bytes = 0;
+
+  void add(const content_sum& more) { *this = {count + more.count, bytes + more.bytes}; }
+  void describe(schema::builder& f);
+};
+
+/// One cause. Its subject stands for everything that the cause holds up.
+struct attention_item : trouble {
+  std::uint64_t count = 0, pieces = 0;
+  void describe(schema::builder& f);
+};
+
+struct summary_view {
+  content_sum contents, safe, in_progress, unprotected;
+  std::array<content_sum, 5> health{}; ///< by content_health
+  std::vector<attention_item> attention;
+  std::uint64_t needs = 0, unrepaired = 0;
+  schema::map<content_sum> by_state;
+  std::uint64_t open_buckets = 0, ready_buckets = 0, complete_buckets = 0;
+  schema::map<std::uint64_t> deals;
+  revision at;
+  void describe(schema::builder& f);
+};
+
+struct flow_view {
+  std::int64_t step = 0, from = 0;
+  std::array<std::vector<std::uint64_t>, 4> series;
+  void describe(schema::builder& f);
+};
+
+/// The last summaries of past revisions, each of which takes a pass over all records. Thread-safe.
+class summary_cache {
+public:
+  result<summary_view> summary_at(const records::reader& past, const caller& who);
+
+private:
+  static constexpr std::size_t max_entries = 32;
+
+  std::mutex mutex_;
+  std::deque<std::pair<std::optional<owner_id>, summary_view>> entries_; ///< without an owner: the operator's
+};
+
+} // namespace weir::api

@@ -1,0 +1,118 @@
+#include "node/operations/wallets/payments.hpp"
+
+#include "messages/actors/balances.hpp"
+#include "messages/actors/payments.hpp"
+#include "messages/actors/purse.hpp"
+#include "storage/hash/digest.hpp"
+
+namespace weir::api {
+
+namespace {
+
+wallet_view balance_view(const context& c, const wallet_balance& b) {
+  wallet_view view{b.wallet};
+  if (is_told(b.balance))
+    view.balance = b.balance;
+  if (is_told(b.market.escrow)) {
+    view.escrow = b.market.escrow;
+    view.locked = b.market.locked;
+    view.available = b.market.available();
+  }
+  if (view.balance && view.escrow)
+    return view;
+  view.problem = {errc::unreachable, "The chain did not report the balance."};
+  if (const auto known = c.on_http_thread() ? c.node->figures().chain_problem : fail(errc::none);
+      known.code != errc::none)
+    view.problem = {known.code, known.message};
+  return view;
+}
+
+/// Asks for all addresses at once. A DataCap that cannot be read stays null.
+status add_datacap(const context& c, const std::vector<wallet_balance>& balances,
+                   const reply<std::vector<wallet_view>>& done) {
+  auto views = std::make_shared<std::vector<wallet_view>>();
+  for (const auto& b : balances)
+    views->push_back(balance_view(c, b));
+  auto pending = std::make_shared<std::size_t>(views->size() + 1);
+  auto finish_one = [views, pending, done] {
+    if (--*pending == 0)
+      done(*views);
+  };
+  for (auto& view : *views) {
+    const reply<token_amount> keep{[&view, finish_one](const error* failure, const void* bytes) {
+      if (failure == nullptr)
+        view.datacap = *static_cast<const token_amount*>(bytes);
+      finish_one();
+    }};
+    if (!c.ask(keep, ask_time, caf::actor_cast<datacap_chain_actor>(c.node->chain), chain::get_datacap{view.addr}))
+      finish_one();
+  }
+  finish_one();
+  return {};
+}
+
+} // namespace
+
+void wallet_view::describe(schema::builder& f) {
+  f.named("Wallet");
+  f.record<wallet_address>(*this);
+  f("balance", balance);
+  f("escrow", escrow, "Held by the storage market.");
+  f("locked", locked, "The part of the escrow that deals need.");
+  f("available", available, "The rest of the escrow.");
+  f("datacap", datacap, "Bytes that the address may still store in verified deals.");
+  f("problem", problem, "Why a balance is null.");
+}
+
+status read_balances(const context& c, const std::optional<std::vector<address>>& addresses,
+                     const reply<std::vector<wallet_view>>& done) {
+  const auto next = done.after<std::vector<wallet_balance>>(
+      [c, done](const std::vector<wallet_balance>& balances) { return add_datacap(c, balances, done); });
+  const auto& wallet = c.node->actors.wallet;
+  return addresses ? c.ask(next, ask_time, caf::actor_cast<counting_wallet_actor>(wallet), *addresses)
+                   : c.ask(next, ask_time, wallet, atom::list_v);
+}
+
+result<std::vector<address>> held_addresses(const records::reader& r, const std::optional<instance_id>& of) {
+  std::vector<address> held;
+  WEIR_CHECK(r.each<wallet_address>([&](const stored<wallet_address>& w) {
+    if (!of || w.value.instance == *of)
+      held.push_back(w.value.addr);
+  }));
+  return held;
+}
+
+void payment_request::describe(schema::builder& f) {
+  address_request::describe(f);
+  f("amount", amount, "In attoFIL, or with a unit such as 0.5FIL.").required();
+  f("order", order).rpc_only();
+}
+
+void send_request::describe(schema::builder& f) {
+  payment_request::describe(f);
+  f("to", to, "The recipient's address.").required();
+}
+
+void message_view::describe(schema::builder& f) {
+  f.named("Message");
+  f("message", message, "The CID of the chain message.");
+}
+
+std::string payment_id(const std::string& order, const std::string& terms) {
+  return order.empty() ? std::string{} : to_hex(sha2_256(as_bytes("rpc\n" + order + '\n' + terms))).substr(0, 32);
+}
+
+status check_amount(const token_amount& amount) {
+  if (amount.zero() || amount.negative())
+    return fail(errc::invalid_argument, "`amount` must be greater than zero.", amount.fil());
+  return {};
+}
+
+status send_payment(const context& c, std::string id, send_fil payment, const reply<message_view>& done) {
+  WEIR_CHECK(check_amount(payment.amount));
+  return c.ask(done.from<cid>([](const cid& message) { return message_view{message}; }), payment_timeout,
+               caf::actor_cast<payment_wallet_actor>(c.node->actors.wallet),
+               send_once{std::move(id), std::move(payment)});
+}
+
+} // namespace weir::api

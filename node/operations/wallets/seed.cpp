@@ -1,0 +1,102 @@
+// The seed that the node's keys come from, and the secrets that can leave the node.
+#include "messages/actors/wallets.hpp"
+#include "node/operations/wallets/payments.hpp"
+
+namespace weir::schema {
+
+void describe(builder& f, restored_seed& s) {
+  f("id", s.id);
+  f("next", s.next);
+  f("addresses", s.addresses);
+}
+
+void describe(builder& f, exported_key& key) {
+  f("secret", key.secret, "The key as `lotus wallet export` prints it.");
+}
+
+} // namespace weir::schema
+
+namespace weir::api::seed_ops {
+
+constexpr std::chrono::minutes restore_timeout{10}; ///< three chain calls for each address
+
+seed_wallet_actor wallet_of(const context& c) {
+  return caf::actor_cast<seed_wallet_actor>(c.node->actors.wallet);
+}
+
+struct seed_view : seed_answer {
+  std::string path = "m/44'/461'/0'/0/INDEX";
+  void describe(schema::builder& f) {
+    f.named("Seed");
+    f("id", id, "A fingerprint that reveals nothing about the words.");
+    f("path", path);
+    f("next", next, "The index of the next key.");
+    f("notFromSeed", strange, "Addresses that the words would not restore.");
+    f("words", words).omit_empty();
+  }
+};
+
+status read_seed(const context& c, bool with_words, const reply<seed_view>& done) {
+  return c.ask(done.from<seed_answer>([](const seed_answer& s) { return seed_view{s}; }), ask_time, wallet_of(c),
+               show_seed{with_words});
+}
+
+status info(const context& c, const no_request&, const reply<seed_view>& done) {
+  return read_seed(c, false, done);
+}
+
+struct confirmation {
+  bool yes = false;
+  void describe(schema::builder& f) { f("yes", yes, "Confirms that the secret may be shown."); }
+  status check() const {
+    return yes ? status{}
+               : fail(errc::invalid_argument,
+                      R"(Anyone who sees this secret can spend the funds. Send "yes": true to show it.)");
+  }
+};
+
+status show_words(const context& c, const confirmation& q, const reply<seed_view>& done) {
+  WEIR_CHECK(q.check());
+  return read_seed(c, true, done);
+}
+
+struct restore_request {
+  restore_seed seed;
+  void describe(schema::builder& f) {
+    f("words", seed.words, "The BIP-39 words.");
+    f("addresses", seed.addresses, "Restore this many addresses, without asking the chain.");
+    f("gap", seed.gap, "Otherwise stop after this many unused addresses in a row. The default is 20.");
+    f("replace", seed.replace, "Replace the seed that is in use.");
+  }
+};
+
+status restore(const context& c, const restore_request& q, const reply<restored_seed>& done) {
+  return c.ask(done, restore_timeout, wallet_of(c), q.seed);
+}
+
+struct export_request : address_request {
+  confirmation confirmed;
+  void describe(schema::builder& f) {
+    address_request::describe(f);
+    confirmed.describe(f);
+  }
+};
+
+status export_secret(const context& c, const export_request& q, const reply<exported_key>& done) {
+  WEIR_CHECK(q.confirmed.check());
+  return c.ask(done, ask_time, wallet_of(c), export_key{q.addr.value});
+}
+
+operations table() {
+  return {
+      define<info>("wallets.seed", "GET /wallets/seed", allow::admin, "Describe the node's seed without its words."),
+      define<show_words>("wallets.seed.show", "POST /wallets/seed/show", allow::admin,
+                         "Show the 24 words of the node's seed.", {.secret = true}),
+      define<restore>("wallets.restore", "POST /wallets/restore", allow::admin,
+                      "Restore the addresses of a seed from its words.", {.status = 201}),
+      define<export_secret>("wallets.export", "POST /wallets/{addr}/export", allow::admin,
+                            "Export the private key of an address.", {.secret = true}),
+  };
+}
+
+} // namespace weir::api::seed_ops
