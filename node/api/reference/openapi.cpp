@@ -187,6 +187,8 @@ void write_response(json::writer& w, std::string_view description, std::string_v
   begin_content(w, media_type);
   if (of != nullptr)
     schema_writer{w.key("schema"), false}.nested({}, *of);
+  else if (media_type == "*/*" || media_type.ends_with(".car")) // generated clients look for this type on downloads
+    w.end_object().key(octet_stream).begin_object();
   end_content(w);
 }
 

@@ -32,17 +32,20 @@ struct seed_view : seed_answer {
     f("path", path);
     f("next", next, "The index of the next key.");
     f("notFromSeed", strange, "Addresses that the words would not restore.");
-    f("words", words).omit_empty();
   }
 };
 
-status read_seed(const context& c, bool with_words, const reply<seed_view>& done) {
-  return c.ask(done.from<seed_answer>([](const seed_answer& s) { return seed_view{s}; }), ask_time, wallet_of(c),
-               show_seed{with_words});
-}
+struct seed_with_words : seed_view {
+  void describe(schema::builder& f) {
+    seed_view::describe(f);
+    f.named("SeedWithWords");
+    f("words", words);
+  }
+};
 
 status info(const context& c, const no_request&, const reply<seed_view>& done) {
-  return read_seed(c, false, done);
+  return c.ask(done.from<seed_answer>([](const seed_answer& s) { return seed_view{s}; }), ask_time, wallet_of(c),
+               show_seed{});
 }
 
 struct confirmation {
@@ -55,9 +58,10 @@ struct confirmation {
   }
 };
 
-status show_words(const context& c, const confirmation& q, const reply<seed_view>& done) {
+status show_words(const context& c, const confirmation& q, const reply<seed_with_words>& done) {
   WEIR_CHECK(q.check());
-  return read_seed(c, true, done);
+  return c.ask(done.from<seed_answer>([](const seed_answer& s) { return seed_with_words{{s}}; }), ask_time,
+               wallet_of(c), show_seed{true});
 }
 
 struct restore_request {

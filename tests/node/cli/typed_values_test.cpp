@@ -84,7 +84,7 @@ TEST(typed_values, keys) {
     ASSERT_TRUE(parsed) << text;
     EXPECT_EQ(to_hex(parsed->reveal()), hex);
   }
-  EXPECT_TRUE(is_refused_with(parse_secret(exported.substr(0, 64)), "cut short"));
+  EXPECT_TRUE(is_refused_with(parse_secret(exported.substr(0, 64)), "truncated"));
   EXPECT_TRUE(is_refused_with(parse_secret(exported + "\n" + hex), "one key at a time"));
   EXPECT_TRUE(is_refused_with(parse_secret(hex + "\n" + hex), "one key at a time"));
   EXPECT_TRUE(is_refused_with(parse_secret(hex.substr(2)), "62 hexadecimal digits"));

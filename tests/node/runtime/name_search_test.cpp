@@ -39,7 +39,7 @@ TEST_F(name_search, says_when_it_is_not_all) {
   auto some = search("q=lake&limit=2");
   EXPECT_EQ(paths(some), (names{"lake.txt", "2024/lake"}));
   EXPECT_FALSE(some["whole"].boolean());
-  EXPECT_EQ(some["why"].text, "There are more than 2; say more of the name.");
+  EXPECT_EQ(some["why"].text, "There are more than 2 matches. Type more of the name.");
   EXPECT_TRUE(search("q=lake&limit=3")["whole"].boolean());
 }
 
