@@ -232,7 +232,7 @@ def a_chain_that_is_not_up_yet_is_not_taken_for_none(folder):
             problem = api.get("/api/v1/node")["chain"]["problem"] or {"code": "not heard of yet"}
             check(problem["code"] != "no-network", f"{problem}")
             said = " ".join(weir(api, "explain", weir(api, "add", source)[-1]["cid"], json_lines=False).split())
-            check("neither a devnet nor a chain" not in said, f"explain says that there is no chain: {said}")
+            check("has no network" not in said, f"explain says that there is no chain: {said}")
             node.stop()
         finally:
             node.kill()
@@ -261,7 +261,7 @@ def who_asks_the_wrong_role_is_sent_to_the_right_one(folder):
                 cid = typed("add", source).split()[0]
                 said = typed("explain", cid)
                 check("--role both" in said and "put in a bucket" not in said, said)
-                check("the role core or both" in typed("bucket", "create", "films"), typed("bucket", "create", "films"))
+                check("role core" in typed("bucket", "create", "films"), typed("bucket", "create", "films"))
             node.stop()
         finally:
             node.kill()
