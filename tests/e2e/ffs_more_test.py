@@ -325,7 +325,7 @@ def quota_of_spend(folder):
         limits(api, a, spend=str(2 * price - 1))
         dear = a.stage(b"two" * 1000)
         told = a.failed(a.push(dear, COLD), "insufficient-funds")
-        check("0.000000000000000001 FIL too much" in told["err"]["message"], f"{told['err']}")
+        check("0.000000000000000001 FIL more than the quota" in told["err"]["message"], f"{told['err']}")
         check(int(usage(a)["spend"]) == price, "it was promised all the same")
         limits(api, a, spend=str(2 * price))
         a.done(a.push(dear, COLD, override=True))

@@ -45,7 +45,7 @@ TEST_F(escrow_taken_back, what_no_deal_has_locked_comes_back) {
   auto refused = withdraw(fil("0.75 FIL"));
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, errc::insufficient_funds);
-  EXPECT_NE(refused.error().message.find("0.25 FIL are missing"), std::string::npos) << refused.error().message;
+  EXPECT_NE(refused.error().message.find("0.25 FIL is missing"), std::string::npos) << refused.error().message;
   EXPECT_EQ(refused.error().limit, "0.5 FIL");
   ASSERT_TRUE(withdraw(std::nullopt));
   live(1);
