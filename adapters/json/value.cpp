@@ -1,5 +1,6 @@
 #include "adapters/json/value.hpp"
 
+#include "adapters/json/external.hpp"
 #include "adapters/json/writer.hpp"
 
 #include <algorithm>
@@ -10,9 +11,18 @@ namespace weir::json {
 
 namespace {
 
+void sort_and_keep_last(std::vector<std::pair<std::string, value>>& members) {
+  std::stable_sort(members.begin(), members.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
+  auto kept =
+      std::unique(members.rbegin(), members.rend(), [](const auto& a, const auto& b) { return a.first == b.first; });
+  members.erase(members.begin(), kept.base());
+}
+
 /// Builds the tree from the library's events.
 class builder : public nlohmann::json_sax<nlohmann::json> {
 public:
+  explicit builder(bool external) : external_{external} {}
+
   bool null() override { return put({}); }
   bool boolean(bool b) override { return put({value::kind::boolean, b, {}, {}, {}}); }
   bool number_integer(std::int64_t n) override { return number(std::to_string(n)); }
@@ -22,7 +32,11 @@ public:
   bool binary(nlohmann::json::binary_t&) override { return false; }
   bool start_object(std::size_t) override { return open(value::kind::object); }
   bool start_array(std::size_t) override { return open(value::kind::array); }
-  bool end_object() override { return names_differ() && close(); }
+  bool end_object() override {
+    if (external_)
+      sort_and_keep_last(stack_.back().members);
+    return (external_ || names_differ()) && close();
+  }
   bool end_array() override { return close(); }
 
   bool key(std::string& name) override {
@@ -43,8 +57,8 @@ private:
   bool number(std::string digits) { return put({value::kind::number, false, std::move(digits), {}, {}}); }
 
   bool open(value::kind type) {
-    if (stack_.size() >= max_depth) {
-      problem_ = fail(errc::too_large, "The JSON is nested too deeply.", {}, std::to_string(max_depth));
+    if (auto limit = external_ ? max_external_depth : max_depth; stack_.size() >= limit) {
+      problem_ = fail(errc::too_large, "The JSON is nested too deeply.", {}, std::to_string(limit));
       return false;
     }
     stack_.push_back({type, false, {}, {}, {}});
@@ -71,6 +85,10 @@ private:
   }
 
   bool put(value v) {
+    if (external_ && ++values_ > max_external_values) {
+      problem_ = fail(errc::too_large, "The JSON has too many values.", {}, std::to_string(max_external_values));
+      return false;
+    }
     if (stack_.empty())
       root_ = std::move(v);
     else if (stack_.back().type == value::kind::array)
@@ -81,7 +99,16 @@ private:
   }
 
   std::vector<value> stack_;
+  bool external_;
+  std::size_t values_ = 0;
 };
+
+result<value> parse_with(builder b, std::string_view text) {
+  bool good = nlohmann::json::sax_parse(text.begin(), text.end(), &b);
+  if (!good)
+    return b.problem_.code == errc::none ? fail(errc::malformed, "This is not valid JSON.") : std::move(b.problem_);
+  return std::move(b.root_);
+}
 
 template <class T>
 std::optional<T> whole_number(const value& v) {
@@ -128,10 +155,16 @@ void write(writer& w, const value& v) {
 
 } // namespace
 
+const value* find_member(const value& object, std::string_view name) {
+  const auto& members = object.members;
+  auto i = std::find_if(members.begin(), members.end(), [name](const auto& m) { return m.first == name; });
+  return i == members.end() ? nullptr : &i->second;
+}
+
 const value& value::operator[](std::string_view name) const {
   static const value none;
-  auto i = std::find_if(members.begin(), members.end(), [name](const auto& m) { return m.first == name; });
-  return i == members.end() ? none : i->second;
+  const auto* found = find_member(*this, name);
+  return found ? *found : none;
 }
 
 std::string value::string() const {
@@ -146,6 +179,14 @@ std::optional<std::uint64_t> value::u64() const {
 
 std::optional<std::int64_t> value::i64() const {
   return whole_number<std::int64_t>(*this);
+}
+
+std::optional<std::uint64_t> strict_u64(const value& number) {
+  return number.text.ends_with(".0") ? std::nullopt : number.u64();
+}
+
+std::optional<std::int64_t> strict_i64(const value& number) {
+  return number.text.ends_with(".0") ? std::nullopt : number.i64();
 }
 
 double value::number() const {
@@ -164,11 +205,11 @@ std::string value::dump() const {
 result<value> parse(std::string_view text) {
   if (text.size() > max_text)
     return fail(errc::too_large, "The JSON is too large.", std::to_string(text.size()), std::to_string(max_text));
-  builder b;
-  bool good = nlohmann::json::sax_parse(text.begin(), text.end(), &b);
-  if (!good)
-    return b.problem_.code == errc::none ? fail(errc::malformed, "This is not valid JSON.") : std::move(b.problem_);
-  return std::move(b.root_);
+  return parse_with(builder{false}, text);
+}
+
+result<value> parse_external(std::string_view text) {
+  return parse_with(builder{true}, text);
 }
 
 } // namespace weir::json
