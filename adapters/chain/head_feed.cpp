@@ -6,8 +6,6 @@
 #include "adapters/http/websocket.hpp"
 #include "messages/support/log.hpp"
 
-#include <nlohmann/json.hpp>
-
 #include <algorithm>
 
 namespace weir::lotus {

@@ -3,97 +3,92 @@
 #include "messages/types/base64.hpp"
 #include "storage/filecoin/address_text.hpp"
 
-#include <nlohmann/json.hpp>
-
-#include <limits>
-
 namespace weir::lotus {
 
 namespace {
 
 /// The value, or `bad_json` with the reason and the offending JSON.
 template <class T>
-T need(result<T> r, const json& from) {
+T need(result<T> r, const json::value& from) {
   if (!r)
-    throw bad_json{r.error().message + ": "
-                   + printable(from.dump(-1, ' ', false, json::error_handler_t::replace), 100)};
+    throw bad_json{r.error().message + ": " + printable(from.dump(), 100)};
   return *std::move(r);
 }
 
-[[noreturn]] void expected(const char* what, const json& got) {
-  throw bad_json{std::string{what} + " was expected, got "
-                 + printable(got.dump(-1, ' ', false, json::error_handler_t::replace), 100)};
+[[noreturn]] void expected(const char* what, const json::value& got) {
+  throw bad_json{std::string{what} + " was expected, got " + printable(got.dump(), 100)};
 }
 
 } // namespace
 
-const json& member(const json& object, const char* name) {
+const json::value& member(const json::value& object, const char* name) {
   if (!object.is_object())
     expected("an object", object);
-  auto found = object.find(name);
-  if (found == object.end())
+  const auto* found = json::find_member(object, name);
+  if (!found)
     throw bad_json{std::string{"the member "} + name + " is missing"};
   return *found;
 }
 
-const json* optional_member(const json& object, const char* name) {
+const json::value* optional_member(const json::value& object, const char* name) {
   if (!object.is_object())
     expected("an object", object);
-  auto found = object.find(name);
-  return found == object.end() || found->is_null() ? nullptr : &*found;
+  const auto& found = object[name];
+  return found.is_null() ? nullptr : &found;
 }
 
-void for_each(const json& array, const std::function<void(const json&)>& what) {
+void for_each(const json::value& array, const std::function<void(const json::value&)>& what) {
   if (array.is_null())
     return;
   if (!array.is_array())
     expected("a list", array);
-  for (auto& element : array)
+  for (auto& element : array.items)
     what(element);
 }
 
-std::string read_text(const json& j) {
+std::string read_text(const json::value& j) {
   if (!j.is_string())
     expected("a text", j);
-  return j.get<std::string>();
+  return j.text;
 }
 
-std::uint64_t read_uint(const json& j) {
-  if (!j.is_number_unsigned())
+std::uint64_t read_uint(const json::value& j) {
+  auto number = json::strict_u64(j);
+  if (!number)
     expected("a number that is not negative", j);
-  return j.get<std::uint64_t>();
+  return *number;
 }
 
-std::int64_t read_int(const json& j) {
-  if (!j.is_number_integer()
-      || (j.is_number_unsigned() && j.get<std::uint64_t>() > std::numeric_limits<std::int64_t>::max()))
+std::int64_t read_int(const json::value& j) {
+  auto number = json::strict_i64(j);
+  if (!number)
     expected("a number of 64 bits", j);
-  return j.get<std::int64_t>();
+  return *number;
 }
 
-bool read_bool(const json& j) {
-  if (!j.is_boolean())
+bool read_bool(const json::value& j) {
+  if (!json::is_boolean(j))
     expected("true or false", j);
-  return j.get<bool>();
+  return j.flag;
 }
 
-epoch read_epoch(const json& j) {
+epoch read_epoch(const json::value& j) {
   return epoch{read_int(j)};
 }
 
-token_amount read_amount(const json& j) {
+token_amount read_amount(const json::value& j) {
   return need(token_amount::parse(read_text(j)), j);
 }
 
-address read_address(const json& j) {
+address read_address(const json::value& j) {
   return need(filecoin::parse_address(read_text(j)), j);
 }
 
-cid read_cid(const json& j) {
+cid read_cid(const json::value& j) {
   return need(cid::parse(read_text(member(j, "/"))), j);
 }
 
-bytes read_base64(const json& j) {
+bytes read_base64(const json::value& j) {
   if (j.is_null())
     return {};
   return need(base64_decode(read_text(j)), j);

@@ -3,12 +3,11 @@
 // strings, CIDs {"/": "…"}, bytes padded base64, absent lists null. What does
 // not fit throws `bad_json`, which `decoding` turns into errc::protocol, so
 // that it never leaves this room.
+#include "adapters/json/external.hpp"
 #include "messages/types/address.hpp"
 #include "messages/types/cid.hpp"
 #include "messages/types/ids.hpp"
 #include "messages/types/token_amount.hpp"
-
-#include <nlohmann/json_fwd.hpp>
 
 #include <functional>
 #include <memory>
@@ -16,30 +15,29 @@
 
 namespace weir::lotus {
 
-using nlohmann::json;
 /// A parsed answer that several may look at.
-using json_ptr = std::shared_ptr<const json>;
+using json_ptr = std::shared_ptr<const json::value>;
 
 struct bad_json {
   std::string why;
 };
 
-const json& member(const json& object, const char* name);
+const json::value& member(const json::value& object, const char* name);
 /// Null when the member is missing or null.
-const json* optional_member(const json& object, const char* name);
+const json::value* optional_member(const json::value& object, const char* name);
 /// Of an array; nothing to do for null.
-void for_each(const json& array, const std::function<void(const json&)>& what);
+void for_each(const json::value& array, const std::function<void(const json::value&)>& what);
 
-std::string read_text(const json& j);
-std::uint64_t read_uint(const json& j);
-std::int64_t read_int(const json& j);
-bool read_bool(const json& j);
-epoch read_epoch(const json& j);
-token_amount read_amount(const json& j);
-address read_address(const json& j);
-cid read_cid(const json& j);
+std::string read_text(const json::value& j);
+std::uint64_t read_uint(const json::value& j);
+std::int64_t read_int(const json::value& j);
+bool read_bool(const json::value& j);
+epoch read_epoch(const json::value& j);
+token_amount read_amount(const json::value& j);
+address read_address(const json::value& j);
+cid read_cid(const json::value& j);
 /// Null is empty.
-bytes read_base64(const json& j);
+bytes read_base64(const json::value& j);
 
 /// At most so many characters, nothing but printable ones: for words of a
 /// stranger in our errors.

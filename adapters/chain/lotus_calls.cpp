@@ -1,11 +1,10 @@
 #include "adapters/chain/lotus_calls.hpp"
 
+#include "adapters/json/build.hpp"
 #include "messages/types/base64.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/filecoin/market.hpp"
 #include "storage/filecoin/message.hpp"
-
-#include <nlohmann/json.hpp>
 
 namespace weir::lotus {
 
@@ -13,7 +12,7 @@ namespace {
 
 using filecoin::to_text;
 
-const json at_head = json::array(); ///< the tipset key of "now"
+const json::value at_head = json::array(); ///< the tipset key of "now"
 constexpr int cbor_codec = 0x51;
 
 struct event_name {
@@ -25,38 +24,42 @@ constexpr event_name event_names[] = {{"deal-published", market_event::kind::pub
                                       {"deal-terminated", market_event::kind::terminated},
                                       {"deal-completed", market_event::kind::completed}};
 
-rpc_call made(const char* method, const json& params, call_kind kind = call_kind::read) {
+rpc_call made(const char* method, const json::value& params, call_kind kind = call_kind::read) {
   return {method, params.dump(), kind};
 }
 
-json link(const cid& c) {
-  return {{"/", c.text()}};
+json::value link(const cid& c) {
+  return json::object({{"/", c.text()}});
 }
 
-json message_json(const filecoin::message& m) {
-  return {{"Version", m.version},
-          {"To", to_text(m.to)},
-          {"From", to_text(m.from)},
-          {"Nonce", m.nonce},
-          {"Value", m.value.decimal()},
-          {"GasLimit", m.gas_limit},
-          {"GasFeeCap", m.gas_fee_cap.decimal()},
-          {"GasPremium", m.gas_premium.decimal()},
-          {"Method", m.method},
-          {"Params", m.params.empty() ? json{} : json(base64_encode(m.params))}};
+json::value message_json(const filecoin::message& m) {
+  return json::object({{"Version", m.version},
+                       {"To", to_text(m.to)},
+                       {"From", to_text(m.from)},
+                       {"Nonce", m.nonce},
+                       {"Value", m.value.decimal()},
+                       {"GasLimit", m.gas_limit},
+                       {"GasFeeCap", m.gas_fee_cap.decimal()},
+                       {"GasPremium", m.gas_premium.decimal()},
+                       {"Method", m.method},
+                       {"Params", m.params.empty() ? json::value{} : json::scalar(base64_encode(m.params))}});
 }
 
-json market_event_filter(const chain::get_market_events& r) {
+json::value market_event_filter(const chain::get_market_events& r) {
   auto types = json::array();
   for (auto& e : event_names)
-    types.push_back({{"codec", cbor_codec}, {"value", base64_encode(filecoin::cbor_text(e.name))}});
-  json fields{{"$type", types}};
+    types.items.push_back(json::object({{"codec", cbor_codec}, {"value", base64_encode(filecoin::cbor_text(e.name))}}));
+  auto clients = json::array();
   for (auto client : r.clients)
-    fields["client"].push_back({{"codec", cbor_codec}, {"value", base64_encode(filecoin::cbor_uint(client))}});
-  return {{"addresses", json::array({to_text(address::from_id(filecoin::market::actor_id))})},
-          {"fields", std::move(fields)},
-          {"fromHeight", r.from.value},
-          {"toHeight", r.to.value}};
+    clients.items.push_back(
+        json::object({{"codec", cbor_codec}, {"value", base64_encode(filecoin::cbor_uint(client))}}));
+  auto fields = json::object({{"$type", std::move(types)}});
+  if (!r.clients.empty())
+    fields.members.emplace_back("client", std::move(clients));
+  return json::object({{"addresses", json::array({to_text(address::from_id(filecoin::market::actor_id))})},
+                       {"fields", std::move(fields)},
+                       {"fromHeight", r.from.value},
+                       {"toHeight", r.to.value}});
 }
 
 } // namespace
@@ -78,7 +81,7 @@ rpc_call genesis_call() {
 }
 
 rpc_call tipset_call(epoch height) {
-  return made("ChainGetTipSetByHeight", {height.value, json::array()});
+  return made("ChainGetTipSetByHeight", json::array({height.value, json::array()}));
 }
 
 rpc_call call_of(const chain::get_head&) {
@@ -140,7 +143,7 @@ rpc_call call_of(const chain::sign& r) {
 rpc_call call_of(const chain::estimate_gas& r) {
   auto& c = r.call;
   filecoin::message m{0, c.to, c.from, c.nonce, c.value, c.gas_limit, c.gas_fee_cap, c.gas_premium, c.method, c.params};
-  json defaults; // Forest takes a whole specification or none
+  json::value defaults; // Forest takes a whole specification or none
   return made("GasEstimateMessageGas", json::array({message_json(m), defaults, at_head}));
 }
 
@@ -155,43 +158,43 @@ rpc_call call_of(const chain::get_market_events& r) {
 
 result<rpc_call> call_of(const chain::push_message& r) {
   WEIR_TRY(auto m, filecoin::decode_signed_message(r.signed_message));
-  json signature{{"Type", static_cast<int>(m.sig.kind)}, {"Data", base64_encode(m.sig.data)}};
-  return made("MpoolPush", json::array({{{"Message", message_json(m.msg)}, {"Signature", signature}}}),
+  auto signature = json::object({{"Type", static_cast<int>(m.sig.kind)}, {"Data", base64_encode(m.sig.data)}});
+  return made("MpoolPush", json::array({json::object({{"Message", message_json(m.msg)}, {"Signature", signature}})}),
               call_kind::push);
 }
 
-std::string read_network_name(const json& j) {
+std::string read_network_name(const json::value& j) {
   auto name = read_text(j);
   if (name.empty() || printable(name, 64) != name)
     throw bad_json{"the network's name is not a name"};
   return name;
 }
 
-std::uint32_t read_network_version(const json& j) {
+std::uint32_t read_network_version(const json::value& j) {
   return static_cast<std::uint32_t>(read_uint(j));
 }
 
-std::int64_t read_block_delay(const json& j) {
+std::int64_t read_block_delay(const json::value& j) {
   auto delay = read_int(member(j, "BlockDelay"));
   if (delay < 1 || delay > 3600)
     throw bad_json{"a block delay of " + std::to_string(delay) + " seconds"};
   return delay;
 }
 
-tipset read_tipset(const json& j) {
+tipset read_tipset(const json::value& j) {
   tipset out;
   out.height = read_epoch(member(j, "Height"));
-  for_each(member(j, "Cids"), [&](const json& c) { out.cids.push_back(read_cid(c)); });
+  for_each(member(j, "Cids"), [&](const json::value& c) { out.cids.push_back(read_cid(c)); });
   auto& blocks = member(j, "Blocks");
-  if (out.cids.empty() || out.height.value < 0 || !blocks.is_array() || blocks.empty())
+  if (out.cids.empty() || out.height.value < 0 || blocks.items.empty())
     throw bad_json{"a tipset without blocks"};
-  out.timestamp = read_int(member(blocks[0], "Timestamp"));
+  out.timestamp = read_int(member(blocks.items[0], "Timestamp"));
   return out;
 }
 
-std::vector<head_change> read_head_changes(const json& j) {
+std::vector<head_change> read_head_changes(const json::value& j) {
   std::vector<head_change> out;
-  for_each(j, [&](const json& change) {
+  for_each(j, [&](const json::value& change) {
     auto type = read_text(member(change, "Type"));
     auto at = read_tipset(member(change, "Val"));
     using kind = head_change::kind;
@@ -202,11 +205,11 @@ std::vector<head_change> read_head_changes(const json& j) {
   return out;
 }
 
-token_amount read_datacap(const json& j) {
+token_amount read_datacap(const json::value& j) {
   return j.is_null() ? token_amount{} : read_amount(j);
 }
 
-bytes read_signature(const json& j) {
+bytes read_signature(const json::value& j) {
   auto type = read_uint(member(j, "Type"));
   auto made = read_base64(member(j, "Data"));
   made.insert(made.begin(), static_cast<std::uint8_t>(type));
@@ -215,13 +218,13 @@ bytes read_signature(const json& j) {
   return made;
 }
 
-std::vector<address> read_addresses(const json& j) {
+std::vector<address> read_addresses(const json::value& j) {
   std::vector<address> out;
-  for_each(j, [&](const json& a) { out.push_back(read_address(a)); });
+  for_each(j, [&](const json::value& a) { out.push_back(read_address(a)); });
   return out;
 }
 
-miner_info read_miner_info(const json& j, const address& miner) {
+miner_info read_miner_info(const json::value& j, const address& miner) {
   miner_info out;
   out.miner = miner;
   out.worker = read_address(member(j, "Worker"));
@@ -229,25 +232,25 @@ miner_info read_miner_info(const json& j, const address& miner) {
   if (auto peer = optional_member(j, "PeerId"))
     out.peer_id = read_text(*peer);
   if (auto list = optional_member(j, "Multiaddrs"))
-    for_each(*list, [&](const json& a) { out.multiaddrs.push_back(read_base64(a)); });
+    for_each(*list, [&](const json::value& a) { out.multiaddrs.push_back(read_base64(a)); });
   out.sector_size = read_uint(member(j, "SectorSize"));
   return out;
 }
 
-miner_power read_miner_power(const json& j) {
+miner_power read_miner_power(const json::value& j) {
   auto of = [&](const char* whose) { return read_amount(member(member(j, whose), "QualityAdjPower")); };
   return {of("MinerPower"), of("TotalPower")};
 }
 
-sector_counts read_sector_counts(const json& j) {
+sector_counts read_sector_counts(const json::value& j) {
   return {read_uint(member(j, "Live")), read_uint(member(j, "Active")), read_uint(member(j, "Faulty"))};
 }
 
-market_balance read_market_balance(const json& j) {
+market_balance read_market_balance(const json::value& j) {
   return {read_amount(member(j, "Escrow")), read_amount(member(j, "Locked"))};
 }
 
-chain_deal read_deal(const json& j, deal_id id) {
+chain_deal read_deal(const json::value& j, deal_id id) {
   auto& p = member(j, "Proposal");
   auto& s = member(j, "State");
   chain_deal out;
@@ -272,11 +275,11 @@ chain_deal read_deal(const json& j, deal_id id) {
   return out;
 }
 
-collateral_bounds read_collateral(const json& j) {
+collateral_bounds read_collateral(const json::value& j) {
   return {read_amount(member(j, "Min")), read_amount(member(j, "Max"))};
 }
 
-chain_call read_estimate(const json& j, chain_call asked) {
+chain_call read_estimate(const json::value& j, chain_call asked) {
   asked.gas_limit = read_int(member(j, "GasLimit"));
   asked.gas_fee_cap = read_amount(member(j, "GasFeeCap"));
   asked.gas_premium = read_amount(member(j, "GasPremium"));
@@ -285,7 +288,7 @@ chain_call read_estimate(const json& j, chain_call asked) {
   return asked;
 }
 
-std::optional<message_receipt> read_receipt(const json& j) {
+std::optional<message_receipt> read_receipt(const json::value& j) {
   if (j.is_null())
     return std::nullopt;
   auto& receipt = member(j, "Receipt");
@@ -306,9 +309,9 @@ struct event_entries {
   std::optional<std::uint64_t> id, client, provider;
 };
 
-event_entries read_entries(const json& list) {
+event_entries read_entries(const json::value& list) {
   event_entries out;
-  for_each(list, [&](const json& entry) {
+  for_each(list, [&](const json::value& entry) {
     auto key = read_text(member(entry, "Key"));
     auto data = read_base64(member(entry, "Value"));
     filecoin::cbor_reader in{data};
@@ -326,9 +329,9 @@ event_entries read_entries(const json& list) {
 
 } // namespace
 
-std::vector<market_event> read_market_events(const json& j) {
+std::vector<market_event> read_market_events(const json::value& j) {
   std::vector<market_event> out;
-  for_each(j, [&](const json& e) {
+  for_each(j, [&](const json::value& e) {
     auto entries = read_entries(member(e, "entries"));
     auto reverted = optional_member(e, "reverted");
     if ((reverted && read_bool(*reverted)) || !entries.id)

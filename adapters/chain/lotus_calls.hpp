@@ -38,23 +38,23 @@ rpc_call call_of(const chain::get_market_events& r);
 result<rpc_call> call_of(const chain::push_message& r);
 
 // Each throws `bad_json`; use inside `decoding`.
-std::string read_network_name(const json& j);
-std::uint32_t read_network_version(const json& j);
-std::int64_t read_block_delay(const json& j);
-tipset read_tipset(const json& j);
-std::vector<head_change> read_head_changes(const json& j);
-std::vector<address> read_addresses(const json& j);
-miner_info read_miner_info(const json& j, const address& miner);
-miner_power read_miner_power(const json& j);
-sector_counts read_sector_counts(const json& j);
-market_balance read_market_balance(const json& j);
-chain_deal read_deal(const json& j, deal_id id);
-collateral_bounds read_collateral(const json& j);
-token_amount read_datacap(const json& j);
+std::string read_network_name(const json::value& j);
+std::uint32_t read_network_version(const json::value& j);
+std::int64_t read_block_delay(const json::value& j);
+tipset read_tipset(const json::value& j);
+std::vector<head_change> read_head_changes(const json::value& j);
+std::vector<address> read_addresses(const json::value& j);
+miner_info read_miner_info(const json::value& j, const address& miner);
+miner_power read_miner_power(const json::value& j);
+sector_counts read_sector_counts(const json::value& j);
+market_balance read_market_balance(const json::value& j);
+chain_deal read_deal(const json::value& j, deal_id id);
+collateral_bounds read_collateral(const json::value& j);
+token_amount read_datacap(const json::value& j);
 /// Type byte and data.
-bytes read_signature(const json& j);
-chain_call read_estimate(const json& j, chain_call asked);
-std::optional<message_receipt> read_receipt(const json& j);
-std::vector<market_event> read_market_events(const json& j);
+bytes read_signature(const json::value& j);
+chain_call read_estimate(const json::value& j, chain_call asked);
+std::optional<message_receipt> read_receipt(const json::value& j);
+std::vector<market_event> read_market_events(const json::value& j);
 
 } // namespace weir::lotus

@@ -26,14 +26,14 @@ std::string websocket_url(const chain_options& o) {
 /// What a chain is takes several calls, one after the other.
 struct info_step {
   rpc_call (*call)();
-  void (*read)(const json&, chain_info&);
+  void (*read)(const json::value&, chain_info&);
 };
 constexpr info_step info_steps[] = {
-    {network_name_call, [](const json& j, chain_info& i) { i.network = read_network_name(j); }},
-    {network_version_call, [](const json& j, chain_info& i) { i.network_version = read_network_version(j); }},
-    {version_call, [](const json& j, chain_info& i) { i.block_delay = read_block_delay(j); }},
+    {network_name_call, [](const json::value& j, chain_info& i) { i.network = read_network_name(j); }},
+    {network_version_call, [](const json::value& j, chain_info& i) { i.network_version = read_network_version(j); }},
+    {version_call, [](const json::value& j, chain_info& i) { i.block_delay = read_block_delay(j); }},
     {[] { return call_of(chain::get_head{}); },
-     [](const json& j, chain_info& i) {
+     [](const json::value& j, chain_info& i) {
        auto head = read_tipset(j);
        i.genesis_time = head.timestamp - head.height.value * i.block_delay;
      }},
@@ -243,7 +243,7 @@ lotus_chain_impl::behavior_type lotus_chain(chain_actor_state::pointer self, loo
         return s.walk_for<std::vector<address>>([&s](auto done) { list_providers(*s.rpc, std::move(done)); });
       },
       [&s](const chain::get_miner& r) {
-        return s.ask<miner_info>(call_of(r), [m = r.miner](const json& j) { return read_miner_info(j, m); });
+        return s.ask<miner_info>(call_of(r), [m = r.miner](const json::value& j) { return read_miner_info(j, m); });
       },
       [&s](const chain::get_power& r) { return s.ask<miner_power>(call_of(r), read_miner_power); },
       [&s](const chain::get_sectors& r) { return s.ask<sector_counts>(call_of(r), read_sector_counts); },
@@ -256,14 +256,15 @@ lotus_chain_impl::behavior_type lotus_chain(chain_actor_state::pointer self, loo
       },
       [&s](const chain::lookup_id& r) { return s.ask<address>(call_of(r), read_address); },
       [&s](const chain::get_deal& r) {
-        return s.ask<chain_deal>(call_of(r), [id = r.id](const json& j) { return read_deal(j, id); });
+        return s.ask<chain_deal>(call_of(r), [id = r.id](const json::value& j) { return read_deal(j, id); });
       },
       [&s](const chain::get_collateral& r) { return s.ask<collateral_bounds>(call_of(r), read_collateral); },
       [&s](const chain::get_datacap& r) { return s.datacap(r); },
       [&s](const chain::get_nonce& r) { return s.ask_surely<std::uint64_t>(call_of(r), read_uint); },
       [&s](const chain::sign& r) { return s.ask<bytes>(call_of(r), read_signature); },
       [&s](const chain::estimate_gas& r) {
-        return s.ask<chain_call>(call_of(r), [asked = r.call](const json& j) { return read_estimate(j, asked); });
+        return s.ask<chain_call>(call_of(r),
+                                 [asked = r.call](const json::value& j) { return read_estimate(j, asked); });
       },
       [&s](const chain::push_message& r) { return s.push(r); },
       [&s](const chain::search_message& r) { return s.ask<std::optional<message_receipt>>(call_of(r), read_receipt); },

@@ -1,8 +1,7 @@
 #include "adapters/chain/provider_list.hpp"
 
 #include "adapters/chain/lotus_calls.hpp"
-
-#include <nlohmann/json.hpp>
+#include "adapters/json/build.hpp"
 
 namespace weir::lotus {
 
@@ -12,9 +11,9 @@ using providers = std::vector<address>;
 using told = std::function<void(result<providers>)>;
 
 /// [{"ID": 1000, "Power": "…", "PubKey": "…"}, …]
-providers read_power_table(const json& j) {
+providers read_power_table(const json::value& j) {
   providers out;
-  for_each(j, [&](const json& entry) { out.push_back(address::from_id(read_uint(member(entry, "ID")))); });
+  for_each(j, [&](const json::value& entry) { out.push_back(address::from_id(read_uint(member(entry, "ID")))); });
   return out;
 }
 

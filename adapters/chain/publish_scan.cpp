@@ -1,10 +1,9 @@
 #include "adapters/chain/publish_scan.hpp"
 
 #include "adapters/chain/lotus_calls.hpp"
+#include "adapters/json/build.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/filecoin/market.hpp"
-
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <set>
@@ -19,23 +18,23 @@ constexpr std::size_t messages_at_once = 8;
 constexpr epoch_delta may_change = 20;
 
 rpc_call messages_call(epoch from) {
-  json wanted{{"To", filecoin::to_text(address::from_id(market::actor_id))}, {"From", nullptr}};
+  auto wanted = json::object({{"To", filecoin::to_text(address::from_id(market::actor_id))}, {"From", nullptr}});
   return {"StateListMessages", json::array({std::move(wanted), json::array(), from.value}).dump(),
           call_kind::slow_read};
 }
 
 rpc_call message_call(const cid& id) {
-  return {"ChainGetMessage", json::array({{{"/", id.text()}}}).dump(), call_kind::read};
+  return {"ChainGetMessage", json::array({json::object({{"/", id.text()}})}).dump(), call_kind::read};
 }
 
-std::vector<cid> read_cids(const json& j) {
+std::vector<cid> read_cids(const json::value& j) {
   std::vector<cid> out;
-  for_each(j, [&](const json& c) { out.push_back(read_cid(c)); });
+  for_each(j, [&](const json::value& c) { out.push_back(read_cid(c)); });
   return out;
 }
 
 /// Nothing of a message that does something else.
-std::optional<bytes> read_publish_params(const json& j) {
+std::optional<bytes> read_publish_params(const json::value& j) {
   if (read_uint(member(j, "Method")) != market::publish_storage_deals)
     return std::nullopt;
   return read_base64(member(j, "Params"));
@@ -65,7 +64,7 @@ std::vector<market_event> published_by(const message_receipt& receipt, const byt
 
 template <class Read, class Then>
 void publish_scan::ask(rpc_call call, Read read, Then then) {
-  using value = decltype(read(std::declval<const json&>()));
+  using value = decltype(read(std::declval<const json::value&>()));
   rpc_.call(std::move(call), [self = shared_from_this(), read, then](const result<json_ptr>& got) {
     then(*self, got ? decoding([&] { return read(**got); }) : result<value>{got.error()});
   });

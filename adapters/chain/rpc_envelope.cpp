@@ -1,7 +1,5 @@
 #include "adapters/chain/rpc_envelope.hpp"
 
-#include <nlohmann/json.hpp>
-
 namespace weir::lotus {
 
 namespace {
@@ -24,40 +22,50 @@ bool is_limited(const std::string& message) {
   return message.starts_with("server busy.") || message.starts_with("connection limited.");
 }
 
-result<json> parse(std::string_view text) {
-  auto parsed = json::parse(text, nullptr, false);
-  if (parsed.is_discarded() || !parsed.is_object())
+result<json::value> parse_message(std::string_view text) {
+  auto parsed = json::parse_external(text);
+  if (!parsed && parsed.error().code == errc::too_large)
+    return fail(errc::protocol, "The chain node's response is too large. " + parsed.error().message, {},
+                parsed.error().limit);
+  if (!parsed || !parsed->is_object())
     return bad_answer("it is not a JSON object: " + printable(text, 80));
   return parsed;
 }
 
-error read_error(const json& e) {
+error read_error(const json::value& e) {
   return node_error(read_int(member(e, "code")), read_text(member(e, "message")));
 }
 
+/// Moves a member out, because it can be large. Null if it is absent.
+json::value take_member(json::value& object, std::string_view name) {
+  for (auto& [key, content] : object.members)
+    if (key == name)
+      return std::move(content);
+  return {};
+}
+
 /// "result" may be missing: Go leaves out what is nil.
-json_ptr take_result(json& whole) {
-  auto found = whole.find("result");
-  return std::make_shared<const json>(found == whole.end() ? json{} : std::move(*found));
+json_ptr take_result(json::value& whole) {
+  return std::make_shared<const json::value>(take_member(whole, "result"));
 }
 
 /// ["channel number", value…]
-incoming read_notification(json& whole, const std::string& method) {
+incoming read_notification(json::value& whole, const std::string& method) {
   incoming out;
-  auto& params = member(whole, "params");
-  if (!params.is_array() || params.empty())
+  auto params = take_member(whole, "params").items;
+  if (params.empty())
     throw bad_json{"a notification has no channel"};
   out.id = read_uint(params[0]);
   if (method == "xrpc.ch.close") {
     out.what = incoming::kind::closed;
   } else if (method == "xrpc.ch.val" && params.size() == 2) {
     out.what = incoming::kind::value;
-    out.body = std::make_shared<const json>(std::move(whole["params"][1]));
+    out.body = std::make_shared<const json::value>(std::move(params[1]));
   }
   return out;
 }
 
-incoming read_incoming(json& whole) {
+incoming read_incoming(json::value& whole) {
   if (auto method = optional_member(whole, "method"))
     return read_notification(whole, read_text(*method));
   incoming out;
@@ -91,7 +99,7 @@ error node_error(std::int64_t code, const std::string& message) {
 }
 
 result<json_ptr> parse_answer(std::string_view text, std::uint64_t id) {
-  WEIR_TRY(auto whole, parse(text));
+  WEIR_TRY(auto whole, parse_message(text));
   auto read = decoding([&]() -> result<json_ptr> {
     if (auto e = optional_member(whole, "error"))
       return read_error(*e);
@@ -105,7 +113,7 @@ result<json_ptr> parse_answer(std::string_view text, std::uint64_t id) {
 }
 
 result<incoming> parse_incoming(std::string_view text) {
-  WEIR_TRY(auto whole, parse(text));
+  WEIR_TRY(auto whole, parse_message(text));
   return decoding([&] { return read_incoming(whole); });
 }
 

@@ -1,11 +1,10 @@
 #include "adapters/chain/sector_faults.hpp"
 
 #include "adapters/chain/lotus_calls.hpp"
+#include "adapters/json/build.hpp"
 #include "messages/types/base64.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/filecoin/cbor.hpp"
-
-#include <nlohmann/json.hpp>
 
 namespace weir::lotus {
 
@@ -15,9 +14,9 @@ constexpr epoch_delta faults_cached_for = 10;
 constexpr std::uint64_t generate_sector_location = 1321604665; ///< FRC-42 number of the miner actor's method
 constexpr std::uint64_t status_faulty = 2;
 
-std::vector<std::uint64_t> read_runs(const json& j) {
+std::vector<std::uint64_t> read_runs(const json::value& j) {
   std::vector<std::uint64_t> runs;
-  for_each(j, [&](const json& run) { runs.push_back(read_uint(run)); });
+  for_each(j, [&](const json::value& run) { runs.push_back(read_uint(run)); });
   return runs;
 }
 
@@ -32,17 +31,17 @@ rpc_call sector_location_call(const chain::get_sector_health& r) {
   filecoin::cbor_writer params;
   params.array(1);
   params.uint(r.sector);
-  json message{{"To", filecoin::to_text(r.miner)},
-               {"From", filecoin::to_text(address::from_id(0))},
-               {"Value", "0"},
-               {"GasFeeCap", "0"},
-               {"GasPremium", "0"},
-               {"Method", generate_sector_location},
-               {"Params", base64_encode(params.take())}};
+  auto message = json::object({{"To", filecoin::to_text(r.miner)},
+                               {"From", filecoin::to_text(address::from_id(0))},
+                               {"Value", "0"},
+                               {"GasFeeCap", "0"},
+                               {"GasPremium", "0"},
+                               {"Method", generate_sector_location},
+                               {"Params", base64_encode(params.take())}});
   return {"StateCall", json::array({std::move(message), json::array()}).dump()};
 }
 
-sector_health read_sector_status(const json& j) {
+sector_health read_sector_status(const json::value& j) {
   const auto& receipt = member(j, "MsgRct");
   if (auto code = read_int(member(receipt, "ExitCode")); code != 0)
     throw bad_json{"the miner actor answered a request for a sector's status with exit code " + std::to_string(code)};

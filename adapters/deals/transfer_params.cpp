@@ -1,17 +1,15 @@
 #include "adapters/deals/transfer_params.hpp"
 
-#include <nlohmann/json.hpp>
+#include "adapters/json/build.hpp"
+#include "adapters/json/writer.hpp"
 
 namespace weir::deals {
 
-using nlohmann::ordered_json;
-
 bytes encode_http_transfer(const http_transfer& t) {
-  ordered_json out{{"URL", t.url}, {"Headers", nullptr}};
-  for (auto& [name, value] : t.fields)
-    out["Headers"][name] = value;
-  auto text = out.dump(-1, ' ', false, ordered_json::error_handler_t::replace);
-  return to_bytes(as_bytes(text));
+  json::writer out;
+  out.begin_object().member("URL", t.url);
+  out.key("Headers").raw(t.fields.empty() ? "null" : json::object_of(t.fields).dump());
+  return to_bytes(as_bytes(out.end_object().text()));
 }
 
 } // namespace weir::deals

@@ -1,119 +1,126 @@
 // The devnet's control endpoints: what `weir devnet …` calls.
 #include "adapters/devnet/core.hpp"
+#include "adapters/json/build.hpp"
+#include "adapters/json/external.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/filecoin/multiaddr.hpp"
-
-#include <nlohmann/json.hpp>
 
 namespace weir::devnet {
 
 namespace {
 
-using json = nlohmann::json;
-
 constexpr std::uint64_t max_body = 64 << 10;
 constexpr std::int64_t max_advance = 10 * 365 * epochs_per_day;
 
-void reply(http::exchange& x, const json& j) {
+void reply(http::exchange& x, const json::value& j) {
   x.respond(http::response::json(200, j.dump() + "\n"));
 }
 void reply(http::exchange& x, const status& s) {
   s ? reply(x, json::object()) : x.respond(http::response::problem(s.error()));
 }
 
-error bad_field(const std::string& name, const json& value, const char* what) {
+error bad_field(const std::string& name, const json::value& value, const char* what) {
   return fail(errc::invalid_argument, "the field '" + name + "' is missing or not understood",
               value.is_null() ? "" : value.dump(), what);
 }
 
-result<std::int64_t> whole(const json& j, const std::string& name, std::int64_t most) {
-  auto v = j.value(name, json{});
-  if (!v.is_number_integer() || v.get<std::int64_t>() < 0 || v.get<std::int64_t>() > most)
-    return bad_field(name, v, "a whole number that is not negative");
-  return v.get<std::int64_t>();
+result<std::int64_t> whole(const json::value& j, const std::string& name, std::int64_t most) {
+  auto number = json::strict_i64(j[name]);
+  if (!number || *number < 0 || *number > most)
+    return bad_field(name, j[name], "a whole number that is not negative");
+  return *number;
 }
 
-result<std::string> text(const json& j, const std::string& name) {
-  auto v = j.value(name, json{});
+result<std::string> text(const json::value& j, const std::string& name) {
+  const auto& v = j[name];
   if (!v.is_string())
     return bad_field(name, v, "a string");
-  return v.get<std::string>();
+  return v.text;
 }
 
-result<address> address_field(const json& j, const std::string& name) {
+/// `absent` is the default; without one the field is required.
+result<bool> flag_field(const json::value& j, const std::string& name, std::optional<bool> absent = {}) {
+  if (absent && !json::find_member(j, name))
+    return *absent;
+  if (!json::is_boolean(j[name]))
+    return bad_field(name, j[name], "true or false");
+  return j[name].flag;
+}
+
+result<address> address_field(const json::value& j, const std::string& name) {
   WEIR_TRY(auto value, text(j, name));
   return filecoin::parse_address(value);
 }
 
-json describe(const provider& p) {
-  return {{"id", filecoin::to_text(p.options().id)}, {"name", p.options().name},
-          {"country", p.options().country},          {"url", p.base_url()},
-          {"behaviour", show_behaviour(p.now())},    {"deals", p.deal_counts()}};
+json::value describe(const provider& p) {
+  return json::object({{"id", filecoin::to_text(p.options().id)},
+                       {"name", p.options().name},
+                       {"country", p.options().country},
+                       {"url", p.base_url()},
+                       {"behaviour", json::object_of(show_behaviour(p.now()))},
+                       {"deals", json::object_of(p.deal_counts())}});
 }
 
 /// A value of a provider's key as text, whatever JSON has for it.
-std::string value_text(const json& v) {
-  return v.is_string() ? v.get<std::string>() : v.is_boolean() ? (v.get<bool>() ? "on" : "off") : v.dump();
+std::string value_text(const json::value& v) {
+  return v.is_string() ? v.text : json::is_boolean(v) ? (v.flag ? "on" : "off") : v.dump();
 }
 
-json show_status(core& c) {
+json::value show_status(core& c) {
   auto& chain = c.node->chain();
-  return {{"network", chain.params().network},
-          {"head", chain.head()->height().value},
-          {"finalized", chain.finalized().value},
-          {"clock", to_string(c.clock->mode())},
-          {"pending", c.clock->pending()},
-          {"pool", chain.pool().all().size()},
-          {"deals", chain.state().deals.rows().size()},
-          {"reorgs", chain.reorgs()},
-          {"inSync", c.node->in_sync()},
-          {"rpcOutage", c.rpc->outage()},
-          {"networkVersion", chain.params().network_version},
-          {"gateway", c.rpc->gateway().on},
-          {"rpcCalls", c.rpc->client_calls()},
-          {"rateLimited", c.rpc->rate_limited()},
-          {"subscribers", c.rpc->subscribers()},
-          {"seed", chain.params().seed},
-          {"master", filecoin::to_text(c.people.master.address())},
-          {"rpc", c.url + "/rpc/v1"},
-          {"timestamp", chain.head()->block.timestamp}};
+  return json::object({{"network", chain.params().network},
+                       {"head", chain.head()->height().value},
+                       {"finalized", chain.finalized().value},
+                       {"clock", std::string{to_string(c.clock->mode())}},
+                       {"pending", c.clock->pending()},
+                       {"pool", chain.pool().all().size()},
+                       {"deals", chain.state().deals.rows().size()},
+                       {"reorgs", chain.reorgs()},
+                       {"inSync", c.node->in_sync()},
+                       {"rpcOutage", c.rpc->outage()},
+                       {"networkVersion", chain.params().network_version},
+                       {"gateway", c.rpc->gateway().on},
+                       {"rpcCalls", c.rpc->client_calls()},
+                       {"rateLimited", c.rpc->rate_limited()},
+                       {"subscribers", c.rpc->subscribers()},
+                       {"seed", chain.params().seed},
+                       {"master", filecoin::to_text(c.people.master.address())},
+                       {"rpc", c.url + "/rpc/v1"},
+                       {"timestamp", chain.head()->block.timestamp}});
 }
 
-status set_gateway(core& c, const json& j) {
+status set_gateway(core& c, const json::value& j) {
   auto limits = c.rpc->gateway();
-  auto on = j.value("on", json(true));
-  if (!on.is_boolean())
-    return bad_field("on", on, "true or false");
-  limits.on = on.get<bool>();
-  if (j.contains("callsPerMinute")) {
+  WEIR_TRY(limits.on, flag_field(j, "on", true));
+  if (json::find_member(j, "callsPerMinute")) {
     WEIR_TRY(limits.calls_per_minute, whole(j, "callsPerMinute", 1'000'000));
   }
-  if (j.contains("lookBack")) {
+  if (json::find_member(j, "lookBack")) {
     WEIR_TRY(limits.look_back, whole(j, "lookBack", max_advance));
   }
   c.rpc->gateway() = limits;
   return {};
 }
 
-result<foreign_provider> read_foreign(const json& j) {
+result<foreign_provider> read_foreign(const json::value& j) {
   foreign_provider who;
   WEIR_TRY(auto named, address_field(j, "address"));
   bool by_id = named.kind() == address::protocol::id;
   if (by_id)
     who.wanted = named;
-  if (!by_id && !j.contains("worker")) {
+  if (!by_id && !json::find_member(j, "worker")) {
     who.worker = named;
   } else {
     WEIR_TRY(who.worker, address_field(j, "worker"));
   }
   if (who.worker.kind() == address::protocol::id)
-    return bad_field("worker", j.value("worker", json{}), "a key address (f1…)");
-  if (j.contains("multiaddr")) {
+    return bad_field("worker", j["worker"], "a key address (f1…)");
+  if (json::find_member(j, "multiaddr")) {
     WEIR_TRY(auto value, text(j, "multiaddr"));
     WEIR_TRY(auto parsed, filecoin::multiaddr::parse(value));
     who.multiaddr = parsed.data();
   }
-  if (j.contains("peer")) {
+  if (json::find_member(j, "peer")) {
     WEIR_TRY(auto value, text(j, "peer"));
     WEIR_TRY(who.peer_id, filecoin::parse_peer_id(value));
   }
@@ -121,20 +128,18 @@ result<foreign_provider> read_foreign(const json& j) {
 }
 
 /// on or off, perhaps for a time.
-status switch_for(const json& j, const std::function<void(bool, std::uint64_t)>& set) {
-  if (j.contains("seconds")) {
+status switch_for(const json::value& j, const std::function<void(bool, std::uint64_t)>& set) {
+  if (json::find_member(j, "seconds")) {
     WEIR_TRY(auto seconds, whole(j, "seconds", 86400 * 365));
     set(seconds > 0, static_cast<std::uint64_t>(seconds));
     return {};
   }
-  auto on = j.value("on", json{});
-  if (!on.is_boolean())
-    return bad_field("on", on, "true or false");
-  set(on.get<bool>(), 0);
+  WEIR_TRY(auto on, flag_field(j, "on"));
+  set(on, 0);
   return {};
 }
 
-using action = std::function<void(const http::exchange_ptr&, const json&)>;
+using action = std::function<void(const http::exchange_ptr&, const json::value&)>;
 
 /// Reads a JSON object and hands it on; JSON only, so that no form can post here.
 http::handler with_json(action what) {
@@ -142,7 +147,7 @@ http::handler with_json(action what) {
     x->read_all(max_body, [x, what](result<std::string> body) {
       if (!body)
         return x->respond(http::response::problem(body.error()));
-      auto j = body->empty() ? json::object() : json::parse(*body, nullptr, false);
+      auto j = body->empty() ? json::object() : json::parse_external(*body).value_or({});
       if (!j.is_object())
         return x->respond(http::response::problem(fail(errc::malformed, "a JSON object was expected")));
       what(x, j);
@@ -151,28 +156,28 @@ http::handler with_json(action what) {
 }
 
 template <class T>
-core::done<T> answer_to(const http::exchange_ptr& x, std::function<json(const T&)> show) {
+core::done<T> answer_to(const http::exchange_ptr& x, std::function<json::value(const T&)> show) {
   return [x, show](result<T> r) { r ? reply(*x, show(*r)) : x->respond(http::response::problem(r.error())); };
 }
 
-void do_advance(core& c, const http::exchange_ptr& x, const json& j) {
+void do_advance(core& c, const http::exchange_ptr& x, const json::value& j) {
   auto epochs = whole(j, "epochs", max_advance);
   if (!epochs)
     return reply(*x, status{epochs.error()});
-  c.clock->advance(*epochs, answer_to<epoch>(x, [](const epoch& e) { return json{{"head", e.value}}; }));
+  c.clock->advance(*epochs, answer_to<epoch>(x, [](const epoch& e) { return json::object({{"head", e.value}}); }));
 }
 
-void do_set_provider(core& c, const http::exchange_ptr& x, const json& j) {
+void do_set_provider(core& c, const http::exchange_ptr& x, const json::value& j) {
   auto who = filecoin::parse_address(x->request().capture("id"));
   if (!who)
     return reply(*x, status{who.error()});
   std::vector<std::pair<std::string, std::string>> changes;
-  for (auto& [key, value] : j.items())
+  for (auto& [key, value] : j.members)
     changes.emplace_back(key, value_text(value));
   c.set_provider(*who, changes, answer_to<epoch>(x, [](const epoch&) { return json::object(); }));
 }
 
-void do_fund(core& c, const http::exchange_ptr& x, const json& j) {
+void do_fund(core& c, const http::exchange_ptr& x, const json::value& j) {
   auto to = address_field(j, "address");
   auto words = text(j, "amount");
   auto amount = words ? token_amount::parse_fil(*words) : result<token_amount>{words.error()};
@@ -181,7 +186,7 @@ void do_fund(core& c, const http::exchange_ptr& x, const json& j) {
   c.fund(*to, *amount, answer_to<receipt>(x, [](const receipt&) { return json::object(); }));
 }
 
-void do_datacap(core& c, const http::exchange_ptr& x, const json& j) {
+void do_datacap(core& c, const http::exchange_ptr& x, const json::value& j) {
   auto to = address_field(j, "address");
   auto bytes = whole(j, "bytes", std::int64_t{1} << 60);
   if (!to || !bytes)
@@ -190,34 +195,33 @@ void do_datacap(core& c, const http::exchange_ptr& x, const json& j) {
                   answer_to<receipt>(x, [](const receipt&) { return json::object(); }));
 }
 
-void do_slash(core& c, const http::exchange_ptr& x, const json& j) {
+void do_slash(core& c, const http::exchange_ptr& x, const json::value& j) {
   auto deal = whole(j, "deal", INT64_MAX);
   if (!deal)
     return reply(*x, status{deal.error()});
   c.slash(static_cast<std::uint64_t>(*deal), answer_to<receipt>(x, [](const receipt&) { return json::object(); }));
 }
 
-void do_join(core& c, const http::exchange_ptr& x, const json& j) {
+void do_join(core& c, const http::exchange_ptr& x, const json::value& j) {
   auto who = read_foreign(j);
   if (!who)
     return reply(*x, status{who.error()});
-  c.join(*std::move(who), answer_to<address>(x, [](const address& id) { return json{{"id", filecoin::to_text(id)}}; }));
+  c.join(*std::move(who), answer_to<address>(x, [](const address& id) {
+    return json::object({{"id", filecoin::to_text(id)}});
+  }));
 }
 
-status do_reorg(core& c, const json& j) {
+status do_reorg(core& c, const json::value& j) {
   WEIR_TRY(auto depth, whole(j, "depth", 1'000'000));
-  auto drop = j.value("drop", json(false));
-  if (!drop.is_boolean())
-    return bad_field("drop", drop, "true or false");
-  return c.reorg(static_cast<std::size_t>(depth),
-                 drop.get<bool>() ? reverted_messages::drop : reverted_messages::return_to_pool);
+  WEIR_TRY(auto drop, flag_field(j, "drop", false));
+  return c.reorg(static_cast<std::size_t>(depth), drop ? reverted_messages::drop : reverted_messages::return_to_pool);
 }
 
-status set_clock(core& c, const json& j) {
+status set_clock(core& c, const json::value& j) {
   WEIR_TRY(auto name, text(j, "mode"));
   auto mode = clock_mode_from(name);
   if (!mode)
-    return bad_field("mode", name, "automatic, still or fast");
+    return bad_field("mode", j["mode"], "automatic, still or fast");
   c.clock->set_mode(*mode);
   return {};
 }
@@ -230,7 +234,7 @@ void core::add_control(http::router& routes) {
   routes.add("GET", "/devnet/providers", [this](http::exchange_ptr x) {
     auto list = json::array();
     for (auto& p : providers)
-      list.push_back(describe(*p));
+      list.items.push_back(describe(*p));
     reply(*x, list);
   });
   on_post("/devnet/advance", [this](auto& x, auto& j) { do_advance(*this, x, j); });

@@ -1,55 +1,52 @@
 #include "adapters/hot/cluster_client.hpp"
 
+#include "adapters/json/build.hpp"
+
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 namespace weir::hot {
-
-using nlohmann::json;
 
 namespace {
 
 constexpr const char* peer = "The IPFS cluster";
 
 error refusal(int status, const std::string& body) {
-  auto parsed = json::parse(body, nullptr, false);
-  auto said = parsed.is_discarded() ? body : text_of(parsed, "message");
+  auto parsed = json::parse_external(body);
+  auto said = parsed ? text_of(*parsed, "message") : body;
   if (status == 500 && said.find("not part of the pinset") != said.npos)
     return refused(peer, 404, said);
   return refused(peer, status, said);
 }
 
 /// A CID is a text, or {"/": text} in older versions.
-result<cid> cid_in(const json& object) {
-  auto at = object.is_object() ? object.find("cid") : object.end();
-  if (at == object.end())
+result<cid> cid_in(const json::value& object) {
+  const auto* at = json::find_member(object, "cid");
+  if (!at)
     return fail(errc::protocol, std::string{peer} + " answered without a CID.");
-  return cid::parse(at->is_string() ? at->get<std::string>() : text_of(*at, "/"));
+  return cid::parse(at->is_string() ? at->text : text_of(*at, "/"));
 }
 
-int signed_of(const json& object, const char* name) {
-  auto at = object.is_object() ? object.find(name) : object.end();
-  return at != object.end() && at->is_number_integer() ? at->get<int>() : 0;
+int signed_of(const json::value& object, const char* name) {
+  return static_cast<int>(json::strict_i64(object[name]).value_or(0));
 }
 
 /// Pinning again replaces all options of a pin, so those that Weir does not use have to be sent back.
-std::map<std::string, std::string> other_options(const json& pin) {
+std::map<std::string, std::string> other_options(const json::value& pin) {
   std::map<std::string, std::string> out;
   if (auto expiry = text_of(pin, "expire_at"); !expiry.empty() && !expiry.starts_with("0001-")) // Go's zero time
     out["expire-at"] = std::move(expiry);
   if (const auto size = number_of(pin, "shard_size"); size != 0)
     out["shard-size"] = std::to_string(size);
   for (const auto& [member, parameter] : {std::pair{"user_allocations", "user-allocations"}, {"origins", "origins"}})
-    if (const auto list = pin.find(member); list != pin.end() && list->is_array())
-      for (const auto& item : *list)
-        if (item.is_string()) {
-          auto& joined = out[parameter];
-          joined += (joined.empty() ? "" : ",") + item.get<std::string>();
-        }
+    for (const auto& item : pin[member].items)
+      if (item.is_string()) {
+        auto& joined = out[parameter];
+        joined += (joined.empty() ? "" : ",") + item.text;
+      }
   return out;
 }
 
-result<cluster_pin> read_pin(const json& object) {
+result<cluster_pin> read_pin(const json::value& object) {
   WEIR_TRY(auto id, cid_in(object));
   cluster_pin out{std::move(id),
                   text_of(object, "name"),
@@ -59,24 +56,20 @@ result<cluster_pin> read_pin(const json& object) {
                   {},
                   other_options(object),
                   text_of(object, "mode") != "direct"};
-  if (auto list = object.find("allocations"); list != object.end() && list->is_array())
-    for (const auto& one : *list)
-      if (one.is_string())
-        out.allocations.push_back(one.get<std::string>());
-  if (auto more = object.find("metadata"); more != object.end() && more->is_object())
-    for (const auto& [key, value] : more->items())
-      if (value.is_string())
-        out.metadata[key] = value.get<std::string>();
+  for (const auto& one : object["allocations"].items)
+    if (one.is_string())
+      out.allocations.push_back(one.text);
+  for (const auto& [key, value] : object["metadata"].members)
+    if (value.is_string())
+      out.metadata[key] = value.text;
   return out;
 }
 
-result<cluster_status> read_status(const json& object) {
+result<cluster_status> read_status(const json::value& object) {
   WEIR_TRY(auto id, cid_in(object));
   cluster_status out{std::move(id), text_of(object, "name"), {}};
-  auto map = object.find("peer_map");
-  if (map != object.end() && map->is_object())
-    for (const auto& [key, value] : map->items())
-      out.peers.push_back({key, text_of(value, "peername"), text_of(value, "status"), words(text_of(value, "error"))});
+  for (const auto& [key, value] : object["peer_map"].members)
+    out.peers.push_back({key, text_of(value, "peername"), text_of(value, "status"), words(text_of(value, "error"))});
   return out;
 }
 
@@ -96,8 +89,8 @@ http::query query_of(const cluster_pin_options& how) {
 }
 
 template <class T, class Read>
-then<json> reading(Read read, then<T> done) {
-  return [read, done = std::move(done)](const result<json>& got) {
+then<json::value> reading(Read read, then<T> done) {
+  return [read, done = std::move(done)](const result<json::value>& got) {
     done(got ? result<T>{read(*got)} : result<T>{got.error()});
   };
 }
@@ -122,13 +115,13 @@ http::client_request cluster_client::request(std::string verb, const std::string
   return r;
 }
 
-http::call_ptr cluster_client::ask(http::client_request what, then<json> done) {
+http::call_ptr cluster_client::ask(http::client_request what, then<json::value> done) {
   return client_.fetch(std::move(what), [done = std::move(done)](result<http::client_response> got) {
     if (!got)
       return done(got.error());
     if (got->status > 299)
       return done(refusal(got->status, got->body));
-    done(got->body.empty() ? result<json>{json::object()} : parse_answer(peer, got->body));
+    done(got->body.empty() ? result<json::value>{json::object()} : parse_answer(peer, got->body));
   });
 }
 
@@ -143,12 +136,12 @@ http::call_ptr cluster_client::add_car(const cid& root, car_feed_ptr feed, const
   r.fields.add("Content-Type", form.content_type);
   r.timeout = timeout;
   r.stall_timeout = options_.quiet_add;
-  auto end = [root, feed, done = std::move(done)](const result<json>& got) {
+  auto end = [root, feed, done = std::move(done)](const result<json::value>& got) {
     if (auto why = feed->problem(); why.code != errc::none)
       return done(why); // ours, not the cluster's
     if (!got)
       return done(got.error());
-    auto made = cid_in(got->is_array() && !got->empty() ? got->back() : *got);
+    auto made = cid_in(got->items.empty() ? *got : got->items.back());
     if (!made || *made != root)
       return done(
           fail(errc::protocol, "The cluster took in another root.", made ? made->text() : std::string{}, root.text()));
@@ -171,7 +164,7 @@ http::call_ptr cluster_client::status_of(const cid& id, then<cluster_status> don
 }
 
 http::call_ptr cluster_client::unpin(const cid& id, then_status done) {
-  return ask(request("DELETE", "/pins/" + id.text()), [done = std::move(done)](const result<json>& got) {
+  return ask(request("DELETE", "/pins/" + id.text()), [done = std::move(done)](const result<json::value>& got) {
     done(got || got.error().code == errc::not_found ? status{} : status{got.error()});
   });
 }

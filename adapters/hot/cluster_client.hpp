@@ -70,7 +70,7 @@ public:
 
 private:
   http::client_request request(std::string verb, const std::string& path, const http::query& args = {}) const;
-  http::call_ptr ask(http::client_request what, then<nlohmann::json> done);
+  http::call_ptr ask(http::client_request what, then<json::value> done);
 
   http::client& client_;
   cluster_options options_;

@@ -1,10 +1,6 @@
 #include "adapters/hot/kubo_answer.hpp"
 
-#include <nlohmann/json.hpp>
-
 namespace weir::hot {
-
-using nlohmann::json;
 
 namespace {
 
@@ -29,12 +25,12 @@ error error_in_words(const std::string& said, int status) {
 error kubo_refusal(int status, const std::string& body) {
   if (status != 500 && status != 400)
     return refused(kubo_peer, status, body);
-  auto parsed = json::parse(body, nullptr, false);
-  auto said = parsed.is_discarded() ? body : text_of(parsed, "Message");
+  auto parsed = json::parse_external(body);
+  auto said = parsed ? text_of(*parsed, "Message") : body;
   return error_in_words(said, status);
 }
 
-status line_problem(const json& line) {
+status line_problem(const json::value& line) {
   if (text_of(line, "Type") == "error")
     return error_in_words(text_of(line, "Message"), 500);
   return {};

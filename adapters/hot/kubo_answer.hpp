@@ -4,8 +4,6 @@
 // in the words.
 #include "adapters/hot/kubo_client.hpp"
 
-#include <nlohmann/json_fwd.hpp>
-
 namespace weir::hot {
 
 /// For people, in errors.
@@ -16,7 +14,7 @@ error error_in_words(const std::string& said, int status);
 /// Of an answer with another status than 200.
 error kubo_refusal(int status, const std::string& body);
 /// Of a line of an answer that is a stream of JSON.
-status line_problem(const nlohmann::json& line);
+status line_problem(const json::value& line);
 
 /// A streamed answer: what it says at its end, in a trailer, counts, too.
 struct kubo_stream {

@@ -2,20 +2,7 @@
 
 #include "adapters/hot/kubo_answer.hpp"
 
-#include <nlohmann/json.hpp>
-
 namespace weir::hot {
-
-using nlohmann::json;
-
-namespace {
-
-result<cid> cid_at(const json& object, const char* name) {
-  auto at = object.is_object() ? object.find(name) : object.end();
-  return cid::parse(at != object.end() ? text_of(*at, "/") : std::string{});
-}
-
-} // namespace
 
 struct kubo_client::query {
   std::string command;
@@ -37,7 +24,7 @@ http::client_request kubo_client::request(const query& what) const {
   return r;
 }
 
-http::call_ptr kubo_client::ask(const query& what, then<json> done) {
+http::call_ptr kubo_client::ask(const query& what, then<json::value> done) {
   auto r = request(what);
   r.stall_timeout = r.timeout; // it thinks, and then says it all
   return client_.fetch(std::move(r), [done = std::move(done)](result<http::client_response> got) {
@@ -56,9 +43,9 @@ http::call_ptr kubo_client::pin(const cid& id, const std::string& name, loop::mi
   if (!name.empty())
     what.args.add("name", name);
   auto pinned = std::make_shared<bool>(false);
-  auto lines = std::make_shared<json_lines>(kubo_peer, [pinned, progress](const json& line) -> weir::status {
+  auto lines = std::make_shared<json_lines>(kubo_peer, [pinned, progress](const json::value& line) -> weir::status {
     WEIR_CHECK(line_problem(line));
-    if (line.contains("Pins"))
+    if (json::find_member(line, "Pins"))
       *pinned = true;
     else if (progress)
       progress(number_of(line, "Progress"));
@@ -82,20 +69,19 @@ http::call_ptr kubo_client::pin_name(const cid& id, const std::string& type, the
   what.args.add("arg", id.text());
   what.args.add("type", type);
   what.args.add("names", "true");
-  return ask(what, [done = std::move(done)](result<json> got) {
+  return ask(what, [done = std::move(done)](result<json::value> got) {
     std::optional<std::string> none;
     if (!got)
       return got.error().code == errc::not_found ? done(none) : done(got.error());
-    auto keys = got->find("Keys");
-    bool found = keys != got->end() && keys->is_object() && !keys->empty();
-    done(found ? std::optional{text_of(keys->begin().value(), "Name")} : none);
+    const auto& keys = (*got)["Keys"].members;
+    done(keys.empty() ? none : std::optional{text_of(keys.front().second, "Name")});
   });
 }
 
 http::call_ptr kubo_client::unpin(const cid& id, then_status done) {
   query what{"pin/rm", {}};
   what.args.add("arg", id.text());
-  return ask(what, [done = std::move(done)](const result<json>& got) {
+  return ask(what, [done = std::move(done)](const result<json::value>& got) {
     bool gone = got || got.error().message.find("not pinned") != std::string::npos;
     done(gone ? status{} : status{got.error()});
   });
@@ -106,7 +92,7 @@ http::call_ptr kubo_client::dag_size(const cid& id, then<std::uint64_t> done) {
   what.args.add("arg", id.text());
   what.args.add("progress", "false");
   what.args.add("offline", "true");
-  return ask(what, [done = std::move(done)](const result<json>& got) {
+  return ask(what, [done = std::move(done)](const result<json::value>& got) {
     done(got ? result<std::uint64_t>{number_of(*got, "TotalSize")} : result<std::uint64_t>{got.error()});
   });
 }
@@ -122,18 +108,18 @@ http::call_ptr kubo_client::import_car(const cid& root, car_feed_ptr feed, loop:
   r.fields.add("Content-Type", form.content_type);
   r.stall_timeout = options_.quiet_import;
   auto made = std::make_shared<kubo_import>();
-  auto lines = std::make_shared<json_lines>(kubo_peer, [made](const json& line) -> weir::status {
+  auto lines = std::make_shared<json_lines>(kubo_peer, [made](const json::value& line) -> weir::status {
     WEIR_CHECK(line_problem(line));
-    if (auto stats = line.find("Stats"); stats != line.end() && stats->is_object()) {
-      made->blocks = number_of(*stats, "BlockCount");
-      made->bytes = number_of(*stats, "BlockBytesCount");
+    if (const auto& stats = line["Stats"]; stats.is_object()) {
+      made->blocks = number_of(stats, "BlockCount");
+      made->bytes = number_of(stats, "BlockBytesCount");
     }
-    auto root = line.find("Root");
-    if (root == line.end() || !root->is_object())
+    const auto& root = line["Root"];
+    if (!root.is_object())
       return {};
-    if (auto why = text_of(*root, "PinErrorMsg"); !why.empty())
+    if (auto why = text_of(root, "PinErrorMsg"); !why.empty())
       return error_in_words(why, 500);
-    WEIR_TRY(made->root, cid_at(*root, "Cid"));
+    WEIR_TRY(made->root, cid::parse(text_of(root["Cid"], "/")));
     return {};
   });
   auto end = [root, made, lines, feed, done = std::move(done)](const weir::status& how) {

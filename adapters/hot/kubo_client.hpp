@@ -51,7 +51,7 @@ public:
 private:
   struct query;
   http::client_request request(const query& what) const;
-  http::call_ptr ask(const query& what, then<nlohmann::json> done);
+  http::call_ptr ask(const query& what, then<json::value> done);
 
   http::client& client_;
   kubo_options options_;

@@ -2,8 +2,6 @@
 
 #include "messages/types/base64.hpp"
 
-#include <nlohmann/json.hpp>
-
 namespace weir::hot {
 
 namespace {
@@ -41,21 +39,20 @@ std::string authorization(const credentials& who) {
   return who.user.empty() ? std::string{} : "Basic " + base64_encode(as_bytes(who.user + ":" + who.secret));
 }
 
-result<nlohmann::json> parse_answer(std::string_view peer, std::string_view body) {
-  auto document = nlohmann::json::parse(body, nullptr, false);
-  if (document.is_discarded())
+result<json::value> parse_answer(std::string_view peer, std::string_view body) {
+  auto document = json::parse_external(body);
+  if (!document)
     return fail(errc::protocol, std::string{peer} + " did not answer with JSON; is this its API?", words(body, 80));
   return document;
 }
 
-std::string text_of(const nlohmann::json& object, const char* name) {
-  auto at = object.is_object() ? object.find(name) : object.end();
-  return at != object.end() && at->is_string() ? at->get<std::string>() : std::string{};
+std::string text_of(const json::value& object, const char* name) {
+  const auto& member = object[name];
+  return member.is_string() ? member.text : std::string{};
 }
 
-std::uint64_t number_of(const nlohmann::json& object, const char* name) {
-  auto at = object.is_object() ? object.find(name) : object.end();
-  return at != object.end() && at->is_number_unsigned() ? at->get<std::uint64_t>() : 0;
+std::uint64_t number_of(const json::value& object, const char* name) {
+  return json::strict_u64(object[name]).value_or(0);
 }
 
 std::string words(std::string_view text, std::size_t limit) {

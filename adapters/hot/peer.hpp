@@ -2,9 +2,8 @@
 // What the clients of adapters/hot share: who we are to a peer, and how its
 // refusals become our errors. Loop thread only, as all of this folder.
 #include "adapters/http/client.hpp"
+#include "adapters/json/external.hpp"
 #include "messages/types/cid.hpp"
-
-#include <nlohmann/json_fwd.hpp>
 
 namespace weir::hot {
 
@@ -27,10 +26,10 @@ result<credentials> parse_credentials(std::string_view text);
 std::string authorization(const credentials& who);
 
 /// An answer of JSON; errc::protocol names the peer.
-result<nlohmann::json> parse_answer(std::string_view peer, std::string_view body);
+result<json::value> parse_answer(std::string_view peer, std::string_view body);
 /// Text of a member, or empty.
-std::string text_of(const nlohmann::json& object, const char* name);
-std::uint64_t number_of(const nlohmann::json& object, const char* name);
+std::string text_of(const json::value& object, const char* name);
+std::uint64_t number_of(const json::value& object, const char* name);
 
 /// So much of the text of a refusal is read.
 inline constexpr std::size_t error_size = 64 << 10;
@@ -44,7 +43,7 @@ error refused(std::string_view peer, int status, std::string_view said);
 /// Splits a stream of JSON, one a line; a line has a limit.
 class json_lines {
 public:
-  using visitor = std::function<status(const nlohmann::json&)>;
+  using visitor = std::function<status(const json::value&)>;
   json_lines(std::string peer, visitor visit) : peer_{std::move(peer)}, visit_{std::move(visit)} {}
   /// After an error nothing more is read.
   void feed(bytes_view data);

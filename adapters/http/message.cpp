@@ -1,8 +1,7 @@
 #include "adapters/http/message.hpp"
 
+#include "adapters/json/writer.hpp"
 #include "messages/types/safe_text.hpp"
-
-#include <nlohmann/json.hpp>
 
 namespace weir::http {
 
@@ -169,18 +168,15 @@ response response::empty(int status) {
 response response::problem(const error& why, int status) {
   const auto& entry = info(why.code);
   auto code = status != 0 ? status : entry.http;
-  nlohmann::ordered_json body{{"type", "about:blank"},
-                              {"title", entry.title},
-                              {"status", code},
-                              {"code", entry.name},
-                              {"detail", why.message.empty() ? std::string{entry.title} : redact_secrets(why.message)}};
+  json::writer body;
+  body.begin_object().member("type", "about:blank").member("title", entry.title).member("status", code);
+  body.member("code", entry.name);
+  body.member("detail", why.message.empty() ? std::string{entry.title} : redact_secrets(why.message));
   if (!why.value.empty())
-    body["value"] = redact_secrets(why.value);
+    body.member("value", redact_secrets(why.value));
   if (!why.limit.empty())
-    body["limit"] = why.limit;
-  // Values come from callers and need not be UTF-8.
-  auto text = body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
-  auto out = typed(code, std::move(text), "application/problem+json");
+    body.member("limit", why.limit);
+  auto out = typed(code, body.end_object().take() + "\n", "application/problem+json");
   if (code == 503)
     out.fields.add("Retry-After", "1");
   return out;

@@ -1,11 +1,11 @@
 #include "adapters/webhooks/poster.hpp"
 
 #include "adapters/http/retry_after.hpp"
+#include "adapters/json/build.hpp"
 #include "messages/actors/webhook_retry.hpp"
 #include "messages/types/base64.hpp"
 
 #include <caf/typed_response_promise.hpp>
-#include <nlohmann/json.hpp>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 
@@ -17,8 +17,6 @@
 namespace weir::webhooks {
 
 namespace {
-
-using nlohmann::json;
 
 constexpr std::string_view secret_prefix = "whsec_";
 constexpr std::size_t most_answer = 64 << 10; // bytes; nobody reads it
@@ -43,18 +41,17 @@ std::string time_text(unix_ms time) {
 }
 
 std::string body_of(const ffs::post_webhook& p) {
-  json facts = json::object();
+  std::map<std::string, std::string> facts;
   for (const auto& [name, value] : p.facts)
     facts[name] = value;
-  json body{{"type", p.type},
-            {"timestamp", time_text(p.time)},
-            {"data",
-             {{"id", p.id},
-              {"revision", p.rev.value},
-              {"instance", p.instance.value},
-              {"subject", p.subject},
-              {"facts", std::move(facts)}}}};
-  return body.dump(-1, ' ', false, json::error_handler_t::replace);
+  auto body = json::object({{"type", p.type},
+                            {"timestamp", time_text(p.time)},
+                            {"data", json::object({{"id", p.id},
+                                                   {"revision", p.rev.value},
+                                                   {"instance", p.instance.value},
+                                                   {"subject", p.subject},
+                                                   {"facts", json::object_of(facts)}})}});
+  return body.dump();
 }
 
 struct poster_state {

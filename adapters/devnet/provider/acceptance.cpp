@@ -1,10 +1,9 @@
 #include "adapters/devnet/provider/acceptance.hpp"
 
+#include "adapters/json/external.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/filecoin/keys.hpp"
 #include "storage/filecoin/proposal.hpp"
-
-#include <nlohmann/json.hpp>
 
 namespace weir::devnet {
 
@@ -128,23 +127,23 @@ result<transfer_source> parse_transfer(bytes_view params) {
                                      + std::string{as_text(params.first(std::min<std::size_t>(params.size(), 512)))}
                                      + "': " + why);
   };
-  auto j = nlohmann::json::parse(as_text(params), nullptr, false);
-  if (!j.is_object() || !j.contains("URL") || !j["URL"].is_string())
+  auto j = json::parse_external(as_text(params)).value_or({});
+  if (!j["URL"].is_string())
     return bad("no URL");
   transfer_source s;
-  s.url = j["URL"].get<std::string>();
+  s.url = j["URL"].text;
   bool http = s.url.starts_with("http://") || s.url.starts_with("https://");
   if (!http || s.url.size() > max_url || s.url.substr(0, s.url.find('/', 8)).find('@') != std::string::npos)
     return bad("the URL must be http or https, without user info, of at most 4096 bytes");
-  auto headers = j.value("Headers", nlohmann::json{});
-  if (!headers.is_null() && (!headers.is_object() || headers.size() > max_headers))
+  const auto& headers = j["Headers"];
+  if (!headers.is_null() && (!headers.is_object() || headers.members.size() > max_headers))
     return bad("Headers must be an object of at most 64 strings");
   std::size_t total = 0;
-  for (auto& [name, value] : headers.items()) {
-    if (!value.is_string() || (total += name.size() + value.get_ref<const std::string&>().size()) > max_header_bytes
-        || (name + value.get<std::string>()).find_first_of("\r\n") != std::string::npos)
+  for (auto& [name, value] : headers.members) {
+    if (!value.is_string() || (total += name.size() + value.text.size()) > max_header_bytes
+        || (name + value.text).find_first_of("\r\n") != std::string::npos)
       return bad("a header that cannot be sent");
-    s.headers.emplace_back(name, value.get<std::string>());
+    s.headers.emplace_back(name, value.text);
   }
   return s;
 }

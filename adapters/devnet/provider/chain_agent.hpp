@@ -3,11 +3,11 @@
 // for each answer. Not for loop threads.
 #include "adapters/devnet/chain/ledger.hpp"
 #include "adapters/http/client.hpp"
+#include "adapters/json/external.hpp"
 #include "storage/filecoin/keys.hpp"
 
 #include <atomic>
 #include <memory>
-#include <nlohmann/json_fwd.hpp>
 #include <optional>
 
 namespace weir::devnet {
@@ -50,7 +50,7 @@ public:
   status push(const filecoin::signed_message& m);
 
 private:
-  result<nlohmann::json> call(const std::string& method, nlohmann::json params);
+  result<json::value> call(const std::string& method, json::value params);
 
   loop::uv_loop& loop_;
   http::client& client_;

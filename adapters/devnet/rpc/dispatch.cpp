@@ -1,7 +1,6 @@
 #include "adapters/devnet/rpc/dispatch.hpp"
 
 #include <memory>
-#include <nlohmann/json.hpp>
 
 namespace weir::devnet::rpc {
 
@@ -10,11 +9,12 @@ namespace {
 constexpr int range_too_large = -32005;
 constexpr std::string_view prefix = "Filecoin.";
 
-json result_reply(const json& id, json result) {
-  return {{"jsonrpc", "2.0"}, {"result", std::move(result)}, {"id", id}};
+json::value result_reply(const json::value& id, json::value result) {
+  return json::object({{"jsonrpc", "2.0"}, {"result", std::move(result)}, {"id", id}});
 }
-json error_reply(const json& id, const rpc_failure& f) {
-  return {{"jsonrpc", "2.0"}, {"id", id}, {"error", {{"code", f.code}, {"message", f.message}}}};
+json::value error_reply(const json::value& id, const rpc_failure& f) {
+  return json::object(
+      {{"jsonrpc", "2.0"}, {"id", id}, {"error", json::object({{"code", f.code}, {"message", f.message}})}});
 }
 /// Protocol-level errors are HTTP errors too.
 int http_status(int code) {
@@ -29,7 +29,7 @@ rpc_failure wrong_count(const std::string& method, std::size_t got, std::size_t 
 } // namespace
 
 struct dispatcher::waiting {
-  json id;
+  json::value id;
   cid message;
   epoch_delta confidence;
   answer done;
@@ -51,62 +51,60 @@ dispatcher::~dispatcher() {
 }
 
 void dispatcher::handle(std::string_view text, session* ws, reply done, std::function<bool()> alive) {
-  auto request = json::parse(text, nullptr, false);
-  if (request.is_discarded()) {
-    done(error_reply(nullptr, {parse_error, "Parse error"}).dump(), 500);
+  auto parsed = json::parse_external(text);
+  if (!parsed) {
+    done(error_reply({}, {parse_error, "Parse error"}).dump(), 500);
     return;
   }
+  const auto& request = *parsed;
   if (!request.is_array()) {
     one(
         request, ws,
-        [done](json answer, int status) { done(answer.is_null() ? std::string{} : answer.dump(), status); }, alive);
+        [done](json::value answer, int status) { done(answer.is_null() ? std::string{} : answer.dump(), status); },
+        alive);
     return;
   }
-  if (request.empty() || request.size() > max_batch) {
-    done(error_reply(nullptr, {invalid_request, "Invalid request"}).dump(), 400);
+  if (request.items.empty() || request.items.size() > max_batch) {
+    done(error_reply({}, {invalid_request, "Invalid request"}).dump(), 400);
     return;
   }
   struct batch {
-    json answers = json::array();
+    json::value answers = json::array();
     std::size_t missing;
   };
   auto all = std::make_shared<batch>();
-  all->missing = request.size();
-  for (auto& r : request)
+  all->missing = request.items.size();
+  for (auto& r : request.items)
     one(
         r, ws,
-        [all, done](json answer, int) {
+        [all, done](json::value answer, int) {
           if (!answer.is_null())
-            all->answers.push_back(std::move(answer));
+            all->answers.items.push_back(std::move(answer));
           if (--all->missing == 0)
-            done(all->answers.empty() ? std::string{} : all->answers.dump(), 200);
+            done(all->answers.items.empty() ? std::string{} : all->answers.dump(), 200);
         },
         alive);
 }
 
-void dispatcher::one(const json& request, session* ws, answer done, const std::function<bool()>& alive) {
+void dispatcher::one(const json::value& request, session* ws, answer done, const std::function<bool()>& alive) {
   ++calls_;
-  json id;
+  json::value id;
   try {
-    if (!request.is_object() || !request.contains("method") || !request["method"].is_string())
+    if (!request["method"].is_string())
       throw rpc_failure{invalid_request, "Invalid request"};
-    id = request.value("id", json{});
-    auto name = request["method"].get<std::string>();
-    run(request, name, request.value("params", json::array()), ws, done, alive);
+    id = request["id"];
+    const auto& params = request["params"];
+    if (!params.is_null() && !params.is_array())
+      throw rpc_failure{invalid_params, "params must be an array"};
+    run(id, request["method"].text, params.items, ws, done, alive);
   } catch (const rpc_failure& f) {
     done(error_reply(id, f), http_status(f.code));
-  } catch (const json::exception& e) {
-    done(error_reply(id, {parse_error, std::string{"unmarshaling params: "} + e.what()}), 500);
   }
 }
 
-void dispatcher::run(const json& request, const std::string& name, const json& given, session* ws, const answer& done,
-                     const std::function<bool()>& alive) {
-  auto params = given.is_null() ? json::array() : given;
-  if (!params.is_array())
-    throw rpc_failure{invalid_params, "params must be an array"};
-  auto id = request.value("id", json{});
-  if (subscribe(request, name, params, ws, done))
+void dispatcher::run(const json::value& id, const std::string& name, const arguments& params, session* ws,
+                     const answer& done, const std::function<bool()>& alive) {
+  if (subscribe(id, name, params, ws, done))
     return;
   if (name == "Filecoin.StateWaitMsg") {
     if (params.size() != 4)
@@ -120,12 +118,11 @@ void dispatcher::run(const json& request, const std::string& name, const json& g
   if (params.size() != found->second.params)
     throw wrong_count(name, params.size(), found->second.params);
   auto result = found->second.run(context_, params);
-  done(id.is_null() ? json{} : result_reply(id, std::move(result)), 200);
+  done(id.is_null() ? json::value{} : result_reply(id, std::move(result)), 200);
 }
 
-bool dispatcher::subscribe(const json& request, const std::string& name, const json& params, session* ws,
+bool dispatcher::subscribe(const json::value& id, const std::string& name, const arguments& params, session* ws,
                            const answer& done) {
-  auto id = request.value("id", json{});
   bool heads = name == "Filecoin.ChainNotify", events = name == "Filecoin.SubscribeActorEventsRaw";
   if (name == "xrpc.cancel") {
     if (ws && params.size() == 1)
@@ -140,12 +137,13 @@ bool dispatcher::subscribe(const json& request, const std::string& name, const j
   if (!ws)
     throw rpc_failure{invalid_params, "method '" + name + "' not supported in this mode (no out channel support)"};
   auto channel = heads ? ws->chain_notify(id) : ws->actor_events(id, params[0]);
-  done(result_reply(id, channel.number), 200);
+  done(result_reply(id, json::scalar(channel.number)), 200);
   channel.start();
   return true;
 }
 
-void dispatcher::wait_message(const json& id, const json& params, const answer& done, std::function<bool()> alive) {
+void dispatcher::wait_message(const json::value& id, const arguments& params, const answer& done,
+                              std::function<bool()> alive) {
   if (waiting_.size() >= max_waiting)
     throw rpc_failure{1, "too many calls are waiting for messages"};
   auto confidence = static_cast<epoch_delta>(read_number(params[1]));
@@ -162,7 +160,7 @@ void dispatcher::look_at_waiting() {
       continue;
     auto found = message_lookup(context_, w.message);
     bool deep =
-        !found.is_null() && context_.node.head()->height().value >= found["Height"].get<std::int64_t>() + w.confidence;
+        !found.is_null() && context_.node.head()->height().value >= read_epoch(found["Height"]).value + w.confidence;
     if (deep)
       w.done(result_reply(w.id, std::move(found)), 200);
     else

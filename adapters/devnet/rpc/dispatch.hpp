@@ -25,12 +25,13 @@ public:
 
 private:
   struct waiting;
-  using answer = std::function<void(json reply, int status)>;
-  void one(const json& request, session* ws, answer done, const std::function<bool()>& alive);
-  void run(const json& request, const std::string& name, const json& params, session* ws, const answer& done,
+  using answer = std::function<void(json::value reply, int status)>;
+  void one(const json::value& request, session* ws, answer done, const std::function<bool()>& alive);
+  void run(const json::value& id, const std::string& name, const arguments& params, session* ws, const answer& done,
            const std::function<bool()>& alive);
-  bool subscribe(const json& request, const std::string& name, const json& params, session* ws, const answer& done);
-  void wait_message(const json& request, const json& params, const answer& done, std::function<bool()> alive);
+  bool subscribe(const json::value& id, const std::string& name, const arguments& params, session* ws,
+                 const answer& done);
+  void wait_message(const json::value& id, const arguments& params, const answer& done, std::function<bool()> alive);
   void look_at_waiting();
 
   context context_;

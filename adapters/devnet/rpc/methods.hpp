@@ -20,9 +20,11 @@ struct context {
   gateway_limits gateway = {};
 };
 
+using arguments = std::vector<json::value>;
+
 struct rpc_method {
   std::size_t params = 0;
-  std::function<json(context&, const json& params)> run;
+  std::function<json::value(context&, const arguments&)> run;
 };
 /// By name without "Filecoin.".
 using method_table = std::map<std::string, rpc_method, std::less<>>;
@@ -35,15 +37,15 @@ void add_event_methods(method_table& table);
 void add_fault_methods(method_table& table);
 
 /// The state that a tipset key names; [] and null are the head.
-const ledger& state_of(context& c, const json& key);
-tipset_ptr tipset_of(context& c, const json& key);
+const ledger& state_of(context& c, const json::value& key);
+tipset_ptr tipset_of(context& c, const json::value& key);
 /// The id of a known actor, or error 11 "actor not found".
 std::uint64_t need_actor(const ledger& state, const address& a);
 std::uint64_t need_miner(const ledger& state, const address& a);
 /// Refuses a height that is older than a gateway looks back.
 void check_look_back(context& c, epoch height);
 /// What StateSearchMsg answers; null when it has not landed.
-json message_lookup(context& c, const cid& message);
+json::value message_lookup(context& c, const cid& message);
 
 /// Filter of GetActorEventsRaw and SubscribeActorEventsRaw (FIP-0083).
 struct event_filter {
@@ -53,8 +55,8 @@ struct event_filter {
   epoch to = no_epoch;
   bool matches(const actor_event& e) const;
 };
-event_filter read_filter(context& c, const json& j);
+event_filter read_filter(context& c, const json::value& j);
 /// Events of the tipsets that the filter wants, at most 10,000.
-json collect_events(context& c, const event_filter& filter);
+json::value collect_events(context& c, const event_filter& filter);
 
 } // namespace weir::devnet::rpc

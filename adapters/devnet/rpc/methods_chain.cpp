@@ -1,13 +1,11 @@
 // Chain*, Version, network and health.
 #include "adapters/devnet/rpc/methods.hpp"
 
-#include <nlohmann/json.hpp>
-
 namespace weir::devnet::rpc {
 
 namespace {
 
-json by_height(context& c, const json& p) {
+json::value by_height(context& c, const arguments& p) {
   auto height = read_epoch(p[0]);
   auto top = tipset_of(c, p[1]);
   if (height > top->height())
@@ -18,12 +16,12 @@ json by_height(context& c, const json& p) {
   return show(*c.node.chain().at_height(height));
 }
 
-json finalized(context& c, const json&) {
+json::value finalized(context& c, const arguments&) {
   auto height = std::max(epoch{0}, c.node.head()->height() - c.node.chain().params().finality);
   return show(*c.node.chain().at_height(height));
 }
 
-json get_message(context& c, const json& p) {
+json::value get_message(context& c, const arguments& p) {
   auto id = read_cid(p[0]);
   if (auto found = c.node.chain().find(id))
     return show(found->message->message.msg, filecoin::message_cid(found->message->message.msg));
@@ -32,7 +30,7 @@ json get_message(context& c, const json& p) {
   throw rpc_failure{1, "ipld: could not find " + id.text()};
 }
 
-tipset_ptr need_block(context& c, const json& key) {
+tipset_ptr need_block(context& c, const json::value& key) {
   auto id = read_cid(key);
   auto t = c.node.chain().by_key(id);
   if (!t)
@@ -40,55 +38,60 @@ tipset_ptr need_block(context& c, const json& key) {
   return t;
 }
 
-json block_messages(context& c, const json& p) {
+json::value block_messages(context& c, const arguments& p) {
   auto messages = json::array(), ids = json::array();
   for (auto& m : need_block(c, p[0])->messages) {
-    messages.push_back(show(m.message));
-    ids.push_back(show(m.id));
+    messages.items.push_back(show(m.message));
+    ids.items.push_back(show(m.id));
   }
-  return {{"BlsMessages", json::array()}, {"SecpkMessages", std::move(messages)}, {"Cids", std::move(ids)}};
+  return json::object(
+      {{"BlsMessages", json::array()}, {"SecpkMessages", std::move(messages)}, {"Cids", std::move(ids)}});
 }
 
 /// The devnet executes messages in their own tipset: "parent" receipts are the block's.
-json parent_receipts(context& c, const json& p) {
+json::value parent_receipts(context& c, const arguments& p) {
   auto list = json::array();
   for (auto& m : need_block(c, p[0])->messages)
-    list.push_back(show(m.outcome));
+    list.items.push_back(show(m.outcome));
   return list;
 }
 
-json parent_messages(context& c, const json& p) {
+json::value parent_messages(context& c, const arguments& p) {
   auto list = json::array();
   for (auto& m : need_block(c, p[0])->messages)
-    list.push_back({{"Cid", show(m.id)}, {"Message", show(m.message.msg, filecoin::message_cid(m.message.msg))}});
+    list.items.push_back(
+        json::object({{"Cid", show(m.id)}, {"Message", show(m.message.msg, filecoin::message_cid(m.message.msg))}}));
   return list;
 }
 
-json path(context& c, const json& p) {
+json::value path(context& c, const arguments& p) {
   auto from = tipset_of(c, p[0]), to = tipset_of(c, p[1]);
   auto steps = json::array();
   for (auto& t : c.node.chain().between(from->height() + 1, to->height()))
-    steps.push_back({{"Type", "apply"}, {"Val", show(*t)}});
+    steps.items.push_back(json::object({{"Type", "apply"}, {"Val", show(*t)}}));
   return steps;
 }
 
-json network_params(context& c, const json&) {
+json::value network_params(context& c, const arguments&) {
   auto& p = c.node.chain().params();
-  return {
-      {"NetworkName", p.network},          {"BlockDelaySecs", epoch_seconds},     {"ConsensusMinerMinPower", "2048"},
-      {"PreCommitChallengeDelay", 10},     {"ForkUpgradeParams", json::object()}, {"Eip155ChainID", 31415926},
-      {"GenesisTimestamp", p.genesis_time}};
+  return json::object({{"NetworkName", p.network},
+                       {"BlockDelaySecs", epoch_seconds},
+                       {"ConsensusMinerMinPower", "2048"},
+                       {"PreCommitChallengeDelay", 10},
+                       {"ForkUpgradeParams", json::object()},
+                       {"Eip155ChainID", 31415926},
+                       {"GenesisTimestamp", p.genesis_time}});
 }
 
-json sync_state(context& c, const json&) {
+json::value sync_state(context& c, const arguments&) {
   auto head = c.node.head(), target = c.node.chain().head();
-  return {{"ActiveSyncs", json::array({{{"WorkerID", 0},
-                                        {"Base", show(*head)},
-                                        {"Target", show(*target)},
-                                        {"Stage", c.node.in_sync() ? 4 : 3},
-                                        {"Height", head->height().value},
-                                        {"Message", ""}}})},
-          {"VMApplied", 0}};
+  return json::object({{"ActiveSyncs", json::array({json::object({{"WorkerID", 0},
+                                                                  {"Base", show(*head)},
+                                                                  {"Target", show(*target)},
+                                                                  {"Stage", c.node.in_sync() ? 4 : 3},
+                                                                  {"Height", head->height().value},
+                                                                  {"Message", ""}})})},
+                       {"VMApplied", 0}});
 }
 
 } // namespace
@@ -99,42 +102,47 @@ void check_look_back(context& c, epoch height) {
                              + std::to_string(c.gateway.look_back * epoch_seconds) + "s are disallowed"};
 }
 
-tipset_ptr tipset_of(context& c, const json& key) {
-  if (key.is_null() || (key.is_array() && key.empty()))
+tipset_ptr tipset_of(context& c, const json::value& key) {
+  if (key.is_null() || (key.is_array() && key.items.empty()))
     return c.node.head();
   if (!key.is_array())
     throw rpc_failure{parse_error, "a tipset key was expected, got " + key.dump()};
-  auto t = c.node.chain().by_key(read_cid(key[0]));
-  if (!t || key.size() != 1)
+  auto t = c.node.chain().by_key(read_cid(key.items[0]));
+  if (!t || key.items.size() != 1)
     throw rpc_failure{1, "failed to load tipset: ipld: could not find " + key.dump()};
   return t;
 }
 
 void add_chain_methods(method_table& table) {
-  table["ChainHead"] = {0, [](context& c, const json&) { return show(*c.node.head()); }};
-  table["ChainGetGenesis"] = {0, [](context& c, const json&) { return show(*c.node.chain().at_height(epoch{0})); }};
-  table["ChainGetTipSet"] = {1, [](context& c, const json& p) { return show(*tipset_of(c, p[0])); }};
+  table["ChainHead"] = {0, [](context& c, const arguments&) { return show(*c.node.head()); }};
+  table["ChainGetGenesis"] = {0,
+                              [](context& c, const arguments&) { return show(*c.node.chain().at_height(epoch{0})); }};
+  table["ChainGetTipSet"] = {1, [](context& c, const arguments& p) { return show(*tipset_of(c, p[0])); }};
   table["ChainGetTipSetByHeight"] = {2, by_height};
   table["ChainGetFinalizedTipSet"] = {0, finalized};
   table["ChainGetMessage"] = {1, get_message};
-  table["ChainGetBlock"] = {1, [](context& c, const json& p) { return show_block(*need_block(c, p[0])); }};
+  table["ChainGetBlock"] = {1, [](context& c, const arguments& p) { return show_block(*need_block(c, p[0])); }};
   table["ChainGetBlockMessages"] = {1, block_messages};
   table["ChainGetParentReceipts"] = {1, parent_receipts};
   table["ChainGetParentMessages"] = {1, parent_messages};
   table["ChainGetPath"] = {2, path};
-  table["StateNetworkName"] = {0, [](context& c, const json&) { return json(c.node.chain().params().network); }};
+  table["StateNetworkName"] = {
+      0, [](context& c, const arguments&) { return json::scalar(c.node.chain().params().network); }};
   table["StateNetworkVersion"] = {
-      1, [](context& c, const json&) { return json(c.node.chain().params().network_version); }};
+      1, [](context& c, const arguments&) { return json::scalar(c.node.chain().params().network_version); }};
   table["StateGetNetworkParams"] = {0, network_params};
   table["SyncState"] = {0, sync_state};
-  table["Version"] = {0, [](context&, const json&) {
-                        return json{{"Version", "1.36.2+weir-devnet"},
-                                    {"APIVersion", 131840},
-                                    {"BlockDelay", epoch_seconds},
-                                    {"Agent", "weir-devnet"}};
+  table["Version"] = {0, [](context&, const arguments&) {
+                        return json::object({{"Version", "1.36.2+weir-devnet"},
+                                             {"APIVersion", 131840},
+                                             {"BlockDelay", epoch_seconds},
+                                             {"Agent", "weir-devnet"}});
                       }};
-  table["ID"] = {0, [](context&, const json&) { return json("12D3KooWDevnetHasNoLibp2pAddressOfItsOwn"); }};
-  table["NetAddrsListen"] = {0, [](context&, const json&) { return json{{"ID", ""}, {"Addrs", json::array()}}; }};
+  table["ID"] = {0,
+                 [](context&, const arguments&) { return json::scalar("12D3KooWDevnetHasNoLibp2pAddressOfItsOwn"); }};
+  table["NetAddrsListen"] = {0, [](context&, const arguments&) {
+                               return json::object({{"ID", ""}, {"Addrs", json::array()}});
+                             }};
 }
 
 } // namespace weir::devnet::rpc

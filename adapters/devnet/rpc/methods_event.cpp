@@ -2,7 +2,6 @@
 #include "adapters/devnet/rpc/methods.hpp"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 namespace weir::devnet::rpc {
 
@@ -11,15 +10,15 @@ namespace {
 constexpr std::size_t max_events = 10'000;
 constexpr epoch_delta max_range = 2880 * 30;
 
-std::vector<bytes> read_values(const json& list) {
+std::vector<bytes> read_values(const json::value& list) {
   std::vector<bytes> values;
-  for (auto& v : list)
-    values.push_back(read_base64(v.at("value")));
+  for (auto& v : read_array(list))
+    values.push_back(read_base64(member(v, "value")));
   return values;
 }
 
 /// Lotus indexes the events of a tipset when its child is applied, so a range must end below the head.
-json get_events(context& c, const json& p) {
+json::value get_events(context& c, const arguments& p) {
   auto filter = read_filter(c, p[0]);
   auto head = c.node.head()->height();
   check_look_back(c, filter.from);
@@ -47,24 +46,23 @@ bool event_filter::matches(const actor_event& e) const {
   });
 }
 
-event_filter read_filter(context& c, const json& j) {
+event_filter read_filter(context& c, const json::value& j) {
   event_filter f;
   f.from = std::max(epoch{0}, c.node.head()->height() - c.node.chain().params().finality);
   f.to = epoch{INT64_MAX};
-  if (j.is_null())
+  if (read_object(j).empty())
     return f;
-  for (auto& a : j.value("addresses", json::array()))
+  for (auto& a : read_array(j["addresses"]))
     f.emitters.push_back(need_actor(c.node.state(), read_address(a)));
-  auto fields = j.value("fields", json::object());
-  for (auto& [key, values] : fields.items())
+  for (auto& [key, values] : read_object(j["fields"]))
     f.fields[key] = read_values(values);
-  if (auto key = j.value("tipsetKey", json{}); !key.is_null()) {
+  if (const auto& key = j["tipsetKey"]; !key.is_null()) {
     f.from = f.to = tipset_of(c, key)->height();
     return f;
   }
-  if (auto from = j.value("fromHeight", json{}); !from.is_null())
+  if (const auto& from = j["fromHeight"]; !from.is_null())
     f.from = read_epoch(from);
-  if (auto to = j.value("toHeight", json{}); !to.is_null() && read_epoch(to) >= epoch{0})
+  if (const auto& to = j["toHeight"]; !to.is_null() && read_epoch(to) >= epoch{0})
     f.to = read_epoch(to);
   if (f.to != epoch{INT64_MAX} && f.to - f.from > max_range)
     throw rpc_failure{-32005, "invalid epoch range: to height is more than " + std::to_string(max_range)
@@ -72,14 +70,14 @@ event_filter read_filter(context& c, const json& j) {
   return f;
 }
 
-json collect_events(context& c, const event_filter& filter) {
+json::value collect_events(context& c, const event_filter& filter) {
   auto list = json::array();
   for (auto& t : c.node.chain().between(filter.from, std::min(filter.to, c.node.head()->height())))
     for (auto& e : t->events)
       if (filter.matches(e)) {
-        if (list.size() == max_events)
+        if (list.items.size() == max_events)
           throw rpc_failure{1, "filter matches too many events, try a more restricted filter"};
-        list.push_back(show(e, *t, false));
+        list.items.push_back(show(e, *t, false));
       }
   return list;
 }

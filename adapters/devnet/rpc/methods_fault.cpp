@@ -3,8 +3,6 @@
 
 #include "messages/types/base64.hpp"
 
-#include <nlohmann/json.hpp>
-
 namespace weir::devnet::rpc {
 
 namespace {
@@ -12,7 +10,7 @@ namespace {
 enum sector_status : std::uint8_t { dead = 0, active = 1, faulty = 2 };
 
 /// A bit field in JSON: lengths of alternating runs, starting with unset bits.
-json miner_faults(context& c, const json& p) {
+json::value miner_faults(context& c, const arguments& p) {
   const auto& state = state_of(c, p[1]);
   auto id = need_miner(state, read_address(p[0]));
   std::vector<std::uint64_t> runs;
@@ -24,11 +22,11 @@ json miner_faults(context& c, const json& p) {
       ++runs.back();
       next = number + 1;
     }
-  return runs.empty() ? json::array({0}) : json(runs);
+  return runs.empty() ? json::array({0}) : json::array_of(runs);
 }
 
 /// Only the miner's GenerateSectorLocation can be called.
-json state_call(context& c, const json& p) {
+json::value state_call(context& c, const arguments& p) {
   const auto& state = state_of(c, p[1]);
   auto m = read_message(p[0]);
   auto id = need_actor(state, m.to);
@@ -53,7 +51,7 @@ json state_call(context& c, const json& p) {
     out.byte_string(location.take());
     r.returned = out.take();
   }
-  return {{"MsgRct", show(r)}, {"Error", ""}};
+  return json::object({{"MsgRct", show(r)}, {"Error", ""}});
 }
 
 } // namespace

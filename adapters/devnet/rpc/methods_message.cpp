@@ -3,8 +3,6 @@
 
 #include "storage/filecoin/market.hpp"
 
-#include <nlohmann/json.hpp>
-
 namespace weir::devnet::rpc {
 
 namespace {
@@ -44,14 +42,14 @@ filecoin::signed_message sign_and_push(context& c, filecoin::message m) {
   return signed_message;
 }
 
-json push_message(context& c, const json& p) {
+json::value push_message(context& c, const arguments& p) {
   auto m = read_message(p[0]);
   if (m.nonce != 0)
     throw rpc_failure{1, "MpoolPushMessage expects message nonce to be 0, was " + std::to_string(m.nonce)};
   return show(sign_and_push(c, std::move(m)));
 }
 
-json market_message(context& c, const json& p, bool add) {
+json::value market_message(context& c, const arguments& p, bool add) {
   filecoin::message m;
   m.from = read_address(p[0]);
   m.to = address::from_id(actor::market);
@@ -64,28 +62,28 @@ json market_message(context& c, const json& p, bool add) {
   return show(filecoin::signed_message_cid(sign_and_push(c, std::move(m))));
 }
 
-json search(context& c, const json& p) {
+json::value search(context& c, const arguments& p) {
   tipset_of(c, p[0]);
   read_epoch(p[2]);
   auto found = message_lookup(c, read_cid(p[1]));
   bool too_old = c.gateway.on && !found.is_null()
                  && c.node.head()->height() - read_epoch(found["Height"]) > c.gateway.message_look_back;
-  return too_old ? json{} : found;
+  return too_old ? json::value{} : found;
 }
 
-json pending(context& c, const json&) {
+json::value pending(context& c, const arguments&) {
   auto list = json::array();
   for (auto& m : c.node.chain().pool().all())
-    list.push_back(show(m));
+    list.items.push_back(show(m));
   return list;
 }
 
-json wallet_balance(context& c, const json& p) {
+json::value wallet_balance(context& c, const arguments& p) {
   auto* a = c.node.state().find_account(read_address(p[0]));
-  return a ? a->balance.decimal() : "0";
+  return json::scalar(a ? a->balance.decimal() : "0");
 }
 
-json wallet_sign(context& c, const json& p) {
+json::value wallet_sign(context& c, const arguments& p) {
   if (c.node.state().lookup(read_address(p[0])) != c.node.state().lookup(c.wallet.address()))
     throw rpc_failure{1, "failed to sign: key not found in the node's wallet"};
   return show(c.wallet.sign(read_base64(p[1])));
@@ -93,45 +91,47 @@ json wallet_sign(context& c, const json& p) {
 
 } // namespace
 
-json message_lookup(context& c, const cid& message) {
+json::value message_lookup(context& c, const cid& message) {
   auto found = c.node.chain().find(message);
   if (!found || found->at->height() > c.node.head()->height())
-    return nullptr;
-  return {{"Message", show(found->message->id)},
-          {"Receipt", show(found->message->outcome)},
-          {"ReturnDec", nullptr},
-          {"TipSet", show_key(*found->at)},
-          {"Height", found->at->height().value}};
+    return {};
+  return json::object({{"Message", show(found->message->id)},
+                       {"Receipt", show(found->message->outcome)},
+                       {"ReturnDec", nullptr},
+                       {"TipSet", show_key(*found->at)},
+                       {"Height", found->at->height().value}});
 }
 
 void add_message_methods(method_table& table) {
-  table["MpoolGetNonce"] = {1, [](context& c, const json& p) {
+  table["MpoolGetNonce"] = {1, [](context& c, const arguments& p) {
                               auto from = read_address(p[0]);
                               need_actor(c.node.state(), from);
-                              return json(c.node.chain().pool().next_nonce(c.node.chain().state(), from));
+                              return json::scalar(c.node.chain().pool().next_nonce(c.node.chain().state(), from));
                             }};
-  table["MpoolPush"] = {1, [](context& c, const json& p) { return show(push(c, read_signed_message(p[0]))); }};
+  table["MpoolPush"] = {1, [](context& c, const arguments& p) { return show(push(c, read_signed_message(p[0]))); }};
   table["MpoolPushMessage"] = {2, push_message};
   table["MpoolPending"] = {1, pending};
-  table["GasEstimateMessageGas"] = {3, [](context& c, const json& p) {
+  table["GasEstimateMessageGas"] = {3, [](context& c, const arguments& p) {
                                       auto m = with_gas(c, read_message(p[0]));
                                       return show(m, filecoin::message_cid(m));
                                     }};
-  table["MarketAddBalance"] = {3, [](context& c, const json& p) { return market_message(c, p, true); }};
-  table["MarketWithdraw"] = {3, [](context& c, const json& p) { return market_message(c, p, false); }};
-  table["MarketGetReserved"] = {1, [](context&, const json& p) {
+  table["MarketAddBalance"] = {3, [](context& c, const arguments& p) { return market_message(c, p, true); }};
+  table["MarketWithdraw"] = {3, [](context& c, const arguments& p) { return market_message(c, p, false); }};
+  table["MarketGetReserved"] = {1, [](context&, const arguments& p) {
                                   read_address(p[0]);
-                                  return json("0");
+                                  return json::scalar("0");
                                 }};
-  table["MarketReserveFunds"] = {3, [](context& c, const json& p) { return market_message(c, p, true); }};
+  table["MarketReserveFunds"] = {3, [](context& c, const arguments& p) { return market_message(c, p, true); }};
   table["StateSearchMsg"] = {4, search};
   table["WalletBalance"] = {1, wallet_balance};
-  table["WalletList"] = {0, [](context& c, const json&) { return json::array({show(c.wallet.address())}); }};
-  table["WalletDefaultAddress"] = {0, [](context& c, const json&) { return json(show(c.wallet.address())); }};
-  table["WalletHas"] = {1, [](context& c, const json& p) { return json(read_address(p[0]) == c.wallet.address()); }};
+  table["WalletList"] = {0, [](context& c, const arguments&) { return json::array({show(c.wallet.address())}); }};
+  table["WalletDefaultAddress"] = {0,
+                                   [](context& c, const arguments&) { return json::scalar(show(c.wallet.address())); }};
+  table["WalletHas"] = {
+      1, [](context& c, const arguments& p) { return json::scalar(read_address(p[0]) == c.wallet.address()); }};
   table["WalletSign"] = {2, wallet_sign};
-  table["WalletVerify"] = {3, [](context&, const json& p) {
-                             return json(
+  table["WalletVerify"] = {3, [](context&, const arguments& p) {
+                             return json::scalar(
                                  filecoin::verify(read_signature(p[2]), read_address(p[0]), read_base64(p[1])).ok());
                            }};
 }

@@ -1,15 +1,13 @@
 #include "adapters/devnet/rpc/session.hpp"
 
-#include <nlohmann/json.hpp>
-
 namespace weir::devnet::rpc {
 
 namespace {
 
 constexpr std::size_t max_channels = 64;
 
-json notification(const char* method, json params) {
-  return {{"jsonrpc", "2.0"}, {"method", method}, {"params", std::move(params)}};
+json::value notification(const char* method, json::value params) {
+  return json::object({{"jsonrpc", "2.0"}, {"method", method}, {"params", std::move(params)}});
 }
 
 } // namespace
@@ -30,7 +28,7 @@ struct session::subscription {
 session::session(context& c, std::function<void(std::string)> send) : context_{c}, send_{std::move(send)} {}
 session::~session() = default;
 
-session::channel session::open(const json& request_id, sender on_change,
+session::channel session::open(const json::value& request_id, sender on_change,
                                std::function<void(std::uint64_t number)> first) {
   if (open_.size() >= max_channels)
     throw rpc_failure{1, "too many subscriptions on this connection"};
@@ -48,21 +46,21 @@ session::channel session::open(const json& request_id, sender on_change,
   return {number, std::move(start)};
 }
 
-session::channel session::chain_notify(const json& request_id) {
+session::channel session::chain_notify(const json::value& request_id) {
   auto on_change = [this](std::uint64_t number, const chain_changes& changes) {
     auto list = json::array();
     for (auto& c : changes)
-      list.push_back({{"Type", c.apply ? "apply" : "revert"}, {"Val", show(*c.at)}});
+      list.items.push_back(json::object({{"Type", c.apply ? "apply" : "revert"}, {"Val", show(*c.at)}}));
     send_value(number, list);
   };
   auto current = [this](std::uint64_t number) {
-    send_value(number, json::array({{{"Type", "current"}, {"Val", show(*context_.node.head())}}}));
+    send_value(number, json::array({json::object({{"Type", "current"}, {"Val", show(*context_.node.head())}})}));
   };
   return open(request_id, on_change, current);
 }
 
 /// Each event is a value of its own.
-session::channel session::actor_events(const json& request_id, const json& filter_json) {
+session::channel session::actor_events(const json::value& request_id, const json::value& filter_json) {
   auto filter = read_filter(context_, filter_json);
   auto on_change = [this, filter](std::uint64_t number, const chain_changes& changes) {
     for (auto& c : changes)
@@ -71,13 +69,14 @@ session::channel session::actor_events(const json& request_id, const json& filte
           send_value(number, show(e, *c.at, !c.apply));
   };
   auto past = [this, filter](std::uint64_t number) {
-    for (auto& e : collect_events(context_, filter))
+    auto events = collect_events(context_, filter);
+    for (auto& e : events.items)
       send_value(number, e);
   };
   return open(request_id, on_change, past);
 }
 
-void session::cancel(const json& request_id) {
+void session::cancel(const json::value& request_id) {
   auto found = open_.find(request_id.dump());
   if (found == open_.end())
     return;
@@ -86,7 +85,7 @@ void session::cancel(const json& request_id) {
   send_(notification("xrpc.ch.close", json::array({number})).dump());
 }
 
-void session::send_value(std::uint64_t number, const json& value) {
+void session::send_value(std::uint64_t number, const json::value& value) {
   send_(notification("xrpc.ch.val", json::array({number, value})).dump());
 }
 

@@ -19,16 +19,16 @@ public:
     std::uint64_t number;
     std::function<void()> start;
   };
-  channel chain_notify(const json& request_id);
-  channel actor_events(const json& request_id, const json& filter);
+  channel chain_notify(const json::value& request_id);
+  channel actor_events(const json::value& request_id, const json::value& filter);
   /// xrpc.cancel: ends the channel of that request.
-  void cancel(const json& request_id);
+  void cancel(const json::value& request_id);
 
 private:
   struct subscription;
   using sender = std::function<void(std::uint64_t number, const chain_changes&)>;
-  channel open(const json& request_id, sender on_change, std::function<void(std::uint64_t number)> first);
-  void send_value(std::uint64_t number, const json& value);
+  channel open(const json::value& request_id, sender on_change, std::function<void(std::uint64_t number)> first);
+  void send_value(std::uint64_t number, const json::value& value);
 
   context& context_;
   std::function<void(std::string)> send_;

@@ -10,7 +10,6 @@ namespace weir::lotus {
 namespace {
 
 using namespace std::chrono_literals;
-using nlohmann::json;
 
 /// Starts calls as fast as the budget allows; how many.
 int calls_between(call_budget& budget, loop::milliseconds from, loop::milliseconds to) {

@@ -2,6 +2,8 @@
 
 namespace weir::test {
 
+using nlohmann::json;
+
 fake_node::fake_node() {
   options.drain_timeout = loop::milliseconds{10};
   routes.add("POST", "/rpc/v1", [this](const http::exchange_ptr& x) { posted(x); });

@@ -13,9 +13,9 @@
 
 namespace weir::test {
 
-using nlohmann::json;
-
 struct fake_node : client_fixture {
+  using json = nlohmann::json; // hides the namespace weir::json
+
   fake_node();
   ~fake_node() override;
   void begin();

@@ -13,8 +13,10 @@ namespace sample = filecoin::sample;
 
 namespace {
 
-json parse(const char* text) {
-  return json::parse(text);
+using nlohmann::json;
+
+weir::json::value parse(std::string_view text) {
+  return *weir::json::parse_external(text);
 }
 
 const auto client = *filecoin::parse_address("f1q4lfq4ndghuwprws3pwcvt7obmenyxw3sig2wca");
@@ -101,12 +103,12 @@ TEST(lotus_calls, tipsets_and_head_changes) {
   EXPECT_EQ(t->cids.at(0).text(), message_cid_text);
   auto list = json::array();
   for (auto type : {"current", "revert", "apply"})
-    list.push_back({{"Type", type}, {"Val", parse(tipset_text)}});
-  auto changes = decoding([&] { return read_head_changes(list); });
+    list.push_back({{"Type", type}, {"Val", json::parse(tipset_text)}});
+  auto changes = decoding([&] { return read_head_changes(parse(list.dump())); });
   ASSERT_EQ(changes->size(), 3u);
   EXPECT_EQ(changes->at(1).what, head_change::kind::revert);
   list[0]["Type"] = "guess";
-  EXPECT_EQ(decoding([&] { return read_head_changes(list); }).error().code, errc::protocol);
+  EXPECT_EQ(decoding([&] { return read_head_changes(parse(list.dump())); }).error().code, errc::protocol);
 }
 
 TEST(lotus_calls, miners_with_and_without_addresses) {
@@ -115,9 +117,9 @@ TEST(lotus_calls, miners_with_and_without_addresses) {
   EXPECT_EQ(m->worker, address::from_id(101));
   EXPECT_EQ(to_hex(m->multiaddrs.at(0)), "047f000001065dc1");
   EXPECT_EQ(m->sector_size, 34359738368u);
-  auto bare = parse(miner_text);
+  auto bare = json::parse(miner_text);
   bare["PeerId"] = bare["Multiaddrs"] = nullptr;
-  m = decoding([&] { return read_miner_info(bare, address::from_id(1000)); });
+  m = decoding([&] { return read_miner_info(parse(bare.dump()), address::from_id(1000)); });
   EXPECT_TRUE(m->multiaddrs.empty() && m->peer_id.empty());
 }
 
@@ -132,7 +134,7 @@ TEST(lotus_calls, deals_published_and_active) {
 }
 
 TEST(lotus_calls, receipts_and_what_has_not_landed) {
-  EXPECT_FALSE(*decoding([] { return read_receipt(json{}); }));
+  EXPECT_FALSE(*decoding([] { return read_receipt({}); }));
   auto r = decoding([] {
     return read_receipt(parse(
         R"({"Message":{"/":"bafy2bzaceavrcg4frn7a75tx7eu6xswcuce2by37icsaaviydf4wwrcqc5mhg"},
@@ -170,13 +172,13 @@ TEST(lotus_calls, market_events) {
       {"msgCid", {{"/", message_cid_text}}}};
   auto reverted = event;
   reverted["reverted"] = true;
-  auto events = decoding([&] { return read_market_events(json::array({event, reverted})); });
+  auto events = decoding([&] { return read_market_events(parse(json::array({event, reverted}).dump())); });
   ASSERT_TRUE(events) << to_string(events.error());
   ASSERT_EQ(events->size(), 1u);
   EXPECT_EQ(events->at(0).what, market_event::kind::activated);
   EXPECT_EQ(events->at(0).id, deal_id{42});
   EXPECT_EQ(events->at(0).client, 1234u);
-  EXPECT_TRUE(decoding([] { return read_market_events(json{}); })->empty());
+  EXPECT_TRUE(decoding([] { return read_market_events({}); })->empty());
 }
 
 TEST(lotus_calls, answers_of_other_shapes_are_refused) {
@@ -184,11 +186,11 @@ TEST(lotus_calls, answers_of_other_shapes_are_refused) {
                    R"({"Height":1.5,"Cids":[],"Blocks":[]})", R"({"Height":"1","Cids":[],"Blocks":[]})"})
     EXPECT_EQ(decoding([&] { return read_tipset(parse(bad)); }).error().code, errc::protocol) << bad;
   for (auto member : {"Client", "PieceSize", "StoragePricePerEpoch", "PieceCID", "StartEpoch"}) {
-    auto broken = parse(deal_text);
+    auto broken = json::parse(deal_text);
     broken["Proposal"][member] = json::array();
-    EXPECT_FALSE(decoding([&] { return read_deal(broken, {}); })) << member;
+    EXPECT_FALSE(decoding([&] { return read_deal(parse(broken.dump()), {}); })) << member;
     broken["Proposal"].erase(member);
-    EXPECT_FALSE(decoding([&] { return read_deal(broken, {}); })) << member;
+    EXPECT_FALSE(decoding([&] { return read_deal(parse(broken.dump()), {}); })) << member;
   }
   for (auto bad : {"\"AAA\"", "\"A===\"", "\"AA-A\"", "7", "\"AB==\""})
     EXPECT_FALSE(decoding([&] { return read_base64(parse(bad)); })) << bad;
@@ -197,11 +199,18 @@ TEST(lotus_calls, answers_of_other_shapes_are_refused) {
 TEST(rpc_envelope, requests_and_answers) {
   EXPECT_EQ(request_text(1, call_of(chain::get_head{})),
             R"({"jsonrpc":"2.0","method":"Filecoin.ChainHead","params":[],"id":1})");
-  EXPECT_EQ(**parse_answer(R"({"jsonrpc":"2.0","result":7,"id":1})", 1), json(7));
+  EXPECT_EQ((*parse_answer(R"({"jsonrpc":"2.0","result":7,"id":1})", 1))->dump(), "7");
   EXPECT_TRUE((*parse_answer(R"({"jsonrpc":"2.0","id":1})", 1))->is_null());
   for (auto bad : {"", "nonsense", "[]", "7", R"({"jsonrpc":"2.0","result":7})", R"({"result":7,"id":2})",
                    R"({"error":{"code":"x","message":"y"},"id":1})", R"({"error":7,"id":1})"})
     EXPECT_EQ(parse_answer(bad, 1).error().code, errc::protocol) << bad;
+}
+
+TEST(rpc_envelope, a_response_may_repeat_members_and_exceed_the_limit_for_requests) {
+  EXPECT_EQ((*parse_answer(R"({"result":6,"id":2,"result":7,"id":1})", 1))->dump(), "7");
+  auto large = R"({"id":1,"result":")" + std::string(weir::json::max_text, 'x') + R"("})";
+  EXPECT_EQ((*parse_answer(large, 1))->text.size(), weir::json::max_text);
+  EXPECT_FALSE(parse_answer(R"({"result":7,"id":1.0})", 1));
 }
 
 TEST(rpc_envelope, errors_of_the_node) {
@@ -222,7 +231,7 @@ TEST(rpc_envelope, messages_on_a_websocket) {
   auto value = parse_incoming(R"({"jsonrpc":"2.0","method":"xrpc.ch.val","params":[7,[1]]})");
   EXPECT_EQ(value->what, incoming::kind::value);
   EXPECT_EQ(value->id, 7u);
-  EXPECT_EQ(*value->body, json::array({1}));
+  EXPECT_EQ(value->body->dump(), "[1]");
   EXPECT_EQ(parse_incoming(R"({"method":"xrpc.ch.close","params":[7]})")->what, incoming::kind::closed);
   EXPECT_EQ(parse_incoming(R"({"jsonrpc":"2.0","result":7,"id":1})")->what, incoming::kind::answer);
   EXPECT_EQ(parse_incoming(R"({"id":1,"error":{"code":1,"message":"no"}})")->problem->code, errc::chain_error);

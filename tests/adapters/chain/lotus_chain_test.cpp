@@ -8,7 +8,6 @@
 #include <fstream>
 
 using namespace weir;
-using nlohmann::json;
 
 namespace {
 

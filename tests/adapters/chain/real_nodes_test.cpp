@@ -7,10 +7,11 @@
 #include "tests/storage/filecoin/samples.hpp"
 
 using namespace weir;
-using nlohmann::json;
 namespace market = filecoin::market;
 
 namespace {
+
+using nlohmann::json;
 
 struct real_nodes : test::fake_node {
   std::vector<address> providers() { return *ask<std::vector<address>>(chain, chain::list_miners{}); }
