@@ -58,7 +58,7 @@ struct head_feed::core : std::enable_shared_from_this<core> {
     http::websocket_events events;
     events.message = mine([](core& c, bool, std::string text) { c.heard(text); });
     events.closed = mine([](core& c, std::uint16_t code, const std::string&) {
-      c.broke(fail(errc::unreachable, "the chain node ended its WebSocket", std::to_string(code)));
+      c.broke(fail(errc::unreachable, "The chain node closed the WebSocket connection.", std::to_string(code)));
     });
     http::websocket::connect(client, std::move(request), {}, std::move(events),
                              mine([](core& c, result<http::websocket_ptr> opened) { c.opened(std::move(opened)); }));
@@ -69,7 +69,8 @@ struct head_feed::core : std::enable_shared_from_this<core> {
       return poll(0); // it may offer no WebSocket, or what is before it lets none pass
     socket = *std::move(got);
     socket->send_text(request_text(subscribe_id, subscribe_call));
-    timer.start(options.patience, [this] { broke(fail(errc::timeout, "the chain node does not tell its head")); });
+    timer.start(options.patience,
+                [this] { broke(fail(errc::timeout, "Timed out waiting for the chain node to report its head.")); });
   }
 
   void heard(const std::string& text) {
@@ -81,7 +82,7 @@ struct head_feed::core : std::enable_shared_from_this<core> {
     if (!channel || message->id != *channel)
       return;
     if (message->what == incoming::kind::closed)
-      return broke(fail(errc::unreachable, "the chain node ended the subscription"));
+      return broke(fail(errc::unreachable, "The chain node closed the ChainNotify subscription."));
     if (message->what != incoming::kind::value)
       return;
     auto changes = decoding([&] { return read_head_changes(*message->body); });
@@ -173,9 +174,10 @@ struct head_feed::core : std::enable_shared_from_this<core> {
     if (std::exchange(finality_fails, !final) == !final)
       return;
     if (final)
-      spdlog::info("chain: ChainGetFinalizedTipSet answers again");
+      spdlog::info("chain: ChainGetFinalizedTipSet works again");
     else if (final.error().code != errc::shutting_down)
-      spdlog::warn("chain: ChainGetFinalizedTipSet fails, so no deal becomes active: {}", to_string(final.error()));
+      spdlog::warn("chain: ChainGetFinalizedTipSet failed; no deal can become active until it works: {}",
+                   to_string(final.error()));
   }
 
   /// The `number`-th question of this attempt.

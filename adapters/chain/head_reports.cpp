@@ -37,7 +37,7 @@ void head_reports::deliver(std::optional<epoch> finalized, std::int64_t now, std
 bool head_reports::lags(std::int64_t now, std::int64_t longest_lag) {
   if (longest_lag == 0 || !head_ || now - head_->timestamp <= longest_lag)
     return false;
-  say(fail(errc::out_of_sync, "the chain node lags behind; it has to catch up first",
+  say(fail(errc::out_of_sync, "The chain node is out of sync. Wait for it to catch up.",
            std::to_string(now - head_->timestamp) + " s", std::to_string(longest_lag) + " s"));
   return true;
 }

@@ -11,12 +11,12 @@ namespace {
 template <class T>
 T need(result<T> r, const json::value& from) {
   if (!r)
-    throw bad_json{r.error().message + ": " + printable(from.dump(), 100)};
+    throw bad_json{"cannot parse " + printable(from.dump(), 100) + ": " + r.error().message};
   return *std::move(r);
 }
 
 [[noreturn]] void expected(const char* what, const json::value& got) {
-  throw bad_json{std::string{what} + " was expected, got " + printable(got.dump(), 100)};
+  throw bad_json{std::string{"expected "} + what + ", got " + printable(got.dump(), 100)};
 }
 
 } // namespace
@@ -26,7 +26,7 @@ const json::value& member(const json::value& object, const char* name) {
     expected("an object", object);
   const auto* found = json::find_member(object, name);
   if (!found)
-    throw bad_json{std::string{"the member "} + name + " is missing"};
+    throw bad_json{std::string{"the field "} + name + " is missing"};
   return *found;
 }
 
@@ -41,28 +41,28 @@ void for_each(const json::value& array, const std::function<void(const json::val
   if (array.is_null())
     return;
   if (!array.is_array())
-    expected("a list", array);
+    expected("an array", array);
   for (auto& element : array.items)
     what(element);
 }
 
 std::string read_text(const json::value& j) {
   if (!j.is_string())
-    expected("a text", j);
+    expected("a string", j);
   return j.text;
 }
 
 std::uint64_t read_uint(const json::value& j) {
   auto number = json::strict_u64(j);
   if (!number)
-    expected("a number that is not negative", j);
+    expected("a non-negative integer", j);
   return *number;
 }
 
 std::int64_t read_int(const json::value& j) {
   auto number = json::strict_i64(j);
   if (!number)
-    expected("a number of 64 bits", j);
+    expected("a 64-bit integer", j);
   return *number;
 }
 
@@ -103,7 +103,7 @@ std::string printable(std::string_view text, std::size_t limit) {
 }
 
 error bad_answer(const std::string& why) {
-  return fail(errc::protocol, "the chain node's answer cannot be understood: " + why);
+  return fail(errc::protocol, "The chain node's response is invalid: " + why);
 }
 
 } // namespace weir::lotus

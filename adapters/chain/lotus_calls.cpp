@@ -166,7 +166,7 @@ result<rpc_call> call_of(const chain::push_message& r) {
 std::string read_network_name(const json::value& j) {
   auto name = read_text(j);
   if (name.empty() || printable(name, 64) != name)
-    throw bad_json{"the network's name is not a name"};
+    throw bad_json{"the network name must be 1 to 64 printable characters"};
   return name;
 }
 
@@ -177,7 +177,7 @@ std::uint32_t read_network_version(const json::value& j) {
 std::int64_t read_block_delay(const json::value& j) {
   auto delay = read_int(member(j, "BlockDelay"));
   if (delay < 1 || delay > 3600)
-    throw bad_json{"a block delay of " + std::to_string(delay) + " seconds"};
+    throw bad_json{"the block delay must be 1 to 3600 seconds, got " + std::to_string(delay)};
   return delay;
 }
 
@@ -187,7 +187,7 @@ tipset read_tipset(const json::value& j) {
   for_each(member(j, "Cids"), [&](const json::value& c) { out.cids.push_back(read_cid(c)); });
   auto& blocks = member(j, "Blocks");
   if (out.cids.empty() || out.height.value < 0 || blocks.items.empty())
-    throw bad_json{"a tipset without blocks"};
+    throw bad_json{"a tipset has no blocks or a negative height"};
   out.timestamp = read_int(member(blocks.items[0], "Timestamp"));
   return out;
 }
@@ -199,7 +199,7 @@ std::vector<head_change> read_head_changes(const json::value& j) {
     auto at = read_tipset(member(change, "Val"));
     using kind = head_change::kind;
     if (type != "current" && type != "apply" && type != "revert")
-      throw bad_json{"a head change of the type " + printable(type, 20)};
+      throw bad_json{"unknown head change type " + printable(type, 20)};
     out.push_back({type == "current" ? kind::current : type == "apply" ? kind::apply : kind::revert, std::move(at)});
   });
   return out;
@@ -214,7 +214,7 @@ bytes read_signature(const json::value& j) {
   auto made = read_base64(member(j, "Data"));
   made.insert(made.begin(), static_cast<std::uint8_t>(type));
   if (type > 0xff || !filecoin::signature_from_bytes(made))
-    throw bad_json{"a signature that is none"};
+    throw bad_json{"the signature is malformed"};
   return made;
 }
 
@@ -284,7 +284,7 @@ chain_call read_estimate(const json::value& j, chain_call asked) {
   asked.gas_fee_cap = read_amount(member(j, "GasFeeCap"));
   asked.gas_premium = read_amount(member(j, "GasPremium"));
   if (asked.gas_limit <= 0 || asked.gas_fee_cap.negative() || asked.gas_premium.negative())
-    throw bad_json{"a gas estimate that is not positive"};
+    throw bad_json{"the gas limit must be positive and the fees must not be negative"};
   return asked;
 }
 
@@ -322,7 +322,7 @@ event_entries read_entries(const json::value& list) {
     else
       return;
     if (!in.finish())
-      throw bad_json{"an event's entry is not CBOR"};
+      throw bad_json{"an event entry is not valid CBOR"};
   });
   return out;
 }

@@ -281,9 +281,10 @@ result<chain_actor> spawn_lotus_chain(loop::host& host, loop::uv_loop& loop, htt
                                       chain_options options) {
   auto url = http::parse_url(options.url);
   if (!url || (url->scheme != "http" && url->scheme != "https"))
-    return fail(errc::invalid_argument, "the chain's URL starts with http:// or https://", options.url);
+    return fail(errc::invalid_argument, "The --chain URL must start with http:// or https://.", options.url);
   if (url->target.find("/rpc/v0") != std::string::npos || url->target.find("/rpc/v2") != std::string::npos)
-    return fail(errc::invalid_argument, "of a chain node's interfaces Weir speaks the one whose URL ends in /rpc/v1",
+    return fail(errc::invalid_argument,
+                "Weir supports only version 1 of the Lotus API. Use the --chain URL that ends in /rpc/v1.",
                 options.url);
   return chain_actor{host.spawn(lotus_chain, &loop, &client, std::move(options))};
 }

@@ -70,8 +70,9 @@ struct market_history::core : std::enable_shared_from_this<core> {
 
   void read_messages(epoch from, const error& why, answer done) {
     if (!std::exchange(told, true))
-      spdlog::info("chain: the market's messages are read instead of its events, which the node does not keep ({})",
-                   why.message);
+      spdlog::info(
+          "chain: the chain node does not index actor events, so the market's messages are scanned instead ({})",
+          why.message);
     scan->read(from, std::move(done));
   }
 

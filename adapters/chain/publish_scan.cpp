@@ -72,7 +72,7 @@ void publish_scan::ask(rpc_call call, Read read, Then then) {
 
 void publish_scan::read(epoch from, answer done) {
   if (done_)
-    return done(fail(errc::overloaded, "the messages to the market are still being read"));
+    return done(fail(errc::overloaded, "A scan of the market's messages is already running. Retry later."));
   done_ = std::move(done);
   problem_ = {errc::none};
   ask(messages_call(from), read_cids,

@@ -41,19 +41,20 @@ bool worth_repeating(const error& e) {
 error http_problem(int status) {
   auto number = std::to_string(status);
   if (status == 401 || status == 403)
-    return fail(errc::chain_error, "the chain node does not take our token; check its file", number);
+    return fail(errc::chain_error, "The chain node rejected the token. Check --chain-token-file.", number);
   if (status == 429)
-    return fail(errc::overloaded, "the chain node wants fewer calls", number);
+    return fail(errc::overloaded,
+                "The chain node is rate-limiting calls. Retry later, or use an endpoint with a higher limit.", number);
   if (status >= 502 && status <= 504)
-    return fail(errc::unreachable, "the chain node is not ready", number);
-  return fail(errc::protocol, "the chain node answered with an HTTP error; is this the URL of its RPC?", number);
+    return fail(errc::unreachable, "The chain node is unavailable. Check that it is running.", number);
+  return fail(errc::protocol, "The chain node returned an HTTP error. Check that --chain is its JSON-RPC URL.", number);
 }
 
 /// Errors of the node come with 200, those of the protocol with 400 or 500.
 result<json_ptr> read_response(result<http::client_response> got, std::uint64_t id) {
   if (!got) {
     if (got.error().code == errc::too_large)
-      return fail(errc::protocol, "the chain node's answer is too large", got.error().value, got.error().limit);
+      return fail(errc::protocol, "The chain node's response is too large.", got.error().value, got.error().limit);
     return got.error();
   }
   bool may_be_json = got->status == 200 || got->status == 400 || got->status == 500;
@@ -145,14 +146,17 @@ struct rpc_client::core : std::enable_shared_from_this<core> {
       while (!queue.empty() && queue.front()->deadline <= loop.now()) {
         auto p = std::move(queue.front());
         queue.pop_front();
-        finish(p, fail(errc::overloaded, "the chain node wants fewer calls, and this one did not get its turn in time",
+        finish(p, fail(errc::overloaded,
+                       "The call timed out while waiting for the chain node's rate limit. Retry later, or use an "
+                       "endpoint with a higher limit.",
                        p->what.method));
       }
     start_calls();
   }
 
   error too_many() const {
-    return fail(errc::overloaded, "too many calls wait for the chain node", {}, std::to_string(options.max_waiting));
+    return fail(errc::overloaded, "Too many calls are queued for the chain node. Retry later.", {},
+                std::to_string(options.max_waiting));
   }
 
   void add(const call_ref& p) {
@@ -178,11 +182,14 @@ struct rpc_client::core : std::enable_shared_from_this<core> {
       own_pause = std::clamp(own_pause * 2, options.first_pause, std::max(options.first_pause, max_own_pause));
     budget.refused(loop.now(), retry_after.count() > 0 ? retry_after : own_pause);
     if (was_unlimited)
-      spdlog::info("chain: the node limits our calls; going on with {:.0f} per minute (see --chain-rate)",
+      spdlog::info("chain: the chain node is rate-limiting calls; continuing at {:.0f} per minute (see --chain-rate)",
                    budget.rate());
     --p->tried;
     if (p->deadline <= loop.now())
-      return finish(p, fail(errc::overloaded, "the chain node wants fewer calls", p->what.method));
+      return finish(p,
+                    fail(errc::overloaded,
+                         "The chain node is rate-limiting calls. Retry later, or use an endpoint with a higher limit.",
+                         p->what.method));
     enqueue(p);
   }
 
@@ -214,7 +221,7 @@ struct rpc_client::core : std::enable_shared_from_this<core> {
     if (!got && p->what.kind == call_kind::push && sent && got.error().code != errc::chain_error
         && got.error().code != errc::not_found)
       return finish(p, fail(errc::outcome_unknown,
-                            "the message may or may not have reached the chain node: " + got.error().message));
+                            "It is unknown whether the message reached the chain node: " + got.error().message));
     if (got || !worth_repeating(got.error()) || p->tried >= tries_of(p->what.kind))
       return finish(p, std::move(got));
     p->pause = std::make_unique<loop::timer>(loop);
@@ -238,7 +245,7 @@ struct rpc_client::core : std::enable_shared_from_this<core> {
       p->pause.reset();
       if (p->running)
         p->running->cancel();
-      p->done(fail(errc::shutting_down, "the node is stopping"));
+      p->done(fail(errc::shutting_down, "The node is shutting down."));
     }
   }
 
@@ -264,7 +271,7 @@ rpc_client::~rpc_client() {
 
 void rpc_client::call(rpc_call what, answer done) {
   if (core_->ended)
-    return done(fail(errc::shutting_down, "the node is stopping"));
+    return done(fail(errc::shutting_down, "The node is shutting down."));
   core_->add(std::make_shared<pending>(std::move(what), core_->next_id++, std::move(done)));
 }
 

@@ -28,7 +28,7 @@ result<json::value> parse_message(std::string_view text) {
     return fail(errc::protocol, "The chain node's response is too large. " + parsed.error().message, {},
                 parsed.error().limit);
   if (!parsed || !parsed->is_object())
-    return bad_answer("it is not a JSON object: " + printable(text, 80));
+    return bad_answer("expected a JSON object, got " + printable(text, 80));
   return parsed;
 }
 
@@ -87,15 +87,15 @@ std::string request_text(std::uint64_t id, const rpc_call& call) {
 
 error node_error(std::int64_t code, const std::string& message) {
   if (is_missing(code, message))
-    return fail(errc::not_found, "the chain does not have it: " + printable(message));
+    return fail(errc::not_found, "Not found on chain: " + printable(message));
   if (is_limited(message))
-    return fail(errc::overloaded, "the chain node wants fewer calls: " + printable(message));
+    return fail(errc::overloaded, "The chain node is rate-limiting calls: " + printable(message));
   if (says(message, "missing permission to invoke"))
     return fail(errc::chain_error,
-                "the chain node takes no messages from us: --chain-token-file names a token with the right 'write' ("
+                "The chain node denied permission. Set --chain-token-file to a token with the 'write' permission ("
                     + printable(message) + ")",
                 std::to_string(code));
-  return fail(errc::chain_error, "the chain node says: " + printable(message), std::to_string(code));
+  return fail(errc::chain_error, "The chain node returned an error: " + printable(message), std::to_string(code));
 }
 
 result<json_ptr> parse_answer(std::string_view text, std::uint64_t id) {
@@ -104,7 +104,7 @@ result<json_ptr> parse_answer(std::string_view text, std::uint64_t id) {
     if (auto e = optional_member(whole, "error"))
       return read_error(*e);
     if (read_uint(member(whole, "id")) != id)
-      throw bad_json{"it answers another request"};
+      throw bad_json{"its id does not match the request"};
     return take_result(whole);
   });
   if (!read)

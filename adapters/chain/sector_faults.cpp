@@ -44,14 +44,14 @@ rpc_call sector_location_call(const chain::get_sector_health& r) {
 sector_health read_sector_status(const json::value& j) {
   const auto& receipt = member(j, "MsgRct");
   if (auto code = read_int(member(receipt, "ExitCode")); code != 0)
-    throw bad_json{"the miner actor answered a request for a sector's status with exit code " + std::to_string(code)};
+    throw bad_json{"the sector status call failed with exit code " + std::to_string(code)};
   auto returned = read_base64(member(receipt, "Return"));
   filecoin::cbor_reader in{returned};
   in.array(2);
   auto sector_status = in.uint();
   in.skip();
   if (!in.finish())
-    throw bad_json{"a sector's status is not CBOR"};
+    throw bad_json{"the sector status is not valid CBOR"};
   return sector_health{sector_status == status_faulty};
 }
 
@@ -89,7 +89,9 @@ void sector_faults::answer_from(const provider_faults& faults, const chain::get_
     return done(sector_health{runs_contain(faults.runs, request.sector)});
   rpc_.call(sector_location_call(request), [done = std::move(done)](const result<json_ptr>& got) {
     if (!got && got.error().value == no_such_method)
-      return done(fail(errc::unsupported, "The chain node has neither StateMinerFaults nor StateCall."));
+      return done(
+          fail(errc::unsupported,
+               "The chain node supports neither StateMinerFaults nor StateCall, so sector faults cannot be checked."));
     done(got ? decoding([&] { return read_sector_status(**got); }) : result<sector_health>{got.error()});
   });
 }

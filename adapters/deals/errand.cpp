@@ -16,19 +16,19 @@ struct verdict {
 verdict judge_status(int status) {
   auto number = std::to_string(status);
   if (status == 429)
-    return {fail(errc::overloaded, "the provider wants fewer requests", number), true};
+    return {fail(errc::overloaded, "The provider is rate-limiting requests.", number), true};
   if (status == 503)
-    return {fail(errc::timeout, "the provider was not done in time", number), false};
+    return {fail(errc::timeout, "The provider timed out while handling the request.", number), false};
   if (status >= 500)
-    return {fail(errc::unreachable, "the provider's server is in trouble", number), false};
-  return {fail(errc::protocol, "the provider does not serve mk12 at its address", number), true};
+    return {fail(errc::unreachable, "The provider returned a server error.", number), false};
+  return {fail(errc::protocol, "The provider does not serve the mk12 deal protocol at its address.", number), true};
 }
 
 verdict judge_try(const result<http::client_response>& got, bool sent) {
   if (got)
     return judge_status(got->status);
   if (got.error().code == errc::too_large)
-    return {fail(errc::protocol, "the provider's answer is too large", {}, got.error().limit), false};
+    return {fail(errc::protocol, "The provider's response is too large.", {}, got.error().limit), false};
   return {got.error(), !sent};
 }
 
@@ -46,7 +46,7 @@ errands::~errands() {
   for (auto& t : leaving) {
     if (t->running)
       t->running->cancel();
-    t->what.done(fail(errc::shutting_down, "the node is stopping"));
+    t->what.done(fail(errc::shutting_down, "The node is shutting down."));
   }
 }
 
@@ -87,8 +87,9 @@ void errands::came(const trip_ptr& t, result<http::client_response> got, bool se
   if (may_repeat && t->next < t->what.bases.size() && verdict.why.code != errc::cancelled)
     return go(t);
   if (!may_repeat)
-    verdict.why = fail(errc::outcome_unknown, "the proposal may or may not have arrived: " + verdict.why.message,
-                       verdict.why.value);
+    verdict.why =
+        fail(errc::outcome_unknown, "It is unknown whether the provider received the proposal: " + verdict.why.message,
+             verdict.why.value);
   end(std::move(verdict.why));
 }
 

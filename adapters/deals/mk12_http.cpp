@@ -25,9 +25,10 @@ struct carrier_state {
     auto promise = self->make_response_promise<T>();
     auto bases = filecoin::base_urls(at.multiaddrs);
     if (!body || !bases || under_way->waiting() >= options.max_waiting) {
-      promise.deliver(to_caf(!body    ? body.error()
-                             : !bases ? bases.error()
-                                      : fail(errc::overloaded, "too many requests to providers are under way")));
+      promise.deliver(
+          to_caf(!body    ? body.error()
+                 : !bases ? bases.error()
+                          : fail(errc::overloaded, "Too many requests to providers are in progress. Retry later.")));
       return promise;
     }
     what.body = *std::move(body);

@@ -11,7 +11,7 @@ namespace mk12 = filecoin::mk12;
 namespace {
 
 error garbage(const error& why) {
-  return fail(errc::protocol, "the provider's answer cannot be understood: " + why.message);
+  return fail(errc::protocol, "The provider's response is invalid: " + why.message);
 }
 
 /// Words of a stranger end up on terminals and in records.
@@ -87,7 +87,7 @@ result<provider_deal_status> read_status_answer(bytes_view body, const get_deal_
   if (!m)
     return garbage(m.error());
   if (mk12::to_text(m->id) != request.record.uuid.value)
-    return fail(errc::protocol, "the provider answered about another deal", mk12::to_text(m->id));
+    return fail(errc::protocol, "The provider returned the status of a different deal.", mk12::to_text(m->id));
   provider_deal_status out;
   out.message = printable(std::move(m->problem));
   if (!m->deal)
@@ -107,10 +107,11 @@ result<storage_ask> read_ask_answer(bytes_view body, const address& provider) {
   if (!m)
     return garbage(m.error());
   if (!m->answer || m->answer->what.miner != provider)
-    return fail(errc::protocol, "the provider gave no ask of its own");
+    return fail(errc::protocol, "The provider returned no ask, or the ask of another provider.");
   auto& ask = m->answer->what;
   if (ask.price.negative() || ask.verified_price.negative() || ask.min_piece > ask.max_piece)
-    return fail(errc::protocol, "the provider's ask makes no sense", ask.price.decimal());
+    return fail(errc::protocol, "The provider's ask has a negative price or a minimum size above its maximum.",
+                ask.price.decimal());
   return storage_ask{ask.price, ask.verified_price, ask.min_piece, ask.max_piece, ask.expiry};
 }
 

@@ -40,7 +40,7 @@ void chain_clock::stop() {
   auto commands = std::move(commands_);
   commands_.clear();
   for (auto& c : commands)
-    c.done(fail(errc::cancelled, "the devnet is stopping"));
+    c.done(fail(errc::cancelled, "The devnet is shutting down."));
 }
 
 void chain_clock::set_mode(clock_mode m) {
@@ -89,9 +89,10 @@ bool chain_clock::make_epoch(epoch to) {
 
 void chain_clock::advance(epoch_delta epochs, std::function<void(result<epoch>)> done) {
   if (!running_ || epochs < 0)
-    return done(fail(running_ ? errc::invalid_argument : errc::cancelled, "the clock cannot go there"));
+    return done(running_ ? fail(errc::invalid_argument, "The number of epochs must not be negative.")
+                         : fail(errc::cancelled, "The devnet is shutting down."));
   if (commands_.size() >= max_commands)
-    return done(fail(errc::overloaded, "too many advances wait for each other"));
+    return done(fail(errc::overloaded, "Too many requests to advance the clock are queued. Retry later."));
   commands_.push_back({epochs, std::nullopt, std::move(done)});
   if (commands_.size() > 1)
     return;

@@ -19,15 +19,15 @@ void reply(http::exchange& x, const status& s) {
   s ? reply(x, json::object()) : x.respond(http::response::problem(s.error()));
 }
 
-error bad_field(const std::string& name, const json::value& value, const char* what) {
-  return fail(errc::invalid_argument, "the field '" + name + "' is missing or not understood",
+error bad_field(const std::string& name, const json::value& value, const std::string& what) {
+  return fail(errc::invalid_argument, "The field '" + name + "' is missing or invalid.",
               value.is_null() ? "" : value.dump(), what);
 }
 
 result<std::int64_t> whole(const json::value& j, const std::string& name, std::int64_t most) {
   auto number = json::strict_i64(j[name]);
   if (!number || *number < 0 || *number > most)
-    return bad_field(name, j[name], "a whole number that is not negative");
+    return bad_field(name, j[name], "an integer from 0 to " + std::to_string(most));
   return *number;
 }
 
@@ -149,7 +149,7 @@ http::handler with_json(action what) {
         return x->respond(http::response::problem(body.error()));
       auto j = body->empty() ? json::object() : json::parse_external(*body).value_or({});
       if (!j.is_object())
-        return x->respond(http::response::problem(fail(errc::malformed, "a JSON object was expected")));
+        return x->respond(http::response::problem(fail(errc::malformed, "The request body must be a JSON object.")));
       what(x, j);
     });
   };

@@ -18,7 +18,7 @@ constexpr int announce_rounds = 10;
 constexpr loop::milliseconds quiet_time{15};
 
 error failed_message(const receipt& r) {
-  return fail(errc::chain_error, "the chain refused the message", "exit code " + std::to_string(r.exit_code));
+  return fail(errc::chain_error, "The message failed on chain.", "exit code " + std::to_string(r.exit_code));
 }
 
 } // namespace
@@ -27,7 +27,8 @@ core::core(options o) : opts{std::move(o)}, people{populate(opts)} {}
 
 status core::start() {
   if (opts.providers > 64)
-    return fail(errc::invalid_argument, "too many providers", std::to_string(opts.providers), "64");
+    return fail(errc::invalid_argument, "A devnet can have at most 64 simulated providers.",
+                std::to_string(opts.providers), "64");
   WEIR_CHECK(make_folder(opts.folder));
   WEIR_TRY(auto chain, durable_chain::open(opts.folder, people.params));
   node = std::make_unique<chain_node>(std::move(chain));
@@ -123,7 +124,7 @@ status core::announce() {
       return {};
     }
   }
-  return fail(errc::timeout, "the devnet's providers do not get their addresses on chain");
+  return fail(errc::timeout, "Timed out waiting for the devnet's providers to register their addresses on chain.");
 }
 
 void core::stop() {
@@ -172,7 +173,7 @@ clock_hooks core::hooks() {
   h.clients_quiet = [this] {
     return rpc->drained() && (rpc->subscribers() == 0 || loop.now() - rpc->last_call() >= quiet_time);
   };
-  h.failed = [](const error& e) { spdlog::error("devnet: the chain stands still: {}", to_string(e)); };
+  h.failed = [](const error& e) { spdlog::error("devnet: the chain has halted: {}", to_string(e)); };
   return h;
 }
 
@@ -192,7 +193,7 @@ void core::set_provider(const address& id, const std::vector<std::pair<std::stri
                         const done<epoch>& answer) {
   auto* changed = find_provider(id);
   if (changed == nullptr)
-    return answer(fail(errc::not_found, "no provider of this devnet's own has that id", filecoin::to_text(id)));
+    return answer(fail(errc::not_found, "The devnet has no simulated provider with this id.", filecoin::to_text(id)));
   auto before = changed->now().operator_name;
   if (auto set = changed->set(changes); !set)
     return answer(set.error());
@@ -224,7 +225,7 @@ void core::send(filecoin::message m, done<receipt> answer) {
       return answer(made.error());
     auto found = node->chain().find(id);
     if (!found)
-      return answer(fail(errc::chain_error, "the message has not landed"));
+      return answer(fail(errc::chain_error, "The message was not included in the chain."));
     if (found->message->outcome.exit_code != exit_code::ok)
       return answer(failed_message(found->message->outcome));
     answer(found->message->outcome);
@@ -247,7 +248,7 @@ void core::grant_datacap(const address& to, std::uint64_t bytes, done<receipt> a
 void core::slash(std::uint64_t deal, done<receipt> answer) {
   auto* d = node->chain().state().deals.find(deal);
   if (!d)
-    return answer(fail(errc::not_found, "there is no such deal on the chain", std::to_string(deal)));
+    return answer(fail(errc::not_found, "There is no deal with this id on chain.", std::to_string(deal)));
   auto m = master_message(address::from_id(d->provider), {});
   m.method = method::report_fault;
   m.params = encode_report_fault({deal});

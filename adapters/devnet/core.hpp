@@ -77,7 +77,7 @@ result<T> wait_on(loop::uv_loop& loop, F f) {
   auto promise = std::make_shared<std::promise<result<T>>>();
   auto future = promise->get_future();
   if (!loop.post([promise, f] { f(core::done<T>{[promise](result<T> r) { promise->set_value(std::move(r)); }}); }))
-    return fail(errc::shutting_down, "the devnet has stopped");
+    return fail(errc::shutting_down, "The devnet has stopped.");
   return future.get();
 }
 

@@ -94,7 +94,7 @@ status car_check::finish() {
   WEIR_CHECK(parser_.finish());
   auto& roots = parser_.roots();
   if (!roots || std::find(roots->begin(), roots->end(), root_) == roots->end())
-    return fail(errc::protocol, "This is the CAR of another root.", root_.text());
+    return fail(errc::protocol, "The CAR does not have the requested root CID.", root_.text());
   if (!missing_.empty())
     return block_not_found(missing_.begin()->second);
   return {};

@@ -30,7 +30,7 @@ std::optional<claim> decode(std::string_view text) {
 }
 
 error unreadable() {
-  return fail(errc::corrupt, "The record of what a hot layer keeps cannot be read.");
+  return fail(errc::corrupt, "A record of the hot layer's pins is corrupt.");
 }
 
 } // namespace

@@ -45,7 +45,7 @@ struct cluster_backend : backend {
       return ours;
     auto out = before.how;
     if (const auto expiry = out.others.find("expire-at"); expiry != out.others.end())
-      spdlog::warn("The cluster's existing pin of {} expires at {}. The hot copy in the cluster ends with it.",
+      spdlog::warn("The cluster's existing pin of {} expires at {}. The cluster will then drop the hot copy.",
                    id.text(), words(expiry->second));
     if (ours.replication_min < 0 || out.replication_min < 0) {
       out.replication_min = out.replication_max = -1;
@@ -79,7 +79,7 @@ struct cluster_backend : backend {
         auto possible = std::count_if(got->peers.begin(), got->peers.end(), may_still_pin);
         hopeless = static_cast<std::size_t>(possible) < need;
         if (hopeless)
-          return done(fail(errc::unreachable, "Too few peers of the cluster can pin it: " + complaints(*got),
+          return done(fail(errc::unreachable, "Too few cluster peers can pin the CID: " + complaints(*got),
                            std::to_string(got->count("pinned")), std::to_string(need)));
       }
       if (waiting->now() + pause >= deadline)
@@ -92,7 +92,7 @@ struct cluster_backend : backend {
         return got.error();
       bool cut_off = got->count("cluster_error") > 0;
       return fail(cut_off ? errc::unreachable : errc::timeout,
-                  "Too few peers of the cluster have pinned it by now: " + complaints(*got),
+                  "Timed out waiting for enough cluster peers to pin the CID: " + complaints(*got),
                   std::to_string(got->count("pinned")), std::to_string(wanted(pin, *got)));
     }
   };

@@ -22,7 +22,7 @@ error refusal(int status, const std::string& body) {
 result<cid> cid_in(const json::value& object) {
   const auto* at = json::find_member(object, "cid");
   if (!at)
-    return fail(errc::protocol, std::string{peer} + " answered without a CID.");
+    return fail(errc::protocol, std::string{peer} + " sent a response without a CID.");
   return cid::parse(at->is_string() ? at->text : text_of(*at, "/"));
 }
 
@@ -143,8 +143,8 @@ http::call_ptr cluster_client::add_car(const cid& root, car_feed_ptr feed, const
       return done(got.error());
     auto made = cid_in(got->items.empty() ? *got : got->items.back());
     if (!made || *made != root)
-      return done(
-          fail(errc::protocol, "The cluster took in another root.", made ? made->text() : std::string{}, root.text()));
+      return done(fail(errc::protocol, "The IPFS cluster imported a different root CID than the one sent.",
+                       made ? made->text() : std::string{}, root.text()));
     done({});
   };
   auto call = ask(std::move(r), end);

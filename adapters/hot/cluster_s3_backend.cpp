@@ -37,8 +37,8 @@ struct cluster_s3_backend : backend {
         return done(pinned);
       auto inner = cluster->open(id, false, timeout);
       if (!inner)
-        return done(fail(errc::unsupported, "The bucket gets what the cluster finds from an IPFS node of the cluster: "
-                                            "name one in the configuration of this hot layer (ipfs)."));
+        return done(fail(errc::unsupported, "Copying a CID from the cluster to the S3 bucket needs an IPFS node. "
+                                            "Set `ipfs` in this hot layer's configuration."));
       auto source = std::make_shared<checked_reader>(std::move(inner), id);
       auto feed = feed_of(source);
       feed->expected_size = *pinned;

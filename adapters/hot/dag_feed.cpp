@@ -35,7 +35,7 @@ void dag_feed::open(const cid& root) {
 
 void dag_feed::ask() {
   if (alive_.expired())
-    why_ = fail(errc::shutting_down, "the node is stopping");
+    why_ = fail(errc::shutting_down, "The node is shutting down.");
   if (asked_ || over_ || !open_ || parts_.size() >= ahead || why_.code != errc::none)
     return;
   asked_ = true;

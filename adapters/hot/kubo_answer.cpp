@@ -12,13 +12,13 @@ bool holds(const std::string& text, std::string_view part) {
 
 error error_in_words(const std::string& said, int status) {
   if (holds(said, "not pinned") || holds(said, "not found"))
-    return fail(errc::not_found, std::string{kubo_peer} + " does not have it: " + words(said));
+    return fail(errc::not_found, std::string{kubo_peer} + " did not find the CID: " + words(said));
   if (holds(said, "deadline exceeded") || holds(said, "context canceled"))
-    return fail(errc::timeout, std::string{kubo_peer} + " did not find the blocks in time.", words(said));
+    return fail(errc::timeout, std::string{kubo_peer} + " timed out while fetching the blocks.", words(said));
   if (holds(said, "no space left"))
     return fail(errc::disk_full, "The disk of the IPFS node is full.", words(said));
   if (holds(said, "content does not match") || holds(said, "mismatch in content"))
-    return fail(errc::corrupt, "A block of the IPFS node is damaged.", words(said));
+    return fail(errc::corrupt, "A block on the IPFS node is corrupt.", words(said));
   return refused(kubo_peer, status, said);
 }
 

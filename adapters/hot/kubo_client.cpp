@@ -56,7 +56,7 @@ http::call_ptr kubo_client::pin(const cid& id, const std::string& name, loop::mi
     if (how && !read)
       how = read;
     if (how && !*pinned)
-      how = fail(errc::unreachable, "The IPFS node ended its answer before it had pinned.");
+      how = fail(errc::unreachable, "The IPFS node ended its response before the pin was complete.");
     done(how);
   };
   auto s = std::make_shared<kubo_stream>();
@@ -129,7 +129,8 @@ http::call_ptr kubo_client::import_car(const cid& root, car_feed_ptr feed, loop:
     if (!how || !read)
       return done(how ? read.error() : how.error());
     if (made->root != root)
-      return done(fail(errc::protocol, "The IPFS node took in another root.", made->root.text(), root.text()));
+      return done(fail(errc::protocol, "The IPFS node imported a different root CID than the one sent.",
+                       made->root.text(), root.text()));
     done(*made);
   };
   auto s = std::make_shared<kubo_stream>();

@@ -56,7 +56,7 @@ layer_state::~layer_state() {
   auto leaving = std::move(running);
   for (const auto& t : leaving) {
     t->hold->what.reset();
-    t->give_up(fail(errc::shutting_down, "the node is stopping"));
+    t->give_up(fail(errc::shutting_down, "The node is shutting down."));
     if (t->begun)
       line->leave(t->id);
   }
@@ -123,9 +123,10 @@ void layer_state::decide(const keeping_ptr& k, const standing& there) {
 void layer_state::attempt(const keeping_ptr& k) {
   auto left = k->deadline - parts->later->now();
   if (left.count() <= 0)
-    return drop(k, fail(errc::timeout, "The hot layer did not have it in time."));
+    return drop(k, fail(errc::timeout, "Timed out waiting for the hot layer to store the CID."));
   if (k->add && !parts->node->retriever)
-    return drop(k, fail(errc::unsupported, "This node has no blocks to give: its role is without the API."));
+    return drop(k, fail(errc::unsupported,
+                        "This node cannot send blocks to the hot layer because it does not have the api role."));
   if (k->add) {
     auto source = [this, k]() -> car_feed_ptr {
       k->feed = std::make_shared<dag_feed>(self, alive, parts->node->retriever, options.part_time);
@@ -158,7 +159,7 @@ void layer_state::failed(const keeping_ptr& k, const error& why, void (layer_sta
   if (passing(why.code) && k->failures < options.again.attempts && in_time)
     return parts->later->after(pause, guarded([this, k, again] { (this->*again)(k); }));
   if (why.code == errc::timeout && in_time) // not the time of the request: the layer's silence
-    return drop(k, fail(errc::unreachable, "The hot layer does not answer: " + why.message, why.value));
+    return drop(k, fail(errc::unreachable, "The hot layer is unreachable: " + why.message, why.value));
   drop(k, why);
 }
 

@@ -22,11 +22,11 @@ caf::typed_response_promise<ffs::hot_reading> layer_state::get(const ffs::hot_ge
   auto inner = make_room() ? parts->there->open(what.cid, false, options.longest) : nullptr;
   if (!inner) {
     bool full = readings.size() >= options.most_readings;
-    promise.deliver(to_caf(full ? fail(errc::overloaded, "Too much is being read from this hot layer.", {},
+    promise.deliver(to_caf(full ? fail(errc::overloaded, "Too many reads are open on this hot layer. Retry later.", {},
                                        std::to_string(options.most_readings))
                                 : fail(errc::unsupported,
-                                       "This hot layer gives nothing out: name an IPFS node of the cluster in its "
-                                       "configuration (ipfs).")));
+                                       "This hot layer cannot serve reads. Set `ipfs` in its configuration to an "
+                                       "IPFS node of the cluster.")));
     return promise;
   }
   auto r = std::make_shared<reading>();
@@ -55,7 +55,7 @@ caf::typed_response_promise<ffs::hot_reading> layer_state::get(const ffs::hot_ge
                           if (!r || !r->busy || r->begun || readings.erase(number) == 0)
                             return;
                           promise.deliver(
-                              to_caf(fail(errc::timeout, "The hot layer did not give the first bytes in time.")));
+                              to_caf(fail(errc::timeout, "Timed out waiting for the first bytes from the hot layer.")));
                         }));
   return promise;
 }
@@ -65,8 +65,11 @@ caf::typed_response_promise<ffs::hot_part> layer_state::next(const ffs::hot_next
   auto found = readings.find(what.read);
   if (found == readings.end() || found->second->busy) {
     promise.deliver(to_caf(found == readings.end()
-                               ? fail(errc::not_found, "There is no such reading.", std::to_string(what.read))
-                               : fail(errc::precondition, "One part at a time.", std::to_string(what.read))));
+                               ? fail(errc::not_found, "No open read has this id. It may have finished or expired.",
+                                      std::to_string(what.read))
+                               : fail(errc::precondition,
+                                      "The previous request of this read is still running. Wait for it to finish.",
+                                      std::to_string(what.read))));
     return promise;
   }
   auto r = found->second;

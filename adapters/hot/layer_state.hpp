@@ -103,8 +103,8 @@ caf::typed_response_promise<T> layer_state::enter(const cid& id, effort how, std
   t->id = id;
   t->promise = self->make_response_promise<T>();
   if (running.size() >= options.most_waiting) {
-    t->give_up(
-        fail(errc::overloaded, "Too many requests wait at this hot layer.", {}, std::to_string(options.most_waiting)));
+    t->give_up(fail(errc::overloaded, "Too many requests are queued for this hot layer. Retry later.", {},
+                    std::to_string(options.most_waiting)));
     return t->promise;
   }
   running.insert(t);

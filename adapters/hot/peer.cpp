@@ -13,7 +13,7 @@ constexpr std::size_t max_line = 1 << 20;
 result<credentials> parse_credentials(std::string_view text) {
   while (!text.empty() && (text.back() == '\n' || text.back() == '\r' || text.back() == ' '))
     text.remove_suffix(1);
-  auto bad = fail(errc::malformed, "Credentials are one line: USER:PASSWORD (for S3 ACCESS-KEY:SECRET-KEY), or "
+  auto bad = fail(errc::malformed, "Credentials must be one line: USER:PASSWORD, ACCESS-KEY:SECRET-KEY for S3, or "
                                    "bearer:TOKEN.");
   for (auto c : text)
     if (static_cast<unsigned char>(c) < 0x20 || c == 0x7f)
@@ -42,7 +42,9 @@ std::string authorization(const credentials& who) {
 result<json::value> parse_answer(std::string_view peer, std::string_view body) {
   auto document = json::parse_external(body);
   if (!document)
-    return fail(errc::protocol, std::string{peer} + " did not answer with JSON; is this its API?", words(body, 80));
+    return fail(errc::protocol,
+                std::string{peer} + " did not return JSON. Check that the configured URL is its API address.",
+                words(body, 80));
   return document;
 }
 
@@ -69,22 +71,22 @@ error refused(std::string_view peer, int status, std::string_view said) {
   std::string who{peer}, number = std::to_string(status), why = said.empty() ? number : words(said);
   switch (status) {
   case 401:
-    return fail(errc::unauthenticated, who + " wants other credentials.", why);
+    return fail(errc::unauthenticated, who + " rejected the credentials. Check the hot layer's credentials file.", why);
   case 403:
-    return fail(errc::forbidden, who + " does not allow this: look at its list of allowed callers.", why);
+    return fail(errc::forbidden, who + " denied the request. Check its access rules.", why);
   case 404:
-    return fail(errc::not_found, who + " does not have it.", why);
+    return fail(errc::not_found, who + " did not find the requested object.", why);
   case 429:
   case 503:
-    return fail(errc::overloaded, who + " wants fewer requests.", why);
+    return fail(errc::overloaded, who + " is overloaded or rate-limiting requests. Retry later.", why);
   case 502:
   case 504:
-    return fail(errc::unreachable, who + " does not answer behind its proxy.", why);
+    return fail(errc::unreachable, who + " is not responding to its proxy. Check that it is running.", why);
   default:
     // Trouble of its own that it has no better word for: it may be over in a moment.
     if (status >= 500 && status != 501)
       return fail(errc::unreachable, who + " failed: " + why, number);
-    return fail(errc::protocol, who + " refused: " + why, number);
+    return fail(errc::protocol, who + " rejected the request: " + why, number);
   }
 }
 
@@ -101,7 +103,7 @@ void json_lines::feed(bytes_view data) {
     auto end = text.find('\n');
     rest_.append(text.substr(0, end));
     if (rest_.size() > max_line) {
-      state_ = fail(errc::protocol, peer_ + " sends a line without an end.", {}, std::to_string(max_line));
+      state_ = fail(errc::protocol, peer_ + " sent a response line that is too long.", {}, std::to_string(max_line));
       return;
     }
     if (end == text.npos)

@@ -35,7 +35,7 @@ bool no_answer(errc code) {
 error no_bucket(const std::string& name) {
   return fail(errc::precondition,
               "The bucket '" + name
-                  + "' does not exist: make it at the S3 server, or name another in the configuration.",
+                  + "' does not exist. Create it on the S3 server, or change `s3-bucket` in the configuration.",
               name);
 }
 
@@ -51,17 +51,17 @@ error refusal(const http::client_response& got, const std::string& bucket) {
     return no_bucket(bucket);
   auto why = code.empty() ? said : code + ": " + said;
   if (got.status < 300)
-    return fail(errc::overloaded, "The S3 server answered " + std::to_string(got.status) + " without a result.",
+    return fail(errc::overloaded, "The S3 server returned status " + std::to_string(got.status) + " without a result.",
                 words(why));
   if (got.status < 500 && is_transient_s3_code(code))
-    return fail(errc::overloaded, "The S3 server asks for another attempt.", words(why));
+    return fail(errc::overloaded, "The S3 server reported a temporary error. Retry later.", words(why));
   // Also the answer to a repeated CompleteMultipartUpload whose first answer was lost. Uploading again settles both.
   if (code == no_such_upload)
-    return fail(errc::unreachable, "The S3 server no longer knows the multipart upload.", code);
+    return fail(errc::unreachable, "The multipart upload no longer exists on the S3 server.", code);
   if (got.status == 412)
-    return fail(errc::changed, "The object became another one while it was read.");
+    return fail(errc::changed, "The S3 object changed while it was being read.");
   if (got.status == 403)
-    return fail(errc::forbidden, "The S3 server does not accept these keys for this bucket.", words(why));
+    return fail(errc::forbidden, "The S3 server denied access to the bucket. Check `s3-credentials-file`.", words(why));
   return refused(s3_peer, got.status, why);
 }
 
@@ -179,7 +179,7 @@ void s3_client::head(const std::string& key, then<s3_object> done) {
     s3_object out{key, 0, std::string{got->fields.get("ETag").value_or("")}};
     auto [end, wrong] = std::from_chars(length.data(), length.data() + length.size(), out.size);
     if (wrong != std::errc{} || end != length.data() + length.size() || out.etag.empty())
-      return done(fail(errc::protocol, "The S3 server does not say how long its object is."));
+      return done(fail(errc::protocol, "The S3 server did not report the size of the object."));
     done(std::move(out));
   });
 }
@@ -191,8 +191,8 @@ void s3_client::get(const s3_object& of, http::byte_range range, then<bytes> don
     if (!got)
       return done(got.error());
     if (got->body.size() != range.length)
-      return done(fail(errc::protocol, "The S3 server sent fewer bytes than it has.", std::to_string(got->body.size()),
-                       std::to_string(range.length)));
+      return done(fail(errc::protocol, "The S3 server's response does not have the requested length.",
+                       std::to_string(got->body.size()), std::to_string(range.length)));
     done(to_bytes(as_bytes(got->body)));
   });
 }

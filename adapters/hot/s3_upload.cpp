@@ -85,7 +85,8 @@ struct upload : std::enable_shared_from_this<upload> {
                                     self.end(how);
                                   }));
     if (etags.size() == max_s3_parts)
-      return give_up(fail(errc::too_large, "S3 takes no object of more than 10,000 parts.", key, std::to_string(sent)));
+      return give_up(fail(errc::too_large, "The object needs more than 10,000 parts, which is the S3 limit.", key,
+                          std::to_string(sent)));
     bucket->put_part(key, id, static_cast<int>(etags.size() + 1), take(),
                      guarded([](upload& self, result<std::string> etag) {
                        if (!etag)
@@ -136,7 +137,8 @@ void drop_left_parts(const std::shared_ptr<s3_client>& bucket) {
   const auto& book = bucket->options().parts;
   auto left = book ? book->all() : result<std::vector<begun_parts>>{std::vector<begun_parts>{}};
   if (!left)
-    return spdlog::warn("parts may be left in the bucket of a hot layer: {}", to_string(left.error()));
+    return spdlog::warn("hot layer: could not abort a multipart upload, so its parts may remain in the S3 bucket: {}",
+                        to_string(left.error()));
   for (const auto& one : *left)
     drop(bucket, one, [](const status&) {});
 }

@@ -22,7 +22,7 @@ constexpr std::string_view secret_prefix = "whsec_";
 constexpr std::size_t most_answer = 64 << 10; // bytes; nobody reads it
 
 result<bytes> key_of(std::string_view secret) {
-  auto bad = fail(errc::malformed, "A webhook's secret is whsec_ and base64.");
+  auto bad = fail(errc::malformed, "A webhook secret must be whsec_ followed by base64.");
   if (!secret.starts_with(secret_prefix))
     return bad;
   auto key = base64_decode(secret.substr(secret_prefix.size()));
@@ -109,7 +109,8 @@ struct poster_state {
     auto answer = self->make_response_promise<nothing>();
     auto request = request_of(p);
     if (calls.size() >= options.max_waiting)
-      request = fail(errc::overloaded, "Too many webhooks are under way.", {}, std::to_string(options.max_waiting));
+      request = fail(errc::overloaded, "Too many webhook deliveries are in progress. Retry later.", {},
+                     std::to_string(options.max_waiting));
     if (!request) {
       answer.deliver(to_caf(request.error()));
       return answer;

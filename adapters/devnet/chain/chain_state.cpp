@@ -186,8 +186,8 @@ result<chain_changes> chain_state::reorg(std::size_t depth, reverted_messages wh
   while (most + 1 < states_.size() && tipsets_[tipsets_.size() - 1 - most]->height() > finalized())
     ++most;
   if (depth == 0 || depth > most)
-    return fail(errc::invalid_argument, "a reorg cannot go that deep: what is final stays", std::to_string(depth),
-                std::to_string(most));
+    return fail(errc::invalid_argument, "The reorg depth must be at least 1 and cannot reach finalized epochs.",
+                std::to_string(depth), std::to_string(most));
   auto height = head()->height();
   chain_changes changes;
   ++reorgs_;

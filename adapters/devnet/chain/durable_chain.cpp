@@ -55,7 +55,7 @@ void put_little_endian(bytes& out, std::uint32_t value) {
 }
 
 error corrupt(const std::filesystem::path& path, std::uint64_t offset) {
-  return fail(errc::corrupt, "the devnet's log does not replay; remove the devnet's folder to start a new chain",
+  return fail(errc::corrupt, "The devnet's chain log is corrupt. Delete the devnet folder to start a new chain.",
               path.string() + " at " + std::to_string(offset));
 }
 
@@ -73,13 +73,15 @@ result<std::unique_ptr<durable_chain>> durable_chain::open(const std::filesystem
       bool has_salt = in.array() > 4;
       in.uint();
       if (auto version = in.uint(); in.ok() && version > format_version)
-        return fail(errc::data_too_new, "the devnet's chain was written by a newer Weir", std::to_string(version),
-                    std::to_string(format_version));
+        return fail(errc::data_too_new, "The devnet's chain was written by a newer version of Weir. Upgrade Weir.",
+                    std::to_string(version), std::to_string(format_version));
       auto theirs = in.link();
       if (in.ok() && theirs != fingerprint(params))
         params.network_version = chain_params{}.network_version; // a chain keeps the version that it began with
       if (in.ok() && theirs != fingerprint(params))
-        return fail(errc::wrong_network, "the devnet's folder holds a chain with other parameters (seed, limits)",
+        return fail(errc::wrong_network,
+                    "The devnet folder holds a chain with a different seed or limits. Use the original settings or a "
+                    "new folder.",
                     folder.string());
       params.genesis_time = in.integer();
       params.genesis_salt = has_salt ? in.uint() : 0;
@@ -121,7 +123,7 @@ status durable_chain::replay() {
     size_ += frame_size + length;
   }
   if (::ftruncate(file_.get(), static_cast<off_t>(size_)) != 0)
-    return os_error(errno, "cannot cut the devnet's log after its last whole entry", path_);
+    return os_error(errno, "Cannot truncate the devnet's chain log after its last complete entry", path_);
   return {};
 }
 
@@ -162,7 +164,8 @@ status durable_chain::replay_entry(bytes_view entry) {
 status durable_chain::write(bytes_view entry, bool sync) {
   // After a failure memory is ahead of the disk for good: nothing more is taken.
   if (broken_)
-    return fail(errc::io, "the devnet's log cannot be written; stop the devnet", path_.string());
+    return fail(errc::io, "Cannot write the devnet's chain log. Check the disk and restart the devnet.",
+                path_.string());
   broken_ = true;
   bytes frame;
   put_little_endian(frame, static_cast<std::uint32_t>(entry.size()));
@@ -188,7 +191,7 @@ result<cid> durable_chain::push(filecoin::signed_message m) {
 
 result<chain_changes> durable_chain::advance(epoch to, bool with_pool) {
   if (to <= chain_.head()->height())
-    return fail(errc::invalid_argument, "the chain is already at that epoch", std::to_string(to.value),
+    return fail(errc::invalid_argument, "The chain has already reached that epoch.", std::to_string(to.value),
                 std::to_string(chain_.head()->height().value));
   auto changes = chain_.advance(to, with_pool);
   filecoin::cbor_writer out;

@@ -26,7 +26,7 @@ json::value show(const filecoin::message& m) {
 }
 
 error garbage(const std::string& method) {
-  return fail(errc::protocol, "the chain node's answer does not parse", method);
+  return fail(errc::protocol, "The chain node's response is invalid.", method);
 }
 
 result<token_amount> amount_in(const json::value& object, const char* name) {

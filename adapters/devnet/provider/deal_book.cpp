@@ -70,7 +70,7 @@ result<deal_book> deal_book::open(const std::filesystem::path& folder) {
     WEIR_TRY(auto text, read_small_file(entry.path(), max_file));
     auto d = decode_deal(as_bytes(text));
     if (!d)
-      return fail(errc::corrupt, "a deal of a simulated provider cannot be read: " + d.error().message,
+      return fail(errc::corrupt, "A simulated provider's deal file is corrupt: " + d.error().message,
                   entry.path().string());
     auto id = d->params.id;
     book.deals_.emplace(id, *std::move(d));

@@ -63,7 +63,7 @@ struct setter {
   std::string_view value;
 
   error bad(const char* what) const {
-    return fail(errc::invalid_argument, "the value is not understood", std::string{value}, what);
+    return fail(errc::invalid_argument, "The value is not valid for this provider setting.", std::string{value}, what);
   }
   template <class T>
   status number(T& into) const {
@@ -130,7 +130,7 @@ struct shower {
 status set_behaviour(behaviour& b, std::string_view key, std::string_view value) {
   auto found = keys().find(key);
   if (found == keys().end())
-    return fail(errc::invalid_argument, "there is no such key of a provider", std::string{key}, known_keys());
+    return fail(errc::invalid_argument, "There is no provider setting with this name.", std::string{key}, known_keys());
   return std::visit(setter{b, value}, found->second);
 }
 
@@ -153,7 +153,7 @@ result<behaviour> load_behaviour(const std::filesystem::path& file, behaviour b)
     rest.remove_prefix(std::min(rest.size(), line.size() + 1));
     auto equals = line.find('=');
     if (equals == std::string_view::npos)
-      return fail(errc::corrupt, "a line without '='", file.string());
+      return fail(errc::corrupt, "The provider's settings file has a line without '='.", file.string());
     WEIR_CHECK(set_behaviour(b, line.substr(0, equals), line.substr(equals + 1)));
   }
   return b;

@@ -39,7 +39,7 @@ status compare_commp(const std::filesystem::path& file, const cid& piece, std::u
 
 void provider::want_bytes(provider_deal& d) {
   if (head_ > d.proposal().start)
-    return move(d, deal_step::failed, "the deal's start epoch passed before its data had come");
+    return move(d, deal_step::failed, "the deal's start epoch passed before its data arrived");
   if (in_hasher_.contains(d.params.id))
     return;
   std::error_code ec;
@@ -133,7 +133,7 @@ void provider::checked(const uuid& id, status s) {
   if (!d || d->step != deal_step::accepted)
     return;
   if (s && now().wrong_commp)
-    s = fail(errc::corrupt, "commp mismatch: expected " + d->proposal().piece.text() + ", actual another one");
+    s = fail(errc::corrupt, "commp mismatch: expected " + d->proposal().piece.text() + ", got a different commP");
   if (!s && s.error().code != errc::corrupt)
     return; // the file went meanwhile: the next wake starts over
   if (s)

@@ -138,7 +138,7 @@ void provider::look_at_active(provider_deal& d) {
   }
   auto view = chain_.deal(d.deal_id);
   if (view && !view->present)
-    move(d, deal_step::ended, "the chain has ended the deal");
+    move(d, deal_step::ended, "the deal ended on chain");
 }
 
 } // namespace weir::devnet

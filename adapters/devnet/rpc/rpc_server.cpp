@@ -136,7 +136,7 @@ void rpc_server::close_sockets() {
   auto all = std::move(sockets_);
   sockets_.clear();
   for (auto& [number, s] : all)
-    s->connection->close(1001, "the node goes away");
+    s->connection->close(1001, "the node is shutting down");
 }
 
 bool rpc_server::drained() const {

@@ -115,9 +115,9 @@ TEST_F(public_endpoint, a_failing_request_for_finality_is_logged_once) {
     hears.next();
   }
   auto text = log.text();
-  auto first = text.find("ChainGetFinalizedTipSet fails");
+  auto first = text.find("ChainGetFinalizedTipSet failed");
   EXPECT_NE(first, std::string::npos) << text;
-  EXPECT_EQ(first, text.rfind("ChainGetFinalizedTipSet fails"));
+  EXPECT_EQ(first, text.rfind("ChainGetFinalizedTipSet failed"));
 }
 
 } // namespace
