@@ -9,6 +9,8 @@
 #include "storage/support/file.hpp"
 
 #include <arpa/inet.h>
+#include <fcntl.h>
+#include <unistd.h>
 
 namespace weir {
 
@@ -21,6 +23,16 @@ std::filesystem::path addresses_file(const std::filesystem::path& data) {
 void write_if_possible(const std::filesystem::path& file, const std::string& text) {
   if (auto written = write_file_durably(file, as_bytes(text)); !written)
     spdlog::warn("the node's addresses could not be written down: {}", to_string(written.error()));
+}
+
+/// Writes `text` to DATA/addresses.spare, padded with spaces to one disk block. The file is overwritten in place and
+/// never removed, so only the first start needs free space for it.
+result<std::filesystem::path> write_spare(const std::filesystem::path& data, std::string text) {
+  auto spare = data / "addresses.spare";
+  text.resize(std::max<std::size_t>(text.size(), 4096), ' ');
+  WEIR_TRY(auto file, open_descriptor(spare, O_WRONLY | O_CREAT, 0644));
+  WEIR_CHECK(write_all_at(file.get(), as_bytes(text), 0, spare));
+  return spare;
 }
 
 /// An address, not a name, that is not of the public internet: providers refuse to call it.
@@ -75,7 +87,11 @@ void write_addresses(const std::filesystem::path& data, const std::map<std::stri
   for (const auto& [name, url] : urls)
     w.member(name, url);
   w.end_object();
-  write_if_possible(addresses_file(data), w.text());
+  remove_addresses(data); // after a kill it may be a link to the spare
+  // A hard link needs no free block. Some file systems have no hard links.
+  const auto spare = write_spare(data, w.text());
+  if (!spare || ::link(spare->c_str(), addresses_file(data).c_str()) != 0)
+    write_if_possible(addresses_file(data), w.text());
 }
 
 void remove_addresses(const std::filesystem::path& data) {

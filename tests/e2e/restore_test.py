@@ -2,14 +2,11 @@
 """A data folder after a restore, with a damaged journal, and on a disk that stays full."""
 import contextlib
 import json
-import re
 import shutil
-import subprocess
-import time
 
 from faults import answer, event, run_weir, six_with_six, small_disk
 from ffs_tenant import HOT, Tenant
-from harness import DEADLINE, WEIR, Api, check, devnet_node, run_tests, test_tree, weir
+from harness import DEADLINE, Api, Process, check, devnet_node, run_tests, test_tree, weir
 from webhook_receiver import Receiver
 
 
@@ -66,19 +63,15 @@ def fill(disk):
 
 @contextlib.contextmanager
 def node_without_space(disk, log):
-    """The node cannot write addresses.json, so its address is taken from its output."""
+    """The log is kept outside the disk. The node must announce itself in addresses.json even if no byte is free."""
     listeners = [word for name in ("api", "gateway", "pieces") for word in (f"--{name}", "127.0.0.1:0")]
-    with open(log, "w") as out, subprocess.Popen([WEIR, "node", "--data", disk / "node", *listeners], stdout=out,
-                                                 stderr=out, stdin=subprocess.DEVNULL) as child:
-        try:
-            end = time.monotonic() + DEADLINE
-            while not (found := re.search(r"^api +(http://\S+)\n", log.read_text(), re.M)):
-                check(child.poll() is None and time.monotonic() < end, f"the node does not start: {log.read_text()}")
-                with contextlib.suppress(subprocess.TimeoutExpired):
-                    child.wait(0.02)
-            yield child, Api(found[1])
-        finally:
-            child.kill()
+    node = Process("node", disk / "node", ["node", "--data", disk / "node", *listeners])
+    node.log = log
+    try:
+        check(node.start().wait_ready(), f"the node does not start: {node.tail()}")
+        yield node.child, Api(node.addresses["api"])
+    finally:
+        node.kill()
 
 
 def a_node_restarts_on_a_full_disk_again_and_again(folder):
@@ -90,6 +83,7 @@ def a_node_restarts_on_a_full_disk_again_and_again(folder):
         for run in range(6):
             if not spare:
                 (disk / "node/reserve").unlink(missing_ok=True)
+            (disk / "node/addresses.json").unlink(missing_ok=True)
             fill(disk)
             with node_without_space(disk, folder / "log") as (child, api):
                 check(api.request("GET", f"/api/v1/contents/{kept}/data/file", raw=True) == b"kept", f"run {run}")
