@@ -10,6 +10,7 @@ import contextlib
 import ctypes
 import http.client
 import json
+import math
 import pathlib
 import random
 import statistics
@@ -23,6 +24,7 @@ from harness import Api, Process, check, scratch  # noqa: E402
 
 GOAL = 15
 MAX_BUCKET_COUNT = 2048
+CONTENTS_PER_BUCKET = 1000  # a full bucket would be packed while the others are being added
 DEADLINE = 1800
 LISTENERS = [word for name in ("api", "gateway", "pieces") for word in (f"--{name}", "127.0.0.1:0")]
 
@@ -129,14 +131,16 @@ def batches(size):
         yield "batch", head + b"\n" + b"".join(map(file_bytes, numbers))
 
 
-def life_cycle(node, shape, size, add, list_path):
+def life_cycle(node, shape, size, add, list_path, bucket_count=1):
     """Takes the contents that `add` makes from their upload to their removal."""
-    bucket = node.call("POST", "/buckets", {"name": "growth", "maxCount": MAX_BUCKET_COUNT})["id"]
+    buckets = [node.call("POST", "/buckets", {"name": f"growth-{i}", "maxCount": MAX_BUCKET_COUNT})["id"]
+               for i in range(bucket_count)]
     with node.measure(f"add, {shape}"):
         ids = [content["id"] for content in add()]
         node.wait_until(lambda: not node.call("GET", "/contents?state=stored&limit=1")["items"])
     with node.measure(f"pack and make deals, {shape}"):
-        node.call("POST", f"/buckets/{bucket}/close", {})
+        for bucket in buckets:
+            node.call("POST", f"/buckets/{bucket}/close", {})
         node.wait_until(lambda: node.call("GET", "/summary")["safe"]["count"] == len(ids))
     with node.measure(f"list, {shape}"):
         check(node.count(list_path.format(ids[0])) == size, "the list is incomplete")
@@ -150,14 +154,16 @@ def life_cycle(node, shape, size, add, list_path):
 
 
 def one_folder(node, size):
-    life_cycle(node, "folder of n files", size, lambda: [node.upload("folder", batches(size), bucket="growth")],
+    life_cycle(node, "folder of n files", size, lambda: [node.upload("folder", batches(size), bucket="growth-0")],
                "/contents/{}/files")
 
 
 def many_contents(node, size):
     def add(number):
-        return node.upload(f"content-{number}", [("files/", file_bytes(number))], bucket="growth")
-    life_cycle(node, "n contents", size, lambda: in_parallel(add, range(size)), "/contents")
+        return node.upload(f"content-{number}", [("files/", file_bytes(number))],
+                           bucket=f"growth-{number // CONTENTS_PER_BUCKET}")
+    life_cycle(node, "n contents", size, lambda: in_parallel(add, range(size)), "/contents",
+               math.ceil(size / CONTENTS_PER_BUCKET))
 
 
 def ffs_pushes(node, size):
@@ -189,15 +195,14 @@ def medians(scenario, size, runs):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--size", type=int, default=1000, help="n (default: 1000; at most 204 for contents)")
+    parser.add_argument("--size", type=int, default=1000, help="n (default: 1000)")
     parser.add_argument("--runs", type=int, default=3)
     parser.add_argument("--only", choices=SCENARIOS)
     parser.add_argument("--json", action="store_true")
     options = parser.parse_args()
     missed = False
     for scenario in [SCENARIOS[options.only]] if options.only else SCENARIOS.values():
-        # The contents have to fit into one bucket: a full one would be packed while the others are being added.
-        n = min(options.size, MAX_BUCKET_COUNT // 10) if scenario is many_contents else options.size
+        n = options.size
         small, large = (medians(scenario, size, options.runs) for size in (n, 10 * n))
         for name, seconds in small.items():
             ratio = large[name] / seconds
