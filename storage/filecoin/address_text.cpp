@@ -3,6 +3,7 @@
 #include "messages/types/multibase.hpp"
 #include "messages/types/text.hpp"
 #include "storage/filecoin/chain_hash.hpp"
+#include "storage/filecoin/eip55.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -69,6 +70,8 @@ result<address> parse_ethereum(std::string_view text) {
   auto payload = from_hex(digits);
   if (!payload || payload->size() != 20)
     return refused(text, "a 0x address has 40 hexadecimal digits");
+  if (!passes_eip55(text.substr(2)))
+    return refused(text, "its EIP-55 checksum (the letter case) does not match, so it has a typing error");
   if (constexpr std::string_view id_mask = "ff0000000000000000000000"; digits.starts_with(id_mask)) {
     std::int64_t id = 0;
     if (std::from_chars(digits.data() + id_mask.size(), digits.data() + digits.size(), id, 16).ec != std::errc{})
