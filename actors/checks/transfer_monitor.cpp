@@ -24,6 +24,12 @@ bool awaits_download(const deal& d) {
   return d.state == deal_state::intended || d.state == deal_state::proposed;
 }
 
+/// A recorded count that reaches the size means that the piece was delivered. Curio restarts a failed download from
+/// byte 0, so the bytes served can add up to that without the end ever being sent.
+std::uint64_t count_to_record(const transfer_progress& t) {
+  return t.reached_end ? t.served : std::min(t.served, t.size - 1);
+}
+
 bool was_delivered(const deal& d) {
   return d.bytes_served >= d.padded_size / 128 * 127 || std::ranges::any_of(d.life, [](const moment& m) {
            auto state = static_cast<deal_state>(m.state);
@@ -77,8 +83,8 @@ struct transfer_monitor_state {
     if (!awaits_download(x)) {
       if (open.erase(x.uuid) == 0 && interrupted)
         return; // one of the many finished deals that a start reads
-      if (auto counts = meter->progress(x.uuid); counts && counts->served != x.bytes_served)
-        record({{x.uuid, counts->served}});
+      if (auto counts = meter->progress(x.uuid); counts && count_to_record(*counts) != x.bytes_served)
+        record({{x.uuid, count_to_record(*counts)}});
       // A revoked token stays refused on connections that were opened before the deal failed.
       x.transfer_stalled ? close_later(x.uuid) : meter->close(x.uuid);
       return;
@@ -129,7 +135,8 @@ struct transfer_monitor_state {
         w.progress_at = now;
       w.served = t.served;
       if (w.served != w.recorded && (t.reached_end || now - w.recorded_at >= record_progress_every)) {
-        to_record[id] = w.recorded = w.served;
+        to_record[id] = count_to_record(t);
+        w.recorded = w.served;
         w.recorded_at = now;
       }
       if (!t.reached_end && options.stall_after > 0 && now - w.progress_at >= options.stall_after
@@ -164,7 +171,7 @@ struct transfer_monitor_state {
       return t;
     const bool at_fault = !w.interrupted && last_progress > w.progress_at; // others could download meanwhile
     auto after = before.value;
-    after.bytes_served = w.served;
+    after.bytes_served = count_to_record({after.padded_size / 128 * 127, w.served});
     after.transfer_stalled = true;
     after.problem = {errc::timeout, "The download stood still for an hour after " + std::to_string(w.served)
                                         + " bytes, so its token was revoked."

@@ -2,6 +2,9 @@
 
 #include <array>
 #include <cerrno>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <poll.h>
 #include <sys/sendfile.h>
 #include <sys/socket.h>
 #include <uv.h>
@@ -12,6 +15,20 @@ namespace {
 
 constexpr std::uint64_t one_turn = 1 << 20;
 constexpr std::size_t gather = 16; ///< parts that leave with one call
+
+/// Returns 0 if the socket has transmitted all that it was given, and ECONNRESET if it never will. Otherwise returns
+/// EAGAIN and leaves the socket unwritable until it has.
+int check_transmitted(int socket) {
+  auto limit_unsent = [socket](int bytes) {
+    ::setsockopt(socket, IPPROTO_TCP, TCP_NOTSENT_LOWAT, &bytes, sizeof bytes);
+  };
+  limit_unsent(1);
+  pollfd state{socket, POLLOUT, 0};
+  if (::poll(&state, 1, 0) <= 0)
+    return EAGAIN;
+  limit_unsent(0); // the system's default
+  return (state.revents & (POLLERR | POLLHUP)) != 0 ? ECONNRESET : 0;
+}
 
 } // namespace
 
@@ -26,7 +43,8 @@ void send_queue::add_file(owned_fd file, std::uint64_t offset, std::uint64_t len
   if (length == 0)
     return;
   left_ += length;
-  items_.push_back({nullptr, {}, std::move(file), offset, length, std::move(observer)});
+  const bool holds_last_byte = observer && length > 1;
+  items_.push_back({nullptr, {}, std::move(file), offset, length, std::move(observer), holds_last_byte});
 }
 
 void send_queue::clear() {
@@ -70,7 +88,12 @@ ssize_t send_queue::send_bytes(int socket) {
 ssize_t send_queue::send_file_part(int socket) {
   auto& front = items_.front();
   auto offset = static_cast<off_t>(front.offset);
-  const auto length = std::min(front.length, one_turn);
+  const std::uint64_t held = front.holds_last_byte && front.length > 1 ? 1 : 0;
+  const auto length = std::min(front.length - held, one_turn);
+  if (const int code = front.holds_last_byte && held == 0 ? check_transmitted(socket) : 0; code != 0) {
+    errno = code;
+    return -1;
+  }
   if (front.observer && !front.observer(front.offset, length, false)) {
     errno = ECANCELED;
     return -1;

@@ -10,6 +10,8 @@ namespace weir::loop {
 class send_queue {
 public:
   void add(tcp_stream::part bytes);
+  /// With an observer, the last byte is offered only when the socket has transmitted all earlier bytes. A range that
+  /// merely fits into the send buffer is then not taken for delivered.
   void add_file(owned_fd file, std::uint64_t offset, std::uint64_t length, file_observer observer = {});
   void clear();
 
@@ -29,6 +31,7 @@ private:
     std::uint64_t offset = 0;
     std::uint64_t length = 0;
     file_observer observer = {};
+    bool holds_last_byte = false;
 
     bool is_file() const { return file.get() >= 0; }
   };

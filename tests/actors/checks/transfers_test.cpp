@@ -132,5 +132,17 @@ TEST_F(transfers, the_deal_maker_holds_a_piece_back_while_slow_transfers_are_ope
   EXPECT_EQ(all<deal>().size(), 12u);
 }
 
+TEST_F(transfers, restarted_downloads_that_add_up_to_the_size_are_no_delivery) {
+  propose();
+  for (int attempt = 0; attempt < 3; ++attempt)
+    download(nth(0), 0, size() / 2);
+  live(25);
+  restart();
+  live(125);
+  EXPECT_TRUE(nth(0).transfer_stalled);
+  EXPECT_LT(nth(0).bytes_served, size());
+  EXPECT_EQ(all<deal>().size(), 7u);
+}
+
 } // namespace
 } // namespace weir::test
