@@ -109,7 +109,8 @@ result<transaction_builder> move_deal(const records::reader& state, const deal_u
   if (!facts.publish_message.empty())
     after.publish_message = facts.publish_message;
   bool moved = after.state != to;
-  if (std::exchange(after.fate_unknown, false) || after.state == deal_state::failed)
+  if (std::exchange(after.fate_unknown, false) || after.state == deal_state::failed
+      || after.state == deal_state::rejected)
     after.problem = {};
   if (moved)
     reach(after, to, at.now, at.time);

@@ -69,7 +69,8 @@ constexpr std::array deal_table{
     transition<ds>{ds::activated, ds::published}, transition<ds>{ds::activated, ds::active},
     transition<ds>{ds::activated, ds::slashed},   transition<ds>{ds::activated, ds::expired},
     transition<ds>{ds::active, ds::slashed},      transition<ds>{ds::active, ds::expired},
-    transition<ds>{ds::failed, ds::published}, // a provider that was silent had taken it
+    transition<ds>{ds::failed, ds::published},   // a provider that was silent had taken it
+    transition<ds>{ds::rejected, ds::published}, // the provider kept the signed proposal
 };
 
 template <class State, std::size_t N>

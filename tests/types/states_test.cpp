@@ -38,11 +38,12 @@ TEST(states, seeds_words) {
 }
 
 TEST(states, final_deals_stay_final) {
-  for (auto s : {deal_state::rejected, deal_state::slashed, deal_state::expired}) {
+  for (auto s : {deal_state::slashed, deal_state::expired}) {
     EXPECT_TRUE(is_final(s));
     EXPECT_FALSE(is_good(s));
   }
   EXPECT_FALSE(is_good(deal_state::failed));
+  EXPECT_FALSE(is_good(deal_state::rejected));
   EXPECT_TRUE(is_good(deal_state::intended));
   EXPECT_FALSE(state_from_name<deal_state>("sealed").has_value());
 }

@@ -13,9 +13,9 @@ namespace {
 
 constexpr epoch_delta pending_look_interval = 10;
 
-/// Given up on because its provider was silent or reported a failure. The provider may publish it all the same.
+/// Its provider was silent, refused it or reported a failure, but has the signed proposal and can still publish it.
 bool may_come_late(const deal& x) {
-  return x.state == deal_state::failed && x.id == deal_id{}
+  return (x.state == deal_state::failed || x.state == deal_state::rejected) && x.id == deal_id{}
          && (x.problem.code == errc::timeout || x.problem.code == errc::deal_rejected);
 }
 
@@ -92,7 +92,7 @@ void tracker_state::reload(const deal_uuid& id) {
 void tracker_state::forget_late(epoch read_until) {
   auto seen = std::min(finalized, read_until);
   std::erase_if(deals, [&](auto& x) {
-    return x.second.state == deal_state::failed && x.second.start <= seen && !has_candidates(x.second.provider);
+    return !is_good(x.second.state) && x.second.start <= seen && !has_candidates(x.second.provider);
   });
 }
 

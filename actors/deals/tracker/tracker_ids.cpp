@@ -59,6 +59,7 @@ void tracker_state::checked(deal_id id, bool answered) {
 /// One of ours? Its client must be ours, too: the f0 address of the key is asked once.
 void tracker_state::match(const chain_deal& theirs, const cid& message, const match_done& done) {
   auto state = d.look();
+  std::optional<deal_uuid> found;
   for (auto& [uuid, x] : deals) {
     if (x.id != deal_id{} || x.provider != theirs.provider)
       continue;
@@ -78,10 +79,11 @@ void tracker_state::match(const chain_deal& theirs, const cid& message, const ma
               [done](const caf::error& e) { done(from_caf(e)); });
       return;
     }
-    if (known->second == theirs.client)
-      return adopt(uuid, {theirs.id, message, 0, no_epoch}, done);
+    // A refused proposal can have the same terms as one that the provider accepted.
+    if (known->second == theirs.client && (!found || (is_good(x.state) && !is_good(deals.at(*found).state))))
+      found = uuid;
   }
-  done(false);
+  found ? adopt(*found, {theirs.id, message, 0, no_epoch}, done) : done(false);
 }
 
 void tracker_state::adopt(const deal_uuid& uuid, const chain_facts& facts, const match_done& done) {

@@ -307,6 +307,27 @@ TEST_F(bill, the_lists_of_node_and_bucket_both_apply) {
   EXPECT_EQ(good_providers(), (std::set{miner(4), miner(5)}));
 }
 
+TEST_F(bill, providers_outside_the_power_table_get_deals_only_when_they_are_named) {
+  add_providers(4);
+  chain->power[miner(0)] = chain->power[miner(1)] = {};
+  start();
+  add_and_close(random_bytes(1000), 4);
+  EXPECT_EQ(good_providers(), (std::set{miner(2), miner(3)}));
+  auto named = add_with({{miner(0), miner(1)}, {}}, random_bytes(1000));
+  settle();
+  EXPECT_EQ(get<content>(named.id).state, content_state::active);
+  EXPECT_EQ(good_providers(), (std::set{miner(0), miner(1), miner(2), miner(3)}));
+}
+
+TEST_F(bill, the_node_may_name_providers_outside_the_power_table) {
+  add_providers(4);
+  chain->power[miner(0)] = {};
+  options.limits.only = {miner(0), miner(3)};
+  start();
+  add_and_close(random_bytes(1000));
+  EXPECT_EQ(good_providers(), (std::set{miner(0), miner(3)}));
+}
+
 TEST_F(bill, the_same_bytes_with_another_list_are_refused_until_the_first_is_removed) {
   add_providers(4);
   start();

@@ -209,5 +209,41 @@ TEST_F(deal_fate, a_slashed_deal_is_logged_as_a_warning) {
   EXPECT_NE(log.text().find("[warning] deal " + ours.uuid.value + " (id 1)"), std::string::npos) << log.text();
 }
 
+struct rejected_deal : promise {
+  void SetUp() override {
+    add_providers(2);
+    providers->all.at(address::from_id(1000)).refuse_with = "no";
+    start();
+    upload("kept", random_bytes(3000), {}, 1);
+    ASSERT_TRUE(close_global());
+    live(4);
+    refused = first(deal_state::rejected);
+    ASSERT_FALSE(refused.uuid.value.empty());
+  }
+  deal refused;
+};
+
+TEST_F(rejected_deal, is_followed_if_its_provider_publishes_it) {
+  restart();
+  auto id = chain->publish(refused);
+  live(2);
+  EXPECT_EQ(get<deal>(refused.uuid).state, deal_state::published);
+  EXPECT_EQ(get<deal>(refused.uuid).id, id);
+  EXPECT_FALSE(get<deal>(refused.uuid).problem.any());
+  chain->activate(id);
+  live(10);
+  EXPECT_EQ(get<deal>(refused.uuid).state, deal_state::active);
+}
+
+TEST_F(rejected_deal, is_forgotten_after_its_start) {
+  settle();
+  pass(refused.start - chain->head + 10);
+  live(3);
+  chain->deals_asked.clear();
+  chain->events.push_back({market_event::kind::published, deal_id{77}, 100, refused.provider.id(), chain->head, {}});
+  live(3);
+  EXPECT_EQ(std::ranges::count(chain->deals_asked, deal_id{77}), 0);
+}
+
 } // namespace
 } // namespace weir::test
