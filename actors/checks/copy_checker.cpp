@@ -216,7 +216,7 @@ struct copy_checker_state {
     if (last == last_probed.end() || now - last->second >= epochs_per_day)
       return true;
     auto p = state.find<provider>(x.provider);
-    return p && *p && (*p)->value.checks_failing_since != no_epoch;
+    return !is_decided(x) && p && *p && (*p)->value.checks_failing_since != no_epoch;
   }
 
   /// When one deal is due all are fetched, because a failure only counts if other providers answer.

@@ -239,10 +239,14 @@ result<transaction_builder> record_checks(const records::reader& state, const ch
   return std::move(update.made);
 }
 
+bool is_decided(const deal& d) {
+  return d.alert.any() && (d.written_off || !d.replaceable || !d.keep_unsealed);
+}
+
 epoch next_check_at(const deal& d, const copy_check_options& options) {
   if (d.checked_at == no_epoch)
     return no_epoch;
-  if (!d.check_problem.any())
+  if (!d.check_problem.any() || is_decided(d))
     return d.checked_at + options.interval;
   // A first failure is often transient: Curio serves a piece only once it has indexed it.
   return d.checked_at + (d.check_failing_since == d.checked_at ? epochs_per_hour : epochs_per_day);

@@ -30,6 +30,9 @@ struct check_round {
 result<transaction_builder> record_checks(const records::reader& state, const check_round& round,
                                           const copy_check_options& options);
 
+/// Whether further failed checks can change nothing: the alert is raised, and the deal is written off or never will be.
+bool is_decided(const deal& d);
+
 /// The epoch from which the deal needs another retrieval check; no_epoch if it has never had one.
 epoch next_check_at(const deal& d, const copy_check_options& options);
 

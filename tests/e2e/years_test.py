@@ -18,7 +18,7 @@ from harness import Api, Process, check, scratch, weir
 FAULTS = ["refuse=not today", "never-publish=on", "never-seal=on", "wrong-commp=on", "hang=on", "disconnect=on",
           "corrupt-retrieval=on", "short-retrieval=on", "retrieval=garbage", "offline=on", "lose-answer=on", "answer=garbage"]
 MONTH = "30d"
-MOST_REVISIONS = 1000  # of a quarter; some 200 are usual
+DAYS, WEEKS, PROVIDERS = 90, 13, 8  # of a quarter, and of the devnet
 MOST_MEMORY = 300  # MiB
 
 
@@ -33,7 +33,7 @@ class Years:
         self.contents = {}  # id: files
         self.added = 0
         self.faulty = set()
-        self.revision = 0
+        self.revision = self.deals = self.downloads = 0
         self.start()
 
     def start(self):
@@ -119,14 +119,29 @@ class Years:
                 got = self.api.request("GET", f"/api/v1/contents/{who}/data/{path}", raw=True)
                 check(got == data, f"{who}/{path} is not what was added")
 
+    def max_revisions(self):
+        """What the work of the quarter accounts for. A commit at each tick or each hour exceeds it many times."""
+        deals = list(self.api.everything("/api/v1/deals"))
+        downloads = sum(p["retrievalsOk"] + p["retrievalsFailed"] for p in self.api.everything("/api/v1/providers"))
+        new_deals, self.deals = len(deals) - self.deals, len(deals)
+        new_downloads, self.downloads = downloads - self.downloads, downloads
+        pieces = len({d["piece"] for d in deals})
+        asks = PROVIDERS * (WEEKS + 1)  # recorded once a week
+        # A round of checks is one commit. Each provider is checked daily, and three pieces cover all of them. Each
+        # piece is checked weekly, and daily for ten days after each of a quarter's two faults.
+        checks = min(pieces, 3) * DAYS + pieces * (WEEKS + 2 * 10)
+        # A deal: intent, escrow, five states and its byte count. The rest: uploads, offloads, faults and a restart.
+        return asks + checks + 10 * new_deals + new_downloads + 50
+
     def growth(self):
         status = pathlib.Path(f"/proc/{self.node.child.pid}/status").read_text()
         memory = int(re.search(r"VmRSS:\s+(\d+)", status)[1]) // 1024
         now = self.api.get("/api/v1/node")["revision"]
         before, self.revision = self.revision, now
-        check(now - before < MOST_REVISIONS, f"{now - before} revisions in a quarter")
+        limit = self.max_revisions()
+        check(now - before <= limit, f"{now - before} revisions in a quarter; its work accounts for {limit}")
         check(memory < MOST_MEMORY, f"the node has {memory} MiB of memory")
-        return f"{now - before} revisions, {memory} MiB"
+        return f"{now - before} of at most {limit} revisions, {memory} MiB"
 
     def paid_once(self):
         """At most one living deal of a piece with a provider, but for one that is being renewed."""

@@ -119,6 +119,32 @@ TEST_F(copy_checks, a_copy_is_replaced_after_seven_days_and_only_one_a_month) {
   EXPECT_FALSE(current().at_risk);
 }
 
+TEST_F(copy_checks, copies_that_are_written_off_are_checked_weekly_and_can_recover) {
+  options.checks.scheduled = true;
+  packed(6);
+  settle();
+  for (int i = 0; i < 3; ++i) {
+    pack();
+    settle();
+  }
+  ASSERT_EQ(deal_states()[deal_state::active], 24);
+  auto written_off = [&] { return std::ranges::count(all<deal>(), true, &deal::written_off); };
+  provider_of(0).hides = true;
+  days(10);
+  ASSERT_EQ(written_off(), 4);
+  std::set<std::pair<cid, epoch>> rounds;
+  for (int day = 0; day < 14; ++day) {
+    days(1);
+    for (const auto& d : all<deal>())
+      if (d.checked_at == chain->head)
+        rounds.emplace(d.piece, d.checked_at);
+  }
+  EXPECT_LE(rounds.size(), 14u + 2 * 4) << "one round a day for the providers, and one a week for each piece";
+  provider_of(0).hides = false;
+  days(7);
+  EXPECT_EQ(written_off(), 0);
+}
+
 TEST_F(copy_checks, an_outage_of_our_own_buys_nothing_and_blames_no_provider) {
   place();
   hide(0, 6);
