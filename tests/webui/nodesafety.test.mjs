@@ -56,8 +56,11 @@ test('an estimate precedes the deals, and the alerts of a slashed deal resolve w
   await page.goto(`${node.url}/#/contents/${content}`)
   await page.waitForFunction(() => document.querySelector('section[aria-label=Copies]')?.textContent.split('Check passed').length === 7)
 
-  await page.goto(`${node.url}/#/`)
   const [deal] = await activeDeals()
+  await page.goto(`${node.url}/#/providers/${deal.provider}`)
+  await page.waitForSelector('dt:has-text("Retrieval checks passed") + dd:has-text("of 1")')
+
+  await page.goto(`${node.url}/#/`)
   await fetch(`${node.url}/api/v1/devnet/slash`, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify({ deal: deal.id }) })
   await page.waitForSelector('.alerts li.resolved:has-text("was slashed")')
   await page.waitForSelector('.alerts li.resolved:has-text("ledger.csv lost a copy")')

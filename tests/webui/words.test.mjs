@@ -160,11 +160,15 @@ test('a webhook stands as its record says', async () => {
 })
 
 test('an alert says what happened and leads to where something can be done', async () => {
-  const { alertKinds, alertRoute, alertWords } = await load('words/alerts.ts')
-  for (const kind of alertKinds) assert.ok(alertWords({ kind, subject: 's', owner: '', fields: {} }).what, kind)
+  const { alertKinds, alertRoute, alertsAmong, alertWords } = await load('words/alerts.ts')
+  const documented = readFileSync(join(webui, '../docs/events.md'), 'utf8').match(/The filter `alerts` matches(.*?)\.\n/s)[1]
+  assert.deepEqual([...alertKinds].sort(), documented.match(/[a-z]+\.[a-z]+/g).sort())
+  assert.equal(new Set(alertKinds.map((kind) => alertWords({ kind, subject: 's', owner: '', fields: {} }).what)).size, alertKinds.length, 'each has its own text')
   const failed = { kind: 'job.failed', subject: 'j1', owner: 'ffs/i1', fields: { cid: 'bafybeibwzif4shmsvimqgvsrb7r6vkxk', message: 'No provider is left. t01: it is full.' } }
   assert.deepEqual(alertWords(failed), { what: 'Job for bafybeib…vkxk failed', said: 'No provider is left.', tone: 'wait' })
   assert.equal(alertRoute(failed), '/ffs/i1/jobs/j1')
+  const together = [['content.lost', 'a'], ['content.degraded', 'a'], ['content.degraded', 'b'], ['piece.degraded', 'p']].map(([kind, subject]) => ({ kind, subject }))
+  assert.deepEqual(alertsAmong(together), [together[0], together[2]])
   const low = { kind: 'wallet.low', subject: 'f1abc', owner: '', fields: {} }
   assert.deepEqual([alertRoute(low), alertRoute(low, 'i1')], ['/node', '/ffs/i1/wallets'])
 })
@@ -227,6 +231,12 @@ test('an alert is resolved by its own repair and by nothing else', async () => {
   assert.deepEqual(resolved(deal('slashed', 'a'), deal('active', 'older'), event('piece.placed', 'other')), [])
   assert.deepEqual(resolved(deal('slashed', 'a'), deal('slashed', 'b'), deal('intended', 'c'), deal('active', 'c')), [0])
   assert.deepEqual(resolved(deal('slashed', 'a'), deal('slashed', 'b'), event('piece.placed', 'p'), deal('slashed', 'c')), [0, 1])
+  assert.deepEqual([resolved(deal('unresolved', 'a'), deal('published', 'b')), resolved(deal('unresolved', 'a'), deal('published', 'a')), resolved(deal('unresolved', 'a'), deal('failed', 'a'))], [[], [0], [0]])
+  const unhealthy = (writtenOff) => event('deal.unhealthy', 'a', { piece: 'p', writtenOff })
+  const checked = (healthy) => event('deal.checked', 'a', { piece: 'p', healthy })
+  assert.deepEqual([resolved(unhealthy('false'), checked('false')), resolved(unhealthy('false'), checked('true'))], [[], [0]])
+  assert.deepEqual(resolved(unhealthy('true'), deal('intended', 'c'), deal('active', 'c')), [0])
+  assert.deepEqual(resolved(event('content.lost', 'c'), event('content.removed', 'c')), [0])
   const job = (state, id, owner) => event(`job.${state}`, id, { cid: 'x' }, owner)
   assert.deepEqual(resolved(job('failed', 'j1', 'ffs/a'), job('done', 'j2', 'ffs/b'), job('cancelled', 'j3', 'ffs/a')), [])
   assert.deepEqual(resolved(job('failed', 'j1', 'ffs/a'), job('done', 'j2', 'ffs/a')), [0])

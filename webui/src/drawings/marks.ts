@@ -53,5 +53,5 @@ export function sentenceOf(marks: MarkedCopy[]): string {
   for (const { mark } of marks) counts.set(mark, (counts.get(mark) ?? 0) + 1)
   const active = counts.get('active') ?? 0
   const rest = [...counts].filter(([m]) => m !== 'active').map(([m, n]) => `${n} ${markWords[m]}`)
-  return [`${active} of ${marks.length} copies active`, ...rest].join(', ')
+  return [`${active} of ${marks.length} ${marks.length === 1 ? 'copy' : 'copies'} active`, ...rest].join(', ')
 }

@@ -5,7 +5,7 @@ import { computed, signal } from '@preact/signals'
 import { useEffect, useState } from 'preact/hooks'
 import { ApiError, asError } from '../api/http'
 import type { Transaction } from '../api/types'
-import { alertKinds } from '../words/alerts'
+import { alertKinds, alertsAmong } from '../words/alerts'
 import type { LoggedEvent } from '../words/repairs'
 import { eventsOf, eventsSince } from './events'
 import { useReturn } from './again'
@@ -22,7 +22,7 @@ const kept = 200
 const look = 20_000
 
 function alertsIn(items: Transaction[]): Alert[] {
-  return loggedEvents(items).filter((a) => alertKinds.includes(a.event.kind))
+  return loggedEvents(items.map((t) => ({ ...t, events: alertsAmong(t.events) })))
 }
 
 /// The newest alerts of a journal page, once it is known which of them are resolved.

@@ -14,7 +14,7 @@ import { pieceStates } from '../words/names'
 const columns = withOwner<Piece>([
   { key: 'cid', head: 'Piece', width: 'minmax(170px, 1fr)', cell: (p) => <Cid cid={p.cid} href={link('pieces', p.cid)} head={12} />, narrow: 'main' },
   { key: 'six', head: 'Copies', width: '112px', cell: (p) => <SixInRow copies={p.copies} deals={p.deals ?? []} />, narrow: 'side' },
-  { key: 'state', head: 'Status', width: 'minmax(140px, 1fr)', narrow: 'sub', cell: (p) => <span class={`state-word ${p.state}`} title={hasProblem(p.problem) ? p.problem.message : ''}>{p.problem.code === 'needs-approval' ? <span class="wait">Needs approval</span> : pieceStates[p.state]}{p.local ? '' : ' · Offloaded'}</span> },
+  { key: 'state', head: 'Status', width: 'minmax(140px, 2fr)', narrow: 'sub', cell: (p) => <span class={`state-word ${p.state}`} title={hasProblem(p.problem) ? p.problem.message : ''}>{p.problem.code === 'needs-approval' ? <span class="wait">Needs approval</span> : pieceStates[p.state]}{p.local ? '' : ' · Offloaded'}</span> },
   { key: 'size', head: 'Padded', width: '84px', right: true, cell: (p) => <Bytes n={p.paddedSize} />, narrow: 'end' },
   { key: 'payload', wide: true, head: 'Payload', width: '84px', right: true, cell: (p) => <Bytes n={p.payloadSize} /> },
   { key: 'contents', head: 'Contents', width: '80px', right: true, cell: (p) => count(p.contents) },

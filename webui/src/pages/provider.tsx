@@ -1,9 +1,11 @@
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { at, send } from '../api/http'
-import type { Provider, Rejection } from '../api/types'
+import type { Deal, Provider, Rejection } from '../api/types'
+import { useList } from '../live/list'
 import { useRecord } from '../live/record'
 import { Answer, Crumbs } from '../parts/answer'
+import { checkOf } from '../parts/dealhealth'
 import { History } from '../parts/history'
 import { Rejections } from '../parts/rejections'
 import { Command, EpochTime, Facts } from '../parts/text'
@@ -33,6 +35,21 @@ function Country({ p }: { p: Provider }) {
       <button type="submit" class="text" disabled={code.trim().toUpperCase() === (p.country ?? '')}>Save</button>
     </form>
   )
+}
+
+/** How many of the provider's active deals passed their last retrieval check. */
+function Checks({ id }: { id: string }) {
+  const list = useList<Deal>({
+    path: '/deals',
+    params: { state: 'active', provider: id },
+    table: 'deals',
+    key: (d) => d.uuid,
+    match: (d) => d.state === 'active' && d.provider === id,
+  })
+  if (list.unknown) return <span class="quiet">…</span>
+  const tones = [...list.items.values()].filter((d) => d.state === 'active').map((d) => checkOf(d).tone)
+  const counted = (tone: string) => tones.filter((t) => t === tone).length
+  return <Score ok={counted('good')} bad={counted('wait')} none="No deals checked yet" />
 }
 
 export function ProviderPage({ id }: { id: string }) {
@@ -71,8 +88,9 @@ export function ProviderPage({ id }: { id: string }) {
                 ['Sector size', bytes(p.sectorSize)],
                 ['Ask updated', <EpochTime epoch={p.askedAt} />],
                 ['Ask expires', <EpochTime epoch={p.askExpiry} />],
-                ['Deal success', <Score ok={p.dealsMade} bad={p.dealsFailed} />],
-                ['Retrieval success', <Score ok={p.retrievalsOk} bad={p.retrievalsFailed} />],
+                ['Deal success', <Score ok={p.dealsMade} bad={p.dealsFailed} none="No deals yet" />],
+                ['Download success', <Score ok={p.retrievalsOk} bad={p.retrievalsFailed} none="No downloads yet" />],
+                ['Retrieval checks passed', <Checks id={p.id} />],
                 ...((p.checksFailingSince ?? -1) >= 0 ? [['Checks failing since', <EpochTime epoch={p.checksFailingSince!} />] as [string, ComponentChildren]] : []),
                 ['Operator', <Operator provider={p} />],
                 ['Owner address', p.owner || '—'],

@@ -22,9 +22,9 @@ export function standing(p: Provider): keyof typeof providerStatuses {
 }
 
 /// Made against failed, as a thin bar with its numbers.
-export function Score({ ok, bad }: { ok: number; bad: number }) {
+export function Score({ ok, bad, none }: { ok: number; bad: number; none: string }) {
   const all = ok + bad
-  if (all === 0) return <span class="quiet">No data</span>
+  if (all === 0) return <span class="quiet">{none}</span>
   return (
     <span class="score" title={`${count(ok)} succeeded, ${count(bad)} failed`}>
       <svg viewBox="0 0 40 6" aria-hidden="true" preserveAspectRatio="none">
@@ -48,8 +48,8 @@ const columns: Column<Provider>[] = [
   { key: 'operator', head: 'Operator', width: '76px', cell: (p) => <Operator provider={p} /> },
   { key: 'price', head: 'Price per GiB per epoch', width: '160px', right: true, cell: (p) => fil(p.price), narrow: 'sub' },
   { key: 'pieces', wide: true, head: 'Piece sizes', width: '150px', right: true, cell: (p) => `${bytes(p.minPiece)} – ${bytes(p.maxPiece)}` },
-  { key: 'deals', head: 'Deal success', width: 'minmax(130px, 1fr)', cell: (p) => <Score ok={p.dealsMade} bad={p.dealsFailed} />, narrow: 'end' },
-  { key: 'retrievals', head: 'Retrieval success', width: 'minmax(130px, 1fr)', cell: (p) => <Score ok={p.retrievalsOk} bad={p.retrievalsFailed} /> },
+  { key: 'deals', head: 'Deal success', width: 'minmax(130px, 1fr)', cell: (p) => <Score ok={p.dealsMade} bad={p.dealsFailed} none="No deals yet" />, narrow: 'end' },
+  { key: 'retrievals', head: 'Download success', width: 'minmax(130px, 1fr)', cell: (p) => <Score ok={p.retrievalsOk} bad={p.retrievalsFailed} none="No downloads yet" /> },
 ]
 
 export function ProvidersPage() {
@@ -65,7 +65,7 @@ export function ProvidersPage() {
     compare: (a, b) => a.id.localeCompare(b.id, undefined, { numeric: true }),
   })
   const items = [...list.items.values()]
-  const good = items.filter((p) => p.reachable && !avoided(p)).length
+  const good = items.filter((p) => p.reachable && !avoided(p) && standing(p) !== 'failing').length
   return (
     <>
       <Answer

@@ -6,7 +6,13 @@ import { shortCid, subjectRoute, withShort, type Tone } from './names'
 import { shortName } from './shown'
 
 /// Named "alerts" by the API.
-export const alertKinds = ['wallet.low', 'deal.failed', 'deal.slashed', 'content.degraded', 'job.failed', 'job.stuck']
+export const alertKinds = ['wallet.low', 'deal.failed', 'deal.slashed', 'deal.unhealthy', 'deal.unresolved', 'content.degraded', 'content.lost', 'job.failed', 'job.stuck']
+
+/** The alerts of one transaction. The loss of a content hides the loss of its last copy, which would promise a repair. */
+export function alertsAmong(events: WeirEvent[]): WeirEvent[] {
+  const lostContents = new Set(events.filter((e) => e.kind === 'content.lost').map((e) => e.subject))
+  return events.filter((e) => alertKinds.includes(e.kind) && !(e.kind === 'content.degraded' && lostContents.has(e.subject)))
+}
 
 export interface AlertWords { what: string; said: string; tone: Tone }
 
@@ -23,6 +29,9 @@ export function alertWords({ kind, subject, owner, fields = {} }: WeirEvent, nam
     case 'deal.failed': return { what: `${deal} failed`, said, tone: lost }
     case 'deal.slashed': return { what: `${deal} was slashed`, said, tone: lost }
     case 'content.degraded': return { what: `${content} lost a copy`, said: said || (owner?.startsWith('ffs/') ? 'Lost copies are replaced if the storage config enables repair.' : 'Weir replaces lost copies automatically.'), tone: lost }
+    case 'deal.unhealthy': return fields.writtenOff === 'true' ? { what: `${deal} was written off`, said, tone: lost } : { what: `${deal} is unhealthy`, said, tone: 'wait' }
+    case 'deal.unresolved': return { what: `${deal} has an unknown fate`, said, tone: 'wait' }
+    case 'content.lost': return { what: `${content} is lost`, said: 'Neither this node nor a provider has a copy.', tone: lost }
     case 'job.stuck': return { what: `${job} has made no progress for a day`, said: fields.step ? `Current step: ${jobSteps[fields.step as JobStep] ?? fields.step}` : said, tone: 'wait' }
     default: return { what: `${job} failed`, said, tone: 'wait' }
   }
@@ -34,13 +43,19 @@ export function manyAlerts(kind: string, n: number, provider = ''): string {
     case 'deal.failed': return `${n} deals with ${provider} failed`
     case 'deal.slashed': return `${n} deals with ${provider} were slashed`
     case 'content.degraded': return `${n} contents lost a copy`
+    case 'deal.unhealthy': return `${n} deals with ${provider} are unhealthy`
+    case 'deal.unresolved': return `${n} deals with ${provider} have an unknown fate`
+    case 'content.lost': return `${n} contents are lost`
     case 'job.failed': return `${n} jobs failed`
     default: return ''
   }
 }
 
 /// Where all of them are.
-export function manyRoute({ kind, owner }: WeirEvent): string {
+export function manyRoute({ kind, owner, fields = {} }: WeirEvent): string {
+  if (kind === 'content.lost') return '/files?state=degraded'
+  if (kind === 'deal.unhealthy') return `/deals?state=active&provider=${fields.provider}`
+  if (kind === 'deal.unresolved') return `/deals?state=proposed&provider=${fields.provider}`
   const [thing, state] = kind.split('.')
   if (thing === 'job') return `/${owner}/jobs?state=${state}`
   return `/${thing === 'deal' ? 'deals' : 'files'}?state=${state}`

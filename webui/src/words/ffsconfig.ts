@@ -36,7 +36,7 @@ export const coldFields: Field[] = [
   { path: 'cold.renewThreshold', label: 'Renew before expiry', kind: 'epochs', needs: 'cold.renew' },
   { path: 'cold.maxPrice', label: 'Max price', kind: 'fil', needs: 'cold.enabled', help: "Per GiB per epoch. 0 applies only the node's limit." },
   { path: 'cold.address', label: 'Wallet', kind: 'address', needs: 'cold.enabled' },
-  { path: 'cold.verifiedDeal', label: 'Use DataCap', kind: 'flag', needs: 'cold.enabled' },
+  { path: 'cold.verifiedDeal', label: 'Use DataCap', kind: 'flag', needs: 'cold.enabled', help: 'Refused from network version 29 on.' },
   { path: 'cold.fastRetrieval', label: 'Fast retrieval', kind: 'flag', needs: 'cold.enabled', help: 'Asks providers to keep an unsealed copy.' },
   { path: 'cold.sharePiece', label: 'Allow shared pieces', kind: 'flag', needs: 'cold.enabled', help: "Packs the data with other contents, under the node's deal terms." },
   { path: 'cold.trustedMiners', label: 'Preferred providers', kind: 'list', needs: 'cold.enabled', help: 'For example: f01000, f01003.' },

@@ -7,13 +7,14 @@ export interface LoggedEvent { key: string; revision: number; time: number; even
 /** The events that can resolve an alert. `deal.intended` marks the start of a replacement. */
 export const repairKinds = [
   'content.active', 'content.removed', 'piece.placed', 'piece.retired', 'deal.intended', 'deal.active',
+  'deal.published', 'deal.failed', 'deal.slashed', 'deal.expired', 'deal.checked', 'deal.unhealthy',
   'job.progress', 'job.done', 'job.failed', 'job.cancelled', 'config.removed', 'message.landed',
 ]
 
 /** Names the object that has to recover for this alert to be resolved. */
 export function alertTarget({ kind, subject, owner, fields = {} }: WeirEvent): string {
   if (kind === 'job.failed') return `cid ${owner} ${fields.cid}`
-  if (kind === 'deal.failed' || kind === 'deal.slashed') return `piece ${fields.piece}`
+  if (kind === 'deal.failed' || kind === 'deal.slashed' || fields.writtenOff === 'true') return `piece ${fields.piece}`
   return `${kind.split('.')[0]} ${subject}`
 }
 
@@ -24,6 +25,9 @@ export function repairTargets({ kind, subject, owner, fields = {} }: WeirEvent):
     case 'content.active': return [`content ${subject}`, ...(owner.startsWith('ffs/') ? [`piece ${fields.piece}`] : [])]
     case 'deal.intended':
     case 'deal.active': return [`piece ${fields.piece}`]
+    case 'deal.checked': return fields.healthy === 'true' ? [`deal ${subject}`] : []
+    // The alert of a write-off takes the place of the deal's earlier alerts.
+    case 'deal.unhealthy': return fields.writtenOff === 'true' ? [`deal ${subject}`] : []
     case 'job.done': return [`job ${subject}`, `cid ${owner} ${fields.cid}`]
     case 'config.removed': return [`cid ${owner} ${subject}`]
     case 'message.landed': return fields.purpose === 'add-escrow' ? [`wallet ${fields.from}`] : []
