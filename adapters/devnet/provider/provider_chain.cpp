@@ -13,7 +13,7 @@ namespace weir::devnet {
 namespace {
 
 constexpr std::size_t publish_batch_size = 8;
-constexpr epoch_delta message_life = 10; ///< epochs after which a message that has not landed never will
+constexpr epoch_delta message_life = 10; ///< epochs after which a message that has not landed may be lost
 const token_amount escrow_step = token_amount{10} * token_amount{1'000'000'000'000'000'000};
 
 } // namespace
@@ -117,12 +117,16 @@ bool provider::have_collateral(const token_amount& needed) {
   return false;
 }
 
-/// Sends the deal's message again; if the chain has no place for it any more
-/// (a reorg lost it, or one before it), the deal goes back to `when_lost`.
+/// Sends the deal's message again. The deal goes back to `when_lost` only if the message cannot land: another has used
+/// its nonce, or a reorg lost one before it. A message that is merely late lands, and a second one would fail.
 void provider::resend(provider_deal& d, deal_step when_lost) {
   auto sent = chain_.push(d.message);
-  bool too_late = !sent && sent.error().message.find("nonce too low") != std::string::npos;
-  if (!too_late && head_ <= d.since + message_life)
+  bool lost = !sent && sent.error().message.find("nonce too low") != std::string::npos;
+  if (!lost && head_ > d.since + message_life) {
+    auto next = chain_.prepare(key_, d.message.msg); // for the first free nonce
+    lost = next && next->msg.nonce < d.message.msg.nonce;
+  }
+  if (!lost)
     return;
   auto landed = chain_.search(d.message_cid);
   if (landed && !*landed)
@@ -141,14 +145,14 @@ void provider::look_for_publishing(provider_deal& d) {
   auto params = filecoin::market::decode_publish(d.message.msg.params);
   auto done = filecoin::market::decode_published(m.returned);
   if (!params || !done)
-    return move(d, deal_step::failed, "what publishing returned does not parse");
+    return move(d, deal_step::failed, "the return value of PublishStorageDeals is invalid");
   for (std::size_t i = 0; i < params->size(); ++i)
     if ((*params)[i] == d.params.proposal) {
       d.deal_id = done->id_at(i).value;
       break;
     }
   if (d.deal_id == 0)
-    return move(d, deal_step::failed, "the chain did not take the deal");
+    return move(d, deal_step::failed, "PublishStorageDeals rejected the deal");
   move(d, deal_step::sealing);
 }
 
@@ -194,7 +198,7 @@ void provider::terminate_all() {
     if (!ready || !chain_.push(*ready))
       return; // at the next head again
     for (auto* d : deals)
-      move(*d, deal_step::ended, "the provider has ended its sectors");
+      move(*d, deal_step::ended, "the provider terminated its sectors");
   }
   (void)set({{"slash-at", "off"}});
 }

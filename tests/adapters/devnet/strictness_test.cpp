@@ -108,6 +108,42 @@ TEST_F(strict_devnet, a_batch_that_a_crash_saved_in_part_is_published_once) {
   EXPECT_EQ(deals_in("active"), 2U);
 }
 
+/// The provider dies after it has saved a deal's message and before it has sent it, and finds the message overdue.
+struct overdue_message : strict_devnet {
+  void restart_while(const std::string& step, std::uint64_t nonces_lost) {
+    start_with_money();
+    ASSERT_EQ(refusal_of(params(1)), "accepted");
+    const auto log = settings().folder / "chain.log";
+    std::uintmax_t size_before = 0;
+    for (int i = 0; i < 30 && deals_in(step) == 0; ++i) {
+      size_before = std::filesystem::file_size(log);
+      go(1);
+    }
+    ASSERT_EQ(deals_in(step), 1U);
+    net.reset();
+    std::filesystem::resize_file(log, size_before);
+    auto book = deal_book::open(settings().folder / "amber" / "deals");
+    auto saved = book->deals().begin()->second;
+    saved.since = saved.since - 20;
+    saved.message.msg.nonce += nonces_lost;
+    saved.message = filecoin::sign(populate(settings()).providers.at(0).key, saved.message.msg);
+    saved.message_cid = filecoin::signed_message_cid(saved.message);
+    ASSERT_TRUE(book->save(saved).ok());
+    start();
+    go(20);
+  }
+};
+
+TEST_F(overdue_message, is_sent_again_and_not_replaced) {
+  restart_while("activating", 0);
+  EXPECT_EQ(deals_in("active"), 1U);
+}
+
+TEST_F(overdue_message, is_replaced_if_the_messages_before_it_were_lost) {
+  restart_while("activating", 2);
+  EXPECT_EQ(deals_in("active"), 1U);
+}
+
 TEST_F(strict_devnet, the_real_profile_has_curios_ask_and_hides_why_it_refuses) {
   limits = profile::real;
   start_with_money();
