@@ -51,8 +51,8 @@ result<std::unique_ptr<runtime>> runtime::start(node_options options) {
     i.ask_chain_later();
   i.shorten_journal_hourly();
   i.say(event_kind::node_started);
+  i.folder.keep_reserve(); // first, so that a node that has announced itself can be killed without losing it
   write_addresses(i.folder.root(), i.addresses());
-  i.folder.keep_reserve();
   // CAF keeps its logger for the thread that made the system, and the system's end waits for
   // the logger's: without this a node could be stopped only by the thread that started it.
   caf::logger::set_current_actor_system(nullptr);
