@@ -186,6 +186,9 @@ result<piece_explanation> look_at_piece(const records::reader& state, const cont
   std::stable_sort(p.deals.begin(), p.deals.end(),
                    [](const deal& a, const deal& b) { return is_good(a.state) > is_good(b.state); });
   WEIR_TRY(p.rejections, rejections_of(state, of, id));
+  WEIR_TRY(auto own, state.find<content_selection>(of));
+  if (own && own->value.problem.code == errc::over_budget && !p.piece.problem.any())
+    p.piece.problem = own->value.problem;
   return p;
 }
 

@@ -76,6 +76,15 @@ status maker_state::keep_to_budget(plan_in_hand& p) {
 /// The plan ends only after the problem is committed, so that it cannot overwrite the outcome of a later plan.
 void maker_state::wait_with(const promise_key& key, const error& why) {
   try_again_at(key, d.clock->now() + replan_interval);
+  if (why.code == errc::needs_approval && !key.own.value.empty()) { // the operator approves pieces, not contents
+    auto show = [id = key.piece, why](const records::reader& newest) -> result<transaction_builder> {
+      WEIR_TRY(auto p, newest.get<piece>(id));
+      if (!p.value.awaits_approval || p.value.problem.any())
+        return transaction_builder{};
+      return show_piece_problem(newest, id, {why.code, why.message});
+    };
+    d.commits.commit(self, show, [](const status&) {});
+  }
   auto build = [key, why](const records::reader& newest) -> result<transaction_builder> {
     WEIR_TRY(auto p, newest.get<piece>(key.piece));
     if (why.code == errc::needs_approval && !p.value.awaits_approval)
