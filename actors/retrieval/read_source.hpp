@@ -5,6 +5,7 @@
 #include "actors/pieces/piece_source.hpp"
 #include "messages/actors/content.hpp"
 #include "storage/blocks/block_store.hpp"
+#include "storage/unixfs/folder_cache.hpp"
 
 #include <list>
 #include <unordered_map>
@@ -28,10 +29,13 @@ private:
   std::unordered_map<std::string, std::list<entry>::iterator> index_;
 };
 
-class read_source : public block_source {
+class read_source : public unixfs::folder_caching_source {
 public:
-  read_source(block_cache& cache, block_store& loose, piece_source& pieces, read_from from)
-      : cache_{cache}, loose_{loose}, pieces_{pieces}, from_{from} {}
+  /// `folders` is shared by all reads, so a read that names its source does not use it.
+  read_source(block_cache& cache, unixfs::folder_cache& folders, block_store& loose, piece_source& pieces,
+              read_from from)
+      : folder_caching_source{from == read_from::local_or_provider ? &folders : nullptr}, cache_{cache}, loose_{loose},
+        pieces_{pieces}, from_{from} {}
 
   /// The block that the last read lacked; empty when it lacked none.
   const cid& missing() const { return missing_; }

@@ -76,7 +76,7 @@ retriever_state::read_ptr retriever_state::make_read(const content& c, read_from
   auto r = std::make_shared<open_one>();
   r->what = c;
   r->from = from;
-  r->source = std::make_unique<read_source>(r->cache, *parts.blocks, *pieces, from);
+  r->source = std::make_unique<read_source>(r->cache, folders, *parts.blocks, *pieces, from);
   return r;
 }
 

@@ -125,6 +125,7 @@ struct retriever_state {
   content_options options;
   std::unique_ptr<block_index> index;
   std::unique_ptr<piece_source> pieces;
+  unixfs::folder_cache folders;
   std::map<std::uint64_t, read_ptr> reads;
   retrieval_queue retrievals;
   std::deque<std::function<void()>> later; ///< one for each `wake` on its way

@@ -2,10 +2,12 @@
 
 #include "storage/ipld/protobuf.hpp"
 #include "storage/unixfs/directory_node.hpp"
+#include "storage/unixfs/folder_cache.hpp"
 
 #include <algorithm>
 #include <bit>
 #include <span>
+#include <utility>
 
 namespace weir::unixfs {
 
@@ -76,9 +78,13 @@ error bad_folder(const cid& id, std::string why) {
 result<unixfs_node> load_node(block_source& source, const cid& id, const link_choice& wanted) {
   if (id.codec() != codec::dag_pb)
     return fail(errc::unsupported, "this block is not UnixFS", id.text());
+  const auto* caching = dynamic_cast<folder_caching_source*>(&source);
+  auto* cache = caching != nullptr ? caching->folders() : nullptr;
+  if (auto cached = cache != nullptr ? cache->find(id, wanted) : std::nullopt)
+    return *std::move(cached);
   bytes block;
   WEIR_CHECK(source.get(id, block));
-  if (auto less = wanted.all() ? std::nullopt : thinned(block, wanted))
+  if (auto less = wanted.all() || wanted.limit == 0 ? std::nullopt : thinned(block, wanted))
     block = *std::move(less);
   auto pb = decode_dag_pb(block);
   if (!pb || !pb->data)
@@ -86,7 +92,13 @@ result<unixfs_node> load_node(block_source& source, const cid& id, const link_ch
   auto message = decode(*pb->data);
   if (!message)
     return fail(errc::malformed, message.error().message, id.text());
-  return unixfs_node{*std::move(pb), *std::move(message)};
+  unixfs_node node{*std::move(pb), *std::move(message)};
+  if (wanted.limit > 0)
+    return node;
+  auto links = std::exchange(node.pb.links, {});
+  if (cache != nullptr && node.is_folder())
+    cache->put(id, {{std::move(links), node.pb.data}, node.message}, block.size());
+  return node;
 }
 
 result<std::size_t> fanout_of(const cid& id, const data& message) {

@@ -25,7 +25,8 @@ struct link_choice {
   bool all() const { return after.empty() && limit == std::size_t(-1) && !name; }
 };
 
-/// Of other nodes it has all links. errc::unsupported, errc::malformed, those of the source.
+/// A limit of 0 checks the whole node and returns no links. Otherwise,
+/// of other nodes it has all links. errc::unsupported, errc::malformed, those of the source.
 result<unixfs_node> load_node(block_source& source, const cid& id, const link_choice& wanted = {});
 
 error bad_folder(const cid& id, std::string why);

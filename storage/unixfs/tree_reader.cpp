@@ -20,7 +20,7 @@ result<node_info> tree_reader::stat(const cid& id) {
     info.size = block.size();
     return info;
   }
-  WEIR_TRY(auto n, load_node(source_, id));
+  WEIR_TRY(auto n, load_node(source_, id, {.limit = 0}));
   info.attr = n.message.attr;
   if (n.is_folder()) {
     info.kind = node_kind::directory;

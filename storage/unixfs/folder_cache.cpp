@@ -1,0 +1,52 @@
+#include "storage/unixfs/folder_cache.hpp"
+
+#include <algorithm>
+#include <span>
+
+namespace weir::unixfs {
+
+namespace {
+
+constexpr std::size_t max_cached_folders = 64; ///< few enough to search linearly
+
+std::span<const pb_link> chosen_links(const unixfs_node& node, const link_choice& wanted) {
+  std::span<const pb_link> links{node.pb.links};
+  if (wanted.limit == 0)
+    return {};
+  if (node.message.type != data_type::directory)
+    return links;
+  if (wanted.name)
+    links = std::ranges::equal_range(links, *wanted.name, {}, name_in);
+  else if (!wanted.after.empty())
+    links = {std::ranges::upper_bound(links, wanted.after, {}, name_in), links.end()};
+  return links.first(std::min(wanted.limit, links.size()));
+}
+
+} // namespace
+
+std::optional<unixfs_node> folder_cache::find(const cid& id, const link_choice& wanted) {
+  const auto found = std::ranges::find(entries_, id, &entry::id);
+  if (found == entries_.end())
+    return std::nullopt;
+  entries_.splice(entries_.begin(), entries_, found);
+  const auto& node = found->node;
+  const auto links = chosen_links(node, wanted);
+  return unixfs_node{{{links.begin(), links.end()}, node.pb.data}, node.message};
+}
+
+void folder_cache::put(const cid& id, unixfs_node node, std::size_t block_size) {
+  auto& links = node.pb.links;
+  if (!node.is_folder() || links.size() < min_links)
+    return;
+  if (node.message.type == data_type::directory && !std::ranges::is_sorted(links, {}, name_in))
+    std::ranges::stable_sort(links, {}, name_in);
+  const auto size = block_size + links.capacity() * sizeof(pb_link);
+  entries_.push_front({id, std::move(node), size});
+  bytes_ += size;
+  while (bytes_ > max_bytes_ || entries_.size() > max_cached_folders) {
+    bytes_ -= entries_.back().bytes;
+    entries_.pop_back();
+  }
+}
+
+} // namespace weir::unixfs
