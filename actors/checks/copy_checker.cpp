@@ -114,7 +114,7 @@ struct copy_checker_state {
             [this, r, id, from, number](const chunk& data) {
               if (data && verify_probe(r->probes[number], *data))
                 return fetch(r, id, from, number + 1);
-              conclude(r, id, {errc::corrupt, "The bytes that it returned do not match their CID."});
+              conclude(r, id, {errc::corrupt, "The bytes that the provider returned do not match their CID."});
             },
             [this, r, id](const caf::error& e) {
               auto why = from_caf(e);
@@ -177,7 +177,7 @@ struct copy_checker_state {
       last = std::max(last, checked);
     });
     if (!seen)
-      spdlog::error("copy_checker: the deals cannot be read: {}", to_string(seen.error()));
+      spdlog::error("copy_checker: cannot read the deal records: {}", to_string(seen.error()));
     follow_log(self, d, state->at(), kinds());
     self->request(d.ticker, std::chrono::seconds{30}, atom::subscribe_v, caf::actor_cast<tick_listener>(self))
         .then([this](const tick&) { work(); }, [](const caf::error&) {});
@@ -260,7 +260,8 @@ struct copy_checker_state {
       return to_caf(places.error());
     auto parts = places->readable();
     if (parts.empty())
-      return to_caf(fail(errc::precondition, "The local copy is kept: the content is in no piece yet.", id.value));
+      return to_caf(
+          fail(errc::precondition, "The local copy is kept: the content is not packed into a piece yet.", id.value));
     auto request = std::make_shared<release_request>();
     request->own = c->value.terms.own ? id : content_id{};
     request->pending = parts.size();

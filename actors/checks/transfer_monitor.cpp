@@ -73,7 +73,7 @@ struct transfer_monitor_state {
     auto state = d.look();
     auto seen = state->each<deal>([&](const stored<deal>& x) { update(x.value, true); });
     if (!seen)
-      spdlog::error("transfer_monitor: the deals cannot be read: {}", to_string(seen.error()));
+      spdlog::error("transfer_monitor: cannot read the deal records: {}", to_string(seen.error()));
     follow_log(self, d, state->at(), kinds());
     self->request(d.ticker, std::chrono::seconds{30}, atom::subscribe_v, caf::actor_cast<tick_listener>(self))
         .then([this](const tick& t) { on_tick(t.now); }, [](const caf::error&) {});
@@ -173,7 +173,7 @@ struct transfer_monitor_state {
     auto after = before.value;
     after.bytes_served = count_to_record({after.padded_size / 128 * 127, w.served});
     after.transfer_stalled = true;
-    after.problem = {errc::timeout, "The download stood still for an hour after " + std::to_string(w.served)
+    after.problem = {errc::timeout, "The download stalled for an hour after " + std::to_string(w.served)
                                         + " bytes, so its token was revoked."
                                         + (at_fault ? "" : " This node may have been unreachable.")};
     reach(after, deal_state::failed, now, d.world.wall());
@@ -200,7 +200,7 @@ struct transfer_monitor_state {
       auto x = d.look()->get<deal>(id);
       if (!x || !x->value.transfer_stalled)
         return meter->reinstate(id);
-      spdlog::warn("Deal {} with {} is given up: {}", id.value, filecoin::to_text(x->value.provider),
+      spdlog::warn("Deal {} with {} was abandoned: {}", id.value, filecoin::to_text(x->value.provider),
                    x->value.problem.message);
     });
   }
@@ -211,7 +211,7 @@ struct transfer_monitor_state {
       return t && !t->reached_end;
     });
     if (unfinished > 0)
-      spdlog::warn("The node is stopping with {} unfinished transfer(s) to providers. Curio gives a download up after "
+      spdlog::warn("The node is stopping with {} unfinished transfer(s) to providers. Curio abandons a download after "
                    "about eight minutes: restart before then, or the deals go to other providers an hour later.",
                    unfinished);
   }

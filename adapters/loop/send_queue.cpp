@@ -59,9 +59,9 @@ status send_queue::send_to(int socket) {
       return {};
     if (taken < 0)
       return fail(errc::unreachable,
-                  std::string{"The connection broke: "} + uv_strerror(uv_translate_sys_error(errno)));
+                  std::string{"The connection was lost: "} + uv_strerror(uv_translate_sys_error(errno)) + ".");
     if (taken == 0)
-      return fail(errc::changed, "A file became shorter while it was sent.");
+      return fail(errc::changed, "A file was truncated while it was being sent.");
     advance(static_cast<std::uint64_t>(taken));
     turn += static_cast<std::uint64_t>(taken);
   }

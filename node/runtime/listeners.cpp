@@ -22,7 +22,7 @@ std::filesystem::path addresses_file(const std::filesystem::path& data) {
 
 void write_if_possible(const std::filesystem::path& file, const std::string& text) {
   if (auto written = write_file_durably(file, as_bytes(text)); !written)
-    spdlog::warn("the node's addresses could not be written down: {}", to_string(written.error()));
+    spdlog::warn("cannot write the file with the node's listen addresses: {}", to_string(written.error()));
 }
 
 /// Writes `text` to DATA/addresses.spare, padded with spaces to one disk block. The file is overwritten in place and

@@ -24,7 +24,7 @@ checksum checksum_of(bytes_view binary) {
 }
 
 error refused(std::string_view text, const char* why) {
-  return fail(errc::malformed, std::string{"not a Filecoin address: "} + why, std::string{text.substr(0, max_text)});
+  return fail(errc::malformed, std::string{"Invalid Filecoin address: "} + why, std::string{text.substr(0, max_text)});
 }
 
 /// A decimal without sign or leading zeros, at most the largest int64.
@@ -42,22 +42,22 @@ std::optional<std::uint64_t> parse_number(std::string_view text) {
 result<address> with_checksum(std::string_view whole, bytes head, std::string_view base32) {
   auto tail = base_decode(multibase::base32, base32);
   if (!tail)
-    return refused(whole, "its base32 part is not canonical lower case");
+    return refused(whole, "the base32 part is not canonical lower case.");
   if (tail->size() < checksum_size)
-    return refused(whole, "it is too short");
+    return refused(whole, "it is too short.");
   head.insert(head.end(), tail->begin(), tail->end() - checksum_size);
   if (!std::equal(tail->end() - checksum_size, tail->end(), checksum_of(head).begin()))
-    return refused(whole, "its checksum does not match, so it has a typing error");
+    return refused(whole, "the checksum does not match. Check it for typing errors.");
   return address::from_bytes(head);
 }
 
 result<address> parse_delegated(std::string_view whole, std::string_view rest) {
   auto letter = rest.find('f');
   if (letter == std::string_view::npos)
-    return refused(whole, "a delegated one needs a namespace and an 'f'");
+    return refused(whole, "a delegated address needs a namespace followed by 'f'.");
   auto space = parse_number(rest.substr(0, letter));
   if (!space)
-    return refused(whole, "its namespace is not a number");
+    return refused(whole, "the namespace is not a number.");
   bytes head{static_cast<std::uint8_t>(address::protocol::delegated)};
   put_varint(head, *space);
   return with_checksum(whole, std::move(head), rest.substr(letter + 1));
@@ -69,13 +69,13 @@ result<address> parse_ethereum(std::string_view text) {
   const auto digits = ascii_lower(text.substr(2));
   auto payload = from_hex(digits);
   if (!payload || payload->size() != 20)
-    return refused(text, "a 0x address has 40 hexadecimal digits");
+    return refused(text, "a 0x address must have 40 hexadecimal digits.");
   if (!passes_eip55(text.substr(2)))
-    return refused(text, "its EIP-55 checksum (the letter case) does not match, so it has a typing error");
+    return refused(text, "the EIP-55 checksum (the letter case) does not match. Check it for typing errors.");
   if (constexpr std::string_view id_mask = "ff0000000000000000000000"; digits.starts_with(id_mask)) {
     std::int64_t id = 0;
     if (std::from_chars(digits.data() + id_mask.size(), digits.data() + digits.size(), id, 16).ec != std::errc{})
-      return refused(text, "its id is too large");
+      return refused(text, "the id is too large.");
     return address::from_id(static_cast<std::uint64_t>(id));
   }
   payload->insert(payload->begin(),
@@ -90,15 +90,15 @@ result<address> parse_address(std::string_view text) {
   if (text.starts_with("0x") || text.starts_with("0X"))
     return parse_ethereum(text);
   if (text.size() < 3 || text.size() > max_text)
-    return refused(text, "it is too short or too long");
+    return refused(text, "it is too short or too long.");
   if (text[0] != static_cast<char>(network_letter::main) && text[0] != static_cast<char>(network_letter::test))
-    return refused(text, "it starts with none of f, t and 0x");
+    return refused(text, "it must start with f, t or 0x.");
   auto rest = text.substr(2);
   switch (text[1]) {
   case '0':
     if (auto id = parse_number(rest))
       return address::from_id(*id);
-    return refused(text, "its id is not a number");
+    return refused(text, "the id is not a number.");
   case '1':
   case '2':
   case '3':
@@ -106,7 +106,7 @@ result<address> parse_address(std::string_view text) {
   case '4':
     return parse_delegated(text, rest);
   default:
-    return refused(text, "its protocol is unknown");
+    return refused(text, "the protocol is unknown.");
   }
 }
 

@@ -72,12 +72,12 @@ std::optional<bytes> thinned(bytes_view block, const link_choice& wanted) {
 } // namespace
 
 error bad_folder(const cid& id, std::string why) {
-  return fail(errc::malformed, "not a UnixFS folder: " + std::move(why), id.text());
+  return fail(errc::malformed, "Invalid UnixFS folder: " + std::move(why) + ".", id.text());
 }
 
 result<unixfs_node> load_node(block_source& source, const cid& id, const link_choice& wanted) {
   if (id.codec() != codec::dag_pb)
-    return fail(errc::unsupported, "this block is not UnixFS", id.text());
+    return fail(errc::unsupported, "The block is not a UnixFS node.", id.text());
   const auto* caching = dynamic_cast<folder_caching_source*>(&source);
   auto* cache = caching != nullptr ? caching->folders() : nullptr;
   if (auto cached = cache != nullptr ? cache->find(id, wanted) : std::nullopt)
@@ -88,7 +88,8 @@ result<unixfs_node> load_node(block_source& source, const cid& id, const link_ch
     block = *std::move(less);
   auto pb = decode_dag_pb(block);
   if (!pb || !pb->data)
-    return fail(errc::malformed, "not a UnixFS node: " + (pb ? "it has no data" : pb.error().message), id.text());
+    return fail(errc::malformed, "Invalid UnixFS node: " + (pb ? "it has no data field." : pb.error().message),
+                id.text());
   auto message = decode(*pb->data);
   if (!message)
     return fail(errc::malformed, message.error().message, id.text());
@@ -104,9 +105,9 @@ result<unixfs_node> load_node(block_source& source, const cid& id, const link_ch
 result<std::size_t> fanout_of(const cid& id, const data& message) {
   auto fanout = message.fanout.value_or(0);
   if (fanout < 8 || fanout > 1024 || !std::has_single_bit(fanout))
-    return bad_folder(id, "impossible fanout");
+    return bad_folder(id, "the HAMT fanout must be a power of two from 8 to 1024");
   if (message.hash_type != murmur3_x64_64)
-    return fail(errc::unsupported, "a sharded folder with a foreign hash function", id.text());
+    return fail(errc::unsupported, "The sharded folder uses an unsupported hash function.", id.text());
   return static_cast<std::size_t>(fanout);
 }
 

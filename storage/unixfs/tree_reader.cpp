@@ -7,7 +7,7 @@ namespace weir::unixfs {
 namespace {
 
 error no_such_name(std::string_view name) {
-  return fail(errc::not_found, "the folder has no such name", std::string{name.substr(0, 512)});
+  return fail(errc::not_found, "The folder has no entry with this name.", std::string{name.substr(0, 512)});
 }
 
 } // namespace
@@ -31,7 +31,7 @@ result<node_info> tree_reader::stat(const cid& id) {
     auto content = n.message.content ? n.message.content->size() : 0;
     info.size = n.message.file_size.value_or(content);
   } else {
-    return fail(errc::unsupported, "this kind of UnixFS node is not read here", id.text());
+    return fail(errc::unsupported, "This type of UnixFS node is not supported.", id.text());
   }
   return info;
 }
@@ -42,7 +42,7 @@ result<directory_link> tree_reader::find(const cid& folder, std::string_view nam
   for (std::size_t used = 0;;) {
     WEIR_TRY(auto n, load_node(source_, id, {.name = name}));
     if (!n.is_folder())
-      return fail(errc::precondition, "this is not a folder", id.text());
+      return fail(errc::precondition, "The CID or path is not a folder.", id.text());
     if (n.message.type == data_type::directory) {
       for (const auto& link : n.pb.links)
         if (name_in(link) == name)
@@ -51,7 +51,7 @@ result<directory_link> tree_reader::find(const cid& folder, std::string_view nam
     }
     WEIR_TRY(auto fanout, fanout_of(id, n.message));
     if (used != 0 && used != fanout)
-      return bad_folder(id, "a shard has another fanout than the one above it");
+      return bad_folder(id, "a shard has a different fanout than its parent");
     used = fanout;
     if (!path)
       path.emplace(name, fanout);
@@ -61,7 +61,7 @@ result<directory_link> tree_reader::find(const cid& folder, std::string_view nam
       auto text = name_in(link);
       auto here = slot_of(text, fanout);
       if (!here)
-        return bad_folder(id, "a name without its index");
+        return bad_folder(id, "a link name has no shard index");
       if (here != slot)
         continue;
       text.remove_prefix(hamt_prefix_size(fanout));
@@ -85,16 +85,16 @@ result<node_info> tree_reader::resolve(const cid& root, std::string_view path) {
     if (name.empty())
       continue;
     if (++depth > limits_.depth)
-      return fail(errc::too_large, "the path is too long", std::string{path.substr(0, 512)},
-                  std::to_string(limits_.depth) + " names");
+      return fail(errc::too_large, "The path is too long.", std::string{path.substr(0, 512)},
+                  std::to_string(limits_.depth) + " segments");
     auto shown = std::string{path.substr(0, 512)};
     if (id.codec() == codec::raw)
-      return fail(errc::invalid_path, "the path leads through a file", shown);
+      return fail(errc::invalid_path, "The path passes through a file.", shown);
     auto link = find(id, name);
     if (!link && link.error().code == errc::precondition)
-      return fail(errc::invalid_path, "the path leads through what is not a folder", shown);
+      return fail(errc::invalid_path, "The path passes through a node that is not a folder.", shown);
     if (!link && link.error().code == errc::not_found && link.error().value == name.substr(0, 512))
-      return fail(errc::not_found, "there is nothing at this path", shown);
+      return fail(errc::not_found, "The path does not exist.", shown);
     if (!link)
       return link.error();
     id = link->id;
@@ -110,8 +110,8 @@ status tree_reader::walk(const cid& root, const std::function<status(const std::
 status tree_reader::walk(const std::string& path, const cid& id, std::size_t depth, std::uint64_t& entries,
                          const std::function<status(const std::string&, const node_info&)>& visit) {
   if (depth > limits_.depth || ++entries > limits_.entries)
-    return fail(errc::too_large, "the tree has too many folders or entries", id.text(),
-                std::to_string(limits_.depth) + " folders down, " + std::to_string(limits_.entries) + " entries");
+    return fail(errc::too_large, "The folder tree is too deep or has too many entries.", id.text(),
+                std::to_string(limits_.depth) + " levels, " + std::to_string(limits_.entries) + " entries");
   WEIR_TRY(auto info, stat(id));
   WEIR_CHECK(visit(path, info));
   if (info.kind != node_kind::directory)

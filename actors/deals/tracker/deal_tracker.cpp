@@ -37,7 +37,7 @@ void tracker_state::start() {
       follow(x.value);
   });
   if (!seen)
-    spdlog::error("deal_tracker: the deals cannot be read: {}", to_string(seen.error()));
+    spdlog::error("deal_tracker: cannot read the deal records: {}", to_string(seen.error()));
   follow_log(self, d, state->at(), kinds());
 }
 

@@ -47,8 +47,8 @@ void tracker_state::checked(deal_id id, bool answered) {
   if (answered) {
     auto named = deals.find(c.named_for);
     if (named != deals.end() && named->second.fate_unknown && named->second.id == deal_id{})
-      named->second.note_failure(now, "The provider names the deal id " + std::to_string(id.value)
-                                          + ", under which the chain does not have this deal.");
+      named->second.note_failure(now, "The provider reports deal id " + std::to_string(id.value)
+                                          + ", but the chain does not have this deal under that id.");
     candidates.erase(id);
     mark_undecided();
   }
