@@ -1,8 +1,16 @@
 # The outside world: one folder per foreign library or protocol. Every .cpp
 # below this folder is part of the room, but for rpc/: Cap'n Proto's code costs
-# a compiler much, and has targets of its own.
+# a compiler much, and has targets of its own. So has libp2p/.
 
 add_subdirectory(rpc)
+
+# weir_net holds what the node's adapters share with the libp2p library.
+set(_net_sources loop/uv_loop.cpp http/public_address.cpp)
+if(WEIR_UV_FOUND AND PROTOZERO_INCLUDE_DIR)
+  add_library(weir_net STATIC ${_net_sources})
+  target_link_libraries(weir_net PUBLIC weir_types PkgConfig::WEIR_UV Threads::Threads)
+  add_subdirectory(libp2p)
+endif()
 if(NOT WEIR_BUILD_NODE)
   return()
 endif()
@@ -17,9 +25,10 @@ target_include_directories(weir_llhttp SYSTEM PUBLIC ${LLHTTP_INCLUDE_DIR})
 target_compile_definitions(weir_llhttp PUBLIC LLHTTP_STRICT_MODE=1)
 
 _weir_sources(_adapter_sources .)
-list(FILTER _adapter_sources EXCLUDE REGEX "/adapters/(\\./)?rpc/")
+list(JOIN _net_sources "|" _net_pattern)
+list(FILTER _adapter_sources EXCLUDE REGEX "/adapters/(\\./)?(rpc/|libp2p/|${_net_pattern})")
 weir_batch(_adapter_sources weir_adapters 10 ${_adapter_sources})
 add_library(weir_adapters STATIC ${_adapter_sources})
-target_link_libraries(weir_adapters PUBLIC weir_messages weir_storage CAF::core PkgConfig::UV CURL::libcurl weir_llhttp
+target_link_libraries(weir_adapters PUBLIC weir_messages weir_storage weir_net CAF::core PkgConfig::UV CURL::libcurl weir_llhttp
   nlohmann_json::nlohmann_json spdlog::spdlog)
 weir_precompile(weir_adapters REUSE_FROM weir_messages)

@@ -33,6 +33,7 @@ foreach(name adapters_test actors_test node_test rpc_test) # storage_test has th
     target_sources(${name} PRIVATE support/no_sync.cpp)
   endif()
 endforeach()
+add_subdirectory(libp2p)
 if(TARGET weir_webui)
   find_package(ZLIB REQUIRED)
   weir_test(webui_test FOLDERS webui LIBS weir_webui ZLIB::ZLIB)

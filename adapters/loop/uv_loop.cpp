@@ -1,8 +1,7 @@
 #include "adapters/loop/uv_loop.hpp"
 
-#include "messages/support/log.hpp"
-
 #include <csignal>
+#include <cstdio>
 #include <cstdlib>
 #include <deque>
 #include <future>
@@ -166,7 +165,7 @@ void uv_loop::stop() {
       uv_run(&impl_->loop, UV_RUN_DEFAULT);
     }
     if (uv_loop_close(&impl_->loop) != 0)
-      spdlog::error("loop {}: handles were left open at its end", impl_->name);
+      std::fprintf(stderr, "Event loop %s stopped with open handles.\n", impl_->name.c_str());
   });
 }
 

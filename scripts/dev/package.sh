@@ -4,7 +4,7 @@
 dev_install() {
   local prefix parent
   prefix=$(cd "$dev_caller" && realpath -m "${1:-/usr/local}")
-  dev_build weir weir_client
+  dev_build weir weir_client weir_ipfs
   parent=${DESTDIR:-}$prefix
   until [ -e "$parent" ]; do parent=$(dirname "$parent"); done
   local command=(env "DESTDIR=${DESTDIR:-}" cmake --install build/release --prefix "$prefix")

@@ -1,0 +1,92 @@
+#pragma once
+// Bitswap 1.2, 1.1 and 1.0 in both directions: it serves blocks that a policy allows, and fetches whole DAGs.
+// The threading rules are those of `host`. Sources, sinks and the policy are called on worker threads and may block.
+#include "adapters/libp2p/host/host.hpp"
+#include "storage/blocks/block_io.hpp"
+
+#include <filesystem>
+
+namespace weir::libp2p {
+
+struct bitswap_options {
+  /// The blocks to serve. Several threads read it at once. It must outlive the service.
+  block_source* source = nullptr;
+  /// Whether the peer may have the block. A refusal looks like a missing block. Without a policy nothing is served.
+  std::function<bool(const peer_id&, const cid&)> may_serve;
+
+  std::size_t server_threads = 4, client_threads = 4;
+  std::size_t max_wants_per_peer = 2048; ///< that wait for the server; further ones are ignored
+  std::size_t max_fetches = 128;
+};
+
+struct fetch_progress {
+  std::uint64_t blocks = 0, bytes = 0; ///< of the DAG so far, including local ones
+  std::uint64_t fetched_blocks = 0, fetched_bytes = 0;
+};
+
+struct fetch_limits {
+  std::uint64_t max_bytes = UINT64_MAX;
+  std::uint64_t max_blocks = std::uint64_t{1} << 32;
+  std::size_t max_depth = 1 << 20;              ///< links on a path from the root
+  std::size_t max_block_bytes = max_block_size; ///< larger values have no effect
+  std::size_t max_pending_links = 1 << 19;      ///< known but not yet requested, about 100 bytes each
+  milliseconds progress_timeout{60'000};        ///< without a new block
+  milliseconds want_timeout{5'000};             ///< after which a block is requested again, if possible elsewhere
+};
+
+struct fetch_request {
+  static constexpr std::size_t max_peers = 32;
+
+  cid root;
+  bool recursive = true; ///< otherwise only the root block is fetched
+  /// Only these peers, and those given to `add_peer`, learn which blocks are wanted. The fetch dials them.
+  std::vector<peer_info> peers;
+  address_scope scope = address_scope::any;
+
+  /// Receives each block once, verified, after a block that links to it. Calls do not overlap.
+  std::shared_ptr<block_sink> sink;
+  /// Optional. Blocks that it has are not requested or written, but their links are followed.
+  std::shared_ptr<block_source> local;
+  /// Holds an unnamed file once a DAG has more than about 367,000 blocks. The default is the system's folder.
+  std::filesystem::path scratch_folder;
+  fetch_limits limits;
+
+  /// Called on the loop thread after each batch of blocks.
+  std::function<void(const fetch_progress&)> on_progress;
+  /// Called on the loop thread, at most once per `want_timeout`, while no peer has a block. Find providers here.
+  std::function<void(const cid&)> on_missing;
+};
+
+using fetch_id = std::uint64_t;
+
+struct bitswap_stats {
+  std::uint64_t blocks_sent = 0, bytes_sent = 0, wants_ignored = 0;
+  std::uint64_t blocks_received = 0, bytes_received = 0, peers_dropped = 0;
+};
+
+class bitswap {
+public:
+  /// errc::already_exists if the host has a bitswap service.
+  static result<std::unique_ptr<bitswap>> start(host& owner, bitswap_options options);
+  /// Waits for running reads and writes. Fetches end with errc::shutting_down.
+  ~bitswap();
+
+  /// The sink is not used after `done` is called. Errors: errc::timeout with a missing CID as the value,
+  /// errc::too_large for a limit, errc::unsupported for a codec or hash function, errc::malformed for a block that
+  /// does not decode, errc::cancelled, errc::overloaded, and those of the sink.
+  fetch_id fetch(fetch_request request, handler<fetch_progress> done);
+  /// These two do nothing if the fetch has ended.
+  void add_peer(fetch_id fetch, const peer_info& peer);
+  void cancel(fetch_id fetch);
+
+  bitswap_stats stats();
+
+private:
+  struct state;
+  explicit bitswap(host& owner) : host_{owner} {}
+
+  host& host_;
+  std::shared_ptr<state> state_;
+};
+
+} // namespace weir::libp2p

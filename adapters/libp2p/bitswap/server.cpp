@@ -1,0 +1,125 @@
+#include "adapters/libp2p/bitswap/server.hpp"
+
+namespace weir::libp2p {
+
+namespace {
+
+constexpr std::size_t answer_target_size = 1 << 20, max_wants_per_answer = 128, max_unsent_answers = 2 << 20;
+/// A want-have for a block up to this size is answered with the block, as Kubo does.
+constexpr std::uint64_t max_block_for_have = 1024;
+
+} // namespace
+
+template <class Step>
+auto bitswap_server::resume(const peer_id& peer, Step step) {
+  // The server owns its ledgers, so a live ledger implies a live server.
+  return [this, peer, weak = std::weak_ptr{peers_.at(peer)}, step](auto&& outcome) {
+    if (auto wants = weak.lock())
+      step(*this, peer, *wants, outcome);
+  };
+}
+
+void bitswap_server::on_wants(const peer_id& peer, const bitswap_wire::message& message) {
+  auto& wants = peers_[peer];
+  if (!wants)
+    wants = std::make_shared<ledger>();
+  if (message.full) {
+    wants->queue.clear();
+    wants->index.clear();
+  }
+  for (const auto& want : message.wants) {
+    if (auto known = wants->index.find(want.id); known != wants->index.end()) {
+      bool upgrade = wants->queue.at(known->second).have_only && !want.have_only;
+      if (!want.cancel && !upgrade)
+        continue;
+      wants->queue.erase(known->second);
+      wants->index.erase(known);
+    }
+    if (want.cancel)
+      continue;
+    if (wants->queue.size() >= options_.max_wants_per_peer) {
+      ++stats_.wants_ignored;
+      continue;
+    }
+    position place{-std::int64_t{want.priority}, ++arrivals_};
+    wants->queue.emplace(place, want);
+    wants->index.emplace(want.id, place);
+  }
+  serve(peer);
+}
+
+void bitswap_server::serve(const peer_id& peer) {
+  auto& wants = *peers_.at(peer);
+  if (wants.busy || wants.queue.empty())
+    return;
+  wants.busy = true;
+  if (!wants.out || !wants.out->writable()) {
+    auto opened = [](bitswap_server& self, const peer_id& id, ledger& waiting, const result<stream_ptr>& out) {
+      if (!out || !(*out)->writable())
+        return self.on_disconnected(id);
+      waiting.out = *out;
+      waiting.busy = false;
+      self.serve(id);
+    };
+    return host_.open_stream(peer, bitswap_wire::protocols(), resume(peer, opened));
+  }
+  batch next;
+  for (auto want = wants.queue.begin(); want != wants.queue.end() && next.size() < max_wants_per_answer; ++want)
+    next.emplace_back(*want);
+  auto deliver = resume(peer, [](bitswap_server& self, const peer_id& id, ledger& waiting, answer& ready) {
+    self.send(id, waiting, ready);
+  });
+  workers_.submit([&options = options_, peer, version = bitswap_wire::version_of(wants.out->protocol()),
+                   next = std::move(next), deliver]() -> loop::task {
+    return [deliver, ready = read_blocks(options, peer, version, next)]() mutable { deliver(ready); };
+  });
+}
+
+bitswap_server::answer bitswap_server::read_blocks(const bitswap_options& options, const peer_id& peer,
+                                                   bitswap_wire::version version, const batch& wants) {
+  thread_local bytes block;
+  answer out;
+  bool presences = version == bitswap_wire::version::v1_2;
+  for (const auto& [place, want] : wants) {
+    if (out.message.size() >= answer_target_size)
+      break;
+    out.handled.push_back(place);
+    bool available = options.source && options.may_serve && want.id.hash_code() != hash_code::identity
+                     && options.may_serve(peer, want.id);
+    if (available && presences && want.have_only) {
+      auto size = options.source->size_of(want.id);
+      available = size.ok();
+      if (size && *size > max_block_for_have) {
+        bitswap_wire::put_presence(out.message, {want.id, true});
+        continue;
+      }
+    }
+    if (available && options.source->get(want.id, block) && block.size() <= max_block_size) {
+      bitswap_wire::put_block(out.message, version, want.id, block);
+      ++out.blocks;
+      out.block_bytes += block.size();
+    } else if (presences && want.send_dont_have) {
+      bitswap_wire::put_presence(out.message, {want.id, false});
+    }
+  }
+  return out;
+}
+
+void bitswap_server::send(const peer_id& peer, ledger& wants, answer& ready) {
+  for (const auto& place : ready.handled)
+    if (auto done = wants.queue.extract(place))
+      wants.index.erase(done.mapped().id);
+  stats_.blocks_sent += ready.blocks;
+  stats_.bytes_sent += ready.block_bytes;
+  if (!ready.message.empty())
+    wants.out->write_message(std::move(ready.message));
+  auto drained = [](bitswap_server& self, const peer_id& id, ledger& waiting, const status& sent) {
+    if (!sent) // the peer stalled or reset the stream, and must ask again
+      return self.on_disconnected(id);
+    waiting.busy = false;
+    self.serve(id);
+  };
+  wants.out->when_drained(max_unsent_answers, resume(peer, drained));
+}
+
+} // namespace weir::libp2p

@@ -1,0 +1,300 @@
+#include "adapters/libp2p/bitswap/session.hpp"
+
+#include <algorithm>
+
+namespace weir::libp2p {
+
+namespace {
+
+/// Blocks that are requested or wait for the sink, by number and by size.
+constexpr std::size_t max_open_blocks = 1024, max_open_bytes = 16 << 20;
+/// Of one worker job. Small jobs keep the network busy while the sink writes.
+constexpr std::size_t max_step_blocks = 256, max_step_bytes = 2 << 20;
+
+std::size_t remaining(std::size_t limit, std::size_t used) {
+  return used < limit ? limit - used : 0;
+}
+
+} // namespace
+
+fetch_session::fetch_session(bitswap_client& client, fetch_id id, fetch_request request, handler<fetch_progress> done)
+    : client_{client}, loop_{client.host_.event_loop()}, id_{id}, request_{std::move(request)}, done_{std::move(done)},
+      walker_{std::make_shared<dag_walker>(request_)}, last_progress_{loop_.now()}, ticker_{loop_} {}
+
+void fetch_session::start() {
+  auto interval =
+      std::max(std::min(request_.limits.want_timeout, request_.limits.progress_timeout) / 4, milliseconds{1});
+  ticker_.start(
+      interval, [this] { on_tick(); }, interval);
+  for (const auto& peer : request_.peers)
+    add_peer(peer);
+  advance();
+}
+
+std::optional<std::size_t> fetch_session::index_of(const peer_id& peer) const {
+  for (std::size_t i = 0; i < sources_.size(); ++i)
+    if (sources_[i].info.id == peer)
+      return i;
+  return std::nullopt;
+}
+
+void fetch_session::add_peer(const peer_info& peer) {
+  auto index = index_of(peer.id);
+  if (!index && sources_.size() < fetch_request::max_peers) {
+    index = sources_.size();
+    sources_.push_back({{peer.id, {}}});
+  }
+  for (std::size_t i = 0; !index && i < sources_.size(); ++i) { // a full list gives up an unreachable peer
+    if (sources_[i].state == link_state::down) {
+      sources_[i] = {{peer.id, {}}};
+      index = i;
+    }
+  }
+  if (!index)
+    return;
+  for (const auto& address : peer.addresses)
+    sources_[*index].info.add(address);
+  if (sources_[*index].state == link_state::down)
+    dial(*index);
+}
+
+void fetch_session::dial(std::size_t index) {
+  sources_[index].state = link_state::dialing;
+  client_.host_.connect(sources_[index].info, request_.scope, [weak = weak_from_this(), index](const status& outcome) {
+    auto self = weak.lock();
+    if (!self || self->sources_[index].state != link_state::dialing)
+      return;
+    self->sources_[index].state = outcome ? link_state::up : link_state::down;
+    self->sources_[index].down_since = self->loop_.now();
+    if (!outcome)
+      self->dial_failure_ = outcome.error();
+    self->advance();
+  });
+}
+
+void fetch_session::on_peer_lost(const peer_id& peer, bool banned) {
+  auto index = index_of(peer);
+  if (!index || (!banned && sources_[*index].state != link_state::up))
+    return;
+  sources_[*index].state = banned ? link_state::banned : link_state::down;
+  sources_[*index].down_since = loop_.now();
+  for (auto& [id, wanted] : wants_) {
+    wanted.asked.reset(*index);
+    wanted.lacking.reset(*index);
+    if (wanted.assigned == index)
+      unassign(wanted);
+  }
+  advance();
+}
+
+void fetch_session::unassign(want& wanted) {
+  --sources_[*std::exchange(wanted.assigned, std::nullopt)].outstanding;
+  wanted.since = loop_.now();
+  unassigned_.push_front(wanted.link.id);
+}
+
+void fetch_session::on_dont_have(const peer_id& peer, const cid& id) {
+  auto found = wants_.find(id);
+  if (found == wants_.end() || !found->second.assigned || found->second.assigned != index_of(peer))
+    return;
+  auto& from = sources_[*found->second.assigned];
+  from.window = std::max<std::size_t>(from.window - 1, 2);
+  found->second.lacking.set(*found->second.assigned);
+  unassign(found->second);
+}
+
+bool fetch_session::on_block(const peer_id& peer, const cid& id, const std::shared_ptr<const bytes>& message,
+                             bytes_view data) {
+  auto found = wants_.find(id);
+  if (found == wants_.end())
+    return false;
+  auto& wanted = found->second;
+  auto sender = index_of(peer);
+  if (sender) {
+    auto& from = sources_[*sender];
+    from.suspect = false;
+    wanted.asked.reset(*sender);
+    if (wanted.assigned == sender) {
+      bool quick = loop_.now() - wanted.since < request_.limits.want_timeout / 2;
+      from.window = std::clamp<std::size_t>(quick ? from.window + 2 : from.window - 1, 2, max_open_blocks);
+    }
+  }
+  if (wanted.assigned)
+    --sources_[*wanted.assigned].outstanding;
+  else
+    std::erase(unassigned_, id);
+  for (std::size_t i = 0; i < sources_.size(); ++i)
+    if (wanted.asked[i])
+      sources_[i].cancels.push_back(id);
+  wanted_bytes_ -= wanted.link.expected_size;
+  received_bytes_ += data.size();
+  received_.push_back({std::move(wanted.link), message, data});
+  wants_.erase(found);
+  return true;
+}
+
+fetch_session::peer_set fetch_session::candidates(const want& wanted) const {
+  peer_set all, trusted;
+  for (std::size_t i = 0; i < sources_.size(); ++i) {
+    all[i] = sources_[i].state == link_state::up && !wanted.lacking[i];
+    trusted[i] = all[i] && !sources_[i].suspect;
+  }
+  return trusted.any() ? trusted : all;
+}
+
+void fetch_session::assign_wants() {
+  auto room = [this, limit = client_.wants_per_fetch()](const source& peer) {
+    return peer.state == link_state::up ? remaining(std::min(peer.window, limit), peer.outstanding) : 0;
+  };
+  std::vector<std::vector<bitswap_wire::want>> batches(sources_.size());
+  std::vector<cid> skipped;
+  while (!unassigned_.empty() && std::ranges::any_of(sources_, [&](const auto& peer) { return room(peer) > 0; })) {
+    auto id = std::move(unassigned_.front());
+    unassigned_.pop_front();
+    auto& wanted = wants_.at(id);
+    auto allowed = candidates(wanted);
+    for (std::size_t i = 0, best = 0; i < sources_.size(); ++i) {
+      if (allowed[i] && room(sources_[i]) > best) {
+        best = room(sources_[i]);
+        wanted.assigned = i;
+      }
+    }
+    if (!wanted.assigned) {
+      skipped.push_back(std::move(id));
+      continue;
+    }
+    ++sources_[*wanted.assigned].outstanding;
+    wanted.asked.set(*wanted.assigned);
+    wanted.since = loop_.now();
+    priority_ = priority_ > 1 ? priority_ - 1 : INT32_MAX; // peers answer in the order of the requests
+    batches[*wanted.assigned].push_back({std::move(id), priority_, false, false, true});
+  }
+  for (; !skipped.empty(); skipped.pop_back())
+    unassigned_.push_front(std::move(skipped.back()));
+  for (std::size_t i = 0; i < batches.size(); ++i)
+    if (!batches[i].empty())
+      client_.send(sources_[i].info.id, std::move(batches[i]));
+}
+
+void fetch_session::send_cancels() {
+  for (auto& peer : sources_)
+    if (!peer.cancels.empty())
+      client_.cancel(peer.info.id, std::exchange(peer.cancels, {}));
+}
+
+void fetch_session::advance() {
+  if (!done_ || stop_reason_)
+    return;
+  assign_wants();
+  send_cancels();
+  if (!stepping_)
+    start_step();
+}
+
+void fetch_session::start_step() {
+  std::vector<received_block> blocks;
+  for (std::size_t size = 0; !received_.empty() && blocks.size() < max_step_blocks && size < max_step_bytes;
+       received_.pop_front()) {
+    size += received_.front().data.size();
+    received_bytes_ -= received_.front().data.size();
+    blocks.push_back(std::move(received_.front()));
+  }
+  auto count = remaining(max_open_blocks, wants_.size() + received_.size());
+  auto size = remaining(max_open_bytes, wanted_bytes_ + received_bytes_);
+  if (blocks.empty() && exhausted_ && wants_.empty())
+    return finish(progress_);
+  if (blocks.empty() && (exhausted_ || count == 0 || size == 0))
+    return;
+  stepping_ = true;
+  client_.workers_.submit([weak = weak_from_this(), walker = walker_, blocks = std::move(blocks), count, size] {
+    auto links = [&]() -> result<std::vector<dag_link>> {
+      for (const auto& block : blocks)
+        WEIR_CHECK(walker->store(block.link, block.data));
+      return walker->next(count, size);
+    }();
+    return loop::task{[weak, step = step_result{std::move(links), walker->progress(), walker->exhausted()}] {
+      if (auto self = weak.lock())
+        self->end_step(step);
+    }};
+  });
+}
+
+void fetch_session::end_step(const step_result& step) {
+  stepping_ = false;
+  if (stop_reason_ || !step.links)
+    return finish(stop_reason_ ? *stop_reason_ : step.links.error());
+  for (const auto& link : *step.links) {
+    wants_.emplace(link.id, want{link, std::nullopt, loop_.now()});
+    wanted_bytes_ += link.expected_size;
+    unassigned_.push_back(link.id);
+  }
+  exhausted_ = step.exhausted;
+  if (step.progress.blocks > progress_.blocks) {
+    progress_ = step.progress;
+    last_progress_ = loop_.now();
+    if (request_.on_progress)
+      request_.on_progress(progress_);
+  }
+  advance();
+}
+
+void fetch_session::on_tick() {
+  auto self = shared_from_this();
+  auto now = loop_.now();
+  const auto& limits = request_.limits;
+  if (!stepping_ && !wants_.empty() && now - last_progress_ >= limits.progress_timeout) {
+    std::string message = "No peer sent this block in time.";
+    if (dial_failure_ && std::ranges::none_of(sources_, [](const auto& peer) { return peer.state == link_state::up; }))
+      message += " " + dial_failure_->message;
+    return stop(fail(errc::timeout, message, (unassigned_.empty() ? wants_.begin()->first : unassigned_.front()).text(),
+                     std::to_string(limits.progress_timeout.count()) + " ms"));
+  }
+  cid missing;
+  for (auto& [id, wanted] : wants_) {
+    bool overdue = now - wanted.since >= limits.want_timeout;
+    if (wanted.assigned && overdue && received_.empty()) { // while the sink is behind, answers may be waiting unread
+      auto& peer = sources_[*wanted.assigned];
+      peer.suspect = true;
+      peer.window = std::max<std::size_t>(peer.window / 2, 2);
+      wanted.lacking.set(*wanted.assigned);
+      unassign(wanted);
+    }
+    if (!wanted.assigned && candidates(wanted).none()) {
+      missing = id;
+      if (overdue) // a peer may have the block by now
+        wanted.lacking.reset();
+    }
+  }
+  for (std::size_t i = 0; i < sources_.size(); ++i)
+    if (sources_[i].state == link_state::down && now - sources_[i].down_since >= limits.want_timeout)
+      dial(i);
+  if (!missing.empty() && request_.on_missing
+      && (!last_missing_report_ || now - *last_missing_report_ >= limits.want_timeout)) {
+    last_missing_report_ = now;
+    request_.on_missing(missing);
+  }
+  advance();
+}
+
+void fetch_session::stop(const error& reason) {
+  if (!stop_reason_)
+    stop_reason_ = reason;
+  if (!stepping_)
+    finish(*stop_reason_);
+}
+
+void fetch_session::finish(const result<fetch_progress>& outcome) {
+  if (!done_)
+    return;
+  auto self = shared_from_this();
+  ticker_.stop();
+  client_.sessions_.erase(id_);
+  for (const auto& [id, wanted] : std::exchange(wants_, {}))
+    for (std::size_t i = 0; i < sources_.size(); ++i)
+      if (wanted.asked[i])
+        sources_[i].cancels.push_back(id);
+  send_cancels();
+  loop_.wake([done = std::exchange(done_, nullptr), outcome] { done(outcome); });
+}
+
+} // namespace weir::libp2p

@@ -1,0 +1,93 @@
+#pragma once
+// One fetch: it decides which peer is asked for which block. Internal, and for the loop thread only.
+//
+// Each block is requested from one peer at a time. A peer's window of outstanding wants grows while it answers
+// quickly and shrinks when it is slow or lacks blocks, so faster peers get more of the work.
+#include "adapters/libp2p/bitswap/client.hpp"
+#include "adapters/libp2p/bitswap/dag_walker.hpp"
+
+#include <bitset>
+#include <deque>
+#include <unordered_map>
+
+namespace weir::libp2p {
+
+class fetch_session : public std::enable_shared_from_this<fetch_session> {
+public:
+  fetch_session(bitswap_client& client, fetch_id id, fetch_request request, handler<fetch_progress> done);
+
+  void start();
+  void add_peer(const peer_info& peer);
+  /// Ends the fetch as soon as no worker uses its sink.
+  void stop(const error& reason);
+  /// Ends the fetch at once.
+  void finish(const result<fetch_progress>& outcome);
+
+  bool wants(const cid& id) const { return wants_.contains(id); }
+  /// Returns whether the fetch wanted the block. `data` points into `message`. Call `advance` afterwards.
+  bool on_block(const peer_id& peer, const cid& id, const std::shared_ptr<const bytes>& message, bytes_view data);
+  void on_dont_have(const peer_id& peer, const cid& id);
+  void on_peer_lost(const peer_id& peer, bool banned);
+  /// Sends the wants that peers have room for, and hands received blocks to a worker.
+  void advance();
+
+private:
+  using peer_set = std::bitset<fetch_request::max_peers>;
+  enum class link_state : std::uint8_t { down, dialing, up, banned };
+  struct source {
+    peer_info info;
+    link_state state = link_state::down;
+    milliseconds down_since{};
+    std::size_t outstanding = 0, window = 16;
+    bool suspect = false; ///< it let a want time out and has sent no block since
+    std::vector<cid> cancels;
+  };
+  struct want {
+    dag_link link;
+    std::optional<std::size_t> assigned; ///< the peer that is expected to answer
+    milliseconds since{};                ///< when it was assigned, or when the last peer declined
+    peer_set asked, lacking;
+  };
+  struct received_block {
+    dag_link link;
+    std::shared_ptr<const bytes> message;
+    bytes_view data;
+  };
+  struct step_result {
+    result<std::vector<dag_link>> links;
+    fetch_progress progress;
+    bool exhausted = false;
+  };
+
+  std::optional<std::size_t> index_of(const peer_id& peer) const;
+  void dial(std::size_t index);
+  /// The peers that may be asked for a block, whether or not they have room.
+  peer_set candidates(const want& wanted) const;
+  void assign_wants();
+  void unassign(want& wanted);
+  void send_cancels();
+  void start_step();
+  void end_step(const step_result& step);
+  void on_tick();
+
+  bitswap_client& client_;
+  loop::uv_loop& loop_;
+  fetch_id id_;
+  fetch_request request_;
+  handler<fetch_progress> done_; ///< null once the fetch has ended
+  std::shared_ptr<dag_walker> walker_;
+  std::vector<source> sources_;
+  std::unordered_map<cid, want> wants_;
+  std::deque<cid> unassigned_;
+  std::deque<received_block> received_;
+  std::size_t wanted_bytes_ = 0, received_bytes_ = 0;
+  std::int32_t priority_ = INT32_MAX;
+  fetch_progress progress_;
+  bool stepping_ = false, exhausted_ = false;
+  std::optional<error> stop_reason_, dial_failure_;
+  milliseconds last_progress_;
+  std::optional<milliseconds> last_missing_report_;
+  loop::timer ticker_;
+};
+
+} // namespace weir::libp2p

@@ -1,0 +1,104 @@
+#include "adapters/libp2p/deals/boost.hpp"
+
+#include "adapters/libp2p/core/buffer.hpp"
+#include "storage/ipld/dag_cbor.hpp"
+
+#include <algorithm>
+
+namespace weir::libp2p::boost_deals {
+
+namespace {
+
+/// The item has no length prefix, so it is complete when it parses.
+void read_cbor_item(const stream_ptr& in, loop::uv_loop& loop, milliseconds deadline, bytes received,
+                    const handler<bytes>& done) {
+  auto on_data = [in, &loop, deadline, received = std::move(received), done](const auto& part) mutable {
+    if (!part)
+      return done(part.error());
+    if (!*part)
+      return done(fail(errc::protocol, "The provider closed the stream without a valid response.", in->peer().text()));
+    append(received, **part);
+    filecoin::cbor_reader reader{received};
+    if (auto item = reader.item(); reader.ok())
+      return done(to_bytes(item));
+    if (received.size() >= max_response_size)
+      return done(
+          fail(errc::too_large, "The provider's response is too large.", {}, std::to_string(max_response_size)));
+    read_cbor_item(in, loop, deadline, std::move(received), done);
+  };
+  in->read_some(max_response_size, std::max(deadline - loop.now(), milliseconds{1}), std::move(on_data));
+}
+
+void call(host& own, const provider& to, const std::vector<std::string>& protocols, const bytes& request,
+          const handler<bytes>& done) {
+  own.connect(to.peer, to.scope, [=, &own](const status& connected) {
+    if (!connected)
+      return done(connected.error());
+    own.open_stream(to.peer.id, protocols, [=, &loop = own.event_loop()](const result<stream_ptr>& opened) {
+      if (!opened)
+        return done(opened.error());
+      (*opened)->write(request);
+      read_cbor_item(*opened, loop, loop.now() + to.timeout, {}, done);
+    });
+  });
+}
+
+template <class T>
+handler<bytes> decoded_by(result<T> (*decode)(bytes_view), handler<T> done) {
+  return [decode, done = std::move(done)](const result<bytes>& response) {
+    done(response ? decode(*response) : response.error());
+  };
+}
+
+template <class T>
+const T* member(const ipld::value& map, std::string_view name) {
+  const auto* found = map.find(name);
+  return found ? std::get_if<T>(&found->is) : nullptr;
+}
+
+} // namespace
+
+void propose(host& own, const provider& to, const filecoin::mk12::deal_params& deal,
+             handler<filecoin::mk12::deal_response> done) {
+  call(own, to, {"/fil/storage/mk/1.2.1", "/fil/storage/mk/1.2.0"}, encode(deal),
+       decoded_by(filecoin::mk12::decode_deal_response, std::move(done)));
+}
+
+void query_status(host& own, const provider& to, const filecoin::mk12::status_request& request,
+                  handler<filecoin::mk12::status_response> done) {
+  call(own, to, {"/fil/storage/status/1.2.0"}, encode(request),
+       decoded_by(filecoin::mk12::decode_status_response, std::move(done)));
+}
+
+void query_ask(host& own, const provider& to, const filecoin::mk12::ask_request& request,
+               handler<filecoin::mk12::ask_response> done) {
+  call(own, to, {"/fil/storage/ask/1.1.0"}, encode(request),
+       decoded_by(filecoin::mk12::decode_ask_response, std::move(done)));
+}
+
+void query_transports(host& own, const provider& to, handler<std::vector<transport>> done) {
+  call(own, to, {"/fil/retrieval/transports/1.0.0"}, {}, decoded_by(decode_transports, std::move(done)));
+}
+
+result<std::vector<transport>> decode_transports(bytes_view response) {
+  auto invalid = fail(errc::malformed, "The provider's list of retrieval transports is invalid.");
+  WEIR_TRY(auto decoded, ipld::decode_lenient_cbor(response));
+  const auto* entries = member<ipld::list>(decoded, "Protocols");
+  if (!entries)
+    return invalid;
+  std::vector<transport> out;
+  for (const auto& entry : *entries) {
+    const auto* name = member<std::string>(entry, "Name");
+    const auto* addresses = member<ipld::list>(entry, "Addresses");
+    if (!name || !addresses)
+      return invalid;
+    out.push_back({*name, {}});
+    for (const auto& address : *addresses)
+      if (const auto* data = std::get_if<bytes>(&address.is))
+        if (auto parsed = multiaddr::from_bytes(*data))
+          out.back().addresses.push_back(*std::move(parsed));
+  }
+  return out;
+}
+
+} // namespace weir::libp2p::boost_deals

@@ -1,0 +1,37 @@
+#pragma once
+// The client side of Boost's deal protocols. Each call dials the provider if necessary, opens a stream, writes one
+// CBOR item and reads one. The threading rules are those of `host`.
+//
+// errc::unsupported means that the peer is not a Boost provider. After any other error, a proposal may still have
+// arrived: query its status before sending it again.
+#include "adapters/libp2p/host/host.hpp"
+#include "storage/filecoin/mk12.hpp"
+
+namespace weir::libp2p::boost_deals {
+
+inline constexpr std::size_t max_response_size = 64 << 10;
+
+struct provider {
+  peer_info peer;
+  address_scope scope = address_scope::public_only; ///< the addresses come from the chain
+  milliseconds timeout{60'000};                     ///< for the whole response
+};
+
+/// One way to retrieve data from a provider, such as "http", "libp2p" or "bitswap".
+struct transport {
+  std::string name;
+  std::vector<multiaddr> addresses; ///< without those that Weir cannot read
+};
+
+void propose(host& own, const provider& to, const filecoin::mk12::deal_params& deal,
+             handler<filecoin::mk12::deal_response> done);
+void query_status(host& own, const provider& to, const filecoin::mk12::status_request& request,
+                  handler<filecoin::mk12::status_response> done);
+void query_ask(host& own, const provider& to, const filecoin::mk12::ask_request& request,
+               handler<filecoin::mk12::ask_response> done);
+void query_transports(host& own, const provider& to, handler<std::vector<transport>> done);
+
+/// errc::malformed.
+result<std::vector<transport>> decode_transports(bytes_view response);
+
+} // namespace weir::libp2p::boost_deals

@@ -1,0 +1,110 @@
+#pragma once
+// A libp2p host: it listens and dials over TCP, authenticates peers, and dispatches streams by protocol. It answers
+// identify and ping itself. docs/internals/libp2p.md has an overview.
+//
+// The host runs one thread with a libuv loop. Any thread may call its methods, which wait briefly for that loop. All
+// callbacks run on the loop thread and must not block. Destroy the services that use a host before the host, and
+// destroy neither from a callback.
+#include "adapters/libp2p/core/keys.hpp"
+#include "adapters/libp2p/host/resolver.hpp"
+#include "adapters/libp2p/transport/stream.hpp"
+#include "adapters/loop/uv_loop.hpp"
+
+namespace weir::libp2p {
+
+struct host_limits {
+  /// At this number, a new connection replaces the least recently used one that is idle and not protected.
+  std::size_t max_connections = 512;
+  std::size_t max_connections_per_peer = 4; ///< a further one replaces the oldest
+  std::size_t max_connections_per_ip = 64;  ///< inbound
+  std::size_t max_handshakes = 128;         ///< inbound
+  std::size_t max_dials = 256;              ///< peers that are dialed at once
+  std::size_t max_streams = 1024;           ///< per connection and direction
+  std::size_t max_peer_memory = 32 << 20;   ///< bytes in the stream buffers of one peer
+  std::size_t max_memory = 512 << 20;       ///< and of all peers
+
+  milliseconds dial_timeout{30'000};        ///< for all addresses of a peer, with DNS
+  milliseconds handshake_timeout{15'000};   ///< for one connection
+  milliseconds negotiation_timeout{10'000}; ///< for selecting a stream's protocol, and for identify and ping
+  milliseconds stall_timeout{60'000};       ///< see stream.hpp
+  milliseconds keepalive_interval{30'000};  ///< a connection is closed in its third interval of silence
+  milliseconds idle_after{20'000};          ///< without stream traffic
+};
+
+enum class security_protocol : std::uint8_t { tls, noise };
+
+struct host_options {
+  std::vector<multiaddr> listen;   ///< none for a host that only dials
+  std::vector<multiaddr> announce; ///< told to peers in place of the listen addresses
+  std::vector<security_protocol> security{security_protocol::tls, security_protocol::noise}; ///< preferred first
+  std::string agent = "weir";
+  /// Decides whether an authenticated peer may stay connected. The default admits all.
+  std::function<bool(const peer_id&)> admit;
+  name_service names = system_name_service();
+  host_limits limits;
+};
+
+struct peer_status {
+  peer_info info;   ///< with the addresses that the peer says it listens on
+  multiaddr remote; ///< of its newest connection
+  bool outbound = false;
+  std::string security, agent;
+  std::vector<std::string> protocols;
+  std::size_t connections = 0, streams = 0, buffered_bytes = 0;
+  std::uint64_t bytes_received = 0, bytes_sent = 0;
+};
+
+enum class peer_event : std::uint8_t {
+  identified,  ///< a connection is usable, or the peer reported new addresses or protocols
+  disconnected ///< the last connection has closed
+};
+
+class host {
+public:
+  using stream_handler = std::function<void(stream_ptr)>;
+  using peer_listener = std::function<void(peer_event, const peer_id&)>;
+
+  /// errc::io if an address cannot be bound, errc::unsupported if it is not TCP.
+  static result<std::unique_ptr<host>> start(const identity& self, host_options options);
+  /// Closes all connections. Pending operations end with errc::shutting_down.
+  ~host();
+
+  const identity& self() const;
+  /// The id and the announced addresses. A wildcard listen address yields one for each interface.
+  const peer_info& info() const;
+  /// Use `post` on it to reach a stream from another thread.
+  loop::uv_loop& event_loop();
+
+  /// Succeeds once the peer is connected and identify has ended. Addresses outside `scope` are not dialed, also when
+  /// DNS yields them. Errors: unreachable, timeout, unauthenticated (another peer answered), forbidden, overloaded.
+  void connect(const peer_info& peer, address_scope scope, handler<void> done);
+  void disconnect(const peer_id& peer);
+  /// A protected peer is never dropped or refused for `max_connections`. Calls nest.
+  void protect(const peer_id& peer);
+  void unprotect(const peer_id& peer);
+
+  std::vector<peer_status> peers();
+  /// Nothing if the peer is not connected.
+  std::optional<peer_status> status_of(const peer_id& peer);
+  /// Returns the number that `unsubscribe` takes.
+  std::size_t subscribe(peer_listener listener);
+  void unsubscribe(std::size_t subscription);
+
+  /// Serves a protocol. `stream::peer()` is authenticated, so a handler may use it for access control.
+  /// errc::already_exists if the protocol has a handler.
+  status add_protocol(const std::string& protocol, stream_handler serve);
+  void remove_protocol(const std::string& protocol);
+  /// Opens a stream to a connected peer with the first of `protocols` that it supports, or fails with
+  /// errc::unsupported. errc::unreachable if the peer is not connected.
+  void open_stream(const peer_id& peer, std::vector<std::string> protocols, handler<stream_ptr> done);
+
+  /// Measures one round trip to a connected peer.
+  void ping(const peer_id& peer, handler<std::chrono::microseconds> done);
+
+private:
+  explicit host(std::unique_ptr<class swarm> core);
+
+  std::unique_ptr<class swarm> swarm_;
+};
+
+} // namespace weir::libp2p

@@ -1,0 +1,136 @@
+#include "adapters/libp2p/host/resolver.hpp"
+
+#include <algorithm>
+#include <cstring>
+
+#include <netdb.h>
+#include <resolv.h>
+
+namespace weir::libp2p {
+
+namespace {
+
+result<std::vector<std::string>> lookup_addresses(const std::string& name) {
+  addrinfo hints{};
+  hints.ai_socktype = SOCK_STREAM;
+  addrinfo* found = nullptr;
+  if (int code = getaddrinfo(name.c_str(), nullptr, &hints, &found); code != 0)
+    return fail(errc::unreachable, std::string{"The DNS lookup failed: "} + gai_strerror(code) + ".", name);
+  std::vector<std::string> out;
+  for (const auto* next = found; next; next = next->ai_next) {
+    sockaddr_storage endpoint{};
+    std::memcpy(&endpoint, next->ai_addr, next->ai_addrlen);
+    if (auto address = from_socket_address(endpoint))
+      out.push_back(address->parts().front().value);
+  }
+  freeaddrinfo(found);
+  return out;
+}
+
+result<std::vector<std::string>> lookup_txt(const std::string& name) {
+  struct __res_state state {};
+  bytes response(NS_MAXMSG);
+  int size = -1;
+  if (res_ninit(&state) == 0) {
+    size = res_nquery(&state, name.c_str(), ns_c_in, ns_t_txt, response.data(), NS_MAXMSG);
+    res_nclose(&state);
+  }
+  if (size < 0)
+    return fail(errc::unreachable, "The DNS lookup found no TXT record.", name);
+  response.resize(std::min(response.size(), static_cast<std::size_t>(size)));
+  return parse_txt_response(response);
+}
+
+struct address_resolution {
+  const name_service& names;
+  peer_info found;
+  error failure = fail(errc::unreachable, "DNS has no address for the peer.", found.id.text());
+  std::size_t lookups = 0;
+
+  void expand(const multiaddr& address, std::size_t depth) {
+    if (!needs_dns(address))
+      return found.add(address);
+    const auto& [code, name] = address.parts().front();
+    if (++lookups > max_dns_lookups || depth > max_dnsaddr_depth)
+      return;
+    auto answers = code == address_code::dnsaddr ? names.txt_records("_dnsaddr." + name) : names.addresses(name);
+    if (!answers) {
+      failure = answers.error();
+      return;
+    }
+    for (const auto& answer : *answers) {
+      if (code == address_code::dnsaddr)
+        follow(answer, depth);
+      else
+        substitute(address, answer);
+    }
+  }
+
+  void follow(std::string_view record, std::size_t depth) {
+    constexpr std::string_view prefix = "dnsaddr=";
+    if (!record.starts_with(prefix))
+      return;
+    record.remove_prefix(prefix.size());
+    if (auto peer = peer_info::parse(record)) {
+      if (peer->id == found.id && !peer->addresses.empty())
+        expand(peer->addresses.front(), depth + 1);
+    } else if (auto address = multiaddr::parse(record)) {
+      expand(*address, depth + 1);
+    }
+  }
+
+  void substitute(const multiaddr& address, const std::string& ip) {
+    bool v6 = ip.find(':') != std::string::npos;
+    if (address.parts().front().code == (v6 ? address_code::dns4 : address_code::dns6))
+      return;
+    auto text = address.text();
+    auto rest = text.find('/', text.find('/', 1) + 1);
+    if (auto resolved = multiaddr::parse((v6 ? "/ip6/" : "/ip4/") + ip + text.substr(std::min(rest, text.size()))))
+      found.add(*resolved);
+  }
+};
+
+} // namespace
+
+name_service system_name_service() {
+  return {lookup_addresses, lookup_txt};
+}
+
+result<std::vector<std::string>> parse_txt_response(bytes_view response) {
+  auto invalid = fail(errc::malformed, "The DNS response is invalid.");
+  ns_msg message{};
+  if (response.empty() || ns_initparse(response.data(), static_cast<int>(response.size()), &message) != 0)
+    return invalid;
+  std::vector<std::string> out;
+  for (int i = 0; i < ns_msg_count(message, ns_s_an); ++i) {
+    ns_rr record{};
+    if (ns_parserr(&message, ns_s_an, i, &record) != 0)
+      return invalid;
+    if (record.type != ns_t_txt)
+      continue;
+    auto& text = out.emplace_back();
+    for (bytes_view rest{record.rdata, record.rdlength}; !rest.empty(); rest = rest.subspan(std::size_t{1} + rest[0])) {
+      if (rest[0] >= rest.size())
+        return invalid;
+      text += as_text(rest.subspan(1, rest[0]));
+    }
+  }
+  return out;
+}
+
+bool needs_dns(const multiaddr& address) {
+  auto code = address.parts().empty() ? 0 : address.parts().front().code;
+  return code == address_code::dns || code == address_code::dns4 || code == address_code::dns6
+         || code == address_code::dnsaddr;
+}
+
+result<std::vector<multiaddr>> resolve_addresses(const name_service& names, const peer_info& peer) {
+  address_resolution resolution{names, {peer.id, {}}};
+  for (const auto& address : peer.addresses)
+    resolution.expand(address, 0);
+  if (resolution.found.addresses.empty())
+    return resolution.failure;
+  return resolution.found.addresses;
+}
+
+} // namespace weir::libp2p

@@ -1,0 +1,274 @@
+#include "adapters/libp2p/host/swarm.hpp"
+
+#include <algorithm>
+#include <cstring>
+#include <uv.h>
+
+namespace weir::libp2p {
+
+namespace {
+
+constexpr std::size_t resolver_threads = 8;
+
+/// Replaces a wildcard IP address by those of the machine's interfaces.
+std::vector<multiaddr> reachable_addresses(const multiaddr& bound) {
+  const auto& ip = bound.parts().front();
+  uv_interface_address_t* interfaces = nullptr;
+  int count = 0;
+  if ((ip.value != "0.0.0.0" && ip.value != "::") || uv_interface_addresses(&interfaces, &count) != 0)
+    return {bound};
+  std::vector<multiaddr> out;
+  auto port = htons(static_cast<std::uint16_t>(std::stoi(bound.parts().back().value)));
+  for (auto& interface : std::span{interfaces, static_cast<std::size_t>(count)}) {
+    interface.address.address4.sin_port = port; // at the same offset for IPv6
+    sockaddr_storage name{};
+    std::memcpy(&name, &interface.address, sizeof interface.address);
+    auto address = from_socket_address(name);
+    if (address && address->parts().front().code == ip.code && !address->parts().front().value.starts_with("fe80:"))
+      out.push_back(*address);
+  }
+  uv_free_interface_addresses(interfaces, count);
+  return out;
+}
+
+/// Runs multistream-select on a new stream.
+struct stream_negotiation : std::enable_shared_from_this<stream_negotiation> {
+  stream_negotiation(std::shared_ptr<yamux::muxed_stream> opened, negotiation side, milliseconds limit,
+                     handler<stream_ptr> on_done)
+      : raw{std::move(opened)}, handle{raw->make_handle()}, state{std::move(side)}, timeout{limit}, done{std::move(
+                                                                                                        on_done)} {
+    raw->write(state.greeting());
+  }
+
+  void read() {
+    raw->read_message(negotiation::max_message_size, timeout, [self = shared_from_this()](const auto& message) {
+      if (auto outcome = self->step(message); !outcome) {
+        self->raw->reset();
+        self->done(outcome.error());
+      }
+    });
+  }
+
+  status step(const result<std::optional<bytes>>& message) {
+    WEIR_CHECK(message);
+    if (!*message)
+      return fail(errc::unreachable, "The peer closed the stream before a protocol was selected.", raw->peer().text());
+    bytes reply;
+    WEIR_CHECK(state.on_message(**message, reply));
+    raw->write(std::move(reply));
+    if (state.done()) {
+      raw->set_protocol(state.selected());
+      done(std::move(handle));
+    } else {
+      read();
+    }
+    return {};
+  }
+
+  std::shared_ptr<yamux::muxed_stream> raw;
+  stream_ptr handle;
+  negotiation state;
+  milliseconds timeout;
+  handler<stream_ptr> done;
+};
+
+} // namespace
+
+swarm::swarm(host_options chosen, settings upgrade)
+    : options{std::move(chosen)}, transport{std::move(upgrade)}, own{transport.self.id(), {}},
+      budget_{std::make_shared<memory_budget>(options.limits.max_memory)}, resolvers_{std::in_place, loop,
+                                                                                      resolver_threads} {
+  serve_identify();
+}
+
+status swarm::listen() {
+  for (const auto& address : options.announce)
+    own.add(address);
+  for (const auto& address : options.listen) {
+    auto& listener = listeners_.emplace_back(std::make_unique<tcp_socket>(loop));
+    WEIR_TRY(auto bound, listener->listen(address, [this](auto socket) { accept(std::move(socket)); }));
+    if (options.announce.empty())
+      for (const auto& reachable : reachable_addresses(bound))
+        own.add(reachable);
+  }
+  return {};
+}
+
+void swarm::close() {
+  closed_ = true;
+  listeners_.clear();
+  resolvers_.reset();
+  handlers.clear();
+  subscribers.clear();
+  while (!dials_.empty())
+    fail_dial(peer_id{dials_.begin()->first}, shutdown_error());
+  while (!connections_.empty())
+    connections_.begin()->first->close(shutdown_error());
+}
+
+std::shared_ptr<connection> swarm::add_connection(const multiaddr& remote) {
+  auto created = std::make_shared<connection>(loop, *this, transport, remote);
+  connections_[created.get()] = created;
+  return created;
+}
+
+void swarm::accept(std::unique_ptr<tcp_socket> socket) {
+  auto remote = socket->remote_address();
+  if (!remote)
+    return;
+  std::size_t handshakes = 0, from_ip = 0;
+  for (const auto& [link, owned] : connections_) {
+    handshakes += !link->outbound() && !link->muxer() ? 1 : 0;
+    from_ip += !link->outbound() && link->remote_address().parts().front() == remote->parts().front() ? 1 : 0;
+  }
+  if (handshakes < options.limits.max_handshakes && from_ip < options.limits.max_connections_per_ip)
+    add_connection(*remote)->accept(std::move(socket));
+}
+
+status swarm::check_peer(const peer_id& peer) const {
+  if (closed_)
+    return shutdown_error();
+  if (peer.empty() || peer == own.id)
+    return fail(errc::invalid_argument, "The peer id must be that of another host.", peer.text());
+  if (options.admit && !options.admit(peer))
+    return fail(errc::forbidden, "This host does not admit the peer.", peer.text());
+  return {};
+}
+
+result<std::shared_ptr<memory_budget>> swarm::admit(connection& upgraded) {
+  const auto& peer = upgraded.peer();
+  WEIR_CHECK(check_peer(peer));
+  if (auto known = peers_.find(peer);
+      known != peers_.end() && known->second.connections.size() >= options.limits.max_connections_per_peer)
+    known->second.connections.front()->close(fail(errc::overloaded, "A newer connection replaced this one."));
+  if (ready_connections_ >= options.limits.max_connections && !evict_idle_connection()
+      && !protected_peers.contains(peer))
+    return fail(errc::overloaded, "The host has too many connections.", {},
+                std::to_string(options.limits.max_connections));
+  auto& state = peers_[peer];
+  if (!state.budget)
+    state.budget = std::make_shared<memory_budget>(options.limits.max_peer_memory, budget_);
+  state.connections.push_back(&upgraded);
+  ++ready_connections_;
+  return state.budget;
+}
+
+bool swarm::evict_idle_connection() {
+  connection* victim = nullptr;
+  auto oldest = loop.now() - options.limits.idle_after;
+  for (const auto& [link, owned] : connections_) {
+    if (link->muxer() && link->muxer()->last_used() <= oldest && !protected_peers.contains(link->peer())) {
+      victim = link;
+      oldest = link->muxer()->last_used();
+    }
+  }
+  if (victim)
+    victim->close(fail(errc::overloaded, "The idle connection was closed to make room for another."));
+  return victim != nullptr;
+}
+
+void swarm::on_ready(connection& ready) {
+  if (auto dial = dials_.find(ready.peer()); dial != dials_.end()) {
+    dial->second->attempts.erase(&ready);
+    // When two hosts dial each other at once, neither may give up its own attempt for the other's.
+    for (auto& done : end_dial(ready.peer(), ready.outbound()))
+      peers_.at(ready.peer()).waiting.push_back(std::move(done));
+  }
+  request_identify(ready);
+}
+
+void swarm::on_closed(connection& closed, const error& reason) {
+  connections_.erase(&closed);
+  const auto& peer = closed.peer();
+  if (auto dial = dials_.find(peer); dial != dials_.end() && dial->second->attempts.erase(&closed) > 0) {
+    dial->second->failure = reason;
+    dial_next(peer);
+  }
+  auto known = peers_.find(peer);
+  if (known == peers_.end() || std::erase(known->second.connections, &closed) == 0)
+    return;
+  --ready_connections_;
+  if (!known->second.connections.empty())
+    return;
+  emit(peer_event::disconnected, peer);
+  for (auto& done : known->second.waiting)
+    complete<void>(std::move(done), reason);
+  peers_.erase(known);
+}
+
+void swarm::disconnect(const peer_id& peer) {
+  auto reason = fail(errc::cancelled, "The peer was disconnected on request.", peer.text());
+  fail_dial(peer, reason);
+  while (peers_.contains(peer))
+    peers_.at(peer).connections.back()->close(reason);
+}
+
+void swarm::emit(peer_event event, const peer_id& peer) {
+  loop.wake([this, event, peer] {
+    for (const auto& [number, listener] : std::map{subscribers})
+      if (subscribers.contains(number))
+        listener(event, peer);
+  });
+}
+
+void swarm::on_stream(const std::shared_ptr<yamux::muxed_stream>& opened) {
+  auto side = negotiation::listener([this](const std::string& protocol) { return handlers.contains(protocol); });
+  std::make_shared<stream_negotiation>(opened, std::move(side), options.limits.negotiation_timeout,
+                                       [this](result<stream_ptr> selected) {
+                                         if (!selected)
+                                           return;
+                                         auto serve = handlers.at((*selected)->protocol()); // it may remove itself
+                                         serve(*std::move(selected));
+                                       })
+      ->read();
+}
+
+void swarm::open_stream(const peer_id& peer, std::vector<std::string> protocols, handler<stream_ptr> done) {
+  if (protocols.empty())
+    return complete<stream_ptr>(std::move(done), fail(errc::invalid_argument, "A stream needs a protocol."));
+  auto known = peers_.find(peer);
+  if (known == peers_.end())
+    return complete<stream_ptr>(std::move(done), fail(errc::unreachable, "The peer is not connected.", peer.text()));
+  open_on(*known->second.connections.back(), std::move(protocols), std::move(done));
+}
+
+void swarm::open_on(connection& link, std::vector<std::string> protocols, handler<stream_ptr> done) {
+  auto opened = link.muxer()->open();
+  if (!opened)
+    return complete<stream_ptr>(std::move(done), opened.error());
+  std::make_shared<stream_negotiation>(*opened, negotiation::dialer(std::move(protocols)),
+                                       options.limits.negotiation_timeout, std::move(done))
+      ->read();
+}
+
+std::optional<peer_status> swarm::status_of(const peer_id& peer) const {
+  auto known = peers_.find(peer);
+  if (known == peers_.end())
+    return std::nullopt;
+  const auto& state = known->second;
+  const auto& newest = *state.connections.back();
+  peer_status out{{peer, state.identified_as.addresses},
+                  newest.remote_address(),
+                  newest.outbound(),
+                  newest.security(),
+                  state.identified_as.agent,
+                  state.identified_as.protocols,
+                  state.connections.size()};
+  out.buffered_bytes = state.budget->used();
+  for (const auto* link : state.connections) {
+    out.streams += link->muxer()->stream_count();
+    out.bytes_received += link->bytes_received();
+    out.bytes_sent += link->bytes_sent();
+  }
+  return out;
+}
+
+std::vector<peer_status> swarm::statuses() const {
+  std::vector<peer_status> out;
+  for (const auto& [peer, state] : peers_)
+    if (auto found = status_of(peer))
+      out.push_back(*std::move(found));
+  return out;
+}
+
+} // namespace weir::libp2p

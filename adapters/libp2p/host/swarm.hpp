@@ -1,0 +1,95 @@
+#pragma once
+// The state behind `host`: its listeners, dials, connections and peers. Internal, and for the loop thread only.
+#include "adapters/libp2p/core/worker_pool.hpp"
+#include "adapters/libp2p/host/host.hpp"
+#include "adapters/libp2p/host/identify.hpp"
+#include "adapters/libp2p/transport/connection.hpp"
+
+#include <map>
+#include <set>
+
+namespace weir::libp2p {
+
+class swarm final : public connection_owner {
+public:
+  swarm(host_options chosen, settings transport);
+
+  status listen();
+  void close();
+
+  void connect(const peer_info& peer, address_scope scope, handler<void> done);
+  void disconnect(const peer_id& peer);
+  void open_stream(const peer_id& peer, std::vector<std::string> protocols, handler<stream_ptr> done);
+  std::optional<peer_status> status_of(const peer_id& peer) const;
+  std::vector<peer_status> statuses() const;
+  /// Tells the connected peers that the set of protocols has changed.
+  void push_identify();
+
+  /// Calls `done` in a later turn of the loop.
+  template <class T>
+  void complete(handler<T> done, result<T> outcome) {
+    loop.wake([done = std::move(done), outcome = std::move(outcome)] { done(outcome); });
+  }
+
+  const host_options options;
+  const settings transport;
+  loop::uv_loop loop{"libp2p"};
+  peer_info own; ///< constant after `listen`
+  std::map<std::string, host::stream_handler> handlers;
+  std::map<std::size_t, host::peer_listener> subscribers;
+  std::size_t next_subscription = 1;
+  std::multiset<peer_id> protected_peers;
+
+private:
+  struct peer_state {
+    std::vector<connection*> connections; ///< oldest first
+    std::shared_ptr<memory_budget> budget;
+    identify_message identified_as;
+    bool identified = false;
+    std::vector<handler<void>> waiting; ///< for identify
+  };
+  struct dial_state {
+    explicit dial_state(loop::uv_loop& loop) : deadline{loop}, stagger{loop} {}
+    std::vector<handler<void>> waiting;
+    peer_info candidates;
+    std::size_t tried = 0, resolving = 0;
+    std::set<connection*> attempts;
+    std::optional<error> failure;
+    loop::timer deadline, stagger;
+  };
+
+  result<std::shared_ptr<memory_budget>> admit(connection& upgraded) override;
+  void on_ready(connection& ready) override;
+  void on_stream(const std::shared_ptr<yamux::muxed_stream>& opened) override;
+  void on_closed(connection& closed, const error& reason) override;
+
+  std::shared_ptr<connection> add_connection(const multiaddr& remote);
+  void accept(std::unique_ptr<tcp_socket> socket);
+  status check_peer(const peer_id& peer) const;
+  bool evict_idle_connection();
+  void open_on(connection& link, std::vector<std::string> protocols, handler<stream_ptr> done);
+  void emit(peer_event event, const peer_id& peer);
+
+  void add_candidates(dial_state& dial, const std::vector<multiaddr>& addresses, address_scope scope);
+  void resolve(const std::shared_ptr<dial_state>& dial, const peer_info& names, address_scope scope);
+  void dial_next(const peer_id& peer);
+  /// Removes the dial and returns the handlers that waited for it.
+  std::vector<handler<void>> end_dial(const peer_id& peer, bool close_attempts);
+  void fail_dial(const peer_id& peer, const error& reason);
+
+  void serve_identify();
+  void send_identify(const stream_ptr& out);
+  void request_identify(connection& link);
+  void on_identified(const peer_id& peer, const result<identify_message>& message);
+
+  std::shared_ptr<memory_budget> budget_;
+  std::vector<std::unique_ptr<tcp_socket>> listeners_;
+  std::map<connection*, std::shared_ptr<connection>> connections_;
+  std::map<peer_id, peer_state> peers_;
+  std::map<peer_id, std::shared_ptr<dial_state>> dials_;
+  std::optional<worker_pool> resolvers_;
+  std::size_t ready_connections_ = 0, lookups_ = 0;
+  bool closed_ = false, push_pending_ = false;
+};
+
+} // namespace weir::libp2p

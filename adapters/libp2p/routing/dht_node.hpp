@@ -1,0 +1,62 @@
+#pragma once
+// The state behind `kademlia`: the routing table, the stored records and the running lookups.
+// Internal, and for the loop thread only.
+#include "adapters/libp2p/routing/dht_message.hpp"
+#include "adapters/libp2p/routing/kademlia.hpp"
+#include "adapters/libp2p/routing/record_cache.hpp"
+#include "adapters/libp2p/routing/routing_table.hpp"
+
+namespace weir::libp2p {
+
+class dht_node : public std::enable_shared_from_this<dht_node> {
+public:
+  /// Sees each response of a lookup. Returning true ends the lookup.
+  using response_visitor = std::function<bool(const dht_message&)>;
+
+  dht_node(host& on, kademlia_options chosen);
+  status start();
+  /// Ends all operations. Their handlers must not use the node when they receive an error.
+  void close();
+
+  /// Sends `query` to ever closer peers until the closest ones have answered, and returns those.
+  void lookup(const dht_message& query, response_visitor visit, handler<std::vector<peer_info>> done);
+  /// Sends `message` to the peers that are closest to its key. Returns how many accepted it.
+  void store_at_closest(const dht_message& message, handler<std::size_t> done);
+  void bootstrap(handler<std::size_t> done);
+
+  /// Drops the addresses that do not belong to this network.
+  peer_info filtered(const peer_info& peer) const;
+  std::vector<peer_info> stored_providers(const bytes& key);
+  status store_provider(const bytes& key, const peer_info& provider);
+  std::optional<bytes> stored_value(const bytes& key);
+  status store_value(const bytes& key, const peer_id& sender, const bytes& value);
+  /// Whether `value` is valid for the key and should replace `current`. An invalid value is an error.
+  result<bool> supersedes(const bytes& key, const bytes& value, const std::optional<bytes>& current) const;
+
+  host& owner;
+  const kademlia_options options;
+  routing_table table;
+  std::vector<peer_info> bootstrap_peers;
+
+private:
+  struct lookup_state;
+
+  /// `done` is called even after the node has gone. add_provider has no response, so it yields an empty message.
+  void request(const peer_info& peer, const dht_message& message, handler<dht_message> done);
+  void advance(const std::shared_ptr<lookup_state>& state);
+  void end_lookup(const std::shared_ptr<lookup_state>& state);
+  void consider(const peer_id& peer);
+  void refresh_buckets(std::size_t from);
+  void serve(const stream_ptr& client);
+  result<std::optional<dht_message>> answer(const peer_id& sender, const dht_message& query);
+
+  const std::string protocol_;
+  const address_scope scope_;
+  record_cache providers_, values_;
+  std::vector<std::shared_ptr<lookup_state>> lookups_;
+  loop::timer refresh_timer_;
+  std::size_t subscription_ = 0;
+  bool serving_ = false, closed_ = false;
+};
+
+} // namespace weir::libp2p

@@ -1,0 +1,127 @@
+#include "adapters/libp2p/routing/kademlia.hpp"
+
+#include "adapters/libp2p/routing/dht_node.hpp"
+
+#include <algorithm>
+
+namespace weir::libp2p {
+
+result<std::unique_ptr<kademlia>> kademlia::start(host& owner, kademlia_options options) {
+  std::unique_ptr<kademlia> started{new kademlia{owner}};
+  status outcome;
+  owner.event_loop().run([&] {
+    started->node_ = std::make_shared<dht_node>(owner, std::move(options));
+    outcome = started->node_->start();
+  });
+  WEIR_CHECK(outcome);
+  return started;
+}
+
+kademlia::~kademlia() {
+  event_loop().run([this] { node_->close(); });
+  event_loop().run([this] { node_.reset(); }); // after the handlers of the lookups, which may still call in
+}
+
+void kademlia::bootstrap(std::vector<peer_info> peers, handler<std::size_t> done) {
+  event_loop().run([&] {
+    node_->bootstrap_peers = std::move(peers);
+    node_->bootstrap(std::move(done));
+  });
+}
+
+std::vector<peer_info> kademlia::routing_peers() {
+  std::vector<peer_info> out;
+  event_loop().run([&] { out = node_->table.closest(host_.info().id.data(), SIZE_MAX); });
+  return out;
+}
+
+void kademlia::find_peer(const peer_id& peer, handler<peer_info> done) {
+  event_loop().run([&] {
+    auto found = std::make_shared<peer_info>(peer_info{peer, {}});
+    auto visit = [node = node_.get(), found](const dht_message& response) {
+      if (auto match = std::ranges::find(response.closer_peers, found->id, &peer_info::id);
+          match != response.closer_peers.end())
+        *found = node->filtered(*match);
+      if (auto connected = node->owner.status_of(found->id); connected && !connected->info.addresses.empty())
+        *found = connected->info;
+      return !found->addresses.empty();
+    };
+    node_->lookup({dht_message::kind::find_node, to_bytes(peer.data())}, visit,
+                  [found, done = std::move(done)](const auto& closest) {
+                    if (!found->addresses.empty())
+                      done(*found);
+                    else
+                      done(closest ? fail(errc::not_found, "The DHT has no address for the peer.", found->id.text())
+                                   : closest.error());
+                  });
+  });
+}
+
+void kademlia::provide(const cid& content, handler<std::size_t> done) {
+  event_loop().run([&] {
+    dht_message message{dht_message::kind::add_provider, to_bytes(content.multihash())};
+    message.providers.push_back(node_->filtered(host_.info()));
+    if (message.providers.front().addresses.empty()) {
+      event_loop().wake([done = std::move(done)] {
+        done(fail(errc::precondition, "The host has no address on this DHT's network. Listen on one or announce one."));
+      });
+      return;
+    }
+    std::ignore = node_->store_provider(message.key, host_.info()); // the copies at other peers suffice
+    node_->store_at_closest(message, std::move(done));
+  });
+}
+
+void kademlia::find_providers(const cid& content, std::size_t max_count, handler<std::vector<peer_info>> done) {
+  event_loop().run([&] {
+    auto found = std::make_shared<std::vector<peer_info>>();
+    auto visit = [node = node_.get(), found, max_count](const dht_message& response) {
+      for (const auto& provider : response.providers) {
+        auto known = std::ranges::find(*found, provider.id, &peer_info::id);
+        if (known == found->end() && found->size() < max_count)
+          found->push_back(node->filtered(provider));
+        else if (known != found->end() && known->addresses.empty())
+          *known = node->filtered(provider);
+      }
+      return found->size() >= max_count;
+    };
+    dht_message query{dht_message::kind::get_providers, to_bytes(content.multihash())}, local;
+    local.providers = node_->stored_providers(query.key);
+    visit(local);
+    node_->lookup(query, visit, [found, done = std::move(done)](const auto& closest) {
+      if (closest || !found->empty())
+        done(*found);
+      else
+        done(closest.error());
+    });
+  });
+}
+
+void kademlia::put_value(const bytes& key, const bytes& value, handler<std::size_t> done) {
+  event_loop().run([&] {
+    auto stored = node_->store_value(key, host_.info().id, value);
+    if (stored || stored.error().code == errc::overloaded) // the copies at other peers suffice
+      node_->store_at_closest({dht_message::kind::put_value, key, value}, std::move(done));
+    else
+      event_loop().wake([done = std::move(done), stored] { done(stored.error()); });
+  });
+}
+
+void kademlia::get_value(const bytes& key, handler<bytes> done) {
+  event_loop().run([&] {
+    auto best = std::make_shared<std::optional<bytes>>(node_->stored_value(key));
+    auto visit = [node = node_.get(), best, key](const dht_message& response) {
+      if (response.value && response.value != *best && node->supersedes(key, *response.value, *best).value_or(false))
+        *best = response.value;
+      return false;
+    };
+    node_->lookup({dht_message::kind::get_value, key}, visit, [best, done = std::move(done)](const auto& closest) {
+      if (*best)
+        done(**best);
+      else
+        done(closest ? fail(errc::not_found, "The DHT has no valid record for the key.") : closest.error());
+    });
+  });
+}
+
+} // namespace weir::libp2p

@@ -1,0 +1,62 @@
+#include "adapters/libp2p/routing/routing_table.hpp"
+
+#include <algorithm>
+#include <bit>
+
+namespace weir::libp2p {
+
+sha256_digest xor_distance(const sha256_digest& a, const sha256_digest& b) {
+  sha256_digest out{};
+  std::ranges::transform(a, b, out.begin(), [](auto x, auto y) { return static_cast<std::uint8_t>(x ^ y); });
+  return out;
+}
+
+std::size_t routing_table::bucket_of(bytes_view key) const {
+  std::size_t shared = 0;
+  for (auto byte : xor_distance(self_, sha2_256(key))) {
+    shared += static_cast<std::size_t>(std::countl_zero(byte));
+    if (byte != 0)
+      break;
+  }
+  return shared;
+}
+
+void routing_table::update(const peer_info& peer) {
+  auto index = bucket_of(peer.id.data());
+  if (index == 8 * self_.size())
+    return;
+  buckets_.resize(std::max(buckets_.size(), index + 1));
+  auto& bucket = buckets_[index];
+  if (auto known = std::ranges::find_if(bucket, [&](const entry& e) { return e.peer.id == peer.id; });
+      known != bucket.end())
+    known->peer = peer;
+  else if (bucket.size() < bucket_size_)
+    bucket.push_back({sha2_256(peer.id.data()), peer});
+}
+
+void routing_table::remove(const peer_id& peer) {
+  if (auto index = bucket_of(peer.data()); index < buckets_.size())
+    std::erase_if(buckets_[index], [&](const entry& e) { return e.peer.id == peer; });
+}
+
+std::vector<peer_info> routing_table::closest(bytes_view key, std::size_t count) const {
+  auto target = sha2_256(key);
+  std::vector<std::pair<sha256_digest, const peer_info*>> all;
+  for (const auto& bucket : buckets_)
+    for (const auto& known : bucket)
+      all.emplace_back(xor_distance(known.position, target), &known.peer);
+  std::sort(all.begin(), all.end());
+  std::vector<peer_info> out;
+  for (std::size_t i = 0; i < std::min(count, all.size()); ++i)
+    out.push_back(*all[i].second);
+  return out;
+}
+
+std::size_t routing_table::size() const {
+  std::size_t total = 0;
+  for (const auto& bucket : buckets_)
+    total += bucket.size();
+  return total;
+}
+
+} // namespace weir::libp2p

@@ -1,0 +1,15 @@
+cmake_minimum_required(VERSION 3.25)
+project(weir_ipfs_example LANGUAGES CXX)
+
+set(WEIR_GIT_URL "" CACHE STRING "Build Weir from this git repository instead of using an installed copy")
+set(WEIR_GIT_TAG main CACHE STRING "Branch, tag or commit of that repository")
+if(WEIR_GIT_URL)
+  include(FetchContent)
+  FetchContent_Declare(weir GIT_REPOSITORY "${WEIR_GIT_URL}" GIT_TAG "${WEIR_GIT_TAG}")
+  FetchContent_MakeAvailable(weir)
+else()
+  find_package(weir REQUIRED COMPONENTS ipfs)
+endif()
+
+add_executable(ipfs_example main.cpp)
+target_link_libraries(ipfs_example PRIVATE weir::ipfs)
