@@ -1,9 +1,9 @@
 # `./dev test interop`: against programs that nobody here wrote. Exit status 77: none failed, but some were skipped.
 
 dev_test_interop() {
-  dev_build weir weir_client adapters_test
+  dev_build weir weir_client adapters_test libp2p_peer
   local failed=() skipped=() status test
-  for test in kubo_test flatfs_test peers_test provider_test remote_test clients_test hot_test promtool_test; do
+  for test in kubo_test libp2p_test flatfs_test peers_test provider_test remote_test clients_test hot_test promtool_test; do
     status=0
     python3 "tests/interop/$test.py" || status=$?
     if [ $status -eq 77 ]; then

@@ -1,0 +1,240 @@
+#!/usr/bin/env python3
+"""weir::ipfs against Kubo on loopback: bitswap, the DHT, IPNS, all key types, and a Boost protocol over go-libp2p.
+
+KUBO_BINARY names a Kubo to use. Otherwise the version in kubo/go.mod is built, and the tests are skipped without Go.
+"""
+import base64
+import contextlib
+import functools
+import json
+import os
+import pathlib
+import random
+import socket
+import subprocess
+import sys
+import threading
+import time
+from collections.abc import Callable, Iterator
+
+from gobuild import ROOT, built
+
+sys.path.insert(0, str(ROOT / "tests/e2e"))
+from harness import Failure, check, run_tests, same_trees  # noqa: E402
+
+PEER = os.environ.get("WEIR_LIBP2P_PEER", str(ROOT / "build/release/libp2p_peer"))
+TIMEOUT = 240
+# The test profile already turns off bootstrap peers, mDNS and port mapping. Nothing here may leave the machine.
+ISOLATED = {
+    "Addresses": {"API": "/ip4/127.0.0.1/tcp/0", "Gateway": [], "Swarm": ["/ip4/127.0.0.1/tcp/0"]},
+    "AutoConf": {"Enabled": False},
+    "AutoTLS": {"Enabled": False},
+    "Bootstrap": [],
+    "Discovery": {"MDNS": {"Enabled": False}},
+    "DNS": {"Resolvers": {}},
+    "Experimental": {"Libp2pStreamMounting": True},
+    "HTTPRetrieval": {"Enabled": False},
+    "Ipns": {"DelegatedPublishers": []},
+    "Plugins": {"Plugins": {"telemetry": {"Disabled": True}}},
+    "Provide": {"DHT": {"SweepEnabled": False}},
+    "Routing": {"Type": "dhtserver", "DelegatedRouters": [], "LoopbackAddressesOnLanDHT": True},
+}
+
+
+@functools.cache
+def kubo_binary() -> str:
+    return os.environ.get("KUBO_BINARY") or str(built("kubo", "github.com/ipfs/kubo/cmd/ipfs", "ipfs"))
+
+
+def eventually(what: str, holds: Callable[[], object]) -> None:
+    deadline = time.monotonic() + TIMEOUT
+    while not holds():
+        check(time.monotonic() < deadline, f"timed out waiting until {what}")
+        time.sleep(0.2)
+
+
+class Kubo:
+    def __init__(self, folder: pathlib.Path) -> None:
+        self.folder = folder
+        self.environment = dict(os.environ, IPFS_PATH=str(folder), IPFS_TELEMETRY="off")
+        self.id = self.address = ""
+        self.pid = 0
+
+    def __call__(self, *arguments: object) -> str:
+        done = subprocess.run([kubo_binary(), *map(str, arguments)], env=self.environment, capture_output=True,
+                              text=True, timeout=TIMEOUT, check=False)
+        check(done.returncode == 0, f"ipfs {arguments} failed: {done.stderr}")
+        return done.stdout.strip()
+
+
+@contextlib.contextmanager
+def kubo(folder: pathlib.Path, private_key: bytes = b"") -> Iterator[Kubo]:
+    """Runs a daemon. `private_key` is an identity in libp2p's protobuf encoding."""
+    ipfs = Kubo(folder)
+    ipfs("init", "--profile=test", "--empty-repo")
+    config = json.loads((folder / "config").read_text()) | ISOLATED
+    if private_key:
+        (folder / "key").write_bytes(private_key)
+        peer = ipfs("key", "import", "--allow-any-key-type", "--ipns-base=b58mh", "identity", folder / "key")
+        config["Identity"] = {"PeerID": peer, "PrivKey": base64.b64encode(private_key).decode()}
+    (folder / "config").write_text(json.dumps(config))
+    log = folder / "log"
+    with log.open("wb") as output, subprocess.Popen([kubo_binary(), "daemon"], env=ipfs.environment, stdout=output,
+                                                    stderr=output) as daemon:
+        try:
+            eventually("Kubo is ready", lambda: daemon.poll() is not None or "Daemon is ready" in log.read_text())
+            check(daemon.poll() is None, f"Kubo ended: {log.read_text()}")
+            described = json.loads(ipfs("id"))
+            ipfs.id, ipfs.address, ipfs.pid = described["ID"], described["Addresses"][0], daemon.pid
+            yield ipfs
+        finally:
+            daemon.kill()
+
+
+class Peer:
+    """A running libp2p_peer.cpp."""
+
+    def __init__(self, process: subprocess.Popen[str]) -> None:
+        self.process, self.pid = process, process.pid
+        self.address = process.stdout.readline().strip()
+        self.id = self.address.rpartition("/")[2]
+
+    def __call__(self, *words: object) -> list[str]:
+        print(*words, file=self.process.stdin, flush=True)
+        answer = self.process.stdout.readline().split()
+        check(answer[:1] == ["ok"], f"{words} failed: {' '.join(answer)}")
+        return answer[1:]
+
+
+@contextlib.contextmanager
+def peer(folder: pathlib.Path, *options: str) -> Iterator[Peer]:
+    folder.mkdir()
+    with subprocess.Popen([PEER, folder, *options], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
+        try:
+            yield Peer(process)
+            process.stdin.close()
+            check(process.wait(TIMEOUT) == 0, f"the peer exited with {process.returncode}")
+        finally:
+            process.kill()
+
+
+def make_tree(folder: pathlib.Path, seed: str) -> pathlib.Path:
+    dice = random.Random(seed)
+    (folder / "small").mkdir(parents=True)
+    (folder / "large").write_bytes(dice.randbytes(12_000_000))
+    for number in range(300):
+        (folder / "small" / str(number)).write_bytes(dice.randbytes(dice.randrange(3000)))
+    return folder
+
+
+def bitswap_works_both_ways(folder: pathlib.Path, security: str, protocol: str) -> None:
+    with kubo(folder / "kubo") as ipfs, peer(folder / "client", security) as client, peer(folder / "server", security) as server:
+        negotiated, agent = client("connect", ipfs.address)
+        check(negotiated == protocol and agent.startswith("kubo/"), f"connected with {negotiated} to {agent}")
+        root = ipfs("add", "-r", "-Q", make_tree(folder / "theirs", "theirs"))
+        client("fetch", root, ipfs.address)
+        check(set(client("refs", root)) == {root, *ipfs("refs", "-r", "-u", root).split()}, "the fetched DAG differs")
+
+        [root] = server("add", make_tree(folder / "ours", "ours"))
+        ipfs("swarm", "connect", server.address)
+        ipfs("get", root, "-o", folder / "copy")
+        check(same_trees(folder / "ours", folder / "copy"), "Kubo received other files")
+        check("Pong" in ipfs("ping", "-n", 1, server.id), "Kubo's ping got no answer")
+        described = json.loads(ipfs("id", server.id))
+        check(described["AgentVersion"] == "weir" and "/ipfs/bitswap/1.2.0" in described["Protocols"], f"Kubo sees {described}")
+
+
+def bitswap_works_both_ways_over_tls(folder: pathlib.Path) -> None:
+    bitswap_works_both_ways(folder, "tls", "/tls/1.0.0")
+
+
+def bitswap_works_both_ways_over_noise(folder: pathlib.Path) -> None:
+    bitswap_works_both_ways(folder, "noise", "/noise")
+
+
+def providers_peers_and_names_are_found_through_kubo(folder: pathlib.Path) -> None:
+    with kubo(folder / "hub") as hub, kubo(folder / "kubo") as ipfs, peer(folder / "weir") as ours:
+        ipfs("swarm", "connect", hub.address)
+        eventually("the hub routes to the other Kubo", lambda: ipfs.id in hub("stats", "dht", "lan"))
+        eventually("the other Kubo routes to the hub", lambda: hub.id in ipfs("stats", "dht", "lan"))
+        # Kubo stores these before Weir joins, so Weir can only learn them by asking.
+        (folder / "theirs").write_text("theirs")
+        theirs = ipfs("add", "-Q", folder / "theirs")
+        ipfs("routing", "provide", theirs)
+        ipfs("name", "publish", theirs)
+
+        check(ours("bootstrap", hub.address) == ["2"], "Weir did not find both Kubo nodes")
+        check(ours("find-peer", ipfs.id) == [ipfs.address], "Weir found another address")
+        check(ours("providers", theirs) == [ipfs.address], "Weir found other providers")
+        check(ours("resolve", ipfs.id) == [f"/ipfs/{theirs}"], "Weir resolved another path")
+
+        (folder / "ours").write_text("ours")
+        [root] = ours("add", folder / "ours")
+        check(ours("provide", root) == ["2"], "a Kubo refused the provider record")
+        check(ipfs("routing", "findprovs", root) == ours.id, "Kubo found other providers")
+        for sequence, path in enumerate([f"/ipfs/{theirs}", f"/ipfs/{root}"]):
+            check(ours("publish", path, sequence) == ["2"], "a Kubo refused the IPNS record")
+            check(ipfs("name", "resolve", "--nocache", ours.id) == path, "Kubo resolved another path")
+
+
+def kubo_nodes_find_each_other_through_weir(folder: pathlib.Path) -> None:
+    with peer(folder / "weir") as ours:
+        with kubo(folder / "publisher") as publisher:
+            publisher("swarm", "connect", ours.address)
+            eventually("Kubo routes to Weir", lambda: ours.id in publisher("stats", "dht", "lan"))
+            (folder / "file").write_text("content")
+            root = publisher("add", "-Q", folder / "file")
+            publisher("routing", "provide", root)
+            publisher("name", "publish", root)
+        with kubo(folder / "reader") as reader:  # the publisher has gone, so only Weir has its records
+            reader("swarm", "connect", ours.address)
+            eventually("Kubo routes to Weir", lambda: ours.id in reader("stats", "dht", "lan"))
+            check(reader("routing", "findprovs", root) == publisher.id, "Kubo found other providers")
+            check(reader("name", "resolve", publisher.id) == f"/ipfs/{root}", "Kubo resolved another path")
+
+
+def private_key(kind: int, *openssl_arguments: str) -> bytes:
+    data = random.Random(kind).randbytes(32)
+    if openssl_arguments:
+        pem = subprocess.run(["openssl", *openssl_arguments], capture_output=True, check=True).stdout
+        data = base64.b64decode(b"".join(pem.splitlines()[1:-1]))
+    size = bytes([len(data)]) if len(data) < 128 else bytes([len(data) & 127 | 128, len(data) >> 7])
+    return bytes([8, kind, 18]) + size + data
+
+
+def peers_with_other_key_types_are_verified(folder: pathlib.Path) -> None:
+    keys = {"rsa": private_key(0, "genrsa", "-traditional", "2048"), "secp256k1": private_key(2),
+            "ecdsa": private_key(3, "ecparam", "-name", "prime256v1", "-genkey", "-noout")}
+    for name, key in keys.items():
+        with (kubo(folder / name, key) as ipfs, peer(folder / f"{name}-tls", "tls") as tls,
+              peer(folder / f"{name}-noise", "noise") as noise):
+            check(not ipfs.id.startswith("12D3"), f"Kubo does not use the {name} key")
+            ipfs("name", "publish", "--allow-offline", "--resolve=false", "/ipfs/bafkqaaa")
+            for ours in (tls, noise):
+                ours("connect", ipfs.address)
+            check(noise("resolve", ipfs.id) == ["/ipfs/bafkqaaa"], f"the {name} record has another path")
+
+
+def a_boost_ask_travels_over_go_libp2p(folder: pathlib.Path) -> None:
+    """Kubo forwards the protocol's streams to a socket that plays the provider."""
+    request = bytes.fromhex("a1654d696e65724300e807")
+    ask = bytes.fromhex("a8654d696e65724300e807655072696365450002faf080655365714e6f03664578706972791a006acfc06954696d657374616d"
+                        "701a005b8d806c4d6178506965636553697a651b00000008000000006c4d696e506965636553697a651901006d5665726966"
+                        "696564507269636540")
+
+    def provide(listener: socket.socket) -> None:
+        with listener.accept()[0] as client:
+            if client.recv(len(request), socket.MSG_WAITALL) != request:
+                raise Failure("the provider received another request")
+            client.sendall(b"\xa1\x63Ask\xa2\x63Ask" + ask + b"\x69Signature\xf6")
+
+    with kubo(folder / "kubo") as ipfs, peer(folder / "weir") as ours, socket.create_server(("127.0.0.1", 0)) as listener:
+        threading.Thread(target=provide, args=[listener], daemon=True).start()
+        ipfs("p2p", "listen", "--allow-custom-protocol", "/fil/storage/ask/1.1.0", f"/ip4/127.0.0.1/tcp/{listener.getsockname()[1]}")
+        check(ours("ask", ipfs.address) == [str(32 << 30)], "the ask has another maximum piece size")
+
+
+if __name__ == "__main__":
+    run_tests([bitswap_works_both_ways_over_tls, bitswap_works_both_ways_over_noise,
+               providers_peers_and_names_are_found_through_kubo, kubo_nodes_find_each_other_through_weir,
+               peers_with_other_key_types_are_verified, a_boost_ask_travels_over_go_libp2p])
