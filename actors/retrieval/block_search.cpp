@@ -2,7 +2,6 @@
 
 #include "actors/content/pin_holders.hpp"
 #include "actors/content/pins.hpp"
-#include "actors/pieces/block_index.hpp"
 #include "messages/types/ffs.hpp"
 
 #include <algorithm>
@@ -62,41 +61,44 @@ status block_search::search_ledger() {
   }
 }
 
+result<std::uint64_t> block_search::distance_from(const cid& node) const {
+  std::uint64_t distance = UINT64_MAX;
+  WEIR_TRY(const auto places, block_index{records_}.find(node));
+  for (const auto& place : places)
+    for (const auto& wanted : places_)
+      if (place.piece == wanted.piece && place.offset <= wanted.offset)
+        distance = std::min(distance, wanted.offset - place.offset);
+  return distance;
+}
+
 status block_search::search_pieces() {
   const auto state = records_->snapshot();
-  WEIR_TRY(const auto places, block_index{records_}.find(block_));
-  for (const auto& place : places) {
+  WEIR_TRY(places_, block_index{records_}.find(block_));
+  for (const auto& place : places_) {
     WEIR_TRY(const auto keys, state->keys<records::piece_contents>(place.piece));
     for (const auto& key : keys) {
       WEIR_TRY(const auto owned, content_in_scope(*state, std::get<1>(key)));
       if (!owned)
         continue;
-      WEIR_TRY(const auto part, state->get<placement>({owned->id, std::get<2>(key)}));
-      const auto& segment = part.value;
-      const block_holder holder{owned->owner, owned->local};
-      // The placement of an unverified import covers the whole piece, and proves nothing.
-      if (!owned->unverified && place.offset >= segment.offset && place.offset - segment.offset < segment.length) {
-        found_ = holder;
-        return {};
-      }
-      candidates_.emplace_back(owned->cid, holder);
+      WEIR_TRY(const auto distance, distance_from(owned->cid));
+      candidates_.emplace(distance, std::pair{owned->cid, block_holder{owned->owner, owned->local}});
     }
   }
   return {};
 }
 
 status block_search::search_links(block_source& blocks) {
-  constexpr std::uint64_t min_block_cost = 4096;
+  constexpr std::uint64_t min_block_cost = 4096, link_cost = 256;
   const auto is_wanted = [this](const cid& id) { return std::ranges::equal(id.multihash(), block_.multihash()); };
   bytes block;
   while (!found_ && !candidates_.empty() && searched_bytes_ < max_searched_bytes) {
-    const auto& [root, holder] = candidates_.back();
+    const auto& [root, holder] = candidates_.begin()->second;
     if (!walk_)
       walk_.emplace(root);
     const auto* id = walk_->next();
     if (id == nullptr) {
       walk_.reset();
-      candidates_.pop_back();
+      candidates_.erase(candidates_.begin());
       continue;
     }
     std::vector<cid> links;
@@ -107,7 +109,16 @@ status block_search::search_links(block_source& blocks) {
     }
     if (is_wanted(*id) || std::ranges::any_of(links, is_wanted))
       found_ = holder;
-    std::erase_if(links, [](const cid& link) { return link.codec() == codec::raw; });
+    std::multimap<std::uint64_t, cid> nearest_first;
+    for (const auto& link : links)
+      if (!found_ && link.codec() != codec::raw) {
+        WEIR_TRY(const auto distance, distance_from(link));
+        nearest_first.emplace(distance, link);
+        searched_bytes_ += link_cost;
+      }
+    links.clear();
+    for (const auto& [distance, link] : nearest_first)
+      links.push_back(link);
     WEIR_CHECK(walk_->opened(std::move(links)));
   }
   return {};

@@ -1,13 +1,15 @@
 #pragma once
 // Finds a content or a pin that contains a block, so that a caller can read any block of its DAGs by the block's CID.
 //
-// Pins and unpacked contents have a row in the ledger for each block. For a packed content, the piece index gives the
-// block's offset, which lies in the content's segment. The index has one offset for each block and piece, so where
-// several contents of one piece share the block, the caller's contents in that piece are searched by their links.
+// Pins and unpacked contents have a row in the ledger for each block. For a packed block the index names only the
+// piece, in which contents of several owners share one CAR. The caller's contents in that piece are therefore searched
+// by their links, starting with the nodes that lie closest before the block.
+#include "actors/pieces/block_index.hpp"
 #include "messages/types/records.hpp"
 #include "storage/ipld/links.hpp"
 #include "storage/records/store.hpp"
 
+#include <map>
 #include <memory>
 #include <optional>
 
@@ -42,6 +44,8 @@ private:
   status search_ledger();
   status search_pieces();
   status search_links(block_source& blocks);
+  /// Bytes from `node` to the wanted block in a piece. The maximum if `node` is not before it in any piece.
+  result<std::uint64_t> distance_from(const cid& node) const;
   result<std::optional<content>> content_in_scope(const records::reader& state, const content_id& id) const;
   result<std::optional<block_holder>> holder_in_scope(const records::reader& state, const content_id& holder) const;
 
@@ -50,8 +54,9 @@ private:
   cid block_;
   std::optional<block_holder> found_;
   bool indexes_searched_ = false;
-  std::vector<std::pair<cid, block_holder>> candidates_; ///< roots still to be searched by links
-  std::optional<dag_walk> walk_;                         ///< of the last candidate
+  std::vector<block_place> places_;                                       ///< of the wanted block
+  std::multimap<std::uint64_t, std::pair<cid, block_holder>> candidates_; ///< roots still to be searched, by distance
+  std::optional<dag_walk> walk_;                                          ///< of the first candidate
   std::uint64_t searched_bytes_ = 0;
 };
 

@@ -126,12 +126,13 @@ def offloaded_content_is_retrieved_on_demand(folder: pathlib.Path) -> None:
     with devnet_node(folder) as (node, api, watch):
         weir(api, "bucket", "create", "one", "--count", "1")
         root = weir(api, "add", folder / "site", "--bucket", "one", "--copies", "2", "--wait", "active")[-1]["cid"]
-        expect(fetch(node, HELLO, Cache_Control="only-if-cached"), 200, b"hello", Weir_Source="local")
+        leaf = text(block(RAW, LARGE[:MIB])[0])  # Small blocks can stay in the store's own packs after an offload.
+        expect(fetch(node, leaf, Cache_Control="only-if-cached"), 200, LARGE[:MIB], Weir_Source="local")
         weir(api, "offload", root)
-        watch.wait_until_offloaded(node.folder)
-        for path in (root + "/", HELLO):
+        watch.wait_until_offloaded(folder)
+        for path in (root + "/sub/large", leaf):
             expect(fetch(node, path, "HEAD", Cache_Control="only-if-cached"), 412)
-        expect(fetch(node, HELLO), 200, b"hello", Weir_Source="provider")
+        expect(fetch(node, leaf), 200, LARGE[:MIB], Weir_Source="provider")
         with concurrent.futures.ThreadPoolExecutor(4) as pool:
             for response in pool.map(lambda _: fetch(node, root + "/sub/large"), range(4)):
                 expect(response, 200, LARGE)

@@ -16,7 +16,7 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     r.fields.add(header, in.name());
   gateway::content_target target;
   target.path = in.name();
-  r.path = "/ipfs/root/" + target.path;
+  r.path = "/ipfs/cid/" + target.path;
   constexpr std::array codecs{codec::raw, codec::dag_pb, codec::dag_cbor, codec::dag_json};
   const auto format = codecs.at(in.byte() % codecs.size());
   const auto block = in.chunk();

@@ -49,7 +49,7 @@ struct block_reads : domain_fixture {
   content add_folder(const char* owner, const std::vector<std::string>& files) {
     const auto id = *ask<upload_id>(domain_tree.content, open_upload{owner_id{owner}, "folder", {}, 2, false});
     for (const auto& text : files) {
-      const auto file = ask<file_ticket>(domain_tree.content, open_file{id, text})->file;
+      const auto file = ask<file_ticket>(domain_tree.content, open_file{id, "in/" + text + "/file"})->file;
       EXPECT_TRUE(tell(domain_tree.content, write_file{id, file, std::make_shared<bytes>(to_bytes(as_bytes(text)))}));
       EXPECT_TRUE(ask<imported_file>(domain_tree.content, close_file{id, file, false}));
     }
@@ -90,6 +90,7 @@ TEST_F(block_reads, an_owner_holds_its_own_blocks_whether_loose_packed_or_offloa
   expect_own_blocks_only();
   ASSERT_TRUE(ask<content>(domain_tree.content, remove_content{{}, hers.id}));
   EXPECT_FALSE(holds("alice", "hers"));
+  EXPECT_FALSE(holds("bob", "hers"));
   EXPECT_TRUE(holds("bob", "shared"));
 }
 
