@@ -71,7 +71,7 @@ status connection::fill_request(int& code) {
   auto& r = *building_;
   r.verb_name = llhttp_method_name(static_cast<llhttp_method_t>(parser_.method));
   r.verb = method_of(r.verb_name);
-  if (r.verb == method::other && (r.verb_name == "CONNECT" || r.verb_name == "TRACE")) {
+  if (r.verb_name == "CONNECT") {
     code = 501;
     return fail(errc::unsupported, "The HTTP method is not supported.", r.verb_name);
   }

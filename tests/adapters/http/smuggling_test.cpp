@@ -109,7 +109,7 @@ TEST_F(smuggling, codings_and_versions_that_are_not_served) {
   auto twice = statuses(post("Transfer-Encoding: chunked\r\nTransfer-Encoding: chunked\r\n", "0\r\n\r\n") + hidden);
   ASSERT_EQ(twice.size(), 1u);
   EXPECT_EQ(statuses("CONNECT x:1 HTTP/1.1\r\nHost: x\r\n\r\n"), std::vector<std::string>{"501"});
-  EXPECT_EQ(statuses("TRACE / HTTP/1.1\r\nHost: x\r\n\r\n"), std::vector<std::string>{"501"});
+  EXPECT_EQ(statuses("TRACE / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n"), std::vector<std::string>{"405"});
   EXPECT_EQ(statuses(post("Content-Length: 3\r\nExpect: tea\r\n", "abc")), std::vector<std::string>{"417"});
 }
 
