@@ -1,0 +1,19 @@
+"""Python packages that interoperability tests run, each installed into its own environment under build/."""
+import subprocess
+import sys
+
+from harness import ROOT, SKIPPED
+
+
+def python_with(requirement):
+    """The interpreter of an environment that has `requirement`. Exits as skipped if it cannot be installed."""
+    place = ROOT / "build/interop" / requirement.replace("==", "-")
+    python, installed = place / "bin/python", place / "installed"
+    if not installed.exists():
+        for command in ([sys.executable, "-m", "venv", place], [python, "-m", "pip", "install", "-q", requirement]):
+            done = subprocess.run(command, capture_output=True, text=True, check=False)
+            if done.returncode != 0:
+                print(f"skipped: cannot install {requirement}: {(done.stderr or done.stdout).strip()[-200:]}")
+                sys.exit(SKIPPED)
+        installed.touch()
+    return python
