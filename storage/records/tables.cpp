@@ -3,40 +3,10 @@
 #include "storage/records/content_order.hpp"
 
 #include <algorithm>
-#include <array>
 
 namespace weir::records {
 
 namespace {
-
-constexpr std::array<std::string_view, 28> names{"",
-                                                 "contents",
-                                                 "buckets",
-                                                 "pieces",
-                                                 "placements",
-                                                 "deals",
-                                                 "providers",
-                                                 "selections",
-                                                 "wallets",
-                                                 "chain-messages",
-                                                 "tokens",
-                                                 "idempotency",
-                                                 "piece-contents",
-                                                 "piece-deals",
-                                                 "bucket-contents",
-                                                 "cid-contents",
-                                                 "ffs-instances",
-                                                 "ffs-cids",
-                                                 "ffs-jobs",
-                                                 "ffs-logs",
-                                                 "ffs-retrievals",
-                                                 "content-selections",
-                                                 "ffs-cid-jobs",
-                                                 "ffs-open-jobs",
-                                                 "ffs-due",
-                                                 "ffs-webhooks",
-                                                 "ffs-defaults",
-                                                 "content-order"};
 
 /// Of a number whose largest comes first.
 std::string falling(std::uint64_t number) {
@@ -61,12 +31,12 @@ std::pair<table_id, std::string> place_in(std::string order, std::string place, 
 
 std::string_view table_name(table_id table) {
   auto number = static_cast<std::size_t>(table);
-  return number < names.size() ? names[number] : std::string_view{};
+  return number < table_names.size() ? table_names[number] : std::string_view{};
 }
 
 table_id table_from_name(std::string_view name) {
-  auto found = std::ranges::find(names, name);
-  return found == names.end() ? table_id{} : static_cast<table_id>(found - names.begin());
+  auto found = std::ranges::find(table_names, name);
+  return found == table_names.end() ? table_id{} : static_cast<table_id>(found - table_names.begin());
 }
 
 std::string printable_key(std::string_view key) {
