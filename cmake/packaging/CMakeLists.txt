@@ -39,7 +39,8 @@ install(FILES ../../LICENSE ../../LICENSE-APACHE ../../LICENSE-MIT ../../README.
   TYPE DOC)
 install(DIRECTORY ../../docs TYPE DOC)
 
-# These files are generated while installing: the unit needs the final prefix, the completions the built program.
+# These files are generated while installing: the unit needs the final prefix, the completions and man pages the
+# built program.
 install(CODE "
   set(weir_program \"${CMAKE_INSTALL_BINDIR}/weir\")
   cmake_path(ABSOLUTE_PATH weir_program BASE_DIRECTORY \"\${CMAKE_INSTALL_PREFIX}\")
@@ -48,7 +49,14 @@ install(CODE "
     set(script \"${CMAKE_CURRENT_BINARY_DIR}/weir.\${shell}\")
     file(REMOVE \"\${script}\") # an earlier install as root may own it
     execute_process(COMMAND \"$<TARGET_FILE:weir>\" completion \${shell} OUTPUT_FILE \"\${script}\" COMMAND_ERROR_IS_FATAL ANY)
-  endforeach()")
+  endforeach()
+  file(GLOB old_pages \"${CMAKE_CURRENT_BINARY_DIR}/man/*/*\")
+  file(REMOVE \"${CMAKE_CURRENT_BINARY_DIR}/man/man1/weir.1\" \${old_pages})
+  execute_process(COMMAND \"$<TARGET_FILE:weir>\" reference --man \"${CMAKE_CURRENT_BINARY_DIR}/man\" OUTPUT_QUIET
+    COMMAND_ERROR_IS_FATAL ANY)")
+# Made here so that they belong to the user who builds, who can then replace what an install as root wrote.
+file(MAKE_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}/man/man1" "${CMAKE_CURRENT_BINARY_DIR}/man/man5")
+install(DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}/man/" TYPE MAN)
 install(FILES "${CMAKE_CURRENT_BINARY_DIR}/weir.service" DESTINATION lib/systemd/system)
 install(FILES "${CMAKE_CURRENT_BINARY_DIR}/weir.bash" DESTINATION "${share}/bash-completion/completions" RENAME weir)
 install(FILES "${CMAKE_CURRENT_BINARY_DIR}/weir.zsh" DESTINATION "${share}/zsh/site-functions" RENAME _weir)

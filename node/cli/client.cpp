@@ -2,6 +2,7 @@
 
 #include "adapters/http/blocking_client.hpp"
 #include "adapters/http/sse.hpp"
+#include "adapters/http/url.hpp"
 #include "messages/types/ids.hpp"
 #include "messages/types/text.hpp"
 #include "node/api/core/problem.hpp"
@@ -82,7 +83,7 @@ struct client::impl {
   static error explained(error e, const std::string& base) {
     if (e.code == errc::unreachable)
       e.message =
-          "No node answers at " + base + "; start one with `weir node`, or say where it is with --api. " + e.message;
+          "No node answers at " + base + ". Start one with `weir node`, or pass its address with --api. " + e.message;
     return e;
   }
 };
@@ -197,16 +198,19 @@ status client::watch(const std::string& path, const event_sink& sink, const std:
 
 status client::each(const std::string& path, query q, const std::function<bool(const json::value&)>& use) {
   q.emplace_back("limit", "500");
-  q.emplace_back("after", "");
   while (true) {
     WEIR_TRY(auto page, get(path + query_text(q)));
-    for (const auto& item : page["items"].items)
+    if (!page.has("items") && !page.has("entries")) // a single resource is a list of one
+      return use(page), status{};
+    for (const auto& item : page[page.has("items") ? "items" : "entries"].items)
       if (!use(item))
         return {};
-    auto next = page["next"].string();
+    auto next = http::percent_decode(page["encodedNext"].text).value_or("");
+    next = next.empty() ? page["next"].string() : next;
     if (next.empty())
       return {};
-    q.back().second = next;
+    std::erase_if(q, [](const auto& parameter) { return parameter.first == "after"; });
+    q.emplace_back("after", next);
   }
 }
 

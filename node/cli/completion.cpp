@@ -30,13 +30,6 @@ words words_of(std::span<const command> commands) {
   return out;
 }
 
-std::string joined(const std::set<std::string>& all) {
-  std::string out;
-  for (const auto& w : all)
-    out += (out.empty() ? "" : " ") + w;
-  return out;
-}
-
 /// For zsh as well, which takes a letter behind a colon for a modifier.
 std::string bash_script(const words& w) {
   std::string out = "_weir() {\n  local IFS=$' \\t\\n' cur=${COMP_WORDS[COMP_CWORD]} list=\n"
@@ -47,13 +40,13 @@ std::string bash_script(const words& w) {
     out += "      '" + o->first + " '*) list='" + o->second + "' ;;\n";
   out += "    esac\n  else\n    case \"$typed\" in\n";
   for (const auto& [before, next] : w.next)
-    out += "      '" + before + "') list='" + joined(next) + "' ;;\n";
+    out += "      '" + before + "') list='" + join_with(next, " ") + "' ;;\n";
   return out
          + "    esac\n  fi\n  [ -n \"$list\" ] && COMPREPLY=($(compgen -W \"$list\" -- \"$cur\"))\n}\n"
            "complete -o default -F _weir weir\n";
 }
 
-std::string quoted(std::string_view text) {
+std::string fish_quoted(std::string_view text) {
   std::string out = "'";
   for (char c : text)
     out += c == '\'' ? std::string{"\\'"} : std::string{c};
@@ -63,11 +56,11 @@ std::string quoted(std::string_view text) {
 /// Each word of a command is offered behind those before it; the last one says what it does.
 std::string fish_words(const command& c) {
   std::string out, before;
-  for (auto rest = c.name; !rest.empty();) {
+  for (std::string_view rest = c.name; !rest.empty();) {
     auto word = rest.substr(0, rest.find(' '));
     rest.remove_prefix(std::min(rest.size(), word.size() + 1));
     out += "complete -c weir -n '__weir_after" + before + "' -a " + std::string{word}
-           + (rest.empty() ? " -d " + quoted(c.summary) : "") + "\n";
+           + (rest.empty() ? " -d " + fish_quoted(c.summary) : "") + "\n";
     before += " " + std::string{word};
   }
   return out;
@@ -82,11 +75,11 @@ std::string fish_script(std::span<const command> commands) {
     out += fish_words(c);
     for (const auto& o : c.options)
       out += "complete -c weir -n '__fish_seen_subcommand_from " + first + "' -l " + std::string{o.name}
-             + (o.argument.empty() ? "" : " -r") + " -d " + quoted(o.help) + "\n";
+             + (o.argument.empty() ? "" : " -r") + " -d " + fish_quoted(o.help) + "\n";
   }
   for (const auto& o : common_options())
-    out += "complete -c weir -l " + std::string{o.name} + (o.argument.empty() ? "" : " -r") + " -d " + quoted(o.help)
-           + "\n";
+    out += "complete -c weir -l " + std::string{o.name} + (o.argument.empty() ? "" : " -r") + " -d "
+           + fish_quoted(o.help) + "\n";
   return out + "complete -c weir -n '__fish_seen_subcommand_from add' -F\n";
 }
 
@@ -99,7 +92,7 @@ result<std::string> completion_script(std::string_view shell, std::span<const co
     return "#compdef weir\nautoload -U +X bashcompinit && bashcompinit\n" + bash_script(words_of(commands));
   if (shell == "fish")
     return fish_script(commands);
-  return fail(errc::usage, "The shell is bash, zsh or fish.", std::string{shell});
+  return fail(errc::usage, "The shell must be bash, zsh or fish.", std::string{shell});
 }
 
 } // namespace weir::cli

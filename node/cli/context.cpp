@@ -2,6 +2,8 @@
 
 #include "adapters/json/writer.hpp"
 #include "messages/types/safe_text.hpp"
+#include "node/cli/commands/names.hpp"
+#include "node/cli/help.hpp"
 #include "node/cli/interrupt.hpp"
 
 #include <algorithm>
@@ -28,6 +30,8 @@ context::context(const command& c, parsed p, std::ostream& out, std::ostream& er
 context::~context() = default;
 
 client& context::node() {
+  if (!client_ && parsed_.has("control")) // a standalone devnet
+    client_ = std::make_unique<client>(parsed_.get("control"), "", "");
   if (!client_)
     client_ = std::make_unique<client>(parsed_.get("api", from_environment("WEIR_API", "127.0.0.1:3004")),
                                        parsed_.get("token", from_environment("WEIR_TOKEN", "")));
@@ -41,6 +45,11 @@ void context::line(const std::string& text) {
 void context::object(const std::string& json) {
   out_ << escape_controls_in_json(json) << '\n';
   out_.flush();
+}
+
+int context::print(const json::value& answer, const std::string& text) {
+  json_ ? object(answer.is_null() ? "{}" : answer.dump()) : line(text);
+  return 0;
 }
 
 void context::note(const std::string& text) {
@@ -81,47 +90,53 @@ std::string help_object(const command& c) {
   return w.end_array().end_object().take();
 }
 
-/// Those whose first words these are: "bucket" of "bucket create". All, when there are no words.
-std::vector<command> commands_below(std::span<const command> commands, std::span<const std::string> words) {
-  std::string first;
-  for (const auto& word : words)
-    first += word + " ";
-  std::vector<command> out;
-  std::ranges::copy_if(commands, std::back_inserter(out), [&](const command& c) { return c.name.starts_with(first); });
-  return out;
-}
-
 /// Of all commands, or of all that begin with the words before the options. False when there are none.
 bool tell_several(std::span<const std::string> words, std::ostream& out) {
   auto options = std::ranges::find_if(words, [](const auto& word) { return word.starts_with("-"); });
   auto asked = [&](std::string_view option) { return std::find(options, words.end(), option) != words.end(); };
   if (!asked("--help") && !asked("-h"))
     return false;
-  const auto which = commands_below(commands(), {words.begin(), options});
+  const auto group = join_with(std::span{words.begin(), options}, " ");
+  const auto which = commands_below(group);
   if (!asked("--json") && !which.empty())
-    out << overview(which);
+    out << (group.empty() && !asked("--all") ? overview() : command_list(which));
   else
     for (const auto& c : which)
       out << help_object(c) << '\n';
   return !which.empty();
 }
 
+/// Removes the common options that stand before the command, and returns them.
+std::vector<std::string> take_leading_options(std::vector<std::string>& words) {
+  auto end = words.begin();
+  while (end != words.end()) {
+    const auto name = end->substr(0, end->find('='));
+    const bool takes_value = name == "--api" || name == "--token";
+    if (!takes_value && name != "--json" && name != "--help" && name != "-h")
+      break;
+    end += takes_value && name == *end && end + 1 != words.end() ? 2 : 1;
+  }
+  std::vector<std::string> taken{words.begin(), end};
+  words.erase(words.begin(), end);
+  return taken;
+}
+
 int run_command(std::vector<std::string> words, std::ostream& out, std::ostream& err) {
-  if (words.empty()) {
-    out << overview(commands());
-    return 2;
-  }
-  if (words[0] == "help") { // `weir help add` is `weir add --help`
+  auto leading = take_leading_options(words);
+  if (!words.empty() && words[0] == "help") { // `weir help add` is `weir add --help`
     words.erase(words.begin());
-    words.emplace_back("--help");
+    leading.emplace_back("--help");
   }
-  if (words[0] == "--version")
+  if (!words.empty() && (words[0] == "--version" || words[0] == "-V"))
     words[0] = "version";
-  auto which = find_command(commands(), words);
+  const bool no_command = words.empty();
+  auto which = no_command ? fail(errc::usage) : find_command(commands(), words);
+  words.insert(which ? words.begin() + static_cast<std::ptrdiff_t>(which->words) : words.end(), leading.begin(),
+               leading.end());
   if (!which) {
     if (tell_several(words, out))
       return 0;
-    err << "weir: " << printable(redact_secrets(which.error().message)) << '\n';
+    no_command ? out << overview() : err << "weir: " << printable(redact_secrets(which.error().message)) << '\n';
     return 2;
   }
   auto p = parse_arguments(*which->which, std::span{words}.subspan(which->words));
@@ -130,11 +145,12 @@ int run_command(std::vector<std::string> words, std::ostream& out, std::ostream&
     return 2;
   }
   if (p->has("help")) {
-    out << (p->has("json") ? help_object(*which->which) + "\n" : help(*which->which));
+    out << (p->has("json") ? help_object(*which->which) + "\n" : command_help(*which->which));
     return 0;
   }
   context c{*which->which, *std::move(p), out, err};
-  return which->which->run(c);
+  const auto outcome = run_with_names(c);
+  return outcome ? *outcome : c.fail(outcome.error());
 }
 
 } // namespace
@@ -144,7 +160,7 @@ int run(std::vector<std::string> words, std::ostream& out, std::ostream& err) {
   out.flush();
   if (out || reader_left())
     return status;
-  err << "weir: io: Standard output cannot be written: what belongs there is lost.\n";
+  err << "weir: io: Standard output could not be written, so the output is incomplete.\n";
   return status == 0 ? 1 : status;
 }
 

@@ -15,7 +15,10 @@ public:
   context(const command& c, parsed p, std::ostream& out, std::ostream& err);
   ~context();
 
+  const command& which() const { return command_; }
   const parsed& given() const { return parsed_; }
+  /// For replacing a name with the id that it stands for.
+  parsed& given() { return parsed_; }
   const std::string& argument(std::size_t i) const { return parsed_.arguments.at(i); }
   bool json() const { return json_; }
   client& node();
@@ -25,6 +28,8 @@ public:
   /// One object of --json.
   void object(const std::string& json);
   void object(const json::value& v) { object(v.dump()); }
+  /// Prints `answer` with --json, and `text` without. Returns the exit status 0.
+  int print(const json::value& answer, const std::string& text);
   /// A remark on standard error.
   void note(const std::string& text);
   std::ostream& out() { return out_; }

@@ -3,7 +3,6 @@
 #include "messages/types/cid_text.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/token_amount.hpp"
-#include "node/cli/table.hpp"
 #include "node/cli/units.hpp"
 
 #include <algorithm>
@@ -29,42 +28,36 @@ std::size_t distance(std::string_view a, std::string_view b) {
   return row.back();
 }
 
-const option* find_option(const command& c, std::string_view name) {
-  for (const auto& o : c.options)
-    if (o.name == name)
-      return &o;
-  for (const auto& o : common_options())
-    if (o.name == name)
-      return &o;
-  return nullptr;
-}
+constexpr std::pair<char, std::string_view> short_options[] = {
+    {'h', "help"}, {'n', "dry-run"}, {'o', "output"}, {'q', "quiet"}, {'r', "recursive"}};
 
-error unknown_option(const command& c, std::string_view name) {
+error unknown_option(const command& c, const std::string& typed) {
   std::vector<std::string_view> names;
-  for (const auto& o : c.options)
-    names.push_back(o.name);
-  for (const auto& o : common_options())
-    names.push_back(o.name);
-  std::string message = "weir " + std::string{c.name} + " has no option --" + std::string{name} + ".";
-  if (auto near = nearest(name, names); !near.empty())
-    message += " Did you mean --" + near + "?";
-  return fail(errc::usage, message, "--" + std::string{name});
+  for (auto options : {std::span<const option>{c.options}, common_options()})
+    for (const auto& o : options)
+      names.push_back(o.name);
+  const auto near = nearest(typed.substr(typed.starts_with("--") ? 2 : 1), names);
+  const auto hint = near.empty() ? "See `weir " + c.name + " --help`." : "Did you mean --" + near + "?";
+  return fail(errc::usage, "Unknown option " + typed + ". " + hint, typed);
 }
 
-status check_choice(const option& o, const std::string& v) {
-  if (o.choices.empty() || std::find(o.choices.begin(), o.choices.end(), v) != o.choices.end())
-    return {};
-  std::string all;
-  for (auto choice : o.choices)
-    all += (all.empty() ? "" : ", ") + std::string{choice};
-  return fail(errc::usage, "--" + std::string{o.name} + " is one of " + all + ".", v);
+/// Turns "-rq" into "--recursive" and "--quiet".
+result<std::vector<std::string>> long_options(const command& c, const std::string& word) {
+  std::vector<std::string> out;
+  for (char letter : word.substr(1)) {
+    const auto* found = std::ranges::find(short_options, letter, &std::pair<char, std::string_view>::first);
+    if (found == std::end(short_options) || c.find_option(found->second) == nullptr)
+      return unknown_option(c, word.substr(0, word.find('=')));
+    out.push_back("--" + std::string{found->second});
+  }
+  return out;
 }
 
 status check_amount(std::string_view text) {
   if (text == "0" || text == "all")
     return {};
   if (!ascii_lower(text).ends_with("fil"))
-    return fail(errc::usage, "An amount has a unit, as in 2FIL or 500attoFIL.");
+    return fail(errc::usage, "An amount needs a unit, as in 2FIL or 500attoFIL.");
   WEIR_CHECK(token_amount::parse_fil(text));
   return {};
 }
@@ -93,74 +86,87 @@ result<std::string> checked_form(std::string_view form, const std::string& v) {
     WEIR_CHECK(parse_duration(v));
   } else if (form == "AMOUNT") {
     WEIR_CHECK(check_amount(trimmed));
-  } else if (form.starts_with("CID") || form == "PIECE" || form == "BY") {
+  } else if (form.starts_with("CID") || form == "PIECE" || form == "NEW_CID" || form == "CONTENT") {
     return bare_cid(v);
-  } else if (form != "ADDRESS") {
+  } else if (form != "ADDRESS" && form != "WALLET") {
     return v;
   }
   return trimmed;
 }
 
 result<std::string> checked_value(const option& o, const std::string& v) {
-  WEIR_CHECK(check_choice(o, v));
+  if (!o.choices.empty() && std::ranges::find(o.choices, v) == o.choices.end())
+    return fail(errc::usage, "--" + o.name + " must be one of " + join_with(o.choices, ", ") + ".", v);
   if (o.argument == "TOKEN" && v.empty()) // as from "$(cat FILE)" of a missing file
-    return fail(errc::usage, "--" + std::string{o.name} + " is empty. Give a token, or leave the option out.");
+    return fail(errc::usage, "--" + o.name + " is empty. Give a token, or leave the option out.");
   auto form = checked_form(o.argument, v);
-  return form ? form : fail(errc::usage, "--" + std::string{o.name} + " " + v + ": " + form.error().message);
+  return form ? form : fail(errc::usage, "--" + o.name + " " + v + ": " + form.error().message);
 }
 
-/// "ADDRESS AMOUNT": the second one is an amount. A word that ends with "…" stands for all the rest.
 status check_arguments(const command& c, std::vector<std::string>& given) {
-  auto rest = c.arguments;
-  for (auto& v : given) {
-    auto word = rest.substr(0, rest.find(' '));
-    if (!word.ends_with("…"))
-      rest.remove_prefix(std::min(rest.size(), word.size() + 1));
-    auto form = checked_form(word, v);
+  const auto wanted = split_at(c.arguments, ' ');
+  if (given.size() < wanted.size() && !wanted[given.size()].starts_with('['))
+    return fail(errc::usage, "The argument " + wanted[given.size()] + " is missing. Usage: " + c.usage());
+  if (!given.empty() && c.placeholder(given.size() - 1).empty())
+    return fail(errc::usage, "Too many arguments. Usage: " + c.usage());
+  for (std::size_t i = 0; i < given.size(); ++i) {
+    auto form = checked_form(c.placeholder(i), given[i]);
     if (!form)
-      return fail(errc::usage, v + ": " + form.error().message);
-    v = *std::move(form);
+      return fail(errc::usage, given[i] + ": " + form.error().message);
+    given[i] = *std::move(form);
   }
   return {};
-}
-
-std::string usage_line(const command& c) {
-  std::string line = "weir " + std::string{c.name};
-  if (!c.arguments.empty())
-    line += " " + std::string{c.arguments};
-  return line;
-}
-
-status check_count(const command& c, std::size_t count) {
-  if (count < c.least)
-    return fail(errc::usage, "Something is missing. Usage: " + usage_line(c));
-  if (count > c.most)
-    return fail(errc::usage, "There are more arguments than this command takes. Usage: " + usage_line(c));
-  return {};
-}
-
-/// Filled up to the next column, two spaces at least.
-std::string column(const std::string& text, std::size_t next) {
-  return text + std::string(std::max(width(text) + 2, next) - width(text), ' ');
-}
-
-void option_lines(std::string& out, std::span<const option> options) {
-  for (const auto& o : options) {
-    std::string left = "  --" + std::string{o.name};
-    if (!o.argument.empty())
-      left += " " + std::string{o.argument};
-    out += column(left, 26) + std::string{o.help} + "\n";
-  }
 }
 
 } // namespace
 
+command::command(std::string_view usage, std::string summary, std::string example, function run,
+                 std::vector<option> options)
+    : summary{std::move(summary)}, run{std::move(run)}, options{std::move(options)} {
+  for (const auto& word : split_at(usage, ' ')) {
+    const bool in_name = arguments.empty() && word.find_first_not_of("abcdefghijklmnopqrstuvwxyz-") == word.npos;
+    auto& part = in_name ? name : arguments;
+    part += (part.empty() ? "" : " ") + word;
+  }
+  this->example = "weir " + name + (example.empty() ? "" : " ") + example;
+}
+
+std::string command::placeholder(std::size_t index) const {
+  const auto words = split_at(arguments, ' ');
+  if (index >= words.size() && arguments.find("…") == arguments.npos)
+    return {};
+  auto word = words[std::min(index, words.size() - 1)];
+  if (word.starts_with('['))
+    word = word.substr(1, word.size() - 2);
+  return word.substr(0, word.find("…"));
+}
+
+const option* command::find_option(std::string_view option_name) const {
+  for (auto all : {std::span<const option>{options}, common_options()})
+    if (auto found = std::ranges::find(all, option_name, &option::name); found != all.end())
+      return &*found;
+  return nullptr;
+}
+
+char short_option(std::string_view name) {
+  const auto* found = std::ranges::find(short_options, name, &std::pair<char, std::string_view>::second);
+  return found == std::end(short_options) ? '\0' : found->first;
+}
+
+std::vector<std::string> split_at(std::string_view text, char separator) {
+  std::vector<std::string> out;
+  for (std::size_t at = 0, end = 0; at < text.size(); at = end + 1)
+    if (end = std::min(text.find(separator, at), text.size()); end > at)
+      out.emplace_back(text.substr(at, end - at));
+  return out;
+}
+
 std::span<const option> common_options() {
   static const std::array options{
-      option{"api", "HOST:PORT", "the node's API; WEIR_API, or 127.0.0.1:3004"},
-      option{"token", "TOKEN", "access token; WEIR_TOKEN"},
-      option{"json", "", "one JSON object per line on standard output, nothing else"},
-      option{"help", "", "this text"},
+      option{"api", "HOST:PORT", "address of the node (default: WEIR_API, or 127.0.0.1:3004)"},
+      option{"token", "TOKEN", "access token (default: WEIR_TOKEN)"},
+      option{"json", "", "print one JSON object per line"},
+      option{"help", "", "show this help"},
   };
   return options;
 }
@@ -175,15 +181,16 @@ std::vector<std::string> parsed::all(std::string_view name) const {
   return i == options.end() ? std::vector<std::string>{} : i->second;
 }
 
-result<parsed> parse_arguments(const command& c, std::span<const std::string> words) {
+result<parsed> parse_arguments(const command& c, std::span<const std::string> typed) {
   parsed out;
+  std::vector<std::string> words{typed.begin(), typed.end()};
   bool only_arguments = false;
   for (std::size_t i = 0; i < words.size(); ++i) {
+    if (!only_arguments && words[i].size() > 1 && words[i][0] == '-' && words[i][1] != '-') {
+      WEIR_TRY(auto names, long_options(c, words[i]));
+      words.insert(words.erase(words.begin() + static_cast<std::ptrdiff_t>(i)), names.begin(), names.end());
+    }
     std::string_view word = words[i];
-    if (word == "-o")
-      word = "--output";
-    if (word == "-h")
-      word = "--help";
     if (!only_arguments && word == "--") {
       only_arguments = true;
       continue;
@@ -192,15 +199,15 @@ result<parsed> parse_arguments(const command& c, std::span<const std::string> wo
       out.arguments.push_back(words[i]);
       continue;
     }
-    auto name = word.substr(word.starts_with("--") ? 2 : 1);
+    auto name = word.substr(2);
     auto equals = name.find('=');
     auto bare = name.substr(0, equals);
-    const auto* o = find_option(c, bare);
-    if (!o || !word.starts_with("--"))
-      return unknown_option(c, bare);
+    const auto* o = c.find_option(bare);
+    if (!o)
+      return unknown_option(c, "--" + std::string{bare});
     auto& values = out.options[std::string{bare}];
     if (!values.empty() && !o->repeated)
-      return fail(errc::usage, "--" + std::string{bare} + " is given twice.");
+      return fail(errc::usage, "--" + std::string{bare} + " can be given only once.");
     if (o->argument.empty()) {
       if (equals != name.npos)
         return fail(errc::usage, "--" + std::string{bare} + " takes no value.", std::string{name.substr(equals + 1)});
@@ -214,58 +221,42 @@ result<parsed> parse_arguments(const command& c, std::span<const std::string> wo
       continue;
     }
     if (equals == name.npos && i + 1 == words.size())
-      return fail(errc::usage, "--" + std::string{bare} + " needs a value: " + std::string{o->argument} + ".");
+      return fail(errc::usage, "--" + std::string{bare} + " needs a value: " + o->argument + ".");
     values.push_back(equals == name.npos ? words[++i] : std::string{name.substr(equals + 1)});
     WEIR_TRY(values.back(), checked_value(*o, values.back()));
   }
   if (out.has("help"))
     return out;
-  WEIR_CHECK(check_count(c, out.arguments.size()));
   WEIR_CHECK(check_arguments(c, out.arguments));
   return out;
 }
 
 result<found_command> find_command(std::span<const command> commands, std::span<const std::string> words) {
   found_command best;
+  std::vector<std::string_view> names, firsts, below;
   for (const auto& c : commands) {
-    std::size_t taken = 0;
-    std::string_view rest = c.name;
-    while (!rest.empty() && taken < words.size()) {
-      auto word = rest.substr(0, rest.find(' '));
-      if (words[taken] != word)
-        break;
-      ++taken;
-      rest.remove_prefix(std::min(rest.size(), word.size() + 1));
-    }
-    if (rest.empty() && taken > best.words)
-      best = {&c, taken};
+    const auto own = split_at(c.name, ' ');
+    if (own.size() > best.words && own.size() <= words.size() && std::equal(own.begin(), own.end(), words.begin()))
+      best = {&c, own.size()};
+    const auto name = names.emplace_back(c.name);
+    if (firsts.emplace_back(name.substr(0, own[0].size())) == words[0] && own.size() > 1)
+      below.push_back(name.substr(own[0].size() + 1));
   }
   if (best.which)
     return best;
-  std::vector<std::string_view> names;
-  for (const auto& c : commands)
-    names.push_back(c.name);
-  auto typed = words.empty() ? std::string{} : words[0];
+  auto unknown = [](const std::string& typed, const std::string& near) {
+    const auto hint = near.empty() ? "See `weir --help`." : "Did you mean 'weir " + near + "'?";
+    return fail(errc::usage, "Unknown command '" + typed + "'. " + hint, typed);
+  };
   if (words.size() > 1 && !words[1].starts_with("-")) {
-    auto both = typed + " " + words[1];
-    if (auto near = nearest(both, names); !near.empty())
-      return fail(errc::usage, "There is no command '" + both + "'. Did you mean 'weir " + near + "'?", both);
+    const auto both = words[0] + " " + words[1];
+    const bool is_group = std::ranges::any_of(names, [&](auto name) { return name.starts_with(both + " "); });
+    if (auto near = nearest(both, names); !near.empty() && !is_group)
+      return unknown(both, near);
   }
-  std::string message = "There is no command '" + typed + "'.";
-  std::vector<std::string_view> firsts;
-  for (auto n : names)
-    firsts.push_back(n.substr(0, n.find(' ')));
-  auto group = std::find(firsts.begin(), firsts.end(), typed) != firsts.end();
-  if (group) {
-    message = "'weir " + typed + "' needs one more word:";
-    for (auto n : names)
-      if (n.starts_with(typed + " "))
-        message += " " + std::string{n.substr(typed.size() + 1)};
-    message += ".";
-  } else if (auto near = nearest(typed, firsts); !near.empty()) {
-    message += " Did you mean 'weir " + near + "'?";
-  }
-  return fail(errc::usage, message, typed);
+  if (below.empty())
+    return unknown(words[0], nearest(words[0], firsts));
+  return fail(errc::usage, "'weir " + words[0] + "' needs a subcommand: " + join_with(below, ", ") + ".", words[0]);
 }
 
 std::string nearest(std::string_view word, std::span<const std::string_view> candidates) {
@@ -277,30 +268,6 @@ std::string nearest(std::string_view word, std::span<const std::string_view> can
       best = candidate;
     }
   return std::string{best};
-}
-
-std::string help(const command& c) {
-  std::string out = std::string{c.summary} + "\n\nUsage: " + usage_line(c);
-  if (!c.options.empty())
-    out += " [OPTION…]";
-  out += "\n\nExample:\n  " + std::string{c.example} + "\n\nOptions:\n";
-  option_lines(out, c.options);
-  std::vector<option> common;
-  std::ranges::copy_if(common_options(), std::back_inserter(common), [&](const option& o) {
-    return std::ranges::none_of(c.options, [&](const option& own) { return own.name == o.name; });
-  });
-  option_lines(out, common);
-  return out + "\nExit status: 0 when it is done, 1 when it failed, 2 when the command line was not understood.\n";
-}
-
-std::string overview(std::span<const command> commands) {
-  std::string out = "weir takes data in, keeps it hot, places it with Filecoin storage providers and gives it back "
-                    "verified.\n\nUsage: weir COMMAND [ARGUMENT…] [OPTION…]\n\nCommands:\n";
-  for (const auto& c : commands) {
-    std::string left = "  " + std::string{c.name} + (c.arguments.empty() ? "" : " " + std::string{c.arguments});
-    out += column(left, 40) + std::string{c.summary} + "\n";
-  }
-  return out + "\n`weir COMMAND --help` shows its options and an example.\n";
 }
 
 } // namespace weir::cli

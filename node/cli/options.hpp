@@ -4,6 +4,7 @@
 // of the shells all come from these tables.
 #include "messages/types/result.hpp"
 
+#include <functional>
 #include <map>
 #include <span>
 #include <string>
@@ -13,25 +14,53 @@
 namespace weir::cli {
 
 struct option {
-  std::string_view name;     ///< without the dashes
-  std::string_view argument; ///< "NAME"; empty: a flag
-  std::string_view help;
+  std::string name;     ///< without the dashes
+  std::string argument; ///< a placeholder such as "SIZE", which also selects the parser; empty for a switch
+  std::string help;
   bool repeated = false;
-  std::vector<std::string_view> choices = {};
+  std::vector<std::string> choices = {};
+  std::string field = {}; ///< the request field that it sets, if not its name; "mode=direct" fixes the value
 };
+
+/// The `field` of an option that is not sent to the node.
+inline constexpr const char* not_sent = "-";
 
 class context;
 
 struct command {
-  std::string_view name;      ///< "bucket create": words that select it
-  std::string_view arguments; ///< "PATH…", for the help
-  std::string_view summary;   ///< one sentence
-  std::string_view example;   ///< a command line that works
+  /// Returns the exit status. The caller prints an error and derives the status from its code.
+  using function = std::function<result<int>(context&)>;
+
+  /// `usage` is the name and the placeholders, as in "car extract FILE [PATH]". Brackets mark an optional argument and
+  /// "…" a repeated one. `example` is what follows the name in a working command line.
+  command(std::string_view usage, std::string summary, std::string example, function run,
+          std::vector<option> options = {});
+
+  std::string usage() const { return "weir " + name + (arguments.empty() ? "" : " ") + arguments; }
+  /// The placeholder of a positional argument, without its brackets and "…"; empty when there is none.
+  std::string placeholder(std::size_t index) const;
+  /// One of its own options or a common one; null when there is none.
+  const option* find_option(std::string_view option_name) const;
+
+  std::string name, arguments, summary, example;
+  function run;
   std::vector<option> options;
-  std::size_t least = 0; ///< positional arguments
-  std::size_t most = 0;
-  int (*run)(context&) = nullptr; ///< exit status
 };
+
+/// The one-letter form of an option, or 0.
+char short_option(std::string_view name);
+
+/// The parts of `text` between separators, without empty ones.
+std::vector<std::string> split_at(std::string_view text, char separator);
+
+/// The texts with `separator` between them.
+template <class Texts>
+std::string join_with(const Texts& texts, std::string_view separator) {
+  std::string out;
+  for (const auto& text : texts)
+    out.append(out.empty() ? "" : separator).append(text);
+  return out;
+}
 
 /// Options that every command knows.
 std::span<const option> common_options();
@@ -59,8 +88,5 @@ result<found_command> find_command(std::span<const command> commands, std::span<
 
 /// The candidate with the smallest edit distance, when it is near enough to be a typo.
 std::string nearest(std::string_view word, std::span<const std::string_view> candidates);
-
-std::string help(const command& c);
-std::string overview(std::span<const command> commands);
 
 } // namespace weir::cli

@@ -25,7 +25,7 @@ bool is_utf8(const std::string& name) {
 }
 
 error unreadable(int number, const std::string& path) {
-  auto e = os_error(number, "This cannot be read.", path);
+  auto e = os_error(number, "The path cannot be read.", path);
   e.value = printable(path);
   return e;
 }
@@ -38,22 +38,31 @@ status told(const flaw_visitor& flaw, error e) {
   return {};
 }
 
-result<std::vector<std::string>> names_in(const std::string& folder, const flaw_visitor& flaw) {
+struct visitors {
+  const file_visitor& visit;
+  const flaw_visitor& flaw;
+  const entry_filter& skip;
+};
+
+result<std::vector<std::string>> names_in(const std::string& folder, const std::string& inside, const visitors& who) {
   std::unique_ptr<DIR, int (*)(DIR*)> open{::opendir(folder.c_str()), ::closedir};
   if (!open)
     return unreadable(errno, folder);
   std::vector<std::string> names;
-  errno = 0;
-  while (auto* entry = ::readdir(open.get())) {
+  for (errno = 0; auto* entry = ::readdir(open.get()); errno = 0) {
     std::string name = entry->d_name;
-    if (name == "." || name == "..")
+    struct stat about {};
+    const bool is_folder = entry->d_type == DT_UNKNOWN && ::lstat((folder + "/" + name).c_str(), &about) == 0
+                               ? S_ISDIR(about.st_mode)
+                               : entry->d_type == DT_DIR;
+    if (name == "." || name == ".." || (who.skip && who.skip(inside.empty() ? name : inside + "/" + name, is_folder)))
       continue;
     if (is_utf8(name))
       names.push_back(std::move(name));
     else
-      WEIR_CHECK(told(flaw, fail(errc::invalid_path,
-                                 "This name is not UTF-8; rename it, then add it again (convmv renames whole folders).",
-                                 printable(folder + "/" + name))));
+      WEIR_CHECK(told(who.flaw, fail(errc::invalid_path,
+                                     "The name is not UTF-8; rename or exclude it (convmv renames whole folders).",
+                                     printable(folder + "/" + name))));
   }
   if (errno != 0)
     return unreadable(errno, folder);
@@ -77,17 +86,12 @@ bool is_unsized(const std::string& path, const struct stat& about) {
   return file && has_wrong_size(file->get(), about);
 }
 
-struct visitors {
-  const file_visitor& visit;
-  const flaw_visitor& flaw;
-};
-
 status visit_one(const std::string& disk, const std::string& inside, std::size_t depth, const visitors& who);
 
 status visit_folder(const std::string& disk, const std::string& inside, std::size_t depth, const visitors& who) {
   if (depth > max_depth)
     return fail(errc::too_large, "The folders are nested too deeply.", printable(disk), std::to_string(max_depth));
-  auto names = names_in(disk, who.flaw);
+  auto names = names_in(disk, inside, who);
   if (!names)
     return told(who.flaw, names.error());
   if (names->empty())
@@ -118,15 +122,15 @@ status visit_one(const std::string& disk, const std::string& inside, std::size_t
                                  printable(disk)));
     return who.visit({found_file::kind::link, disk, inside, 0, target});
   }
-  return told(who.flaw, fail(errc::unsupported,
-                             "This is a pipe, a socket or a device, and cannot be kept; move it away, then try again.",
+  return told(who.flaw, fail(errc::unsupported, "A pipe, socket or device cannot be stored; move or exclude it.",
                              printable(disk)));
 }
 
 } // namespace
 
-status walk_tree(const std::string& path, const file_visitor& visit, const flaw_visitor& flaw) {
-  return visit_one(path, "", 0, {visit, flaw});
+status walk_tree(const std::string& path, const file_visitor& visit, const flaw_visitor& flaw,
+                 const entry_filter& skip) {
+  return visit_one(path, "", 0, {visit, flaw, skip});
 }
 
 std::string one_line(const std::string& name) {
@@ -144,7 +148,7 @@ result<std::string> content_name(const std::string& path) {
   if (auto typed = std::filesystem::path{path}.filename().string(); !typed.empty() && typed != "." && typed != "..")
     name = typed;
   if (!is_utf8(name))
-    return fail(errc::invalid_path, "This name is not UTF-8; rename it, then add it again.", printable(path));
+    return fail(errc::invalid_path, "The name is not UTF-8; rename it.", printable(path));
   return name.empty() ? std::string{"content"} : one_line(name);
 }
 

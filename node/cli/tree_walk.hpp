@@ -25,10 +25,14 @@ using file_visitor = std::function<status(const found_file&)>;
 /// What cannot be stored, below the path.
 using flaw_visitor = std::function<void(const error&)>;
 
+/// Receives the path of an entry inside the content, and whether it is a folder. Returns true to leave it out.
+using entry_filter = std::function<bool(const std::string&, bool)>;
+
 /// Depth first. errc::not_found, errc::io (unreadable), errc::invalid_path
 /// (a name that cannot be stored), errc::unsupported (a device, a socket).
 /// With `flaw` the walk goes on behind these, and what may not be read is one, too.
-status walk_tree(const std::string& path, const file_visitor& visit, const flaw_visitor& flaw = {});
+status walk_tree(const std::string& path, const file_visitor& visit, const flaw_visitor& flaw = {},
+                 const entry_filter& skip = {});
 
 /// A file may have control characters in its name, the name of a content is
 /// for people: "new\nline" with a backslash.

@@ -100,7 +100,7 @@ result<std::uint64_t> duration_in(std::uint64_t unit_ns, std::string_view text) 
       return refuse("Months differ in length, and M may mean months or minutes. Write 30d or 30min.");
     const auto factor = factor_of(duration_units, unit);
     if (!number || factor == 0)
-      return refuse("A duration has a unit, as in 90s, 1h30m, 12 hours, 2d or 10epochs.");
+      return refuse("A duration needs a unit, as in 90s, 1h30m, 12 hours, 2d or 10epochs.");
     total += number->times(factor);
     if (total >= wide{second_ns} * 1'000'000'000'000)
       return refuse("A duration must be shorter than 31,000 years.");
@@ -125,9 +125,9 @@ result<std::uint64_t> parse_size(std::string_view text) {
   const auto number = take_number(unit);
   const auto factor = factor_of(size_units, unit);
   if (!number || factor == 0)
-    return refuse("A size is a number of bytes or has a unit, as in 4096, 64MiB or 1.5GiB.");
+    return refuse("A size must be a number of bytes or have a unit, as in 4096, 64MiB or 1.5GiB.");
   if (factor == 1 && number->numerator != 0)
-    return refuse("A number of bytes has no fraction. Add a unit, as in 1.5GiB.");
+    return refuse("A number of bytes cannot have a fraction. Add a unit, as in 1.5GiB.");
   if (number->times(factor) >= 9'000'000'000'000'000'000ULL)
     return refuse("A size must be less than 9000 PB.");
   return static_cast<std::uint64_t>(number->times(factor));
@@ -148,7 +148,7 @@ result<std::uint64_t> parse_number(std::string_view text) {
   std::uint64_t out = 0;
   auto [end, wrong] = std::from_chars(text.data(), text.data() + text.size(), out);
   if (wrong != std::errc{} || end != text.data() + text.size())
-    return fail(errc::invalid_argument, "This has to be a whole number.", std::string{text});
+    return fail(errc::invalid_argument, "The value must be a whole number.", std::string{text});
   return out;
 }
 

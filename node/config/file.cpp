@@ -37,7 +37,7 @@ status add_setting(key_values& out, const std::string& key, const std::vector<st
   const bool unknown = !tried && tried.error().code == errc::usage;
   // A key or token file that is given as the configuration can look like `name =`.
   if (unknown && key.size() > 24 && key != ascii_lower(key))
-    return fail(errc::usage, "There is no such setting. Is this the right file?");
+    return fail(errc::usage, "Unknown setting. Check that this is a configuration file.");
   if (!unknown && is_array && separator == 0)
     return fail(errc::malformed, "This setting takes one value, not an array.", key);
   WEIR_CHECK(tried);
@@ -47,7 +47,7 @@ status add_setting(key_values& out, const std::string& key, const std::vector<st
 }
 
 error not_a_value(const std::string& key) {
-  return fail(errc::malformed, "A setting is a text, a number, true, false, or an array of texts.", key);
+  return fail(errc::malformed, "A setting must be a string, a number, true, false or an array of strings.", key);
 }
 
 // ---- JSON
@@ -97,6 +97,22 @@ std::string with_quoted_number(std::string_view line) {
   return std::string{line.substr(0, equals)} + "= \"" + number + '"';
 }
 
+/// How to correct line `number` of `text`, which is not valid TOML.
+std::string syntax_advice(std::string_view text, std::size_t number) {
+  for (; number > 1; --number)
+    text.remove_prefix(text.find('\n') + 1);
+  const auto line = text.substr(0, text.find('\n'));
+  auto has = [line](std::string_view part) { return line.find(part) != line.npos; };
+  if (has("\u00A0"))
+    return "Replace the non-breaking space with a plain one.";
+  if (has("\u201C") || has("\u201D"))
+    return "Replace the typographic quotes with plain ones.";
+  if (line.starts_with("```"))
+    return "Remove the Markdown code fence.";
+  return has("=") && has("[") ? R"(A list is written as `name = ["text", "text"]`.)"
+                              : R"(A setting is written as `name = "text"`.)";
+}
+
 class toml_reader {
 public:
   result<key_values> read(std::string_view text) {
@@ -133,7 +149,7 @@ private:
       // What toml++ saw is left out: it may be part of a secret.
       auto why = e.description().substr(0, e.description().find(", saw "));
       return fail(errc::malformed,
-                  std::string{why} + ". A setting is written as `name = \"text\"`." + where(e.source()));
+                  std::string{why} + ". " + syntax_advice(text, e.source().begin.line) + where(e.source()));
     }
   }
 

@@ -16,36 +16,31 @@ using layer = hot_layer_options;
 struct text_key {
   std::string_view name;
   std::string layer::*member;
+  std::string_view help;
   bool url = false;
 };
-constexpr std::array<text_key, 10> text_keys{{{"kind", &layer::kind},
-                                              {"url", &layer::url, true},
-                                              {"credentials-file", &layer::credentials_file},
-                                              {"ipfs", &layer::ipfs, true},
-                                              {"ipfs-credentials-file", &layer::ipfs_credentials_file},
-                                              {"s3-url", &layer::s3_url, true},
-                                              {"s3-bucket", &layer::s3_bucket},
-                                              {"s3-prefix", &layer::s3_prefix},
-                                              {"s3-region", &layer::s3_region},
-                                              {"s3-credentials-file", &layer::s3_credentials_file}}};
+constexpr auto text_keys = std::to_array<text_key>({
+    {"kind", &layer::kind, "ipfs (one Kubo node), cluster (ipfs-cluster) or cluster-s3 (a cluster and an S3 bucket)"},
+    {"url", &layer::url, "URL of Kubo's RPC API or of the cluster's REST API", true},
+    {"credentials-file", &layer::credentials_file, "file with USER:PASSWORD or bearer:TOKEN for `url`"},
+    {"ipfs", &layer::ipfs, "for reading from a cluster: URL of its IPFS proxy or of a peer's Kubo", true},
+    {"ipfs-credentials-file", &layer::ipfs_credentials_file, "file with the credentials for `ipfs`"},
+    {"s3-url", &layer::s3_url, "URL of the S3 endpoint", true},
+    {"s3-bucket", &layer::s3_bucket, "name of the S3 bucket"},
+    {"s3-prefix", &layer::s3_prefix, "prefix of the object names"},
+    {"s3-region", &layer::s3_region, "region of the bucket (default: us-east-1)"},
+    {"s3-credentials-file", &layer::s3_credentials_file, "file with ACCESS-KEY:SECRET-KEY"},
+});
 struct number_key {
   std::string_view name;
   int layer::*member;
+  std::string_view help;
 };
-constexpr std::array<number_key, 2> number_keys{
-    {{"replication-min", &layer::replication_min}, {"replication-max", &layer::replication_max}}};
+constexpr auto number_keys = std::to_array<number_key>({
+    {"replication-min", &layer::replication_min, "minimum peers per pin; -1 is all, 0 the cluster's default"},
+    {"replication-max", &layer::replication_max, "maximum peers per pin; -1 is all, 0 the cluster's default"},
+});
 constexpr std::array<std::string_view, 3> kinds{"ipfs", "cluster", "cluster-s3"};
-
-status check_layer_name(std::string_view name) {
-  bool good = !name.empty() && name.size() <= 64 && name != built_in_layer && std::ranges::all_of(name, [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-';
-  });
-  if (good)
-    return {};
-  return fail(errc::invalid_argument,
-              "The name of a hot layer is made of a-z, 0-9 and '-'; 'store' is the one inside the node.",
-              std::string{name});
-}
 
 /// http or https, without a path behind it and without a password in it.
 status into_url(std::string& into, std::string value) {
@@ -56,8 +51,8 @@ status into_url(std::string& into, std::string value) {
   bool good = (scheme == "http" || scheme == "https") && value.size() > rest + 3
               && value.find_first_of("/?#@ ", rest + 3) == value.npos;
   if (!good) // it may have a password in it, so it is not repeated
-    return fail(errc::invalid_argument, "This has to be http://HOST:PORT or https://HOST:PORT; credentials stand in "
-                                        "a file of their own.");
+    return fail(errc::invalid_argument,
+                "The URL must be http://HOST:PORT or https://HOST:PORT. Put credentials in a credentials file.");
   into = std::move(value);
   return {};
 }
@@ -66,8 +61,8 @@ status into_number(int& into, const std::string& value) {
   int n = 0;
   auto [end, wrong] = std::from_chars(value.data(), value.data() + value.size(), n);
   if (wrong != std::errc{} || end != value.data() + value.size() || n < -1)
-    return fail(errc::invalid_argument, "This is a number of peers; -1 is every one, 0 the cluster's own default.",
-                value);
+    return fail(errc::invalid_argument,
+                "The value must be a number of peers, -1 for all or 0 for the cluster's default.", value);
   into = n;
   return {};
 }
@@ -81,7 +76,7 @@ status check_objects(const hot_layer_map& layers) {
     auto [other, first] = seen.emplace(o.s3_url + "/" + o.s3_bucket + "/" + o.s3_prefix, name);
     if (!first)
       return fail(errc::usage, "Hot layers '" + other->second + "' and '" + name
-                                   + "' have the same objects in one bucket: give one of them another s3-prefix.");
+                                   + "' share an S3 bucket and prefix. Give one of them another s3-prefix.");
   }
   return {};
 }
@@ -91,7 +86,9 @@ status check_objects(const hot_layer_map& layers) {
 status apply_hot_layer(hot_layer_map& into, std::string_view path, const std::string& value) {
   auto dot = path.find('.');
   auto name = path.substr(0, dot);
-  WEIR_CHECK(check_layer_name(name));
+  WEIR_CHECK(check_section_name("hot layer", name));
+  if (name == built_in_layer)
+    return fail(errc::invalid_argument, "The name 'store' is reserved for the built-in hot layer.", std::string{name});
   auto key = dot == path.npos ? std::string_view{} : path.substr(dot + 1);
   auto& target = into[std::string{name}];
   std::vector<std::string_view> names;
@@ -110,29 +107,38 @@ status apply_hot_layer(hot_layer_map& into, std::string_view path, const std::st
   return unknown_name("A hot layer has no setting '" + std::string{key} + "'.", key, names);
 }
 
+key_descriptions hot_layer_keys() {
+  key_descriptions out;
+  for (const auto& k : text_keys)
+    out.emplace_back(k.name, k.help);
+  for (const auto& k : number_keys)
+    out.emplace_back(k.name, k.help);
+  return out;
+}
+
 status check_hot_layers(const hot_layer_map& layers) {
   for (const auto& [name, o] : layers) {
     auto wrong = [&](const char* why) { return fail(errc::usage, std::string{"Hot layer '"} + name + "': " + why); };
     if (std::ranges::find(kinds, o.kind) == kinds.end())
-      return wrong("kind is ipfs, cluster or cluster-s3.");
+      return wrong("kind must be ipfs, cluster or cluster-s3.");
     if (o.url.empty())
-      return wrong("url says where it is.");
+      return wrong("url is required.");
     bool s3 = o.kind == "cluster-s3";
     if (s3 && (o.s3_url.empty() || o.s3_bucket.empty() || o.s3_credentials_file.empty()))
-      return wrong("a bucket needs s3-url, s3-bucket and s3-credentials-file.");
+      return wrong("kind cluster-s3 needs s3-url, s3-bucket and s3-credentials-file.");
     auto of_bucket = o.s3_url + o.s3_bucket + o.s3_prefix + o.s3_credentials_file;
     if (!s3 && (!of_bucket.empty() || o.s3_region != layer{}.s3_region))
-      return wrong("only the kind cluster-s3 has a bucket.");
+      return wrong("the s3-* settings need kind cluster-s3.");
     bool cluster = o.kind != "ipfs";
     if (!cluster && !o.ipfs_credentials_file.empty())
-      return wrong("the credentials of its one node stand in credentials-file.");
+      return wrong("kind ipfs takes credentials-file, not ipfs-credentials-file.");
     if (!cluster && (!o.ipfs.empty() || o.replication_min != 0 || o.replication_max != 0))
-      return wrong("ipfs and replication are settings of a cluster.");
+      return wrong("ipfs and replication-* need kind cluster or cluster-s3.");
     if (o.ipfs.empty() && !o.ipfs_credentials_file.empty())
-      return wrong("ipfs-credentials-file belongs to ipfs, which is not there.");
+      return wrong("ipfs-credentials-file needs ipfs.");
     if ((o.replication_min == -1) != (o.replication_max == -1)
         || (o.replication_max > 0 && o.replication_min > o.replication_max))
-      return wrong("replication-min is at most replication-max, and both are -1 or none.");
+      return wrong("replication-min must not exceed replication-max, and -1 must be set for both or neither.");
   }
   return check_objects(layers);
 }

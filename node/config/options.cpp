@@ -25,26 +25,24 @@ std::string_view to_string(node_role role) {
 
 status check_options(const node_options& o) {
   if (o.data.empty())
-    return fail(errc::usage, "Say where the node keeps its data: --data DIR.");
+    return fail(errc::usage, "The data folder is required. Pass --data DIR.");
   if (o.devnet && !o.chain.empty())
-    return fail(errc::usage, "--devnet and --chain exclude each other: a data folder belongs to one network.");
+    return fail(errc::usage, "--devnet cannot be combined with --chain: a data folder belongs to one network.");
   for (const auto& where : {o.api, o.gateway})
     if (!is_loopback(where) && !o.tls_in_front)
-      return fail(errc::usage,
-                  "Outside of this machine tokens and data need TLS: let a proxy end it before this address, and say "
-                  "--tls-in-front.",
-                  where);
+      return fail(
+          errc::usage,
+          "A listener that is not on loopback needs TLS. Put a TLS proxy in front of it and pass --tls-in-front.",
+          where);
   if (o.rpc_cert.empty() != o.rpc_key.empty())
-    return fail(errc::usage, "A certificate and its key belong together: --rpc-cert FILE --rpc-key FILE.");
+    return fail(errc::usage, "--rpc-cert and --rpc-key must be given together.");
   if (!is_loopback(o.rpc) && o.rpc_cert.empty())
-    return fail(errc::usage,
-                "Outside of this machine remote clients need TLS: give --rpc-cert FILE and --rpc-key FILE, or let "
-                "--rpc be a loopback address.",
+    return fail(errc::usage, "--rpc needs TLS when it is not on loopback. Pass --rpc-cert FILE and --rpc-key FILE.",
                 o.rpc);
   if (!o.chain_token_file.empty() && o.chain.empty())
     return fail(errc::usage, "--chain-token-file needs --chain.");
   if (o.hot_layer != built_in_layer && !o.hot_layers.contains(o.hot_layer))
-    return fail(errc::usage, "The configuration has no hot layer of this name.", o.hot_layer);
+    return fail(errc::usage, "hot-layer names a layer that the configuration does not define.", o.hot_layer);
   std::set<std::string> layers;
   for (const auto& [name, layer] : o.hot_layers)
     layers.insert(name);

@@ -28,7 +28,7 @@ status into_miners(std::vector<address>& miners, text t) {
 
 status into_selector(scheduler_settings& s, text t) {
   if (t != "cheapest" && t != "reputation" && t != "fixed")
-    return fail(errc::invalid_argument, "A miner selector is cheapest, reputation or fixed.", t);
+    return fail(errc::invalid_argument, "The selector must be cheapest, reputation or fixed.", t);
   s.selector = t;
   s.how.by_reputation = t == "reputation";
   return {};
@@ -39,32 +39,30 @@ constexpr std::size_t most_parallel = 10'000;
 status into_parallel(std::size_t& n, text t) {
   WEIR_TRY(n, cli::parse_number(t));
   if (n == 0 || n > most_parallel)
-    return fail(errc::invalid_argument, "This many jobs cannot run at once.", t, std::to_string(most_parallel));
+    return fail(errc::invalid_argument, "The number of concurrent jobs must be between 1 and 10000.", t,
+                std::to_string(most_parallel));
   return {};
 }
 
 struct key {
-  std::string_view name;
+  std::string_view name, help;
   status (*apply)(scheduler_settings&, text);
 };
 constexpr std::array<key, 7> keys{{
-    {"hot", [](scheduler_settings& s, text t) { return s.how.hot = t, status{}; }},
-    {"selector", into_selector},
-    {"miners", [](scheduler_settings& s, text t) { return into_miners(s.how.miners, t); }},
-    {"parallel", [](scheduler_settings& s, text t) { return into_parallel(s.how.parallel, t); }},
-    {"repair-every", [](scheduler_settings& s, text t) { return into(s.how.repair_every, cli::parse_duration(t)); }},
-    {"max-price", [](scheduler_settings& s, text t) { return into(s.how.max_price, token_amount::parse_fil(t)); }},
-    {"least-size", [](scheduler_settings& s, text t) { return into(s.how.least_size, cli::parse_size(t)); }},
+    {"hot", "name of a hot layer (default: store, the built-in layer)",
+     [](scheduler_settings& s, text t) { return s.how.hot = t, status{}; }},
+    {"selector", "how providers are chosen: cheapest (default), reputation or fixed", into_selector},
+    {"miners", "the providers of the fixed selector, as an array of addresses",
+     [](scheduler_settings& s, text t) { return into_miners(s.how.miners, t); }},
+    {"parallel", "maximum concurrent jobs, 1 to 10000 (default: 100)",
+     [](scheduler_settings& s, text t) { return into_parallel(s.how.parallel, t); }},
+    {"repair-every", "DURATION between checks of repairable CIDs (default: 1d)",
+     [](scheduler_settings& s, text t) { return into(s.how.repair_every, cli::parse_duration(t)); }},
+    {"max-price", "AMOUNT per GiB and epoch that caps every storage config",
+     [](scheduler_settings& s, text t) { return into(s.how.max_price, token_amount::parse_fil(t)); }},
+    {"least-size", "minimum SIZE of a DAG for cold storage",
+     [](scheduler_settings& s, text t) { return into(s.how.least_size, cli::parse_size(t)); }},
 }};
-
-status check_name(std::string_view name) {
-  bool good = !name.empty() && name.size() <= 64 && std::ranges::all_of(name, [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-';
-  });
-  if (good)
-    return {};
-  return fail(errc::invalid_argument, "The name of a scheduler is made of a-z, 0-9 and '-'.", std::string{name});
-}
 
 std::string miners_text(const std::vector<address>& miners) {
   std::string all;
@@ -78,7 +76,7 @@ std::string miners_text(const std::vector<address>& miners) {
 status apply_scheduler(scheduler_map& into, std::string_view path, const std::string& value) {
   auto dot = path.find('.');
   std::string name{path.substr(0, dot)};
-  WEIR_CHECK(check_name(name));
+  WEIR_CHECK(check_section_name("scheduler", name));
   auto wanted = dot == path.npos ? std::string_view{} : path.substr(dot + 1);
   auto& target = into[name];
   target.how.name = name;
@@ -98,13 +96,21 @@ status apply_scheduler(scheduler_map& into, std::string_view path, const std::st
   return unknown_name("A scheduler has no setting '" + std::string{wanted} + "'.", wanted, names);
 }
 
+key_descriptions scheduler_keys() {
+  key_descriptions out;
+  for (const auto& k : keys)
+    out.emplace_back(k.name, k.help);
+  return out;
+}
+
 status check_schedulers(const scheduler_map& schedulers, const std::set<std::string>& layers) {
   for (const auto& [name, s] : schedulers) {
     auto front = "Scheduler '" + name + "': ";
     if (s.how.hot != ffs::own_layer && !layers.contains(s.how.hot))
-      return fail(errc::usage, front + "the configuration has no hot layer of this name.", s.how.hot);
+      return fail(errc::usage, front + "hot names a layer that the configuration does not define.", s.how.hot);
     if ((s.selector == "fixed") == s.how.miners.empty())
-      return fail(errc::usage, front + "the selector fixed, and no other, has a list of miners.", s.selector);
+      return fail(errc::usage, front + "the fixed selector needs miners, and no other selector takes them.",
+                  s.selector);
   }
   return {};
 }

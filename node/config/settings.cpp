@@ -20,7 +20,7 @@ status into_role(node_role& role, text t) {
       role = r;
       return {};
     }
-  return fail(errc::invalid_argument, "The role is api, core or both.", t);
+  return fail(errc::invalid_argument, "The role must be api, core or both.", t);
 }
 
 status into_max_fee(token_amount& fee, text t) {
@@ -46,58 +46,61 @@ status into_budget(node_options& o, text t) {
 }
 
 constexpr auto all_settings = std::to_array<setting>({
-    {"data", "DIR", "folder of everything the node has", "",
+    {"data", "DIR", "folder for all data of the node, including its keys; required", "",
      [](node_options& o, text t) { return into_path(o.data, t); }},
-    {"api", "HOST:PORT", "dashboard and API; port 0 takes a free one", "127.0.0.1:3004",
+    {"api", "HOST:PORT", "listen address of the dashboard and HTTP API; port 0 selects a free port", "127.0.0.1:3004",
      [](node_options& o, text t) { return into_address(o.api, t); }},
-    {"gateway", "HOST:PORT", "untrusted bytes, read only, an origin of its own", "127.0.0.1:3005",
+    {"gateway", "HOST:PORT", "listen address of the read-only IPFS gateway", "127.0.0.1:3005",
      [](node_options& o, text t) { return into_address(o.gateway, t); }},
-    {"pieces", "HOST:PORT", "where providers download pieces", "127.0.0.1:3006",
+    {"pieces", "HOST:PORT", "listen address from which providers download pieces", "127.0.0.1:3006",
      [](node_options& o, text t) { return into_address(o.pieces, t); }},
-    {"rpc", "HOST:PORT", "Cap'n Proto for programs; besides the socket rpc.sock in the data folder",
-     "127.0.0.1 and a free port, the same at each start",
-     [](node_options& o, text t) { return into_address(o.rpc, t); }},
-    {"rpc-cert", "FILE", "certificate (PEM) with which --rpc speaks TLS", "none",
+    {"rpc", "HOST:PORT",
+     "TCP listen address of the Cap'n Proto API, which is also served on rpc.sock in the data folder",
+     "a free port on 127.0.0.1, kept across restarts", [](node_options& o, text t) { return into_address(o.rpc, t); }},
+    {"rpc-cert", "FILE", "TLS certificate (PEM) for --rpc; required off loopback", "none",
      [](node_options& o, text t) { return into_path(o.rpc_cert, t); }},
-    {"rpc-key", "FILE", "its private key (PEM)", "none",
+    {"rpc-key", "FILE", "private key (PEM) of --rpc-cert", "none",
      [](node_options& o, text t) { return into_path(o.rpc_key, t); }},
-    {"public-url", "URL", "how providers reach --pieces from outside", "http:// and the address of --pieces",
+    {"public-url", "URL", "URL at which providers reach --pieces", "http:// and the address of --pieces",
      [](node_options& o, text t) {
        return into_http_url(o.public_url, t.substr(0, t.find_last_not_of('/') + 1)); // a path is put behind it
      }},
     {"devnet", "", "run a simulated chain and eight providers inside the node", "off",
      [](node_options& o, text t) { return into_switch(o.devnet, t); }},
-    {"chain", "URL", "JSON-RPC of a Lotus node (http or https)", "none: nothing is placed",
+    {"chain", "URL", "JSON-RPC endpoint of a Lotus node or gateway (http or https)", "none, so no deals are made",
      [](node_options& o, text t) { return into_http_url(o.chain, t); }},
-    {"chain-token-file", "FILE", "file with the token of --chain", "none",
+    {"chain-token-file", "FILE", "file with the API token for --chain", "none",
      [](node_options& o, text t) { return into_path(o.chain_token_file, t); }},
     {"wallet-key-file", "FILE",
-     "key file, or file with a passphrase, that seals the keys at rest; WEIR_WALLET_PASSPHRASE in the environment does "
-     "the same",
-     "a key file that is made beside the keys",
+     "key file or passphrase file that encrypts the wallet keys; WEIR_WALLET_PASSPHRASE is an alternative",
+     "a generated key file in the data folder",
      [](node_options& o, text t) { return into_path(o.wallet_key_file, t); }},
-    {"role", "api|core|both", "which actors run here", "both",
+    {"role", "api|core|both",
+     "run only the uploading (api) or only the deal-making (core) actors; a working node needs both", "both",
      [](node_options& o, text t) { return into_role(o.role, t); }},
-    {"tls-in-front", "", "a reverse proxy ends TLS before --api and --gateway: every request there needs a token",
-     "off", [](node_options& o, text t) { return into_switch(o.tls_in_front, t); }},
+    {"tls-in-front", "",
+     "a TLS proxy is in front of --api and --gateway, so every request needs a token; required off loopback", "off",
+     [](node_options& o, text t) { return into_switch(o.tls_in_front, t); }},
     {"log-level", "LEVEL", "trace, debug, info, warn, error or off", "info",
-     [](node_options& o,
-        text t) { return into_choice(o.log_level, t, {"trace", "debug", "info", "warn", "error", "off"}); }},
-    {"bucket-size", "BYTES", "threshold of buckets that name none", "16GiB",
+     [](node_options& o, text t) {
+       return into_choice(o.log_level, t, {"trace", "debug", "info", "warn", "error", "off"});
+     }},
+    {"bucket-size", "SIZE", "default size at which a bucket is packed", "16GiB",
      [](node_options& o, text t) { return into(o.bucket_size, cli::parse_size(t)); }},
-    {"small-block", "BYTES", "blocks up to this share packs; 0: each is a file, as Kubo has them", "64KiB",
+    {"small-block", "SIZE",
+     "blocks up to this size, at most 1MiB, share pack files; 0 stores each as a file, as Kubo does", "64KiB",
      [](node_options& o, text t) { return into_small_block(o.small_block, t); }},
-    {"reference-root", "DIR[:DIR…]", "files below these may stay where they are: weir add --reference", "none",
+    {"reference-root", "DIR[:DIR…]", "folders whose files `weir add --reference` may use without copying", "none",
      [](node_options& o, text t) { return into_folders(o.reference_root, t); }},
-    {"max-piece", "BYTES", "largest padded piece to build: a power of two", "32GiB",
+    {"max-piece", "SIZE", "largest padded piece size, a power of two up to 64GiB", "32GiB",
      [](node_options& o, text t) { return into_piece_size(o.max_piece, t); }},
-    {"max-price", "AMOUNT", "price limit for each GiB and epoch, as in 0.0000000005FIL", "0.00000005FIL",
+    {"max-price", "AMOUNT", "maximum storage price per GiB and epoch", "0.00000005FIL",
      [](node_options& o, text t) { return into(o.max_price, token_amount::parse_fil(t)); }},
-    {"max-fee", "AMOUNT", "most that one chain message may spend on gas, also when a stuck one is replaced", "0.07FIL",
+    {"max-fee", "AMOUNT", "maximum gas fee of one chain message, including replacements of a stuck one", "0.07FIL",
      [](node_options& o, text t) { return into_max_fee(o.max_fee, t); }},
-    {"chain-rate", "NUMBER", "most calls per minute to --chain; 0: no limit until the endpoint answers 429", "0",
-     [](node_options& o, text t) { return into(o.chain_rate, cli::parse_number(t)); }},
-    {"budget", "AMOUNT/DURATION", "the most that the deals made in any such period may cost, as in 10FIL/30d", "none",
+    {"chain-rate", "NUMBER", "maximum calls per minute to --chain; 0 means no limit until the endpoint answers 429",
+     "0", [](node_options& o, text t) { return into(o.chain_rate, cli::parse_number(t)); }},
+    {"budget", "AMOUNT/DURATION", "spending cap for the deals made in any such period, as in 10FIL/30d", "none",
      into_budget},
     {"allow-padding", "", "pay for pieces that are over 90 % padding without `weir piece approve`", "off",
      [](node_options& o, text t) { return into_switch(o.allow_padding, t); }},
@@ -105,30 +108,32 @@ constexpr auto all_settings = std::to_array<setting>({
      [](node_options& o, text t) { return into(o.providers, parse_providers(split_provider_list(t))); }},
     {"exclude-providers", "ID,…", "make no new deals with these providers", "none",
      [](node_options& o, text t) { return into(o.exclude_providers, parse_providers(split_provider_list(t))); }},
-    {"devnet-seed", "NUMBER", "seed of the devnet's randomness, for a new data folder", "1",
+    {"devnet-seed", "NUMBER", "random seed of a new devnet", "1",
      [](node_options& o, text t) { return into(o.devnet_seed, cli::parse_number(t)); }},
-    {"devnet-profile", "small|real", "limits of the devnet's providers: for small data, or the real ones", "small",
+    {"devnet-profile", "small|real",
+     "provider limits of a new devnet: suited to small test data, or like the real network", "small",
      [](node_options& o, text t) {
        return into_choice(o.devnet_profile, t, {"small", "real"});
      }},
-    {"hot-layer", "NAME", "where FFS's default scheduler keeps things hot: a [hot-layers.NAME] of the configuration",
-     "store, the node itself", [](node_options& o, text t) { return o.hot_layer = t, status{}; }},
-    {"keep-jobs", "NUMBER", "FFS keeps the newest ended jobs of each CID of an instance; 0: all", "100",
+    {"hot-layer", "NAME", "hot layer of the default FFS scheduler, defined in the configuration file",
+     "store, the built-in layer", [](node_options& o, text t) { return o.hot_layer = t, status{}; }},
+    {"keep-jobs", "NUMBER", "finished FFS jobs kept per CID; 0 keeps all", "100",
      [](node_options& o, text t) { return into(o.history.jobs, cli::parse_number(t)); }},
-    {"keep-jobs-for", "DURATION", "and of them, but for the newest of a CID, those that are not older; 0d: all", "365d",
+    {"keep-jobs-for", "DURATION",
+     "delete finished FFS jobs older than this, except the newest of each CID; 0d keeps all", "365d",
      [](node_options& o, text t) { return into(o.history.age, cli::parse_duration(t)); }},
-    {"keep-log", "NUMBER", "FFS keeps the newest lines of the log of each CID of an instance; 0: all", "1000",
+    {"keep-log", "NUMBER", "FFS log lines kept per CID; 0 keeps all", "1000",
      [](node_options& o, text t) { return into(o.history.lines, cli::parse_number(t)); }},
     {"ffs-first-funds", "AMOUNT",
-     "what the node's default address sends to that of each new FFS instance, as in 0.25FIL; 0FIL: nothing", "0.25FIL",
+     "amount sent from the node's default address to each new FFS instance; 0FIL sends nothing", "0.25FIL",
      [](node_options& o, text t) { return into_gift(o.ffs_first_funds, t); }},
-    {"ffs-share-address", "", "new FFS instances get no address: the node's pays for their deals", "off",
+    {"ffs-share-address", "", "give new FFS instances no address, so that the node pays for their deals", "off",
      [](node_options& o, text t) { return into_switch(o.ffs_share_address, t); }},
-    {"private-webhooks", "", "webhooks may also call this machine and addresses of private networks", "off",
+    {"private-webhooks", "", "allow webhooks to call loopback and private addresses", "off",
      [](node_options& o, text t) { return into_switch(o.private_webhooks, t); }},
-    {"private-providers", "", "storage providers may also be on this machine and in private networks", "off",
+    {"private-providers", "", "allow storage providers at loopback and private addresses", "off",
      [](node_options& o, text t) { return into_switch(o.private_providers, t); }},
-    {"journal", "DURATION", "how long every revision can be looked at; 0d: for ever", "for ever",
+    {"journal", "DURATION", "how long events and past revisions are kept; 0d keeps all", "0d",
      [](node_options& o, text t) { return into(o.journal_epochs, cli::parse_duration(t)); }},
 });
 
@@ -136,6 +141,10 @@ constexpr auto all_settings = std::to_array<setting>({
 
 std::span<const setting> settings() {
   return all_settings;
+}
+
+std::string setting_help(const setting& s) {
+  return std::string{s.help} + (s.standard.empty() ? "" : " (default: " + std::string{s.standard} + ")");
 }
 
 status apply_setting(node_options& into, std::string_view name, const std::string& value) {
@@ -155,7 +164,7 @@ status apply_setting(node_options& into, std::string_view name, const std::strin
     }
     names.push_back(s.name);
   }
-  return unknown_name("There is no setting '" + std::string{name} + "'.", name, names);
+  return unknown_name("Unknown setting '" + std::string{name} + "'.", name, names);
 }
 
 std::map<std::string, std::string> settings_in_force(const node_options& o) {

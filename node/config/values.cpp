@@ -15,7 +15,7 @@ namespace weir {
 status into_switch(bool& flag, const std::string& t) {
   const auto word = ascii_lower(trim_spaces(t));
   if (word != "true" && word != "false")
-    return fail(errc::invalid_argument, "A switch is true or false.", t);
+    return fail(errc::invalid_argument, "The value must be true or false.", t);
   flag = word == "true";
   return {};
 }
@@ -23,22 +23,19 @@ status into_switch(bool& flag, const std::string& t) {
 status into_address(std::string& where, const std::string& t) {
   auto colon = t.rfind(':');
   if (colon == t.npos || colon == 0)
-    return fail(errc::invalid_argument, "An address is HOST:PORT, as in 127.0.0.1:3004; port 0 takes a free one.", t);
+    return fail(errc::invalid_argument,
+                "The address must be HOST:PORT, as in 127.0.0.1:3004. Port 0 selects a free port.", t);
   WEIR_TRY(auto port, cli::parse_number(std::string_view{t}.substr(colon + 1)));
   if (port > 65535)
-    return fail(errc::invalid_argument, "There is no such port.", t, "65535");
+    return fail(errc::invalid_argument, "The port must be between 0 and 65535.", t, "65535");
   where = trim_spaces(t);
   return {};
 }
 
 status into_choice(std::string& value, const std::string& t, std::initializer_list<std::string_view> choices) {
   const auto word = ascii_lower(trim_spaces(t));
-  if (std::find(choices.begin(), choices.end(), word) == choices.end()) {
-    std::string all;
-    for (auto choice : choices)
-      all += (all.empty() ? "" : ", ") + std::string{choice};
-    return fail(errc::invalid_argument, "This is not one of the choices: " + all + ".", t);
-  }
+  if (std::find(choices.begin(), choices.end(), word) == choices.end())
+    return fail(errc::invalid_argument, "The value must be one of " + cli::join_with(choices, ", ") + ".", t);
   value = word;
   return {};
 }
@@ -46,7 +43,7 @@ status into_choice(std::string& value, const std::string& t, std::initializer_li
 status into_http_url(std::string& value, const std::string& t) {
   bool right = t.starts_with("http://") || t.starts_with("https://");
   if (!right || !http::parse_url(t))
-    return fail(errc::invalid_argument, "This has to be a URL of http or https, as in http://127.0.0.1:1234/rpc/v1.",
+    return fail(errc::invalid_argument, "The value must be an http or https URL, as in http://127.0.0.1:1234/rpc/v1.",
                 t);
   value = t;
   return {};
@@ -58,7 +55,7 @@ status into_path(std::string& path, const std::string& t) {
     return {};
   const char* home = std::getenv("HOME");
   if (home == nullptr || (t.size() > 1 && t[1] != '/'))
-    return fail(errc::invalid_argument, "Write the whole path.", t);
+    return fail(errc::invalid_argument, "The ~ cannot be expanded. Write the full path.", t);
   path = home + t.substr(1);
   return {};
 }
@@ -67,12 +64,12 @@ status into_piece_size(std::uint64_t& size, const std::string& t) {
   WEIR_TRY(size, cli::parse_size(t));
   return valid_piece_size(size)
              ? status{}
-             : fail(errc::invalid_argument, "The size of a piece is a power of two up to 64GiB, as in 32GiB.", t);
+             : fail(errc::invalid_argument, "The piece size must be a power of two up to 64GiB, as in 32GiB.", t);
 }
 
 status into_small_block(std::uint64_t& size, const std::string& t) {
   WEIR_TRY(size, cli::parse_size(t));
-  return size <= 1 << 20 ? status{} : fail(errc::invalid_argument, "a small block has 1 MiB at most", t);
+  return size <= 1 << 20 ? status{} : fail(errc::invalid_argument, "The size must be at most 1MiB.", t);
 }
 
 status into_folders(std::string& folders, const std::string& t) {
@@ -83,7 +80,7 @@ status into_folders(std::string& folders, const std::string& t) {
     std::error_code code;
     const auto folder = std::filesystem::canonical(name, code);
     if (code || !std::filesystem::is_directory(folder, code))
-      return fail(errc::invalid_argument, "This is no folder.", name);
+      return fail(errc::invalid_argument, "The folder does not exist.", name);
     folders += (folders.empty() ? "" : ":") + folder.string();
     at = end + 1;
   }
@@ -92,7 +89,15 @@ status into_folders(std::string& folders, const std::string& t) {
 
 status into_gift(token_amount& sum, const std::string& t) {
   WEIR_TRY(sum, token_amount::parse_fil(t));
-  return sum.negative() ? status{fail(errc::invalid_argument, "Nobody gets less than nothing.", t)} : status{};
+  return sum.negative() ? status{fail(errc::invalid_argument, "The amount must not be negative.", t)} : status{};
+}
+
+status check_section_name(std::string_view kind, std::string_view name) {
+  if (!name.empty() && name.size() <= 64
+      && name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") == name.npos)
+    return {};
+  return fail(errc::invalid_argument, "A " + std::string{kind} + " name must have 1 to 64 of a-z, 0-9 and '-'.",
+              std::string{name});
 }
 
 error unknown_name(std::string sentence, std::string_view name, std::span<const std::string_view> names) {

@@ -8,6 +8,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace weir {
 
@@ -33,6 +34,15 @@ status into_piece_size(std::uint64_t& size, const std::string& text);
 status into_small_block(std::uint64_t& size, const std::string& text);
 /// Not less than nothing.
 status into_gift(token_amount& sum, const std::string& text);
+
+/// The help of a setting with its default.
+std::string setting_help(const struct setting& s);
+/// The keys of a section, each with its help.
+using key_descriptions = std::vector<std::pair<std::string, std::string>>;
+key_descriptions hot_layer_keys();
+key_descriptions scheduler_keys();
+/// The name of a section has 1 to 64 of a-z, 0-9 and "-". `kind` names the section in the error.
+status check_section_name(std::string_view kind, std::string_view name);
 
 /// errc::usage: `sentence`, and which of `names` may have been meant.
 error unknown_name(std::string sentence, std::string_view name, std::span<const std::string_view> names);

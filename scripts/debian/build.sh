@@ -12,6 +12,7 @@ stage=$work/debian/weir
 DESTDIR=$stage cmake --install "$build" --prefix /usr --component runtime --strip >/dev/null
 mv "$stage/usr/share/zsh/site-functions" "$stage/usr/share/zsh/vendor-completions" # where Debian's zsh looks
 mv "$stage/usr/lib" "$stage/lib"                                                   # Debian 12 keeps units in /lib
+gzip -9n "$stage"/usr/share/man/man*/*
 install -D -m 644 "$stage/usr/share/weir/weir.toml" "$stage/etc/weir.toml"
 cp "$stage/usr/share/doc/weir/LICENSE" "$stage/usr/share/doc/weir/copyright"
 install -D -m 755 -t "$stage/DEBIAN" "$here"/{postinst,prerm,postrm}

@@ -90,6 +90,10 @@ result<bool> source_walk::enter() {
       names.emplace_back(name, kind_of(::dirfd(list.get()), *entry));
   if (errno != 0)
     return os_error(errno, "The folder could not be listed", path_);
+  if (!options_->excluded.empty())
+    std::erase_if(names, [this](const auto& entry) {
+      return options_->excluded.excludes(inside(path_ + '/' + entry.first), entry.second == kind::folder);
+    });
   std::sort(names.begin(), names.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
   way_.push_back({std::make_shared<const listing>(std::move(names)), 0, path_.size()});
   return true;

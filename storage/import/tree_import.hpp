@@ -10,6 +10,7 @@
 //
 // Memory: sixteen chunks, 24 MiB for direct I/O, and about 300 bytes for each
 // name in the folders on the way to the present file.
+#include "storage/import/ignore_rules.hpp"
 #include "storage/import/leaf_places.hpp"
 #include "storage/unixfs/directory_builder.hpp"
 
@@ -39,7 +40,8 @@ public:
 
 struct tree_import_options {
   unixfs::profile how = unixfs::unixfs_v1_2025();
-  bool hidden = false; ///< names that begin with a dot, below the source itself
+  bool hidden = false;        ///< names that begin with a dot, below the source itself
+  ignore_rules excluded = {}; ///< paths below the source; `measure_tree` and a resumed piece set do not heed them
   bool keep_mode = false, keep_mtime = false;
   unixfs::directory_limits limits;
   /// Asked after every file and every few MiB; its error stops and is returned.

@@ -139,7 +139,7 @@ def a_bad_index_does_not_hide_the_blocks(folder):
     for name, (data, expect) in cases.items():
         path = save(folder / f"{name}.car", data)
         out, err = run("car", "verify", path, expect=expect)
-        check("Every one of its 5 blocks" in out and "index" in err, f"{name}: {out}{err}")
+        check("All 5 blocks match" in out and "index" in err, f"{name}: {out}{err}")
         run("car", "extract", path, "-o", folder / name)
         run("car", "index", path, "-o", folder / "again.car", "--force")
         check((folder / "again.car").read_bytes() == good, f"{name}: another index")

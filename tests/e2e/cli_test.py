@@ -257,7 +257,7 @@ def what_is_only_pinned_is_known(folder):
             check(child.returncode == 0 and "by ann since 1970-01-02" in out and "12 blocks" in out, f"{out}{said}")
             child = command(node, word, "bafkqaab")
             out, said = child.communicate(timeout=DEADLINE)
-            check(child.returncode == 1 and "no content" in said, f"{out}{said}")
+            check(child.returncode == 1 and "no content" in said.lower(), f"{out}{said}")
     check(folder.is_dir(), "")
 
 

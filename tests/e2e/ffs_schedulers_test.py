@@ -110,8 +110,8 @@ def f4_the_schedulers_price_cap(folder):
 
 
 def a_configuration_that_makes_no_sense(folder):
-    for text, word in (("[schedulers.a]\nhot = 'nowhere'\n", "hot layer"), ("[schedulers.a]\nselector = 'fixed'\n", "miners"),
-                       ("[schedulers.a]\nparalel = 3\n", "parallel"), ("[schedulers.a]\nparallel = 0\n", "at once")):
+    for text, word in (("[schedulers.a]\nhot = 'nowhere'\n", "does not define"), ("[schedulers.a]\nselector = 'fixed'\n", "miners"),
+                       ("[schedulers.a]\nparalel = 3\n", "parallel"), ("[schedulers.a]\nparallel = 0\n", "concurrent jobs")):
         file = folder / "wrong.toml"
         file.write_text(text)
         done = weir_refuses(folder, file)

@@ -46,7 +46,7 @@ def the_libraries_link_through_fetch_content(folder):
     build_and_run_examples(folder, f"-DWEIR_GIT_URL={ROOT.as_uri()}", f"-DWEIR_GIT_TAG={commit}")
 
 
-def the_unit_and_completions_belong_to_the_installed_program(folder):
+def the_unit_completions_and_man_pages_belong_to_the_installed_program(folder):
     prefix = install(folder, "runtime")
     program = re.search(r"^ExecStart=(\S+)", (prefix / "lib/systemd/system/weir.service").read_text(), re.M)[1]
     check(program == str(prefix / "bin/weir"), f"the unit starts {program}")
@@ -54,6 +54,8 @@ def the_unit_and_completions_belong_to_the_installed_program(folder):
                "fish": "fish/vendor_completions.d/weir.fish"}
     for shell, path in scripts.items():
         check((prefix / "share" / path).read_text() == run(program, "completion", shell), f"{path} is not current")
+    for page in ("man1/weir.1", "man1/weir-add.1", "man1/weir-ffs.1", "man5/weir.toml.5"):
+        check((prefix / "share/man" / page).read_text().startswith(".TH weir"), f"{page} is not a man page")
 
 
 def the_sample_configuration_shows_the_real_defaults(folder):
@@ -88,6 +90,6 @@ def the_grafana_dashboard_uses_metrics_that_exist(folder):
 
 
 if __name__ == "__main__":
-    run_tests([the_unit_and_completions_belong_to_the_installed_program, the_sample_configuration_shows_the_real_defaults,
+    run_tests([the_unit_completions_and_man_pages_belong_to_the_installed_program, the_sample_configuration_shows_the_real_defaults,
                the_grafana_dashboard_uses_metrics_that_exist, the_libraries_link_through_find_package,
                the_libraries_link_through_fetch_content])

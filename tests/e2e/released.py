@@ -45,7 +45,7 @@ def flags_of(command):
     done = run_weir(*command.split(), "--help")
     if done.returncode != 0 or f"weir {command}" not in done.stdout:
         return None
-    return sorted(set(re.findall(r"(?<![\w-])(?:--[a-z][\w-]*|-[a-zA-Z](?= is short))", done.stdout)))
+    return sorted(set(re.findall(r"(?<![\w-])(?:--[a-z][\w-]*|-[a-zA-Z](?= is short|, --))", done.stdout)))
 
 
 def metric_names(api):

@@ -76,7 +76,7 @@ def proofs_may_be_indented(folder):
     weir(None, "piece", "aggregate", folder / "cars/a.car", folder / "cars/b.car", "-o", folder / "piece")
     for data in as_saved(json.dumps(weir(None, "piece", "prove", folder / "piece"), indent=1)):
         done = run("piece", "verify", "-", stdin=data)
-        check(done.stdout.startswith(b"2 proofs hold"), f"{done.stderr}")
+        check(done.stdout.startswith(b"Verified 2 proofs"), f"{done.stderr}")
 
 
 def passphrases_open_in_every_encoding(folder):

@@ -6,13 +6,11 @@
 #include "storage/ipld/links.hpp"
 
 #include <algorithm>
-#include <filesystem>
+#include <unistd.h>
 
 namespace weir::cli {
 
 namespace {
-
-namespace fs = std::filesystem;
 
 /// The CAR of a DAG, made while it is read.
 class car_of_dag {
@@ -59,23 +57,23 @@ private:
 } // namespace
 
 bool is_preserved(const parsed& given) {
-  return given.has("preserve-mode") || given.has("preserve-mtime");
+  return given.has("preserve-mode") || given.has("preserve-mtime")
+         || given.get("profile", "unixfs-v1-2025") != "unixfs-v1-2025";
 }
 
-status send_preserved(context& c, progress& bar, const std::string& path, const std::string& upload) {
+status send_preserved(context& c, progress& bar, const std::string& path, const std::string& upload,
+                      const ignore_rules& excluded) {
   WEIR_TRY(auto options, import_options_of(c.given()));
   options.hidden = true;
+  options.excluded = excluded;
   options.go_on = [&](const import_progress& p) {
     bar.update(p.bytes);
     return status{};
   };
   WEIR_TRY(auto folder, waiting_folder("-"));
   WEIR_TRY(auto blocks, spilled_blocks::create(folder));
-  std::error_code code;
-  const auto source = fs::canonical(path, code); // a link that a person named is followed
-  if (code)
-    return os_error(code.value(), "This cannot be read", path);
-  WEIR_TRY(auto made, import_tree(source, *blocks, options));
+  WEIR_TRY(auto made,
+           path == "-" ? import_stream(STDIN_FILENO, *blocks, options) : import_tree(path, *blocks, options));
   WEIR_CHECK(blocks->finish());
   bar.start("sending", blocks->bytes_held());
   car_of_dag car{made.id, *blocks};

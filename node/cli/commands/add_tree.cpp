@@ -4,12 +4,11 @@
 #include "node/cli/commands/add_preserved.hpp"
 #include "node/cli/commands/file_sender.hpp"
 #include "node/cli/commands/placement.hpp"
-#include "node/cli/commands/shared.hpp"
 #include "node/cli/commands/upload.hpp"
 #include "node/cli/tools/input.hpp"
 #include "node/cli/tree_walk.hpp"
-#include "node/cli/units.hpp"
 #include "storage/import/named_source.hpp"
+#include "storage/support/text_file.hpp"
 
 #include <filesystem>
 #include <unistd.h>
@@ -23,11 +22,42 @@ struct totals {
   std::uint64_t things = 0;
 };
 
+/// Collects paths for one note, of which it names the first few.
+struct noted_paths {
+  std::vector<std::string> first;
+  std::uint64_t count = 0;
+
+  void add(const std::string& path) {
+    if (++count <= 10)
+      first.push_back(path);
+  }
+  std::string text() const {
+    return join_with(first, ", ")
+           + (count > first.size() ? " and " + std::to_string(count - first.size()) + " more" : "");
+  }
+};
+
+bool may_hold_secrets(const std::string& path, bool is_folder) {
+  static const auto rules = [] {
+    ignore_rules made;
+    for (const char* pattern : {".git", ".env", ".env.*", ".ssh/", ".gnupg/", ".aws/", ".netrc", "id_rsa", "id_dsa",
+                                "id_ecdsa", "id_ed25519", "*.pem", "*.key", "*.p12", "*.pfx", "*.kdbx"})
+      made.add(pattern);
+    return made;
+  }();
+  return rules.excludes(path.substr(path.rfind('/') + 1), is_folder);
+}
+
 class adding {
 public:
   adding(context& c, progress& bar) : c_{c}, bar_{bar}, upload_{c.node()} {}
 
   result<json::value> run(const std::string& path) {
+    for (const auto& file : c_.given().all("ignore-file"))
+      WEIR_CHECK(each_text_line(file, 4096,
+                                [this](std::string_view line, std::size_t) { return excluded_.add(line), status{}; }));
+    for (const auto& pattern : c_.given().all("exclude"))
+      excluded_.add(pattern);
     if (path == "-")
       return run_input(path, "import");
     WEIR_TRY(auto name, content_name(path));
@@ -35,11 +65,12 @@ public:
       return run_input(path, name);
     totals all;
     WEIR_CHECK(look_at(path, all));
-    WEIR_CHECK(upload_.open(wish(name)));
+    WEIR_TRY(auto body, upload_request(c_, name));
+    WEIR_CHECK(upload_.open(body));
     bar_.start("adding", all.bytes);
-    WEIR_CHECK(is_preserved(c_.given()) ? send_preserved(c_, bar_, path, upload_.path()) : send_all(path));
+    WEIR_CHECK(is_preserved(c_.given()) ? send_preserved(c_, bar_, path, upload_.path(), excluded_) : send_all(path));
     WEIR_TRY(auto made, upload_.commit());
-    bar_.finish(std::to_string(all.things) + (all.things == 1 ? " file" : " files"));
+    bar_.finish(counted(all.things, "file"));
     return made;
   }
 
@@ -53,31 +84,52 @@ private:
       ++all.things;
       return {};
     };
+    noted_paths excluded, secret, hidden;
+    if (may_hold_secrets(path, false))
+      secret.add(path);
+    auto skip = [&](const std::string& inside, bool is_folder) {
+      if (is_excluded(inside, is_folder))
+        return excluded.add(inside + (is_folder ? "/" : "")), true;
+      if (may_hold_secrets(inside, is_folder))
+        secret.add(inside);
+      if (("/" + inside).find("/.") == inside.rfind('/') + 1) // not below another hidden name
+        hidden.add(inside);
+      return false;
+    };
     std::uint64_t flawed = 0;
-    WEIR_CHECK(walk_tree(path, count, [&](const error& e) {
+    auto on_flaw = [&](const error& e) {
       if (++flawed == 1)
         return flaws.push_back(e);
       if (flawed == 2)
         tell(flaws[0]);
       tell(e);
-    }));
+    };
+    WEIR_CHECK(walk_tree(path, count, on_flaw, skip));
+    if (excluded.count > 0 && !c_.given().has("quiet"))
+      c_.note("Excluded " + counted(excluded.count, "path") + ": " + excluded.text());
+    if (secret.count > 0)
+      c_.note("warning: deals are public and cannot be withdrawn, and these paths may hold secrets: " + secret.text()
+              + ". Leave them out with --exclude, or run `weir rm` before the bucket is packed.");
+    if (hidden.count > 0 && !c_.given().has("quiet"))
+      c_.note("Hidden files are included (" + hidden.text()
+              + "), so the CID differs from that of `weir cid` without --hidden. --exclude '.*' leaves them out.");
     if (flawed < 2)
       return flawed == 0 ? status{} : status{flaws[0]};
     return fail(flaws[0].code,
-                "Nothing of it was added: these " + std::to_string(flawed)
-                    + " things cannot be kept. Rename them or move them away, then add it again; convmv renames whole "
-                      "folders to UTF-8.",
+                "Nothing was added, because these " + std::to_string(flawed)
+                    + " paths cannot be stored. Rename, move or --exclude them; convmv renames whole folders to UTF-8.",
                 printable(path));
   }
 
   /// What comes out of a pipe is one file.
   result<json::value> run_input(const std::string& path, const std::string& name) {
-    if (c_.given().has("reference") || is_preserved(c_.given()))
-      return fail(errc::usage, "Only files have a place, permissions and times; this is standard input or a pipe.",
-                  path);
-    WEIR_CHECK(upload_.open(wish(name)));
+    if (c_.given().has("reference") || c_.given().has("preserve-mode") || c_.given().has("preserve-mtime"))
+      return fail(errc::usage,
+                  "--reference, --preserve-mode and --preserve-mtime need files, not standard input or a pipe.", path);
+    WEIR_TRY(auto body, upload_request(c_, name));
+    WEIR_CHECK(upload_.open(body));
     bar_.start("adding", 0);
-    WEIR_CHECK(send_stream(path, ""));
+    WEIR_CHECK(is_preserved(c_.given()) ? send_preserved(c_, bar_, path, upload_.path(), {}) : send_stream(path, ""));
     WEIR_TRY(auto made, upload_.commit());
     bar_.finish("1 file");
     return made;
@@ -99,29 +151,19 @@ private:
     return {};
   }
 
-  std::string wish(const std::string& name) const {
-    const auto& g = c_.given();
-    json::writer w;
-    w.begin_object().member("name", g.get("name", name));
-    if (g.has("instance"))
-      w.member("instance", g.get("instance"));
-    if (g.has("bucket"))
-      w.member("bucket", g.get("bucket"));
-    if (auto copies = parse_number(g.get("copies")); copies)
-      w.member("copies", *copies);
-    write_placement(w, g);
-    w.end_object();
-    return w.take();
+  bool is_excluded(const std::string& inside, bool is_folder) const {
+    return !excluded_.empty() && excluded_.excludes(inside, is_folder);
   }
 
   status send_all(const std::string& path) {
     file_sender files{c_.node(), upload_.path(), bar_};
-    WEIR_CHECK(walk_tree(path, [&](const found_file& f) {
+    auto send = [&](const found_file& f) {
       return f.type != found_file::kind::file ? send_name(f)
              : c_.given().has("reference")    ? refer_to(f)
              : f.unsized                      ? send_stream(f.disk_path, f.path)
                                               : files.send(f);
-    }));
+    };
+    WEIR_CHECK(walk_tree(path, send, {}, std::bind_front(&adding::is_excluded, this)));
     return files.finish();
   }
 
@@ -164,17 +206,40 @@ private:
     const std::filesystem::path path{disk_path};
     auto folder = std::filesystem::canonical(path.has_parent_path() ? path.parent_path() : ".", code);
     if (code)
-      return os_error(code.value(), "This file cannot be read", path);
+      return os_error(code.value(), "The file cannot be read", path);
     return (folder / path.filename()).string();
   }
 
   context& c_;
   progress& bar_;
   upload upload_;
+  ignore_rules excluded_;
   std::uint64_t done_ = 0;
 };
 
 } // namespace
+
+std::vector<option> upload_options(const std::vector<option>& own) {
+  std::vector<option> all{{"name", "NAME", "name of the content (default: the file's name)"},
+                          {"bucket", "NAME", "put it into this bucket of yours (default: the global bucket)"},
+                          {"copies", "N", "number of copies on distinct providers (default: 6)"},
+                          providers_option,
+                          exclude_providers_option,
+                          allow_padding_option};
+  for (const auto& o : own)
+    all.emplace_back(o).field = not_sent;
+  return all;
+}
+
+result<std::string> upload_request(context& c, const std::string& name) {
+  if (c.given().get("copies") == "0")
+    return fail(errc::usage, "--copies must be at least 1.", "0");
+  WEIR_TRY(auto request, request_for(c, "POST /uploads -"));
+  member_at(request.body, "name") = json_string(c.given().get("name", name));
+  if (c.given().has("instance"))
+    member_at(request.body, "instance") = json_string(c.given().get("instance"));
+  return request.body.dump();
+}
 
 result<json::value> add_tree(context& c, progress& bar, const std::string& path) {
   return adding{c, bar}.run(path);

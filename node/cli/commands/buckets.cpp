@@ -1,51 +1,11 @@
 // bucket create, close, ls, show.
-#include "adapters/json/writer.hpp"
 #include "node/cli/commands/placement.hpp"
-#include "node/cli/commands/shared.hpp"
-#include "node/cli/units.hpp"
 
 namespace weir::cli {
 
-namespace {
-
-int answer_with_id(context& c, const result<json::value>& r, const std::string& said) {
-  if (!r)
-    return c.fail(r.error());
-  c.json() ? c.object(*r) : c.line((*r)["id"].text + "  " + said);
-  return 0;
-}
-
-result<std::string> bucket_wish(const context& c) {
-  const auto& g = c.given();
-  json::writer w;
-  w.begin_object().member("name", c.argument(0));
-  if (g.has("size")) {
-    WEIR_TRY(auto size, parse_size(g.get("size")));
-    w.member("threshold", size);
-  }
-  if (g.has("count")) {
-    WEIR_TRY(auto count, parse_number(g.get("count")));
-    w.member("maxCount", count);
-  }
-  if (g.has("every")) {
-    WEIR_TRY(auto every, parse_duration(g.get("every")));
-    w.member("every", every);
-  }
-  write_placement(w, g);
-  w.end_object();
-  return w.take();
-}
-
-int create(context& c) {
-  auto body = bucket_wish(c);
-  if (!body)
-    return c.fail(body.error());
-  return answer_with_id(c, c.node().send("POST", "/buckets", *body), "takes contents");
-}
-
 /// The one with this id, or the open one of this name: the caller's own, or that of `--owner`. An operator sees all,
 /// and never means another's by the name alone.
-result<std::string> find(context& c, const std::string& name) {
+result<std::string> find_open_bucket(context& c, const std::string& name) {
   WEIR_TRY(auto called, buckets_called(c.node(), name));
   const bool named = c.given().has("owner");
   WEIR_TRY(auto owner, named ? result<std::string>{c.given().get("owner")} : owner_of_caller(c.node()));
@@ -64,93 +24,63 @@ result<std::string> find(context& c, const std::string& name) {
   if (!own.empty())
     return own;
   if (others.empty())
-    return fail(errc::not_found, "There is no open bucket of this name, and none with this id.", name);
+    return fail(errc::not_found, "No open bucket has this name, and no bucket has this id.", name);
   return fail(errc::usage,
-              (named ? "This owner has" : "You have") + std::string{" no open bucket of this name; others have: "}
-                  + others + ". Say which by its id or with --owner.",
+              (named ? "This owner has" : "You have") + std::string{" no open bucket with this name. Other users do: "}
+                  + others + ". Give its id, or pass --owner.",
               name);
 }
 
-/// As `find` knows it: the word alone is the node's own.
+namespace {
+
+/// As `find_open_bucket` knows it: the word alone is the node's own.
 std::string shown_name(const json::value& b) {
   const auto& name = b["name"].text;
   return name.empty() ? "global" : name == "global" ? "global (of " + b["owner"].text + ")" : name;
 }
 
-int close(context& c) {
-  auto id = find(c, c.argument(0));
-  if (!id)
-    return c.fail(id.error());
-  json::writer body;
-  write_placement(body.begin_object(), c.given());
-  return answer_with_id(c, c.node().send("POST", "/buckets/" + coded(*id) + "/close", body.end_object().take()),
-                        "is closed and will be packed");
-}
-
-int show_bucket(context& c) {
-  auto id = find(c, c.argument(0));
-  return id ? show_item(c, "/buckets/" + coded(*id)) : c.fail(id.error());
-}
-
-int ls_buckets(context& c) {
-  return list_items(c, "/buckets", {{"state", c.given().get("state")}},
-                    {"ID", "NAME", "STATE", "READY", "CONTENTS", "SIZE", "OF"}, [](const json::value& b) {
-                      return std::vector<std::string>{b["id"].text,
-                                                      shown_name(b),
-                                                      b["state"].text,
-                                                      b["ready"].text,
-                                                      b["count"].string(),
-                                                      size_text(b["size"].u64().value_or(0)),
-                                                      size_text(b["threshold"].u64().value_or(0))};
-                    });
+/// Replaces the bucket's name in the path with its id.
+api_output for_open_bucket(const api_output& output) {
+  return [output](context& c, api_request request) -> result<int> {
+    WEIR_TRY(auto id, find_open_bucket(c, c.argument(0)));
+    request.path.replace(std::string_view{"/buckets/"}.size(), coded(c.argument(0)).size(), coded(id));
+    return output(c, request);
+  };
 }
 
 } // namespace
 
-result<std::string> find_open_bucket(context& c, const std::string& name) {
-  return find(c, name);
-}
-
 std::vector<command> bucket_commands() {
-  const option of_owner{"owner", "OWNER", "theirs of this name (operator); `weir bucket ls --json` says whose"};
+  const option of_owner{"owner", "OWNER", "use this user's bucket (operator only); see `weir bucket ls --json`",
+                        false,   {},      not_sent};
   return {
-      {"bucket create",
-       "NAME",
-       "Create a bucket of your own.",
-       "weir bucket create photos --size 1GiB --every 1d",
-       {{"size", "BYTES", "ready when its contents are over this"},
-        {"count", "N", "ready when it has so many contents, at most 2048"},
-        {"every", "DURATION", "ready each time this has passed on the chain's clock; after two days in any case"},
-        providers_option,
-        exclude_providers_option,
-        allow_padding_option},
-       1,
-       1,
-       create},
-      {"bucket close",
-       "NAME",
-       "Make a bucket ready now ('global' is the global one).",
-       "weir bucket close photos",
-       {of_owner, allow_padding_option},
-       1,
-       1,
-       close},
-      {"bucket ls",
-       "",
-       "List buckets.",
-       "weir bucket ls",
-       {{"state", "STATE", "open, init or complete"}},
-       0,
-       0,
-       ls_buckets},
-      {"bucket show",
-       "NAME",
-       "Show a bucket by its name or id.",
-       "weir bucket show photos",
-       {of_owner},
-       1,
-       1,
-       show_bucket},
+      api_command(
+          "bucket create NAME", "POST /buckets", "Create a bucket, whose contents are packed together.",
+          "photos --size 1GiB --every 1d", as_line("{id}  is open"),
+          {{"size",
+            "SIZE",
+            "pack it when its contents exceed this size (default: the node's bucket-size)",
+            false,
+            {},
+            "threshold"},
+           {"count", "N", "pack it when it has this many contents (default and maximum: 2048)", false, {}, "maxCount"},
+           {"every", "DURATION", "pack it at this interval of chain time; it is packed after two days in any case"},
+           providers_option,
+           exclude_providers_option,
+           allow_padding_option}),
+      api_command("bucket close BUCKET", "POST /buckets/{id}/close", "Close a bucket and pack it now.", "global",
+                  for_open_bucket(as_line("{id}  is closed and will be packed")), {of_owner, allow_padding_option}),
+      api_command("bucket ls", "GET /buckets", "List buckets.", "",
+                  as_table({{"ID", "{id}"},
+                            {"NAME", shown_name},
+                            {"STATE", "{state}"},
+                            {"READY", "{ready}"},
+                            {"CONTENTS", "{count}"},
+                            {"SIZE", "{size:size}"},
+                            {"OF", "{threshold:size}"}}),
+                  {{"state", "STATE", "filter by state: open, init or complete"}}),
+      api_command("bucket show BUCKET", "GET /buckets/{id}", "Show a bucket.", "photos", for_open_bucket(as_fields),
+                  {of_owner}),
       estimate_command(),
   };
 }

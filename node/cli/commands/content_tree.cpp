@@ -51,15 +51,10 @@ result<content_entry> content_tree::at(client& node, const std::string& path) co
 
 status content_tree::each(client& node, const std::string& path,
                           const std::function<status(const content_entry&)>& use) const {
-  std::string after;
-  do {
-    query wanted{{"path", path}, {"from", from_}, {"limit", "500"}, {"after", after}};
-    WEIR_TRY(auto page, node.get(base_ + "/files" + query_text(wanted)));
-    for (const auto& e : page["entries"].items)
-      WEIR_CHECK(use(entry_from(e)));
-    after = exact_name(page["next"], page["encodedNext"]);
-  } while (!after.empty());
-  return {};
+  status used;
+  WEIR_CHECK(node.each(base_ + "/files", {{"path", path}, {"from", from_}},
+                       [&](const json::value& e) { return (used = use(entry_from(e))).ok(); }));
+  return used;
 }
 
 status content_tree::download(client& node, const std::string& path, const byte_sink& sink) const {

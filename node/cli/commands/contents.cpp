@@ -1,19 +1,12 @@
 // ls, status, explain, offload, restore, rm.
 #include "adapters/json/writer.hpp"
 #include "node/cli/commands/shared.hpp"
-#include "node/cli/table.hpp"
-#include "node/cli/times.hpp"
-#include "node/cli/units.hpp"
 
 #include <algorithm>
 
 namespace weir::cli {
 
 namespace {
-
-std::string size_of(const json::value& v) {
-  return size_text(v.u64().value_or(0));
-}
 
 /// A bucket that was collected is known only by its contents.
 result<std::vector<std::string>> bucket_ids(client& node, const std::string& name) {
@@ -38,23 +31,35 @@ std::string state_text(const json::value& content) {
   return content["atRisk"].boolean() && state == "active" ? state + " (at risk)" : state;
 }
 
-int ls_contents(context& c) {
+result<int> ls_folder(context& c) {
+  if (std::ranges::any_of(c.which().options, [&](const option& o) { return c.given().has(o.name); }))
+    return fail(errc::usage, "The filter and sort options cannot be combined with a CID.");
+  const auto [name, path] = take_apart(c.argument(0));
+  auto shown_name = [](const json::value& e) { return e["name"].text + (e["type"].text == "dir" ? "/" : ""); };
+  return list_all(
+      c, {{"/contents/" + coded(name) + "/files", {{"path", path}}}},
+      {{"CID", "{cid}"},
+       {"TYPE", "{type}"},
+       {"SIZE", [](const json::value& e) { return e["type"].text == "dir" ? "-" : fill("{size:size}", e); }},
+       {"NAME", shown_name}});
+}
+
+result<int> ls_contents(context& c) {
   const auto& g = c.given();
-  auto ids = g.has("bucket") ? bucket_ids(c.node(), g.get("bucket")) : std::vector<std::string>{""};
-  if (!ids)
-    return c.fail(ids.error());
+  if (!g.arguments.empty())
+    return ls_folder(c);
+  WEIR_TRY(auto ids, g.has("bucket") ? bucket_ids(c.node(), g.get("bucket")) : std::vector<std::string>{""});
   std::vector<list_source> sources;
-  for (const auto& id : *ids)
+  for (const auto& id : ids)
     sources.push_back(
         {"/contents", {{"state", g.get("state")}, {"bucket", id}, {"q", g.get("search")}, {"sort", g.get("sort")}}});
-  auto me = c.json() ? std::string{} : owner_of_caller(c.node());
-  if (!me)
-    return c.fail(me.error());
-  return list_all(c, sources, {"CID", "STATE", "COPIES", "SIZE", "NAME"}, [&](const json::value& item) {
-    const auto& owner = item["owner"].text;
-    return std::vector<std::string>{item["cid"].text, state_text(item), copies_text(item), size_of(item["size"]),
-                                    item["name"].text + (owner == *me ? "" : " (of " + owner + ")")};
-  });
+  WEIR_TRY(auto me, c.json() ? std::string{} : owner_of_caller(c.node()));
+  auto name = [&](const json::value& item) {
+    return fill(item["owner"].text == me ? "{name}" : "{name} (of {owner})", item);
+  };
+  return list_all(
+      c, sources,
+      {{"CID", "{cid}"}, {"STATE", state_text}, {"COPIES", copies_text}, {"SIZE", "{size:size}"}, {"NAME", name}});
 }
 
 /// The results of the checks of one deal in a few words.
@@ -76,21 +81,22 @@ std::string check_text(const json::value& d) {
 }
 
 void show_deals(context& c, const json::value& content) {
-  table t{{"PROVIDER", "DEAL", "STATE", "START", "END", "CHECKED", "RETRIEVAL"}};
   const auto began = chain_began(c);
-  for (const auto& d : content["deals"].items)
-    t.row({d["provider"].text, d["id"].string(), d["state"].text, day_text(d["start"], began),
-           day_text(d["end"], began), d["checkedAt"].i64().value_or(-1) < 0 ? "-" : day_text(d["checkedAt"], began),
-           check_text(d)});
-  if (!t.empty())
-    for (const auto& l : t.lines())
-      c.line("  " + l);
+  print_table(c,
+              {{"PROVIDER", "{provider}"},
+               {"DEAL", "{id}"},
+               {"STATE", "{state}"},
+               day_column("START", "start", began),
+               day_column("END", "end", began),
+               day_column("CHECKED", "checkedAt", began),
+               {"RETRIEVAL", check_text}},
+              content["deals"].items, "  ");
 }
 
 void show_status(context& c, const json::value& content) {
   c.line(content["cid"].text + "  " + content["name"].text);
   c.line("  state    " + state_text(content) + ", " + copies_text(content));
-  c.line("  size     " + size_of(content["size"]) + (content["local"].boolean() ? ", held here" : ", not held here"));
+  c.line(fill("  size     {size:size}, ", content) + (content["local"].boolean() ? "stored locally" : "offloaded"));
   if (!content["bucket"].text.empty())
     c.line("  bucket   " + content["bucket"].text);
   for (const auto& piece : content["pieces"].items)
@@ -101,19 +107,18 @@ void show_status(context& c, const json::value& content) {
 }
 
 std::string sentence_of_pin(const json::value& p) {
-  return "Pinned by " + p["owner"].text + " since " + time_text(p["created"].i64().value_or(0) / 1000)
-         + (p["mode"].text == "direct" ? ", without what is below it: " : ", with all below it: ")
-         + p["blocks"].string() + " blocks, " + size_of(p["bytes"]) + ", in the store of this node.";
+  return fill("Pinned by {owner} since {created:time} ({mode}): {blocks} blocks, {bytes:size}, stored on this node.",
+              p);
 }
 
 /// What is no content may be pinned, by everybody whom the caller may know of. `otherwise` is why it is none.
-int show_pinned(context& c, const error& otherwise) {
+result<int> show_pinned(context& c, const error& otherwise) {
   const auto name = take_apart(c.argument(0)).name;
   if (otherwise.code != errc::not_found)
-    return c.fail(otherwise);
+    return otherwise;
   auto pins = c.node().get("/pins" + query_text({{"cid", name}}));
   if (!pins || (*pins)["items"].items.empty())
-    return c.fail(otherwise);
+    return otherwise;
   if (c.json()) {
     json::writer w;
     w.begin_object()
@@ -125,14 +130,14 @@ int show_pinned(context& c, const error& otherwise) {
     c.object(w.take());
     return 0;
   }
-  c.line(name + " is no content, only pinned.");
+  c.line(name + " is pinned, but is not a content.");
   for (const auto& p : (*pins)["items"].items)
     c.line("  " + sentence_of_pin(p));
-  c.line("  No provider has it by this. To have it placed, add it: weir get it, then weir add.");
+  c.line("  A pin makes no deals. To store the data with providers, download it with `weir get` and run `weir add`.");
   return 0;
 }
 
-int show_whole(context& c) {
+result<int> show_whole(context& c) {
   auto found = contents_of(c.node(), take_apart(c.argument(0)).name);
   if (!found)
     return show_pinned(c, found.error());
@@ -141,10 +146,8 @@ int show_whole(context& c) {
       show_status(c, content);
       continue;
     }
-    auto object = status_object(c.node(), content);
-    if (!object)
-      return c.fail(object.error());
-    c.object(*object);
+    WEIR_TRY(auto object, status_object(c.node(), content));
+    c.object(object);
   }
   return 0;
 }
@@ -156,32 +159,30 @@ bool is_told(const json::value& explanation, const json::value& rejection) {
   return std::any_of(all.begin(), all.end(), [&](auto& x) { return x.text.find(told) != std::string::npos; });
 }
 
-int explain(context& c) {
+result<int> explain(context& c) {
   auto found = contents_of(c.node(), take_apart(c.argument(0)).name);
   if (!found)
     return show_pinned(c, found.error());
   for (const auto& content : *found) {
-    auto e = c.node().get("/contents/" + coded(content["id"].text) + "/explain");
-    if (!e)
-      return c.fail(e.error());
+    WEIR_TRY(const auto e, c.node().get("/contents/" + coded(content["id"].text) + "/explain"));
     if (c.json()) {
-      c.object(*e);
+      c.object(e);
       continue;
     }
-    bool safe = (*e)["safe"].boolean(), let_go = content["copies"].u64() == 0;
+    bool safe = e["safe"].boolean(), let_go = content["copies"].u64() == 0;
     c.line(content["name"].text + " (" + content["cid"].text + ") is "
            + (content["lost"].boolean() && !content["local"].boolean() && !let_go ? "lost."
               : safe && content["atRisk"].boolean()                               ? "at risk."
               : safe                                                              ? "safe."
-              : let_go                                                            ? "no longer kept safe by deals."
+              : let_go                                                            ? "no longer protected by deals."
                                                                                   : "not yet safe."));
-    for (const auto& sentence : (*e)["sentences"].items)
+    for (const auto& sentence : e["sentences"].items)
       c.line("  " + sentence.text);
-    for (const auto& r : (*e)["rejections"].items)
-      if (!is_told(*e, r))
+    for (const auto& r : e["rejections"].items)
+      if (!is_told(e, r))
         c.line("  " + r["provider"].text + " was not chosen: " + r["reason"].text);
-    show_deals(c, *e);
-    if (const auto& next = (*e)["next"]; next.is_object())
+    show_deals(c, e);
+    if (const auto& next = e["next"]; next.is_object())
       c.line("  Next: " + next["what"].text + (next["when"].text.empty() ? "" : " (" + next["when"].text + ")"));
   }
   return 0;
@@ -198,103 +199,94 @@ result<std::vector<json::value>> meant_contents(context& c, const std::string& n
   auto other = found.front()["owner"].text;
   std::erase_if(found, [&](const json::value& one) { return one["owner"].text != owner; });
   if (found.empty())
-    return fail(errc::not_found, "This is a content of " + other + "; say --owner " + other + " to mean it.", name);
+    return fail(errc::not_found, "This content belongs to " + other + ". Pass --owner " + other + " to select it.",
+                name);
   return found;
 }
 
-/// Does the same to every content that is meant; tells each what `done` says of the answer.
-int act(context& c, const std::string& verb, const std::string& word,
-        const std::function<std::string(const json::value&)>& done, const std::string& body = {}) {
+/// Calls `change` for every content that the arguments select. An error does not stop the others.
+int for_each_content(context& c, const std::function<status(const json::value&)>& change) {
   int worst = 0;
-  for (std::size_t i = 0; i < c.given().arguments.size(); ++i) {
-    auto found = meant_contents(c, take_apart(c.argument(i)).name);
-    if (!found) {
-      worst = c.fail(found.error());
-      continue;
-    }
-    for (const auto& content : *found) {
-      auto answer = c.node().send(verb, "/contents/" + coded(content["id"].text) + word, body);
-      if (!answer)
-        worst = c.fail(answer.error());
-      else if (c.json())
-        c.object(*answer);
-      else
-        c.line(content["cid"].text + "  " + done(*answer));
-    }
+  for (const auto& argument : c.given().arguments) {
+    const auto found = meant_contents(c, take_apart(argument).name);
+    worst = std::max(worst, c.done(found));
+    for (const auto& content : found.value_or({}))
+      worst = std::max(worst, c.done(change(content)));
   }
   return worst;
 }
 
-int offload(context& c) {
-  return act(
-      c, "POST", "/offload", [](const auto&) { return "is no longer held here; its deals stay"; },
-      c.given().has("force") ? R"({"force":true})" : "");
+/// Sends the request unless this is a dry run, and reports it.
+status remove_content_data(context& c, const json::value& content, const std::string& action,
+                           const std::string& removed, const std::string& deals) {
+  if (!c.given().has("dry-run")) {
+    WEIR_TRY(auto answer,
+             c.node().send(action.empty() ? "DELETE" : "POST", "/contents/" + coded(content["id"].text) + action,
+                           c.given().has("force") ? R"({"force":true})" : ""));
+    if (c.json())
+      c.object(answer);
+  }
+  const auto active =
+      std::ranges::count(content["deals"].items, "active", [](const json::value& d) { return d["state"].text; });
+  std::vector left{counted(active, "active deal") + "; " + deals};
+  const auto pins = c.node().get("/pins" + query_text({{"cid", content["cid"].text}})).value_or({});
+  for (const auto& pin : pins["items"].items)
+    left.push_back(fill("a pin of {owner}, which keeps {bytes:size} on this node", pin));
+  report_removal(c, content["cid"].text, removed + fill("'{name}' ({size:size})", content), left);
+  return {};
 }
-int restore_contents(context& c) {
-  return act(c, "POST", "/restore", [](const json::value& now) {
-    return now["local"].boolean() ? "is held here" : "is being brought back from a provider";
+
+int offload(context& c) {
+  return for_each_content(c, [&](const json::value& content) -> status {
+    if (c.given().has("dry-run") && content["state"].text != "active")
+      return fail(errc::precondition, "A content can be offloaded only when all its deals are active.",
+                  copies_text(content));
+    return remove_content_data(c, content, "/offload", "the local copy of ", "deals are still repaired and renewed");
   });
 }
+
+int restore_contents(context& c) {
+  return for_each_content(c, [&](const json::value& content) -> status {
+    WEIR_TRY(auto now, c.node().send("POST", "/contents/" + coded(content["id"].text) + "/restore"));
+    c.print(now, content["cid"].text
+                     + (now["local"].boolean() ? "  is stored locally" : "  is being retrieved from a provider"));
+    return {};
+  });
+}
+
 int rm(context& c) {
-  return act(c, "DELETE", "", [](const auto&) { return "is removed; its deals run out and are not renewed"; });
+  return for_each_content(c, [&](const json::value& content) {
+    return remove_content_data(c, content, "", "", "deals run until they expire and are not renewed");
+  });
 }
 
 } // namespace
 
 std::vector<command> content_commands() {
-  const option owner{"owner", "OWNER", "somebody else's (operator); `weir ls` says whose"};
+  const option owner{"owner", "OWNER", "act on this user's content (operator only); `weir ls` shows the owners"};
   return {
-      {"ls",
-       "",
-       "List your contents.",
-       "weir ls --state active",
-       {{"state", "STATE", "only those in this state"},
-        {"bucket", "NAME", "only those in the buckets of this name, or in the one with this id"},
-        {"search", "TEXT", "only those whose name has this text"},
-        {"sort", "ORDER", "the newest, the largest or the first name first", false, {"created", "size", "name"}}},
-       0,
-       0,
-       ls_contents},
-      {"status",
-       "CID|ID",
-       "Show how a content stands: state, bucket, piece, deals.",
-       "weir status bafy… --json",
-       {},
-       1,
-       1,
-       show_whole},
-      {"explain",
-       "CID|ID",
-       "Say why a content is not yet safe, what happens next and when.",
-       "weir explain bafy…",
-       {},
-       1,
-       1,
-       explain},
-      {"offload",
-       "CID|ID…",
-       "Drop the local copy of what has all its promised deals active and passes a retrieval check.",
-       "weir offload bafy…",
-       {owner, {"force", "", "skip the retrieval check, at the risk of losing the data"}},
-       1,
-       1000,
-       offload},
-      {"restore",
-       "CID|ID…",
-       "Bring the local copy back from a provider.",
-       "weir restore bafy…",
-       {owner},
-       1,
-       1000,
-       restore_contents},
-      {"rm",
-       "CID|ID…",
-       "Remove contents, each by its CID or, where several have that, by its id; their deals are not renewed.",
-       "weir rm bafy…",
-       {owner},
-       1,
-       1000,
-       rm},
+      {"ls [CID[/PATH]]",
+       "List your contents, or the entries of a folder.",
+       "photos/2024",
+       ls_contents,
+       {{"state", "STATE",
+         "filter by state: stored, in_bucket, packed, proposed, published, active, degraded, failed or removed"},
+        {"bucket", "BUCKET", "filter by bucket"},
+        {"search", "TEXT", "filter by a part of the name or a CID prefix"},
+        {"sort", "ORDER", "newest first, largest first, or by name", false, {"created", "size", "name"}}}},
+      {"status CONTENT", "Show the state, bucket, pieces and deals of a content.", "photos", show_whole},
+      {"explain CONTENT", "Explain what a content is waiting for, and what happens next.", "photos", explain},
+      {"offload CONTENT…",
+       "Delete the local copy of contents. All their deals must be active and pass a retrieval check.",
+       "photos",
+       offload,
+       {owner, {"force", "", "skip the retrieval check, at the risk of losing the data"}, dry_run_option}},
+      {"restore CONTENT…", "Retrieve the local copy of contents from a provider.", "photos", restore_contents, {owner}},
+      {"rm CONTENT…",
+       "Remove contents. Their deals run until they expire and are not renewed.",
+       "photos --dry-run",
+       rm,
+       {owner, dry_run_option}},
   };
 }
 

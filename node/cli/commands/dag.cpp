@@ -1,9 +1,9 @@
 // dag get, stat, export, import: the DAG of a content at a running node. What
 // the node gives is checked here once more.
 #include "adapters/json/writer.hpp"
+#include "node/cli/commands/add_tree.hpp"
 #include "node/cli/commands/first_block.hpp"
 #include "node/cli/commands/placement.hpp"
-#include "node/cli/commands/shared.hpp"
 #include "node/cli/commands/upload.hpp"
 #include "node/cli/progress.hpp"
 #include "node/cli/tools/car_facts.hpp"
@@ -11,7 +11,6 @@
 #include "node/cli/tools/input.hpp"
 #include "node/cli/tools/output.hpp"
 #include "node/cli/tree_walk.hpp"
-#include "node/cli/units.hpp"
 #include "storage/car/car_parser.hpp"
 #include "storage/car/dag_stream.hpp"
 #include "storage/ipld/dag_json.hpp"
@@ -53,34 +52,28 @@ result<block_of_dag> block_at(context& c, std::string& inside) {
   }
 }
 
-int get_block(context& c) {
+result<int> get_block(context& c) {
   std::string inside;
-  auto block = block_at(c, inside);
-  if (!block)
-    return c.fail(block.error());
+  WEIR_TRY(const auto block, block_at(c, inside));
   if (c.given().has("raw")) {
-    c.out() << as_text(block->data) << std::flush;
+    c.out() << as_text(block.data) << std::flush;
     return 0;
   }
-  auto decoded = ipld::decode_node(block->id, block->data);
-  if (!decoded)
-    return c.fail(decoded.error());
-  const auto* value = &*decoded;
+  WEIR_TRY(const auto decoded, ipld::decode_node(block.id, block.data));
+  const auto* value = &decoded;
   std::string_view rest = inside;
   for (auto name = ipld::take_name(rest); value != nullptr && !name.empty(); name = ipld::take_name(rest))
     value = ipld::child_of(*value, name);
   if (value == nullptr)
-    return c.fail(fail(errc::invalid_path, "The block " + block->id.text() + " has no value at this path.", inside));
-  auto text = ipld::display_dag_json(*value);
-  if (!text)
-    return c.fail(text.error());
-  c.object(*text);
+    return fail(errc::invalid_path, "The block " + block.id.text() + " has no value at this path.", inside);
+  WEIR_TRY(auto text, ipld::display_dag_json(*value));
+  c.object(text);
   return 0;
 }
 
-int stat(context& c) {
+result<int> dag_stat(context& c) {
   auto dag = dag_of(c);
-  return show_item(c, dag.base + "/dag" + query_text(dag.where));
+  return as_fields(c, {"GET", dag.base + "/dag", dag.where, {}});
 }
 
 struct exported {
@@ -101,53 +94,30 @@ result<exported> export_to(context& c, const byte_sink& sink, progress& bar) {
   }));
   WEIR_CHECK(parser.finish());
   if (!parser.roots() || parser.roots()->size() != 1)
-    return fail(errc::malformed, "The node gave a CAR without a root.");
+    return fail(errc::malformed, "The node returned a CAR without a root.");
   out.root = parser.roots()->front();
   out.blocks = parser.blocks();
   return out;
 }
 
-int export_dag(context& c) {
+result<int> export_dag(context& c) {
   auto out = output_name(c.given());
   if (out.empty())
-    return c.fail(fail(errc::usage, "Say where it goes: -o FILE.car, or -o - for standard output."));
+    return fail(errc::usage, "The output path is required. Pass -o FILE.car, or -o - for standard output.");
   progress bar{c.err(), error_is_terminal() && !c.json()};
-  auto file = whole_output::open(out, c.given().has("force"));
-  if (!file)
-    return c.fail(file.error());
-  auto made = export_to(
-      c, [&](bytes_view data) { return (*file)->write(data); }, bar);
-  if (!made)
-    return c.fail(made.error());
-  if (auto named = (*file)->finish(); !named)
-    return c.fail(named.error());
-  bar.finish(std::to_string(made->blocks) + (made->blocks == 1 ? " block" : " blocks") + ", verified");
+  WEIR_TRY(auto file, whole_output::open(out, c.given().has("force")));
+  const byte_sink write = [&](bytes_view data) { return file->write(data); };
+  WEIR_TRY(const auto made, export_to(c, write, bar));
+  WEIR_CHECK(file->finish());
+  bar.finish(counted(made.blocks, "block") + ", verified");
   json::writer w;
-  w.begin_object().member("file", out).member("root", made->root.text()).member("blocks", made->blocks);
-  w.member("size", made->bytes).end_object();
+  w.begin_object().member("file", out).member("root", made.root.text()).member("blocks", made.blocks);
+  w.member("size", made.bytes).end_object();
   if (out == "-")
     c.json() ? c.note(w.take()) : void();
   else
-    c.json() ? c.object(w.take()) : c.line(made->root.text() + "  " + out);
+    c.json() ? c.object(w.take()) : c.line(made.root.text() + "  " + out);
   return 0;
-}
-
-result<std::string> import_wish(const context& c) {
-  const auto& g = c.given();
-  auto path = c.argument(0);
-  auto name = g.has("name") ? g.get("name") : path == "-" ? "import" : one_line(fs::path{path}.stem().string());
-  json::writer w;
-  w.begin_object().member("name", name);
-  if (g.has("bucket"))
-    w.member("bucket", g.get("bucket"));
-  write_placement(w, g);
-  if (g.has("copies")) {
-    auto copies = parse_number(g.get("copies"));
-    if (!copies || *copies == 0)
-      return fail(errc::usage, "--copies is a number from 1.", g.get("copies"));
-    w.member("copies", *copies);
-  }
-  return w.end_object().take();
 }
 
 /// The bytes of a CAR, or of the one that a folder's CARs make together.
@@ -208,7 +178,10 @@ private:
   std::optional<std::uint64_t> size_;
 };
 
-result<json::value> send_car(context& c, const std::string& wish, progress& bar) {
+result<int> import_dag(context& c) {
+  const auto& path = c.argument(0);
+  WEIR_TRY(auto wish, upload_request(c, path == "-" ? "import" : one_line(fs::path{path}.stem().string())));
+  progress bar{c.err(), error_is_terminal() && !c.json()};
   car_bytes car;
   WEIR_CHECK(car.open(c, c.argument(0)));
   upload sent{c.node()};
@@ -223,68 +196,33 @@ result<json::value> send_car(context& c, const std::string& wish, progress& bar)
   const auto root = car.root().empty() ? std::string{} : car.root().text();
   WEIR_TRY(auto taken, c.node().put(sent.path() + "/car" + query_text({{"root", root}}), car.size(), source));
   if (!root.empty() && cid::parse(taken["cid"].text).value_or({}) != car.root())
-    return fail(errc::unsupported, "The node is too old to obey --root, and chose another root.", taken["cid"].text);
+    return fail(errc::unsupported, "The node does not support --root and chose another root. Upgrade it.",
+                taken["cid"].text);
   for (const auto& warning : taken["warnings"].items)
     c.note(warning.text);
-  return sent.commit();
-}
-
-int import_dag(context& c) {
-  auto wish = import_wish(c);
-  if (!wish)
-    return c.fail(wish.error());
-  progress bar{c.err(), error_is_terminal() && !c.json()};
-  auto made = send_car(c, *wish, bar);
-  if (!made)
-    return c.fail(made.error());
-  bar.finish((*made)["blocks"].string() + " blocks");
-  c.json() ? c.object(*made) : c.line((*made)["cid"].text + "  " + (*made)["name"].text);
-  return 0;
+  WEIR_TRY(const auto made, sent.commit());
+  bar.finish(made["blocks"].string() + " blocks");
+  return c.print(made, fill("{cid}  {name}", made));
 }
 
 } // namespace
 
 std::vector<command> dag_commands() {
-  const option from{"from", "WHERE", "only from here, or only from a provider", false, {"local", "provider"}};
   return {
-      {"dag get",
-       "CID[/PATH]",
-       "Print a node of a content's DAG as DAG-JSON.",
-       "weir dag get bafy…/photos",
-       {{"raw", "", "the block's bytes, as they are"}, from},
-       1,
-       1,
-       get_block},
-      {"dag stat",
-       "CID[/PATH]",
-       "Count a DAG: blocks, bytes.",
-       "weir dag stat bafy…/photos --json",
-       {from},
-       1,
-       1,
-       stat},
-      {"dag export",
-       "CID[/PATH]",
-       "Write a DAG as a CAR, with the bytes of `ipfs dag export`, every block verified.",
-       "weir dag export bafy… -o photos.car",
-       {{"output", "FILE|-", "-o: where it goes"}, {"force", "", "over a file that is there"}, from},
-       1,
-       1,
-       export_dag},
-      {"dag import",
-       "FILE|DIR|-",
-       "Make a content of a CAR, of one in a piece, or of a folder's CARs together: one root, every block verified.",
-       "weir dag import photos.car --bucket photos",
-       {{"name", "NAME", "what the content is called; the file's name otherwise"},
-        {"bucket", "NAME", "into this bucket of yours; the global one otherwise"},
-        {"copies", "N", "how many copies on distinct providers; 6 otherwise"},
-        providers_option,
-        exclude_providers_option,
-        allow_padding_option,
-        {"root", "CID", "the root to import; needed when the blocks do not determine one"}},
-       1,
-       1,
-       import_dag},
+      {"dag get CID[/PATH]",
+       "Print a DAG node as DAG-JSON.",
+       "bafy…/photos",
+       get_block,
+       {{"raw", "", "print the block's bytes instead"}, from_option}},
+      {"dag stat CID[/PATH]", "Count the blocks and bytes of a DAG.", "bafy…/photos --json", dag_stat, {from_option}},
+      {"dag export CID[/PATH]",
+       "Export a DAG as a CAR, verifying every block. The bytes equal those of `ipfs dag export`.",
+       "bafy… -o photos.car",
+       export_dag,
+       {{"output", "FILE|-", "file to write, or - for standard output; required"}, force_option, from_option}},
+      {"dag import FILE|DIR|-", "Import a CAR, a piece or a folder of CARs as one content, verifying every block.",
+       "photos.car --bucket photos", import_dag,
+       upload_options({{"root", "CID", "the root to import; needed when the blocks do not determine one"}})},
   };
 }
 

@@ -118,33 +118,30 @@ result<std::string> store_and_retrieve(context& c, const demo_node& node, const 
   return id;
 }
 
-int run_demo(context& c) {
-  auto input = demo_input(c.given());
-  if (!input)
-    return c.fail(input.error());
+result<int> run_demo(context& c) {
+  WEIR_TRY(const auto input, demo_input(c.given()));
   ::unsetenv("WEIR_TOKEN"); // it belongs to another node
   std::signal(SIGPIPE, SIG_IGN);
   allow_open_files();
   log_to_stderr("warn");
   demo_node node;
-  if (auto opened = node.open(); !opened)
-    return c.fail(opened.error());
+  WEIR_CHECK(node.open());
   const when_interrupted cleanup{[&node] { node.close(); }};
   c.note("A temporary node is running with a simulated chain and providers. Dashboard: " + node.api());
-  auto id = store_and_retrieve(c, node, *input);
+  auto id = store_and_retrieve(c, node, input);
   if (!id)
     return c.fail(id.error());
   if (c.json()) {
     json::writer w;
     c.object(w.begin_object()
-                 .member("path", input->string())
+                 .member("path", input.string())
                  .member("cid", *id)
                  .member("api", node.api())
                  .end_object()
                  .take());
   } else {
     c.out() << '\n';
-    c.line("The copy retrieved from a provider equals " + input->string() + " byte for byte.");
+    c.line("The copy retrieved from a provider equals " + input.string() + " byte for byte.");
     c.out() << std::flush;
   }
   if (c.given().has("once"))
@@ -157,14 +154,11 @@ int run_demo(context& c) {
 } // namespace
 
 std::vector<command> demo_commands() {
-  return {{"demo",
-           "[PATH]",
+  return {{"demo [PATH]",
            "Store PATH (or sample files) with simulated providers, retrieve it and compare it.",
-           "weir demo photos --once",
-           {{"once", "", "exit when done instead of keeping the dashboard running"}},
-           0,
-           1,
-           run_demo}};
+           "photos --once",
+           run_demo,
+           {{"once", "", "exit when done instead of keeping the dashboard running"}}}};
 }
 
 } // namespace weir::cli

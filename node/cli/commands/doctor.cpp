@@ -6,12 +6,10 @@ namespace weir::cli {
 
 namespace {
 
-int run_doctor(context& c) {
-  auto report = c.node().get("/doctor");
-  if (!report)
-    return c.fail(report.error());
+result<int> run_doctor(context& c) {
+  WEIR_TRY(const auto report, c.node().get("/doctor"));
   table rows{{"CHECK", "STATUS", "DETAIL"}};
-  for (const auto& check : (*report)["checks"].items) {
+  for (const auto& check : report["checks"].items) {
     if (c.json())
       c.object(check);
     rows.row({check["name"].text, check["status"].text, check["detail"].text});
@@ -21,19 +19,13 @@ int run_doctor(context& c) {
   if (!c.json())
     for (const auto& line : rows.lines())
       c.line(line);
-  return (*report)["ok"].boolean() ? 0 : 1;
+  return report["ok"].boolean() ? 0 : 1;
 }
 
 } // namespace
 
 std::vector<command> doctor_commands() {
-  return {{"doctor",
-           "",
-           "Check that the node is ready to make deals; exit 1 and show the fix if it is not.",
-           "weir doctor",
-           {},
-           0,
-           0,
+  return {{"doctor", "Check that the node is ready to make deals. If it is not, show the fixes and exit with 1.", "",
            run_doctor}};
 }
 

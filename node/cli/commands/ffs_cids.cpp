@@ -1,51 +1,81 @@
 // ffs stage, stage-cid, cids, cid, get, log, replace, remove: what an instance has.
-#include "adapters/json/writer.hpp"
 #include "node/cli/commands/add_tree.hpp"
 #include "node/cli/commands/ffs_shared.hpp"
-#include "node/cli/times.hpp"
 #include "node/cli/tools/output.hpp"
-#include "node/cli/units.hpp"
 
+#include <algorithm>
 #include <ostream>
+#include <set>
 
 namespace weir::cli {
 
 namespace {
 
-int replace(context& c) {
-  json::writer w;
-  w.begin_object().member("by", c.argument(1)).end_object();
-  return show_job(c, c.node().send("POST", cid_path(c) + "/replace", w.take()));
+std::uint64_t active_deals(const json::value& entry) {
+  return std::ranges::count(entry["proposals"].items, "active", [](const json::value& d) { return d["state"].text; });
 }
 
-int remove(context& c) {
-  return c.done(c.node().send("DELETE", cid_path(c)));
+/// For `ffs remove` and `ffs replace`.
+result<int> remove_cid(context& c, const api_request& request) {
+  const bool dry_run = c.given().has("dry-run"), replaces = request.verb == "POST";
+  const auto entry = c.node().get(cid_path(c)); // a token may store without reading
+  std::vector<std::string> left;
+  if (entry)
+    left.push_back(counted(active_deals(*entry), "active deal") + "; deals run until they expire");
+  else if (dry_run)
+    return entry.error();
+  if (dry_run && !replaces && !fill("{config.hot.enabled:yes}{config.cold.enabled:yes}", *entry).empty())
+    return fail(
+        errc::precondition,
+        "The CID is still stored. First push it with --override --set hot.enabled=false --set cold.enabled=false.",
+        c.argument(0));
+  WEIR_TRY(const auto answer, dry_run ? json::value{} : request.send(c));
+  if (dry_run || !replaces)
+    return report_removal(
+        c, c.argument(0),
+        replaces ? "the CID, and store " + c.argument(1) + " instead" : "the CID and its storage config", left);
+  c.note("The job replaces " + c.argument(0) + " with " + c.argument(1) + "."
+         + (left.empty() ? "" : " Left: " + left[0] + "."));
+  return show_job(c, answer);
 }
 
-int cids(context& c) {
-  return list_items(c, instance_path(c) + "/cids", {}, {"CID", "HOT", "COLD", "JOB"}, [](const json::value& e) {
-    auto job = e["running"].text.empty() ? e["queued"].text : e["running"].text;
-    auto on = [](const json::value& v) { return std::string{v["enabled"].boolean() ? "yes" : "no"}; };
-    return std::vector<std::string>{e["cid"].text, on(e["hot"]), on(e["cold"]), job};
-  });
+void print_cid_summary(context& c, const json::value& e) {
+  if (c.given().has("verbose"))
+    return show_members(c, e, chain_began(c));
+  const auto &wanted = e["config"], &cold = wanted["cold"];
+  auto desired = [&](const char* part) { return wanted[part]["enabled"].boolean() ? "" : " (disabled in the config)"; };
+  c.line(e["cid"].text);
+  c.line("  hot      " + fill(e["hot"]["enabled"].boolean() ? "{size:size} in layer {layer}" : "not stored", e["hot"])
+         + desired("hot"));
+  c.line("  cold     " + counted(active_deals(e), "active deal")
+         + (cold["enabled"].boolean() ? fill(", {repFactor} wanted", cold) : desired("cold")));
+  c.line(fill("  renew    {cold.renew:yesno}", wanted));
+  c.line(fill("  repair   {repairable:yesno}", wanted));
+  for (const auto& id : std::set{e["running"].text, e["queued"].text, e["latest"].text})
+    if (const auto job = id.empty() ? fail(errc::not_found) : c.node().get(instance_path(c) + "/jobs/" + coded(id)))
+      c.line(fill((*job)["err"]["message"].text.empty() ? "  job      {id}  {state}"
+                                                        : "  job      {id}  {state}: {err.message}",
+                  *job));
+  const auto began = chain_began(c);
+  print_table(c,
+              {{"PROVIDER", "{provider}"},
+               {"DEAL", "{id}"},
+               {"STATE", "{state}"},
+               day_column("START", "start", began),
+               day_column("END", "end", began)},
+              e["proposals"].items, "  ");
 }
 
-int show_cid(context& c) {
-  return show_item(c, cid_path(c));
-}
-
-int get_hot(context& c) {
+result<int> get_hot(context& c) {
   auto [id, path] = take_apart(c.argument(0));
   if (c.given().has("path"))
     path = c.given().get("path");
   auto last = path.substr(path.rfind('/') + 1); // all of it where there is no slash
   auto out = c.given().arguments.size() > 1 ? c.argument(1) : last.empty() ? id : last;
-  auto file = whole_output::open(out, c.given().has("force"));
-  if (!file)
-    return c.fail(file.error());
-  auto got = c.node().download(instance_path(c) + "/cids/" + coded(id) + "/data/" + coded(path, true),
-                               [&](bytes_view part) { return (*file)->write(part); });
-  return c.done(got ? (*file)->finish() : got);
+  WEIR_TRY(auto file, whole_output::open(out, c.given().has("force")));
+  WEIR_CHECK(c.node().download(instance_path(c) + "/cids/" + coded(id) + "/data/" + coded(path, true),
+                               [&](bytes_view part) { return file->write(part); }));
+  return c.done(file->finish());
 }
 
 /// What the operator uploads for none would be a content of his own, with deals.
@@ -57,34 +87,19 @@ status check_instance(context& c) {
     return {};
   if (of.error().code != errc::not_found)
     return of.error();
-  return fail(errc::precondition, "What is staged is an instance's: name it with --instance, or use a token of it.");
+  return fail(errc::precondition, "Staging needs an instance. Pass --instance, or use the instance's token.");
 }
 
-int stage(context& c) {
+result<int> stage(context& c) {
   const auto& g = c.given();
   if (!g.has("push") && (g.has("config") || g.has("set") || g.has("watch")))
-    return c.fail(
-        fail(errc::usage, "--config, --set and --watch are of the config that --push pushes: say --push, too."));
-  if (auto whose = check_instance(c); !whose)
-    return c.fail(whose.error());
+    return fail(errc::usage, "--config, --set and --watch need --push.");
+  WEIR_CHECK(check_instance(c));
   progress bar{c.err(), error_is_terminal() && !c.json()};
-  auto made = add_tree(c, bar, c.argument(0));
-  int told = show_answer(c, made, "cid");
+  WEIR_TRY(const auto made, add_tree(c, bar, c.argument(0)));
+  c.print(made, made["cid"].text);
   c.out() << std::flush; // it is safe here, whatever the push brings
-  return told == 0 && g.has("push") ? push_config(c, (*made)["cid"].text) : told;
-}
-
-int stage_cid(context& c) {
-  json::writer w;
-  w.begin_object().member("cid", c.argument(0));
-  if (auto text = c.given().get("timeout"); !text.empty()) {
-    auto seconds = parse_number(text);
-    if (!seconds)
-      return c.fail(seconds.error());
-    w.member("timeout", *seconds);
-  }
-  w.end_object();
-  return show_answer(c, c.node().send("POST", instance_path(c) + "/stage", w.take()), "cid");
+  return g.has("push") ? push_config(c, made["cid"].text) : 0;
 }
 
 int log(context& c) {
@@ -92,10 +107,7 @@ int log(context& c) {
   bool any = false;
   auto show = [&](const json::value& line) {
     any = true;
-    if (c.json())
-      c.object(line);
-    else
-      c.line(time_text(line["time"].i64().value_or(0) / 1000) + "  " + line["message"].text);
+    c.print(line, fill("{time:time}  {message}", line));
     c.out() << std::flush;
   };
   if (!c.given().has("follow")) {
@@ -117,65 +129,45 @@ int log(context& c) {
 } // namespace
 
 std::vector<command> ffs_cid_commands() {
-  const option of_job{"job", "JOB", "only of this job"};
-  auto staging = config_options();
-  staging.insert(staging.begin(), {"push", "", "push a config for it at once"});
-  staging.insert(staging.begin(), instance_option);
-  staging.push_back(follow_option);
+  const auto config = config_options();
+  auto open_job = [](const json::value& e) { return e["running"].text.empty() ? e["queued"].text : e["running"].text; };
   return {
-      {"ffs stage", "PATH", "Hand a file or folder over; a config says what becomes of it, now or later.",
-       "weir ffs stage photos --push --set cold.repFactor=2 --watch", staging, 1, 1, stage},
-      {"ffs stage-cid",
-       "CID",
-       "Stage a CID that the instance's hot layer finds elsewhere.",
-       "weir ffs stage-cid CID --timeout 60",
-       {instance_option, {"timeout", "SECONDS", "until the first bytes"}},
-       1,
-       1,
-       stage_cid},
-      {"ffs cids", "", "List what is wanted and what is.", "weir ffs cids", {instance_option}, 0, 0, cids},
-      {"ffs cid",
-       "CID",
-       "Show config, hot, cold and jobs of a CID.",
-       "weir ffs cid CID",
-       {instance_option},
-       1,
-       1,
-       show_cid},
-      {"ffs get",
-       "CID[/PATH] [FILE]",
-       "Read a file from hot storage.",
-       "weir ffs get CID/photos/1.jpg",
+      {"ffs stage PATH",
+       "Upload a file or folder to an instance. A storage config, pushed now or later, decides how it is stored.",
+       "photos --push --set cold.repFactor=2 --watch",
+       stage,
        {instance_option,
-        {"path", "PATH", "inside a folder; the same as behind the CID"},
-        {"force", "", "over a file that is there"}},
-       1,
-       2,
-       get_hot},
-      {"ffs log",
-       "CID",
+        {"push", "", "also push a storage config", false, {}, not_sent},
+        config[0],
+        config[1],
+        follow_option,
+        exclude_option,
+        ignore_file_option}},
+      api_command("ffs stage-cid CID", "POST /ffs/instances/{instance}/stage",
+                  "Stage a CID that the instance's hot layer can find on the IPFS network.", "CID --timeout 60",
+                  as_line("{cid}"), {{"timeout", "SECONDS", "how long to wait for the first bytes"}}),
+      api_command(
+          "ffs cids", "GET /ffs/instances/{instance}/cids", "List CIDs and their storage status.", "",
+          as_table(
+              {{"CID", "{cid}"}, {"HOT", "{hot.enabled:yesno}"}, {"COLD", "{cold.enabled:yesno}"}, {"JOB", open_job}})),
+      api_command("ffs cid CID", "GET /ffs/instances/{instance}/cids/{cid}",
+                  "Show the storage status, jobs and deals of a CID.", "photos", with_printer(print_cid_summary),
+                  {{"verbose", "", "show every field of the record", false, {}, not_sent}}),
+      {"ffs get CID[/PATH] [FILE]",
+       "Download a file from hot storage. FILE defaults to its name; - is standard output.",
+       "CID/photos/1.jpg",
+       get_hot,
+       {instance_option, {"path", "PATH", "path inside the folder, instead of CID/PATH"}, force_option}},
+      {"ffs log CID",
        "Show the log of a CID.",
-       "weir ffs log CID --follow",
-       {instance_option, of_job, {"follow", "", "go on with what comes"}},
-       1,
-       1,
-       log},
-      {"ffs replace",
-       "CID BY",
-       "Let another CID take the place of one.",
-       "weir ffs replace OLD NEW",
-       {instance_option, follow_option},
-       2,
-       2,
-       replace},
-      {"ffs remove",
-       "CID",
-       "Let go of a CID for which hot and cold are disabled.",
-       "weir ffs remove CID",
-       {instance_option},
-       1,
-       1,
-       remove},
+       "CID --follow",
+       log,
+       {instance_option, {"job", "JOB", "filter by job"}, {"follow", "", "keep printing new lines"}}},
+      api_command("ffs replace CID NEW_CID", "POST /ffs/instances/{instance}/cids/{cid}/replace by",
+                  "Store NEW_CID with the config of CID, and stop storing CID.", "OLD NEW", remove_cid,
+                  {follow_option, dry_run_option}),
+      api_command("ffs remove CID", "DELETE /ffs/instances/{instance}/cids/{cid}",
+                  "Remove a CID whose hot and cold storage are disabled.", "CID", remove_cid, {dry_run_option}),
   };
 }
 

@@ -6,30 +6,9 @@
 #include "node/operations/ffs/powergate_config.hpp"
 #include "storage/support/text_file.hpp"
 
-#include <algorithm>
-
 namespace weir::cli {
 
 namespace {
-
-/// `cold.repFactor=2` of --set, put into the tree. A value that is no JSON is a text.
-void put(json::value& into, std::string_view path, const std::string& text) {
-  into.type = json::value::kind::object;
-  auto dot = path.find('.');
-  auto name = path.substr(0, dot);
-  auto at = std::find_if(into.members.begin(), into.members.end(), [&](auto& m) { return m.first == name; });
-  if (at == into.members.end())
-    at = into.members.insert(into.members.end(), {std::string{name}, {}});
-  if (dot != path.npos)
-    return put(at->second, path.substr(dot + 1), text);
-  auto parsed = json::parse(text);
-  if (parsed) {
-    at->second = *std::move(parsed);
-  } else {
-    at->second.type = json::value::kind::string;
-    at->second.text = text;
-  }
-}
 
 /// Of --config FILE (- is standard input) and --set; a null value when neither is given.
 result<json::value> config_of(context& c) {
@@ -43,8 +22,9 @@ result<json::value> config_of(context& c) {
   for (const auto& set : c.given().all("set")) {
     auto equals = set.find('=');
     if (equals == set.npos || equals == 0)
-      return fail(errc::usage, "--set takes MEMBER=VALUE, as in cold.repFactor=2.", set);
-    put(config, std::string_view{set}.substr(0, equals), set.substr(equals + 1));
+      return fail(errc::usage, "--set takes FIELD=VALUE, as in cold.repFactor=2.", set);
+    const auto text = set.substr(equals + 1); // what is not JSON is a string
+    member_at(config, set.substr(0, equals)) = json::parse(text).value_or(json_string(text));
   }
   return config;
 }
@@ -59,44 +39,42 @@ void say_when_it_ends(context& c, const std::string& path) {
   bool ends = cold["enabled"].boolean() && !cold["renew"].boolean() && !cold["sharePiece"].boolean();
   auto epochs = cold["dealStartOffset"].i64().value_or(0) + cold["dealMinDuration"].i64().value_or(0);
   if (ends && !wanted["repairable"].boolean())
-    c.note("Its deals end in about " + std::to_string(epochs / epochs_per_day)
-           + " days and are not renewed; with --set repairable=true they are.");
-}
-
-int push(context& c) {
-  return push_config(c, c.argument(0));
+    c.note("The deals end in about " + std::to_string(epochs / epochs_per_day)
+           + " days and will not be renewed. To renew them, push with --set repairable=true.");
 }
 
 /// With --node that of new instances, which is the operator's.
-int config(context& c) {
-  auto path = c.given().has("node") ? "/ffs/config" : instance_path(c) + "/config";
-  auto wish = config_of(c);
-  if (!wish)
-    return c.fail(wish.error());
-  if (wish->is_null())
-    return show_item(c, path);
-  auto changed = c.node().send("PUT", path, wish->dump());
-  if (!changed)
-    return c.fail(changed.error());
-  c.json() ? c.object(*changed) : show_members(c, *changed);
-  return 0;
+result<int> config(context& c) {
+  WEIR_TRY(auto changes, config_of(c));
+  const auto path = c.given().has("node") ? "/ffs/config" : instance_path(c) + "/config";
+  return as_fields(c, {changes.is_null() ? "GET" : "PUT", path, {}, changes});
 }
 
 } // namespace
 
 std::vector<option> config_options() {
-  return {{"config", "FILE", "CidConfig as JSON; - is standard input"},
-          {"set", "MEMBER=VALUE", "one member of it, as cold.repFactor=2; may be repeated", true}};
+  return {{"config", "FILE", "storage config as JSON; - reads standard input", false, {}, not_sent},
+          {"set",
+           "FIELD=VALUE",
+           "set one field of the storage config. Switches (true or false): hot.enabled, hot.allowUnfreeze, "
+           "cold.enabled, cold.renew, cold.fastRetrieval, cold.verifiedDeal, cold.sharePiece, repairable. "
+           "Copies: cold.repFactor. Epochs or a duration such as 200d: cold.dealMinDuration, cold.dealStartOffset, "
+           "cold.renewThreshold, cold.dealTimeout, cold.acceptTimeout, cold.publishTimeout, cold.sealTimeout. "
+           "Seconds: hot.addTimeout. attoFIL or an amount such as 2nanoFIL: cold.maxPrice (per GiB and epoch), "
+           "hot.unfreezeMaxPrice. "
+           "JSON lists such as '[\"f01007\"]': cold.trustedMiners, cold.excludedMiners, cold.countryCodes. The paying "
+           "address: cold.address",
+           true,
+           {},
+           not_sent}};
 }
 
-int push_config(context& c, const std::string& cid) {
-  auto config = config_of(c);
-  if (!config)
-    return c.fail(config.error());
+result<int> push_config(context& c, const std::string& cid) {
+  WEIR_TRY(auto config, config_of(c));
   json::writer w;
   w.begin_object();
-  if (!config->is_null())
-    w.key("config").raw(config->dump());
+  if (!config.is_null())
+    w.key("config").raw(config.dump());
   w.member("override", c.given().has("override")).member("noExec", c.given().has("no-exec"));
   if (auto deals = c.given().all("import-deal"); !deals.empty()) {
     w.key("importDeals").begin_array();
@@ -106,35 +84,30 @@ int push_config(context& c, const std::string& cid) {
   }
   w.end_object();
   auto path = instance_path(c) + "/cids/" + coded(cid);
-  auto pushed = c.node().send("PUT", path, w.take());
-  if (pushed)
-    say_when_it_ends(c, path);
+  WEIR_TRY(auto pushed, c.node().send("PUT", path, w.take()));
+  say_when_it_ends(c, path);
   return show_job(c, pushed);
 }
 
 std::vector<command> ffs_config_commands() {
   const auto file = config_options()[0], set = config_options()[1];
-  const option overrides{"override", "", "the CID has another config already"};
-  const option no_exec{"no-exec", "", "store the config without a job"};
-  const option import{"import-deal", "NUMBER", "adopt an active deal of the chain that holds it; may be repeated",
-                      true};
   return {
-      {"ffs push",
-       "CID",
-       "Push a CidConfig; answers with the job.",
-       "weir ffs push CID --set cold.repFactor=2 --watch",
-       {instance_option, file, set, overrides, no_exec, follow_option, import},
-       1,
-       1,
-       push},
+      {"ffs push CID",
+       "Apply a storage config to a CID, and print the job's id.",
+       "CID --set cold.repFactor=2 --watch",
+       [](context& c) { return push_config(c, c.argument(0)); },
+       {instance_option,
+        file,
+        set,
+        {"override", "", "replace the CID's existing config"},
+        {"no-exec", "", "save the config without starting a job"},
+        follow_option,
+        {"import-deal", "NUMBER", "adopt the active deal with this id, which must hold the data", true}}},
       {"ffs config",
-       "",
-       "Show or change the default CidConfig.",
-       "weir ffs config --set cold.repFactor=3",
-       {instance_option, {"node", "", "the one that new instances begin with (operator)"}, file, set},
-       0,
-       0,
-       config},
+       "Show or change the default storage config.",
+       "--set cold.repFactor=3",
+       config,
+       {instance_option, {"node", "", "use the default for new instances (operator only)"}, file, set}},
   };
 }
 

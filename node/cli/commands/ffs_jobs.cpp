@@ -1,6 +1,5 @@
 // ffs jobs, job, cancel, watch: what the jobs of an instance do.
 #include "node/cli/commands/ffs_shared.hpp"
-#include "node/cli/times.hpp"
 
 #include <ostream>
 #include <set>
@@ -14,10 +13,8 @@ bool is_final(const std::string& state) {
 }
 
 int tell_end(context& c, const json::value& job) {
-  auto state = job["state"].text;
-  c.json() ? c.object(job)
-           : c.line(state + (job["err"]["message"].text.empty() ? "" : ": " + job["err"]["message"].text));
-  return state == "done" ? 0 : 1;
+  c.print(job, fill(job["err"]["message"].text.empty() ? "{state}" : "{state}: {err.message}", job));
+  return job["state"].text == "done" ? 0 : 1;
 }
 
 /// The log of a job for people, each line once, whichever way it comes.
@@ -28,7 +25,7 @@ public:
   void tell(const json::value& line) {
     if (c_.json() || !told_.emplace(line["time"].string(), line["number"].string()).second)
       return;
-    c_.line(time_text(line["time"].i64().value_or(0) / 1000) + "  " + line["message"].text);
+    c_.line(fill("{time:time}  {message}", line));
     c_.out() << std::flush;
   }
 
@@ -52,53 +49,73 @@ result<std::vector<list_source>> job_lists(context& c, const query& q) {
   return out;
 }
 
-int jobs(context& c) {
-  const auto& g = c.given();
-  auto lists =
-      job_lists(c, {{"cid", g.get("cid")}, {"state", g.get("state")}, {"ascending", g.has("ascending") ? "1" : ""}});
-  if (!lists)
-    return c.fail(lists.error());
-  return list_all(c, *lists, {"JOB", "STATE", "STEP", "CID", "INSTANCE"}, [](const json::value& j) {
-    return std::vector<std::string>{j["id"].text, j["state"].text, j["step"].text, j["cid"].text, j["instance"].text};
-  });
+result<int> jobs(context& c, const api_request& request) {
+  WEIR_TRY(auto lists, job_lists(c, request.parameters));
+  return list_all(
+      c, lists,
+      {{"JOB", "{id}"}, {"STATE", "{state}"}, {"STEP", "{step}"}, {"CID", "{cid}"}, {"INSTANCE", "{instance}"}});
 }
 
-int job(context& c) {
-  if (c.given().has("watch"))
-    return follow_job(c, c.argument(0));
-  return show_item(c, instance_path(c) + "/jobs/" + coded(c.argument(0)));
-}
-
-int cancel(context& c) {
-  return show_answer(c, c.node().send("POST", instance_path(c) + "/jobs/" + coded(c.argument(0)) + "/cancel", "{}"),
-                     "state");
-}
-
-int watch_jobs(context& c) {
-  query q;
-  for (const auto& id : c.given().arguments) {
-    if (auto known = c.node().get(instance_path(c) + "/jobs/" + coded(id)); !known) // else it waits for ever
-      return c.fail(known.error());
+/// Prints each change of a job. With --until-done, ends when the named jobs have, or when no job is unfinished.
+result<int> watch_jobs(context& c) {
+  const bool until_done = c.given().has("until-done");
+  const auto& named = c.given().arguments;
+  std::set<std::string> unfinished{named.begin(), named.end()}, ended;
+  bool failed = false;
+  auto show = [&](const json::value& job) {
+    const auto& id = job["id"].text;
+    if (until_done && ended.contains(id))
+      return;
+    c.print(job, fill("{id}  {state}  {step}", job));
+    c.out() << std::flush;
+    if (!is_final(job["state"].text))
+      return void(unfinished.insert(id));
+    unfinished.erase(id);
+    if (until_done)
+      ended.insert(id);
+    failed = failed || job["state"].text != "done";
+  };
+  client beside{c.node()};
+  auto check_named = [&]() -> status { // the stream omits a job that does not exist or has ended before it opens
+    for (const auto& id : named) {
+      WEIR_TRY(const auto job, beside.get(instance_path(c) + "/jobs/" + coded(id)));
+      if (until_done && is_final(job["state"].text))
+        show(job);
+    }
+    return {};
+  };
+  WEIR_CHECK(check_named());
+  query q{{"from", c.given().get("from")}};
+  for (const auto& id : named)
     q.emplace_back("job", id);
-  }
-  q.emplace_back("from", c.given().get("from"));
-  return c.done(c.node().watch(
-      instance_path(c) + "/watch" + query_text(q), [&](const std::string& event, const std::string& data) {
-        auto j = json::parse(data);
-        if (event == "job" && j)
-          c.json() ? c.object(*j) : c.line((*j)["id"].text + "  " + (*j)["state"].text + "  " + (*j)["step"].text);
-        c.out() << std::flush;
-        return true;
-      }));
+  bool done = until_done && !named.empty() && unfinished.empty(), first_batch = true;
+  if (!done)
+    WEIR_CHECK(c.node().watch(
+        instance_path(c) + "/watch" + query_text(q), [&](const std::string& event, const std::string& data) {
+          if (auto job = json::parse(data); job && event == "job")
+            show(*job);
+          if (event != "revision" || !until_done) // that event ends a batch
+            return true;
+          return (!std::exchange(first_batch, false) || check_named()) && !(done = unfinished.empty());
+        }));
+  if (until_done && !done)
+    return fail(errc::unreachable, "The node closed the stream before the jobs had ended.");
+  return until_done && failed ? 1 : 0;
 }
 
 } // namespace
 
-int follow_job(context& c, const std::string& id) {
+result<int> show_job(context& c, const json::value& made) {
+  const auto& id = made["job"].text;
+  if (c.given().has("watch") && !id.empty())
+    return follow_job(c, id);
+  return c.print(made, id.empty() ? "stored, without a job" : id);
+}
+
+result<int> follow_job(context& c, const std::string& id) {
   auto path = instance_path(c) + "/jobs/" + coded(id);
   auto job = c.node().get(path);
-  if (!job)
-    return c.fail(job.error());
+  WEIR_CHECK(job);
   client beside{c.node()};
   job_log told{c};
   const query only{{"job", id}};
@@ -117,37 +134,37 @@ int follow_job(context& c, const std::string& id) {
       return true;
     });
     if (!rest)
-      c.note("The rest of its log could not be read: " + rest.error().message);
+      c.note("The rest of the log could not be read: " + rest.error().message);
     return tell_end(c, *job);
   }
-  return c.fail(!job ? job.error() : !ended ? ended.error() : fail(errc::unreachable, "The stream ended."));
+  return !job     ? job.error()
+         : !ended ? ended.error()
+                  : fail(errc::unreachable, "The node closed the stream before the job had ended.");
 }
 
 std::vector<command> ffs_job_commands() {
   return {
-      {"ffs jobs",
-       "",
-       "List jobs, the newest first.",
-       "weir ffs jobs --state in_progress",
+      api_command("ffs jobs", "GET /ffs/instances/{instance}/jobs", "List jobs, newest first.", "--state in_progress",
+                  jobs,
+                  {all_instances_option,
+                   {"cid", "CID", "filter by CID"},
+                   {"state", "STATE", "filter by state: all, queued, in_progress, final, failed, cancelled or done"},
+                   {"ascending", "", "list the oldest first"},
+                   limit_option}),
+      api_command("ffs job JOB", "GET /ffs/instances/{instance}/jobs/{job}", "Show a job.", "JOB --watch",
+                  [](context& c, const api_request& r) {
+                    return c.given().has("watch") ? follow_job(c, c.argument(0)) : as_fields(c, r);
+                  },
+                  {follow_option}),
+      api_command("ffs cancel JOB", "POST /ffs/instances/{instance}/jobs/{job}/cancel", "Cancel a job.", "JOB",
+                  as_line("{state}")),
+      {"ffs watch [JOB…]",
+       "Print the state changes of the given jobs, or of all.",
+       "JOB --until-done",
+       watch_jobs,
        {instance_option,
-        {"all", "", "of all instances (operator)"},
-        {"cid", "CID", "only of this CID"},
-        {"state", "STATE", "all, queued, in_progress, final, failed, cancelled or done"},
-        {"ascending", "", "the oldest first"},
-        limit_option},
-       0,
-       0,
-       jobs},
-      {"ffs job", "JOB", "Show a job.", "weir ffs job JOB --watch", {instance_option, follow_option}, 1, 1, job},
-      {"ffs cancel", "JOB", "Cancel a job.", "weir ffs cancel JOB", {instance_option}, 1, 1, cancel},
-      {"ffs watch",
-       "[JOB…]",
-       "Follow the state of jobs.",
-       "weir ffs watch",
-       {instance_option, {"from", "REV", "behind this revision"}},
-       0,
-       100,
-       watch_jobs},
+        {"from", "REV", "start after this revision"},
+        {"until-done", "", "exit when the jobs have ended, with 1 if one failed or was cancelled"}}},
   };
 }
 

@@ -60,7 +60,8 @@ result<steady_file> open_found(const found_file& f) {
   if (!file)
     return about(f, file.error());
   if (file->size() != f.size)
-    return about(f, fail(errc::changed, "The file changed while it was read; nothing was added. Add it again."));
+    return about(f,
+                 fail(errc::changed, "The file changed while it was being read, so nothing was added. Add it again."));
   return file;
 }
 

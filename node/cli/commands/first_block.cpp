@@ -13,7 +13,7 @@ result<block_of_dag> first_block(client& node, const std::string& content, query
   }};
   WEIR_CHECK(node.download(content + "/car" + query_text(where), [&](bytes_view data) { return parser.feed(data); }));
   WEIR_CHECK(parser.finish());
-  return out.id.empty() ? result<block_of_dag>{fail(errc::malformed, "The node gave no block.")} : out;
+  return out.id.empty() ? result<block_of_dag>{fail(errc::malformed, "The node returned no block.")} : out;
 }
 
 } // namespace weir::cli

@@ -13,6 +13,7 @@
 
 #include <fcntl.h>
 #include <filesystem>
+#include <ostream>
 #include <unistd.h>
 
 namespace weir::cli {
@@ -46,7 +47,7 @@ public:
   status run(const std::string& path, const std::string& out) {
     WEIR_TRY(auto top, tree_.at(c_.node(), path));
     if (top.type == "dir" && out == "-")
-      return fail(errc::usage, "A folder does not fit into standard output; name a file in it, or a folder with -o.");
+      return fail(errc::usage, "A folder cannot be written to standard output. Name a file in it, or pass -o DIR.");
     if (top.type == "dir")
       WEIR_CHECK(whole_folder(top, path, out));
     else if (std::error_code hidden; fs::is_directory(out, hidden))
@@ -73,7 +74,7 @@ private:
   /// A file into a folder that is there, by the name that it has in the content.
   status into(const content_entry& top, const std::string& path, const fs::path& folder) {
     if (!unixfs::is_safe_name(top.name))
-      return fail(errc::invalid_path, "Its name cannot be that of a file here; name the file with -o.",
+      return fail(errc::invalid_path, "The stored name is not a valid file name. Pass a file name with -o.",
                   printable(top.name));
     WEIR_CHECK(target_check{force_}.file(folder / top.name, top.size));
     return file(c_.node(), top, path, whole_output::inside(folder / top.name, force_));
@@ -112,14 +113,14 @@ private:
   static status check_name(const content_entry& e) {
     if (unixfs::is_safe_name(e.name))
       return {};
-    return fail(errc::invalid_path, "A name inside the content cannot be a file here.", printable(e.name));
+    return fail(errc::invalid_path, "The content has an entry whose name is not a valid file name.", printable(e.name));
   }
 
   status folder(const content_entry& itself, const std::string& path, const fs::path& out) {
     std::error_code wrong;
     fs::create_directories(out, wrong);
     if (wrong)
-      return fail(errc::io, "The folder cannot be made: " + wrong.message(), out.string());
+      return fail(errc::io, "The folder cannot be created: " + wrong.message(), out.string());
     WEIR_TRY(auto attr, tree_.attributes_of(c_.node(), path, itself));
     if (!attr.empty())
       folders_.emplace_back(out, attr);
@@ -169,7 +170,8 @@ private:
     if (lacking_ == 0)
       return {};
     return fail(first_.code,
-                "Not all of it could be had; the rest is written." + named_ + (lacking_ > most_named ? " …" : ""),
+                "Some paths could not be retrieved; the others were written." + named_
+                    + (lacking_ > most_named ? " …" : ""),
                 first_.value);
   }
 
@@ -228,20 +230,21 @@ private:
   crew crew_; ///< goes first: it uses the others
 };
 
-int get_content(context& c) {
+result<int> get_content(context& c) {
+  if (c.given().get("output").empty())
+    return fail(errc::usage, "The output path is required. Pass -o OUT, or use `weir cat`.");
   auto wanted = take_apart(c.argument(0));
   // Only of a content it is known how much will come. What is pinned or hot comes all the same.
   auto found = contents_of(c.node(), wanted.name);
   if (!found && found.error().code != errc::not_found)
-    return c.fail(found.error());
+    return found.error();
   auto size = found ? found->front()["size"].u64().value_or(0) : 0;
   progress bar{c.err(), error_is_terminal() && !c.json()};
   bar.start("getting", wanted.path.empty() ? size : 0);
   getting work{c, bar, wanted.name};
   const auto out = output_name(c.given());
-  if (auto done = work.run(wanted.path, out); !done)
-    return c.fail(done.error());
-  bar.finish(std::to_string(work.files()) + (work.files() == 1 ? " file" : " files") + ", verified");
+  WEIR_CHECK(work.run(wanted.path, out));
+  bar.finish(counted(work.files(), "file") + ", verified");
   auto said = "{\"cid\":\"" + (found ? found->front()["cid"].text : wanted.name)
               + "\",\"bytes\":" + std::to_string(work.bytes()) + ",\"files\":" + std::to_string(work.files()) + "}";
   if (c.json())
@@ -249,26 +252,39 @@ int get_content(context& c) {
   return 0;
 }
 
-int checked(context& c) {
-  if (c.given().get("output").empty())
-    return c.fail(fail(errc::usage, "Say where to put it: -o OUT."));
-  return get_content(c);
+status print_file(context& c, const std::string& argument) {
+  const auto [name, path] = take_apart(argument);
+  const content_tree tree{name, c.given().get("from")};
+  WEIR_TRY(const auto entry, tree.at(c.node(), path));
+  if (entry.type == "dir")
+    return fail(errc::invalid_path, "This is a folder. List it with `weir ls`, or download it with `weir get`.",
+                argument);
+  const auto copied = tree.download(c.node(), path, [&](bytes_view data) {
+    return c.out() << as_text(data) ? status{} : status{fail(errc::cancelled)};
+  });
+  return c.out() ? copied : status{}; // `run` reports an output that failed
+}
+
+result<int> print_files(context& c) {
+  for (const auto& argument : c.given().arguments)
+    WEIR_CHECK(print_file(c, argument));
+  return 0;
 }
 
 } // namespace
 
 std::vector<command> get_commands() {
   return {
-      {"get",
-       "CID[/PATH]",
-       "Get a file or a folder back, every block verified.",
-       "weir get bafy…/photos/1.jpg -o 1.jpg",
-       {{"output", "OUT", "file or folder to write, - for standard output; -o is short for it"},
-        {"force", "", "over files that are there"},
-        {"from", "WHERE", "only from here, or only from a provider", false, {"local", "provider"}}},
-       1,
-       1,
-       checked},
+      {"get CID[/PATH]",
+       "Download a file or folder, verifying every block.",
+       "bafy…/2024/a.jpg -o a.jpg",
+       get_content,
+       {{"output", "OUT", "file or folder to write, or - for standard output; required"}, force_option, from_option}},
+      {"cat CID[/PATH]…",
+       "Print files to standard output, verifying every block.",
+       "photos/notes.txt",
+       print_files,
+       {from_option}},
   };
 }
 

@@ -1,4 +1,4 @@
-// How `show` words print a record: one member a line.
+// Prints the members of a record: one on each line, or as a pattern says.
 #include "messages/types/token_amount.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/times.hpp"
@@ -59,7 +59,39 @@ std::string member_text(const std::string& name, const json::value& v, std::int6
   return names_time(name) && *number == 0 ? std::string{} : v.string();
 }
 
+std::string formatted_member(const json::value& v, std::string_view format) {
+  const auto number = parse_number(v.string()).value_or(0);
+  if (format == "size" || format == "datacap")
+    return number == 0 && format == "datacap" ? "" : size_text(number);
+  if (format == "time")
+    return number == 0 ? "never" : time_text(static_cast<std::int64_t>(number / 1000));
+  if (format == "yes" || format == "yesno")
+    return v.boolean() ? "yes" : format == "yes" ? "" : "no";
+  std::vector<std::string> items;
+  std::ranges::transform(v.items, std::back_inserter(items), &json::value::string);
+  return format == "list"    ? join_with(items, ",")
+         : format == "fil"   ? fil_of(v)
+         : format == "short" ? short_cid(v.text)
+                             : v.string();
+}
+
 } // namespace
+
+std::string fill(std::string_view pattern, const json::value& item, std::span<const std::string> arguments) {
+  std::string out;
+  for (auto open = pattern.find('{'); open != pattern.npos; open = pattern.find('{')) {
+    const auto close = pattern.find('}', open);
+    const auto parts = split_at(pattern.substr(open + 1, close - open - 1), ':');
+    const auto* member = &item;
+    for (const auto& name : split_at(parts[0], '.'))
+      member = &(*member)[name];
+    const auto index = parse_number(parts[0]);
+    out.append(pattern.substr(0, open))
+        .append(index ? arguments[*index] : formatted_member(*member, parts.size() > 1 ? parts[1] : ""));
+    pattern.remove_prefix(close + 1);
+  }
+  return out.append(pattern);
+}
 
 void show_members(context& c, const json::value& v, std::int64_t genesis, const std::string& indent) {
   for (const auto& [name, member] : v.members) {

@@ -1,17 +1,13 @@
 #pragma once
 // `weir estimate`, and the options that say where contents are stored and with how much padding.
-#include "adapters/json/writer.hpp"
-#include "node/cli/context.hpp"
+#include "node/cli/commands/api_command.hpp"
 
 namespace weir::cli {
 
 inline const option providers_option{"providers", "ID,…", "store only with these providers"};
 inline const option exclude_providers_option{"exclude-providers", "ID,…", "never store with these providers"};
-inline const option allow_padding_option{"allow-padding", "",
-                                         "pay for a piece that is over 90 % padding without approval (operator)"};
-
-/// Adds the members for those of the three options that were given. The node validates them.
-void write_placement(json::writer& w, const parsed& given);
+inline const option allow_padding_option{
+    "allow-padding", "", "make deals for a piece that is over 90 % padding without approval (operator only)"};
 
 /// The id of the bucket with this id, or of the open one with this name (buckets.cpp).
 result<std::string> find_open_bucket(context& c, const std::string& name);

@@ -1,6 +1,5 @@
-// piece, deal and provider: ls and show.
-#include "node/cli/commands/shared.hpp"
-#include "node/cli/units.hpp"
+// piece, deal and provider: ls and show; piece approve; deal resolve.
+#include "node/cli/commands/api_command.hpp"
 
 #include <set>
 
@@ -8,130 +7,83 @@ namespace weir::cli {
 
 namespace {
 
-int piece_ls(context& c) {
-  return list_items(c, "/pieces", {{"state", c.given().get("state")}}, {"PIECE", "STATE", "SIZE", "CONTENTS", "DEALS"},
-                    [](const json::value& p) {
-                      std::set<std::string_view> active; // one may hold a deal near its end and its successor
-                      for (const auto& d : p["deals"].items)
-                        if (d["state"].text == "active")
-                          active.insert(d["provider"].text);
-                      return std::vector<std::string>{
-                          p["cid"].text, p["state"].text, size_text(p["paddedSize"].u64().value_or(0)),
-                          p["contents"].string(),
-                          std::to_string(active.size()) + " of " + p["copies"].string() + " active"
-                              + (p["awaitsApproval"].boolean() ? ", needs approval" : "")};
-                    });
+std::string piece_deals(const json::value& p) {
+  std::set<std::string_view> active; // one may hold a deal near its end and its successor
+  for (const auto& d : p["deals"].items)
+    if (d["state"].text == "active")
+      active.insert(d["provider"].text);
+  return std::to_string(active.size()) + fill(" of {copies} active", p)
+         + (p["awaitsApproval"].boolean() ? ", needs approval" : "");
 }
 
-int piece_show(context& c) {
-  return show_item(c, "/pieces/" + coded(c.argument(0)));
-}
-
-int piece_approve(context& c) {
-  auto answer = c.node().send("POST", "/pieces/" + coded(c.argument(0)) + "/approve");
-  if (!answer)
-    return c.fail(answer.error());
-  c.json() ? c.object(*answer) : c.line((*answer)["cid"].text + "  is approved");
-  return 0;
-}
-
-int deal_ls(context& c) {
-  const auto& g = c.given();
+result<int> deal_ls(context& c, const api_request& request) {
   const auto began = c.json() ? 0 : chain_began(c);
-  return list_items(c, "/deals",
-                    {{"state", g.get("state")}, {"provider", g.get("provider")}, {"piece", g.get("piece")}},
-                    {"DEAL", "ID", "PROVIDER", "STATE", "START", "END", "PIECE"}, [began](const json::value& d) {
-                      return std::vector<std::string>{d["uuid"].text,
-                                                      d["id"].string(),
-                                                      d["provider"].text,
-                                                      d["state"].text,
-                                                      day_text(d["start"], began),
-                                                      day_text(d["end"], began),
-                                                      short_cid(d["piece"].text)};
-                    });
+  return as_table({{"DEAL", "{uuid}"},
+                   {"ID", "{id}"},
+                   {"PROVIDER", "{provider}"},
+                   {"STATE", "{state}"},
+                   day_column("START", "start", began),
+                   day_column("END", "end", began),
+                   {"PIECE", "{piece:short}"}})(c, request);
 }
 
-int deal_show(context& c) {
-  return show_item(c, "/deals/" + coded(c.argument(0)));
+result<int> deal_resolve(context& c, const api_request& request) {
+  if (c.given().has("id") == c.given().has("replace"))
+    return fail(errc::usage, "Give either --id DEAL_ID or --replace.");
+  return as_line("{state}")(c, request);
 }
 
-int provider_ls(context& c) {
-  auto shown =
-      list_items(c, "/providers", {}, {"PROVIDER", "REACHABLE", "PRICE", "PIECES", "MADE", "FAILED", "PROBLEM"},
-                 [](const json::value& p) {
-                   auto code = p["problem"]["code"].text;
-                   return std::vector<std::string>{p["id"].text,
-                                                   p["reachable"].boolean() ? "yes" : "no",
-                                                   p["price"].text + " attoFIL",
-                                                   size_text(p["minPiece"].u64().value_or(0)) + " – "
-                                                       + size_text(p["maxPiece"].u64().value_or(0)),
-                                                   p["dealsMade"].string(),
-                                                   p["dealsFailed"].string(),
-                                                   code == "none" ? "" : code};
-                 });
-  if (shown != 0 || c.json())
-    return shown;
-  auto first = c.node().get("/providers?limit=1");
-  if (!first)
-    return c.fail(first.error());
-  auto& asks = (*first)["asks"];
-  c.note("Median ask of " + asks["providers"].string() + " providers: " + asks["median"].text
-         + " attoFIL for a GiB and epoch, " + asks["verifiedMedian"].text + " verified.");
+result<int> provider_ls(context& c, const api_request& request) {
+  auto problem = [](const json::value& p) {
+    return p["problem"]["code"].text == "none" ? "" : p["problem"]["code"].text;
+  };
+  WEIR_CHECK(as_table({{"PROVIDER", "{id}"},
+                       {"REACHABLE", "{reachable:yesno}"},
+                       {"PRICE", "{price} attoFIL"},
+                       {"PIECES", "{minPiece:size} – {maxPiece:size}"},
+                       {"MADE", "{dealsMade}"},
+                       {"FAILED", "{dealsFailed}"},
+                       {"PROBLEM", problem}})(c, request));
+  if (c.json())
+    return 0;
+  WEIR_TRY(auto first, c.node().get("/providers?limit=1"));
+  c.note(fill(
+      "Median ask of {providers} providers: {median} attoFIL per GiB and epoch, {verifiedMedian} for verified deals.",
+      first["asks"]));
   return 0;
-}
-
-int provider_show(context& c) {
-  return show_item(c, "/providers/" + coded(c.argument(0)));
 }
 
 } // namespace
 
 std::vector<command> place_commands() {
   return {
-      {"piece ls",
-       "",
-       "List pieces.",
-       "weir piece ls",
-       {{"state", "STATE", "only those in this state"}},
-       0,
-       0,
-       piece_ls},
-      {"piece show",
-       "PIECE",
-       "Show a piece with its deals and why which providers were chosen.",
-       "weir piece show baga…",
-       {},
-       1,
-       1,
-       piece_show},
-      {"piece approve",
-       "PIECE",
-       "Pay for a piece that waits because it is over 90 % padding.",
-       "weir piece approve baga…",
-       {},
-       1,
-       1,
-       piece_approve},
-      {"deal ls",
-       "",
-       "List deals.",
-       "weir deal ls --state active",
-       {{"state", "STATE", "only those in this state"},
-        {"provider", "ADDRESS", "only those with this provider"},
-        {"piece", "PIECE", "only those of this piece"}},
-       0,
-       0,
-       deal_ls},
-      {"deal show", "UUID", "Show a deal with the time of each state.", "weir deal show 0c1c…", {}, 1, 1, deal_show},
-      {"provider ls", "", "List providers with their asks and our results.", "weir provider ls", {}, 0, 0, provider_ls},
-      {"provider show",
-       "ADDRESS",
-       "Show a provider and the last selections that considered it.",
-       "weir provider show f01000",
-       {},
-       1,
-       1,
-       provider_show},
+      api_command("piece ls", "GET /pieces", "List pieces.", "",
+                  as_table({{"PIECE", "{cid}"},
+                            {"STATE", "{state}"},
+                            {"SIZE", "{paddedSize:size}"},
+                            {"CONTENTS", "{contents}"},
+                            {"DEALS", piece_deals}}),
+                  {{"state", "STATE", "filter by state: built, placed, degraded or retired"}}),
+      api_command("piece show PIECE", "GET /pieces/{cid}", "Show a piece with its deals and its provider selection.",
+                  "baga…"),
+      api_command("piece approve PIECE", "POST /pieces/{cid}/approve",
+                  "Allow deals for a piece that is over 90 % padding.", "baga…", as_line("{cid}  is approved")),
+      api_command(
+          "deal ls", "GET /deals", "List deals.", "--state active", deal_ls,
+          {{"state", "STATE",
+            "filter by state: intended, proposed, published, activated, active, rejected, failed, slashed or expired"},
+           {"provider", "ADDRESS", "filter by provider"},
+           {"piece", "PIECE", "filter by piece"}}),
+      api_command("deal show DEAL", "GET /deals/{uuid}", "Show a deal with the time of each state.", "0c1c"),
+      api_command(
+          "deal resolve DEAL", "POST /deals/{uuid}/resolve", "Settle a deal whose fate is unknown.",
+          "0c1c --id 91234567", deal_resolve,
+          {{"id", "DEAL_ID", "the deal is on chain with this id, which the node verifies", false, {}, "dealId"},
+           {"replace", "", "the deal is not on chain: fail it and make another; if it is there, you pay for both"}}),
+      api_command("provider ls", "GET /providers", "List providers with their asks and their deal results.", "",
+                  provider_ls),
+      api_command("provider show ADDRESS", "GET /providers/{addr}",
+                  "Show a provider and the latest selections that considered it.", "f01000"),
   };
 }
 

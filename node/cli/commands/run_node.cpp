@@ -7,6 +7,7 @@
 #include "node/cli/commands/node_log.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/units.hpp"
+#include "node/config/values.hpp"
 #include "node/runtime/listeners.hpp"
 #include "node/runtime/new_devnet.hpp"
 #include "node/runtime/open_files.hpp"
@@ -91,27 +92,23 @@ void tell(context& c, const std::map<std::string, std::string>& addresses) {
   c.out() << std::flush;
 }
 
-int run_node(context& c) {
-  auto options = options_of(c);
-  if (!options)
-    return c.fail(options.error());
-  if (auto whole = check_options(*options); !whole)
-    return c.fail(whole.error());
+result<int> run_node(context& c) {
+  WEIR_TRY(auto options, options_of(c));
+  WEIR_CHECK(check_options(options));
   hold_signals();
   allow_open_files();
-  log_to_stderr(options->log_level);
-  bool lonely = !options->devnet && options->chain.empty();
-  auto node = runtime::start(std::move(*options));
-  if (!node)
-    return c.fail(node.error());
-  tell(c, (*node)->addresses());
+  log_to_stderr(options.log_level);
+  bool lonely = !options.devnet && options.chain.empty();
+  WEIR_TRY(auto node, runtime::start(std::move(options)));
+  tell(c, node->addresses());
   if (lonely)
-    c.note("This node has neither --devnet nor --chain: it stores, and makes no deals.");
-  if (auto file = (*node)->admin_token_file(); !file.empty())
-    c.note("The admin's token is in " + file + ".");
+    c.note("This node has neither --devnet nor --chain, so it stores data but makes no deals.");
+  if (auto file = node->admin_token_file(); !file.empty())
+    c.note("The admin token is in " + file + ".");
+  (c.json() ? c.err() : c.out()) << "dashboard " + node->addresses().at("api") + "\nready\n" << std::flush;
   wait_for_signal();
   spdlog::info("stopping");
-  (*node)->stop();
+  node->stop();
   return 0;
 }
 
@@ -123,37 +120,31 @@ result<devnet::options> devnet_options(const parsed& p, const data_folder& folde
   o.genesis_salt = new_genesis_salt();
   WEIR_TRY(auto port, parse_number(p.get("port", "0")));
   if (port > 65535)
-    return fail(errc::usage, "There is no such port.", p.get("port"), "65535");
+    return fail(errc::usage, "--port must be between 0 and 65535.", p.get("port"), "65535");
   o.port = static_cast<std::uint16_t>(port);
   if (p.get("profile") == "real")
     o.limits = devnet::profile::real;
   auto mode = devnet::clock_mode_from(p.get("clock", "automatic"));
   if (!mode)
-    return fail(errc::usage, "The clock is automatic, still or fast.", p.get("clock"));
+    return fail(errc::usage, "--clock must be automatic, still or fast.", p.get("clock"));
   o.clock.mode = *mode;
   return o;
 }
 
-int run_devnet(context& c) {
+result<int> run_devnet(context& c) {
   if (!c.given().has("data"))
-    return c.fail(fail(errc::usage, "Say where the devnet keeps its chain: --data DIR."));
+    return fail(errc::usage, "The devnet's data folder is required. Pass --data DIR.");
   hold_signals();
   log_to_stderr(c.given().get("log-level", "info"));
-  auto folder = data_folder::open(c.given().get("data"));
-  if (!folder)
-    return c.fail(folder.error());
-  auto options = devnet_options(c.given(), *folder);
-  if (!options)
-    return c.fail(options.error());
-  auto net = devnet::devnet::start(std::move(*options));
-  if (!net)
-    return c.fail(net.error());
-  std::map<std::string, std::string> addresses{{"rpc", (*net)->rpc_url()}, {"control", (*net)->control_url()}};
-  write_addresses(folder->root(), addresses);
+  WEIR_TRY(auto folder, data_folder::open(c.given().get("data")));
+  WEIR_TRY(auto options, devnet_options(c.given(), folder));
+  WEIR_TRY(auto net, devnet::devnet::start(std::move(options)));
+  std::map<std::string, std::string> addresses{{"rpc", net->rpc_url()}, {"control", net->control_url()}};
+  write_addresses(folder.root(), addresses);
   tell(c, addresses);
   wait_for_signal();
-  remove_addresses(folder->root());
-  (*net)->stop();
+  remove_addresses(folder.root());
+  net->stop();
   return 0;
 }
 
@@ -162,23 +153,20 @@ int run_devnet(context& c) {
 std::vector<command> process_commands() {
   std::vector<option> options;
   for (const auto& s : settings())
-    options.push_back({s.name, s.argument, s.help});
-  options.push_back({"config", "FILE", "read settings from this file (TOML or JSON) first"});
+    options.push_back({std::string{s.name}, std::string{s.argument}, setting_help(s)});
+  options.push_back({"config", "FILE", "read settings from this TOML or JSON file; options override it"});
   return {
-      {"node", "", "Run a node.", "weir node --data ~/weir --devnet", options, 0, 0, run_node},
+      {"node", "Run a node.", "--data ~/weir --devnet", run_node, options},
       {"devnet",
-       "",
-       "Run a devnet alone: a simulated chain with eight storage providers.",
-       "weir devnet --data ~/devnet",
-       {{"data", "DIR", "folder of its chain and providers"},
-        {"port", "PORT", "of RPC and control; 0 takes the last one or a free one"},
-        {"seed", "NUMBER", "of its randomness, for a new folder"},
-        {"profile", "NAME", "limits of its providers", false, {"small", "real"}},
-        {"clock", "MODE", "how its clock runs", false, {"automatic", "still", "fast"}},
-        {"log-level", "LEVEL", "trace, debug, info, warn, error or off"}},
-       0,
-       0,
-       run_devnet},
+       "Run a standalone devnet: a simulated chain with eight storage providers.",
+       "--data ~/devnet",
+       run_devnet,
+       {{"data", "DIR", "folder for its chain and providers; required"},
+        {"port", "PORT", "port of its RPC and control API (default: the previous port, or a free one)"},
+        {"seed", "NUMBER", "random seed of a new devnet (default: 1)"},
+        {"profile", "NAME", "provider limits (default: small)", false, {"small", "real"}},
+        {"clock", "MODE", "clock mode (default: automatic)", false, {"automatic", "still", "fast"}},
+        {"log-level", "LEVEL", "trace, debug, info, warn, error or off (default: info)"}}},
   };
 }
 

@@ -8,17 +8,30 @@
 #include "node/cli/units.hpp"
 
 #include <algorithm>
+#include <ostream>
 #include <set>
 
 namespace weir::cli {
 
 namespace {
 
-bool is_uuid(std::string_view text) {
-  return text.size() == 36 && text[8] == '-' && text[13] == '-' && text[18] == '-' && text[23] == '-';
+table table_of(const std::vector<column>& columns) {
+  std::vector<std::string> headings;
+  std::ranges::transform(columns, std::back_inserter(headings), &column::heading);
+  return table{std::move(headings)};
+}
+
+std::vector<std::string> cells_of(const std::vector<column>& columns, const json::value& item) {
+  std::vector<std::string> cells;
+  std::ranges::transform(columns, std::back_inserter(cells), [&](const column& c) { return c.cell(item); });
+  return cells;
 }
 
 } // namespace
+
+bool is_uuid(std::string_view text) {
+  return text.size() == 36 && text[8] == '-' && text[13] == '-' && text[18] == '-' && text[23] == '-';
+}
 
 named_content take_apart(const std::string& text) {
   std::string_view rest = text;
@@ -61,7 +74,7 @@ result<std::vector<json::value>> buckets_called(client& node, const std::string&
     return true;
   }));
   if (found.empty())
-    return fail(errc::not_found, "You have no bucket with this name or id; `weir bucket ls` shows them.", name);
+    return fail(errc::not_found, "You have no bucket with this name or id. See `weir bucket ls`.", name);
   return found;
 }
 
@@ -86,7 +99,7 @@ std::size_t deals_at_least(const json::value& content, std::string_view state) {
 
 std::string copies_text(const json::value& content) {
   if (content["copies"].u64() == 0)
-    return "none promised";
+    return "none required";
   return std::to_string(deals_at_least(content, "active")) + " of " + content["copies"].string() + " active";
 }
 
@@ -124,41 +137,78 @@ std::string fil_of(const json::value& atto) {
   return amount ? amount->fil() : atto.string();
 }
 
-std::string datacap_of(const json::value& bytes) {
-  auto left = parse_number(bytes.string());
-  return left && *left != 0 ? size_text(*left) : std::string{};
-}
-
 std::string one_member(std::string_view name, const std::string& value) {
   json::writer w;
   w.begin_object().member(name, value).end_object();
   return w.take();
 }
 
-const option limit_option{"limit", "NUMBER", "no more than so many"};
-
-int list_items(context& c, const std::string& path, const query& q, std::vector<std::string> heads,
-               const std::function<std::vector<std::string>(const json::value&)>& row) {
-  return list_all(c, {{path, q}}, std::move(heads), row);
+std::string counted(std::uint64_t count, const std::string& noun) {
+  return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
 }
 
-int list_all(context& c, const std::vector<list_source>& sources, std::vector<std::string> heads,
-             const std::function<std::vector<std::string>(const json::value&)>& row) {
-  auto most = c.given().has("limit") ? parse_number(c.given().get("limit")) : result<std::uint64_t>{UINT64_MAX};
-  if (!most || *most == 0)
-    return c.fail(fail(errc::usage, "--limit is a number from 1.", c.given().get("limit")));
-  table t{std::move(heads)};
+std::string instance_path(context& c) {
+  return "/ffs/instances/" + coded(c.given().get("instance", "me"));
+}
+
+result<std::string> default_address(context& c, const std::string& wallets_path) {
+  WEIR_TRY(auto all, c.node().get(wallets_path));
+  const bool of_node = wallets_path == "/wallets";
+  for (const auto& w : all["items"].items)
+    if (w[of_node ? "isDefault" : "default"].boolean())
+      return w["addr"].text;
+  return fail(errc::not_found, of_node ? "The node has no address. Create one with `weir wallet new`."
+                                       : "The instance has no address. Create one with `weir ffs wallet new NAME`.");
+}
+
+int report_removal(context& c, const std::string& id, const std::string& removed,
+                   const std::vector<std::string>& left) {
+  const bool dry_run = c.given().has("dry-run");
+  const auto text = id + (dry_run ? "  would remove " : "  removed ") + removed;
+  c.json() ? c.note(text) : c.line(text);
+  if (c.json() && dry_run)
+    c.object(json::writer{}.begin_object().member("id", id).member("dryRun", true).end_object().take());
+  c.out() << std::flush;
+  for (const auto& what : left)
+    c.note("Left: " + what + ".");
+  return 0;
+}
+
+void print_table(context& c, const std::vector<column>& columns, const std::vector<json::value>& items,
+                 const std::string& indent) {
+  auto rows = table_of(columns);
+  for (const auto& item : items)
+    rows.row(cells_of(columns, item));
+  for (const auto& line : rows.empty() ? std::vector<std::string>{} : rows.lines())
+    c.line(indent + line);
+}
+
+result<int> list_all(context& c, const std::vector<list_source>& sources, const std::vector<column>& columns,
+                     const std::function<bool(const json::value&)>& keep) {
+  WEIR_TRY(auto left,
+           c.given().has("limit") ? parse_number(c.given().get("limit")) : result<std::uint64_t>{UINT64_MAX});
+  if (left == 0)
+    return fail(errc::usage, "--limit must be at least 1.", "0");
+  auto rows = table_of(columns);
   status read;
-  std::uint64_t told = 0;
-  for (auto s = sources.begin(); read && told < *most && s != sources.end(); ++s)
+  for (auto s = sources.begin(); read && left > 0 && s != sources.end(); ++s)
     read = c.node().each(s->path, s->what, [&](const json::value& item) {
-      c.json() ? c.object(item) : t.row(row(item));
-      return ++told < *most;
+      if (keep && !keep(item))
+        return true;
+      c.json() ? c.object(item) : rows.row(cells_of(columns, item));
+      return --left > 0;
     });
-  if (!c.json() && (read || !t.empty()))
-    for (const auto& l : t.lines())
-      c.line(l);
-  return c.done(read);
+  if (!c.json() && (read || !rows.empty()))
+    for (const auto& line : rows.lines())
+      c.line(line);
+  WEIR_CHECK(read);
+  return 0;
+}
+
+std::vector<column> wallet_columns(const char* is_default) {
+  return {{"ADDRESS", "{addr}"},      {"NAME", "{name}"},         {"BALANCE", "{balance:fil}"},
+          {"ESCROW", "{escrow:fil}"}, {"LOCKED", "{locked:fil}"}, {"DATACAP", "{datacap:datacap}"},
+          {"DEFAULT", is_default}};
 }
 
 std::int64_t chain_began(context& c) {
@@ -166,42 +216,13 @@ std::int64_t chain_began(context& c) {
   return node ? (*node)["genesisTime"].i64().value_or(0) : 0;
 }
 
-std::string day_text(const json::value& at, std::int64_t began) {
-  auto number = at.i64();
-  if (!number || began == 0)
-    return at.string();
-  return epoch_time_text(epoch{*number}, began).substr(0, std::string_view{"2026-11-21"}.size());
-}
-
-int show_item(context& c, const std::string& path) {
-  auto item = c.node().get(path);
-  if (!item)
-    return c.fail(item.error());
-  if (c.json()) {
-    c.object(*item);
-    return 0;
-  }
-  show_members(c, *item, chain_began(c));
-  return 0;
-}
-
-int show_answer(context& c, const result<json::value>& answer, std::string_view member) {
-  if (!answer)
-    return c.fail(answer.error());
-  c.json() ? c.object(*answer) : c.line((*answer)[member].text);
-  return 0;
-}
-
-int show_secret(context& c, const result<json::value>& made, std::string_view member, const std::string& note) {
-  if (!made)
-    return c.fail(made.error());
-  if (c.json()) {
-    c.object(*made);
-  } else {
-    c.line((*made)["id"].text + "  " + (*made)[member].text);
-    c.note(note);
-  }
-  return 0;
+column day_column(const char* heading, const char* member, std::int64_t began) {
+  return {heading, [member, began](const json::value& item) -> std::string {
+            const auto at = item[member].i64().value_or(-1);
+            if (at < 0 || began == 0)
+              return at < 0 ? "-" : std::to_string(at);
+            return epoch_time_text(epoch{at}, began).substr(0, std::string_view{"2026-11-21"}.size());
+          }};
 }
 
 } // namespace weir::cli

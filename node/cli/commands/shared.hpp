@@ -14,6 +14,7 @@ struct named_content {
   std::string path; ///< inside it, without the leading "/"
 };
 named_content take_apart(const std::string& text);
+bool is_uuid(std::string_view text);
 
 /// All contents with this CID (or the one with this id) that the caller may see,
 /// with deals and pieces. errc::not_found when there is none.
@@ -37,55 +38,75 @@ result<std::string> status_object(client& node, const json::value& content);
 
 /// Of attoFIL: "2.5 FIL"; "unknown" for null.
 std::string fil_of(const json::value& atto);
-/// What a verified client may still publish: "32 GiB"; empty for who is none.
-std::string datacap_of(const json::value& bytes);
 /// A body with one member.
 std::string one_member(std::string_view name, const std::string& value);
 
-/// --limit, of a command that lists.
-extern const option limit_option;
-/// A command that lists items: --json gives them as they are, else a table. No more than --limit.
-int list_items(context& c, const std::string& path, const query& q, std::vector<std::string> heads,
-               const std::function<std::vector<std::string>(const json::value&)>& row);
-/// The same for several lists, one after the other.
+/// "1 deal", "2 deals".
+std::string counted(std::uint64_t count, const std::string& noun);
+/// Replaces each "{member.inner}" in `pattern` with that member of `item`, and "{0}" with the first argument. A format
+/// may follow a colon: size, fil, datacap, time, short, list, yes (empty for false) or yesno.
+std::string fill(std::string_view pattern, const json::value& item, std::span<const std::string> arguments = {});
+
+inline const option limit_option{"limit", "N", "list at most this many", false, {}, not_sent};
+inline const option instance_option{"instance", "INSTANCE", "the instance to act on (default: that of the token)",
+                                    false,      {},         not_sent};
+inline const option dry_run_option{"dry-run", "", "show what would be removed, and change nothing",
+                                   false,     {}, not_sent};
+inline const option from_option{"from", "SOURCE", "read only from this source", false, {"local", "provider"}};
+
+/// The route of --instance, or of the token's instance.
+std::string instance_path(context& c);
+/// The default address in the list at `wallets_path`.
+result<std::string> default_address(context& c, const std::string& wallets_path = "/wallets");
+/// Prints what a command removed, or with --dry-run would remove, and on standard error what is left. With --json a
+/// dry run prints an object, and a real one only notes. Returns the exit status 0.
+int report_removal(context& c, const std::string& id, const std::string& removed, const std::vector<std::string>& left);
+
+/// A column of a table. Its cells come from a pattern for `fill` or from a function of the item.
+struct column {
+  using function = std::function<std::string(const json::value&)>;
+  column(const char* heading, function cell) : heading{heading}, cell{std::move(cell)} {}
+  column(const char* heading, const char* pattern)
+      : column{heading, [pattern](const json::value& item) { return fill(pattern, item); }} {}
+
+  std::string heading;
+  function cell;
+};
 struct list_source {
   std::string path;
   query what;
 };
-int list_all(context& c, const std::vector<list_source>& sources, std::vector<std::string> heads,
-             const std::function<std::vector<std::string>(const json::value&)>& row);
+/// Prints the items of several lists that `keep` accepts, up to --limit: as a table, or with --json unchanged.
+result<int> list_all(context& c, const std::vector<list_source>& sources, const std::vector<column>& columns,
+                     const std::function<bool(const json::value&)>& keep = {});
+void print_table(context& c, const std::vector<column>& columns, const std::vector<json::value>& items,
+                 const std::string& indent = {});
+/// A column with the day of the epoch in `member`. `began` is as `chain_began` returns it.
+column day_column(const char* heading, const char* member, std::int64_t began);
+/// The columns of an address with its funds. `is_default` is the pattern of the last one.
+std::vector<column> wallet_columns(const char* is_default);
 /// The chain's first epoch, seconds since 1970. 0 when the node does not say: then epochs are shown as numbers.
 std::int64_t chain_began(context& c);
-/// The day of an epoch, for tables.
-std::string day_text(const json::value& at, std::int64_t began);
-/// A command that shows one thing: --json as it is, else one line a member.
-int show_item(context& c, const std::string& path);
-/// An answer: --json as it is, else this member of it.
-int show_answer(context& c, const result<json::value>& answer, std::string_view member);
-/// A secret that is shown once: what comes before it, and what is said about it.
-int show_secret(context& c, const result<json::value>& answer, std::string_view member, const std::string& note);
 /// The members of an object, one line each, nested ones indented; sizes and amounts as the lists have them, times as
 /// dates, epochs too where it is known when (in seconds since 1970) the chain began. members.cpp.
 void show_members(context& c, const json::value& v, std::int64_t genesis = 0, const std::string& indent = {});
 
 // The commands, one file each group.
 std::vector<command> process_commands();
-std::vector<command> deal_resolve_commands();
 std::vector<command> add_commands();
 std::vector<command> content_commands();
 std::vector<command> get_commands();
 std::vector<command> dag_commands();
 std::vector<command> bucket_commands();
-std::vector<command> pin_commands();
 std::vector<command> place_commands();
 std::vector<command> wallet_commands();
-std::vector<command> token_commands();
+std::vector<command> pin_and_token_commands();
 std::vector<command> ffs_commands();
 std::vector<command> watch_commands();
 std::vector<command> devnet_commands();
 std::vector<command> demo_commands();
 std::vector<command> doctor_commands();
-std::vector<command> estimate_commands();
+std::vector<command> reference_commands();
 std::vector<command> shell_commands();
 
 } // namespace weir::cli

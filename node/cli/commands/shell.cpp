@@ -13,11 +13,9 @@ int version_command(context& c) {
   return 0;
 }
 
-int completion(context& c) {
-  auto text = completion_script(c.argument(0), commands());
-  if (!text)
-    return c.fail(text.error());
-  c.json() ? c.object(one_member("script", *text)) : void(c.out() << *text);
+result<int> completion(context& c) {
+  WEIR_TRY(auto text, completion_script(c.argument(0), commands()));
+  c.json() ? c.object(one_member("script", text)) : void(c.out() << text);
   return 0;
 }
 
@@ -31,23 +29,10 @@ int crash_points(context& c) {
 
 std::vector<command> shell_commands() {
   return {
-      {"completion",
-       "bash|zsh|fish",
-       "Print a script that completes weir's commands in a shell.",
-       "weir completion bash > /etc/bash_completion.d/weir",
-       {},
-       1,
-       1,
+      {"completion bash|zsh|fish", "Print a shell completion script.", "bash > /etc/bash_completion.d/weir",
        completion},
-      {"version", "", "Print the version.", "weir version", {}, 0, 0, version_command},
-      {"debug crash-points",
-       "",
-       "List the named places at which a test can kill the node.",
-       "weir debug crash-points",
-       {},
-       0,
-       0,
-       crash_points},
+      {"version", "Print the version.", "", version_command},
+      {"debug crash-points", "List the named points at which a test can kill the node.", "", crash_points},
   };
 }
 

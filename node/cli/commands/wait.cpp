@@ -114,7 +114,7 @@ private:
   /// Once: it may take days.
   void say_what_it_waits_for() {
     if (!std::exchange(told_, true))
-      bar_.show("until the bucket is ready; weir bucket close " + now_["bucket"].text + " packs it now");
+      bar_.show("waiting for the bucket to close; `weir bucket close " + now_["bucket"].text + "` packs it now");
   }
 
   context& c_;

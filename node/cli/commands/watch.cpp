@@ -45,7 +45,9 @@ public:
           opened_ = true;
           node_.reached();
         });
-    return lost_ ? status{fail(errc::compacted, "That revision is no longer kept.", from_)} : ended;
+    return lost_ ? status{fail(errc::compacted, "The journal no longer has this revision. Start from a later one.",
+                               from_)}
+                 : ended;
   }
 
   /// Or nobody reads on.
@@ -78,12 +80,11 @@ private:
 };
 
 /// A stream that broke is taken up again where it was; ends by --count or a signal.
-int watch_events(context& c) {
-  auto count = c.given().has("count") ? parse_number(c.given().get("count")) : result<std::uint64_t>{UINT64_MAX};
-  if (!count)
-    return c.fail(fail(errc::usage, "--count is a number.", c.given().get("count")));
+result<int> watch_events(context& c) {
+  WEIR_TRY(auto count,
+           c.given().has("count") ? parse_number(c.given().get("count")) : result<std::uint64_t>{UINT64_MAX});
   patience node{[&](const std::string& text) { c.note(text); }};
-  watching w{c, *count, node};
+  watching w{c, count, node};
   for (;;) {
     auto ended = w.once();
     if (w.enough())
@@ -92,25 +93,20 @@ int watch_events(context& c) {
     // Nobody there at first is a wrong --api rather than a restart.
     bool never = !w.opened() && why.code != errc::overloaded;
     if (never || !node.try_again(why))
-      return c.fail(why);
+      return why;
   }
 }
 
 } // namespace
 
 std::vector<command> watch_commands() {
-  return {
-      {"watch",
-       "",
-       "Follow the events as they are committed.",
-       "weir watch --from 0 --kind deal --json",
-       {{"from", "REV", "behind this revision; 0 is the whole journal"},
-        {"kind", "KIND", "only these, as content.active or deal; may be repeated", true},
-        {"count", "N", "end after so many transactions"}},
-       0,
-       0,
-       watch_events},
-  };
+  return {{"watch",
+           "Print events as they are committed.",
+           "--from 0 --kind deal --json",
+           watch_events,
+           {{"from", "REV", "start after this revision; 0 replays the whole journal"},
+            {"kind", "KIND", "only this event (content.active), group of events (deal), or alerts", true},
+            {"count", "N", "exit after this many transactions"}}}};
 }
 
 } // namespace weir::cli

@@ -82,15 +82,12 @@ status into_file(context& c, tree_import_options options, progress& bar) {
 
 status into_pieces(context& c, tree_import_options import, progress& bar) {
   if (c.argument(0) == "-" || resolve_source(c.argument(0)).value_or({}).is_stream)
-    return fail(errc::usage, "Pieces are made of files and folders, which can be read again after an interruption. "
-                             "Write a pipe to one CAR with -o FILE.car.");
+    return fail(errc::usage, "Pieces cannot be made from a pipe, which cannot be reread after an interruption. Write "
+                             "one CAR with -o FILE.car.");
   const fs::path folder{c.given().get("output")};
   piece_set_options options{.import = std::move(import), .replace = c.given().has("force")};
   if (c.given().has("piece-size")) {
-    auto size = parse_size(c.given().get("piece-size"));
-    if (!size)
-      return fail(errc::usage, size.error().message, c.given().get("piece-size"));
-    options.piece_size = *size;
+    WEIR_TRY(options.piece_size, parse_size(c.given().get("piece-size")));
   }
   options.import.go_on = [&](const import_progress& p) {
     bar.update(p.bytes);
@@ -100,28 +97,25 @@ status into_pieces(context& c, tree_import_options import, progress& bar) {
   WEIR_TRY(auto made, import_to_pieces(c.argument(0), folder, options));
   bar.finish();
   if (made.resumed > 0)
-    c.note(std::to_string(made.resumed) + " pieces were there from an earlier run.");
+    c.note(std::to_string(made.resumed) + " pieces were reused from an earlier run.");
   for (const auto& p : made.pieces)
     say(c, folder / (p.id.text() + ".car"), p.car);
   c.note("root " + made.whole.id.text());
   return {};
 }
 
-int create(context& c) {
+result<int> create(context& c) {
   const auto& g = c.given();
-  auto options = import_options_of(g);
-  if (!options)
-    return c.fail(options.error());
+  WEIR_TRY(auto options, import_options_of(g));
   auto out = g.get("output");
   if (out.empty())
-    return c.fail(fail(errc::usage, "Say where it goes: -o FILE.car, or -o DIR for pieces."));
+    return fail(errc::usage, "The output path is required. Pass -o FILE.car, or -o DIR for pieces.");
   std::error_code hidden; // whoever may not look gets to know it when the file is made
   const bool pieces = g.has("piece-size") || out.back() == '/' || fs::is_directory(out, hidden);
-  options->on_passed_over = [&c](const std::string& path) { c.note(path + " is the output and is left out."); };
-  say_left_out(c, c.argument(0), *options);
+  options.on_passed_over = [&c](const std::string& path) { c.note(path + " is the output and is left out."); };
+  say_left_out(c, c.argument(0), options);
   progress bar{c.err(), error_is_terminal() && !c.json()};
-  auto done = pieces ? into_pieces(c, std::move(*options), bar) : into_file(c, std::move(*options), bar);
-  return done ? 0 : c.fail(done.error());
+  return c.done(pieces ? into_pieces(c, std::move(options), bar) : into_file(c, std::move(options), bar));
 }
 
 } // namespace
@@ -129,11 +123,11 @@ int create(context& c) {
 std::vector<command> car_create_commands() {
   auto options = import_option_table();
   options.push_back(
-      {"output", "FILE|-|DIR", "-o: one CAR (- is standard output), or a folder for pieces named by their piece CID"});
-  options.push_back({"force", "", "over a file that is there, or pieces of another unfinished run"});
-  options.push_back({"piece-size", "SIZE", "padded size of a piece, a power of two; 32GiB unless told"});
-  return {{"car create", "PATH|-", "Make a CAR of files and folders, or pieces of a size; goes on where it stopped.",
-           "weir car create photos -o pieces/ --piece-size 32GiB", std::move(options), 1, 1, create}};
+      {"output", "FILE|-|DIR", "one CAR (- is standard output), or a folder for pieces named by piece CID; required"});
+  options.push_back({"force", "", "overwrite an existing file, or the pieces of another unfinished run"});
+  options.push_back({"piece-size", "SIZE", "padded piece size, a power of two (default: 32GiB)"});
+  return {{"car create PATH|-", "Pack files into one CAR or into pieces. An interrupted run of pieces resumes.",
+           "photos -o pieces/ --piece-size 32GiB", create, std::move(options)}};
 }
 
 } // namespace weir::cli

@@ -44,7 +44,7 @@ int write_and_report(context& c, block_source& blocks, const unixfs::node_info& 
   if (made->lost == 0)
     return 0;
   return c.fail(fail(errc::corrupt, "Not everything could be extracted. Lost paths: " + std::to_string(made->lost)
-                                        + ". Whole files written: " + std::to_string(made->files) + "."));
+                                        + ". Complete files written: " + std::to_string(made->files) + "."));
 }
 
 result<int> extract_one(context& c, const fs::path& out) {
@@ -52,7 +52,7 @@ result<int> extract_one(context& c, const fs::path& out) {
   WEIR_TRY(auto cars, open_cars(c, c.argument(0), folder));
   auto root = root_of(c, cars);
   if (!root && root.error().code == errc::usage)
-    root.error().message += " --all takes all of them.";
+    root.error().message += " Pass --all to extract all of them.";
   if (!root) {
     const int exit_status = c.fail(root.error());
     return cars.damage.empty() ? exit_status : 1;
@@ -64,7 +64,7 @@ result<int> extract_one(context& c, const fs::path& out) {
                 "This DAG is not UnixFS, so it has no files. Name a path to a file in it, or use `weir dag import`.",
                 node.id.text());
   if (out == "-" && node.kind == unixfs::node_kind::directory)
-    return fail(errc::usage, "A folder does not fit into standard output; name a file in it, or a folder with -o.");
+    return fail(errc::usage, "A folder cannot be written to standard output. Name a file in it, or pass -o DIR.");
   const auto slash = path.find_last_not_of('/');
   const auto name = slash == path.npos ? root->text() : fs::path{path.substr(0, slash + 1)}.filename().string();
   const int exit_status = write_and_report(c, *cars.blocks, node, name, out);
@@ -92,10 +92,10 @@ result<int> extract_root(context& c, block_source& blocks, const cid& root, cons
 /// others.
 result<int> extract_all(context& c, const fs::path& out) {
   if (out == "-" || c.given().arguments.size() > 1 || c.given().has("root"))
-    return fail(errc::usage, "--all writes everything into a folder: it goes with -o DIR alone.");
+    return fail(errc::usage, "--all needs -o DIR, and cannot be combined with a path or --root.");
   std::error_code failed;
   if (fs::create_directories(out, failed); failed)
-    return fail(errc::io, "The folder cannot be made: " + failed.message(), out.string());
+    return fail(errc::io, "The folder cannot be created: " + failed.message(), out.string());
   WEIR_TRY(auto cars, open_cars(c, c.argument(0), out));
   const auto roots = cars.graph.all_roots();
   if (roots.empty())
@@ -110,29 +110,24 @@ result<int> extract_all(context& c, const fs::path& out) {
   return worst;
 }
 
-int extract(context& c) {
+result<int> extract(context& c) {
   const fs::path out{output_name(c.given())};
   if (out.empty())
-    return c.fail(fail(errc::usage, "Say where it goes: -o OUT."));
-  const auto outcome = c.given().has("all") ? extract_all(c, out) : extract_one(c, out);
-  return outcome ? *outcome : c.fail(outcome.error());
+    return fail(errc::usage, "The output path is required. Pass -o OUT.");
+  return c.given().has("all") ? extract_all(c, out) : extract_one(c, out);
 }
 
 } // namespace
 
 std::vector<command> car_extract_commands() {
-  return {
-      {"car extract",
-       "FILE|DIR|- [PATH]",
-       "Write the files of a CAR or piece (or of a folder's CARs), or what is at a path in it, every block verified.",
-       "weir car extract data.car photos/2024 -o photos",
-       {{"output", "OUT", "-o: file or folder to write, - for standard output"},
-        {"root", "CID", "the root to write; needed when the blocks do not determine one"},
-        {"all", "", "all roots, each into OUT under its CID; as CID.car if it is not UnixFS"},
-        {"force", "", "over files that are there"}},
-       1,
-       2,
-       extract}};
+  return {{"car extract FILE|DIR|- [PATH]",
+           "Extract files from a CAR, a piece or a folder of CARs, verifying every block.",
+           "data.car photos/2024 -o photos",
+           extract,
+           {{"output", "OUT", "file or folder to write, or - for standard output; required"},
+            {"root", "CID", "the root to extract; needed when the blocks do not determine one"},
+            {"all", "", "extract every root to OUT/CID, or to OUT/CID.car if it is not UnixFS"},
+            force_option}}};
 }
 
 } // namespace weir::cli

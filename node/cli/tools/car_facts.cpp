@@ -18,8 +18,8 @@ status check_readable(const std::string& path) {
   if (path == "-" || std::filesystem::is_regular_file(what))
     return {};
   if (!std::filesystem::exists(what))
-    return fail(errc::not_found, "There is no such file.", path);
-  return fail(errc::unsupported, "This is no file.", path);
+    return fail(errc::not_found, "The file does not exist.", path);
+  return fail(errc::unsupported, "The path is not a regular file.", path);
 }
 
 /// The part of `data`, which lies at `offset` of the file, that is inside `range`.
@@ -103,7 +103,7 @@ status fit_piece_size(const parsed& given, commitment& made) {
   auto text = given.get("piece-size");
   auto size = parse_size(text);
   if (!size || !valid_piece_size(*size) || *size < made.padded_size)
-    return fail(errc::usage, "--piece-size is a power of two that holds the data.", text,
+    return fail(errc::usage, "--piece-size must be a power of two that is large enough for the data.", text,
                 "from " + std::to_string(made.padded_size));
   made = extended_to(made, *size);
   return {};

@@ -42,7 +42,7 @@ result<std::unique_ptr<car_file>> open_one_car(const found_car& found, opened_ca
 status open_car_folder(const std::string& folder, opened_cars& cars) {
   WEIR_TRY(auto found, cars_below(folder));
   if (found.empty())
-    return fail(errc::not_found, "There is no CAR here (a file whose name ends with .car).", folder);
+    return fail(errc::not_found, "No .car file was found.", folder);
   std::vector<std::unique_ptr<car_file>> files;
   for (const auto& car : found) {
     if (auto file = open_one_car(car, cars))

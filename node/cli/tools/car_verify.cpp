@@ -34,14 +34,13 @@ public:
       const bool identity = e.hash == static_cast<std::uint64_t>(hash_code::identity);
       if (!identity && (found == by_frame_.end() || found->second != short_hash(e.digest)))
         return fail(errc::malformed,
-                    "The index of the CAR names a block that is not where it says; make it anew with "
-                    "`weir car index`.",
+                    "The CAR's index has a wrong offset for a block. Rebuild it with `weir car index`.",
                     "at byte " + std::to_string(e.offset));
       named.insert(short_hash(e.digest));
     }
     for (const auto& [frame, digest] : by_frame_)
       if (named.count(digest) == 0)
-        return fail(errc::malformed, "A block is not in the index of the CAR; make it anew with `weir car index`.",
+        return fail(errc::malformed, "A block is missing from the CAR's index. Rebuild it with `weir car index`.",
                     "at byte " + std::to_string(frame - start));
     return {};
   }
@@ -115,18 +114,19 @@ verified_roots roots_of(const car_graph& graph, const result<root_choice>& choic
 
 void say_text(context& c, const verified_car& car, const verified_roots& found) {
   const auto count = std::to_string(car.summary.blocks);
-  c.line(car.damage ? "Every one of its " + count + " blocks is what its CID says."
-                    : "It is damaged. " + count + " blocks are intact; `weir car extract` writes the whole files.");
+  c.line(car.damage
+             ? "All " + count + " blocks match their CIDs."
+             : "The CAR is damaged. " + count + " blocks are intact; `weir car extract` recovers the complete files.");
   for (const auto& root : found.roots)
     c.line("root " + root.text());
   if (!found.unreachable.empty())
-    c.line("Some blocks are not reachable from a root of its header. Their roots: " + list_cids(found.unreachable)
+    c.line("Some blocks are not reachable from a root in the header. Their roots: " + list_cids(found.unreachable)
            + ".");
   for (const auto& root : car.graph.header_roots())
     if (!car.graph.has(root))
-      c.line("Its DAG is not complete: the header names the root " + root.text() + ", which is not in it.");
+      c.line("The DAG is incomplete: the header names the root " + root.text() + ", which is missing.");
   if (const auto missing = car.graph.any_missing())
-    c.line("Its DAG is not complete: " + std::to_string(car.graph.missing()) + " linked blocks are not in it, as "
+    c.line("The DAG is incomplete: " + std::to_string(car.graph.missing()) + " linked blocks are missing, such as "
            + missing->id.text() + ".");
   if (const auto unread = car.graph.undecodable(); unread > 0)
     c.line("The links of " + std::to_string(unread) + (unread == 1 ? " block" : " blocks")
@@ -174,14 +174,11 @@ int verify_car(context& c) {
 } // namespace
 
 std::vector<command> car_verify_commands() {
-  return {{"car verify",
-           "FILE|-",
-           "Check every block of a CAR or piece against its CID, and that its DAG is complete and its index right.",
-           "weir car verify data.car",
-           {{"partial", "", "blocks that are linked to may be in other CARs"}},
-           1,
-           1,
-           verify_car}};
+  return {{"car verify FILE|-",
+           "Verify the blocks, the completeness and the index of a CAR or piece.",
+           "data.car",
+           verify_car,
+           {{"partial", "", "allow links to blocks that are not in this CAR"}}}};
 }
 
 } // namespace weir::cli

@@ -33,15 +33,15 @@ status index_to(const parsed& given, const std::string& out, car_index_format fo
   WEIR_CHECK(check_output(given));
   WEIR_TRY(auto file, whole_output::open(out, given.has("force")));
   if (file->part().empty())
-    return fail(errc::unsupported, "An index goes into a file, not into a pipe or a device.", out);
+    return fail(errc::unsupported, "The output must be a regular file, not a pipe or a device.", out);
   WEIR_CHECK(write_car_v2(given.arguments[0], file->part(), format));
   return file->finish();
 }
 
-int index(context& c) {
+int index_car(context& c) {
   auto out = output_name(c.given());
   if (out.empty())
-    return c.fail(fail(errc::usage, "Say where it goes: -o FILE.car."));
+    return c.fail(fail(errc::usage, "The output path is required. Pass -o FILE.car."));
   auto format = c.given().get("format") == "sorted" ? car_index_format::sorted : car_index_format::multihash_sorted;
   auto done = index_to(c.given(), out, format);
   if (done && c.json())
@@ -49,7 +49,7 @@ int index(context& c) {
   return c.done(done);
 }
 
-int commp(context& c) {
+result<int> commp(context& c) {
   commp_stream stream;
   bool first = true;
   auto read = each_part(c.argument(0), [&](bytes_view data) {
@@ -59,11 +59,9 @@ int commp(context& c) {
     stream.update(data);
     return status{};
   });
-  if (!read)
-    return c.fail(read.error());
+  WEIR_CHECK(read);
   auto made = stream.finish();
-  if (auto fits = fit_piece_size(c.given(), made); !fits)
-    return c.fail(fits.error());
+  WEIR_CHECK(fit_piece_size(c.given(), made));
   auto id = piece_cid_v1(made.root).text();
   if (!c.json()) {
     c.line(id + "  " + std::to_string(made.padded_size) + "  " + c.argument(0));
@@ -81,25 +79,19 @@ int commp(context& c) {
 
 std::vector<command> car_commands() {
   return {
-      {"car ls", "FILE|-", "List the blocks of a CAR, or of a piece.", "weir car ls data.car", {}, 1, 1, list},
-      {"car index",
-       "FILE",
-       "Make a CAR of version 2 with an index.",
-       "weir car index data.car -o indexed.car",
-       {{"output", "FILE", "-o: where it goes"},
-        {"force", "", "over a file that is there"},
-        {"format", "NAME", "sorted or multihash-sorted", false, {"sorted", "multihash-sorted"}}},
-       1,
-       1,
-       index},
-      {"commp",
-       "FILE|-",
+      {"car ls FILE|-", "List the blocks of a CAR or piece.", "data.car", list},
+      {"car index FILE",
+       "Write an indexed CARv2.",
+       "data.car -o indexed.car",
+       index_car,
+       {{"output", "FILE", "file to write; required"},
+        force_option,
+        {"format", "NAME", "index format (default: multihash-sorted)", false, {"sorted", "multihash-sorted"}}}},
+      {"commp FILE|-",
        "Print the piece CID of a file.",
-       "weir commp data.car",
-       {{"piece-size", "SIZE", "of the piece that it will be in, when that is larger"}},
-       1,
-       1,
-       commp},
+       "data.car",
+       commp,
+       {{"piece-size", "SIZE", "pad to this piece size, a power of two"}}},
   };
 }
 

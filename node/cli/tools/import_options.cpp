@@ -17,7 +17,7 @@ result<std::uint64_t> hash_named(const std::string& name) {
     return hash_code::sha3_256;
   if (name == "blake2b-256")
     return hash_code::blake2b_256;
-  return fail(errc::usage, "--hash is sha2-256, sha2-512, sha3-256 or blake2b-256.", name);
+  return fail(errc::usage, "--hash must be sha2-256, sha2-512, sha3-256 or blake2b-256.", name);
 }
 
 /// Leaves `into` alone when the option is not there.
@@ -27,7 +27,7 @@ status take_number(const parsed& given, std::string_view name, T& into) {
     return {};
   auto n = parse_number(given.get(name));
   if (!n)
-    return fail(errc::usage, "--" + std::string{name} + " is a number.", given.get(name));
+    return fail(errc::usage, "--" + std::string{name} + " must be a whole number.", given.get(name));
   into = static_cast<T>(*n);
   return {};
 }
@@ -52,7 +52,7 @@ status take_attributes(const parsed& given, tree_import_options& out) {
   if (!out.keep_mode && !out.keep_mtime)
     return {};
   if (given.get("raw-leaves") == "true")
-    return fail(errc::usage, "Raw leaves have no place for mode and time: leave --raw-leaves away.");
+    return fail(errc::usage, "--raw-leaves cannot be combined with --preserve-mode or --preserve-mtime.");
   out.how.raw_leaves = false;
   return {};
 }
@@ -68,24 +68,20 @@ status take_inline(const parsed& given, unixfs::profile& how) {
 
 std::vector<option> import_option_table() {
   return {
-      {"profile", "NAME", "unixfs-v1-2025 (unless told), unixfs-v0-2015, legacy-cid-v0, legacy-cid-v1, …"},
-      {"cid-version",
-       "0|1",
-       "version of the CIDs; without --profile 0 also means leaves that are not raw",
-       false,
-       {"0", "1"}},
-      {"raw-leaves", "true|false", "leaves are the bytes themselves", false, {"true", "false"}},
+      profile_option,
+      {"cid-version", "0|1", "CID version; without --profile, 0 also turns raw leaves off", false, {"0", "1"}},
+      {"raw-leaves", "true|false", "store file data as raw blocks", false, {"true", "false"}},
       {"chunker", "TEXT", "size-BYTES, rabin-MIN-AVG-MAX or buzhash"},
-      {"max-file-links", "N", "links of a file's node"},
-      {"max-directory-links", "N", "entries of a folder before it becomes a HAMT; 0 is by its size"},
-      {"max-hamt-fanout", "N", "width of a HAMT: a power of two from 8 to 1024"},
+      {"max-file-links", "N", "maximum links in a file node"},
+      {"max-directory-links", "N", "entries at which a folder becomes a HAMT; 0 decides by size"},
+      {"max-hamt-fanout", "N", "width of a HAMT, a power of two from 8 to 1024"},
       {"hash", "NAME", "sha2-256, sha2-512, sha3-256 or blake2b-256"},
-      {"inline", "", "small blocks go into their CID"},
-      {"inline-limit", "BYTES", "up to this size; 32 unless told"},
-      {"trickle", "", "the trickle layout"},
-      {"hidden", "", "names that begin with a dot, too"},
+      {"inline", "", "inline small blocks into their CIDs"},
+      {"inline-limit", "BYTES", "largest block to inline, in bytes (default: 32)"},
+      {"trickle", "", "use the trickle layout"},
+      {"hidden", "", "include names that begin with a dot"},
       {"preserve-mode", "", "keep permissions"},
-      {"preserve-mtime", "", "keep times of modification"},
+      {"preserve-mtime", "", "keep modification times"},
   };
 }
 
@@ -94,15 +90,14 @@ result<tree_import_options> import_options_of(const parsed& given) {
   if (given.has("profile")) {
     auto named = unixfs::find_profile(given.get("profile"));
     if (!named)
-      return fail(errc::usage, "There is no such profile; there are " + named.error().limit + ".",
-                  given.get("profile"));
+      return fail(errc::usage, "--profile must be one of " + named.error().limit + ".", given.get("profile"));
     out.how = *named;
   }
   WEIR_CHECK(take_version(given, out.how));
   if (given.has("chunker")) {
     auto chunks = unixfs::chunking::parse(given.get("chunker"));
     if (!chunks)
-      return fail(errc::usage, "--chunker: " + chunks.error().message + ".", given.get("chunker"));
+      return fail(errc::usage, "--chunker: " + chunks.error().message, given.get("chunker"));
     out.how.chunks = *chunks;
   }
   WEIR_CHECK(take_number(given, "max-file-links", out.how.file_links));
@@ -123,7 +118,7 @@ void say_left_out(context& c, const std::string& path, const tree_import_options
     c.note(path + " is a symbolic link; its target " + source->path.string() + " is read.");
   if (const auto left_out = path == "-" ? 0 : count_left_out(path, options); left_out > 0)
     c.note(std::to_string(left_out) + (left_out == 1 ? " hidden file is" : " hidden files are")
-           + " left out; --hidden takes them in.");
+           + " left out. Pass --hidden to include them, as `weir add` does.");
 }
 
 } // namespace weir::cli

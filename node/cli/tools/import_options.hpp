@@ -6,6 +6,10 @@
 
 namespace weir::cli {
 
+inline const option profile_option{"profile", "NAME",
+                                   "UnixFS profile: unixfs-v1-2025 (default), unixfs-v0-2015 (Qm… CIDs), "
+                                   "legacy-cid-v0, legacy-cid-v1, test-cid-v1 or test-cid-v1-wide"};
+
 /// Entries for a command's table.
 std::vector<option> import_option_table();
 

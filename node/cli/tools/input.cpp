@@ -17,7 +17,7 @@ result<std::size_t> read_some(int fd, std::span<std::uint8_t> into, const std::s
     if (n >= 0)
       return static_cast<std::size_t>(n);
     if (errno != EINTR)
-      return os_error(errno, "the file could not be read", path);
+      return os_error(errno, "The file cannot be read", path);
   }
 }
 

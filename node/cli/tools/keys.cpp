@@ -16,7 +16,7 @@ using filecoin::key_secret;
 result<key_secret> new_secret(const parsed& given) {
   auto from = given.get("new");
   if (given.has("own") != from.empty())
-    return fail(errc::usage, "Say what seals the keys from now on: --new FILE ('-' is the standard input), or --own.");
+    return fail(errc::usage, "Give either --new FILE (- for standard input) or --own.");
   if (given.has("own"))
     return key_secret{};
   if (from != "-")
@@ -25,7 +25,7 @@ result<key_secret> new_secret(const parsed& given) {
   WEIR_TRY(auto line, single_line(raw, "A passphrase on standard input"));
   key_secret typed{std::move(line)};
   if (typed.words.empty())
-    return fail(errc::invalid_argument, "There is no passphrase in the standard input.");
+    return fail(errc::invalid_argument, "Standard input has no passphrase.");
   return typed;
 }
 
@@ -34,7 +34,7 @@ status reseal(const parsed& given) {
   std::filesystem::path data = given.get("data");
   std::error_code failed;
   if (data.empty())
-    return fail(errc::usage, "Say where the node keeps its data: --data DIR.");
+    return fail(errc::usage, "The data folder is required. Pass --data DIR.");
   if (!std::filesystem::exists(data / "version", failed))
     return fail(errc::not_found, "This is not the data folder of a node.", data.string());
   WEIR_TRY(auto next, new_secret(given));
@@ -43,34 +43,30 @@ status reseal(const parsed& given) {
   return filecoin::keystore::reseal(folder.keys(), present, next);
 }
 
-int passphrase(context& c) {
-  if (auto done = reseal(c.given()); !done)
-    return c.fail(done.error());
+result<int> passphrase(context& c) {
+  WEIR_CHECK(reseal(c.given()));
   bool own = c.given().has("own");
   if (c.json())
     c.object(std::string{R"({"sealedWith":")"} + (own ? "own" : "given") + "\"}");
   else
-    c.line(own ? "The keys open with the key file beside them." : "The keys open with the new passphrase or key file.");
-  c.note("Copies of the folder that were made before open with the former one.");
+    c.line(own ? "The keys are now encrypted with the key file in the data folder."
+               : "The keys are now encrypted with the new passphrase or key file.");
+  c.note("Earlier backups of the data folder still need the old passphrase or key file.");
   return 0;
 }
 
 } // namespace
 
 std::vector<command> key_commands() {
-  return {
-      {"wallet passphrase",
-       "",
-       "Change the passphrase or key file that seals the keys; the node must not run.",
-       "weir wallet passphrase --data ~/weir --wallet-key-file old --new new",
-       {{"data", "DIR", "the node's data folder"},
-        {"wallet-key-file", "FILE", "what opens them now; WEIR_WALLET_PASSPHRASE otherwise, or nothing for Weir's own"},
-        {"new", "FILE", "key file, or file with a passphrase, from now on; '-' is a line of the standard input"},
-        {"own", "", "the key file that Weir makes beside the keys, from now on"}},
-       0,
-       0,
-       passphrase},
-  };
+  return {{"wallet passphrase",
+           "Change the passphrase or key file that encrypts the keys. The node must be stopped.",
+           "--data ~/weir --wallet-key-file old --new new",
+           passphrase,
+           {{"data", "DIR", "the node's data folder; required"},
+            {"wallet-key-file", "FILE",
+             "the current key file or passphrase file (default: WEIR_WALLET_PASSPHRASE, or the generated key file)"},
+            {"new", "FILE", "the new key file or passphrase file; - reads a passphrase from standard input"},
+            {"own", "", "use a generated key file in the data folder"}}}};
 }
 
 } // namespace weir::cli

@@ -49,7 +49,7 @@ result<std::uint64_t> size_of(std::string_view name, const std::string& text) {
     return size;
   const bool rounded = ascii_lower(text).find("e+") != text.npos;
   return fail(errc::malformed,
-              std::string{name} + " is a number of bytes."
+              std::string{name} + " must be a number of bytes."
                   + (rounded ? " A spreadsheet may have rounded it: format the column as text and save it again." : ""),
               text);
 }
@@ -63,7 +63,7 @@ result<manifest_entry> entry_of(const texts& t) {
   manifest_entry e;
   e.file = t[1];
   if (e.file.empty())
-    return fail(errc::malformed, "A file has a name.");
+    return fail(errc::malformed, "The file name is empty.");
   WEIR_TRY(e.payload, cid::parse(t[0]));
   WEIR_TRY(auto piece, cid::parse(t[2]));
   WEIR_TRY(e.piece, to_piece_cid_v1(piece));
@@ -71,7 +71,7 @@ result<manifest_entry> entry_of(const texts& t) {
   WEIR_TRY(e.piece_size, size_of(columns[4], t[4]));
   e.piece_size = padded_size(e.piece_size);
   if (!valid_piece_size(e.piece_size))
-    return fail(errc::malformed, "A piece's size is a power of two.", t[4]);
+    return fail(errc::malformed, "piece_size must be a power of two.", t[4]);
   return e;
 }
 
@@ -117,14 +117,14 @@ public:
     WEIR_CHECK(json_ ? json_->finish() : add_row(row_));
     if (!json_ && separator_ == 0 && title_rows_ > 0)
       return no_header();
-    return entries_ > 0 ? status{} : status{fail(errc::malformed, "There is no CAR in this manifest.", path)};
+    return entries_ > 0 ? status{} : status{fail(errc::malformed, "The manifest lists no CARs.", path)};
   }
 
 private:
   error located(error e) const { return at_line(std::move(e), row_line_, manifest_file); }
   error no_header() const {
     return located(
-        fail(errc::malformed, "A manifest begins with a header that names its columns: " + csv_head() + "."));
+        fail(errc::malformed, "A manifest must begin with a header that names its columns: " + csv_head() + "."));
   }
 
   status add_row(const std::string& row) {
@@ -140,7 +140,7 @@ private:
     while (fields->size() > header_.size() && fields->back().empty())
       fields->pop_back();
     if (fields->size() > header_.size() || fields->size() <= std::ranges::max(where_))
-      return located(fail(errc::malformed, "This row has another number of fields than the header.",
+      return located(fail(errc::malformed, "The row and the header have different numbers of fields.",
                           std::to_string(fields->size()), std::to_string(header_.size())));
     texts t;
     for (std::size_t i = 0; i < t.size(); ++i)
@@ -198,7 +198,7 @@ private:
         unused("'" + name + "'");
     for (std::size_t i = 0; i < t.size(); ++i)
       if (t[i].empty())
-        return located(fail(errc::malformed, "The object lacks a member.", std::string{members[i]}));
+        return located(fail(errc::malformed, "The object lacks a field.", std::string{members[i]}));
     return add_entry(t);
   }
 

@@ -41,11 +41,11 @@ result<std::vector<found_car>> cars_of(const parsed& given) {
     } else if (given.arguments.size() == 1) {
       WEIR_TRY(out, cars_below(path));
     } else {
-      return fail(errc::usage, "Name one folder, or files.", path);
+      return fail(errc::usage, "Give either one folder or a list of files.", path);
     }
   }
   if (out.empty())
-    return fail(errc::not_found, "There is no CAR here (a file whose name ends with .car).", given.arguments[0]);
+    return fail(errc::not_found, "No .car file was found.", given.arguments[0]);
   return out;
 }
 
@@ -97,14 +97,13 @@ result<manifest_entry> entry_of(context& c, const found_car& found, manifest_set
 
 status check_set(context& c, const manifest_set& set, const std::vector<found_car>& cars) {
   if (const auto& decoded = set.graph.first_decode_error(); !decoded)
-    return fail(decoded.error().code, decoded.error().message + "; --partial takes it as it is", decoded.error().value);
+    return fail(decoded.error().code, decoded.error().message + " Pass --partial to accept it.", decoded.error().value);
   if (const auto missing = set.graph.any_missing()) {
     const auto count = set.graph.missing();
-    return fail(
-        errc::corrupt,
-        cars[missing->car].path + ": " + std::to_string(count) + (count == 1 ? " block is" : " blocks are")
-            + " linked to and in none of these CARs; get a whole one, or say --partial if the others are elsewhere",
-        missing->id.text());
+    return fail(errc::corrupt,
+                cars[missing->car].path + ": " + std::to_string(count) + (count == 1 ? " block is" : " blocks are")
+                    + " linked to but in none of these CARs. Add the missing CARs, or pass --partial.",
+                missing->id.text());
   }
   auto unlisted = set.graph.top_blocks();
   std::erase_if(unlisted, [&](const cid& top) { return set.roots.contains(top); });
@@ -259,7 +258,7 @@ fs::path folder_of(const parsed& given) {
   return given.arguments[0] == "-" ? fs::path{} : fs::path{given.arguments[0]}.parent_path();
 }
 
-int verify_manifest(context& c) {
+result<int> verify_manifest(context& c) {
   std::size_t cars = 0, bad = 0;
   auto folder = folder_of(c.given());
   progress bar{c.err(), error_is_terminal() && !c.json()};
@@ -271,16 +270,14 @@ int verify_manifest(context& c) {
     bad += found.empty() ? 0 : 1;
     return {};
   };
-  auto read = each_entry(c.argument(0), check, [&](const std::string& warning) { c.note(warning); });
-  if (!read)
-    return c.fail(read.error());
+  WEIR_CHECK(each_entry(c.argument(0), check, [&](const std::string& warning) { c.note(warning); }));
   if (!c.json())
-    c.line(std::to_string(cars - bad) + " of " + std::to_string(cars) + " CARs are what the manifest says.");
+    c.line(std::to_string(cars - bad) + " of " + std::to_string(cars) + " CARs match the manifest.");
   return bad == 0 ? 0 : 1;
 }
 
 /// One implementation, another name.
-command also(std::vector<command> group, std::string_view known, std::string_view name, std::string_view example) {
+command also(std::vector<command> group, std::string_view known, const char* name, const char* example) {
   auto found = std::find_if(group.begin(), group.end(), [&](const command& c) { return c.name == known; });
   auto c = std::move(*found);
   c.name = name;
@@ -291,31 +288,26 @@ command also(std::vector<command> group, std::string_view known, std::string_vie
 } // namespace
 
 std::vector<command> offline_commands() {
-  const option size{"piece-size", "SIZE", "of each piece, when that is larger than its CAR needs"};
   return {
       also(car_create_commands(), "car create", "offline car", "weir offline car photos -o cars/ --piece-size 32GiB"),
       also(car_commands(), "commp", "offline commp", "weir offline commp data.car"),
       also(piece_commands(), "piece aggregate", "offline aggregate", "weir offline aggregate a.car b.car -o pieces/"),
-      {"offline manifest",
-       "DIR|CAR…|-",
-       "List CARs with root, piece CID, size and piece size, each checked; - reads their names from standard input.",
-       "weir offline manifest cars/ -o cars/manifest.csv",
-       {{"output", "FILE|-", "-o: where it goes; standard output otherwise"},
-        {"format", "NAME", "csv, or jsonl: a JSON object a line, as with --json", false, {"csv", "jsonl"}},
-        size,
-        {"partial", "", "blocks that are linked to may be in CARs that are not listed here"},
-        {"force", "", "over a file that is there"}},
-       1,
-       100000,
-       manifest},
-      {"offline verify",
-       "MANIFEST|- [DIR]",
-       "Check CARs against a manifest of either form; names every mismatch, and then fails.",
-       "weir offline verify cars/manifest.csv",
-       {},
-       1,
-       2,
-       verify_manifest},
+      {"offline manifest DIR|CAR…|-",
+       "Verify CARs and list their roots, piece CIDs and sizes. - reads file names from standard input.",
+       "cars/ -o cars/manifest.csv",
+       manifest,
+       {{"output", "FILE|-", "file to write (default: standard output)"},
+        {"format",
+         "NAME",
+         "format of the manifest (default: csv, or jsonl with --json or a .jsonl file)",
+         false,
+         {"csv", "jsonl"}},
+        {"piece-size", "SIZE", "pad every piece to this size, a power of two"},
+        {"partial", "", "allow links to blocks that are in none of these CARs"},
+        force_option}},
+      {"offline verify MANIFEST|- [DIR]",
+       "Check CARs against a CSV or JSON manifest. Lists every mismatch and exits with 1 if there is one.",
+       "cars/manifest.csv", verify_manifest},
   };
 }
 

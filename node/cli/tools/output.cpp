@@ -27,7 +27,7 @@ fs::path followed(fs::path path) {
 } // namespace
 
 error already_taken(const fs::path& path) {
-  return fail(errc::already_exists, "There is something of this name; --force writes over it.", path.string());
+  return fail(errc::already_exists, "The path already exists. Pass --force to overwrite it.", path.string());
 }
 
 result<std::unique_ptr<whole_output>> whole_output::open(const std::string& path, bool force) {
@@ -39,9 +39,9 @@ result<std::unique_ptr<whole_output>> whole_output::open(const std::string& path
   }
   struct stat there {};
   if (::stat(path.c_str(), &there) != 0)
-    return errno == ENOENT ? begin(followed(path), force) : os_error(errno, "This cannot be written.", path);
+    return errno == ENOENT ? begin(followed(path), force) : os_error(errno, "The output cannot be written.", path);
   if (S_ISDIR(there.st_mode))
-    return fail(errc::already_exists, "This is a folder; name a file in it.", path);
+    return fail(errc::already_exists, "The output path is a folder. Name a file in it.", path);
   const bool empty = S_ISREG(there.st_mode) && there.st_size == 0; // as `mktemp` makes it
   if (!force && !empty && (S_ISREG(there.st_mode) || S_ISBLK(there.st_mode)))
     return already_taken(path);
@@ -102,7 +102,7 @@ status check_output(const parsed& given) {
   std::error_code none;
   for (const auto& read : given.arguments)
     if (fs::equivalent(read, out, none))
-      return fail(errc::usage, "This is what is read; name another file for what is made of it.", out);
+      return fail(errc::usage, "The output must not be the input file. Name another file with -o.", out);
   const bool taken = fs::is_regular_file(out, none) && !fs::is_empty(out, none);
   return given.has("force") || !taken ? status{} : already_taken(out);
 }
@@ -113,7 +113,7 @@ result<fs::path> waiting_folder(const std::string& output) {
   if (output == "-" || (there != fs::file_type::not_found && there != fs::file_type::regular)) {
     auto folder = fs::temp_directory_path(none);
     if (none)
-      return os_error(none.value(), "There is no folder for temporary files; TMPDIR names one", folder);
+      return os_error(none.value(), "The folder for temporary files does not exist (check TMPDIR)", folder);
     return folder;
   }
   const fs::path path{output};
@@ -125,8 +125,8 @@ status check_replaceable(const fs::path& path) {
   if (::lstat(path.c_str(), &there) != 0 || S_ISREG(there.st_mode) || S_ISLNK(there.st_mode))
     return {};
   return fail(errc::already_exists,
-              S_ISDIR(there.st_mode) ? "There is a folder where a file goes; move it away."
-                                     : "There is a pipe or a device where a file goes; move it away.",
+              S_ISDIR(there.st_mode) ? "A folder is in the way of this file. Move it away."
+                                     : "A pipe or device is in the way of this file. Move it away.",
               path.string());
 }
 
@@ -144,13 +144,14 @@ status give_name(int folder, const std::string& part, const std::string& name, b
   }
   if (done == 0)
     return {};
-  return errno == EEXIST ? status{already_taken(name)} : status{os_error(errno, "The file cannot get its name.", name)};
+  return errno == EEXIST ? status{already_taken(name)}
+                         : status{os_error(errno, "The finished file cannot be renamed.", name)};
 }
 
 status put_link(int folder, const std::string& target, const std::string& name, bool force) {
   const auto part = unfinished_name();
   if (::symlinkat(target.c_str(), folder, part.c_str()) != 0)
-    return os_error(errno, "The link cannot be made.", name);
+    return os_error(errno, "The link cannot be created.", name);
   auto named = give_name(folder, part, name, force);
   if (!named)
     ::unlinkat(folder, part.c_str(), 0);

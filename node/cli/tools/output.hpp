@@ -14,6 +14,8 @@
 
 namespace weir::cli {
 
+inline const option force_option{"force", "", "overwrite existing files"};
+
 class whole_output {
 public:
   /// What a person named. Links are followed; a pipe or a device is written as

@@ -47,12 +47,12 @@ result<written_piece> aggregate_files(const parsed& given, fs::path& out) {
   std::error_code hidden; // whoever may not look gets to know it when the file is made
   const bool folder = !out.has_filename() || fs::is_directory(out, hidden);
   if (folder && !fs::create_directories(out, hidden) && hidden)
-    return os_error(hidden.value(), "The folder cannot be made.", out.string());
+    return os_error(hidden.value(), "The folder cannot be created.", out.string());
   if (!folder)
     WEIR_CHECK(check_output(given));
   WEIR_TRY(auto file, folder ? whole_output::inside(out / "piece", true) : whole_output::open(out, given.has("force")));
   if (file->part().empty())
-    return fail(errc::unsupported, "A piece goes into a file, not into a pipe or a device.", out.string());
+    return fail(errc::unsupported, "The output must be a regular file, not a pipe or a device.", out.string());
   WEIR_TRY(auto made, write_piece_file(file->part(), sources, limits));
   if (folder) {
     file->call(made.id.text() + ".piece");
@@ -62,20 +62,18 @@ result<written_piece> aggregate_files(const parsed& given, fs::path& out) {
   return made;
 }
 
-int make_aggregate(context& c) {
+result<int> make_aggregate(context& c) {
   fs::path out;
-  auto made = aggregate_files(c.given(), out);
-  if (!made)
-    return c.fail(made.error());
+  WEIR_TRY(const auto made, aggregate_files(c.given(), out));
   if (!c.json()) {
-    c.line(made->id.text() + "  " + out.string());
+    c.line(made.id.text() + "  " + out.string());
     return 0;
   }
   json::writer w;
-  w.begin_object().member("file", out.string()).member("pieceCid", made->id.text());
-  w.member("pieceSize", made->padded_size).key("segments").begin_array();
-  for (std::size_t i = 0; i < made->segments.size(); ++i) {
-    const auto& s = made->segments[i];
+  w.begin_object().member("file", out.string()).member("pieceCid", made.id.text());
+  w.member("pieceSize", made.padded_size).key("segments").begin_array();
+  for (std::size_t i = 0; i < made.segments.size(); ++i) {
+    const auto& s = made.segments[i];
     w.begin_object().member("file", c.argument(i)).member("pieceCid", piece_cid_v1(s.root).text());
     w.member("pieceSize", s.padded_size).member("offset", s.offset).member("length", s.length).end_object();
   }
@@ -87,18 +85,13 @@ int make_aggregate(context& c) {
 } // namespace
 
 std::vector<command> piece_commands() {
-  return {
-      {"piece aggregate",
-       "FILE…",
-       "Put files into one piece, with an index of them (FRC-0058).",
-       "weir piece aggregate a.car b.car -o pieces/",
-       {{"output", "FILE|DIR", "-o: the piece's file, or a folder where it gets its piece CID as name"},
-        {"force", "", "over a file that is there"},
-        {"piece-size", "SIZE", "at least so large, a power of two"}},
-       1,
-       100000,
-       make_aggregate},
-  };
+  return {{"piece aggregate FILE…",
+           "Combine files into one indexed piece (FRC-0058).",
+           "a.car b.car -o pieces/",
+           make_aggregate,
+           {{"output", "FILE|DIR", "file to write, or a folder in which it is named by its piece CID (default: .)"},
+            force_option,
+            {"piece-size", "SIZE", "minimum piece size, a power of two"}}}};
 }
 
 } // namespace weir::cli

@@ -21,10 +21,10 @@ result<aggregate> aggregate_in(const std::string& path) {
   WEIR_TRY(auto commp, commp_of_file(path));
   WEIR_TRY(auto segments, read_piece_index(path, commp.padded_size));
   if (segments.empty())
-    return fail(errc::precondition, "This file has no index of segments at its end.", path);
+    return fail(errc::precondition, "The file is not an aggregate: it has no segment index.", path);
   WEIR_TRY(auto whole, aggregate::create(commp.padded_size, std::move(segments)));
   if (whole.root() != commp.root)
-    return fail(errc::corrupt, "The index of this piece does not describe what is in it.", path);
+    return fail(errc::corrupt, "The piece's index does not match its data.", path);
   return whole;
 }
 
@@ -111,7 +111,7 @@ int prove(context& c) {
   const auto& g = c.given();
   std::error_code ignored;
   if (g.has("bucket") != g.arguments.empty())
-    return c.fail(fail(errc::usage, "Name a piece's file, a content or a piece; or a bucket with --bucket."));
+    return c.fail(fail(errc::usage, "Give either a piece file, a content, a piece CID or --bucket."));
   if (g.has("bucket"))
     return c.done(prove_bucket(c, g.get("bucket")));
   return c.done(std::filesystem::exists(c.argument(0), ignored) ? prove_file(c) : prove_named(c));
@@ -132,9 +132,9 @@ status check_proof(const json::value& v, const std::optional<cid>& piece, tally&
   WEIR_TRY(auto proof, json::read_proof(v));
   WEIR_TRY(auto proved, verify(proof));
   if (piece && proved.piece != *piece)
-    return fail(errc::invalid_argument, "The proof holds for another piece.", proved.piece.text(), piece->text());
+    return fail(errc::invalid_argument, "The proof is for another piece.", proved.piece.text(), piece->text());
   if (v.has("cid") && v["parts"].u64().value_or(1) == 1 && v["cid"].text != proof.root.text())
-    return fail(errc::invalid_argument, "The proof is of another content.", v["cid"].text, proof.root.text());
+    return fail(errc::invalid_argument, "The proof is for another content.", v["cid"].text, proof.root.text());
   ++all.proofs;
   all.whole += proved.whole;
   all.pieces.insert(proved.piece.text());
@@ -154,16 +154,15 @@ status check_all(context& c, tally& all) {
   WEIR_CHECK(each_text_line(c.argument(0), json::max_text,
                             [&](std::string_view line, std::size_t number) { return proofs.add_line(line, number); }));
   WEIR_CHECK(proofs.finish());
-  return all.proofs > 0 ? status{} : status{fail(errc::malformed, "There is no proof in it.", c.argument(0))};
+  return all.proofs > 0 ? status{} : status{fail(errc::malformed, "The input has no proofs.", c.argument(0))};
 }
 
-int verify_proofs(context& c) {
+result<int> verify_proofs(context& c) {
   tally all;
-  if (auto good = check_all(c, all); !good)
-    return c.fail(good.error());
+  WEIR_CHECK(check_all(c, all));
   if (!c.json()) {
-    c.line(std::to_string(all.proofs) + (all.proofs == 1 ? " proof holds" : " proofs hold") + ", "
-           + std::to_string(all.whole) + " of a whole content.");
+    c.line("Verified " + counted(all.proofs, "proof")
+           + ". Proofs that cover every block of their content: " + std::to_string(all.whole) + ".");
     for (const auto& piece : all.pieces)
       c.line("piece " + piece);
     return 0;
@@ -180,22 +179,16 @@ int verify_proofs(context& c) {
 
 std::vector<command> proof_commands() {
   return {
-      {"piece prove",
-       "FILE|CONTENT|CID",
-       "Print inclusion proofs, one JSON object per line: of a piece's file, or from a node of its contents.",
-       "weir piece prove --bucket photos > proofs.json",
-       {{"bucket", "NAME", "every packed content of this bucket"}},
-       0,
-       1,
-       prove},
-      {"piece verify",
-       "PROOFS|-",
-       "Check inclusion proofs; they and the piece CID are all that it needs.",
-       "weir piece verify proofs.json --piece baga6ea4seaqao7s73y24kcutaosvacpdjgfe5pw76ooefnyqw4ynr3d2y6x2mpq",
-       {{"piece", "CID", "the piece that they must be of; otherwise the one that each names"}},
-       1,
-       1,
-       verify_proofs},
+      {"piece prove [FILE|CONTENT|PIECE]",
+       "Print inclusion proofs, one JSON object per line. A piece file needs no node.",
+       "--bucket photos > proofs.json",
+       prove,
+       {{"bucket", "BUCKET", "prove every packed content of this bucket"}}},
+      {"piece verify PROOFS|-",
+       "Verify inclusion proofs, without a node or the data.",
+       "proofs.json --piece baga…",
+       verify_proofs,
+       {{"piece", "PIECE_CID", "require proofs for this piece (default: the piece that each names)"}}},
   };
 }
 

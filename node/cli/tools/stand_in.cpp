@@ -91,7 +91,7 @@ result<std::unique_ptr<stand_in>> stand_in::of(const fs::path& root) {
   WEIR_TRY(auto below, waiting_folder("-"));
   auto name = (below / "weir-stand-in-XXXXXX").string();
   if (::mkdtemp(name.data()) == nullptr)
-    return os_error(errno, "A temporary folder cannot be made; TMPDIR names where", below);
+    return os_error(errno, "A temporary folder cannot be created (check TMPDIR)", below);
   std::unique_ptr<stand_in> made{new stand_in{name}};
   copying all{fs::absolute(root), made->path_};
   for (const char* part : {"records", "blocks", "pieces"})

@@ -1,6 +1,7 @@
 // store stat, check, gc: of a running node, or with --data of a stopped one; store export.
 #include "adapters/json/value.hpp"
 #include "adapters/json/writer.hpp"
+#include "node/cli/commands/api_command.hpp"
 #include "node/cli/progress.hpp"
 #include "node/cli/tools/stand_in.hpp"
 #include "node/cli/tools/tools.hpp"
@@ -58,7 +59,7 @@ status mend_lines(context& c, const fs::path& root) {
   auto version = read_small_file(root / "version", 64);
   if (!version || version->find_first_of("123456789") != 0) {
     WEIR_CHECK(write_file_durably(root / "version", as_bytes(std::to_string(data_folder::format_version) + "\n")));
-    c.note("The file version was damaged or lost; it is written again.");
+    c.note("The file `version` was damaged or missing and has been rewritten.");
   }
   const auto path = root / "blocks" / "SHARDING";
   auto line = read_small_file(path, 256);
@@ -66,7 +67,7 @@ status mend_lines(context& c, const fs::path& root) {
     return {};
   const auto found = sharding_of(root / "blocks").text();
   WEIR_CHECK(write_file_durably(path, as_bytes(found + "\n")));
-  c.note("The file blocks/SHARDING was damaged or lost; by the blocks it is " + found + ".");
+  c.note("The file blocks/SHARDING was damaged or missing and has been rewritten as " + found + ".");
   return {};
 }
 
@@ -107,22 +108,18 @@ std::string count_text(const json::value& v, const std::string& what, const char
   return v[count].string() + " " + what + ", " + size_text(v["bytes"].u64().value_or(0));
 }
 
-int stat(context& c) {
-  auto s = stat_of(c);
-  if (!s)
-    return c.fail(s.error());
-  if (c.json()) {
-    c.object(*s);
-    return 0;
-  }
-  c.line("loose        " + count_text((*s)["loose"], "blocks", "blocks"));
-  c.line("packed       " + count_text((*s)["packed"], "blocks", "blocks"));
-  c.line("packs        " + count_text((*s)["packs"], "files", "files"));
-  if (auto references = (*s)["packs"]["references"].u64().value_or(0))
-    c.line("references   " + std::to_string(references) + " of these files: their blocks lie in files of users");
-  if (auto missing = (*s)["packs"]["missing"].u64().value_or(0))
+result<int> store_stat(context& c) {
+  WEIR_TRY(const auto s, stat_of(c));
+  if (c.json())
+    return c.print(s, "");
+  c.line("loose        " + count_text(s["loose"], "blocks", "blocks"));
+  c.line("packed       " + count_text(s["packed"], "blocks", "blocks"));
+  c.line("packs        " + count_text(s["packs"], "files", "files"));
+  if (auto references = s["packs"]["references"].u64().value_or(0))
+    c.line("references   " + std::to_string(references) + " of these files refer to users' files");
+  if (auto missing = s["packs"]["missing"].u64().value_or(0))
     c.line("missing      " + std::to_string(missing) + " of these files");
-  c.line("quarantined  " + (*s)["quarantined"].string() + " damaged blocks");
+  c.line("quarantined  " + s["quarantined"].string() + " damaged blocks");
   return 0;
 }
 
@@ -188,27 +185,27 @@ void tell_records(context& c, const json::value& damaged) {
   for (const auto& d : damaged.items)
     c.line("damaged  " + d["where"].text + ": " + d["what"].text);
   if (!c.given().has("data") || !repairs(c))
-    c.line("Stop the node and run `weir store check --data DIR --repair`: it makes again what its journal still has.");
+    c.line("Stop the node and run `weir store check --data DIR --repair` to rebuild the records from the journal.");
   else if (std::ranges::all_of(damaged.items, [](const auto& d) { return d["where"].text.starts_with("journal/"); }))
-    c.line("The records are whole; what is damaged of the journal is folded away later.");
+    c.line("The records are intact. The damaged part of the journal will be removed by compaction.");
   else
-    c.line("What is left cannot be made again from what is here: take the folder records/ from a backup.");
+    c.line("The remaining damage cannot be repaired. Restore the folder records/ from a backup.");
 }
 
 void tell(context& c, const json::value& r, const records::repair_report& repaired) {
-  c.line(count_text(r, "copies of blocks read", "blocks"));
+  c.line(count_text(r, "block copies read", "blocks"));
   for (auto name : {"damaged", "mended", "doubled", "unreadable"})
     for (const auto& item : r[name].items)
       c.line(std::string{name} + "  " + item.text);
   if (auto count = r["unindexed"].u64().value_or(0))
-    c.line(std::to_string(count) + " blocks of packs were not in the index");
+    c.line(std::to_string(count) + " packed blocks were missing from the index");
   for (const auto& m : r["missing"].items)
     c.line("missing  " + m["cid"].text + "  of " + m["name"].text + " (" + m["content"].text + ")");
   tell_records(c, r["records"]);
   for (const auto& line : lines_of(repaired))
     c.line(line);
   if (!r["whole"].boolean())
-    c.line("Not all is here.");
+    c.line("Some data is missing or damaged.");
   else
     c.line(repaired.losses.empty() ? "Nothing is missing." : "Nothing else is missing.");
 }
@@ -228,14 +225,12 @@ int check(context& c) {
   return (*r)["whole"].boolean() && !gave_up ? 0 : 1;
 }
 
-int collect(context& c) {
-  auto g = c.node().send("POST", "/store/gc", "{}");
-  if (!g)
-    return c.fail(g.error());
-  c.json() ? c.object(*g)
-           : c.line(count_text(*g, "blocks removed", "blocks") + "; " + (*g)["packs"].string() + " packs made smaller, "
-                    + size_text((*g)["packBytes"].u64().value_or(0)));
-  return 0;
+void print_collected(context& c, const json::value& collected) {
+  c.line(fill("{blocks} blocks removed, {bytes:size}; {packs} packs compacted, {packBytes:size}", collected));
+  if (const auto left = c.node().get("/store"))
+    c.note(
+        fill("Left: {loose.blocks} loose blocks ({loose.bytes:size}) and {packed.blocks} packed ({packed.bytes:size}).",
+             *left));
 }
 
 /// Copies blocks in groups, each durable before the next. A damaged one is told and left out.
@@ -279,7 +274,7 @@ private:
 
 result<json::value> export_to(context& c, const std::string& folder) {
   if (!c.given().has("data"))
-    return fail(errc::usage, "Say whose blocks with --data DIR: the folder of a stopped node.");
+    return fail(errc::usage, "The data folder of a stopped node is required. Pass --data DIR.");
   WEIR_TRY(auto node, stopped_node::open(c, false));
   WEIR_TRY(auto to, flatfs::open(folder));
   exporter all{c, *node.blocks, *to, node.blocks->bytes_used()};
@@ -291,40 +286,33 @@ result<json::value> export_to(context& c, const std::string& folder) {
   return json::parse(w.take());
 }
 
-int export_all(context& c) {
-  auto done = export_to(c, c.argument(0));
-  if (!done)
-    return c.fail(done.error());
-  c.json() ? c.object(*done) : c.line(count_text(*done, "blocks are in " + c.argument(0), "blocks"));
-  return (*done)["leftOut"].u64() == 0u ? 0 : 1;
+result<int> export_all(context& c) {
+  WEIR_TRY(const auto done, export_to(c, c.argument(0)));
+  c.print(done, count_text(done, "blocks are in " + c.argument(0), "blocks"));
+  return done["leftOut"].u64() == 0u ? 0 : 1;
 }
 
 } // namespace
 
 std::vector<command> store_commands() {
-  const option data{"data", "DIR", "of a stopped node, instead of the one that runs"};
+  const option data{"data", "DIR", "use the data folder of a stopped node instead of the API"};
   return {
-      {"store stat", "", "Show how many blocks there are, and where.", "weir store stat", {data}, 0, 0, stat},
+      {"store stat", "Show the number and size of the stored blocks.", "", store_stat, {data}},
       {"store check",
-       "",
-       "Read every block and record; name what is damaged, doubled or missing.",
-       "weir store check --data ~/weir --repair",
+       "Verify every block and record, and list what is damaged, duplicated or missing.",
+       "--data ~/weir --repair",
+       check,
        {data,
-        {"repair", "",
-         "mend from other copies and from the journal, remove doubled ones, make the index of the packs anew"},
-        {"salvage", "", "like --repair, but also give up transactions that a damaged journal has lost, and list them"}},
-       0,
-       0,
-       check},
-      {"store export",
-       "DIR",
-       "Copy every block, loose or packed, into a folder that Kubo reads as its own blocks.",
-       "weir store export ~/.ipfs/blocks --data ~/weir",
-       {{"data", "DIR", "of a stopped node"}},
-       1,
-       1,
-       export_all},
-      {"store gc", "", "Remove blocks that nothing needs.", "weir store gc", {}, 0, 0, collect},
+        {"repair", "", "repair from other copies and the journal, remove duplicates and rebuild the pack index"},
+        {"salvage", "",
+         "like --repair, but also give up transactions that a damaged journal has lost, and list them"}}},
+      {"store export DIR",
+       "Copy every block into a folder in Kubo's flatfs format.",
+       "~/.ipfs/blocks --data ~/weir",
+       export_all,
+       {{"data", "DIR", "the data folder of a stopped node; required"}}},
+      api_command("store gc", "POST /store/gc", "Remove unreferenced blocks and compact the packs.", "",
+                  with_printer(print_collected)),
   };
 }
 

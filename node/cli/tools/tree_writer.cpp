@@ -44,7 +44,7 @@ public:
   status entry(int folder, const std::string& name, const unixfs::node_info& info, const fs::path& path,
                std::size_t depth) {
     if (!unixfs::is_safe_name(name))
-      return fail(errc::invalid_path, "A name in the CAR cannot be a file here.", printable(name));
+      return fail(errc::invalid_path, "The CAR has an entry whose name is not a valid file name.", printable(name));
     switch (info.kind) {
     case unixfs::node_kind::directory:
       return enter(folder, name, info, path, depth);
@@ -134,10 +134,10 @@ private:
   status enter(int folder, const std::string& name, const unixfs::node_info& info, const fs::path& path,
                std::size_t depth) {
     if (::mkdirat(folder, name.c_str(), 0755) != 0 && errno != EEXIST)
-      return os_error(errno, "The folder cannot be made.", path);
+      return os_error(errno, "The folder cannot be created.", path);
     file_descriptor below{::openat(folder, name.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)};
     if (!below)
-      return os_error(errno, "There is something else where a folder goes.", path);
+      return os_error(errno, "A file is in the way of this folder.", path);
     return fill(below.get(), info, path, depth);
   }
 
@@ -150,7 +150,7 @@ private:
     when_interrupted undo{[&] { ::unlinkat(folder, part.c_str(), 0); }};
     file_descriptor fd{::openat(folder, part.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644)};
     if (!fd)
-      return os_error(errno, "The file cannot be made.", path);
+      return os_error(errno, "The file cannot be created.", path);
     const auto bytes_before = bytes_;
     auto written = copy(fd.get(), info, path);
     if (written) {
@@ -187,7 +187,7 @@ private:
     const std::uint64_t free = std::uint64_t{room.f_bavail} * room.f_frsize;
     if (size <= free)
       return {};
-    return fail(errc::disk_full, "A file of the CAR does not fit onto this disk: " + path.string(),
+    return fail(errc::disk_full, "The disk has too little free space for this file: " + path.string(),
                 std::to_string(size), std::to_string(free));
   }
 
@@ -222,7 +222,7 @@ result<written_tree> write_tree(block_source& blocks, const unixfs::node_info& n
     if (into)
       WEIR_CHECK(writer.check(node, out));
     else if (::mkdir(out.c_str(), 0755) != 0)
-      return os_error(errno, "The folder cannot be made.", out);
+      return os_error(errno, "The folder cannot be created.", out);
     WEIR_TRY(auto folder, open_folder(out));
     WEIR_CHECK(writer.fill(folder.get(), node, out, 0));
   } else if (node.kind == unixfs::node_kind::file && !into) {

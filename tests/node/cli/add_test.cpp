@@ -48,7 +48,7 @@ TEST(adding_files, all_names_that_cannot_be_kept_are_told_at_once) {
     std::ofstream{folder / name} << "x";
   auto refused = typed({"add", (folder / "old").string(), "--api", node.url("api")});
   EXPECT_EQ(refused.status, 1);
-  for (auto said : {"caf\\xe9", "photos/\\xfc", "these 2 things"})
+  for (auto said : {"caf\\xe9", "photos/\\xfc", "these 2 paths"})
     EXPECT_NE(refused.err.find(said), std::string::npos) << refused.err;
   EXPECT_EQ(node.get("/contents").json["items"].items.size(), 0u);
 }
@@ -59,7 +59,7 @@ TEST(restoring, what_is_here_is_said_to_be) {
   auto made = node.add("one", {{"", "bytes"}});
   auto restored = typed({"restore", made["id"].text, "--api", node.url("api")});
   EXPECT_EQ(restored.status, 0) << restored.err;
-  EXPECT_NE(restored.out.find("is held here"), std::string::npos) << restored.out;
+  EXPECT_NE(restored.out.find("is stored locally"), std::string::npos) << restored.out;
 }
 
 } // namespace

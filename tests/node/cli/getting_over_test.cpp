@@ -68,7 +68,7 @@ TEST_F(getting_over, a_folder_where_a_file_goes_is_found_before_any_is_replaced)
   fs::create_directories(folder / "out/z/file/more");
   for (const auto& said : both({"--force"})) {
     EXPECT_EQ(said.status, 1);
-    EXPECT_NE(said.err.find("folder where a file goes; move it away"), std::string::npos) << said.err;
+    EXPECT_NE(said.err.find("folder is in the way of this file"), std::string::npos) << said.err;
     EXPECT_NE(said.err.find(path("out/z/file")), std::string::npos) << said.err;
     EXPECT_EQ(text("out/a"), "old");
     EXPECT_EQ(names_in_out(), 4u) << "half of it was written";
@@ -79,12 +79,12 @@ TEST_F(getting_over, a_file_where_a_folder_goes_is_found_before_any_is_replaced)
   fs::create_symlink("../in", folder / "out/z");
   for (const auto& said : both({"--force"})) {
     EXPECT_EQ(said.status, 1);
-    EXPECT_NE(said.err.find("where a folder goes; move it away"), std::string::npos) << said.err;
+    EXPECT_NE(said.err.find("is in the way of this folder"), std::string::npos) << said.err;
     EXPECT_NE(said.err.find(path("out/z")), std::string::npos) << said.err;
     EXPECT_EQ(text("out/a"), "old");
   }
   auto said = weir({"get", cid, "-o", path("out/a"), "--api", node.url("api")});
-  EXPECT_NE(said.err.find("where a folder goes; move it away"), std::string::npos) << said.err;
+  EXPECT_NE(said.err.find("is in the way of this folder"), std::string::npos) << said.err;
 }
 
 TEST_F(getting_over, a_folder_that_may_not_be_written_is_found_before_any_is_replaced) {

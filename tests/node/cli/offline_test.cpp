@@ -74,7 +74,7 @@ TEST_F(offline, what_is_as_it_was_is_good) {
   for (auto name : {"cars/m.csv", "cars/m.jsonl"}) {
     auto said = typed({"offline", "verify", manifest(name)});
     EXPECT_EQ(said.status, 0) << said.out << said.err;
-    EXPECT_EQ(said.out, "2 of 2 CARs are what the manifest says.\n");
+    EXPECT_EQ(said.out, "2 of 2 CARs match the manifest.\n");
   }
   EXPECT_EQ(typed({"offline", "verify", manifest("elsewhere.csv"), path("cars")}).status, 0);
   auto large = manifest("large.csv", {"--piece-size", "1MiB"});
@@ -146,7 +146,7 @@ TEST_F(offline, what_is_no_manifest_is_refused_with_the_line) {
            row{good, "Line 1"},
            row{"payload_cid,filename\n", "piece_cid"},
            row{head + good + "a,b\n", "Line 3"},
-           row{head + std::string{root} + ",," + piece + ",107,128\n", "A file has a name."},
+           row{head + std::string{root} + ",," + piece + ",107,128\n", "The file name is empty."},
            row{head + "x,b.car," + piece + ",107,128\n", "Line 2"},
            row{head + std::string{root} + ",b.car," + root + ",107,128\n", "Line 2"},
            row{head + std::string{root} + ",b.car," + piece + ",-1,256\n", "number of bytes"},
@@ -196,7 +196,7 @@ TEST_F(offline, a_car_that_lacks_blocks_gets_into_no_manifest) {
   EXPECT_EQ(manifest_of(whole.substr(0, last), {"--partial"}).status, 0);
   auto verified = typed({"car", "verify", path("part.car")});
   EXPECT_EQ(verified.status, 1);
-  EXPECT_NE(verified.out.find("not complete"), std::string::npos) << verified.out;
+  EXPECT_NE(verified.out.find("incomplete"), std::string::npos) << verified.out;
   const auto header = static_cast<std::size_t>(whole[0]) + 1;
   auto rootless = manifest_of(whole.substr(0, header), {"--partial"});
   EXPECT_EQ(rootless.status, 1);

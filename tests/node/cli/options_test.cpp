@@ -86,7 +86,7 @@ TEST(command_line, nothing_needs_no_unit) {
 }
 
 TEST(command_line, values_by_equals_and_the_end_of_options) {
-  command c{"x", "A…", "s.", "weir x", {{"name", "NAME", ""}, {"kind", "KIND", "", true}}, 0, 9, nullptr};
+  command c{"x A…", "s.", "", nullptr, {{"name", "NAME", ""}, {"kind", "KIND", "", true}}};
   std::vector<std::string> words{"a", "--name=b=c", "--kind", "1", "--kind", "2", "--", "--name"};
   auto p = parse_arguments(c, words);
   ASSERT_TRUE(p);

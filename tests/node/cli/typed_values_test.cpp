@@ -30,7 +30,7 @@ TEST(typed_values, sizes) {
                             {"9007199254740993", 9'007'199'254'740'993}})
     EXPECT_EQ(parse_size(text).value_or(0), size) << text;
   EXPECT_TRUE(is_refused_with(parse_size("1,500MB"), "comma"));
-  EXPECT_TRUE(is_refused_with(parse_size("1.500"), "no fraction"));
+  EXPECT_TRUE(is_refused_with(parse_size("1.500"), "cannot have a fraction"));
   EXPECT_FALSE(parse_size("1 k ki"));
 }
 
@@ -44,7 +44,7 @@ TEST(typed_values, durations) {
                               {"0", 0}})
     EXPECT_EQ(parse_duration(text).value_or(-1), epochs) << text;
   EXPECT_TRUE(is_refused_with(parse_duration("6M"), "months or minutes"));
-  EXPECT_TRUE(is_refused_with(parse_duration("1h30"), "has a unit"));
+  EXPECT_TRUE(is_refused_with(parse_duration("1h30"), "needs a unit"));
   EXPECT_EQ(parse_seconds("1m1s").value_or(0), 61U);
   EXPECT_EQ(parse_seconds("45").value_or(0), 45U);
 }
@@ -147,6 +147,13 @@ TEST(config_file, errors_name_the_line) {
   EXPECT_TRUE(is_refused_with(parse_config("devnet = true\n[schedulers.a]\n\nmax-price = 1FIL\n"), "line 4"));
   EXPECT_TRUE(is_refused_with(parse_config("\r\nbucket-size = 'big'\r\n"), "line 2"));
   EXPECT_TRUE(is_refused_with(parse_config("{\n\"devnet\": true,\n}"), "Line 3"));
+}
+
+TEST(config_file, errors_name_what_pasting_and_typing_leave) {
+  EXPECT_TRUE(is_refused_with(parse_config("devnet = true\nbudget\u00A0= 'none'\n"), "non-breaking space"));
+  EXPECT_TRUE(is_refused_with(parse_config("providers = [\u201Cf01000\u201D]\n"), "typographic quotes"));
+  EXPECT_TRUE(is_refused_with(parse_config("```toml\ndevnet = true\n```\n"), "code fence"));
+  EXPECT_TRUE(is_refused_with(parse_config("providers = [f01000, f01001]\n"), "A list is written as"));
 }
 
 } // namespace

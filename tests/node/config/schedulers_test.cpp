@@ -89,9 +89,9 @@ TEST(schedulers, each_wrong_value_has_its_own_error) {
     const char *section, *says, *value;
   };
   for (auto [section, says, value] : {
-           row{"parallel = 0", "This many jobs cannot run at once.", "0"},
-           row{"parallel = 10001", "This many jobs cannot run at once.", "10001"},
-           row{"selector = 'best'", "A miner selector is cheapest, reputation or fixed.", "best"},
+           row{"parallel = 0", "The number of concurrent jobs must be between 1 and 10000.", "0"},
+           row{"parallel = 10001", "The number of concurrent jobs must be between 1 and 10000.", "10001"},
+           row{"selector = 'best'", "The selector must be cheapest, reputation or fixed.", "best"},
            row{"miners = 'f0x'", "miners: ", "f0x"},
            row{"repair-every = 'often'", "repair-every: ", "often"},
            row{"max-price = 'cheap'", "max-price: ", "cheap"},
@@ -103,15 +103,15 @@ TEST(schedulers, each_wrong_value_has_its_own_error) {
     EXPECT_EQ(e.value, value) << section;
   }
   EXPECT_EQ(problem_of("[schedulers.Big]\nparallel = 5\n").message,
-            "The name of a scheduler is made of a-z, 0-9 and '-'. (line 2 of the configuration)");
+            "A scheduler name must have 1 to 64 of a-z, 0-9 and '-'. (line 2 of the configuration)");
 }
 
 TEST(schedulers, what_does_not_fit_together_is_refused) {
   auto e = problem_of("[schedulers.a]\nhot = 'nowhere'\n");
-  EXPECT_EQ(e.message, "Scheduler 'a': the configuration has no hot layer of this name.");
+  EXPECT_EQ(e.message, "Scheduler 'a': hot names a layer that the configuration does not define.");
   EXPECT_EQ(e.value, "nowhere");
   e = problem_of("[schedulers.a]\nselector = 'fixed'\n");
-  EXPECT_EQ(e.message, "Scheduler 'a': the selector fixed, and no other, has a list of miners.");
+  EXPECT_EQ(e.message, "Scheduler 'a': the fixed selector needs miners, and no other selector takes them.");
   EXPECT_EQ(problem_of("[schedulers.a]\nminers = 'f01000'\n").value, "cheapest");
 }
 

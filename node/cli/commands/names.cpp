@@ -1,0 +1,157 @@
+#include "node/cli/commands/names.hpp"
+
+#include "node/cli/commands/shared.hpp"
+#include "storage/filecoin/address_text.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <set>
+
+namespace weir::cli {
+
+namespace {
+
+constexpr std::size_t min_prefix_length = 4, min_cid_length = 46;
+/// Items that one lookup reads before it gives up.
+constexpr std::size_t max_items_read = 200'000;
+
+/// Where to look up the values of some placeholders, in the commands whose name begins with `command`.
+struct lookup_rule {
+  std::string_view command, placeholders, noun;
+  /// Routes that list the candidates. "~" is the instance. "?q" passes the text as a filter, "?after" as a start key.
+  std::string_view lists;
+  std::string_view ids; ///< members that identify a candidate; a name stands for the first
+  std::string_view name = "name";
+};
+
+/// The first rule that fits applies.
+constexpr lookup_rule lookup_rules[] = {
+    {"", "INSTANCE", "instance", "/ffs/instances?q /ffs/instances/me", "id"},
+    {"", "JOB", "job", "~/jobs", "id"},
+    {"", "WEBHOOK", "webhook", "~/webhooks", "id", "url"},
+    {"", "DEAL", "deal", "/deals?after", "uuid"},
+    {"", "PIECE", "piece", "/pieces", "cid"},
+    {"", "BUCKET", "bucket", "/buckets", "id"},
+    {"ffs", "WALLET", "address", "~/wallets", "addr"},
+    {"", "WALLET", "address", "/wallets", "addr"},
+    {"ffs", "CID NEW_CID CID[/PATH]", "CID", "~/cids?q /contents?q", "cid"},
+    {"pin rm", "CID", "pin", "/pins", "cid"},
+    {"pin add", "CID", "content", "/contents?q", "cid"},
+    {"estimate", "PATH|CID", "file or content", "/contents?q", "cid"},
+    {"", "FILE|CONTENT|PIECE", "file, content or piece", "/contents?q /contents?after /pieces", "id cid"},
+    {"", "CONTENT", "content", "/contents?q /contents?after", "id cid"},
+    {"", "CID[/PATH]", "content or pin", "/contents?q /contents?after /pins", "cid id"},
+};
+
+struct name_match {
+  std::string id, cid, owner;
+  bool by_name = false;
+};
+
+/// Returns the items that have `text` as their name or as a prefix of an id, or nothing if no list may be read.
+result<std::optional<std::vector<name_match>>> find_matches(context& c, const lookup_rule& rule,
+                                                            const std::string& text) {
+  const auto ids = split_at(rule.ids, ' ');
+  std::vector<name_match> found;
+  std::size_t read = 0;
+  bool readable = false;
+  for (const auto& list : split_at(rule.lists, ' ')) {
+    const auto parts = split_at(list, '?');
+    const auto path = list[0] == '~' ? instance_path(c) + parts[0].substr(1) : parts[0];
+    auto visit = [&](const json::value& item) {
+      const bool by_name = item[rule.name].text == text;
+      const auto id = std::ranges::find_if(ids, [&](const auto& member) {
+        return by_name ? item.has(member) : text.size() >= min_prefix_length && item[member].text.starts_with(text);
+      });
+      if (id != ids.end() && item["state"].text != "removed")
+        found.push_back({item[*id].text, item["cid"].text, item["owner"].text, by_name});
+      return ++read <= max_items_read && (id != ids.end() || !list.ends_with("?after"));
+    };
+    const auto listed = c.node().each(path, parts.size() > 1 ? query{{parts[1], text}} : query{}, visit);
+    if (!listed && listed.error().code != errc::forbidden && listed.error().code != errc::not_found)
+      return listed.error();
+    readable = readable || listed;
+  }
+  if (read > max_items_read)
+    return fail(errc::too_large, "There are too many records to search. Give the complete id.", text);
+  return readable ? std::optional{found} : std::nullopt;
+}
+
+/// The operator sees every owner's contents. Keeps those of --owner or --instance, or else the caller's own. A command
+/// that only reads falls back on the others.
+void prefer_own(context& c, std::vector<name_match>& found) {
+  const auto instance = c.given().get("instance", "me");
+  const auto owner =
+      instance != "me" ? "ffs/" + instance : c.given().get("owner", owner_of_caller(c.node()).value_or(""));
+  const auto foreign = [&](const name_match& m) { return !m.owner.empty() && m.owner != owner; };
+  if (instance != "me" || c.which().find_option("owner") != nullptr || !std::ranges::all_of(found, foreign))
+    std::erase_if(found, foreign);
+}
+
+result<std::string> look_up(context& c, const lookup_rule& rule, const std::string& text) {
+  WEIR_TRY(auto found, find_matches(c, rule, text));
+  if (!found)
+    return text; // the command reports why
+  if (rule.ids.find("cid") != rule.ids.npos)
+    prefer_own(c, *found);
+  const bool by_name = std::ranges::any_of(*found, &name_match::by_name);
+  if (rule.noun == "bucket" ? by_name || found->empty() || text == "global"
+                            : found->empty() && text.size() >= min_cid_length)
+    return text; // the command chooses among the buckets of one name, or reports a damaged CID
+  std::set<std::string> ids, cids;
+  for (const auto& m : *found)
+    if (m.by_name == by_name) {
+      ids.insert(m.id);
+      cids.insert(m.cid);
+    }
+  const std::string noun{rule.noun};
+  const bool destructive = c.which().find_option("dry-run") != nullptr;
+  if (ids.empty())
+    return fail(errc::not_found,
+                "No " + noun + " has this name or id, or an id with this prefix of at least 4 characters.", text);
+  if (ids.size() == 1 && (by_name || !destructive || ids.contains(text)))
+    return *ids.begin();
+  if (!destructive && cids.size() == 1 && !cids.contains(""))
+    return *cids.begin();
+  const auto shown =
+      join_with(std::vector(ids.begin(), std::next(ids.begin(), std::min<std::ptrdiff_t>(std::ssize(ids), 5))), ", ");
+  if (destructive && !by_name)
+    return fail(errc::invalid_argument,
+                "This command removes data, so it accepts no prefix. Give the complete id: " + shown + ".", text);
+  return fail(errc::invalid_argument,
+              "More than one " + noun + " matches (" + std::to_string(ids.size()) + "). Give the complete id: " + shown
+                  + ".",
+              text);
+}
+
+status resolve_value(context& c, const std::string& placeholder, std::string& value) {
+  const auto* rule = std::ranges::find_if(lookup_rules, [&](const lookup_rule& r) {
+    return c.which().name.starts_with(r.command) && std::ranges::count(split_at(r.placeholders, ' '), placeholder) > 0;
+  });
+  const auto head = value.substr(0, value.find('/'));
+  std::error_code unknown;
+  if (rule == std::end(lookup_rules) || head.empty() || is_uuid(head) || cid::parse(head)
+      || (placeholder == "INSTANCE" && value == "me") || (placeholder == "WALLET" && filecoin::parse_address(value))
+      || (placeholder.find('|') != placeholder.npos && std::filesystem::exists(value, unknown)))
+    return {};
+  const auto name = placeholder == "CID[/PATH]" ? head : value;
+  WEIR_TRY(const auto id, look_up(c, *rule, name));
+  value.replace(0, name.size(), id);
+  return {};
+}
+
+} // namespace
+
+result<int> run_with_names(context& c) {
+  auto& given = c.given();
+  if (given.has("instance")) // the other lookups depend on it
+    WEIR_CHECK(resolve_value(c, "INSTANCE", given.options["instance"][0]));
+  for (auto& [name, values] : given.options)
+    for (auto& value : values)
+      WEIR_CHECK(resolve_value(c, c.which().find_option(name)->argument, value));
+  for (std::size_t i = 0; i < given.arguments.size(); ++i)
+    WEIR_CHECK(resolve_value(c, c.which().placeholder(i), given.arguments[i]));
+  return c.which().run(c);
+}
+
+} // namespace weir::cli

@@ -1,0 +1,156 @@
+#include "node/cli/help.hpp"
+
+#include "node/cli/context.hpp"
+#include "node/cli/table.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace weir::cli {
+
+namespace {
+
+constexpr std::size_t screen_width = 80;
+
+/// Appends the words of `text` to the last line of `out`, and indents further lines by `indent`.
+void append_wrapped(std::string& out, const std::string& text, std::size_t indent) {
+  std::size_t used = indent;
+  for (const auto& word : split_at(text, ' ')) {
+    const bool fits = used + 1 + width(word) <= screen_width;
+    if (used > indent)
+      out += fits ? " " : "\n" + std::string(indent, ' ');
+    used = (used > indent && fits ? used + 1 : indent) + width(word);
+    out += word;
+  }
+  out += '\n';
+}
+
+/// Two columns. A description goes on the next line when its term is wider than the first column.
+std::string two_columns(const definitions& rows, std::size_t indent = 26) {
+  std::string out;
+  for (const auto& [term, text] : rows) {
+    const auto used = 2 + width(term);
+    out.append("  ").append(term).append(used + 2 > indent ? "\n" : "");
+    out.append(used + 2 > indent ? indent : indent - used, ' ');
+    append_wrapped(out, text, indent);
+  }
+  return out;
+}
+
+} // namespace
+
+std::vector<std::pair<std::string, definitions>> commands_by_task() {
+  std::vector<std::pair<std::string, definitions>> tasks{
+      {"Run a node",
+       {{"node, demo, devnet", "Start a node, a demo or a simulated network"},
+        {"doctor, watch, store", "Check the set-up, follow events, check the blocks"}}},
+      {"Store and read files",
+       {{"add, rm, bucket, pin", "Add, remove, group and pin files and folders"},
+        {"ls, cat, get", "List, print or download them"},
+        {"status, explain", "Show their deals and what they are waiting for"},
+        {"offload, restore", "Delete the local copy, or retrieve it again"}}},
+      {"Manage deals and funds",
+       {{"deal, provider, piece", "Inspect deals, storage providers and pieces"},
+        {"estimate, wallet", "Estimate costs, manage addresses and keys"}}},
+      {"Share the node", {{"token, ffs", "Manage access tokens and tenants (FFS instances)"}}},
+      {"Work with CARs and DAGs",
+       {{"dag", "Import, export and inspect DAGs"},
+        {"cid, commp, car, offline", "Prepare and verify data without a node"}}}};
+  std::set<std::string> others;
+  for (const auto& c : commands())
+    others.insert(c.name.substr(0, c.name.find(' ')));
+  for (const auto& task : tasks)
+    for (const auto& row : task.second)
+      for (const auto& word : split_at(row.first + ",", ' '))
+        others.erase(word.substr(0, word.size() - 1));
+  tasks.push_back({"Other commands", {{join_with(others, ", "), ""}}});
+  return tasks;
+}
+
+std::vector<command> commands_below(const std::string& words) {
+  std::vector<command> out;
+  std::ranges::copy_if(commands(), std::back_inserter(out),
+                       [&](const command& c) { return words.empty() || c.name.starts_with(words + " "); });
+  return out;
+}
+
+definitions describe_options(std::span<const option> options) {
+  definitions out;
+  for (const auto& o : options) {
+    const char letter = short_option(o.name);
+    out.emplace_back((letter != 0 ? std::string{'-', letter, ',', ' '} : "") + "--" + o.name
+                         + (o.argument.empty() ? "" : " ") + o.argument,
+                     o.help + (o.choices.empty() ? "" : "; one of: ") + join_with(o.choices, ", ")
+                         + (o.repeated ? "; can be repeated" : ""));
+  }
+  return out;
+}
+
+definitions describe_values(std::span<const command> commands) {
+  definitions forms{
+      {"SIZE", "bytes, or a number with a unit: 4096, 64MiB, 1.5GiB, 2TB"},
+      {"DURATION", "a number with a unit: 90s, 1h30m, 2d, 1y, 10epochs (an epoch is 30 seconds)"},
+      {"AMOUNT", "a number with a unit: 2FIL, 20milliFIL, 500attoFIL"},
+      {"TIME", "a date (2026-11-21), RFC 3339, Unix seconds or milliseconds, or an age (2h)"},
+      {"REV", "a revision number, as `weir watch` prints it"},
+      {"CID", "a CID; for data on the node, also a content's name or a CID prefix"},
+      {"CONTENT", "a content's CID, id or name, or a prefix of its CID or id"},
+      {"INSTANCE", "an FFS instance's id or name, or a prefix of its id"},
+      {"BUCKET", "a bucket's id or name, or a prefix of its id; `global` is the shared bucket"},
+      {"WALLET", "an address whose key the node holds, its name, or a prefix"},
+      {"PIECE", "a piece CID, or a prefix"},
+      {"DEAL", "a deal's UUID, or a prefix"},
+      {"JOB", "a job's id, or a prefix"},
+      {"WEBHOOK", "a webhook's id or URL, or a prefix of its id"},
+      {"PATTERN", "a pattern as in .gitignore: *.tmp, build/, /docs/**/*.pdf, !keep.tmp"},
+  };
+  std::string used = " ";
+  for (const auto& c : commands) {
+    used += c.arguments + " ";
+    for (const auto& o : c.options)
+      used += o.argument + " ";
+  }
+  std::ranges::replace_if(
+      used, [](char c) { return c != '_' && (c < 'A' || c > 'Z'); }, ' ');
+  std::erase_if(forms, [&](const auto& form) { return used.find(" " + form.first + " ") == used.npos; });
+  return forms;
+}
+
+std::string command_help(const command& c) {
+  std::string out;
+  append_wrapped(out, c.summary, 0);
+  auto options = c.options;
+  std::ranges::copy_if(common_options(), std::back_inserter(options),
+                       [&](const option& o) { return c.find_option(o.name) == &o; });
+  out += "\nUsage: " + c.usage() + " [OPTION…]\n\nExample:\n  " + c.example + "\n\nOptions:\n"
+         + two_columns(describe_options(options));
+  if (const auto values = describe_values({&c, 1}); !values.empty())
+    out += "\nValues:\n" + two_columns(values, 12);
+  if (c.find_option("dry-run") != nullptr)
+    out += "\nThis command removes data, so it accepts no prefixes.\n";
+  if (const auto below = commands_below(c.name); !below.empty())
+    out += "\n" + command_list(below);
+  return out + "\n" + exit_statuses + "\n";
+}
+
+std::string command_list(std::span<const command> commands) {
+  definitions rows;
+  for (const auto& c : commands)
+    rows.emplace_back(c.name + (c.arguments.empty() ? "" : " ") + c.arguments,
+                      c.summary.substr(0, c.summary.find(". ")));
+  for (auto& row : rows)
+    row.second.resize(row.second.find_last_not_of('.') + 1);
+  return "Commands:\n" + two_columns(rows, 30);
+}
+
+std::string overview() {
+  auto out = about_weir + "\n\nUsage: " + general_usage + "\n\n";
+  for (const auto& [task, rows] : commands_by_task())
+    if (rows[0].second.empty())
+      append_wrapped(out, task + ": " + rows[0].first, 0);
+    else
+      out += task + ":\n" + two_columns(rows, 28);
+  return out + "\nRun `weir COMMAND --help` for details, or `weir help --all` for every command.\n";
+}
+
+} // namespace weir::cli

@@ -1,0 +1,1070 @@
+// Generated from the operation table by `./dev docs`. Do not edit.
+
+export type Page<T> = { items: T[]; next: string | null; revision: number }
+
+export type Address = {
+  addr: string
+  name: string
+  isDefault: boolean
+  created: number
+  instance: string
+}
+
+export type Attention = {
+  kind: string
+  subject: string
+  name: string
+  owner: string
+  count: number // The contents, buckets or configs that are affected.
+  pieces: number
+  problem: Problem
+  action: string
+}
+
+export type Bucket = {
+  id: string
+  owner: string
+  name: string
+  state: 'init' | 'complete'
+  ready: 'open' | 'size' | 'age' | 'schedule' | 'count' | 'closed'
+  threshold: number
+  maxCount: number
+  every: number
+  dueAt: number
+  size: number
+  count: number
+  createdAt: number
+  created: number
+  readyAt: number
+  completeAt: number
+  pieces: string[]
+  problem: Problem
+  providers: string[]
+  excludeProviders: string[]
+  allowPadding: boolean
+}
+
+export type Change = {
+  table: string
+  key: string
+  record: Record<string, unknown> | null
+}
+
+export type CidConfig = {
+  hot: HotConfig
+  cold: ColdConfig
+  repairable: boolean
+}
+
+export type CidWithDeals = {
+  instance: string
+  cid: string
+  config: CidConfig
+  pushed: number
+  stored: boolean
+  hot: {
+    enabled: boolean
+    size: number
+    layer: string
+    since: number
+  }
+  cold: {
+    enabled: boolean
+    content: string
+    pieceSize: number
+  }
+  infoJob: string
+  infoTime: number
+  queued: string
+  running: string
+  latest: string
+  renewAt: number
+  repairAt: number
+  scheduler: string
+  hotLeft: string[]
+  deals: DealBrief[]
+}
+
+export type CidWithProposals = {
+  instance: string
+  cid: string
+  config: CidConfig
+  pushed: number
+  stored: boolean
+  hot: {
+    enabled: boolean
+    size: number
+    layer: string
+    since: number
+  }
+  cold: {
+    enabled: boolean
+    content: string
+    pieceSize: number
+  }
+  infoJob: string
+  infoTime: number
+  queued: string
+  running: string
+  latest: string
+  renewAt: number
+  repairAt: number
+  scheduler: string
+  hotLeft: string[]
+  proposals: Deal[]
+  selections: Selection[] // Which providers were selected, and why the others were not.
+  unverified: boolean // The CID was imported by a deal's label, and the piece has not been read.
+}
+
+export type Code = 'none' | 'usage' | 'invalid-argument' | 'malformed' | 'invalid-cid' | 'invalid-path' | 'invalid-range' | 'too-large' | 'unauthenticated' | 'forbidden' | 'not-found' | 'already-exists' | 'unsupported' | 'precondition' | 'conflict' | 'not-leader' | 'outcome-unknown' | 'compacted' | 'disk-full' | 'io' | 'corrupt' | 'changed' | 'data-in-use' | 'data-too-new' | 'wrong-network' | 'overloaded' | 'timeout' | 'cancelled' | 'shutting-down' | 'unreachable' | 'protocol' | 'no-network' | 'chain-error' | 'out-of-sync' | 'deal-rejected' | 'no-providers' | 'insufficient-funds' | 'price-too-high' | 'signature' | 'internal' | 'needs-approval' | 'over-budget'
+
+export type ColdConfig = {
+  enabled: boolean
+  repFactor: number
+  dealMinDuration: number
+  excludedMiners: string[]
+  trustedMiners: string[]
+  countryCodes: string[]
+  renew: boolean
+  renewThreshold: number
+  address: string
+  maxPrice: string
+  fastRetrieval: boolean
+  dealStartOffset: number
+  verifiedDeal: boolean
+  sharePiece: boolean
+  dealTimeout: number
+  acceptTimeout: number
+  publishTimeout: number
+  sealTimeout: number
+}
+
+export type Content = {
+  id: string
+  owner: string
+  name: string
+  cid: string
+  size: number
+  dagSize: number
+  blocks: number
+  files: number
+  state: ContentState
+  copies: number
+  local: boolean
+  bucket: string
+  bucketName: string
+  createdAt: number
+  created: number
+  problem: Problem
+  failingSince: number
+  mayBeDropped: boolean
+  life: {
+    state: ContentState
+    at: number
+    time: number
+  }[]
+  use: 'promise' | 'stage'
+  unverified: boolean
+  lost: boolean
+  atRisk: boolean
+  providers: string[]
+  excludeProviders: string[]
+  allowPadding: boolean
+}
+
+export type ContentState = 'stored' | 'in_bucket' | 'packed' | 'proposed' | 'published' | 'active' | 'degraded' | 'failed' | 'removed'
+
+export type ContentWithDeals = {
+  id: string
+  owner: string
+  name: string
+  cid: string
+  size: number
+  dagSize: number
+  blocks: number
+  files: number
+  state: ContentState
+  copies: number
+  local: boolean
+  bucket: string
+  bucketName: string
+  createdAt: number
+  created: number
+  problem: Problem
+  failingSince: number
+  mayBeDropped: boolean
+  life: {
+    state: ContentState
+    at: number
+    time: number
+  }[]
+  use: 'promise' | 'stage'
+  unverified: boolean
+  lost: boolean
+  atRisk: boolean
+  providers: string[]
+  excludeProviders: string[]
+  allowPadding: boolean
+  deals: DealBrief[]
+  pieces: string[]
+}
+
+export type ContentWithPlacements = {
+  id: string
+  owner: string
+  name: string
+  cid: string
+  size: number
+  dagSize: number
+  blocks: number
+  files: number
+  state: ContentState
+  copies: number
+  local: boolean
+  bucket: string
+  bucketName: string
+  createdAt: number
+  created: number
+  problem: Problem
+  failingSince: number
+  mayBeDropped: boolean
+  life: {
+    state: ContentState
+    at: number
+    time: number
+  }[]
+  use: 'promise' | 'stage'
+  unverified: boolean
+  lost: boolean
+  atRisk: boolean
+  providers: string[]
+  excludeProviders: string[]
+  allowPadding: boolean
+  deals: DealBrief[]
+  pieces: string[]
+  placements: Placement[]
+}
+
+export type Deal = {
+  uuid: string
+  piece: string
+  paddedSize: number
+  client: string
+  provider: string
+  label: string
+  verified: boolean
+  start: number
+  end: number
+  pricePerEpoch: string
+  providerCollateral: string
+  clientCollateral: string
+  state: DealState
+  proposal: string
+  id: number
+  publishMessage: string
+  sector: number
+  sectorStart: number
+  createdAt: number
+  created: number
+  problem: Problem
+  replaces: string
+  attempts: number
+  life: {
+    state: DealState
+    at: number
+    time: number
+  }[]
+  content: string
+  round: string
+  keepUnsealed: boolean
+  imported: boolean
+  replaceable: boolean
+  checkedAt: number
+  checkProblem: Problem
+  checkFailingSince: number
+  checkFailedFor: number
+  faultySince: number
+  sameOperatorAs: string
+  alert: Problem
+  writtenOff: boolean
+  writtenOffAt: number
+  bytesServed: number
+  transferStalled: boolean
+  fateUnknown: boolean
+}
+
+export type DealBrief = {
+  uuid: string
+  provider: string
+  id: number
+  state: DealState
+  piece: string
+  start: number
+  end: number
+  replaces: string
+  problem: Problem
+  check: 'unchecked' | 'passed' | 'failed' // The result of the last retrieval check.
+  checkedAt: number
+  checkProblem: Problem
+  faultySince: number
+  sameOperatorAs: string
+  writtenOff: boolean // The deal is active on chain but does not count as a copy.
+  alert: Problem
+  keepUnsealed: boolean
+  bytesServed: number
+  fateUnknown: boolean
+}
+
+export type DealRecord = {
+  uuid: string
+  piece: string
+  paddedSize: number
+  client: string
+  provider: string
+  label: string
+  verified: boolean
+  start: number
+  end: number
+  pricePerEpoch: string
+  providerCollateral: string
+  clientCollateral: string
+  state: DealState
+  proposal: string
+  id: number
+  publishMessage: string
+  sector: number
+  sectorStart: number
+  createdAt: number
+  created: number
+  problem: Problem
+  replaces: string
+  attempts: number
+  life: {
+    state: DealState
+    at: number
+    time: number
+  }[]
+  content: string
+  round: string
+  keepUnsealed: boolean
+  imported: boolean
+  replaceable: boolean
+  checkedAt: number
+  checkProblem: Problem
+  checkFailingSince: number
+  checkFailedFor: number
+  faultySince: number
+  sameOperatorAs: string
+  alert: Problem
+  writtenOff: boolean
+  writtenOffAt: number
+  bytesServed: number
+  transferStalled: boolean
+  fateUnknown: boolean
+  instance: string
+  cid: string
+  updated: number // When the record last changed.
+}
+
+export type DealState = 'intended' | 'proposed' | 'published' | 'activated' | 'active' | 'rejected' | 'failed' | 'slashed' | 'expired'
+
+export type Entry = {
+  name: string
+  type: 'file' | 'dir' | 'symlink'
+  size: number
+  cid: string
+  encodedName?: string // The percent-encoded name, when it is not valid UTF-8.
+  unixfs?: boolean // False for an IPLD node that is not UnixFS.
+  mode: number | null
+  mtime: FileTime | null
+}
+
+export type ErrCause = {
+  code: Code
+  message: string
+  value: string
+  limit: string
+}
+
+export type Error = {
+  type: string
+  title: string
+  status: number
+  code: Code
+  detail: string
+  value?: string // The offending value.
+  limit?: string // The limit that it broke.
+}
+
+export type Estimate = {
+  size: number
+  duration: number // Of the deals, in epochs.
+  budget: {
+    limit: string
+    period: number
+    spent: string
+    remaining: string
+  } | null
+  copies: number
+  pieces: number
+  paddedSize: number
+  padding: number
+  paddingPercent: number
+  uploadBytes: number
+  cost: string // In attoFIL, without gas.
+  needsApproval: boolean
+  providers: {
+    id: string
+    price: string
+    cost: string
+  }[]
+  problem: Problem | null
+}
+
+export type Event = {
+  kind: string
+  subject: string
+  owner: string
+  fields: Record<string, string>
+}
+
+export type Explanation = {
+  id: string
+  state: ContentState
+  safe: boolean // Every copy is active and final.
+  sentences: string[]
+  next: {
+    what: string
+    when: string // The latest time, in RFC 3339; empty when it is not known.
+    atEpoch: number
+  } | null
+  rejections: Rejection[] // Why providers were not selected.
+  deals: DealBrief[]
+}
+
+export type File = {
+  cid: string
+  size: number
+}
+
+export type FileTime = {
+  seconds: number
+  nanoseconds: number
+}
+
+export type Flow = {
+  step: number // Seconds for each value.
+  from: number // When the first step begins.
+  series: {
+    in: number[]
+    packed: number[]
+    proposed: number[]
+    active: number[]
+  }
+}
+
+export type FoundEntry = {
+  path: string
+  name: string
+  type: 'file' | 'dir' | 'symlink'
+  size: number
+  cid: string
+  encodedName?: string // The percent-encoded name, when it is not valid UTF-8.
+  unixfs?: boolean // False for an IPLD node that is not UnixFS.
+  encodedPath?: string
+}
+
+export type HotConfig = {
+  enabled: boolean
+  allowUnfreeze: boolean
+  unfreezeMaxPrice: string
+  addTimeout: number
+}
+
+export type Instance = {
+  id: string
+  name: string
+  owner: string // The owner of its contents.
+  scheduler: string
+  movedFrom: string // A scheduler that is still handing its CIDs over.
+  deleting: boolean
+  created: number
+  wallet: string // Its default address.
+  limits: Quota // 0 means no limit.
+}
+
+export type InstanceAddress = {
+  addr: string
+  name: string
+  isDefault: boolean
+  created: number
+  instance: string
+  default: boolean // This address pays for the instance's deals.
+}
+
+export type InstanceToken = {
+  name: string
+  instance: string
+  scopes: Scope[]
+  created: number
+  expires: number // 0 is never.
+  lastUse: number // To the minute; 0 is never.
+}
+
+export type InstanceWallet = {
+  addr: string
+  name: string
+  isDefault: boolean
+  created: number
+  instance: string
+  balance: string | null
+  escrow: string | null // Held by the storage market.
+  locked: string | null // The part of the escrow that deals need.
+  available: string | null // The rest of the escrow.
+  datacap: string | null // Bytes that the address may still store in verified deals.
+  problem: Problem | null // Why a balance is null.
+  default: boolean // This address pays for the instance's deals.
+}
+
+export type InstanceWithJobs = {
+  id: string
+  name: string
+  owner: string // The owner of its contents.
+  scheduler: string
+  movedFrom: string // A scheduler that is still handing its CIDs over.
+  deleting: boolean
+  created: number
+  wallet: string // Its default address.
+  limits: Quota // 0 means no limit.
+  openJobs: number
+}
+
+export type InstanceWithUsage = {
+  id: string
+  name: string
+  owner: string // The owner of its contents.
+  scheduler: string
+  movedFrom: string // A scheduler that is still handing its CIDs over.
+  deleting: boolean
+  created: number
+  wallet: string // Its default address.
+  limits: Quota // 0 means no limit.
+  usage?: Quota
+}
+
+export type Job = {
+  instance: string
+  id: string
+  cid: string
+  scheduler: string
+  config: CidConfig
+  why: JobCause
+  replaces: string
+  state: JobState
+  step: JobStep
+  err: ErrCause
+  dealErrors: {
+    deal: string
+    provider: string
+    message: string
+  }[]
+  created: number
+  started: number
+  ended: number
+  createdAt: number
+  startedAt: number
+  unfroze: boolean
+}
+
+export type JobCause = 'push' | 'replace' | 'import' | 'renew' | 'repair' | 'move'
+
+export type JobState = 'queued' | 'in_progress' | 'failed' | 'cancelled' | 'done'
+
+export type JobStep = 'waiting' | 'hot' | 'unfreeze' | 'cold' | 'finish'
+
+export type Listing = {
+  name: string
+  type: 'file' | 'dir' | 'symlink'
+  mode: number | null
+  mtime: FileTime | null
+  entries: Entry[] // The entries of a folder; for a file, the file itself.
+  next: string | null
+  encodedNext?: string
+}
+
+export type LogLine = {
+  instance: string
+  cid: string
+  time: number
+  job: string
+  number: number
+  message: string
+}
+
+export type MadeInstance = {
+  id: string
+  name: string
+  owner: string // The owner of its contents.
+  scheduler: string
+  movedFrom: string // A scheduler that is still handing its CIDs over.
+  deleting: boolean
+  created: number
+  wallet: string // Its default address.
+  limits: Quota // 0 means no limit.
+  token: string
+}
+
+export type MadeInstanceToken = {
+  name: string
+  instance: string
+  scopes: Scope[]
+  created: number
+  expires: number // 0 is never.
+  lastUse: number // To the minute; 0 is never.
+  token: string
+}
+
+export type MadeToken = {
+  name: string
+  owner: string
+  admin: boolean
+  created: number
+  expires: number
+  revoked: boolean
+  instance: string
+  scopes: number
+  token: string
+}
+
+export type MadeWebhook = {
+  instance: string
+  id: string
+  url: string
+  events: string[]
+  created: number
+  told: number
+  failures: number
+  lastTry: number
+  lastSuccess: number
+  err: ErrCause
+  failingSince: number
+  nextTry: number
+  state: 'new' | 'delivering' | 'failing'
+  signingSecret: string
+}
+
+export type Message = {
+  message: string // The CID of the chain message.
+}
+
+export type Node = {
+  version: string
+  network: string
+  role: string
+  startedAt: number
+  uptimeSeconds: number
+  revision: number
+  genesisTime: number // In seconds since 1970.
+  epochSeconds: number
+  owner: string // The caller.
+  epoch: number
+  finalizedEpoch: number
+  chain: {
+    connected: boolean
+    lagEpochs: number
+    problem: Problem | null
+  }
+  store: {
+    blocks: number
+    blockBytes: number
+    pieceBytes: number
+    freeBytes: number
+  }
+  memory: {
+    rss: number
+  }
+  queues: {
+    name: string
+    length: number
+    limit: number
+  }[]
+  config?: Record<string, string> // The settings in force. Only for the operator.
+}
+
+export type PieceWithContents = {
+  cid: string
+  paddedSize: number
+  payloadSize: number
+  root: string
+  state: 'built' | 'placed' | 'degraded' | 'retired'
+  bucket: string
+  copies: number
+  local: boolean
+  segments: number
+  contents: number
+  createdAt: number
+  created: number
+  problem: Problem
+  failingSince: number
+  providers: string[]
+  excludeProviders: string[]
+  awaitsApproval: boolean
+  deals: DealBrief[]
+  contentList: PlacedContent[] // The contents in the piece that the caller may see.
+  selection: Selection | null // Which providers were last selected, and why the others were not.
+}
+
+export type PieceWithDeals = {
+  cid: string
+  paddedSize: number
+  payloadSize: number
+  root: string
+  state: 'built' | 'placed' | 'degraded' | 'retired'
+  bucket: string
+  copies: number
+  local: boolean
+  segments: number
+  contents: number
+  createdAt: number
+  created: number
+  problem: Problem
+  failingSince: number
+  providers: string[]
+  excludeProviders: string[]
+  awaitsApproval: boolean
+  deals: DealBrief[]
+}
+
+export type Pin = {
+  cid: string
+  mode: 'recursive' | 'direct'
+  name: string
+  owner: string
+  created: number
+  blocks: number
+  bytes: number
+}
+
+export type PlacedContent = {
+  name: string
+  size: number
+  content: string
+  part: number
+  parts: number
+  piece: string
+  segment: number
+  offset: number
+  length: number
+  root: string
+}
+
+export type Placement = {
+  content: string
+  part: number
+  parts: number
+  piece: string
+  segment: number
+  offset: number
+  length: number
+  root: string
+}
+
+export type Problem = {
+  code: Code
+  message: string
+}
+
+export type Proof = {
+  content: string
+  name: string
+  cid: string
+  part: number
+  parts: number
+  pieceCid: string
+  pieceSize: number
+  segmentCid: string
+  segmentSize: number
+  offset: number
+  subtree: TreePath
+  entry?: TreePath
+  root?: string
+  place?: {
+    blocks: {
+      cid: string
+      offset: number
+      length: number
+    }[]
+    shown: {
+      offset: number
+      data: string
+    }[]
+    nodes: string[]
+  }
+}
+
+export type Provider = {
+  id: string
+  multiaddrs: string[]
+  peerId: string
+  sectorSize: number
+  reachable: boolean
+  price: string
+  verifiedPrice: string
+  minPiece: number
+  maxPiece: number
+  askExpiry: number
+  askedAt: number
+  dealsMade: number
+  dealsFailed: number
+  retrievalsOk: number
+  retrievalsFailed: number
+  avoidUntil: number
+  problem: Problem
+  country: string
+  power: string
+  powerShare: number
+  sectorsLive: number
+  sectorsActive: number
+  sectorsFaulty: number
+  checksFailingSince: number
+  checkFailedAt: number
+  owner: string
+  worker: string
+  operator: string // The lowest id among the providers that the same operator runs.
+}
+
+export type ProviderWithSelections = {
+  id: string
+  multiaddrs: string[]
+  peerId: string
+  sectorSize: number
+  reachable: boolean
+  price: string
+  verifiedPrice: string
+  minPiece: number
+  maxPiece: number
+  askExpiry: number
+  askedAt: number
+  dealsMade: number
+  dealsFailed: number
+  retrievalsOk: number
+  retrievalsFailed: number
+  avoidUntil: number
+  problem: Problem
+  country: string
+  power: string
+  powerShare: number
+  sectorsLive: number
+  sectorsActive: number
+  sectorsFaulty: number
+  checksFailingSince: number
+  checkFailedAt: number
+  owner: string
+  worker: string
+  operator: string // The lowest id among the providers that the same operator runs.
+  lastSelections: Selection[] // The last 20 selections that considered the provider.
+}
+
+export type Quota = {
+  bytes: number
+  jobs: number
+  spend: string
+}
+
+export type Rejection = {
+  provider: string
+  code: Code
+  reason: string
+  value: string
+  limit: string
+}
+
+export type Retrieval = {
+  instance: string
+  id: string
+  cid: string
+  address: string
+  pending: boolean
+  bytesReceived: number
+  paid: string
+  started: number
+  ended: number
+  updated: number
+  err: ErrCause
+}
+
+export type Scheduler = {
+  name: string
+  hot: string
+  selector: string
+  miners: string[]
+  parallel: number
+  repairEvery: number
+  maxPrice: string
+  leastSize: number
+  openJobs: number
+}
+
+export type Scope = 'read' | 'store' | 'wallet' | 'admin'
+
+export type Seed = {
+  id: string // A fingerprint that reveals nothing about the words.
+  path: string
+  next: number // The index of the next key.
+  notFromSeed: string[] // Addresses that the words would not restore.
+}
+
+export type SeedWithWords = {
+  id: string // A fingerprint that reveals nothing about the words.
+  path: string
+  next: number // The index of the next key.
+  notFromSeed: string[] // Addresses that the words would not restore.
+  words: string
+}
+
+export type Selection = {
+  piece: string
+  at: number
+  wanted: number
+  chosen: string[]
+  rejections: Rejection[]
+}
+
+export type Session = {
+  owner: string
+  admin: boolean
+  signedIn: boolean // The caller sent a token.
+  tokenName: string
+  instance: string
+  instanceName: string
+}
+
+export type StoreCheck = {
+  whole: boolean // No damage remains.
+  blocks: number
+  bytes: number
+  damaged: string[]
+  mended: string[] // Damaged blocks that were repaired from another copy.
+  doubled: string[] // Loose blocks that a pack also holds.
+  unreadable: string[]
+  unindexed: number
+  missing: {
+    cid: string
+    content: string
+    name: string
+  }[]
+  records: {
+    where: string
+    what: string
+  }[]
+}
+
+export type StoreStat = {
+  loose: {
+    blocks: number
+    bytes: number
+  }
+  packed: {
+    blocks: number
+    bytes: number
+  }
+  packs: {
+    files: number
+    bytes: number
+    references: number // Packs whose blocks are in the user's own files.
+    missing: number
+  }
+  quarantined: number // Damaged blocks that were moved aside.
+}
+
+export type Sum = {
+  count: number
+  bytes: number
+}
+
+export type Summary = {
+  contents: Sum
+  safe: Sum // Contents whose deals are all active.
+  onTheirWay: Sum // Contents whose deals are being made or replaced.
+  none: Sum // All other contents.
+  health: {
+    replicated: Sum
+    underReplicated: Sum
+    inProgress: Sum
+    lost: Sum
+    unprotected: Sum
+  }
+  attention: Attention[] // The 100 worst causes.
+  needs: number // The number of causes.
+  unrepaired: number // Contents that lost copies which nothing replaces.
+  byState: Record<string, Sum>
+  buckets: {
+    open: number
+    ready: number
+    complete: number
+  }
+  deals: Record<string, number>
+  revision: number
+}
+
+export type Token = {
+  name: string
+  owner: string
+  admin: boolean
+  created: number
+  expires: number
+  revoked: boolean
+  instance: string
+  scopes: number
+  lastUse: number // To the minute; 0 is never.
+}
+
+export type Transaction = {
+  revision: number
+  previous?: number // In a stream: the revision that was sent before this one.
+  time: number
+  events: Event[]
+  changes?: Change[] // In a stream with `records`.
+}
+
+export type TreePath = {
+  index: number
+  path: string[]
+}
+
+export type Usage = {
+  id: string
+  name: string
+  limits: Quota
+  usage: Quota
+}
+
+export type Wallet = {
+  addr: string
+  name: string
+  isDefault: boolean
+  created: number
+  instance: string
+  balance: string | null
+  escrow: string | null // Held by the storage market.
+  locked: string | null // The part of the escrow that deals need.
+  available: string | null // The rest of the escrow.
+  datacap: string | null // Bytes that the address may still store in verified deals.
+  problem: Problem | null // Why a balance is null.
+}
+
+export type Webhook = {
+  instance: string
+  id: string
+  url: string
+  events: string[]
+  created: number
+  told: number
+  failures: number
+  lastTry: number
+  lastSuccess: number
+  err: ErrCause
+  failingSince: number
+  nextTry: number
+  state: 'new' | 'delivering' | 'failing'
+}
