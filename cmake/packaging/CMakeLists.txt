@@ -16,6 +16,12 @@ endfunction()
 weir_install_libraries(types types)
 weir_install_libraries(storage storage)
 weir_install_libraries(client client wire)
+if(TARGET weir_ipfs)
+  weir_install_libraries(ipfs ipfs net)
+  install(DIRECTORY "${PROJECT_SOURCE_DIR}/adapters/libp2p" DESTINATION "${include_dir}/adapters" COMPONENT development
+    FILES_MATCHING PATTERN "*.hpp")
+  install(FILES "${PROJECT_SOURCE_DIR}/adapters/loop/uv_loop.hpp" DESTINATION "${include_dir}/adapters/loop" COMPONENT development)
+endif()
 
 foreach(folder messages/types storage adapters/rpc/client)
   install(DIRECTORY "${PROJECT_SOURCE_DIR}/${folder}/" DESTINATION "${include_dir}/${folder}" COMPONENT development

@@ -1,9 +1,14 @@
-# find_package(weir [COMPONENTS storage client]) defines weir::storage and weir::client. The default is both.
+# find_package(weir [COMPONENTS storage client ipfs]) defines weir::storage, weir::client and weir::ipfs.
+# The default is storage and client.
 include(CMakeFindDependencyMacro)
 
 set(_weir_components ${weir_FIND_COMPONENTS})
 if(NOT _weir_components)
   set(_weir_components storage client)
+endif()
+if("ipfs" IN_LIST _weir_components)
+  list(PREPEND _weir_components storage)
+  list(REMOVE_DUPLICATES _weir_components)
 endif()
 
 find_dependency(Threads)
@@ -18,9 +23,11 @@ foreach(_weir_component ${_weir_components})
   elseif(_weir_component STREQUAL "client")
     enable_language(C) # Cap'n Proto's check for libatomic fails when it is compiled as C++
     find_dependency(CapnProto CONFIG)
+  elseif(_weir_component STREQUAL "ipfs")
+    pkg_check_modules(WEIR_UV REQUIRED IMPORTED_TARGET libuv)
   else()
     set(weir_FOUND FALSE)
-    set(weir_NOT_FOUND_MESSAGE "Weir has no component '${_weir_component}'. The components are storage and client.")
+    set(weir_NOT_FOUND_MESSAGE "Weir has no component '${_weir_component}'. The components are storage, client and ipfs.")
     return()
   endif()
   include("${CMAKE_CURRENT_LIST_DIR}/weir-${_weir_component}.cmake")

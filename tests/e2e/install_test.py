@@ -39,6 +39,19 @@ def the_libraries_link_through_find_package(folder):
     build_and_run_examples(folder, f"-DCMAKE_PREFIX_PATH={install(folder, 'development')}")
 
 
+def the_ipfs_example_fetches_from_a_peer(folder):
+    run("cmake", "-G", "Ninja", "-S", ROOT / "docs/examples/ipfs", "-B", folder / "ipfs",
+        f"-DCMAKE_PREFIX_PATH={install(folder, 'development')}", "-DCMAKE_DISABLE_FIND_PACKAGE_CAF=ON")
+    run("cmake", "--build", folder / "ipfs")
+    (folder / "file.bin").write_bytes(b"weir" * 1000)
+    with subprocess.Popen([WEIR.parent / "libp2p_peer", folder], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as peer:
+        address = peer.stdout.readline().strip()
+        print("add", folder / "file.bin", file=peer.stdin, flush=True)
+        root = peer.stdout.readline().split()[1]
+        fetched = run(folder / "ipfs/ipfs_example", folder / "fetched", address, root)
+    check(fetched == "1 4000\n", f"the ipfs example printed {fetched}")
+
+
 def the_libraries_link_through_fetch_content(folder):
     if not (ROOT / ".git").exists():
         raise Skipped("the sources are not a git checkout")
@@ -92,4 +105,4 @@ def the_grafana_dashboard_uses_metrics_that_exist(folder):
 if __name__ == "__main__":
     run_tests([the_unit_completions_and_man_pages_belong_to_the_installed_program, the_sample_configuration_shows_the_real_defaults,
                the_grafana_dashboard_uses_metrics_that_exist, the_libraries_link_through_find_package,
-               the_libraries_link_through_fetch_content])
+               the_ipfs_example_fetches_from_a_peer, the_libraries_link_through_fetch_content])
