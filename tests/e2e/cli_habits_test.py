@@ -135,7 +135,8 @@ def add_excludes_warns_and_takes_profiles(folder):
         write_tree(folder / "wanted", {"main.c": b"int main;"})
         (folder / "wanted/logs").mkdir()
         for profile in ("unixfs-v1-2025", "unixfs-v0-2015"):
-            out, err = run(api, "add", project, "--profile", profile, "--ignore-file", folder / "ignore", "--exclude", ".*", "--exclude", "/tls")
+            out, err = run(api, "add", project, "--profile", profile, "--ignore-file", folder / "ignore",
+                           "--exclude", ".*", "--exclude", "/tls")
             check(out.split()[0] == weir(None, "cid", "--profile", profile, folder / "wanted")[0]["cid"], f"{profile} gives {out}")
             check("Excluded 5 paths" in err and "logs/a.log" in err and "secrets" not in err and "differs" not in err, err)
         old_style = out.split()[0]
@@ -151,14 +152,15 @@ def exclude_patterns_mean_what_they_mean_to_git(folder):
     names = ["a.txt", "b.tmp", "keep.tmp", "#hash", "!bang", "space ", "doc/a.txt", "doc/x/y/z.pdf", "doc/z.pdf", "src/doc/z.pdf",
              "src/build", "build/keep.tmp", "lib/x/one", "lib/two", "abc/d"]
     write_tree(tree, dict.fromkeys(names, b"x"))
-    cases = ["*.tmp\n!keep.tmp", "build/\n!keep.tmp", "/a.txt\n#hash", "\\#hash\n\\!bang\nspace\\ \nb.tmp  ", "doc/**/*.pdf", "**/doc/z.pdf",
-             "lib/**\n!lib/two", "/*\n!/src", "doc/*.pdf\n[a-b].t?t", "a*/\nx/"]
+    cases = ["*.tmp\n!keep.tmp", "build/\n!keep.tmp", "/a.txt\n#hash", "\\#hash\n\\!bang\nspace\\ \nb.tmp  ", "doc/**/*.pdf",
+             "**/doc/z.pdf", "lib/**\n!lib/two", "/*\n!/src", "doc/*.pdf\n[a-b].t?t", "a*/\nx/"]
     git = ["git", "--git-dir", folder / "git", "--work-tree", tree]
     subprocess.run([*git, "init", "-q"], check=True, capture_output=True)
     with devnet_node(folder) as (_, api, _):
         for number, patterns in enumerate(cases):
             (folder / "ignore").write_text(patterns + "\n")
-            listed = subprocess.run([*git, "ls-files", "-oz", "-X", folder / "ignore"], check=True, capture_output=True, text=True, cwd=tree)
+            listed = subprocess.run([*git, "ls-files", "-oz", "-X", folder / "ignore"], check=True, capture_output=True,
+                                    text=True, cwd=tree)
             out = folder / f"out{number}"
             run(api, "get", run(api, "add", "-q", tree, "--ignore-file", folder / "ignore")[0].strip(), "-o", out)
             added = {str(path.relative_to(out)) for path in out.rglob("*") if path.is_file()}
