@@ -5,7 +5,7 @@ target_compile_features(weir_types INTERFACE cxx_std_20)
 if(NOT WEIR_BUILD_NODE)
   return()
 endif()
-weir_library(weir_messages FOLDERS actors support LIBS weir_types CAF::core spdlog::spdlog nlohmann_json::nlohmann_json)
+weir_library(weir_messages FOLDERS actors support LIBS weir_types CAF::core spdlog::spdlog)
 weir_precompile(weir_messages support/pch.hpp) # of all rooms above this one
 file(GLOB _compiled actors/compiled*.cpp) # where messages are compiled for all others: they read them otherwise
 set_source_files_properties(${_compiled} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)

@@ -2,7 +2,7 @@
 """A file includes only rooms to its left: messages <- storage <- actors | adapters <- node.
 
 messages/types knows nothing but std; adapters/devnet is reached only from
-node/ and tests/; nlohmann/json only in adapters/ and node/; Cap'n Proto only
+node/ and tests/; nlohmann/json only in adapters/json/value.cpp; Cap'n Proto only
 in adapters/rpc and node/api/rpc; LevelDB only in storage/; libuv only in adapters/.
 """
 import re
@@ -19,7 +19,7 @@ MAY = {
     "webui": {"webui", "messages/types"},
 }
 FOREIGN = {
-    "nlohmann/": ("adapters", "node"),
+    "nlohmann/": ("adapters/json/value.cpp",),  # everything else uses json::value and json::writer
     "leveldb/": ("storage",),
     "uv.h": ("adapters",),
     "curl/": ("adapters",),
@@ -56,6 +56,6 @@ for path in tracked(".hpp", ".cpp", ".h"):
                 complaints.append(f"{name} includes {target}: {room}/ may not know that room")
         else:
             for prefix, rooms in FOREIGN.items():
-                if target.startswith(prefix) and not name.startswith(tuple(r + "/" for r in rooms)):
+                if target.startswith(prefix) and not (name + "/").startswith(tuple(r + "/" for r in rooms)):
                     complaints.append(f"{name} includes <{target}>: allowed only in {', '.join(rooms)}")
 finish("layers", complaints)
