@@ -61,6 +61,10 @@ function(_weir_has_options out source)
   endforeach()
 endfunction()
 
+# Folders whose code runs rarely or waits for the network. A release build compiles their batches at -Og, which unlike
+# -O0 can use the precompiled header of -O1. GCC's -Wmaybe-uninitialized is unreliable at that level.
+set(WEIR_COLD_FOLDERS adapters_chain node_cli_commands node_config)
+
 # Equal parts of `size` sources each, or up to a third more where that spares one.
 function(_weir_write_batches out name title size)
   list(LENGTH ARGN count)
@@ -85,6 +89,10 @@ function(_weir_write_batches out name title size)
     # A type with a member of an anonymous namespace is taken for one of a header.
     set_source_files_properties("${file}" PROPERTIES COMPILE_OPTIONS
       $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+    if(PROJECT_IS_TOP_LEVEL AND title IN_LIST WEIR_COLD_FOLDERS)
+      set_property(SOURCE "${file}" APPEND PROPERTY COMPILE_OPTIONS
+        $<$<CONFIG:Release>:-Og> $<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>:-Wno-maybe-uninitialized>)
+    endif()
     list(APPEND ${out} "${file}")
   endforeach()
   set(${out} ${${out}} PARENT_SCOPE)
