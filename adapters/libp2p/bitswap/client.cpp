@@ -10,6 +10,7 @@ namespace {
 
 /// Reading from a peer pauses above the first limit. Reads that were already pending are dropped above the second.
 constexpr std::size_t pause_above_bytes = 24 << 20, drop_above_bytes = 48 << 20;
+constexpr std::size_t block_overhead = 512;  ///< charged for each block, so that tiny ones cannot evade those limits
 constexpr std::size_t max_wrong_blocks = 16; ///< more than good ones
 constexpr std::size_t remembered_requests = 4096, max_unsent_wants = 4096;
 /// Kubo keeps 1024 wants for a peer and ignores the rest.
@@ -127,8 +128,9 @@ void bitswap_client::when_ready_to_read(const peer_id& peer, loop::task read) {
 }
 
 /// Counts the message against its sender until its last block has been stored, on whichever thread that happens.
-std::shared_ptr<const bytes> bitswap_client::hold(const std::shared_ptr<remote>& from, bytes message) {
-  auto size = message.size();
+std::shared_ptr<const bytes> bitswap_client::hold(const std::shared_ptr<remote>& from, bytes message,
+                                                  std::size_t blocks) {
+  auto size = message.size() + blocks * block_overhead;
   from->held_bytes += size;
   return {new bytes{std::move(message)},
           [&loop = host_.event_loop(), weak = std::weak_ptr{from}, size](const bytes* held) {
@@ -150,8 +152,8 @@ void bitswap_client::on_message(const peer_id& peer, bytes message, bitswap_wire
   if (from == peers_.end()) // nothing was requested from it
     return;
   if (!decoded.blocks.empty() && from->second->held_bytes <= drop_above_bytes) {
-    workers_.submit([weak = weak_from_this(), peer, held = hold(from->second, std::move(message)),
-                     blocks = std::move(decoded.blocks)]() -> loop::task {
+    auto held = hold(from->second, std::move(message), decoded.blocks.size());
+    workers_.submit([weak = weak_from_this(), peer, held, blocks = std::move(decoded.blocks)]() -> loop::task {
       return [weak, peer, held, blocks, ids = bitswap_wire::compute_cids(blocks)] {
         if (auto self = weak.lock())
           self->on_blocks(peer, held, blocks, ids);

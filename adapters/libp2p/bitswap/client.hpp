@@ -50,7 +50,7 @@ private:
   /// How many wants one fetch may have outstanding at a peer.
   std::size_t wants_per_fetch() const;
 
-  std::shared_ptr<const bytes> hold(const std::shared_ptr<remote>& from, bytes message);
+  std::shared_ptr<const bytes> hold(const std::shared_ptr<remote>& from, bytes message, std::size_t blocks);
   void on_blocks(const peer_id& peer, const std::shared_ptr<const bytes>& message,
                  const std::vector<bitswap_wire::block>& blocks, const std::vector<cid>& ids);
   std::vector<std::shared_ptr<fetch_session>> all_sessions() const;

@@ -24,8 +24,9 @@ struct protozero::buffer_customization<weir::bytes> {
 namespace weir::libp2p::pb {
 
 status read(bytes_view message, const std::function<status(const field&)>& visit) {
+  auto text = as_text(message);
   try {
-    for (protozero::pbf_reader reader{as_text(message).data(), message.size()}; reader.next();) {
+    for (protozero::pbf_reader reader{text.data(), text.size()}; reader.next();) {
       field next{reader.tag()};
       if (reader.has_wire_type(protozero::pbf_wire_type::varint)) {
         next.value = reader.get_uint64();

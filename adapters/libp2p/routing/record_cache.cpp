@@ -45,7 +45,8 @@ void record_cache::expire(time_point now) {
 
 void record_cache::erase(position old) {
   bytes_ -= old->cost();
-  if ((sender_bytes_.at(old->sender) -= old->cost()) == 0)
+  sender_bytes_.at(old->sender) -= old->cost();
+  if (sender_bytes_.at(old->sender) == 0)
     sender_bytes_.erase(old->sender);
   auto& siblings = by_key_.at(old->key);
   std::erase(siblings, old);

@@ -46,9 +46,9 @@ std::vector<peer_info> routing_table::closest(bytes_view key, std::size_t count)
     for (const auto& known : bucket)
       all.emplace_back(xor_distance(known.position, target), &known.peer);
   std::sort(all.begin(), all.end());
-  std::vector<peer_info> out;
-  for (std::size_t i = 0; i < std::min(count, all.size()); ++i)
-    out.push_back(*all[i].second);
+  std::vector<peer_info> out(std::min(count, all.size()));
+  for (std::size_t i = 0; i < out.size(); ++i)
+    out[i] = *all[i].second;
   return out;
 }
 

@@ -20,7 +20,7 @@ error not_tcp(const multiaddr& address) {
 }
 
 uv_buf_t uv_buffer(bytes_view data) {
-  return uv_buf_init(const_cast<char*>(as_text(data).data()), static_cast<unsigned>(data.size()));
+  return uv_buf_init(const_cast<char*>(reinterpret_cast<const char*>(data.data())), static_cast<unsigned>(data.size()));
 }
 
 struct pending_write {
