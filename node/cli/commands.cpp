@@ -12,7 +12,7 @@ std::span<const command> commands() {
           ffs_commands,        devnet_commands,      cid_commands,     car_create_commands, car_commands,
           car_verify_commands, car_extract_commands, piece_commands,   proof_commands,      offline_commands,
           key_commands,        store_commands,       demo_commands,    doctor_commands,     shell_commands,
-          reference_commands})
+          reference_commands,  operation_commands})
       for (auto& c : part())
         out.push_back(std::move(c));
     return out;

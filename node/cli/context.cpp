@@ -2,6 +2,7 @@
 
 #include "adapters/json/writer.hpp"
 #include "messages/types/safe_text.hpp"
+#include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/names.hpp"
 #include "node/cli/help.hpp"
 #include "node/cli/interrupt.hpp"
@@ -130,7 +131,10 @@ int run_command(std::vector<std::string> words, std::ostream& out, std::ostream&
   if (!words.empty() && (words[0] == "--version" || words[0] == "-V"))
     words[0] = "version";
   const bool no_command = words.empty();
-  auto which = no_command ? fail(errc::usage) : find_command(commands(), words);
+  const auto operation = words.size() > 1 && words[0] == "api" ? operation_command(words[1]) : std::nullopt;
+  auto which = no_command  ? fail(errc::usage)
+               : operation ? found_command{&*operation, 2}
+                           : find_command(commands(), words);
   words.insert(which ? words.begin() + static_cast<std::ptrdiff_t>(which->words) : words.end(), leading.begin(),
                leading.end());
   if (!which) {

@@ -36,6 +36,10 @@ struct command {
   command(std::string_view usage, std::string summary, std::string example, function run,
           std::vector<option> options = {});
 
+  command with_summary(std::string text) && {
+    summary = std::move(text);
+    return std::move(*this);
+  }
   std::string usage() const { return "weir " + name + (arguments.empty() ? "" : " ") + arguments; }
   /// The placeholder of a positional argument, without its brackets and "…"; empty when there is none.
   std::string placeholder(std::size_t index) const;

@@ -210,8 +210,27 @@ def a_deleted_instance_without_funds_is_not_listed(folder):
         check(address not in run(api, "wallet", "ls", "--all")[0], "a deleted instance's empty address is listed")
 
 
+def every_operation_is_a_command(folder):
+    with devnet_node(folder) as (_, api, _):
+        operations = weir(None, "api")
+        check(len(operations) > 90, f"{len(operations)} operations")
+        for operation in operations[::5]:
+            check(operation["summary"] in weir(None, "api", operation["name"], "--help")[0]["summary"], f"{operation} has no help")
+        upload = weir(api, "api", "uploads.open", "--name", "draft", "--copies", "2")[0]["id"]
+        run(api, "api", "uploads.file", upload, "a/b.txt", stdin="streamed")
+        content = weir(api, "api", "uploads.commit", upload)[0]
+        check(run(api, "api", "files.download", "draft", "a/b.txt")[0] == "streamed" and content["copies"] == 2, f"{content}")
+        check("holiday" in run(api, "api", "contents.change", "draft", "--name", "holiday")[0], "the fields are not shown")
+        table = [line.split() for line in run(api, "api", "contents.list", "--state", "removed")[0].splitlines()]
+        check(len(table) == 1 and table[0][0] == "ID", f"{table}")
+        run(api, "api", "contents.remove", "holiday", expect=2)
+        run(api, "api", "contents.remove", "holiday", "--dry-run")
+        check(weir(api, "api", "contents.remove", "holiday", "--yes")[0]["state"] == "removed", "--yes does not remove it")
+        check("Did you mean pins.list?" in run(api, "api", "pin.list", expect=2)[1], "a mistyped operation gets no hint")
+
+
 if __name__ == "__main__":
     run_tests([help_fits_one_screen_and_lists_values, a_node_ends_its_start_with_the_dashboard_and_ready,
                names_and_prefixes_select_contents, ls_cat_and_get_take_paths_and_inner_cids, add_excludes_warns_and_takes_profiles,
                exclude_patterns_mean_what_they_mean_to_git, ffs_takes_names_and_reports_removals,
-               a_deleted_instance_without_funds_is_not_listed])
+               a_deleted_instance_without_funds_is_not_listed, every_operation_is_a_command])

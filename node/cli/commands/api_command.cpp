@@ -37,6 +37,8 @@ result<json::value> api_value(const std::string& placeholder, const std::string&
   } else if (placeholder == "HEX" && text == "-") {
     WEIR_TRY(auto message, read_user_file("-", max_signed_bytes));
     w.value(to_hex(as_bytes(message)));
+  } else if (placeholder == "JSON") {
+    w.raw(text);
   } else if (placeholder == "ID,…") {
     auto ids = split_provider_list(text);
     ids.resize(std::max<std::size_t>(ids.size(), 1)); // an unset shell variable must be refused, not read as "any"
@@ -89,14 +91,15 @@ result<api_request> request_for(context& c, std::string_view route) {
     request.body.type = json::value::kind::object;
   std::size_t next = 0;
   for (auto segment : split_at(words[1], '/')) {
+    const bool is_rest = segment.ends_with("*}");
     if (segment == "{instance}" && c.which().find_option("instance") != nullptr) {
       segment = given.get("instance", "me");
     } else if (segment == "{addr}" && c.which().find_option("wallet") != nullptr) {
       WEIR_TRY(segment, given.has("wallet") ? given.get("wallet") : default_address(c, request.path));
     } else if (segment.starts_with('{')) {
-      segment = c.argument(next++);
+      segment = next < given.arguments.size() ? c.argument(next++) : "";
     }
-    request.path += "/" + coded(segment);
+    request.path += "/" + coded(segment, is_rest);
   }
   for (std::size_t word = 2; next < given.arguments.size() && words.back() != not_sent; ++next, ++word) {
     const auto placeholder = c.which().placeholder(next);
@@ -155,17 +158,6 @@ api_output as_removal(std::string noun, std::string key) {
     return report_removal(c, id, "the " + noun,
                           listed ? std::vector{counted(others, "other " + noun)} : std::vector<std::string>{});
   };
-}
-
-command api_command(std::string_view usage, std::string route, std::string summary, std::string example,
-                    api_output output, std::vector<option> options) {
-  if (route.find("{instance}") != route.npos && usage.find("INSTANCE") == usage.npos)
-    options.insert(options.begin(), instance_option);
-  auto run = [route = std::move(route), output = std::move(output)](context& c) -> result<int> {
-    WEIR_TRY(const auto request, request_for(c, route));
-    return output(c, request);
-  };
-  return {usage, std::move(summary), std::move(example), std::move(run), std::move(options)};
 }
 
 } // namespace weir::cli

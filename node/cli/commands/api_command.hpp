@@ -28,8 +28,14 @@ result<int> as_fields(context& c, const api_request& request);
 /// For a DELETE on a collection whose items have the member `key`: reports the removal and how many items are left.
 api_output as_removal(std::string noun, std::string key);
 
-command api_command(std::string_view usage, std::string route, std::string summary, std::string example,
-                    api_output output = as_fields, std::vector<option> options = {});
+/// Defines a command from an operation, which gives the summary, the route, the options and the default output.
+/// `call` is the operation's name, as in "wallets.send to". Further words name the fields of the arguments, as for
+/// `request_for`; a field that is named there gets no option, and "size=threshold" renames one. `options` are added,
+/// and replace those of the same field. A call that no operation describes is written as a route.
+command api_command(std::string_view usage, std::string_view call, std::string example, api_output output = {},
+                    std::vector<option> options = {});
+/// `weir api OPERATION`; nothing when there is no operation of this name.
+std::optional<command> operation_command(const std::string& name);
 
 inline json::value json_string(std::string text) {
   return {json::value::kind::string, false, std::move(text), {}};

@@ -43,9 +43,8 @@ std::vector<command> devnet_commands() {
                        false,     {},    not_sent};
   return {
       {"devnet advance DURATION", "Move the devnet's clock forward.", "2d", advance_clock, {control}},
-      api_command("devnet clock MODE", "POST /devnet/clock",
-                  "Set the devnet's clock. MODE is automatic (fast only while deals need it), still or fast.", "still",
-                  as_line("the devnet's clock is {0}"), {control}),
+      api_command("devnet clock MODE", "POST /devnet/clock", "still", as_line("the devnet's clock is {0}"), {control})
+          .with_summary("Set the devnet's clock. MODE is automatic (fast only while deals need it), still or fast."),
       {"devnet providers", "List the devnet's providers and their settings.", "", providers, {control}},
       {"devnet set PROVIDER key=value…",
        "Change the settings of a devnet provider. Switches (on or off): offline, hang, faulty, unsealed, "
@@ -58,16 +57,18 @@ std::vector<command> devnet_commands() {
        set_provider,
        {control}},
       api_command("devnet add-provider ADDRESS", "POST /devnet/providers",
-                  "Register an external provider with the devnet.", "t1… --multiaddr /ip4/127.0.0.1/tcp/8000/http",
-                  as_line("{0} joined the devnet"),
+                  "t1… --multiaddr /ip4/127.0.0.1/tcp/8000/http", as_line("{0} joined the devnet"),
                   {{"multiaddr", "ADDR", "the provider's listen address"},
                    {"worker", "ADDRESS", "the provider's worker address"},
                    {"peer", "ID", "the provider's peer id"},
-                   control}),
-      api_command("devnet fund ADDRESS AMOUNT", "POST /devnet/fund", "Send test FIL to an address.", "t1… 10FIL",
-                  as_line("{0} received {1}"), {control}),
-      api_command("devnet datacap ADDRESS SIZE", "POST /devnet/datacap address bytes", "Grant DataCap to an address.",
-                  "t1… 1GiB", as_line("{0} received {1} of DataCap"), {control}),
+                   control})
+          .with_summary("Register an external provider with the devnet."),
+      api_command("devnet fund ADDRESS AMOUNT", "POST /devnet/fund", "t1… 10FIL", as_line("{0} received {1}"),
+                  {control})
+          .with_summary("Send test FIL to an address."),
+      api_command("devnet datacap ADDRESS SIZE", "POST /devnet/datacap address bytes", "t1… 1GiB",
+                  as_line("{0} received {1} of DataCap"), {control})
+          .with_summary("Grant DataCap to an address."),
   };
 }
 

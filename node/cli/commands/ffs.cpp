@@ -44,52 +44,48 @@ result<int> rm_instance(context& c, const api_request& request) {
 
 std::vector<command> ffs_commands() {
   std::vector<command> all{
-      api_command("ffs create [NAME]", "POST /ffs/instances",
-                  "Create an FFS instance (a tenant). Prints its id and its token, which is shown only once.", "team-a",
-                  as_line("{id}  {token}", "That is the instance's id, then its token. The token is not shown again."),
-                  {{"scheduler", "NAME", "the scheduler that runs its jobs (default: default)"}}),
-      api_command("ffs schedulers", "GET /ffs/schedulers", "List the configured schedulers.", "",
+      api_command("ffs create [NAME]", "ffs.instances.create", "team-a",
+                  as_line("{id}  {token}", "That is the instance's id, then its token. The token is not shown again."))
+          .with_summary("Create an FFS instance (a tenant). Prints its id and its token, which is shown only once."),
+      api_command("ffs schedulers", "ffs.schedulers", "",
                   as_table({{"NAME", "{name}"},
                             {"HOT", "{hot}"},
                             {"SELECTOR", "{selector}"},
                             {"PARALLEL", "{parallel}"},
                             {"OPEN JOBS", "{openJobs}"}})),
-      api_command("ffs move INSTANCE SCHEDULER", "PATCH /ffs/instances/{instance}",
-                  "Move an instance and its hot data to another scheduler.", "team-a archive", as_line("{scheduler}")),
-      api_command("ffs limit INSTANCE", "PATCH /ffs/instances/{instance}",
-                  "Set the quotas of an instance. 0 removes a quota.", "team-a --bytes 10GiB --spend 5FIL",
+      api_command("ffs move INSTANCE SCHEDULER", "ffs.instances.change scheduler name limits", "team-a archive",
+                  as_line("{scheduler}"))
+          .with_summary("Move an instance and its hot data to another scheduler."),
+      api_command("ffs limit INSTANCE", "ffs.instances.change name scheduler", "team-a --bytes 10GiB --spend 5FIL",
                   with_printer([](context& c, const json::value& i) { show_members(c, i["limits"]); }),
                   {{"bytes", "SIZE", "maximum size of its data", false, {}, "limits.bytes"},
                    {"jobs", "N", "maximum number of unfinished jobs", false, {}, "limits.jobs"},
-                   {"spend", "AMOUNT", "maximum total cost of its deals and transfers", false, {}, "limits.spend"}}),
-      api_command("ffs usage", "GET /ffs/usage", "List the instances that have quotas, with their usage.", "",
+                   {"spend", "AMOUNT", "maximum total cost of its deals and transfers", false, {}, "limits.spend"}})
+          .with_summary("Set the quotas of an instance. 0 removes a quota."),
+      api_command("ffs usage", "ffs.usage", "",
                   as_table({{"ID", "{id}"},
                             {"NAME", "{name}"},
                             usage_column("BYTES", "bytes", ":size"),
                             usage_column("JOBS", "jobs"),
                             usage_column("SPEND", "spend", ":fil")})),
       api_command(
-          "ffs ls", "GET /ffs/instances", "List FFS instances.", "",
+          "ffs ls", "ffs.instances.list search=q", "",
           as_table({{"ID", "{id}"},
                     {"NAME", "{name}"},
                     {"SCHEDULER", "{scheduler}"},
                     {"STATE", [](const json::value& i) { return i["deleting"].boolean() ? "deleting" : ""; }}})),
-      api_command("ffs show", "GET /ffs/instances/{instance}", "Show an instance with its quotas and usage.",
-                  "--instance team-a",
+      api_command("ffs show", "ffs.instances.get usage", "--instance team-a",
                   [](context& c, const api_request& r) {
                     return as_fields(c, {r.verb, r.path, {{"usage", "1"}}, {}});
                   }),
-      api_command("ffs rm INSTANCE", "DELETE /ffs/instances/{instance}",
-                  "Delete an instance with its tokens and contents. To remove one CID, use `weir ffs remove`.",
-                  "team-a --dry-run", rm_instance, {dry_run_option}),
-      api_command("ffs token new NAME", "POST /ffs/instances/{instance}/tokens",
-                  "Create a token for an instance. It is shown only once.", "phone --scopes read", as_line("{token}"),
-                  {{"scopes", "LIST", "any of read, store, wallet and admin, separated by commas (default: all)"},
-                   {"expires", "DURATION", "lifetime of the token (default: unlimited)"}}),
-      api_command("ffs token ls", "GET /ffs/instances/{instance}/tokens", "List the tokens of an instance.", "",
+      api_command("ffs rm INSTANCE", "ffs.instances.remove", "team-a --dry-run", rm_instance, {dry_run_option})
+          .with_summary("Delete an instance with its tokens and contents. To remove one CID, use `weir ffs remove`."),
+      api_command("ffs token new NAME", "ffs.tokens.create", "phone --scopes read", as_line("{token}"),
+                  {{"scopes", "LIST", "any of read, store, wallet and admin, separated by commas (default: all)"}})
+          .with_summary("Create a token for an instance. It is shown only once."),
+      api_command("ffs token ls", "ffs.tokens.list", "",
                   as_table({{"NAME", "{name}"}, {"SCOPES", "{scopes:list}"}, {"LAST USE", "{lastUse:time}"}})),
-      api_command("ffs token rm NAME", "DELETE /ffs/instances/{instance}/tokens/{name}",
-                  "Revoke a token of an instance.", "phone", as_removal("token", "name"), {dry_run_option}),
+      api_command("ffs token rm NAME", "ffs.tokens.revoke", "phone", as_removal("token", "name"), {dry_run_option}),
   };
   for (auto part : {ffs_cid_commands, ffs_config_commands, ffs_job_commands, ffs_wallet_commands, ffs_record_commands,
                     ffs_webhook_commands})

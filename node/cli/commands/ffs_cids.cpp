@@ -143,15 +143,12 @@ std::vector<command> ffs_cid_commands() {
         follow_option,
         exclude_option,
         ignore_file_option}},
-      api_command("ffs stage-cid CID", "POST /ffs/instances/{instance}/stage",
-                  "Stage a CID that the instance's hot layer can find on the IPFS network.", "CID --timeout 60",
-                  as_line("{cid}"), {{"timeout", "SECONDS", "how long to wait for the first bytes"}}),
+      api_command("ffs stage-cid CID", "ffs.cids.stage", "CID --timeout 60", as_line("{cid}")),
       api_command(
-          "ffs cids", "GET /ffs/instances/{instance}/cids", "List CIDs and their storage status.", "",
+          "ffs cids", "ffs.cids.list prefix=q", "",
           as_table(
               {{"CID", "{cid}"}, {"HOT", "{hot.enabled:yesno}"}, {"COLD", "{cold.enabled:yesno}"}, {"JOB", open_job}})),
-      api_command("ffs cid CID", "GET /ffs/instances/{instance}/cids/{cid}",
-                  "Show the storage status, jobs and deals of a CID.", "photos", with_printer(print_cid_summary),
+      api_command("ffs cid CID", "ffs.cids.get", "photos", with_printer(print_cid_summary),
                   {{"verbose", "", "show every field of the record", false, {}, not_sent}}),
       {"ffs get CID[/PATH] [FILE]",
        "Download a file from hot storage. FILE defaults to its name; - is standard output.",
@@ -163,11 +160,9 @@ std::vector<command> ffs_cid_commands() {
        "CID --follow",
        log,
        {instance_option, {"job", "JOB", "filter by job"}, {"follow", "", "keep printing new lines"}}},
-      api_command("ffs replace CID NEW_CID", "POST /ffs/instances/{instance}/cids/{cid}/replace by",
-                  "Store NEW_CID with the config of CID, and stop storing CID.", "OLD NEW", remove_cid,
+      api_command("ffs replace CID NEW_CID", "ffs.cids.replace by", "OLD NEW", remove_cid,
                   {follow_option, dry_run_option}),
-      api_command("ffs remove CID", "DELETE /ffs/instances/{instance}/cids/{cid}",
-                  "Remove a CID whose hot and cold storage are disabled.", "CID", remove_cid, {dry_run_option}),
+      api_command("ffs remove CID", "ffs.cids.remove", "CID", remove_cid, {dry_run_option}),
   };
 }
 

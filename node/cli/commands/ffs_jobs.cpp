@@ -144,20 +144,13 @@ result<int> follow_job(context& c, const std::string& id) {
 
 std::vector<command> ffs_job_commands() {
   return {
-      api_command("ffs jobs", "GET /ffs/instances/{instance}/jobs", "List jobs, newest first.", "--state in_progress",
-                  jobs,
-                  {all_instances_option,
-                   {"cid", "CID", "filter by CID"},
-                   {"state", "STATE", "filter by state: all, queued, in_progress, final, failed, cancelled or done"},
-                   {"ascending", "", "list the oldest first"},
-                   limit_option}),
-      api_command("ffs job JOB", "GET /ffs/instances/{instance}/jobs/{job}", "Show a job.", "JOB --watch",
+      api_command("ffs jobs", "ffs.jobs.list job", "--state in_progress", jobs, {all_instances_option}),
+      api_command("ffs job JOB", "ffs.jobs.get", "JOB --watch",
                   [](context& c, const api_request& r) {
                     return c.given().has("watch") ? follow_job(c, c.argument(0)) : as_fields(c, r);
                   },
                   {follow_option}),
-      api_command("ffs cancel JOB", "POST /ffs/instances/{instance}/jobs/{job}/cancel", "Cancel a job.", "JOB",
-                  as_line("{state}")),
+      api_command("ffs cancel JOB", "ffs.jobs.cancel", "JOB", as_line("{state}")),
       {"ffs watch [JOB…]",
        "Print the state changes of the given jobs, or of all.",
        "JOB --until-done",

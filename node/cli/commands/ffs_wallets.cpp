@@ -18,25 +18,18 @@ std::vector<command> ffs_wallet_commands() {
   const option wallet{"wallet", "WALLET", "the instance's address to use (default: its default address)",
                       false,    {},       not_sent};
   return {
-      api_command("ffs wallet ls", "GET /ffs/instances/{instance}/wallets",
-                  "List the addresses of an instance with balance, escrow and DataCap.", "",
-                  as_table(wallet_columns("{default:yes}"))),
-      api_command("ffs wallet new NAME", "POST /ffs/instances/{instance}/wallets",
-                  "Create an address for an instance. The first one becomes its default.", "archive --default",
-                  as_line("{addr}"), {{"default", "", "make it the default address"}}),
-      api_command("ffs wallet default WALLET", "POST /ffs/instances/{instance}/wallets/{addr}/default",
-                  "Set the address that pays for an instance's deals.", "archive", as_line("{addr}")),
-      api_command("ffs wallet send ADDRESS AMOUNT", "POST /ffs/instances/{instance}/wallets/{addr}/send to",
-                  "Send FIL from an instance's address.", "f1… 2FIL", as_line("{message}"), {wallet}),
-      api_command("ffs wallet fund AMOUNT", "POST /ffs/instances/{instance}/wallets/{addr}/fund",
-                  "Send FIL from the node's default address to an instance (operator only).", "5FIL --instance team-a",
-                  as_line("{message}"), {wallet}),
-      api_command("ffs wallet sign HEX", "POST /ffs/instances/{instance}/wallets/{addr}/sign message",
-                  "Sign a message of up to 64 KiB. HEX is the message in hex, or - for raw standard input.",
-                  "68656c6c6f", as_line("{signature}"), {wallet}),
-      api_command("ffs wallet verify ADDRESS HEX SIGNATURE", "POST /ffs/verify address message",
-                  "Verify a signature of any address. HEX is the message in hex, or - for raw standard input.",
-                  "f1… 68656c6c6f 01…", verify_signature),
+      api_command("ffs wallet ls", "ffs.wallets.list", "", as_table(wallet_columns("{default:yes}"))),
+      api_command("ffs wallet new NAME", "ffs.wallets.create", "archive --default", as_line("{addr}")),
+      api_command("ffs wallet default WALLET", "ffs.wallets.default", "archive", as_line("{addr}")),
+      api_command("ffs wallet send ADDRESS AMOUNT", "ffs.wallets.send to", "f1… 2FIL", as_line("{message}"), {wallet})
+          .with_summary("Send FIL from an instance to ADDRESS."),
+      api_command("ffs wallet fund AMOUNT", "ffs.wallets.fund", "5FIL --instance team-a", as_line("{message}"),
+                  {wallet}),
+      api_command("ffs wallet sign HEX", "ffs.wallets.sign message", "68656c6c6f", as_line("{signature}"), {wallet})
+          .with_summary("Sign a message of up to 64 KiB. HEX is the message in hex, or - for raw standard input."),
+      api_command("ffs wallet verify ADDRESS HEX SIGNATURE", "ffs.verify address message", "f1… 68656c6c6f 01…",
+                  verify_signature)
+          .with_summary("Verify a signature of any address. HEX is the message in hex, or - for raw standard input."),
   };
 }
 

@@ -15,26 +15,19 @@ result<int> test_webhook(context& c, const api_request& request) {
 } // namespace
 
 std::vector<command> ffs_webhook_commands() {
-  const option event{"event", "NAME", "an event (job.done), a group of events (job), or alerts (default: all)",
-                     true,    {},     "events"};
   return {
-      api_command("ffs webhook add URL", "POST /ffs/instances/{instance}/webhooks",
-                  "Deliver an instance's events to a URL. Prints the webhook's id and its signing secret, which is "
-                  "shown only once.",
-                  "https://example.org/hook --event alerts",
-                  as_line("{id}  {signingSecret}", "The secret is not shown again."), {event}),
-      api_command("ffs webhook ls", "GET /ffs/instances/{instance}/webhooks", "List the webhooks of an instance.", "",
+      api_command("ffs webhook add URL", "ffs.webhooks.create event=events", "https://example.org/hook --event alerts",
+                  as_line("{id}  {signingSecret}", "The secret is not shown again."))
+          .with_summary(
+              "Deliver an instance's events to a URL. Prints the webhook's id and its signing secret, which is "
+              "shown only once."),
+      api_command("ffs webhook ls", "ffs.webhooks.list", "",
                   as_table({{"ID", "{id}"}, {"STATE", "{state}"}, {"URL", "{url}"}, {"LAST ERROR", "{err.message}"}})),
-      api_command("ffs webhook show WEBHOOK", "GET /ffs/instances/{instance}/webhooks/{hook}", "Show a webhook.",
-                  "5f2a"),
-      api_command("ffs webhook set WEBHOOK", "PATCH /ffs/instances/{instance}/webhooks/{hook}",
-                  "Change the URL or the events of a webhook.", "5f2a --url https://example.org/new",
-                  [](context& c, const api_request& request) { return c.done(request.send(c)); },
-                  {{"url", "URL", "the new URL"}, event}),
-      api_command("ffs webhook test WEBHOOK", "POST /ffs/instances/{instance}/webhooks/{hook}/test",
-                  "Send a test event to a webhook and show the result.", "5f2a", test_webhook),
-      api_command("ffs webhook rm WEBHOOK", "DELETE /ffs/instances/{instance}/webhooks/{hook}",
-                  "Remove a webhook and its undelivered events.", "https://example.org/hook",
+      api_command("ffs webhook show WEBHOOK", "ffs.webhooks.get", "5f2a"),
+      api_command("ffs webhook set WEBHOOK", "ffs.webhooks.change event=events", "5f2a --url https://example.org/new",
+                  [](context& c, const api_request& request) { return c.done(request.send(c)); }),
+      api_command("ffs webhook test WEBHOOK", "ffs.webhooks.test", "5f2a", test_webhook),
+      api_command("ffs webhook rm WEBHOOK", "ffs.webhooks.remove", "https://example.org/hook",
                   as_removal("webhook", "id"), {dry_run_option}),
   };
 }

@@ -15,7 +15,7 @@ constexpr std::size_t min_prefix_length = 4, min_cid_length = 46;
 /// Items that one lookup reads before it gives up.
 constexpr std::size_t max_items_read = 200'000;
 
-/// Where to look up the values of some placeholders, in the commands whose name begins with `command`.
+/// Where to look up the values of some placeholders, in the commands whose name contains `command`.
 struct lookup_rule {
   std::string_view command, placeholders, noun;
   /// Routes that list the candidates. "~" is the instance. "?q" passes the text as a filter, "?after" as a start key.
@@ -126,7 +126,8 @@ result<std::string> look_up(context& c, const lookup_rule& rule, const std::stri
 
 status resolve_value(context& c, const std::string& placeholder, std::string& value) {
   const auto* rule = std::ranges::find_if(lookup_rules, [&](const lookup_rule& r) {
-    return c.which().name.starts_with(r.command) && std::ranges::count(split_at(r.placeholders, ' '), placeholder) > 0;
+    return c.which().name.find(r.command) != std::string::npos
+           && std::ranges::count(split_at(r.placeholders, ' '), placeholder) > 0;
   });
   const auto head = value.substr(0, value.find('/'));
   std::error_code unknown;

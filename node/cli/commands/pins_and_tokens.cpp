@@ -32,28 +32,23 @@ result<int> remove_pin(context& c, const api_request& request) {
 
 std::vector<command> pin_and_token_commands() {
   return {
-      api_command("pin add CID", "POST /pins", "Pin a local DAG, so that rm and offload keep its blocks.",
-                  "bafy… --name photos", as_line("{cid}  {mode}  {blocks} blocks, {bytes:size}"),
-                  {{"direct", "", "pin only this block, not the blocks that it links to", false, {}, "mode=direct"},
-                   {"name", "NAME", "label for the pin"}}),
-      api_command("pin ls", "GET /pins", "List pins.", "",
+      api_command("pin add CID", "pins.add", "bafy… --name photos",
+                  as_line("{cid}  {mode}  {blocks} blocks, {bytes:size}"),
+                  {{"direct", "", "pin only this block, not the blocks that it links to", false, {}, "mode=direct"}})
+          .with_summary("Pin a local DAG, so that rm and offload keep its blocks."),
+      api_command("pin ls", "pins.list", "",
                   as_table({{"CID", "{cid}"},
                             {"MODE", "{mode}"},
                             {"BLOCKS", "{blocks}"},
                             {"SIZE", "{bytes:size}"},
                             {"OWNER", "{owner}"},
                             {"NAME", "{name}"}})),
-      api_command("pin rm CID", "DELETE /pins/{cid}", "Remove a pin.", "photos", remove_pin,
-                  {{"owner", "OWNER", "remove this user's pin (operator only)"}, dry_run_option}),
-      api_command("token ls", "GET /tokens", "List access tokens, without their secrets.", "",
+      api_command("pin rm CID", "pins.remove", "photos", remove_pin, {dry_run_option}),
+      api_command("token ls", "tokens.list", "",
                   as_table({{"NAME", "{name}"}, {"OWNER", "{owner}"}, {"ADMIN", "{admin:yes}"}})),
-      api_command("token new NAME", "POST /tokens", "Create an access token. It is shown only once.", "laptop",
-                  as_line("{token}"),
-                  {{"owner", "USER", "the user whose contents it can access (default: the token's name)"},
-                   {"admin", "", "give it the operator's rights"},
-                   {"expires", "DURATION", "lifetime of the token (default: unlimited)"}}),
-      api_command("token rm NAME", "DELETE /tokens/{name}", "Revoke an access token.", "laptop",
-                  as_removal("token", "name"), {dry_run_option}),
+      api_command("token new NAME", "tokens.create", "laptop", as_line("{token}"))
+          .with_summary("Create an access token. It is shown only once."),
+      api_command("token rm NAME", "tokens.revoke", "laptop", as_removal("token", "name"), {dry_run_option}),
   };
 }
 

@@ -57,14 +57,11 @@ result<int> run_estimate(context& c, api_request request) {
 } // namespace
 
 command estimate_command() {
-  return api_command("estimate [PATH|CID]", "GET /estimate -",
-                     "Estimate the cost, padding and upload volume at the current asks. Stores nothing.",
-                     "photos --copies 3", run_estimate,
-                     {{"size", "SIZE", "estimate for this much data"},
-                      {"bucket", "BUCKET", "estimate what closing this bucket would cost", false, {}, not_sent},
-                      {"copies", "N", "number of copies (default: 6)"},
+  return api_command("estimate [PATH|CID]", "estimate files cid -", "photos --copies 3", run_estimate,
+                     {{"bucket", "BUCKET", "estimate what closing this bucket would cost", false, {}, not_sent},
                       providers_option,
-                      exclude_providers_option});
+                      exclude_providers_option})
+      .with_summary("Estimate the cost, padding and upload volume at the current asks. Stores nothing.");
 }
 
 } // namespace weir::cli

@@ -57,33 +57,22 @@ result<int> provider_ls(context& c, const api_request& request) {
 
 std::vector<command> place_commands() {
   return {
-      api_command("piece ls", "GET /pieces", "List pieces.", "",
+      api_command("piece ls", "pieces.list bucket", "",
                   as_table({{"PIECE", "{cid}"},
                             {"STATE", "{state}"},
                             {"SIZE", "{paddedSize:size}"},
                             {"CONTENTS", "{contents}"},
-                            {"DEALS", piece_deals}}),
-                  {{"state", "STATE", "filter by state: built, placed, degraded or retired"}}),
-      api_command("piece show PIECE", "GET /pieces/{cid}", "Show a piece with its deals and its provider selection.",
-                  "baga…"),
-      api_command("piece approve PIECE", "POST /pieces/{cid}/approve",
-                  "Allow deals for a piece that is over 90 % padding.", "baga…", as_line("{cid}  is approved")),
+                            {"DEALS", piece_deals}})),
+      api_command("piece show PIECE", "pieces.get", "baga…"),
+      api_command("piece approve PIECE", "pieces.approve", "baga…", as_line("{cid}  is approved")),
+      api_command("deal ls", "deals.list", "--state active", deal_ls),
+      api_command("deal show DEAL", "deals.get", "0c1c"),
       api_command(
-          "deal ls", "GET /deals", "List deals.", "--state active", deal_ls,
-          {{"state", "STATE",
-            "filter by state: intended, proposed, published, activated, active, rejected, failed, slashed or expired"},
-           {"provider", "ADDRESS", "filter by provider"},
-           {"piece", "PIECE", "filter by piece"}}),
-      api_command("deal show DEAL", "GET /deals/{uuid}", "Show a deal with the time of each state.", "0c1c"),
-      api_command(
-          "deal resolve DEAL", "POST /deals/{uuid}/resolve", "Settle a deal whose fate is unknown.",
-          "0c1c --id 91234567", deal_resolve,
+          "deal resolve DEAL", "deals.resolve", "0c1c --id 91234567", deal_resolve,
           {{"id", "DEAL_ID", "the deal is on chain with this id, which the node verifies", false, {}, "dealId"},
            {"replace", "", "the deal is not on chain: fail it and make another; if it is there, you pay for both"}}),
-      api_command("provider ls", "GET /providers", "List providers with their asks and their deal results.", "",
-                  provider_ls),
-      api_command("provider show ADDRESS", "GET /providers/{addr}",
-                  "Show a provider and the latest selections that considered it.", "f01000"),
+      api_command("provider ls", "providers.list", "", provider_ls),
+      api_command("provider show ADDRESS", "providers.get", "f01000"),
   };
 }
 

@@ -65,7 +65,7 @@ int report_removal(context& c, const std::string& id, const std::string& removed
 /// A column of a table. Its cells come from a pattern for `fill` or from a function of the item.
 struct column {
   using function = std::function<std::string(const json::value&)>;
-  column(const char* heading, function cell) : heading{heading}, cell{std::move(cell)} {}
+  column(std::string heading, function cell) : heading{std::move(heading)}, cell{std::move(cell)} {}
   column(const char* heading, const char* pattern)
       : column{heading, [pattern](const json::value& item) { return fill(pattern, item); }} {}
 
@@ -107,6 +107,7 @@ std::vector<command> devnet_commands();
 std::vector<command> demo_commands();
 std::vector<command> doctor_commands();
 std::vector<command> reference_commands();
+std::vector<command> operation_commands();
 std::vector<command> shell_commands();
 
 } // namespace weir::cli

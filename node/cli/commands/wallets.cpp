@@ -92,40 +92,30 @@ result<int> restore_wallet(context& c, api_request request) {
 } // namespace
 
 std::vector<command> wallet_commands() {
-  const option name{"name", "NAME", "label for the address"}, yes{"yes", "", "confirm that the secret may be printed"};
   const option wallet{"wallet", "WALLET", "the address to use (default: the node's default address)",
                       false,    {},       not_sent};
   return {
       api_command(
-          "wallet ls", "GET /wallets", "List the node's addresses with their balances.", "--all", ls_wallets,
+          "wallet ls", "wallets.list", "--all", ls_wallets,
           {{"all", "", "include the addresses of FFS instances, and of deleted instances if they still hold funds"}}),
-      api_command("wallet new", "POST /wallets", "Create an address from the seed.", "--name savings",
-                  as_line("{addr}"), {name}),
-      api_command("wallet import FILE|ADDRESS", "POST /wallets/import -",
-                  "Import a key. FILE (- for standard input) holds it in hex, base64 or Lotus's export format. ADDRESS "
-                  "is an f3 address that the Lotus node of --chain signs for.",
-                  "key.txt", import_wallet, {name}),
-      api_command("wallet export WALLET", "POST /wallets/{addr}/export",
-                  "Print the key of an address in Lotus's export format.", "f1… --yes", as_secret("{secret}"), {yes}),
-      api_command("wallet default WALLET", "POST /wallets/{addr}/default",
-                  "Set the default address, which pays for deals.", "savings", as_line("{addr}")),
-      api_command("wallet seed", "GET /wallets/seed", "Show the seed's id, and the addresses that it does not cover.",
-                  "", with_printer(print_seed)),
-      api_command("wallet seed show", "POST /wallets/seed/show", "Print the 24 words of the seed, for a backup.",
-                  "--yes", as_secret("{words}"), {yes}),
-      api_command("wallet restore", "POST /wallets/restore", "Restore addresses from the seed words on standard input.",
-                  "--addresses 3 < words", restore_wallet,
-                  {{"addresses", "N", "number of addresses to restore (default: those that the chain knows)"},
-                   {"gap", "N", "stop searching after this many unused addresses in a row (default: 20)"},
-                   {"replace", "", "derive new keys from this seed, even if the node has another"}}),
+      api_command("wallet new", "wallets.create", "--name savings", as_line("{addr}")),
+      api_command("wallet import FILE|ADDRESS", "wallets.import secret -", "key.txt", import_wallet)
+          .with_summary(
+              "Import a key. FILE (- for standard input) holds it in hex, base64 or Lotus's export format. ADDRESS "
+              "is an f3 address that the Lotus node of --chain signs for."),
+      api_command("wallet export WALLET", "wallets.export", "f1… --yes", as_secret("{secret}")),
+      api_command("wallet default WALLET", "wallets.default", "savings", as_line("{addr}")),
+      api_command("wallet seed", "wallets.seed", "", with_printer(print_seed))
+          .with_summary("Show the seed's id, and the addresses that it does not cover."),
+      api_command("wallet seed show", "wallets.seed.show", "--yes", as_secret("{words}")),
+      api_command("wallet restore", "wallets.restore words", "--addresses 3 < words", restore_wallet)
+          .with_summary("Restore addresses from the seed words on standard input."),
       {"wallet balance [WALLET]", "Show the balance of an address, or of the default address.", "", balance},
-      api_command("wallet send ADDRESS AMOUNT", "POST /wallets/{addr}/send to", "Send FIL to an address.", "f1… 2FIL",
-                  as_line("{message}"), {wallet}),
-      api_command("wallet add-escrow AMOUNT", "POST /wallets/{addr}/escrow", "Move FIL into the market escrow.", "2FIL",
-                  as_line("{message}"), {wallet}),
-      api_command("wallet withdraw AMOUNT", "POST /wallets/{addr}/withdraw",
-                  "Withdraw unused FIL from the market escrow. AMOUNT can be `all`.", "all", as_line("{message}"),
-                  {wallet}),
+      api_command("wallet send ADDRESS AMOUNT", "wallets.send to", "f1… 2FIL", as_line("{message}"), {wallet})
+          .with_summary("Send FIL to ADDRESS. Operator only."),
+      api_command("wallet add-escrow AMOUNT", "wallets.escrow", "2FIL", as_line("{message}"), {wallet}),
+      api_command("wallet withdraw AMOUNT", "wallets.withdraw", "all", as_line("{message}"), {wallet})
+          .with_summary("Withdraw unused FIL from the market escrow. AMOUNT can be `all`."),
   };
 }
 

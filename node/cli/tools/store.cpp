@@ -311,8 +311,7 @@ std::vector<command> store_commands() {
        "~/.ipfs/blocks --data ~/weir",
        export_all,
        {{"data", "DIR", "the data folder of a stopped node; required"}}},
-      api_command("store gc", "POST /store/gc", "Remove unreferenced blocks and compact the packs.", "",
-                  with_printer(print_collected)),
+      api_command("store gc", "store.gc", "", with_printer(print_collected)),
   };
 }
 
