@@ -106,8 +106,12 @@ result<std::string> look_up(context& c, const lookup_rule& rule, const std::stri
     }
   const std::string noun{rule.noun};
   const bool destructive = c.which().find_option("dry-run") != nullptr;
+  // Text that matches nothing has the error code of a malformed CID or address, where one of those is expected.
+  const bool expects_cid = rule.ids.find("cid") != rule.ids.npos && rule.command != "estimate";
   if (ids.empty())
-    return fail(errc::not_found,
+    return fail(expects_cid          ? errc::invalid_cid
+                : rule.ids == "addr" ? filecoin::parse_address(text).error().code
+                                     : errc::not_found,
                 "No " + noun + " has this name or id, or an id with this prefix of at least 4 characters.", text);
   if (ids.size() == 1 && (by_name || !destructive || ids.contains(text)))
     return *ids.begin();
