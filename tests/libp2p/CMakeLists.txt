@@ -7,6 +7,6 @@ target_link_libraries(libp2p_test PRIVATE weir_ipfs GTest::gtest_main)
 add_test(NAME libp2p_test COMMAND libp2p_test --gtest_brief=1)
 set_tests_properties(libp2p_test PROPERTIES LABELS quick TIMEOUT 1500)
 
-# Driven by the interop test, the install test and the bitswap benchmark.
+# Driven by the interop test and the install test.
 add_executable(libp2p_peer ../interop/libp2p_peer.cpp)
 target_link_libraries(libp2p_peer PRIVATE weir_ipfs)
