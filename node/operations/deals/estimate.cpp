@@ -17,13 +17,13 @@ constexpr std::chrono::seconds first_ask_timeout{30};
 struct estimate_request {
   std::optional<std::uint64_t> size;
   std::uint64_t files = 1;
-  std::optional<weir::cid> cid;
+  std::optional<std::string> cid;
   std::optional<std::uint32_t> copies;
   std::string bucket, providers, excluded;
   void describe(schema::builder& f) {
     f("size", size, "Estimate for this much data.").in(schema::unit::bytes).range(0, 1LL << 50);
     f("files", files, "The number of files in that data.").range(1, 1LL << 32);
-    f("cid", cid, "Estimate for a stored content.");
+    f("cid", cid, "Estimate for the stored content with this CID.");
     f("bucket", bucket, "Estimate for closing the bucket with this id now.");
     f("copies", copies, "The number of copies.").range(1, max_content_copies);
     f("providers", providers, "Use only these providers, separated by commas.");
@@ -75,7 +75,8 @@ struct estimate_view : cost_estimate {
   }
 };
 
-result<std::vector<content>> by_cid(const caller& who, const records::reader& state, const cid& root) {
+result<std::vector<content>> by_cid(const caller& who, const records::reader& state, std::string_view text) {
+  WEIR_TRY(const auto root, cid::parse(text));
   WEIR_TRY(const auto keys, state.keys<records::cid_contents>(root));
   for (const auto& [same, id] : keys) {
     WEIR_TRY(auto found, state.get<content>(id));
