@@ -31,15 +31,16 @@ void read_cbor_item(const stream_ptr& in, loop::uv_loop& loop, milliseconds dead
 
 void call(host& own, const provider& to, const std::vector<std::string>& protocols, const bytes& request,
           const handler<bytes>& done) {
-  own.connect(to.peer, to.scope, [=, &own](const status& connected) {
+  own.connect(to.peer, to.scope, [&own, to, protocols, request, done](const status& connected) {
     if (!connected)
       return done(connected.error());
-    own.open_stream(to.peer.id, protocols, [=, &loop = own.event_loop()](const result<stream_ptr>& opened) {
-      if (!opened)
-        return done(opened.error());
-      (*opened)->write(request);
-      read_cbor_item(*opened, loop, loop.now() + to.timeout, {}, done);
-    });
+    own.open_stream(to.peer.id, protocols,
+                    [&loop = own.event_loop(), to, request, done](const result<stream_ptr>& opened) {
+                      if (!opened)
+                        return done(opened.error());
+                      (*opened)->write(request);
+                      read_cbor_item(*opened, loop, loop.now() + to.timeout, {}, done);
+                    });
   });
 }
 

@@ -11,7 +11,7 @@ namespace {
 constexpr std::size_t ping_size = 32;
 
 void expect_echo(const stream_ptr& peer, milliseconds timeout, const bytes& rest, const handler<void>& done) {
-  peer->read_some(rest.size(), timeout, [=](const result<std::optional<bytes>>& echo) {
+  peer->read_some(rest.size(), timeout, [peer, timeout, rest, done](const result<std::optional<bytes>>& echo) {
     if (!echo)
       return done(echo.error());
     if (!*echo || !std::ranges::equal(**echo, bytes_view{rest}.first((*echo)->size())))

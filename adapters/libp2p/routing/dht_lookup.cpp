@@ -65,7 +65,7 @@ void dht_node::request(const peer_info& peer, const dht_message& message, handle
                  done = std::move(done)](const status& connected) {
                   if (!connected)
                     return done(connected.error());
-                  owner.open_stream(id, {protocol}, [=](const result<stream_ptr>& opened) {
+                  owner.open_stream(id, {protocol}, [message, timeout, done](const result<stream_ptr>& opened) {
                     if (opened)
                       exchange_messages(*opened, message, timeout, done);
                     else
