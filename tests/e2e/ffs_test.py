@@ -54,7 +54,7 @@ def m2_get_by_token(folder):
         mine = api.request("GET", "/api/v1/ffs/instances/me", None, bearer(made["token"]))
         check(mine["id"] == made["id"], f"{mine}")
         check(refused(401, api, "GET", "/api/v1/ffs/instances/me", "weir_unknown") == "unauthenticated", "unknown")
-        refused(404, api, "GET", "/api/v1/ffs/instances/me", says="by its id")  # the operator's token is of no instance
+        refused(404, api, "GET", "/api/v1/ffs/instances/me", says="id instead")  # the operator's token is of no instance
         spare = api.request("POST", "/api/v1/ffs/instances/me/tokens", {"name": "spare"}, bearer(made["token"]))
     with devnet_node(folder) as (_, api, _watch):
         tokens = api.request("GET", f"/api/v1/ffs/instances/{made['id']}/tokens")["items"]

@@ -116,7 +116,7 @@ def a_public_url_that_leads_nowhere_is_named(folder):
         advance(api, "4d")
         watch.wait_for(event("deal.failed"))
         said = str(api.get(f"/api/v1/contents/{content}/explain"))
-        check("can they reach http://127.0.0.1:1?" in said, said)
+        check("they can reach http://127.0.0.1:1," in said, said)
 
 
 def old_buckets_are_collected(folder):

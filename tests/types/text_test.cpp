@@ -36,7 +36,8 @@ TEST(text_decoder, every_encoding_and_line_end_gives_the_same_text_in_parts_of_a
 
 TEST(text_decoder, names_the_cause_and_the_line) {
   EXPECT_TRUE(decode_text("one\r\ntw\0o"s).error().message.starts_with("Line 2 contains a NUL"));
-  EXPECT_TRUE(decode_text(as_utf16(u"\uFEFFa\n\xDC00xy", true)).error().message.starts_with("Line 2 contains an invalid"));
+  EXPECT_TRUE(
+      decode_text(as_utf16(u"\uFEFFa\n\xDC00xy", true)).error().message.starts_with("Line 2 contains an invalid"));
   EXPECT_FALSE(decode_text("\xFF\xFEx\0y"s));
   EXPECT_NE(decode_text("\xFF\xFE\0\0x\0\0\0"s).error().message.find("UTF-32"), std::string::npos);
   EXPECT_NE(single_line("\none\n\ntwo\n", "A key").error().message.find("line 4"), std::string::npos);

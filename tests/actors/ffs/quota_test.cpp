@@ -202,7 +202,8 @@ TEST_F(ffs_quotas, deals_up_to_the_limit_and_no_attofil_more) {
   auto ended = job_of(a, *job);
   EXPECT_EQ(ended.state, job_state::failed);
   EXPECT_EQ(ended.err.code, errc::insufficient_funds);
-  EXPECT_NE(ended.err.message.find("0.000000000000000001 FIL more than the quota"), std::string::npos) << ended.err.message;
+  EXPECT_NE(ended.err.message.find("0.000000000000000001 FIL more than the quota"), std::string::npos)
+      << ended.err.message;
   EXPECT_TRUE(deals_of(a, id).empty()) << "no proposal left";
   EXPECT_TRUE(spent(a).zero());
   limit(a, 0, cost);

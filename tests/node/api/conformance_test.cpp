@@ -2,6 +2,7 @@
 // comes back. Without a network, so nothing here waits for a chain.
 #include "node/api/core/routes.hpp"
 #include "node/cli/context.hpp"
+#include "node/cli/help.hpp"
 #include "node/operations/core/access.hpp"
 #include "node/operations/core/pages.hpp"
 #include "tests/node/runtime/node_fixture.hpp"
@@ -278,7 +279,7 @@ TEST_F(api_table, the_words_for_powergates_calls_exist) {
         EXPECT_NE(found->which->name, "ffs") << line;
         for (const auto& word : words)
           if (word.starts_with("--")) {
-            auto help = cli::help(*found->which);
+            auto help = cli::command_help(*found->which);
             EXPECT_NE(help.find("  " + word + " "), std::string::npos) << word << " of " << line;
           }
       } else if (words.size() == 2 && words[1].starts_with("/")) {
