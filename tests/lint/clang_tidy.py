@@ -19,6 +19,7 @@ from common import ROOT, finish, new_files, relative
 
 CLANG, TIDY = "clang++-19", "clang-tidy-19"
 BUILD = ROOT / (sys.argv[1] if len(sys.argv) > 1 else "build/release")
+CAPNP_SHIM = BUILD / "lint/capnp_shim.hpp"
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME", pathlib.Path.home() / ".cache")) / "weir/clang-tidy"
 SETUP = subprocess.run([TIDY, "--version"], capture_output=True, check=True).stdout + (ROOT / ".clang-tidy").read_bytes()
 
@@ -56,6 +57,8 @@ def findings(number, flags, files):
     passed = CACHE / hashlib.sha256(SETUP + sources + text.replace(bytes(ROOT), b"")).hexdigest()
     if passed.exists():
         return None
+    if b"namespace capnp" in text:
+        flags += ["-include", CAPNP_SHIM]
     only_these = "/(" + "|".join(map(re.escape, names)) + ")$"
     done = subprocess.run([TIDY, "--quiet", f"--config-file={ROOT}/.clang-tidy", f"--header-filter={only_these}", batch,
                            "--", *flags], capture_output=True, text=True, check=False)
@@ -67,6 +70,8 @@ def findings(number, flags, files):
 
 CACHE.mkdir(parents=True, exist_ok=True)
 (BUILD / "lint").mkdir(exist_ok=True)
+# Cap'n Proto 0.9 relies on a reversed operator== that GCC 12 finds and Clang 19 does not.
+CAPNP_SHIM.write_text("#include <kj/string.h>\nnamespace kj { bool operator==(const char*, const StringPtr&); }\n")
 selected = [path for path in new_files(".cpp", ".hpp") if relative(path).startswith(tuple(sys.argv[2:]) or "")]
 with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
     results = [pool.submit(findings, number, *batch) for number, batch in enumerate(make_batches(selected))]
