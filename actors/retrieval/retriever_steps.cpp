@@ -1,5 +1,6 @@
 // Runs the steps of `run_read_step`, and retrieves the blocks that they lack through the retrieval queue.
 #include "actors/retrieval/retriever_state.hpp"
+#include "actors/support/self.hpp"
 
 namespace weir {
 

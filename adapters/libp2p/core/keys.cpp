@@ -67,7 +67,8 @@ result<identity> create_identity_file(const std::filesystem::path& file) {
   std::ranges::copy(bytes_view{created.key().encoded()}.last(ed25519_key_size), content.end() - ed25519_key_size);
   auto written = write_file_durably(file, content, 0600);
   OPENSSL_cleanse(content.data(), content.size());
-  WEIR_CHECK(written);
+  if (!written)
+    return written.error();
   return created;
 }
 

@@ -20,7 +20,8 @@ result<std::unique_ptr<host>> host::start(const identity& self, host_options opt
   std::unique_ptr<host> started{new host{std::move(core)}};
   status listening;
   started->event_loop().run([&] { listening = started->swarm_->listen(); });
-  WEIR_CHECK(listening);
+  if (!listening)
+    return listening.error();
   return started;
 }
 

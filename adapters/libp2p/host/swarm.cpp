@@ -50,7 +50,8 @@ struct stream_negotiation : std::enable_shared_from_this<stream_negotiation> {
   }
 
   status step(const result<std::optional<bytes>>& message) {
-    WEIR_CHECK(message);
+    if (!message)
+      return message.error();
     if (!*message)
       return fail(errc::unreachable, "The peer closed the stream before a protocol was selected.", raw->peer().text());
     bytes reply;

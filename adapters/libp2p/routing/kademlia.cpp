@@ -13,7 +13,8 @@ result<std::unique_ptr<kademlia>> kademlia::start(host& owner, kademlia_options 
     started->node_ = std::make_shared<dht_node>(owner, std::move(options));
     outcome = started->node_->start();
   });
-  WEIR_CHECK(outcome);
+  if (!outcome)
+    return outcome.error();
   return started;
 }
 

@@ -115,7 +115,7 @@ public:
   session(loop::uv_loop& loop, session_options options) : loop_{loop}, options_{std::move(options)} {}
   session(const session&) = delete;
   session& operator=(const session&) = delete;
-  ~session() { close(shutdown_error()); }
+  ~session() { close(shutdown_error()); } // NOLINT(bugprone-exception-escape): only allocation can throw
 
   /// Consumes all of `in`. After an error the caller closes the connection.
   status receive(bytes_view in);

@@ -108,7 +108,7 @@ std::optional<result<std::optional<bytes>>> muxed_stream::try_read() {
           fail(errc::too_large, "The peer's message is too large.", std::to_string(*size), std::to_string(read_max_)));
     if (!reserve(*size))
       return outcome{*failure_};
-    message_size_ = *size;
+    message_size_ = size;
     message_.reserve(*size);
   }
   bool complete = fill_to(message_, *message_size_, in);
