@@ -1,5 +1,7 @@
 #include "storage/records/table_files.hpp"
 
+#include "storage/records/table_block.hpp"
+
 #include <fcntl.h>
 #include <unistd.h>
 
@@ -35,6 +37,8 @@ public:
         break; // LevelDB tells a short table by its length
       have += static_cast<std::size_t>(got);
     }
+    if (has_truncated_key(as_bytes(std::string_view{scratch, have})))
+      return leveldb::Status::Corruption(path_, "bad entry in block");
     *result = leveldb::Slice{scratch, have};
     return {};
   }
