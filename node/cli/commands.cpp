@@ -1,18 +1,46 @@
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/tools/tools.hpp"
 
+#include <array>
+
 namespace weir::cli {
+
+// clang-format off
+constexpr std::array command_groups{
+    process_commands,
+    add_commands,
+    content_commands,
+    get_commands,
+    dag_commands,
+    bucket_commands,
+    place_commands,
+    watch_commands,
+    wallet_commands,
+    pin_and_token_commands,
+    ffs_commands,
+    devnet_commands,
+    cid_commands,
+    car_create_commands,
+    car_commands,
+    car_verify_commands,
+    car_extract_commands,
+    piece_commands,
+    proof_commands,
+    offline_commands,
+    key_commands,
+    store_commands,
+    demo_commands,
+    doctor_commands,
+    shell_commands,
+    reference_commands,
+    operation_commands,
+};
+// clang-format on
 
 std::span<const command> commands() {
   static const std::vector<command> all = [] {
     std::vector<command> out;
-    for (auto part :
-         {process_commands,    add_commands,         content_commands, get_commands,        dag_commands,
-          bucket_commands,     place_commands,       watch_commands,   wallet_commands,     pin_and_token_commands,
-          ffs_commands,        devnet_commands,      cid_commands,     car_create_commands, car_commands,
-          car_verify_commands, car_extract_commands, piece_commands,   proof_commands,      offline_commands,
-          key_commands,        store_commands,       demo_commands,    doctor_commands,     shell_commands,
-          reference_commands,  operation_commands})
+    for (auto part : command_groups)
       for (auto& c : part())
         out.push_back(std::move(c));
     return out;

@@ -45,6 +45,22 @@ status load_tally(api::tally& to, const records::record_store& from) {
               plain.error().value);
 }
 
+struct http_listener {
+  const char* name;                   ///< in addresses.json
+  std::string node_options::*address; ///< an empty address turns the listener off
+  http::handler (*handler)(api::services&);
+};
+
+constexpr auto http_listeners = std::to_array<http_listener>({
+    {"api", &node_options::api, api::api_handler},
+    {"gateway", &node_options::gateway,
+     [](api::services& node) {
+       return api::gateway_handler(node, {needs_token(node.options, node.options.gateway), node.rules.cookie});
+     }},
+    {"pieces", &node_options::pieces,
+     [](api::services& node) { return api::pieces_handler(node, node.actors.piece_host); }},
+});
+
 } // namespace
 
 struct front::impl {
@@ -83,12 +99,9 @@ result<std::unique_ptr<front>> front::bind(caf::actor_system& system, const node
   i.loop.start();
   i.host = std::make_unique<loop::host>(system, i.loop);
   i.client = std::make_unique<http::client>(i.loop);
-  auto bind = [&](const std::string& name, const std::string& address) {
-    return i.doors[name].bind(i.loop, name, memory.place_of(name, address));
-  };
-  WEIR_CHECK(bind("api", options.api));
-  WEIR_CHECK(bind("gateway", options.gateway));
-  WEIR_CHECK(bind("pieces", options.pieces));
+  for (const auto& listener : http_listeners)
+    if (const auto& address = options.*listener.address; !address.empty())
+      WEIR_CHECK(i.doors[listener.name].bind(i.loop, listener.name, memory.place_of(listener.name, address)));
   i.furnish(options);
   return out;
 }
@@ -161,11 +174,9 @@ status front::open_doors(const tree& domain, const outside_world& world, const f
   i.node.world = world;
   i.node.config_limits = limits;
   i.loop.run([&] { i.meet(domain, chain, control); });
-  const auto& options = i.node.options;
-  i.doors["api"].let_in(i.loop, api::api_handler(i.node));
-  i.doors["gateway"].let_in(i.loop,
-                            api::gateway_handler(i.node, {needs_token(options, options.gateway), i.node.rules.cookie}));
-  i.doors["pieces"].let_in(i.loop, api::pieces_handler(i.node, domain.piece_host));
+  for (const auto& listener : http_listeners)
+    if (const auto bound = i.doors.find(listener.name); bound != i.doors.end())
+      bound->second.let_in(i.loop, listener.handler(i.node));
   return {};
 }
 

@@ -27,16 +27,51 @@ std::pair<table_id, std::string> place_in(std::string order, std::string place, 
   return {content_order::id, encode_key(content_order::key_type{std::move(order), std::move(place), c.owner, c.id})};
 }
 
+constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>>({
+    {table_id::contents, "contents"},
+    {table_id::buckets, "buckets"},
+    {table_id::pieces, "pieces"},
+    {table_id::placements, "placements"},
+    {table_id::deals, "deals"},
+    {table_id::providers, "providers"},
+    {table_id::selections, "selections"},
+    {table_id::wallets, "wallets"},
+    {table_id::chain_messages, "chain-messages"},
+    {table_id::tokens, "tokens"},
+    {table_id::idempotency, "idempotency"},
+    {table_id::piece_contents, "piece-contents"},
+    {table_id::piece_deals, "piece-deals"},
+    {table_id::bucket_contents, "bucket-contents"},
+    {table_id::cid_contents, "cid-contents"},
+    {table_id::ffs_instances, "ffs-instances"},
+    {table_id::ffs_cids, "ffs-cids"},
+    {table_id::ffs_jobs, "ffs-jobs"},
+    {table_id::ffs_logs, "ffs-logs"},
+    {table_id::ffs_retrievals, "ffs-retrievals"},
+    {table_id::content_selections, "content-selections"},
+    {table_id::ffs_cid_jobs, "ffs-cid-jobs"},
+    {table_id::ffs_open_jobs, "ffs-open-jobs"},
+    {table_id::ffs_due, "ffs-due"},
+    {table_id::ffs_webhooks, "ffs-webhooks"},
+    {table_id::ffs_defaults, "ffs-defaults"},
+    {table_id::content_order, "content-order"},
+});
+
 } // namespace
 
 std::string_view table_name(table_id table) {
-  auto number = static_cast<std::size_t>(table);
-  return number < table_names.size() ? table_names[number] : std::string_view{};
+  static constexpr auto by_number = [] {
+    std::array<std::string_view, 256> names{};
+    for (const auto& [id, name] : table_names)
+      names[static_cast<std::size_t>(id)] = name;
+    return names;
+  }();
+  return by_number[static_cast<std::size_t>(table)];
 }
 
 table_id table_from_name(std::string_view name) {
-  auto found = std::ranges::find(table_names, name);
-  return found == table_names.end() ? table_id{} : static_cast<table_id>(found - table_names.begin());
+  auto found = std::ranges::find(table_names, name, [](const auto& row) { return row.second; });
+  return found == table_names.end() ? table_id{} : found->first;
 }
 
 std::string printable_key(std::string_view key) {

@@ -18,15 +18,6 @@
 
 namespace weir::records {
 
-/// By `table_id`.
-// clang-format off
-inline constexpr auto table_names = std::to_array<std::string_view>({
-    "", "contents", "buckets", "pieces", "placements", "deals", "providers", "selections", "wallets",
-    "chain-messages", "tokens", "idempotency", "piece-contents", "piece-deals", "bucket-contents", "cid-contents",
-    "ffs-instances", "ffs-cids", "ffs-jobs", "ffs-logs", "ffs-retrievals", "content-selections", "ffs-cid-jobs",
-    "ffs-open-jobs", "ffs-due", "ffs-webhooks", "ffs-defaults", "content-order"});
-// clang-format on
-
 /// "contents", "deals", …; empty for a number that is no table.
 std::string_view table_name(table_id table);
 /// 0 is no table.
