@@ -22,7 +22,7 @@
 namespace weir::records {
 
 /// Longest encoded key, bytes.
-inline constexpr std::size_t max_key_size = 1024;
+inline constexpr std::size_t max_key_size = 2048;
 
 namespace detail {
 

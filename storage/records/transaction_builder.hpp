@@ -21,6 +21,9 @@ namespace weir::records {
 
 class transaction_builder {
 public:
+  transaction_builder() = default;
+  explicit transaction_builder(transaction made) : made_{std::move(made)} {}
+
   /// A new record; errc::conflict if its key is taken.
   template <class R>
   transaction_builder& create(const R& record) {

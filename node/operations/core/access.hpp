@@ -18,7 +18,7 @@ struct caller {
   owner_id owner;
   bool admin = false;
   instance_id instance;                   ///< of an FFS token; empty for a user's or the operator's
-  std::uint32_t scopes = ffs::scope::all; ///< of an FFS token
+  std::uint32_t scopes = ffs::scope::all; ///< of an FFS token or an API key
   std::string token_hash;                 ///< empty for the operator on loopback or on the unix socket
   unix_ms expires;                        ///< of the token; 0 is never
 
@@ -32,19 +32,27 @@ inline const caller local_operator{operator_owner, true, {}, ffs::scope::all, {}
 /// What an operation requires of its caller.
 struct access {
   enum class role : std::uint8_t {
-    anyone, ///< no token is checked
-    user,   ///< any caller; the handler shows only what the caller owns
-    tenant, ///< the operator, or a token of the FFS instance that the call names
-    admin,  ///< the operator
+    anyone,  ///< no token is checked
+    user,    ///< any caller; the handler shows only what the caller owns
+    tenant,  ///< the operator, or a token of the FFS instance that the call names
+    admin,   ///< the operator
+    account, ///< a user or the operator, but no FFS token
   };
   role needs = role::admin;
-  std::uint32_t scope = 0; ///< that an FFS token must have
+  std::uint32_t scope = 0; ///< that an FFS token or an API key must have
+  bool is_upload = false;  ///< an upload-only API key is enough
 };
+
+/// The only scope of an upload-only API key.
+inline constexpr std::uint32_t upload_scope = ffs::scope::all + 1;
 
 namespace allow {
 inline constexpr access anyone{access::role::anyone};
 inline constexpr access reader{access::role::user, ffs::scope::read};
 inline constexpr access writer{access::role::user, ffs::scope::store};
+inline constexpr access uploader{access::role::user, ffs::scope::store, true};
+inline constexpr access account_reader{access::role::account, ffs::scope::read};
+inline constexpr access account_admin{access::role::account, ffs::scope::admin};
 inline constexpr access tenant_reader{access::role::tenant, ffs::scope::read};
 inline constexpr access tenant_writer{access::role::tenant, ffs::scope::store};
 inline constexpr access tenant_wallet{access::role::tenant, ffs::scope::wallet};
