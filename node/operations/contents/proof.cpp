@@ -7,7 +7,7 @@
 
 namespace weir::api {
 
-void proof_view::path::describe(schema::builder& f) {
+void proof_path::describe(schema::builder& f) {
   f.named("TreePath");
   f("index", index);
   f("path", nodes);

@@ -6,12 +6,14 @@
 
 namespace weir::api {
 
+struct proof_path {
+  std::uint64_t index = 0;
+  std::vector<std::string> nodes;
+  void describe(schema::builder& f);
+};
+
 struct proof_view {
-  struct path {
-    std::uint64_t index = 0;
-    std::vector<std::string> nodes;
-    void describe(schema::builder& f);
-  };
+  using path = proof_path;
   struct range {
     weir::cid cid;
     std::uint64_t offset = 0, length = 0;
