@@ -13,7 +13,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { gzipSync } from 'node:zlib'
 
 const here = dirname(fileURLToPath(import.meta.url))
-/// What the brief allows for all scripts of a page together, compressed.
+/// The most that one page may download in scripts, compressed.
 const scriptBudget = 120 * 1024
 
 function typeCheck() {
@@ -39,8 +39,17 @@ async function bundle(entry, outdir, options = {}) {
     logLevel: 'warning',
     ...options,
   })
-  const made = Object.entries(result.metafile.outputs).find(([, o]) => o.entryPoint === entry)
-  return '/' + relative(outdir, join(here, made[0])).split('\\').join('/')
+  const { outputs } = result.metafile
+  const made = Object.keys(outputs).find((file) => outputs[file].entryPoint === entry)
+  return { url: '/' + relative(outdir, join(here, made)).split('\\').join('/'), largest: largestDownload(outputs, made) }
+}
+
+/// The compressed bytes of an entry point with the largest of the pages that it imports on demand.
+function largestDownload(outputs, entry) {
+  const imported = (file) => [file, ...outputs[file].imports.filter((i) => i.kind === 'import-statement').flatMap((i) => imported(i.path))]
+  const size = (file) => gzipSync(readFileSync(join(here, file)), { level: 9 }).length
+  const pages = Object.keys(outputs).filter((file) => outputs[file].entryPoint)
+  return Math.max(...pages.map((page) => [...new Set([...imported(entry), ...imported(page)])].reduce((sum, file) => sum + size(file), 0)))
 }
 
 export function filesBelow(dir, base = dir) {
@@ -63,29 +72,25 @@ export async function buildAll(outdir, { minify = true, sourcemap = false } = {}
   const icon = readFileSync(join(here, 'src', 'icon.svg'))
   writeFileSync(join(outdir, 'favicon.svg'), icon)
   const [script, style] = await Promise.all([
-    bundle('src/main.tsx', outdir, { ...options, define: { WORKER_URL: JSON.stringify(worker) } }),
+    bundle('src/main.tsx', outdir, { ...options, splitting: true, define: { WORKER_URL: JSON.stringify(worker.url) } }),
     bundle('src/styles/main.css', outdir, options),
   ])
-  writePage(outdir, { script, style })
+  writePage(outdir, { script: script.url, style: style.url })
+  return script.largest + worker.largest
 }
 
 function compress(outdir) {
-  let scripts = 0
-  for (const file of filesBelow(outdir)) {
-    const gz = gzipSync(readFileSync(join(outdir, file)), { level: 9 })
-    writeFileSync(join(outdir, file + '.gz'), gz)
-    if (file.endsWith('.js')) scripts += gz.length
-  }
-  if (scripts > scriptBudget) throw new Error(`the scripts are ${scripts} bytes compressed, over ${scriptBudget}`)
-  return scripts
+  for (const file of filesBelow(outdir)) writeFileSync(join(outdir, file + '.gz'), gzipSync(readFileSync(join(outdir, file)), { level: 9 }))
 }
 
 async function main(args) {
   const out = args[args.indexOf('--out') + 1]
   if (!args.includes('--out') || !out) throw new Error('usage: node build.mjs --out DIR [--check] [--gzip]')
   if (args.includes('--check')) typeCheck()
-  await buildAll(out)
-  if (args.includes('--gzip')) console.log(`dashboard: ${(compress(out) / 1024).toFixed(1)} KiB of compressed script`)
+  const scripts = await buildAll(out)
+  if (scripts > scriptBudget) throw new Error(`a page loads ${scripts} bytes of compressed script, over ${scriptBudget}`)
+  if (args.includes('--gzip')) compress(out)
+  console.log(`dashboard: at most ${(scripts / 1024).toFixed(1)} KiB of compressed script per page`)
 }
 
 if (import.meta.url === pathToFileURL(process.argv[1]).href && statSync(process.argv[1]).isFile()) {
