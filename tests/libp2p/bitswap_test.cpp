@@ -1,91 +1,11 @@
-#include "adapters/libp2p/bitswap/bitswap.hpp"
-#include "adapters/libp2p/bitswap/message.hpp"
-#include "storage/blocks/memory_blocks.hpp"
-#include "storage/hash/block_cid.hpp"
 #include "storage/ipld/dag_cbor.hpp"
-#include "storage/ipld/dag_pb.hpp"
-#include "tests/libp2p/support.hpp"
+#include "tests/libp2p/bitswap_peers.hpp"
 #include "tests/support/noise.hpp"
+
+#include <atomic>
 
 namespace weir::libp2p::test {
 namespace {
-
-namespace wire = bitswap_wire;
-
-/// A host that serves `blocks` to every peer and fetches into `received`.
-struct bitswap_peer {
-  explicit bitswap_peer(std::uint8_t seed, bitswap_options options = {}) : node{start_host(seed)} {
-    options.source = &blocks;
-    if (!options.may_serve)
-      options.may_serve = [](const peer_id&, const cid&) { return true; };
-    exchange = must(bitswap::start(*node, std::move(options)));
-  }
-
-  cid put(const bytes& block, const cid_format& format = {}) {
-    auto id = must(cid_of(format, block));
-    must(blocks.put(id, block));
-    return id;
-  }
-  cid put_node(const std::vector<cid>& children, std::uint64_t child_size = 1) {
-    pb_node parent;
-    for (const auto& child : children)
-      parent.links.push_back({child, "", child_size});
-    return put(encode_dag_pb(parent), {0, codec::dag_pb});
-  }
-  std::vector<cid> put_leaves(std::size_t count, std::size_t size) {
-    std::vector<cid> leaves(count);
-    for (std::size_t i = 0; i < count; ++i)
-      leaves[i] = put(concat(bytes(size), as_bytes(std::to_string(i))));
-    return leaves;
-  }
-  fetch_request request(const cid& root, std::vector<peer_info> peers) {
-    fetch_request out{root, true, std::move(peers), address_scope::any, received};
-    out.limits.progress_timeout = out.limits.want_timeout = never;
-    return out;
-  }
-  result<fetch_progress> fetch(const fetch_request& what) {
-    return await<fetch_progress>([&](auto done) { exchange->fetch(what, done); });
-  }
-
-  memory_blocks blocks;
-  std::shared_ptr<memory_blocks> received = std::make_shared<memory_blocks>();
-  std::unique_ptr<host> node;
-  std::unique_ptr<bitswap> exchange;
-};
-
-/// A host that speaks one version of bitswap by hand.
-struct scripted_peer {
-  using script = std::function<void(scripted_peer&, const peer_id&, const wire::message&)>;
-
-  scripted_peer(std::uint8_t seed, script on_message, std::string version = wire::protocols()[0])
-      : react{std::move(on_message)}, protocol{std::move(version)}, node{start_host(seed)} {
-    must(node->add_protocol(protocol, [this](const stream_ptr& in) { read(in); }));
-  }
-  void read(const stream_ptr& in) {
-    in->read_message(wire::max_message_size, never, [this, in](const auto& message) {
-      if (!message || !*message)
-        return;
-      react(*this, in->peer(), must(wire::decode(**message)));
-      read(in);
-    });
-  }
-  void send_raw(const peer_id& to, const bytes& data) {
-    auto& own = *node;
-    own.open_stream(to, {protocol}, [data](const auto& out) {
-      if (out)
-        (*out)->write(data);
-    });
-  }
-  void send_wants(const peer_id& to, const std::vector<wire::want>& wants) {
-    bytes message;
-    wire::put_wants(message, wants);
-    send_raw(to, framed(message));
-  }
-
-  script react;
-  std::string protocol;
-  std::unique_ptr<host> node;
-};
 
 TEST(bitswap, fetches_a_dag_of_mixed_codecs_each_block_once) {
   bitswap_peer server{1}, client{2};
@@ -178,6 +98,19 @@ TEST(bitswap, a_missing_block_times_out_and_blocks_no_other_fetch) {
   EXPECT_EQ(code_of(stopped.take()), errc::shutting_down);
 }
 
+TEST(bitswap, a_block_that_the_local_source_forbids_is_not_requested) {
+  struct forbidding_source : block_source {
+    status read(const cid&, bytes&) override { return fail(errc::forbidden); }
+  };
+  bitswap_peer server{1}, client{2};
+  for (const auto& root : {server.put(bytes(5)), server.put_node({})}) {
+    auto request = client.request(root, {server.node->info()});
+    request.local = std::make_shared<forbidding_source>();
+    EXPECT_EQ(code_of(client.fetch(request)), errc::forbidden);
+  }
+  EXPECT_EQ(server.exchange->stats().blocks_sent, 0U);
+}
+
 TEST(bitswap, the_policy_hides_a_block_from_other_peers) {
   bitswap_peer server{
       1, {nullptr, [member = identity_of(2).id()](const peer_id& peer, const cid&) { return peer == member; }}};
@@ -194,6 +127,32 @@ TEST(bitswap, the_policy_hides_a_block_from_other_peers) {
     stranger.send_wants(server.node->info().id, {{secret, 1, false, have_only, true}});
     EXPECT_EQ(answers.take(), "dont-have");
   }
+}
+
+TEST(bitswap, a_recheck_serves_remembered_wants_unless_they_were_cancelled_or_over_the_limit) {
+  auto allowed = std::make_shared<std::atomic<bool>>(false);
+  bitswap_options options{nullptr, [allowed](const peer_id&, const cid&) { return allowed->load(); }};
+  options.max_wants_per_peer = 6;
+  bitswap_peer server{1, options};
+  std::vector<wire::want> wants;
+  for (std::size_t size = 1; size <= 4; ++size)
+    wants.push_back({server.put(bytes(size)), 1, false, false, true});
+  mailbox<std::string> answers;
+  scripted_peer peer{2, [answers](auto&, const auto&, const wire::message& message) {
+                       std::string text = std::to_string(message.presences.size()) + " missing";
+                       for (const auto& block : message.blocks)
+                         text += ", block " + std::to_string(block.data.size());
+                       answers(text);
+                     }};
+  must(dial(*peer.node, server.node->info()));
+  peer.send_wants(server.node->info().id, wants);
+  EXPECT_EQ(answers.take(), "4 missing");
+  auto absent = must(cid_of({}, as_bytes("absent")));
+  peer.send_wants(server.node->info().id, {{wants[1].id, 0, true}, {absent, 1, false, false, true}});
+  EXPECT_EQ(answers.take(), "1 missing");
+  *allowed = true;
+  server.exchange->recheck_wants();
+  EXPECT_EQ(answers.take(), "0 missing, block 1, block 3");
 }
 
 TEST(bitswap, the_server_answers_each_version_in_its_own_form) {
@@ -220,80 +179,6 @@ TEST(bitswap, the_server_answers_each_version_in_its_own_form) {
                                              {cancelled, 0, true}});
     EXPECT_EQ(answers.take(), expected[i]);
   }
-}
-
-TEST(bitswap, a_peer_that_sends_wrong_blocks_is_dropped_and_another_takes_over) {
-  bitswap_peer honest{1}, client{2};
-  auto root = honest.put_node(honest.put_leaves(50, 100));
-  scripted_peer liar{3, [](scripted_peer& self, const peer_id& from, const wire::message& message) {
-                       bytes forged;
-                       for (std::uint8_t i = 0; i < 20; ++i)
-                         wire::put_block(forged, wire::version::v1_2, message.wants.at(0).id, bytes(9, i));
-                       self.send_raw(from, framed(forged));
-                     }};
-  auto gone = watch(*client.node, peer_event::disconnected);
-  mailbox<result<fetch_progress>> outcome;
-  auto id = client.exchange->fetch(client.request(root, {liar.node->info()}), outcome);
-  EXPECT_EQ(gone.take(), liar.node->info().id);
-  client.exchange->add_peer(id, honest.node->info());
-  EXPECT_TRUE(outcome.take());
-  EXPECT_EQ(client.received->count(), honest.blocks.count());
-}
-
-TEST(bitswap, wants_move_away_from_a_silent_peer) {
-  bitswap_peer honest{1}, client{2};
-  mailbox<bool> cancels;
-  scripted_peer silent{3, [cancels](auto&, const auto&, const wire::message& m) { cancels(m.wants.at(0).cancel); }};
-  auto request = client.request(honest.put_node(honest.put_leaves(50, 100)), {silent.node->info()});
-  request.limits.want_timeout = milliseconds{100};
-  mailbox<result<fetch_progress>> outcome;
-  auto id = client.exchange->fetch(request, outcome);
-  EXPECT_FALSE(cancels.take());
-  client.exchange->add_peer(id, honest.node->info());
-  EXPECT_EQ(must(outcome.take()).blocks, 51U);
-  while (!cancels.take()) {
-  }
-}
-
-TEST(bitswap, garbage_and_oversized_messages_drop_the_sender) {
-  bitswap_peer server{1};
-  auto gone = watch(*server.node, peer_event::disconnected);
-  bytes oversized;
-  put_varint(oversized, wire::max_message_size + 1);
-  std::uint8_t seed = 2;
-  for (const auto& wrong : {framed(bytes(9, 0xff)), oversized}) {
-    scripted_peer peer{seed++, {}};
-    must(dial(*peer.node, server.node->info()));
-    peer.send_raw(server.node->info().id, wrong);
-    EXPECT_EQ(gone.take(), peer.node->info().id);
-  }
-  EXPECT_EQ(server.exchange->stats().peers_dropped, 2U);
-}
-
-TEST(bitswap, a_peer_that_floods_wants_and_reads_nothing_is_bounded_while_another_is_served) {
-  bitswap_options options;
-  options.max_wants_per_peer = 100;
-  options.server_threads = 1;
-  bitswap_peer server{1, options}, client{2};
-  auto leaves = server.put_leaves(150, 100'000);
-  auto root = server.put_node({leaves.begin(), leaves.begin() + 50});
-  auto flooder = start_host(3);
-  mailbox<bool> answered;
-  must(flooder->add_protocol(wire::protocols()[0],
-                             [answered, held = std::make_shared<stream_ptr>()](const stream_ptr& in) {
-                               *held = in;
-                               answered(true);
-                             }));
-  must(dial(*flooder, server.node->info()));
-  bytes flood;
-  for (const auto& leaf : leaves)
-    wire::put_wants(flood, std::vector<wire::want>{{leaf}});
-  flooder->open_stream(server.node->info().id, wire::protocols(), [&](auto out) { must(out)->write_message(flood); });
-  answered.take();
-
-  EXPECT_EQ(must(client.fetch(client.request(root, {server.node->info()}))).blocks, 51U);
-  EXPECT_EQ(server.exchange->stats().wants_ignored, 50U);
-  EXPECT_LT(server.node->status_of(flooder->info().id).value().buffered_bytes, 5U << 20);
 }
 
 /// Blocks in its first leaf until the test opens the gate, then fails if told to.

@@ -95,6 +95,10 @@ void bitswap::cancel(fetch_id fetch) {
   });
 }
 
+void bitswap::recheck_wants() {
+  host_.event_loop().run([this] { state_->server.recheck(); });
+}
+
 bitswap_stats bitswap::stats() {
   bitswap_stats out;
   host_.event_loop().run([&] { out = state_->stats; });

@@ -46,6 +46,7 @@ struct fetch_request {
   /// Receives each block once, verified, after a block that links to it. Calls do not overlap.
   std::shared_ptr<block_sink> sink;
   /// Optional. Blocks that it has are not requested or written, but their links are followed.
+  /// If it answers errc::forbidden, the fetch ends with that error and no peer learns of the block.
   std::shared_ptr<block_source> local;
   /// Holds an unnamed file once a DAG has more than about 367,000 blocks. The default is the system's folder.
   std::filesystem::path scratch_folder;
@@ -78,6 +79,10 @@ public:
   /// These two do nothing if the fetch has ended.
   void add_peer(fetch_id fetch, const peer_info& peer);
   void cancel(fetch_id fetch);
+
+  /// Makes the server look again at the wants that it could not answer with a block. Call it after the source has
+  /// gained blocks or the policy allows more. It does not wait for the reads.
+  void recheck_wants();
 
   bitswap_stats stats();
 

@@ -29,6 +29,13 @@ bool is_verifiable(const cid& id) {
   return sample && sample->view().size() == id.digest().size();
 }
 
+/// A block that the local source cannot give is requested, unless the source forbids that.
+result<bool> local_miss(const error& reason) {
+  if (reason.code == errc::forbidden)
+    return reason;
+  return false;
+}
+
 error over_limit(const char* what, const cid& at, std::uint64_t limit) {
   return fail(errc::too_large, std::string{"The DAG exceeds the limit on "} + what + ".", at.text(),
               std::to_string(limit));
@@ -91,11 +98,14 @@ result<bool> dag_walker::visit_local(const dag_link& link) {
     block = to_bytes(link.id.digest());
   } else if (local_ && link.id.codec() == codec::raw) {
     auto size = local_->size_of(link.id);
-    if (size)
-      WEIR_CHECK(count(link, *size));
-    return size.ok();
-  } else if (!local_ || !local_->get(link.id, block)) {
+    if (!size)
+      return local_miss(size.error());
+    WEIR_CHECK(count(link, *size));
+    return true;
+  } else if (!local_) {
     return false;
+  } else if (auto read = local_->get(link.id, block); !read) {
+    return local_miss(read.error());
   }
   WEIR_CHECK(count(link, block.size()));
   WEIR_CHECK(queue_links(link, block));

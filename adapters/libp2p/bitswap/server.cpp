@@ -8,6 +8,12 @@ constexpr std::size_t answer_target_size = 1 << 20, max_wants_per_answer = 128, 
 /// A want-have for a block up to this size is answered with the block, as Kubo does.
 constexpr std::uint64_t max_block_for_have = 1024;
 
+bool asks_for_more(const bitswap_wire::want& later, const bitswap_wire::want& earlier) {
+  if (later.have_only != earlier.have_only)
+    return earlier.have_only;
+  return later.send_dont_have && !earlier.send_dont_have;
+}
+
 } // namespace
 
 template <class Step>
@@ -25,15 +31,15 @@ void bitswap_server::on_wants(const peer_id& peer, const bitswap_wire::message& 
     wants = std::make_shared<ledger>();
   if (message.full) {
     wants->queue.clear();
+    wants->unanswered.clear();
     wants->index.clear();
   }
   for (const auto& want : message.wants) {
     if (auto known = wants->index.find(want.id); known != wants->index.end()) {
-      bool upgrade = wants->queue.at(known->second).have_only && !want.have_only;
-      if (!want.cancel && !upgrade)
+      auto queued = wants->queue.find(known->second);
+      if (!want.cancel && queued != wants->queue.end() && !asks_for_more(want, queued->second))
         continue;
-      wants->queue.erase(known->second);
-      wants->index.erase(known);
+      remove(*wants, want.id);
     }
     if (want.cancel)
       continue;
@@ -48,8 +54,24 @@ void bitswap_server::on_wants(const peer_id& peer, const bitswap_wire::message& 
   serve(peer);
 }
 
+void bitswap_server::remove(ledger& wants, const cid& id) {
+  auto place = wants.index.extract(id).mapped();
+  wants.queue.erase(place);
+  wants.unanswered.erase(place);
+}
+
+void bitswap_server::recheck() {
+  for (const auto& [peer, wants] : peers_) {
+    wants->recheck_due = true;
+    serve(peer);
+  }
+}
+
 void bitswap_server::serve(const peer_id& peer) {
   auto& wants = *peers_.at(peer);
+  // Between jobs, so that a want whose read was already running is retried too.
+  if (!wants.busy && wants.queue.empty() && std::exchange(wants.recheck_due, false))
+    wants.queue.swap(wants.unanswered);
   if (wants.busy || wants.queue.empty())
     return;
   wants.busy = true;
@@ -83,7 +105,6 @@ bitswap_server::answer bitswap_server::read_blocks(const bitswap_options& option
   for (const auto& [place, want] : wants) {
     if (out.message.size() >= answer_target_size)
       break;
-    out.handled.push_back(place);
     bool available = options.source && options.may_serve && want.id.hash_code() != hash_code::identity
                      && options.may_serve(peer, want.id);
     if (available && presences && want.have_only) {
@@ -91,6 +112,7 @@ bitswap_server::answer bitswap_server::read_blocks(const bitswap_options& option
       available = size.ok();
       if (size && *size > max_block_for_have) {
         bitswap_wire::put_presence(out.message, {want.id, true});
+        out.served.push_back(place);
         continue;
       }
     }
@@ -98,17 +120,28 @@ bitswap_server::answer bitswap_server::read_blocks(const bitswap_options& option
       bitswap_wire::put_block(out.message, version, want.id, block);
       ++out.blocks;
       out.block_bytes += block.size();
-    } else if (presences && want.send_dont_have) {
-      bitswap_wire::put_presence(out.message, {want.id, false});
+      out.served.push_back(place);
+      continue;
     }
+    out.missing.push_back(place);
+    if (presences && want.send_dont_have)
+      bitswap_wire::put_presence(out.message, {want.id, false});
   }
   return out;
 }
 
 void bitswap_server::send(const peer_id& peer, ledger& wants, answer& ready) {
-  for (const auto& place : ready.handled)
+  for (const auto& place : ready.served)
     if (auto done = wants.queue.extract(place))
       wants.index.erase(done.mapped().id);
+  for (const auto& place : ready.missing) {
+    if (auto missing = wants.queue.extract(place)) {
+      missing.mapped().send_dont_have = false;
+      wants.unanswered.insert(std::move(missing));
+    }
+  }
+  while (wants.unanswered.size() > options_.max_wants_per_peer / 2) // a recheck leaves room for new wants
+    remove(wants, cid{wants.unanswered.rbegin()->second.id});
   stats_.blocks_sent += ready.blocks;
   stats_.bytes_sent += ready.block_bytes;
   if (!ready.message.empty())

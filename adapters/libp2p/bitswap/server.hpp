@@ -3,7 +3,7 @@
 //
 // Each peer has at most one read job of about 1 MiB in the workers' FIFO queue, and gets its next one only when it has
 // taken most of the previous answers. Peers are therefore served in turn, and a stalled peer delays no other.
-// A want is answered once: the server does not keep wants for blocks that it lacks.
+// Wants for blocks that are missing or refused are remembered until the peer cancels them, and `recheck` retries them.
 #include "adapters/libp2p/bitswap/bitswap.hpp"
 #include "adapters/libp2p/bitswap/message.hpp"
 #include "adapters/libp2p/core/worker_pool.hpp"
@@ -19,6 +19,7 @@ public:
       : host_{owner}, options_{options}, stats_{stats}, workers_{workers} {}
 
   void on_wants(const peer_id& peer, const bitswap_wire::message& message);
+  void recheck();
   void on_disconnected(const peer_id& peer) { peers_.erase(peer); }
 
 private:
@@ -28,17 +29,20 @@ private:
   struct ledger {
     std::map<position, bitswap_wire::want> queue;
     std::unordered_map<cid, position> index;
+    std::map<position, bitswap_wire::want> unanswered; ///< also in `index`
+    bool recheck_due = false;
     stream_ptr out;
     bool busy = false; ///< opening the stream, reading blocks, or waiting for the peer to take them
   };
   struct answer {
     bytes message;
-    std::vector<position> handled;
+    std::vector<position> served, missing;
     std::uint64_t blocks = 0, block_bytes = 0;
   };
 
   static answer read_blocks(const bitswap_options& options, const peer_id& peer, bitswap_wire::version version,
                             const batch& wants);
+  static void remove(ledger& wants, const cid& id);
   void serve(const peer_id& peer);
   void send(const peer_id& peer, ledger& wants, answer& ready);
   /// Wraps `step` in a callback that does nothing if the server or this ledger has gone.
