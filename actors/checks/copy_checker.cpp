@@ -4,6 +4,7 @@
 #include "actors/checks/probe.hpp"
 #include "actors/deals/deal_records.hpp"
 #include "actors/pieces/old_place.hpp"
+#include "actors/providers/endpoint.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "actors/support/subscription.hpp"
@@ -99,7 +100,7 @@ struct copy_checker_state {
         continue;
       last_probed[x.provider] = r->round.now;
       ++r->pending;
-      fetch(r, x.uuid, {x.provider, (*p)->value.multiaddrs}, 0);
+      fetch(r, x.uuid, endpoint_for((*p)->value), 0);
     }
   }
 

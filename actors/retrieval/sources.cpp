@@ -1,6 +1,7 @@
 #include "actors/retrieval/sources.hpp"
 
 #include "actors/deals/deal_records.hpp"
+#include "actors/providers/endpoint.hpp"
 #include "storage/blocks/block_io.hpp"
 #include "storage/filecoin/address_text.hpp"
 
@@ -34,7 +35,7 @@ result<std::vector<provider_endpoint>> sources_of(const records::reader& state, 
   std::vector<provider_endpoint> sources;
   for (auto& c : found)
     if (std::none_of(sources.begin(), sources.end(), [&](auto& s) { return s.provider == c.who.id; }))
-      sources.push_back({c.who.id, c.who.multiaddrs});
+      sources.push_back(endpoint_for(c.who));
   return sources;
 }
 

@@ -53,7 +53,24 @@ errands::~errands() {
 void errands::send(errand what) {
   auto t = std::make_shared<trip>(trip{std::move(what), 0, nullptr});
   running_.insert(t);
-  go(t);
+  if (t->what.bases.empty())
+    fall_back(t, std::nullopt);
+  else
+    go(t);
+}
+
+void errands::fall_back(const trip_ptr& t, const std::optional<error>& over_http) {
+  t->what.fallback([this, weak = std::weak_ptr{t}, over_http](const result<bytes>& got) {
+    auto trip = weak.lock();
+    if (!trip || running_.erase(trip) == 0)
+      return;
+    if (got)
+      trip->what.done(std::string{as_text(*got)});
+    else if (got.error().code == errc::outcome_unknown)
+      trip->what.done(got.error());
+    else
+      trip->what.done(over_http.value_or(got.error()));
+  });
 }
 
 void errands::go(const trip_ptr& t) {
@@ -86,6 +103,8 @@ void errands::came(const trip_ptr& t, result<http::client_response> got, bool se
   bool may_repeat = !t->what.once || verdict.no_effect;
   if (may_repeat && t->next < t->what.bases.size() && verdict.why.code != errc::cancelled)
     return go(t);
+  if (may_repeat && t->what.fallback && verdict.why.code != errc::cancelled)
+    return fall_back(t, verdict.why);
   if (!may_repeat)
     verdict.why =
         fail(errc::outcome_unknown, "It is unknown whether the provider received the proposal: " + verdict.why.message,

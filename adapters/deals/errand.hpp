@@ -22,6 +22,8 @@ struct errand {
   /// The body of a 200, or: errc::unreachable, timeout, protocol, overloaded;
   /// errc::outcome_unknown only for `once`; errc::shutting_down.
   std::function<void(result<std::string>)> done;
+  /// Optional. Sends the request over libp2p, after the base URLs. It must call its argument later, on the loop.
+  std::function<void(std::function<void(result<bytes>)>)> fallback;
 };
 
 /// The errands under way. Its end cancels them with errc::shutting_down.
@@ -39,6 +41,7 @@ private:
   struct trip;
   using trip_ptr = std::shared_ptr<trip>;
   void go(const trip_ptr& t);
+  void fall_back(const trip_ptr& t, const std::optional<error>& over_http);
   void came(const trip_ptr& t, result<http::client_response> got, bool sent);
 
   http::client& client_;

@@ -1,5 +1,6 @@
 #include "adapters/deals/mk12_http.hpp"
 
+#include "adapters/deals/boost_client.hpp"
 #include "adapters/deals/errand.hpp"
 #include "adapters/deals/mk12_messages.hpp"
 #include "storage/filecoin/multiaddr.hpp"
@@ -7,6 +8,8 @@
 namespace weir::deals {
 
 namespace {
+
+using libp2p::boost_deals::request_kind;
 
 struct carrier_state {
   static constexpr const char* name = "mk12_http";
@@ -21,9 +24,16 @@ struct carrier_state {
 
   /// Sends `body` and answers with what `read` makes of the provider's answer.
   template <class T, class Read>
-  caf::typed_response_promise<T> ask(const provider_endpoint& at, errand what, result<bytes> body, Read read) {
+  caf::typed_response_promise<T> ask(const provider_endpoint& at, request_kind kind, errand what, result<bytes> body,
+                                     Read read) {
     auto promise = self->make_response_promise<T>();
     auto bases = filecoin::base_urls(at.multiaddrs);
+    auto peer = options.boost ? boost_peer(at.multiaddrs) : std::nullopt;
+    if (!bases && peer)
+      bases = std::vector<std::string>{};
+    else if (!bases)
+      bases = fail(errc::unsupported, "The provider has neither an HTTP address nor a TCP address with a peer id.",
+                   bases.error().value);
     if (!body || !bases || under_way->waiting() >= options.max_waiting) {
       promise.deliver(
           to_caf(!body    ? body.error()
@@ -35,6 +45,9 @@ struct carrier_state {
     what.bases = *std::move(bases);
     what.connect_timeout = options.connect_timeout;
     what.max_answer = options.max_answer;
+    if (peer)
+      what.fallback = [boost = options.boost, to = *peer, kind, request = what.body,
+                       timeout = what.timeout](auto done) { boost->call(to, kind, request, timeout, std::move(done)); };
     what.done = [promise, read](result<std::string> got) mutable {
       auto answer = got ? read(as_bytes(*got)) : result<T>{got.error()};
       if (answer)
@@ -48,23 +61,24 @@ struct carrier_state {
 
   auto propose(const proposal_parcel& parcel) {
     errand what{.verb = "POST", .path = "/market/mk12/store", .timeout = options.propose_timeout, .once = true};
-    return ask<proposal_answer>(parcel.to, std::move(what), encode_parcel(parcel), [](bytes_view body) {
-      auto answer = read_proposal_answer(body);
-      // It arrived, and who knows what became of it.
-      return answer ? answer : fail(errc::outcome_unknown, answer.error().message);
-    });
+    return ask<proposal_answer>(parcel.to, request_kind::proposal, std::move(what), encode_parcel(parcel),
+                                [](bytes_view body) {
+                                  auto answer = read_proposal_answer(body);
+                                  // It arrived, and who knows what became of it.
+                                  return answer ? answer : fail(errc::outcome_unknown, answer.error().message);
+                                });
   }
 
   auto status(const get_deal_status& request) {
     errand what{.verb = "GET", .path = "/market/mk12/status", .timeout = options.status_timeout};
-    return ask<provider_deal_status>(request.at, std::move(what), encode_status_request(request),
+    return ask<provider_deal_status>(request.at, request_kind::status, std::move(what), encode_status_request(request),
                                      [request](bytes_view body) { return read_status_answer(body, request); });
   }
 
   auto price(const get_ask& request) {
     errand what{.verb = "GET", .path = "/market/mk12/ask", .timeout = options.ask_timeout};
     auto provider = request.of.provider;
-    return ask<storage_ask>(request.of, std::move(what), encode_ask_request(provider),
+    return ask<storage_ask>(request.of, request_kind::ask, std::move(what), encode_ask_request(provider),
                             [provider](bytes_view body) { return read_ask_answer(body, provider); });
   }
 

@@ -49,6 +49,7 @@ status core::start() {
   });
   WEIR_CHECK(listen());
   WEIR_CHECK(start_providers());
+  ipni.start();
   loop.run([this] { clock->start(); });
   return announce();
 }
@@ -57,6 +58,7 @@ status core::listen() {
   http::router routes;
   rpc->add_routes(routes);
   add_control(routes);
+  ipni.add_routes(routes);
   auto port_file = opts.folder / "port";
   std::uint16_t remembered = 0;
   if (auto text = read_small_file(port_file); text && opts.port == 0)
@@ -90,6 +92,8 @@ status core::start_providers() {
     o.rpc_url = url + "/providers/rpc/v1";
     o.rpc_token = opts.token;
     o.peer_id = s.peer_id;
+    o.identity_seed = s.identity_seed;
+    o.serve_blocks = [this](const provider& holder, const http::exchange_ptr& x) { ipni.serve_blocks(holder, x); };
     o.strict = strict;
     o.defaults = strict ? as_curio(s.defaults) : s.defaults;
     o.all_providers = [this] {
@@ -139,8 +143,11 @@ void core::stop() {
   });
   client->stop();
   hasher.stop();
+  ipni.stop();
   for (auto& p : providers)
     p->stop();
+  for (auto& p : providers) // a stream may have been waiting at another provider of the same operator
+    p->close_libp2p();
   if (server)
     server->stop();
   loop.run([this] {
@@ -194,10 +201,10 @@ void core::set_provider(const address& id, const std::vector<std::pair<std::stri
   auto* changed = find_provider(id);
   if (changed == nullptr)
     return answer(fail(errc::not_found, "The devnet has no simulated provider with this id.", filecoin::to_text(id)));
-  auto before = changed->now().operator_name;
+  auto before = changed->now();
   if (auto set = changed->set(changes); !set)
     return answer(set.error());
-  if (changed->now().operator_name == before)
+  if (auto after = changed->now(); after.operator_name == before.operator_name && after.boost == before.boost)
     return answer(node->head()->height());
   for (auto& p : providers)
     p->announce_again();

@@ -2,6 +2,7 @@
 // The parts of a running devnet, and what can be done to it. All of it lives
 // on the devnet's loop thread; providers have their own threads behind it.
 #include "adapters/devnet/genesis.hpp"
+#include "adapters/devnet/indexer.hpp"
 #include "adapters/devnet/provider/provider.hpp"
 #include "adapters/devnet/rpc/rpc_server.hpp"
 #include "adapters/http/server.hpp"
@@ -58,6 +59,7 @@ struct core {
   std::unique_ptr<chain_clock> clock;
   std::unique_ptr<http::server> server;
   std::vector<std::unique_ptr<provider>> providers;
+  indexer ipni{loop, providers};
   std::unique_ptr<loop::timer> outage_timer, sync_timer;
   std::string url;
   bool started = false;

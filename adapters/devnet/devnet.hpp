@@ -20,6 +20,8 @@
 //   /devnet/out-of-sync   {"on": bool} or {"seconds": N} POST /devnet/datacap {"address", "bytes": N}
 //   POST /devnet/gateway       {"on"?: bool, "callsPerMinute"?: N, "lookBack"?: N}   see rpc/gateway.hpp
 //
+// The same listener serves an IPNI: see indexer.hpp.
+//
 // State lives in `folder`: the chain's log and what each provider remembers.
 #include "adapters/devnet/clock.hpp"
 

@@ -18,6 +18,7 @@ constexpr place places[] = {
     {"grove", "JP", 100'000'000}, {"heath", "BR", 150'000'000},
 };
 
+constexpr std::size_t first_boost_place = 6;
 constexpr std::uint64_t sector_32_gib = std::uint64_t{32} << 30;
 
 filecoin::digest256 derive(std::uint64_t seed, const std::string& what, std::uint64_t round) {
@@ -52,7 +53,9 @@ provider_seed provider_number(const options& o, std::size_t i) {
                   derive_peer(o.seed, name),
                   name,
                   p.country,
-                  {}};
+                  {},
+                  to_bytes(derive(o.seed, name + " identity", 0))};
+  s.defaults.boost = i % std::size(places) >= first_boost_place;
   s.defaults.price = p.price;
   s.defaults.verified_price = p.price / 10;
   s.defaults.max_piece = sector_32_gib;

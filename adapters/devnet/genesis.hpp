@@ -16,6 +16,7 @@ struct provider_seed {
   std::string name;
   std::string country;
   behaviour defaults;
+  bytes identity_seed; ///< of its libp2p key
 };
 
 struct population {

@@ -1,5 +1,6 @@
 #include "adapters/retrieval/fetcher.hpp"
 
+#include "adapters/deals/boost_client.hpp"
 #include "adapters/retrieval/download.hpp"
 #include "adapters/retrieval/refusal.hpp"
 #include "storage/filecoin/multiaddr.hpp"
@@ -14,6 +15,7 @@ namespace {
 struct trip {
   std::vector<std::string> bases;
   std::size_t next = 0;
+  std::optional<libp2p::peer_info> peer; ///< that has not been asked for its transports yet
   http::call_ptr call;
   std::shared_ptr<download> whole;
   std::function<void(const error&)> give_up;
@@ -47,23 +49,47 @@ struct fetcher_state {
     if (running.size() >= options.max_waiting)
       return fail(errc::overloaded, "Too many retrievals are in progress. Retry later.", {},
                   std::to_string(options.max_waiting));
-    WEIR_TRY(auto bases, filecoin::base_urls(at.multiaddrs));
     auto t = std::make_shared<trip>();
-    t->bases = std::move(bases);
+    auto bases = filecoin::base_urls(at.multiaddrs);
+    if (options.boost)
+      t->peer = deals::boost_peer(at.multiaddrs);
+    if (!bases && !t->peer)
+      return bases.error();
+    t->bases = bases.value_or({});
     running.insert(t);
     return t;
   }
 
   /// True: the trip goes on at its next address.
   bool goes_on(const trip_ptr& t, const error& why) {
-    if (elsewhere(why.code) && t->next < t->bases.size())
+    if (elsewhere(why.code) && (t->next < t->bases.size() || t->peer))
       return true;
     running.erase(t);
     t->give_up(why);
     return false;
   }
 
+  /// If the trip has no base URL left, asks its peer for more, arranges for `retry` and returns true.
+  bool awaits_transports(const trip_ptr& t, const std::function<void(const trip_ptr&)>& retry) {
+    if (t->next < t->bases.size() || !t->peer)
+      return false;
+    options.boost->retrieval_urls(*t->peer, options.connect_timeout,
+                                  [this, weak = std::weak_ptr{t}, retry](const result<std::vector<std::string>>& urls) {
+                                    auto waiting = weak.lock();
+                                    if (!waiting || !running.contains(waiting))
+                                      return;
+                                    if (urls)
+                                      waiting->bases.insert(waiting->bases.end(), urls->begin(), urls->end());
+                                    if (urls || goes_on(waiting, urls.error()))
+                                      retry(waiting);
+                                  });
+    t->peer.reset();
+    return true;
+  }
+
   void ask_range(const trip_ptr& t, const fetch_range& what, caf::typed_response_promise<chunk> promise) {
+    if (awaits_transports(t, [this, what, promise](const trip_ptr& ready) { ask_range(ready, what, promise); }))
+      return;
     http::client_request r;
     r.url = t->bases[t->next++] + "/piece/" + what.piece.text();
     r.range = http::byte_range{what.offset, what.length};
@@ -103,6 +129,8 @@ struct fetcher_state {
   }
 
   void ask_piece(const trip_ptr& t, const fetch_piece& what, caf::typed_response_promise<nothing> promise) {
+    if (awaits_transports(t, [this, what, promise](const trip_ptr& ready) { ask_piece(ready, what, promise); }))
+      return;
     download_request r;
     r.url = t->bases[t->next++] + "/piece/" + what.piece.text();
     r.size = what.size;

@@ -1,11 +1,16 @@
 #pragma once
 // The fetcher of messages/actors/fetch.hpp over plain HTTP: GET /piece/{cid}
 // with ranges at the base URLs of a provider's multiaddresses, tried in turn.
+// A Boost provider is then asked for its HTTP transports over libp2p.
 // Nothing but 206 with exactly the range is taken, and what comes is bounded
 // by what was asked for. What the bytes are is for the caller to verify.
 #include "adapters/http/client.hpp"
 #include "adapters/loop/hosted.hpp"
 #include "messages/actors/fetch.hpp"
+
+namespace weir::deals {
+class boost_client;
+} // namespace weir::deals
 
 namespace weir::retrieval {
 
@@ -17,6 +22,7 @@ struct fetcher_options {
   std::size_t parallel = 5;          ///< ranges of one whole piece
   /// First pause of a download after a 429 or 5xx. Its three pauses outlast the 5 s for which Curio caches an error.
   loop::milliseconds busy_pause{1000};
+  deals::boost_client* boost = nullptr; ///< outlives the actor; without it, only addresses on chain are used
 };
 
 /// `client` lives on `loop`, the host's, and outlives the actor.

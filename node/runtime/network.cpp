@@ -2,6 +2,7 @@
 
 #include "adapters/chain/lotus_chain.hpp"
 #include "adapters/chain/rpc_client.hpp"
+#include "adapters/deals/boost_client.hpp"
 #include "adapters/deals/mk12_http.hpp"
 #include "adapters/devnet/devnet.hpp"
 #include "adapters/retrieval/fetcher.hpp"
@@ -42,6 +43,7 @@ struct network::parts {
   std::unique_ptr<http::client> client;
   std::unique_ptr<http::client> strangers; ///< for URLs that tenants gave
   std::unique_ptr<http::client> providers; ///< for addresses that anybody can put on the chain
+  std::unique_ptr<deals::boost_client> boost;
 
   void open(const node_options& options) {
     loop.start();
@@ -88,13 +90,15 @@ result<std::unique_ptr<network>> network::open(caf::actor_system& system, const 
   chain.calls_per_minute = options.chain_rate;
   p.rpc = chain.url;
   WEIR_TRY(out->chain, lotus::spawn_lotus_chain(*p.host, p.loop, *p.client, std::move(chain)));
-  deals::mk12_options carrying;
+  auto public_only = [inside = options.private_providers, real = p.real] { return !inside && *real; };
+  WEIR_TRY(p.boost, deals::boost_client::start(p.loop, public_only));
+  deals::mk12_options carrying{.boost = p.boost.get()};
   if (options.devnet) { // its providers answer at once, or not at all
     carrying.ask_timeout = carrying.status_timeout = devnet_answer;
     carrying.propose_timeout = devnet_propose;
   }
   out->carrier = deals::spawn_mk12_http(*p.host, *p.providers, carrying);
-  out->fetcher = retrieval::spawn_fetcher(*p.host, p.loop, *p.providers);
+  out->fetcher = retrieval::spawn_fetcher(*p.host, p.loop, *p.providers, {.boost = p.boost.get()});
   return out;
 }
 
@@ -113,6 +117,7 @@ void network::stop() {
       each->stop();
   if (parts_->host)
     parts_->host->shutdown();
+  parts_->boost.reset();
   if (parts_->net)
     parts_->net->stop();
   parts_->loop.stop();

@@ -3,48 +3,32 @@
 
 It is the Go program in tests/interop/provider: it checks signature, proposal
 bytes and commP with go-crypto, go-state-types and go-fil-commp-hashhash.
+It takes the deal over HTTP as Curio does, or over go-libp2p as Boost does.
 Skipped with exit status 77 where there is no Go of a new enough version.
 """
 import json
 import pathlib
-import shutil
 import subprocess
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
+from gobuild import built
 from harness import check, devnet_node, run_tests, test_tree, weir
 
-HERE = pathlib.Path(__file__).resolve().parent / "provider"
-SKIPPED = 77
 
-
-def build(folder):
-    go = shutil.which("go")
-    if not go:
-        print("skipped: there is no Go here")
-        sys.exit(SKIPPED)
-    binary = folder / "provider"
-    built = subprocess.run([go, "build", "-o", binary, "."], cwd=HERE, capture_output=True, text=True)
-    if built.returncode != 0:
-        if "requires go" in built.stderr or "toolchain" in built.stderr:
-            print(f"skipped: this Go is too old: {built.stderr.strip().splitlines()[0]}")
-            sys.exit(SKIPPED)
-        check(False, f"the provider does not build: {built.stderr}")
-    return binary
-
-
-def a_foreign_provider_gets_one_of_the_six_deals(folder):
-    binary = build(folder)
+def takes_a_deal(folder, *options):
+    binary = built("provider", ".", "provider")
     key = folder / "key"
     worker = subprocess.run([binary, "-key", key], check=True, capture_output=True, text=True).stdout.strip()
     with devnet_node(folder) as (node, api, watch):
         rpc = node.addresses["devnet"] + "/rpc/v1"
         with open(folder / "provider.log", "w") as log:
-            child = subprocess.Popen([binary, "-key", key, "-miner", "f02000", "-rpc", rpc, "-dir", folder / "pieces"],
-                                     stdout=subprocess.PIPE, stderr=log, text=True)
+            child = subprocess.Popen([binary, "-key", key, "-miner", "f02000", "-rpc", rpc, "-dir", folder / "pieces",
+                                      *options], stdout=subprocess.PIPE, stderr=log, text=True)
         try:
             hello = json.loads(child.stdout.readline())
-            weir(api, "devnet", "add-provider", "f02000", "--worker", worker, "--multiaddr", hello["multiaddr"])
+            weir(api, "devnet", "add-provider", "f02000", "--worker", worker, "--multiaddr", hello["multiaddr"],
+                 *(["--peer", hello["peer"]] if "peer" in hello else []))
             # Who joined is heard of with the day's list of providers; its price makes it the first choice.
             weir(api, "devnet", "advance", "25h")
             weir(api, "bucket", "create", "one", "--count", "1")
@@ -54,9 +38,20 @@ def a_foreign_provider_gets_one_of_the_six_deals(folder):
             check("f02000" in deals, f"it has no deal; its log: {(folder / 'provider.log').read_text()}")
             proved = json.loads(child.stdout.readline())
             check(proved["deal"] == deals["f02000"]["id"], f"it proved {proved}, we have {deals['f02000']}")
+            watch.wait_for(lambda e: e["kind"] == "deal.checked" and e["subject"] == deals["f02000"]["uuid"])
+            checked = api.get(f"/api/v1/deals/{deals['f02000']['uuid']}")
+            check(checked["checkProblem"]["code"] == "none", f"the piece cannot be retrieved from it: {checked}")
         finally:
             child.kill()
             child.wait()
 
 
-run_tests([a_foreign_provider_gets_one_of_the_six_deals])
+def a_foreign_provider_gets_one_of_the_six_deals(folder):
+    takes_a_deal(folder)
+
+
+def a_provider_on_go_libp2p_gets_one_of_the_six_deals(folder):
+    takes_a_deal(folder, "-boost")
+
+
+run_tests([a_foreign_provider_gets_one_of_the_six_deals, a_provider_on_go_libp2p_gets_one_of_the_six_deals])

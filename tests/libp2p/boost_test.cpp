@@ -55,6 +55,18 @@ TEST_F(boost_provider, takes_a_proposal_on_the_older_protocol_and_reports_its_st
   EXPECT_EQ(requests.take(), encode(query));
 }
 
+TEST_F(boost_provider, tells_a_proposal_that_was_not_sent_from_one_without_a_response) {
+  mk12::deal_params deal{{1, 2, 3}};
+  deal.payload_root = must(cid_of({}, {}));
+  auto propose = [&](const boost_deals::provider& to) {
+    return code_of(await<mk12::deal_response>([&](auto done) { boost_deals::propose(*client, to, deal, done); }));
+  };
+  EXPECT_EQ(propose({target.peer, address_scope::public_only}), errc::unreachable);
+  EXPECT_EQ(propose({{identity_of(9).id(), target.peer.addresses}, address_scope::any}), errc::unreachable);
+  must(miner->add_protocol("/fil/storage/mk/1.2.1", [](const stream_ptr&) {}));
+  EXPECT_EQ(propose(target), errc::outcome_unknown);
+}
+
 TEST_F(boost_provider, lists_its_transports) {
   auto http = address_of("/dns/provider.test/tcp/443/https");
   ipld::map entry{{"Name", {std::string{"http"}}}, {"Addresses", {ipld::list{{http.data()}, {bytes{0xff}}}}}};

@@ -3,6 +3,7 @@
 #include "actors/deals/maker/maker_state.hpp"
 #include "actors/deals/maker/needs.hpp"
 #include "actors/deals/uuid_bytes.hpp"
+#include "actors/providers/endpoint.hpp"
 #include "messages/support/log.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -55,7 +56,7 @@ void maker_state::begin(delivery_ptr x) {
 
 provider_endpoint maker_state::endpoint_of(const address& id) const {
   auto found = d.look()->find<provider>(id);
-  return {id, found && *found ? (*found)->value.multiaddrs : std::vector<std::string>{}};
+  return found && *found ? endpoint_for((*found)->value) : provider_endpoint{id, {}};
 }
 
 void maker_state::ask_status(delivery_ptr x) {

@@ -2,6 +2,7 @@
 // provider's word as a hint; the chain's own entry decides.
 #include "actors/deals/tracker/tracker_state.hpp"
 #include "actors/deals/uuid_bytes.hpp"
+#include "actors/providers/endpoint.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir {
@@ -112,7 +113,7 @@ void tracker_state::ask_provider(const deal& x) {
       .then(
           [this, x](const bytes& signature) {
             auto found = d.look()->find<provider>(x.provider);
-            provider_endpoint at{x.provider, found && *found ? (*found)->value.multiaddrs : std::vector<std::string>{}};
+            auto at = found && *found ? endpoint_for((*found)->value) : provider_endpoint{x.provider, {}};
             self->request(parts.carrier, tracker_timeout, get_deal_status{at, x, signature})
                 .then([this, uuid = x.uuid](const provider_deal_status& s) { on_provider_status(uuid, s); },
                       [](const caf::error&) {});

@@ -38,6 +38,7 @@ const std::map<std::string, member, std::less<>>& keys() {
       {"faulty", &behaviour::faulty},
       {"hide-reasons", &behaviour::hide_reasons},
       {"download-tries", &behaviour::download_tries},
+      {"boost", &behaviour::boost},
   };
   return table;
 }

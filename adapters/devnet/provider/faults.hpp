@@ -38,6 +38,7 @@ struct behaviour {
   bool faulty = false;              ///< the chain shows all its sectors as faulty, and it gives nothing back
   bool hide_reasons = false;        ///< refuses a price or size without saying why, as Curio does
   std::uint64_t download_tries = 0; ///< then it silently gives the piece up, as Curio does; 0: it never does
+  bool boost = false;               ///< takes deals over libp2p only, as Boost does
 };
 
 /// Sets one key, as listed by `behaviour_keys`. An empty value or "off" ends

@@ -1,5 +1,6 @@
 #include "adapters/devnet/provider/provider.hpp"
 
+#include "adapters/libp2p/host/host.hpp"
 #include "storage/filecoin/multiaddr.hpp"
 #include "storage/support/file.hpp"
 
@@ -7,17 +8,13 @@
 
 namespace weir::devnet {
 
-namespace {
-
-std::uint16_t remembered_port(const std::filesystem::path& file) {
+std::uint16_t provider::remembered_port(const std::filesystem::path& file) {
   auto text = read_small_file(file);
   std::uint16_t port = 0;
   if (text)
     std::from_chars(text->data(), text->data() + text->size(), port);
   return port;
 }
-
-} // namespace
 
 provider::provider(loop::uv_loop& loop, http::client& client, job_thread& hasher, filecoin::secret_key key,
                    provider_options options)
@@ -32,14 +29,18 @@ status provider::start() {
   WEIR_CHECK(make_folder(options_.folder));
   WEIR_CHECK(make_folder(options_.folder / "pieces"));
   WEIR_TRY(book_, deal_book::open(options_.folder / "deals"));
-  WEIR_TRY(auto loaded, load_behaviour(options_.folder / "behaviour", options_.defaults));
+  auto port_file = options_.folder / "port";
+  auto defaults = options_.defaults;
+  // A provider whose clients know it by an HTTP address does not turn into a Boost provider by itself.
+  if (remembered_port(port_file) != 0 && remembered_port(swarm_port_file()) == 0)
+    defaults.boost = false;
+  WEIR_TRY(auto loaded, load_behaviour(options_.folder / "behaviour", defaults));
   {
     std::lock_guard lock{mutex_};
     behaviour_ = std::move(loaded);
   }
   complete_batches();
   add_routes();
-  auto port_file = options_.folder / "port";
   auto wanted = options_.port != 0 ? options_.port : remembered_port(port_file);
   auto listen = [&](std::uint16_t port) {
     http::server_options o;
@@ -55,6 +56,8 @@ status provider::start() {
   if (!bound)
     return bound.error();
   base_url_ = "http://" + bound->text();
+  if (now().boost)
+    WEIR_CHECK(listen_libp2p());
   WEIR_CHECK(write_file_durably(port_file, as_bytes(std::to_string(bound->port))));
   thread_.start();
   wake();
@@ -112,6 +115,8 @@ status provider::set(const std::vector<std::pair<std::string, std::string>>& cha
   lock.unlock();
   if (hung_no_more)
     loop_.post([this] { drop_hung(); });
+  if (now().boost)
+    WEIR_CHECK(listen_libp2p());
   wake();
   return {};
 }
@@ -126,6 +131,21 @@ std::map<std::string, std::size_t> provider::deal_counts() const {
   return counts_;
 }
 
+provider_addresses provider::addresses() const {
+  auto host = base_url_.substr(std::string_view{"http://"}.size());
+  auto colon = host.rfind(':');
+  auto http = "/ip4/" + host.substr(0, colon) + "/tcp/" + host.substr(colon + 1) + "/http";
+  std::lock_guard lock{mutex_};
+  if (behaviour_.boost && !swarm_address_.empty())
+    return {swarm_peer_, http, swarm_address_};
+  return {filecoin::peer_id_text(options_.peer_id), http, {}};
+}
+
+std::vector<active_deal> provider::active_deals() const {
+  std::lock_guard lock{mutex_};
+  return active_;
+}
+
 void provider::count_repeated() {
   ++repeated_;
   update_activity();
@@ -137,6 +157,7 @@ void provider::update_activity() {
   if (repeated_ > 0)
     counts["repeated"] = repeated_;
   std::set<cid> unsealed;
+  std::vector<active_deal> active;
   auto b = now();
   auto consider = [&](epoch at) {
     if (at > head_ && (a.due == no_epoch || at < a.due))
@@ -152,8 +173,11 @@ void provider::update_activity() {
       consider(d.proposal().start + 1);
     else if (!is_over(d.step) && d.step != deal_step::active)
       a.waiting = true;
-    if (d.step == deal_step::active)
+    if (d.step == deal_step::active) {
       consider(d.proposal().end);
+      active.push_back(
+          {id, d.proposal().piece, d.proposal().verified, !d.params.remove_unsealed, !d.params.skip_announce});
+    }
   }
   if (b.slash_at != no_epoch)
     consider(b.slash_at);
@@ -164,6 +188,7 @@ void provider::update_activity() {
     newly = a.waiting && !activity_.waiting;
     activity_ = a;
     counts_ = std::move(counts);
+    active_ = std::move(active);
     unsealed_ = std::move(unsealed);
     if (deal_ids_.size() != book_.deals().size())
       for (auto& [id, d] : book_.deals())

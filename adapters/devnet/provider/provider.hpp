@@ -2,7 +2,8 @@
 // A simulated storage provider. It knows the world through the wire only:
 // mk12 over HTTP as Curio serves it (POST /market/mk12/store, GET …/status,
 // GET …/ask, CBOR bodies), the client's piece host, and the chain's JSON-RPC.
-// It gives pieces back at GET /piece/{cid}, with ranges.
+// It gives pieces back at GET /piece/{cid}, with ranges. With the setting
+// `boost` it takes deals over libp2p instead, as Boost does.
 //
 // HTTP is handled on the loop; everything else happens on a thread of its
 // own, woken when the chain's head may have moved. What it promised is durable
@@ -11,11 +12,16 @@
 #include "adapters/devnet/provider/chain_agent.hpp"
 #include "adapters/devnet/provider/deal_book.hpp"
 #include "adapters/devnet/provider/job_thread.hpp"
+#include "adapters/devnet/provider/market_call.hpp"
 #include "adapters/http/router.hpp"
 #include "adapters/http/server.hpp"
 #include "adapters/retrieval/download.hpp"
 
 #include <atomic>
+
+namespace weir::libp2p {
+class host;
+} // namespace weir::libp2p
 
 namespace weir::devnet {
 
@@ -38,6 +44,21 @@ struct provider_options {
   epoch_delta publish_wait = 1;      ///< epochs that a deal waits for others to share its message
   epoch_delta seal_epochs = 10;      ///< from publishing to activation
   std::function<void()> on_activity; ///< it waits for the chain now; from any thread
+  bytes identity_seed;               ///< of its libp2p key
+  /// Answers GET /ipfs/{cid}, on the loop.
+  std::function<void(const provider&, const http::exchange_ptr&)> serve_blocks;
+};
+
+/// A peer id and multiaddresses, as text.
+struct provider_addresses {
+  std::string peer, http;
+  std::string swarm; ///< empty unless it takes deals over libp2p
+};
+
+struct active_deal {
+  filecoin::mk12::uuid id{};
+  cid piece;
+  bool verified = false, unsealed = false, announce = false;
 };
 
 /// What the clock has to know of a provider.
@@ -58,6 +79,8 @@ public:
   status start();
   /// Answers end, what runs is left in a state that can be taken up.
   void stop();
+  /// Call it after all providers have stopped.
+  void close_libp2p();
 
   /// The head may have moved: looks at the chain and does what is to be done.
   /// Coalesced; from any thread.
@@ -76,6 +99,11 @@ public:
   std::string base_url() const { return base_url_; }
   /// What `devnet providers` shows, counts by step.
   std::map<std::string, std::size_t> deal_counts() const;
+  /// These four may be called from any thread.
+  provider_addresses addresses() const;
+  std::vector<active_deal> active_deals() const;
+  bool serves(const cid& piece) const;
+  std::filesystem::path piece_path(const cid& piece) const { return options_.folder / "pieces" / piece.text(); }
 
 private:
   using uuid = filecoin::mk12::uuid;
@@ -84,26 +112,33 @@ private:
     cid message;
     epoch sent = no_epoch;
   };
-  struct held_exchange;
+
+  /// 0 if the file names none.
+  static std::uint16_t remembered_port(const std::filesystem::path& file);
+  std::filesystem::path swarm_port_file() const { return options_.folder / "swarm-port"; }
+
+  // provider_boost.cpp
+  status listen_libp2p();
+  filecoin::mk12::status_response boost_status(const filecoin::mk12::status_request& request, const provider_deal& d);
 
   // provider_http.cpp, on the loop
   void add_routes();
-  using market_job = void (provider::*)(const std::shared_ptr<held_exchange>&, bytes_view);
-  /// Whether a request with this body is meant for the provider.
-  using addressed_to = bool (*)(const provider&, bytes_view);
-  void on_market(http::exchange_ptr x, std::size_t limit, market_job job, addressed_to is_for);
+  void on_market(http::exchange_ptr x, std::size_t limit, market_request kind);
   void on_piece(const http::exchange_ptr& x);
-  bool serves(const cid& piece) const;
   void send_piece(const http::exchange_ptr& x, const cid& piece);
   void drop_hung();
   bool misbehaves(const http::exchange_ptr& x);
   bool over_rate(const http::exchange_ptr& x);
+  // from any thread
+  /// The member of the cluster that a request with this body is meant for.
+  provider& recipient(market_request kind, bytes_view body);
+  void submit(market_request kind, const market_call_ptr& x, const bytes& body);
   // on the thread
-  void answer(const std::shared_ptr<held_exchange>& x, bytes cbor);
-  void store(const std::shared_ptr<held_exchange>& x, bytes_view body);
-  std::string try_store(const filecoin::mk12::deal_params& p);
-  void tell_status(const std::shared_ptr<held_exchange>& x, bytes_view body);
-  void tell_ask(const std::shared_ptr<held_exchange>& x, bytes_view body);
+  void answer(const market_call_ptr& x, bytes cbor);
+  void store(const market_call_ptr& x, bytes_view body);
+  std::string try_store(const filecoin::mk12::deal_params& p, bool boost);
+  void tell_status(const market_call_ptr& x, bytes_view body);
+  void tell_ask(const market_call_ptr& x, bytes_view body);
 
   // provider_operator.cpp, from any thread
   /// The providers of its operator by rising id, itself included.
@@ -136,7 +171,6 @@ private:
   void move(provider_deal& d, deal_step to, std::string problem = {});
   void drop_piece(const cid& piece);
   std::uint64_t next_sector() const;
-  std::filesystem::path piece_path(const cid& piece) const { return options_.folder / "pieces" / piece.text(); }
   std::string abandoned_mark(const cid& piece) const { return piece_path(piece).string() + ".abandoned"; }
   void update_activity();
   void count_repeated();
@@ -173,6 +207,9 @@ private:
   std::set<uuid> deal_ids_;
   std::set<cid> unsealed_;   ///< pieces of which a live deal asks for an unsealed copy
   std::size_t repeated_ = 0; ///< proposals that were sent again although they had been taken
+  std::vector<active_deal> active_;
+  std::string swarm_address_, swarm_peer_;
+  std::unique_ptr<libp2p::host> swarm_; ///< started when `boost` is first on
   job_thread thread_;
 };
 

@@ -64,44 +64,76 @@ void send_without_end(const http::exchange_ptr& x, std::uint64_t size) {
   flood(x, flood_size);
 }
 
+/// An exchange on its way through the thread: it always comes back to the loop.
+class held_exchange final : public market_call {
+public:
+  held_exchange(loop::uv_loop& loop, http::exchange_ptr x) : loop_{loop}, x_{std::move(x)} {}
+  ~held_exchange() override { // NOLINT(bugprone-exception-escape): only allocation can throw
+    if (x_)
+      loop_.wake([x = std::move(x_)]() mutable { x.reset(); });
+  }
+
+  bool boost() const override { return false; }
+  void respond(bytes cbor) override {
+    http::response r;
+    r.body = std::move(cbor);
+    send(std::move(r));
+  }
+  void refuse(int status, std::string text) override {
+    send(text.empty() ? http::response::empty(status) : http::response::text(status, std::move(text)));
+  }
+  void send_endless() override {
+    loop_.wake([x = std::move(x_)] {
+      x->begin({200, {{"Content-Type", "application/cbor"}}, flood_size});
+      flood(x, flood_size);
+    });
+  }
+
+private:
+  void send(http::response r) {
+    loop_.wake([x = std::move(x_), r = std::move(r)]() mutable { x->respond(std::move(r)); });
+  }
+
+  loop::uv_loop& loop_;
+  http::exchange_ptr x_;
+};
+
 } // namespace
 
-/// An exchange on its way through the thread: it always comes back to the loop.
-struct provider::held_exchange {
-  loop::uv_loop& loop;
-  http::exchange_ptr x;
-  held_exchange(loop::uv_loop& l, http::exchange_ptr what) : loop{l}, x{std::move(what)} {}
-  held_exchange(const held_exchange&) = delete;
-  held_exchange& operator=(const held_exchange&) = delete;
-  ~held_exchange() {
-    if (x)
-      loop.wake([x = std::move(x)]() mutable { x.reset(); });
-  }
-  void respond(http::response r) {
-    loop.wake([x = std::move(x), r = std::move(r)]() mutable { x->respond(std::move(r)); });
-    x = nullptr;
-  }
-};
+provider& provider::recipient(market_request kind, bytes_view body) {
+  return member_where([&](const provider& p) {
+    if (kind == market_request::proposal) {
+      auto deal = mk12::decode_deal_params(body);
+      return deal && deal->proposal.proposal.provider == p.options_.id;
+    }
+    if (kind == market_request::status) {
+      auto request = mk12::decode_status_request(body);
+      return request && p.has_deal(request->id);
+    }
+    auto request = mk12::decode_ask_request(body);
+    return request && request->miner == p.options_.id;
+  });
+}
+
+void provider::submit(market_request kind, const market_call_ptr& x, const bytes& body) {
+  auto job = kind == market_request::proposal ? &provider::store
+             : kind == market_request::status ? &provider::tell_status
+                                              : &provider::tell_ask;
+  if (!thread_.post([this, x, body, job] { (this->*job)(x, body); }))
+    x->refuse(503, "timeout reading request");
+}
 
 void provider::add_routes() {
   routes_ = {};
-  routes_.add("POST", "/market/mk12/store", [this](http::exchange_ptr x) {
-    on_market(std::move(x), max_store, &provider::store, [](const provider& p, bytes_view body) {
-      auto deal = mk12::decode_deal_params(body);
-      return deal && deal->proposal.proposal.provider == p.options_.id;
-    });
-  });
-  routes_.add("GET", "/market/mk12/status", [this](http::exchange_ptr x) {
-    on_market(std::move(x), max_question, &provider::tell_status, [](const provider& p, bytes_view body) {
-      auto request = mk12::decode_status_request(body);
-      return request && p.has_deal(request->id);
-    });
-  });
-  routes_.add("GET", "/market/mk12/ask", [this](http::exchange_ptr x) {
-    on_market(std::move(x), max_question, &provider::tell_ask, [](const provider& p, bytes_view body) {
-      auto request = mk12::decode_ask_request(body);
-      return request && request->miner == p.options_.id;
-    });
+  routes_.add("POST", "/market/mk12/store",
+              [this](http::exchange_ptr x) { on_market(std::move(x), max_store, market_request::proposal); });
+  routes_.add("GET", "/market/mk12/status",
+              [this](http::exchange_ptr x) { on_market(std::move(x), max_question, market_request::status); });
+  routes_.add("GET", "/market/mk12/ask",
+              [this](http::exchange_ptr x) { on_market(std::move(x), max_question, market_request::ask); });
+  routes_.add("GET", "/ipfs/{cid}", [this](const http::exchange_ptr& x) {
+    if (!misbehaves(x))
+      options_.serve_blocks(*this, x);
   });
   routes_.add("GET", "/piece/{cid}", [this](http::exchange_ptr x) { on_piece(x); });
 }
@@ -135,7 +167,9 @@ bool provider::over_rate(const http::exchange_ptr& x) {
   return ++count > calls_per_second;
 }
 
-void provider::on_market(http::exchange_ptr x, std::size_t limit, market_job job, addressed_to is_for) {
+void provider::on_market(http::exchange_ptr x, std::size_t limit, market_request kind) {
+  if (now().boost)
+    return x->respond(http::response::text(404, "404 page not found\n"));
   if (misbehaves(x))
     return;
   if (over_rate(x))
@@ -143,49 +177,37 @@ void provider::on_market(http::exchange_ptr x, std::size_t limit, market_job job
   if (x->request().header("Content-Type").value_or("") != "application/cbor")
     return x->respond(http::response::empty(400));
   auto* raw = x.get();
-  raw->read_all(limit, [this, x = std::move(x), job, is_for](result<std::string> body) {
+  raw->read_all(limit, [this, x = std::move(x), kind](result<std::string> body) {
     if (!body)
       return x->respond(http::response::empty(400));
     auto data = to_bytes(as_bytes(*body));
-    auto* to = &member_where([&](const provider& p) { return is_for(p, data); });
-    if (to != this && to->misbehaves(x))
-      return;
-    auto held = std::make_shared<held_exchange>(loop_, x);
-    if (!to->thread_.post([to, held, data = std::move(data), job] { (to->*job)(held, data); }))
-      x->respond(http::response::text(503, "timeout reading request"));
+    if (auto& to = recipient(kind, data); &to == this || !to.misbehaves(x))
+      to.submit(kind, std::make_shared<held_exchange>(loop_, x), data);
   });
 }
 
-void provider::answer(const std::shared_ptr<held_exchange>& x, bytes cbor) {
+void provider::answer(const market_call_ptr& x, bytes cbor) {
   auto b = now();
   if (b.slow > 0)
     thread_.pause(std::chrono::milliseconds{b.slow});
-  if (b.answer == answer_kind::flood) {
-    loop_.wake([e = std::move(x->x)] {
-      e->begin({200, {{"Content-Type", "application/cbor"}}, flood_size});
-      flood(e, flood_size);
-    });
-    x->x = nullptr;
-    return;
-  }
+  if (b.answer == answer_kind::flood)
+    return x->send_endless();
   if (b.answer == answer_kind::garbage)
     cbor = to_bytes(as_bytes("<html>this is not CBOR</html>"));
-  http::response r;
-  r.body = std::move(cbor);
-  x->respond(std::move(r));
+  x->respond(std::move(cbor));
 }
 
-void provider::store(const std::shared_ptr<held_exchange>& x, bytes_view body) {
+void provider::store(const market_call_ptr& x, bytes_view body) {
   auto p = mk12::decode_deal_params(body);
   if (!p)
-    return x->respond(http::response::empty(400));
-  auto reason = try_store(*p);
+    return x->refuse(400, {});
+  auto reason = try_store(*p, x->boost());
   if (reason.empty() && now().lose_answer)
-    return x->respond(http::response::text(503, "timeout reading request"));
+    return x->refuse(503, "timeout reading request");
   answer(x, mk12::encode(mk12::deal_response{reason.empty(), reason}));
 }
 
-std::string provider::try_store(const mk12::deal_params& p) {
+std::string provider::try_store(const mk12::deal_params& p, bool boost) {
   chain_facts facts;
   auto& proposal = p.proposal.proposal;
   auto head = chain_.head();
@@ -208,9 +230,11 @@ std::string provider::try_store(const mk12::deal_params& p) {
   for (auto& [id, d] : book_.deals())
     if (filecoin::proposal_cid(d.proposal()) == proposal_cid)
       return count_repeated(),
-             "store deal: market deal with the same proposalCID " + proposal_cid.text() + " already exists: 1";
+             boost ? "deal proposal is identical to deal " + mk12::to_text(id)
+                   : "store deal: market deal with the same proposalCID " + proposal_cid.text() + " already exists: 1";
   if (book_.find(p.id))
-    return count_repeated(), "store deal: store deal success: updated 0 rows instead of 1";
+    return count_repeated(), boost ? "deal has the same uuid as deal " + mk12::to_text(p.id)
+                                   : "store deal: store deal success: updated 0 rows instead of 1";
   provider_deal d;
   d.params = p;
   d.since = facts.head;
@@ -221,10 +245,10 @@ std::string provider::try_store(const mk12::deal_params& p) {
   return {};
 }
 
-void provider::tell_status(const std::shared_ptr<held_exchange>& x, bytes_view body) {
+void provider::tell_status(const market_call_ptr& x, bytes_view body) {
   auto q = mk12::decode_status_request(body);
   if (!q)
-    return x->respond(http::response::empty(400));
+    return x->refuse(400, {});
   mk12::status_response r;
   r.id = q->id;
   auto* d = book_.find(q->id);
@@ -232,6 +256,8 @@ void provider::tell_status(const std::shared_ptr<held_exchange>& x, bytes_view b
     r.problem = "no storage deal found with deal UUID " + mk12::to_text(q->id);
     return answer(x, mk12::encode(r));
   }
+  if (x->boost())
+    return answer(x, mk12::encode(boost_status(*q, *d)));
   bool sealed = d->step == deal_step::active || d->step == deal_step::ended;
   r.transfer_size = r.bytes_received = 1; // Curio's
   mk12::deal_status s;
@@ -248,12 +274,14 @@ void provider::tell_status(const std::shared_ptr<held_exchange>& x, bytes_view b
   answer(x, mk12::encode(r));
 }
 
-void provider::tell_ask(const std::shared_ptr<held_exchange>& x, bytes_view body) {
+void provider::tell_ask(const market_call_ptr& x, bytes_view body) {
   auto q = mk12::decode_ask_request(body);
   if (!q)
-    return x->respond(http::response::empty(400));
+    return x->refuse(400, {});
+  if (q->miner != options_.id && x->boost())
+    return answer(x, mk12::encode(mk12::ask_response{}));
   if (q->miner != options_.id)
-    return x->respond(http::response::empty(500)); // Curio: "no ask found for the given miner"
+    return x->refuse(500, {}); // Curio: "no ask found for the given miner"
   auto b = now();
   mk12::ask a;
   a.miner = options_.id;

@@ -40,10 +40,8 @@ void provider::announce_address() {
   if (address_known_)
     return;
   const auto& first = *cluster().front();
-  auto host = first.base_url().substr(std::string_view{"http://"}.size());
-  auto colon = host.rfind(':');
-  auto endpoint =
-      filecoin::multiaddr::parse("/ip4/" + host.substr(0, colon) + "/tcp/" + host.substr(colon + 1) + "/http");
+  auto at = first.addresses();
+  auto endpoint = filecoin::multiaddr::parse(at.swarm.empty() ? at.http : at.swarm);
   auto known = chain_.miner(options_.id);
   auto firsts = &first == this ? known : chain_.miner(first.options().id);
   if (!endpoint || !known || !firsts)
@@ -51,10 +49,10 @@ void provider::announce_address() {
   std::vector<std::pair<std::uint64_t, bytes>> changes; // method and parameters
   if (known->multiaddrs != std::vector<bytes>{endpoint->data()})
     changes.emplace_back(method::change_multiaddrs, encode_multiaddrs({endpoint->data()}));
-  if (const auto& peer = first.options().peer_id; !peer.empty() && known->peer_id != filecoin::peer_id_text(peer)) {
+  if (auto peer = filecoin::parse_peer_id(at.peer); peer && known->peer_id != at.peer) {
     filecoin::cbor_writer params;
     params.array(1);
-    params.byte_string(peer);
+    params.byte_string(*peer);
     changes.emplace_back(method::change_peer_id, params.take());
   }
   if (known->owner != firsts->worker) {

@@ -29,19 +29,11 @@ void read_cbor_item(const stream_ptr& in, loop::uv_loop& loop, milliseconds dead
   in->read_some(max_response_size, std::max(deadline - loop.now(), milliseconds{1}), std::move(on_data));
 }
 
-void call(host& own, const provider& to, const std::vector<std::string>& protocols, const bytes& request,
-          const handler<bytes>& done) {
-  own.connect(to.peer, to.scope, [&own, to, protocols, request, done](const status& connected) {
-    if (!connected)
-      return done(connected.error());
-    own.open_stream(to.peer.id, protocols,
-                    [&loop = own.event_loop(), to, request, done](const result<stream_ptr>& opened) {
-                      if (!opened)
-                        return done(opened.error());
-                      (*opened)->write(request);
-                      read_cbor_item(*opened, loop, loop.now() + to.timeout, {}, done);
-                    });
-  });
+/// The error of a request that was not sent.
+error not_sent(error reason) {
+  if (reason.code != errc::unsupported && reason.code != errc::shutting_down && reason.code != errc::overloaded)
+    reason.code = errc::unreachable;
+  return reason;
 }
 
 template <class T>
@@ -59,26 +51,62 @@ const T* member(const ipld::value& map, std::string_view name) {
 
 } // namespace
 
+std::vector<std::string> protocols_of(request_kind kind) {
+  switch (kind) {
+  case request_kind::proposal:
+    return {"/fil/storage/mk/1.2.1", "/fil/storage/mk/1.2.0"};
+  case request_kind::status:
+    return {"/fil/storage/status/1.2.0"};
+  case request_kind::ask:
+    return {"/fil/storage/ask/1.1.0"};
+  default:
+    return {"/fil/retrieval/transports/1.0.0"};
+  }
+}
+
+void read_item(const stream_ptr& in, loop::uv_loop& loop, milliseconds timeout, const handler<bytes>& done) {
+  read_cbor_item(in, loop, loop.now() + timeout, {}, done);
+}
+
+void call(host& own, const provider& to, request_kind kind, const bytes& request, const handler<bytes>& done) {
+  auto on_response = [kind, done](result<bytes> response) {
+    if (response || kind != request_kind::proposal)
+      return done(std::move(response));
+    done(fail(errc::outcome_unknown,
+              "It is unknown whether the provider received the proposal: " + response.error().message));
+  };
+  auto on_stream = [&own, timeout = to.timeout, request, done, on_response](const result<stream_ptr>& opened) {
+    if (!opened)
+      return done(not_sent(opened.error()));
+    (*opened)->write(request);
+    read_item(*opened, own.event_loop(), timeout, on_response);
+  };
+  own.connect(to.peer, to.scope, [&own, id = to.peer.id, kind, done, on_stream](const status& connected) {
+    if (!connected)
+      return done(not_sent(connected.error()));
+    own.open_stream(id, protocols_of(kind), on_stream);
+  });
+}
+
 void propose(host& own, const provider& to, const filecoin::mk12::deal_params& deal,
              handler<filecoin::mk12::deal_response> done) {
-  call(own, to, {"/fil/storage/mk/1.2.1", "/fil/storage/mk/1.2.0"}, encode(deal),
+  call(own, to, request_kind::proposal, encode(deal),
        decoded_by(filecoin::mk12::decode_deal_response, std::move(done)));
 }
 
 void query_status(host& own, const provider& to, const filecoin::mk12::status_request& request,
                   handler<filecoin::mk12::status_response> done) {
-  call(own, to, {"/fil/storage/status/1.2.0"}, encode(request),
+  call(own, to, request_kind::status, encode(request),
        decoded_by(filecoin::mk12::decode_status_response, std::move(done)));
 }
 
 void query_ask(host& own, const provider& to, const filecoin::mk12::ask_request& request,
                handler<filecoin::mk12::ask_response> done) {
-  call(own, to, {"/fil/storage/ask/1.1.0"}, encode(request),
-       decoded_by(filecoin::mk12::decode_ask_response, std::move(done)));
+  call(own, to, request_kind::ask, encode(request), decoded_by(filecoin::mk12::decode_ask_response, std::move(done)));
 }
 
 void query_transports(host& own, const provider& to, handler<std::vector<transport>> done) {
-  call(own, to, {"/fil/retrieval/transports/1.0.0"}, {}, decoded_by(decode_transports, std::move(done)));
+  call(own, to, request_kind::transports, {}, decoded_by(decode_transports, std::move(done)));
 }
 
 result<std::vector<transport>> decode_transports(bytes_view response) {

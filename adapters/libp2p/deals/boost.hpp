@@ -2,8 +2,8 @@
 // The client side of Boost's deal protocols. Each call dials the provider if necessary, opens a stream, writes one
 // CBOR item and reads one. The threading rules are those of `host`.
 //
-// errc::unsupported means that the peer is not a Boost provider. After any other error, a proposal may still have
-// arrived: query its status before sending it again.
+// errc::unreachable and errc::unsupported (the peer is not a Boost provider) mean that the request was not sent. A
+// proposal that was sent and got no response is errc::outcome_unknown: query its status before sending it again.
 #include "adapters/libp2p/host/host.hpp"
 #include "storage/filecoin/mk12.hpp"
 
@@ -22,6 +22,16 @@ struct transport {
   std::string name;
   std::vector<multiaddr> addresses; ///< without those that Weir cannot read
 };
+
+enum class request_kind : std::uint8_t { proposal, status, ask, transports };
+
+/// The protocol ids of a request, newest first.
+std::vector<std::string> protocols_of(request_kind kind);
+/// Reads one CBOR item of at most `max_response_size` bytes. Loop thread only.
+void read_item(const stream_ptr& in, loop::uv_loop& loop, milliseconds timeout, const handler<bytes>& done);
+
+/// Sends an encoded request and returns the encoded response. The functions below also encode and decode.
+void call(host& own, const provider& to, request_kind kind, const bytes& request, const handler<bytes>& done);
 
 void propose(host& own, const provider& to, const filecoin::mk12::deal_params& deal,
              handler<filecoin::mk12::deal_response> done);

@@ -47,7 +47,7 @@ std::vector<command> devnet_commands() {
           .with_summary("Set the devnet's clock. MODE is automatic (fast only while deals need it), still or fast."),
       {"devnet providers", "List the devnet's providers and their settings.", "", providers, {control}},
       {"devnet set PROVIDER key=value…",
-       "Change the settings of a devnet provider. Switches (on or off): offline, hang, faulty, unsealed, "
+       "Change the settings of a devnet provider. Switches (on or off): boost, offline, hang, faulty, unsealed, "
        "never-publish, never-seal, wrong-commp, lose-answer, disconnect, hide-reasons, corrupt-retrieval, "
        "short-retrieval. "
        "Numbers: price and verified-price (attoFIL per GiB and epoch), min-piece and max-piece (bytes), slash-at "

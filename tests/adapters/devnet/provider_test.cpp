@@ -105,6 +105,7 @@ TEST_F(provider_test, mk12_is_strict_about_its_framing) {
 TEST_F(provider_test, asks_are_signed_and_differ) {
   std::set<std::string> prices;
   for (std::size_t i = 0; i < 8; ++i) {
+    ASSERT_TRUE(net->set_provider(address::from_id(1000 + i), {{"boost", "off"}}).ok());
     auto r = post(provider_url(i) + "/market/mk12/ask",
                   std::string{as_text(mk12::encode(mk12::ask_request{address::from_id(1000 + i)}))}, "application/cbor",
                   "GET");

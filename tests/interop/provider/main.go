@@ -2,7 +2,7 @@
 // go-address, go-crypto, go-fil-commp-hashhash).
 //
 //	provider -key FILE                     print the worker's address, making the key if there is none
-//	provider -key FILE -miner f01008 -rpc URL -dir DIR [-price N] [-listen 127.0.0.1:0]
+//	provider -key FILE -miner f01008 -rpc URL -dir DIR [-price N] [-listen 127.0.0.1:0] [-boost]
 //
 // Prints one JSON line with its multiaddr when it listens, and one for each
 // deal whose sector it proved.
@@ -21,6 +21,7 @@ import (
 	"strings"
 
 	"github.com/filecoin-project/go-address"
+	"github.com/multiformats/go-multiaddr"
 )
 
 func main() {
@@ -30,14 +31,15 @@ func main() {
 	folder := flag.String("dir", "", "folder of the pieces")
 	listen := flag.String("listen", "127.0.0.1:0", "where to listen")
 	price := flag.Uint64("price", 1, "attoFIL per GiB and epoch")
+	boost := flag.Bool("boost", false, "take deals over libp2p only, as Boost does")
 	flag.Parse()
 	address.CurrentNetwork = address.Mainnet
-	if err := run(*key, *miner, *rpc, *folder, *listen, *price); err != nil {
+	if err := run(*key, *miner, *rpc, *folder, *listen, *price, *boost); err != nil {
 		log.Fatal(err)
 	}
 }
 
-func run(keyFile, miner, rpc, folder, listen string, price uint64) error {
+func run(keyFile, miner, rpc, folder, listen string, price uint64, boost bool) error {
 	secret, err := loadKey(keyFile)
 	if err != nil {
 		return err
@@ -63,9 +65,19 @@ func run(keyFile, miner, rpc, folder, listen string, price uint64) error {
 		return err
 	}
 	port := listener.Addr().(*net.TCPAddr).Port
-	hello, _ := json.Marshal(map[string]any{"miner": miner, "multiaddr": fmt.Sprintf("/ip4/127.0.0.1/tcp/%d/http", port)})
-	fmt.Println(string(hello))
-	return http.Serve(listener, p.handler())
+	web := multiaddr.StringCast(fmt.Sprintf("/ip4/127.0.0.1/tcp/%d/http", port))
+	hello := map[string]string{"miner": miner, "multiaddr": web.String()}
+	if boost {
+		host, err := p.serveBoost(web)
+		if err != nil {
+			return err
+		}
+		hello["multiaddr"], hello["peer"] = host.Addrs()[0].String(), host.ID().String()
+	}
+	if err := json.NewEncoder(os.Stdout).Encode(hello); err != nil {
+		return err
+	}
+	return http.Serve(listener, p.handler(!boost))
 }
 
 func loadKey(file string) ([]byte, error) {

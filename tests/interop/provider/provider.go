@@ -50,29 +50,42 @@ type provider struct {
 	work   chan *deal
 }
 
-func (p *provider) handler() http.Handler {
+// handler serves pieces, and with `deals` also the deal protocol as Curio does.
+func (p *provider) handler(deals bool) http.Handler {
 	mux := http.NewServeMux()
-	mux.HandleFunc("/market/mk12/store", p.store)
-	mux.HandleFunc("/market/mk12/status", p.status)
-	mux.HandleFunc("/market/mk12/ask", p.ask)
+	if deals {
+		mux.HandleFunc("/market/mk12/store", overHTTP(p.store))
+		mux.HandleFunc("/market/mk12/status", overHTTP(p.status))
+		mux.HandleFunc("/market/mk12/ask", overHTTP(p.ask))
+	}
 	mux.HandleFunc("/piece/", p.piece)
 	return mux
 }
 
-func (p *provider) store(w http.ResponseWriter, r *http.Request) {
-	body, err := io.ReadAll(io.LimitReader(r.Body, 4<<20))
-	if err != nil || r.Header.Get("Content-Type") != "application/cbor" {
-		http.Error(w, "CBOR is wanted", http.StatusBadRequest)
-		return
+func overHTTP(answer func([]byte) ([]byte, error)) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		body, err := io.ReadAll(io.LimitReader(r.Body, 4<<20))
+		if err != nil || r.Header.Get("Content-Type") != "application/cbor" {
+			http.Error(w, "CBOR is wanted", http.StatusBadRequest)
+			return
+		}
+		response, err := answer(body)
+		if err != nil {
+			http.Error(w, err.Error(), http.StatusBadRequest)
+			return
+		}
+		w.Write(response)
 	}
+}
+
+func (p *provider) store(body []byte) ([]byte, error) {
 	d, err := parseDeal(body)
 	if err == nil {
 		err = p.validate(d)
 	}
 	if err != nil {
 		log.Printf("refused: %v", err)
-		w.Write(dealResponse(false, "failed validation: "+err.Error()))
-		return
+		return dealResponse(false, "failed validation: "+err.Error()), nil
 	}
 	id, _ := uuid.FromBytes(d.params.DealUUID)
 	p.mu.Lock()
@@ -82,11 +95,10 @@ func (p *provider) store(w http.ResponseWriter, r *http.Request) {
 	}
 	p.mu.Unlock()
 	if known {
-		w.Write(dealResponse(false, "deal proposal is identical to deal "+id.String()))
-		return
+		return dealResponse(false, "deal proposal is identical to deal "+id.String()), nil
 	}
 	p.work <- p.deals[id]
-	w.Write(dealResponse(true, ""))
+	return dealResponse(true, ""), nil
 }
 
 func (p *provider) validate(d *parsedDeal) error {
@@ -121,12 +133,10 @@ func (p *provider) validate(d *parsedDeal) error {
 	return nil
 }
 
-func (p *provider) status(w http.ResponseWriter, r *http.Request) {
-	body, _ := io.ReadAll(io.LimitReader(r.Body, 1<<20))
+func (p *provider) status(body []byte) ([]byte, error) {
 	var ask struct{ DealUUID, Signature []byte }
 	if err := cbor.Unmarshal(body, &ask); err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
-		return
+		return nil, err
 	}
 	id, _ := uuid.FromBytes(ask.DealUUID)
 	p.mu.Lock()
@@ -139,17 +149,16 @@ func (p *provider) status(w http.ResponseWriter, r *http.Request) {
 	} else {
 		var proposal bytes.Buffer
 		if err := d.proposal.Proposal.MarshalCBOR(&proposal); err != nil {
-			http.Error(w, err.Error(), http.StatusInternalServerError)
-			return
+			return nil, err
 		}
 		answer["DealStatus"] = map[string]any{"Error": d.problem, "Status": d.status,
 			"Proposal": cbor.RawMessage(proposal.Bytes()), "PublishCid": nil, "ChainDealID": uint64(d.id),
 			"SealingStatus": "", "SignedProposalCid": link(d.params.ClientDealProposal)}
 	}
-	w.Write(mustCBOR(answer))
+	return mustCBOR(answer), nil
 }
 
-func (p *provider) ask(w http.ResponseWriter, _ *http.Request) {
+func (p *provider) ask([]byte) ([]byte, error) {
 	head, _ := p.chain.height()
 	price := abi.NewTokenAmount(int64(p.price))
 	encoded, _ := price.Bytes()
@@ -157,10 +166,9 @@ func (p *provider) ask(w http.ResponseWriter, _ *http.Request) {
 		"Expiry": head + 1000000, "Timestamp": head, "MaxPieceSize": uint64(32 << 30), "MinPieceSize": uint64(256)}
 	signature, err := p.chain.signBytes(mustCBOR(ask))
 	if err != nil {
-		http.Error(w, err.Error(), http.StatusInternalServerError)
-		return
+		return nil, err
 	}
-	w.Write(mustCBOR(map[string]any{"Ask": map[string]any{"Ask": ask, "Signature": append([]byte{1}, signature...)}}))
+	return mustCBOR(map[string]any{"Ask": map[string]any{"Ask": ask, "Signature": append([]byte{1}, signature...)}}), nil
 }
 
 func (p *provider) piece(w http.ResponseWriter, r *http.Request) {

@@ -1,0 +1,240 @@
+#include "adapters/devnet/indexer.hpp"
+
+#include "adapters/json/build.hpp"
+#include "messages/types/base64.hpp"
+#include "messages/types/varint.hpp"
+#include "storage/car/car_salvage.hpp"
+
+#include <set>
+
+namespace weir::devnet {
+
+namespace {
+
+constexpr std::uint64_t graphsync_transport = 0x0910, gateway_transport = 0x0920;
+constexpr std::size_t max_gateway_car = 64 << 20;
+constexpr std::string_view ndjson_type = "application/x-ndjson", raw_block_type = "application/vnd.ipld.raw",
+                           car_media_type = "application/vnd.ipld.car";
+
+bool accepts_type(const http::request& request, std::string_view type) {
+  return request.header("Accept").value_or("").find(type) != std::string_view::npos;
+}
+
+http::response typed_response(std::string_view type, http::owned_bytes body) {
+  http::response out;
+  out.fields.add("Content-Type", std::string{type});
+  out.body = std::move(body);
+  return out;
+}
+
+/// One item a line, or the document that `wrap` makes of the list. No item is a 404.
+http::response found_items(const json::value& list, bool ndjson, const std::function<json::value()>& wrap) {
+  if (list.items.empty())
+    return http::response::text(404, "\n");
+  if (!ndjson)
+    return http::response::json(200, wrap().dump());
+  std::string lines;
+  for (const auto& item : list.items)
+    lines += item.dump() + "\n";
+  return typed_response(ndjson_type, std::move(lines));
+}
+
+bytes gateway_metadata() {
+  bytes out;
+  put_varint(out, gateway_transport);
+  put_varint(out, 0); // the length of its payload
+  return out;
+}
+
+bytes graphsync_metadata(const active_deal& deal) {
+  bytes code;
+  put_varint(code, graphsync_transport);
+  filecoin::cbor_writer out;
+  out.raw(code);
+  out.map(3);
+  out.text("PieceCID");
+  out.link(deal.piece);
+  out.text("VerifiedDeal");
+  out.boolean(deal.verified);
+  out.text("FastRetrieval");
+  out.boolean(deal.unsealed);
+  return out.take();
+}
+
+result<cid> parse_multihash_text(std::string_view text) {
+  for (const auto& hash : {base_decode(multibase::base58btc, text).value_or({}), from_hex(text).value_or(bytes{})}) {
+    bytes encoded{1, static_cast<std::uint8_t>(codec::raw)};
+    encoded.insert(encoded.end(), hash.begin(), hash.end());
+    if (auto id = cid::from_bytes(encoded))
+      return id;
+  }
+  return fail(errc::malformed);
+}
+
+} // namespace
+
+struct indexer::record {
+  std::string peer, address, protocol;
+  bytes context, metadata;
+};
+
+/// The blocks in the pieces that one provider serves.
+class indexer::provider_blocks final : public block_source {
+public:
+  provider_blocks(indexer& owner, const provider& holder) {
+    for (const auto& deal : holder.active_deals())
+      if (auto* blocks = holder.serves(deal.piece) ? owner.blocks_of(holder, deal.piece) : nullptr)
+        pieces_.push_back(blocks);
+  }
+
+private:
+  status read(const cid& id, bytes& out) override {
+    for (auto* piece : pieces_)
+      if (piece->get(id, out))
+        return {};
+    return block_not_found(id);
+  }
+
+  std::vector<car_file*> pieces_;
+};
+
+void indexer::stop() {
+  thread_.stop();
+  loop_.run([this] {
+    for (const auto& [number, x] : std::exchange(waiting_, {}))
+      x->abort();
+  });
+}
+
+void indexer::answer(const http::exchange_ptr& x, std::function<http::response()> compute) {
+  auto number = ++requests_;
+  bool posted = thread_.post([this, number, compute = std::move(compute)] {
+    forget_ended_pieces();
+    loop_.wake([this, number, response = compute()]() mutable {
+      if (auto waiting = waiting_.extract(number))
+        waiting.mapped()->respond(std::move(response));
+    });
+  });
+  if (posted)
+    waiting_[number] = x;
+  else
+    x->respond(http::response::empty(429));
+}
+
+car_file* indexer::blocks_of(const provider& holder, const cid& piece) {
+  auto& blocks = pieces_[piece];
+  if (!blocks)
+    if (auto found = salvage_car(holder.piece_path(piece)))
+      if (auto opened = car_file::open_indexed(holder.piece_path(piece), found->index))
+        blocks = *std::move(opened);
+  return blocks.get();
+}
+
+void indexer::forget_ended_pieces() {
+  std::set<cid> active;
+  for (const auto& holder : providers_)
+    for (const auto& deal : holder->active_deals())
+      active.insert(deal.piece);
+  std::erase_if(pieces_, [&](const auto& entry) { return !active.contains(entry.first); });
+}
+
+std::vector<indexer::record> indexer::find(const cid& block) {
+  std::vector<record> out;
+  if (block.hash_code() == hash_code::identity)
+    return out;
+  for (const auto& holder : providers_) {
+    auto at = holder->addresses();
+    for (const auto& deal : holder->active_deals()) {
+      auto* blocks = deal.announce ? blocks_of(*holder, deal.piece) : nullptr;
+      if (!blocks || !blocks->size_of(block))
+        continue;
+      if (!at.swarm.empty())
+        out.push_back(
+            {at.peer, at.swarm, "transport-graphsync-filecoinv1", to_bytes(deal.id), graphsync_metadata(deal)});
+      out.push_back({at.peer, at.http, "transport-ipfs-gateway-http", to_bytes(deal.id), gateway_metadata()});
+    }
+  }
+  return out;
+}
+
+void indexer::add_routes(http::router& routes) {
+  auto find_api = [this](const http::exchange_ptr& x, const result<cid>& block, const char* refusal) {
+    if (!block)
+      return x->respond(http::response::text(400, refusal));
+    answer(x, [this, id = *block, ndjson = accepts_type(x->request(), ndjson_type)] {
+      auto results = json::array();
+      for (const auto& found : find(id))
+        results.items.push_back(
+            json::object({{"ContextID", base64_encode(found.context)},
+                          {"Metadata", base64_encode(found.metadata)},
+                          {"Provider", json::object({{"ID", found.peer}, {"Addrs", json::array({found.address})}})}}));
+      return found_items(results, ndjson, [&] {
+        auto result = json::object({{"Multihash", base64_encode(id.multihash())}, {"ProviderResults", results}});
+        return json::object({{"MultihashResults", json::array({result})}});
+      });
+    });
+  };
+  routes.add("GET", "/cid/{cid}", [find_api](const http::exchange_ptr& x) {
+    find_api(x, cid::parse(x->request().capture("cid")), "invalid cid\n");
+  });
+  routes.add("GET", "/multihash/{hash}", [find_api](const http::exchange_ptr& x) {
+    find_api(x, parse_multihash_text(x->request().capture("hash")), "invalid multihash\n");
+  });
+  routes.add("GET", "/routing/v1/providers/{cid}", [this](const http::exchange_ptr& x) {
+    const auto& request = x->request();
+    auto block = cid::parse(request.capture("cid"));
+    if (!block)
+      return x->respond(http::response::text(400, "invalid cid\n"));
+    answer(x, [this, id = *block, ndjson = accepts_type(request, ndjson_type),
+               filter = std::string{request.params.get("filter-protocols").value_or("")}] {
+      auto peers = json::array();
+      std::set<std::pair<std::string, bytes>> listed;
+      for (const auto& found : find(id))
+        if ((filter.empty() || ("," + filter + ",").find("," + found.protocol + ",") != std::string::npos)
+            && listed.emplace(found.peer, found.metadata).second)
+          peers.items.push_back(json::object({{"Schema", "peer"},
+                                              {"ID", found.peer},
+                                              {"Addrs", json::array({found.address})},
+                                              {"Protocols", json::array({found.protocol})},
+                                              {found.protocol.c_str(), base64_encode(found.metadata)}}));
+      return found_items(peers, ndjson, [&] { return json::object({{"Providers", peers}}); });
+    });
+  });
+}
+
+void indexer::serve_blocks(const provider& holder, const http::exchange_ptr& x) {
+  const auto& request = x->request();
+  auto root = cid::parse(request.capture("cid"));
+  auto format = request.params.get("format").value_or(accepts_type(request, raw_block_type)   ? "raw"
+                                                      : accepts_type(request, car_media_type) ? "car"
+                                                                                              : "");
+  auto scope = request.params.get("dag-scope").value_or("all");
+  if (!root || (format != "raw" && format != "car") || (scope != "all" && scope != "block"))
+    return x->respond(
+        http::response::text(400, "The request needs a CID, the format raw or car, and the dag-scope all or block.\n"));
+  answer(x, [this, &holder, id = *root, raw = format == "raw", whole = scope == "all"] {
+    provider_blocks source{*this, holder};
+    auto block = source.get(id);
+    if (!block)
+      return http::response::text(404, "block not found\n");
+    if (holder.now().corrupt_retrieval && !block->empty())
+      block->back() ^= 1;
+    if (raw)
+      return typed_response(raw_block_type, *std::move(block));
+    bytes car;
+    car_writer out{[&car](bytes_view part) -> status {
+      if (car.size() + part.size() > max_gateway_car)
+        return fail(errc::too_large, "The devnet's providers send CARs of at most 64 MiB. Request raw blocks.");
+      car.insert(car.end(), part.begin(), part.end());
+      return {};
+    }};
+    auto written = whole ? write_car(id, source, out) : out.start({id});
+    if (written && !whole)
+      written = out.append(id, *block);
+    if (!written)
+      return http::response::problem(written.error());
+    return typed_response("application/vnd.ipld.car; version=1; order=dfs; dups=n", std::move(car));
+  });
+}
+
+} // namespace weir::devnet
