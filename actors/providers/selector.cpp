@@ -1,5 +1,6 @@
 #include "actors/providers/selector.hpp"
 
+#include "actors/providers/endpoint.hpp"
 #include "actors/providers/newcomers.hpp"
 #include "actors/providers/provider_record.hpp"
 #include "actors/support/prepare.hpp"
@@ -79,7 +80,8 @@ struct selector_state {
     std::set<address> met;
     for (auto& p : *recorded) {
       met.insert(p.id);
-      if (options.limits.only.empty() && speaks_no_http(p) && known.insert(p.id).second)
+      // One with a peer id may be a Boost provider that a version without libp2p recorded.
+      if (options.limits.only.empty() && speaks_no_http(p) && p.peer_id.empty() && known.insert(p.id).second)
         times.unusable(p.id, d.clock->now()); // a restart is no reason to ask about it again
     }
     std::vector<address> again, others;
@@ -209,7 +211,7 @@ struct selector_state {
       times.unusable(p.id, d.clock->now());
       return;
     }
-    self->request(carrier, look_time, get_ask{{p.id, p.multiaddrs}})
+    self->request(carrier, look_time, get_ask{endpoint_for(p)})
         .then([this, p](const storage_ask& ask) { ask_power(with_ask(p, ask, d.clock->now())); },
               [this, p](const caf::error& e) { learned(without_answer(p, from_caf(e))); });
   }
