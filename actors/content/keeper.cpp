@@ -6,6 +6,7 @@
 #include "actors/support/quota.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
+#include "messages/types/accounts.hpp"
 
 #include <set>
 
@@ -70,17 +71,19 @@ struct keeper_state {
                     : self->spawn(worker, d, ledger, restorer);
   }
 
-  /// A pin of an instance counts for its quota; one that is too much goes again.
+  /// A pin of an instance or a user counts for its quota; one that is too much goes again.
   caf::result<pin> add(const add_pin& wanted) {
     auto before = find_pin(d.records(), wanted.owner, wanted.cid);
     auto made = before ? pins->add(wanted, d.world.wall().value, until_stopped(d)) : result<pin>{before.error()};
     auto of = tenant_of(wanted.owner);
-    if (!made || of.value.empty() || (*before && (*before)->bytes >= made->bytes))
+    const bool has_quota = !of.value.empty() || d.look()->get<accounts::user>(wanted.owner).ok();
+    if (!made || !has_quota || (*before && (*before)->bytes >= made->bytes))
       return reply(std::move(made));
     auto answer = self->make_response_promise<pin>();
-    auto build = [this, of](const records::reader& newest) -> result<transaction_builder> {
+    auto build = [this, of, made = *made](const records::reader& newest) -> result<transaction_builder> {
       transaction_builder t;
-      WEIR_CHECK(quotas::take_pinned(newest, d.records(), of, t));
+      WEIR_CHECK(of.value.empty() ? quotas::take_bytes(newest, d.records(), made.owner, made.cid, made.bytes, t)
+                                  : quotas::take_pinned(newest, d.records(), of, t));
       return t;
     };
     d.commits.commit(self, build, [this, answer, made = *made, before = *before](const status& s) mutable {

@@ -1,5 +1,6 @@
 #include "actors/support/quota.hpp"
 
+#include "actors/accounts/usage.hpp"
 #include "actors/content/pins.hpp"
 
 #include <map>
@@ -217,7 +218,8 @@ status take_bytes(const records::reader& state, const records::record_store& loc
 status take_bytes(const records::reader& state, const records::record_store& local, const owner_id& of, const cid& id,
                   std::uint64_t size, transaction_builder& t) {
   auto instance = ffs::instance_of(of);
-  return instance.value.empty() ? status{} : take_bytes(state, local, instance, id, size, t);
+  return instance.value.empty() ? accounts::charge(state, local, of, id, size, t)
+                                : take_bytes(state, local, instance, id, size, t);
 }
 
 status take_pinned(const records::reader& state, const records::record_store& local, const instance_id& of,

@@ -36,7 +36,7 @@ result<std::map<instance_id, use>> used(const records::reader& state, const reco
 /// A CID comes to be kept with `size` bytes. errc::disk_full with what it would be, and the limit.
 status take_bytes(const records::reader& state, const records::record_store& local, const instance_id& of,
                   const cid& id, std::uint64_t size, transaction_builder& t);
-/// The same for whoever owns it; nothing for owners that are no instance.
+/// The same for any owner: an instance, or a user (actors/accounts/usage.hpp).
 status take_bytes(const records::reader& state, const records::record_store& local, const owner_id& of, const cid& id,
                   std::uint64_t size, transaction_builder& t);
 /// The same for a pin that was made: it counts already, so that nobody can take the bytes in between.

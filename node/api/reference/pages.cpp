@@ -61,9 +61,11 @@ std::string typescript_definitions(std::string_view keyword) {
 }
 
 std::string access_text(access rule) {
-  const auto scope = rule.scope == 0 ? "" : " An FFS token needs the scope `" + ffs::scopes_text(rule.scope) + "`.";
+  const auto scope = rule.scope == 0 || rule.needs == access::role::account
+                         ? ""
+                         : " An FFS token needs the scope `" + ffs::scopes_text(rule.scope) + "`.";
   constexpr std::array roles{"No API token is needed.", "For any caller.", "For the instance and the operator.",
-                             "For the operator."};
+                             "For the operator.", "For a user and the operator."};
   return roles.at(static_cast<std::size_t>(rule.needs)) + scope;
 }
 

@@ -92,7 +92,8 @@ kj::Promise<void> entrance::authenticate(AuthenticateContext c) {
     return to_exception(who.error());
   books_->authenticated = true;
   // A user's token has no wallet and nothing to administer.
-  const auto bits = who->admin || !who->instance.value.empty() ? who->scopes : ffs::scope::read | ffs::scope::store;
+  const auto bits =
+      who->admin || !who->instance.value.empty() ? who->scopes : who->scopes & (ffs::scope::read | ffs::scope::store);
   const auto given = std::popcount(bits & (ffs::scope::read | ffs::scope::store)) + (who->admin ? 4 : 0);
   if (auto room = books_->room_for(static_cast<std::size_t>(given)); !room)
     return to_exception(room.error());

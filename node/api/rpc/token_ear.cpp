@@ -9,7 +9,8 @@ namespace weir::rpc {
 
 log_listener::behavior_type token_ear(log_listener::stateful_pointer<ear_state> self, core* node) {
   auto me = caf::actor_cast<log_listener>(self);
-  open_log_watch wish{node->node->commits.records->head(), {{event_kind::token_revoked}, {}, {}}};
+  open_log_watch wish{node->node->commits.records->head(),
+                      {{event_kind::token_revoked, event_kind::user_changed}, {}, {}}};
   self->request(node->node->hub, std::chrono::seconds{30}, atom::watch_v, std::move(wish), me)
       .then([node](nothing) { node->hears_revocations = true; },
             [](const caf::error& e) {

@@ -201,14 +201,14 @@ status put_batch(const call& c, const upload_reference& q, const reply<empty_obj
 
 operations upload_stream_operations() {
   return {
-      define<put_file>("uploads.file", "PUT /uploads/{id}/files/{path*}", allow::writer, "Add a file.",
+      define<put_file>("uploads.file", "PUT /uploads/{id}/files/{path*}", allow::uploader, "Add a file.",
                        {.status = 201, .consumes = octet_stream}),
-      define<put_batch>("uploads.batch", "PUT /uploads/{id}/batch", allow::writer, "Add many small files at once.",
+      define<put_batch>("uploads.batch", "PUT /uploads/{id}/batch", allow::uploader, "Add many small files at once.",
                         {.status = 201,
                          .description = R"(The body is a line such as `[{"path":"a/b","size":3}]`, followed by the )"
                                         "bytes of those files: at most 1000 files and 1 MiB.",
                          .consumes = octet_stream}),
-      define<put_car>("uploads.car", "PUT /uploads/{id}/car", allow::writer,
+      define<put_car>("uploads.car", "PUT /uploads/{id}/car", allow::uploader,
                       "Import a CAR of any IPLD DAG as the content.",
                       {.status = 201, .description = "Every block is verified.", .consumes = octet_stream}),
   };

@@ -126,7 +126,7 @@ struct follower_state {
 };
 
 bool is_revocation(const event& e) {
-  return e.kind == event_kind::token_revoked;
+  return e.kind == event_kind::token_revoked || e.kind == event_kind::user_changed;
 }
 
 log_listener::behavior_type follower(log_listener::stateful_pointer<follower_state> self, std::shared_ptr<tally> totals,

@@ -140,21 +140,21 @@ status finish(const context& c, const upload_reference& q, const reply<Response>
 
 operations table() {
   return {
-      define<open>("uploads.open", "POST /uploads", allow::writer, "Open an upload, which becomes one content.",
+      define<open>("uploads.open", "POST /uploads", allow::uploader, "Open an upload, which becomes one content.",
                    {.status = 201}),
       define<add_reference>("uploads.reference", "POST /uploads/{id}/references", allow::admin,
                             "Add a file that stays in place on the node's machine.",
                             {.status = 201,
                              .description = "A large file is read in parts. While the response has `more`, repeat the "
                                             "request with only that field."}),
-      define<symlink>("uploads.symlink", "POST /uploads/{id}/symlinks", allow::writer, "Add a symbolic link.",
+      define<symlink>("uploads.symlink", "POST /uploads/{id}/symlinks", allow::uploader, "Add a symbolic link.",
                       {.status = 201}),
-      define<folder>("uploads.folder", "POST /uploads/{id}/folders", allow::writer, "Add an empty folder.",
+      define<folder>("uploads.folder", "POST /uploads/{id}/folders", allow::uploader, "Add an empty folder.",
                      {.status = 201}),
       define<finish<atom::commit, content>>(
-          "uploads.commit", "POST /uploads/{id}/commit", allow::writer, "Finish an upload and create its content.",
+          "uploads.commit", "POST /uploads/{id}/commit", allow::uploader, "Finish an upload and create its content.",
           {.status = 201, .description = "The response is sent when the data is durable."}),
-      define<finish<atom::abort, nothing>>("uploads.abandon", "DELETE /uploads/{id}", allow::writer,
+      define<finish<atom::abort, nothing>>("uploads.abandon", "DELETE /uploads/{id}", allow::uploader,
                                            "Abandon an upload and discard its data."),
   };
 }

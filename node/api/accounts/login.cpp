@@ -1,0 +1,156 @@
+#include "node/api/accounts/login.hpp"
+
+#include "actors/accounts/usage.hpp"
+#include "actors/content/pins.hpp"
+#include "messages/types/text.hpp"
+#include "node/operations/accounts/accounts.hpp"
+
+namespace weir::api {
+
+namespace login_ops {
+
+using accounts::invitation;
+using accounts::user;
+
+constexpr std::int64_t session_lifetime_ms = 30LL * 24 * 3600 * 1000;
+
+/// Behind a proxy this is the last address of X-Forwarded-For, which is the only one that the proxy vouches for.
+std::string client_address(const call& c) {
+  const auto& r = c.x->request();
+  if (const auto forwarded = r.fields.joined("x-forwarded-for"); c.node->options.tls_in_front && !forwarded.empty())
+    return std::string{http::trimmed(std::string_view{forwarded}.substr(forwarded.rfind(',') + 1))};
+  return r.peer.substr(0, r.peer.rfind(':'));
+}
+
+new_key make_session(const context& c, const user& u) {
+  auto key = new_key::make(u.name, u.admin ? "admin" : "user", "login", c.node->clock(), session_lifetime_ms);
+  key.listing.session = true;
+  return key;
+}
+
+struct login_request {
+  std::string name, password;
+  void describe(schema::builder& f) {
+    f("name", name, "The user's name.").required();
+    f("password", password, "The user's password.").required();
+  }
+};
+
+error wrong_credentials() {
+  return fail(errc::unauthenticated, "The user name or the password is wrong.");
+}
+
+status open_session(const context& c, const user& verified, const reply<created_key>& done) {
+  const auto key = make_session(c, verified);
+  auto build = [key, verified](const records::reader& newest, nothing) -> result<transaction_builder> {
+    transaction_builder t;
+    if (key.is_stored(newest))
+      return t;
+    WEIR_TRY(const auto current, newest.get<user>(verified.name));
+    if (current.value.password_hash != verified.password_hash || current.value.admin != verified.admin)
+      return wrong_credentials();
+    WEIR_CHECK(accounts::check_enabled(newest, verified.name));
+    t.update(current, current.value); // so that a concurrent change of password or rights sees the session
+    WEIR_CHECK(accounts::add_key(newest, key, t));
+    return t;
+  };
+  return c.commit(done.with<nothing>(key.view()), build, {.patient = false});
+}
+
+status login(const call& c, const login_request& q, const reply<created_key>& done) {
+  const auto name = ascii_lower(q.name.substr(0, 100)), address = client_address(c);
+  WEIR_CHECK(c.node->accounts->logins.begin(address, name, c.node->clock()));
+  if (!check_password(q.password))
+    return wrong_credentials();
+  WEIR_TRY(const auto found, c.newest()->find<user>(owner_id{name}));
+  const auto account = found ? found->value : user{};
+  auto verified = [c, address, account, done](bool matches) -> status {
+    if (!matches)
+      return wrong_credentials();
+    c.node->accounts->logins.refund(address, account.name.value);
+    return open_session(c, account, done);
+  };
+  return c.node->accounts->passwords->verify(q.password, account.password_hash, done.after<bool>(verified));
+}
+
+struct register_request : login_request {
+  std::string code;
+  void describe(schema::builder& f) {
+    login_request::describe(f);
+    f("invitation", code, "The code of an unused invitation.").required();
+  }
+};
+
+result<stored<invitation>> find_invitation(const records::reader& r, const std::string& code, unix_ms now) {
+  WEIR_TRY(auto found, r.find<invitation>(code.substr(0, 200)));
+  if (!found || (found->value.expires.value != 0 && found->value.expires < now))
+    return fail(errc::not_found, "There is no such invitation, or it has expired. Ask an admin for a new one.");
+  if (!found->value.claimed_by.value.empty())
+    return fail(errc::precondition, "The invitation was already used. Ask an admin for a new one.");
+  return *std::move(found);
+}
+
+/// A plain token can have any owner. A person who registered under such a name would get that owner's data.
+result<nothing> check_no_such_owner(const records::record_store& store, const owner_id& name) {
+  const auto r = store.snapshot();
+  WEIR_TRY(const auto pins, pins_in(store, {name, {}, {}, 1}));
+  bool used = !pins.empty();
+  WEIR_CHECK(r->each<access_token>([&](const stored<access_token>& t) { used = used || t.value.owner == name; }));
+  WEIR_CHECK(r->each<bucket>([&](const stored<bucket>& b) { used = used || b.value.owner == name; }));
+  WEIR_CHECK(accounts::each_content_of(*r, name, [&](const content&) { return !(used = true); }));
+  if (used)
+    return fail(errc::already_exists, "This name is taken. Choose another.", name.value);
+  return nothing{};
+}
+
+status add_invited_user(const context& c, const user& made, const std::string& code, const reply<created_key>& done) {
+  auto build = [made, code, key = make_session(c, made)](const records::reader& newest,
+                                                         created_key& view) -> result<transaction_builder> {
+    view = key.view();
+    transaction_builder t;
+    if (key.is_stored(newest))
+      return t;
+    WEIR_TRY(const auto invited, find_invitation(newest, code, made.created));
+    auto claimed = invited.value;
+    claimed.claimed_by = made.name;
+    auto limited = made;
+    limited.quota = claimed.quota;
+    WEIR_CHECK(accounts::add_user(newest, limited, t.update(invited, claimed)));
+    WEIR_CHECK(accounts::add_key(newest, key, t));
+    return t;
+  };
+  return c.commit(done, build, {.patient = false});
+}
+
+status register_user(const call& c, const register_request& q, const reply<created_key>& done) {
+  WEIR_TRY(const auto name, accounts::parse_user_name(q.name));
+  WEIR_CHECK(check_password(q.password));
+  const auto address = client_address(c);
+  const auto attempt = "register " + address; // no user has a name with a space
+  WEIR_CHECK(c.node->accounts->logins.begin(address, attempt, c.node->clock()));
+  WEIR_CHECK(find_invitation(*c.newest(), q.code, c.node->clock()));
+  c.node->accounts->logins.refund(address, attempt);
+  const auto hashed = done.after<std::string>([c, name, code = q.code, done](const std::string& hash) {
+    return add_invited_user(c, {name, false, hash, c.node->clock()}, code, done);
+  });
+  const auto checked = done.after<nothing>(
+      [c, password = q.password, hashed](nothing) { return c.node->accounts->passwords->hash(password, hashed); });
+  return c.in_background(checked, false,
+                         [store = c.node->commits.records, name] { return check_no_such_owner(*store, name); });
+}
+
+} // namespace login_ops
+
+operations login_operations() {
+  using namespace login_ops;
+  return {
+      define<login>("users.login", "POST /login", allow::anyone, "Exchange a name and password for a token.",
+                    {.status = 201,
+                     .secret = true,
+                     .description = "The token is valid for 30 days. Repeated failures are answered with 429."}),
+      define<register_user>("users.register", "POST /register", allow::anyone,
+                            "Create an account with an invitation, and log in.", {.status = 201, .secret = true}),
+  };
+}
+
+} // namespace weir::api

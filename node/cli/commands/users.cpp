@@ -1,0 +1,121 @@
+// user: accounts, their API keys and invitations.
+#include "node/cli/commands/api_command.hpp"
+#include "node/cli/secret_input.hpp"
+
+namespace weir::cli {
+
+namespace {
+
+const option password_file_option{"password-file", "FILE", "read the password from this file; - is standard input",
+                                  false,           {},     "password"};
+
+/// Replaces the file name that the request has as its password with the file's text. `required` defaults to "-".
+api_output with_password(api_output output, bool required = false) {
+  return [output = std::move(output), required](context& c, api_request request) -> result<int> {
+    if (required || c.given().has("password-file")) {
+      WEIR_TRY(auto password, read_secret_text(c.given().get("password-file", "-"), "The password"));
+      member_at(request.body, "password") = json_string(std::move(password));
+    }
+    return output(c, request);
+  };
+}
+
+result<int> delete_user(context& c, const api_request& request) {
+  WEIR_TRY(const auto user, c.node().get(request.path));
+  const auto removed = fill("the user with {contents} contents and {pins} pins ({usedBytes:size})", user);
+  if (!c.given().has("dry-run")) {
+    if (!c.given().has("yes"))
+      return fail(errc::usage, "This deletes " + removed + ". Pass --yes to confirm it.", user["name"].text);
+    WEIR_CHECK(request.send(c));
+  }
+  return report_removal(c, user["name"].text, removed, {});
+}
+
+/// Prints one JSON object a line: the user, then each key, then each content.
+result<int> export_user(context& c, const api_request& request) {
+  auto print = [&](const char* kind, const json::value& item) {
+    json::value line;
+    member_at(line, kind) = item;
+    c.object(line);
+  };
+  std::string after;
+  do {
+    WEIR_TRY(const auto page, c.node().get(request.path + query_text({{"limit", "500"}, {"after", after}})));
+    if (after.empty()) {
+      print("user", page["user"]);
+      for (const auto& key : page["keys"].items)
+        print("key", key);
+    }
+    for (const auto& item : page["items"].items)
+      print("content", item);
+    after = page["next"].text;
+  } while (!after.empty());
+  return 0;
+}
+
+std::string expiry_cell(const json::value& item) {
+  return item["expires"].i64() == 0 ? "never" : fill("{expires:time}", item);
+}
+
+std::string quota_cell(const json::value& item) {
+  return item["quota"].u64() == 0U ? "none" : fill("{quota:size}", item);
+}
+
+command set_flag_command(const char* usage, const char* summary, const char* field, bool value) {
+  return {usage, summary, "alice", [field, value](context& c) -> result<int> {
+            WEIR_TRY(auto request, request_for(c, "PATCH /users/{name}"));
+            member_at(request.body, field) = {json::value::kind::boolean, value};
+            return as_line("{name}  admin: {admin:yesno}, disabled: {disabled:yesno}")(c, request);
+          }};
+}
+
+} // namespace
+
+std::vector<command> user_commands() {
+  const option expires{"expires", "DURATION", "how long the key is valid (default: forever)"};
+  return {
+      api_command("user create NAME", "users.create", "alice --quota 100GiB", with_password(as_line("{token}")),
+                  {password_file_option})
+          .with_summary("Create a user and print a first API key, which is shown only once. Operator only."),
+      api_command("user ls", "users.list", "",
+                  as_table({{"NAME", "{name}"},
+                            {"ADMIN", "{admin:yes}"},
+                            {"DISABLED", "{disabled:yes}"},
+                            {"CONTENTS", "{contents}"},
+                            {"USED", "{usedBytes:size}"},
+                            {"QUOTA", quota_cell}})),
+      api_command("user show NAME", "users.get", "me"),
+      api_command("user set NAME", "users.change admin disabled", "alice --quota 1TiB", with_password(as_fields),
+                  {password_file_option})
+          .with_summary("Change a user's password, address or quota."),
+      set_flag_command("user disable NAME", "Refuse a user's keys and logins. Operator only.", "disabled", true),
+      set_flag_command("user enable NAME", "Accept a disabled user again. Operator only.", "disabled", false),
+      set_flag_command("user promote NAME", "Make a user an admin. Operator only.", "admin", true),
+      set_flag_command("user demote NAME", "Withdraw a user's admin rights and keys. Operator only.", "admin", false),
+      {"user export NAME", "Print a user's account, keys and contents with their deals, as JSON lines.", "me",
+       [](context& c) -> result<int> {
+         WEIR_TRY(const auto request, request_for(c, "GET /users/{name}/export"));
+         return export_user(c, request);
+       }},
+      api_command("user rm NAME", "users.delete", "alice --yes", delete_user,
+                  {{"yes", "", "confirm the deletion", false, {}, not_sent}, dry_run_option}),
+      api_command("user login NAME", "users.login", "alice --password-file -", with_password(as_line("{token}"), true),
+                  {password_file_option}),
+      api_command("user register NAME CODE", "users.register name invitation", "alice 4f1c… --password-file -",
+                  with_password(as_line("{token}"), true), {password_file_option}),
+      api_command("user key new NAME", "users.keys.create", "me --level upload --expires 90d", as_line("{token}"),
+                  {expires})
+          .with_summary("Create an API key for a user. It is shown only once."),
+      api_command("user key ls NAME", "users.keys.list", "me",
+                  as_table({{"ID", "{id}"}, {"LEVEL", "{level}"}, {"EXPIRES", expiry_cell}, {"LABEL", "{label}"}})),
+      api_command("user key rm NAME ID", "users.keys.revoke", "me 9b2e41c07a55d3f8", as_line("{1}  revoked the key")),
+      api_command("user invite new", "invitations.create", "--expires 7d --quota 100GiB", as_line("{code}")),
+      api_command(
+          "user invite ls", "invitations.list", "",
+          as_table({{"CODE", "{code}"}, {"EXPIRES", expiry_cell}, {"QUOTA", quota_cell}, {"USED BY", "{claimedBy}"}})),
+      api_command("user invite rm CODE", "invitations.revoke", "4f1c…", as_removal("invitation", "code"),
+                  {dry_run_option}),
+  };
+}
+
+} // namespace weir::cli

@@ -1,0 +1,54 @@
+#pragma once
+// What the operations on users, API keys and invitations share.
+#include "actors/accounts/users.hpp"
+#include "node/operations/accounts/login_limiter.hpp"
+#include "node/operations/accounts/passwords.hpp"
+#include "node/operations/core/pages.hpp"
+
+namespace weir::api {
+
+/// HTTP thread only.
+struct account_services {
+  explicit account_services(loop::uv_loop& loop) : passwords{std::make_shared<password_hasher>(loop)} {}
+
+  std::shared_ptr<password_hasher> passwords;
+  login_limiter logins;
+};
+
+/// Names one user.
+struct user_request {
+  std::string name;
+  void describe(schema::builder& f) { f("name", name, "The user's name, or `me`."); }
+};
+
+/// Finds the user that a request names. Another user is errc::not_found unless the caller is an admin.
+result<stored<accounts::user>> find_account(const caller& who, const records::reader& r, const std::string& name);
+
+struct key_view {
+  std::string id, label, level;
+  bool session = false;
+  unix_ms created, expires, last_use;
+
+  static key_view of(const accounts::api_key& key, unix_ms last_use = {});
+  void describe(schema::builder& f);
+};
+
+struct created_key : key_view {
+  std::string token;
+  owner_id user;
+  void describe(schema::builder& f);
+};
+
+/// A key that is not stored yet.
+struct new_key : accounts::api_key {
+  std::string text;
+
+  /// `level` is read, upload, user or admin. Without a `lifetime_ms` the key never expires.
+  static new_key make(const owner_id& owner, std::string_view level, const std::string& label, unix_ms now,
+                      std::optional<std::int64_t> lifetime_ms = {});
+  created_key view() const { return {key_view::of(*this), text, token.owner}; }
+  /// Whether an earlier attempt, whose outcome was unknown, has stored the key.
+  bool is_stored(const records::reader& r) const;
+};
+
+} // namespace weir::api

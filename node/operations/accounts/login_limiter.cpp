@@ -1,0 +1,50 @@
+#include "node/operations/accounts/login_limiter.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace weir::api {
+
+namespace {
+
+struct login_bucket {
+  std::string key;
+  std::int64_t burst, interval_ms;
+};
+
+std::array<login_bucket, 3> login_buckets(const std::string& address, const std::string& name) {
+  const auto from = address.substr(0, 64), user = name.substr(0, 64);
+  return {{{from + '\n' + user, 5, 60'000}, {from + '\n', 50, 2'000}, {'\n' + user, 50, 10'000}}};
+}
+
+} // namespace
+
+status login_limiter::begin(const std::string& address, const std::string& name, unix_ms now) {
+  const auto buckets = login_buckets(address, name);
+  std::int64_t wait = 0;
+  for (const auto& b : buckets)
+    if (const auto found = full_at_.find(b.key); found != full_at_.end())
+      wait = std::max(wait, found->second - (b.burst - 1) * b.interval_ms - now.value);
+  if (wait == 0 && full_at_.size() >= max_buckets) {
+    std::erase_if(full_at_, [now](const auto& entry) { return entry.second <= now.value; });
+    wait = full_at_.size() >= max_buckets ? buckets[0].interval_ms : 0;
+  }
+  if (wait > 0) {
+    const auto seconds = std::to_string((wait + 999) / 1000);
+    return fail(errc::rate_limited, "Too many attempts have failed. Try again in " + seconds + " seconds.", {},
+                seconds);
+  }
+  for (const auto& b : buckets) {
+    auto& full_at = full_at_[b.key];
+    full_at = std::max(full_at, now.value) + b.interval_ms;
+  }
+  return {};
+}
+
+void login_limiter::refund(const std::string& address, const std::string& name) {
+  for (const auto& b : login_buckets(address, name))
+    if (const auto found = full_at_.find(b.key); found != full_at_.end())
+      found->second -= b.interval_ms;
+}
+
+} // namespace weir::api
