@@ -5,7 +5,7 @@ _weir_sources(_node_sources config cli operations api runtime)
 weir_batch(_node_sources weir_node 10 ${_node_sources})
 target_sources(weir_node PRIVATE ${_node_sources} version.cpp)
 target_link_libraries(weir_node PUBLIC weir_actors weir_adapters weir_storage weir_messages weir_webui spdlog::spdlog)
-target_link_libraries(weir_node PRIVATE tomlplusplus::tomlplusplus weir_wire CapnProto::kj-tls)
+target_link_libraries(weir_node PRIVATE PkgConfig::WEIR_ARGON2 tomlplusplus::tomlplusplus weir_wire CapnProto::kj-tls)
 weir_precompile(weir_node REUSE_FROM weir_messages)
 target_compile_definitions(weir_node PRIVATE WEIR_VERSION="${PROJECT_VERSION}")
 

@@ -69,6 +69,7 @@ constexpr std::array catalogue{
     error_info{needs_approval, "needs-approval", 409, 1, failed, false,
                "The piece is mostly padding and needs approval."},
     error_info{over_budget, "over-budget", 402, 1, failed, true, "The deals would exceed the node's budget."},
+    error_info{rate_limited, "rate-limited", 429, 1, busy, false, "Too many attempts have failed. Try again later."},
 };
 static_assert(catalogue.size() == static_cast<std::size_t>(errc_count), "a code without an entry");
 

@@ -59,6 +59,7 @@ enum class errc : std::uint8_t {
   internal,           ///< a bug in Weir
   needs_approval,     ///< a piece is mostly padding and waits for the operator
   over_budget,        ///< the deals would exceed the node's budget
+  rate_limited,       ///< too many attempts; `limit` has the seconds to wait
   errc_count          ///< not a code
 };
 

@@ -93,6 +93,11 @@ constexpr std::array kinds{
                "A copy stays unretrievable or faulty, or shares its operator with another."},
     event_info{deal_unresolved, "deal.unresolved", "It is unknown whether a deal was published; it is not replaced."},
     event_info{message_replaced, "message.replaced", "A stuck chain message was signed again with a higher fee."},
+    event_info{user_created, "user.created", "A user was created."},
+    event_info{user_changed, "user.changed", "A user's settings changed, or the user's deletion began."},
+    event_info{user_deleted, "user.deleted", "A user and all of the user's data were deleted."},
+    event_info{invitation_created, "invitation.created", "An invitation was created."},
+    event_info{invitation_revoked, "invitation.revoked", "An invitation was revoked."},
 };
 
 } // namespace listed
@@ -105,7 +110,7 @@ constexpr bool kinds_in_order() {
   return true;
 }
 static_assert(kinds_in_order(), "the kinds follow the order of the enumeration");
-static_assert(kinds.back().kind == event_kind::message_replaced, "a kind without an entry");
+static_assert(kinds.back().kind == event_kind::invitation_revoked, "a kind without an entry");
 
 } // namespace
 

@@ -94,6 +94,11 @@ enum class event_kind : std::uint16_t {
   deal_unhealthy,
   deal_unresolved,
   message_replaced,
+  user_created,
+  user_changed,
+  user_deleted,
+  invitation_created,
+  invitation_revoked,
 };
 
 struct event_info {

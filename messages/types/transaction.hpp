@@ -42,6 +42,13 @@ enum class table_id : std::uint8_t {
   ffs_webhooks = 25,
   ffs_defaults = 26,
   content_order = 27, ///< index: (order, place in it, owner, content) → empty
+  users = 56,
+  user_keys = 57,
+  invitations = 58,
+  quota_shares = 59,
+  serial_numbers = 60,
+  numbered_objects = 61,
+  provider_profiles = 70,
 };
 
 /// Puts `value`, or deletes when there is none.

@@ -17,6 +17,7 @@ constexpr std::array command_groups{
     watch_commands,
     wallet_commands,
     pin_and_token_commands,
+    user_commands,
     ffs_commands,
     devnet_commands,
     cid_commands,

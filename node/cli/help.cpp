@@ -52,7 +52,7 @@ std::vector<std::pair<std::string, definitions>> commands_by_task() {
       {"Manage deals and funds",
        {{"deal, provider, piece", "Inspect deals, storage providers and pieces"},
         {"estimate, wallet", "Estimate costs, manage addresses and keys"}}},
-      {"Share the node", {{"token, ffs", "Manage access tokens and tenants (FFS instances)"}}},
+      {"Share the node", {{"user, token, ffs", "Manage users, tokens and tenants (FFS instances)"}}},
       {"Work with CARs and DAGs",
        {{"dag", "Import, export and inspect DAGs"},
         {"cid, commp, car, offline", "Prepare and verify data without a node"}}}};

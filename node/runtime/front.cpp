@@ -8,6 +8,7 @@
 #include "node/api/core/server.hpp"
 #include "node/api/gateway/doors.hpp"
 #include "node/api/streams/watch.hpp"
+#include "node/operations/accounts/accounts.hpp"
 #include "node/operations/core/read_queue.hpp"
 #include "node/operations/ffs/deal_feed.hpp"
 #include "node/operations/ffs/instance_actors.hpp"
@@ -124,6 +125,7 @@ void front::impl::furnish(const node_options& options) {
   node.figures = [this] { return figures(); };
   node.tally = std::make_shared<api::tally>();
   node.reads = std::make_shared<api::read_queue>(loop);
+  node.accounts = std::make_shared<api::account_services>(loop);
   node.summaries = std::make_shared<api::summary_cache>();
   node.instances = std::make_shared<api::instance_actors>();
   node.deal_feed =

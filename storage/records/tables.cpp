@@ -54,6 +54,13 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::ffs_due, "ffs-due"},
     {table_id::ffs_webhooks, "ffs-webhooks"},
     {table_id::ffs_defaults, "ffs-defaults"},
+    {table_id::users, "users"},
+    {table_id::user_keys, "user-keys"},
+    {table_id::invitations, "invitations"},
+    {table_id::quota_shares, "quota-shares"},
+    {table_id::serial_numbers, "serial-numbers"},
+    {table_id::numbered_objects, "numbered-objects"},
+    {table_id::provider_profiles, "provider-profiles"},
     {table_id::content_order, "content-order"},
 });
 

@@ -4,6 +4,7 @@
 //
 // An index is a table of keys without values. The `transaction_builder` keeps
 // the indexes; nobody else writes them.
+#include "messages/types/accounts.hpp"
 #include "messages/types/ffs.hpp"
 #include "messages/types/records.hpp"
 #include "messages/types/transaction.hpp"
@@ -53,6 +54,16 @@ WEIR_TABLE_(chain_message, chain_messages, std::string, r.id);
 WEIR_TABLE_(access_token, tokens, std::string, r.hash);
 WEIR_TABLE_(idempotent_answer, idempotency, answer_key, r.owner, r.key);
 WEIR_TABLE_(content_selection, content_selections, content_id, r.content);
+using quota_share_key = std::tuple<owner_id, std::uint32_t>;
+using serial_key = std::tuple<std::string, std::string>;
+using numbered_key = std::tuple<std::string, std::uint64_t>;
+WEIR_TABLE_(accounts::user, users, owner_id, r.name);
+WEIR_TABLE_(accounts::user_key, user_keys, answer_key, r.owner, r.hash);
+WEIR_TABLE_(accounts::invitation, invitations, std::string, r.code);
+WEIR_TABLE_(accounts::quota_share, quota_shares, quota_share_key, r.owner, r.number);
+WEIR_TABLE_(accounts::serial_number, serial_numbers, serial_key, r.kind, r.id);
+WEIR_TABLE_(accounts::numbered_object, numbered_objects, numbered_key, r.kind, r.number);
+WEIR_TABLE_(accounts::provider_profile, provider_profiles, address, r.provider);
 using ffs_cid_key = std::tuple<instance_id, cid>;
 using ffs_job_key = std::tuple<instance_id, ffs::job_id>;
 using ffs_hook_key = std::tuple<instance_id, std::string>;
@@ -82,6 +93,13 @@ WEIR_TABLE_(ffs::retrieval, ffs_retrievals, ffs_job_key, r.instance, r.id);
   X(access_token)                                                                                                      \
   X(idempotent_answer)                                                                                                 \
   X(content_selection)                                                                                                 \
+  X(accounts::user)                                                                                                    \
+  X(accounts::user_key)                                                                                                \
+  X(accounts::invitation)                                                                                              \
+  X(accounts::quota_share)                                                                                             \
+  X(accounts::serial_number)                                                                                           \
+  X(accounts::numbered_object)                                                                                         \
+  X(accounts::provider_profile)                                                                                        \
   X(ffs::instance)                                                                                                     \
   X(ffs::cid_entry)                                                                                                    \
   X(ffs::job)                                                                                                          \

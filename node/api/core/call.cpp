@@ -31,6 +31,8 @@ void call::fail(const error& e) const {
   auto response = http::response::problem(e);
   if (e.code == errc::unauthenticated)
     response.fields.add("WWW-Authenticate", "Bearer realm=\"weir\"");
+  if (e.code == errc::rate_limited)
+    response.fields.add("Retry-After", e.limit);
   c.respond(std::move(response));
 }
 

@@ -1,5 +1,6 @@
 #include "node/api/core/routes.hpp"
 
+#include "node/api/accounts/login.hpp"
 #include "node/api/core/idempotency.hpp"
 #include "node/operations/schema/json.hpp"
 
@@ -104,7 +105,7 @@ const operations& all_operations() {
     auto found = core_operations();
     for (const auto& group :
          {upload_stream_operations(), download_operations(), watch_operations(), ffs_watch_operations(),
-          session_operations(), monitoring_operations(), other_listener_operations()})
+          session_operations(), login_operations(), monitoring_operations(), other_listener_operations()})
       found.insert(found.end(), group.begin(), group.end());
     return found;
   }();

@@ -101,6 +101,7 @@ std::vector<command> bucket_commands();
 std::vector<command> place_commands();
 std::vector<command> wallet_commands();
 std::vector<command> pin_and_token_commands();
+std::vector<command> user_commands();
 std::vector<command> ffs_commands();
 std::vector<command> watch_commands();
 std::vector<command> devnet_commands();

@@ -1,5 +1,6 @@
 #include "node/operations/core/access.hpp"
 
+#include "actors/accounts/users.hpp"
 #include "actors/ffs/instances/instances.hpp"
 #include "messages/types/multibase.hpp"
 #include "storage/hash/digest.hpp"
@@ -12,8 +13,13 @@ namespace weir::api {
 status authorize(const caller& who, access rule) {
   if (rule.needs == access::role::admin && !who.admin)
     return fail(errc::forbidden, "Only the operator may do this. Use an admin token.");
-  if (who.instance.value.empty() || (who.scopes & rule.scope) == rule.scope)
+  if (rule.needs == access::role::account && !who.instance.value.empty())
+    return fail(errc::forbidden, "An FFS token has no account. Use a user's API key.");
+  if ((who.scopes & rule.scope) == rule.scope || (rule.is_upload && who.scopes == upload_scope))
     return {};
+  if (who.instance.value.empty())
+    return fail(errc::forbidden, std::string{"This API key is "} + (who.scopes == upload_scope ? "upload" : "read")
+                                     + "-only. Use a key of the level `user`.");
   const auto needed = ffs::scopes_text(rule.scope);
   return fail(errc::forbidden, "This token lacks the scope `" + needed + "`.", ffs::scopes_text(who.scopes), needed);
 }
@@ -62,8 +68,11 @@ result<caller> caller_of_hash(const std::string& hash, const records::reader& re
                           "one to the file admin-token in its data folder."
                         : "This token has expired. Create a new one.");
   bool of_instance = !t.instance.value.empty();
-  return caller{t.owner,  t.admin && !of_instance, t.instance, of_instance ? t.scopes : ffs::scope::all, hash,
-                t.expires};
+  if (!of_instance)
+    WEIR_CHECK(accounts::check_enabled(records, t.owner));
+  return caller{t.owner,    t.admin && !of_instance,
+                t.instance, of_instance || t.scopes != 0 ? t.scopes : ffs::scope::all,
+                hash,       t.expires};
 }
 
 } // namespace weir::api

@@ -22,6 +22,9 @@ namespace weir::api {
   X(wallet)                                                                                                            \
   X(seed)                                                                                                              \
   X(token)                                                                                                             \
+  X(user)                                                                                                              \
+  X(api_key)                                                                                                           \
+  X(invitation)                                                                                                        \
   X(event)                                                                                                             \
   X(ffs_instance)                                                                                                      \
   X(ffs_token)                                                                                                         \
