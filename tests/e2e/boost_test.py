@@ -93,6 +93,11 @@ def misbehaving_boost_providers_are_passed_over(folder: pathlib.Path) -> None:
             watch.wait_for(lambda e, who=who: e["kind"] == "deal.active" and e["fields"]["provider"] == who)
         deals = api.get(f"/api/v1/contents/{content}")["deals"]
         check(any(d["provider"] == "f01003" and "not today" in d["problem"]["message"] for d in deals), deals)
+    # Without this file, the provider's folder is like one from a version that had no libp2p.
+    (folder / "node/devnet/grove/swarm-port").unlink()
+    with devnet_node(folder) as (_, api, _watch):
+        settings = {p["id"]: p["behaviour"]["boost"] for p in api.get("/api/v1/devnet/providers")}
+        check([settings[who] for who in BOOST] == ["off", "on"], settings)
 
 
 if __name__ == "__main__":

@@ -1,5 +1,6 @@
 #include "adapters/deals/mk12_http.hpp"
 
+#include "adapters/deals/boost_client.hpp"
 #include "adapters/deals/mk12_messages.hpp"
 #include "adapters/deals/transfer_params.hpp"
 #include "tests/adapters/client_fixture.hpp"
@@ -255,6 +256,31 @@ TEST_F(mk12_http, ends_with_requests_under_way) {
   host->shutdown();
   waiting.receive([](storage_ask&) { ADD_FAILURE(); },
                   [](caf::error& e) { EXPECT_EQ(from_caf(e).code, errc::shutting_down); });
+}
+
+TEST_F(mk12_http, libp2p_is_tried_only_if_http_had_no_effect_and_the_address_is_allowed) {
+  libp2p::host_options listening;
+  listening.listen = {*filecoin::multiaddr::parse("/ip4/127.0.0.1/tcp/0")};
+  auto miner = *libp2p::host::start(*libp2p::identity::generate(), listening);
+  ASSERT_TRUE(miner->add_protocol("/fil/storage/mk/1.2.1", [](const libp2p::stream_ptr& stream) {
+    stream->write(encode(mk12::deal_response{true, "over libp2p"}));
+  }));
+  std::atomic<bool> public_only{true};
+  auto boost = *deals::boost_client::start(loop, [&] { return public_only.load(); });
+  how.boost = boost.get();
+  std::atomic<int> code{404};
+  answer("POST", "/market/mk12/store", [&] { return response::text(code, ""); });
+  begin();
+  auto over_http = std::exchange(here.multiaddrs, miner->info().texts());
+  EXPECT_EQ(propose_error(), errc::unreachable);
+  EXPECT_TRUE(miner->peers().empty());
+
+  public_only = false;
+  here.multiaddrs.push_back(over_http.front());
+  EXPECT_EQ(ask<proposal_answer>(carrier, parcel()).value_or({}).message, "over libp2p");
+  code = 503;
+  EXPECT_EQ(propose_error(), errc::outcome_unknown);
+  EXPECT_EQ(requests, 2);
 }
 
 TEST(transfer_params, are_boosts) {
