@@ -1,6 +1,7 @@
 #include "actors/content/ledger.hpp"
 
 #include "actors/content/pin_holders.hpp"
+#include "actors/content/unpinned.hpp"
 #include "storage/ipld/links.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -111,7 +112,8 @@ result<std::vector<content_id>> block_ledger::holders(const cid& block, std::siz
   WEIR_CHECK(records_->local_scan(holders_table, {records::encode_prefix(text_of(block)), {}},
                                   [&](std::string_view key, std::string_view) {
                                     auto parts = records::decode_key<pair_key>(key);
-                                    if (parts && !std::get<1>(*parts).starts_with(pin_holder_prefix))
+                                    if (parts && !std::get<1>(*parts).starts_with(pin_holder_prefix)
+                                        && owner_of_unpinned(content_id{std::get<1>(*parts)}).value.empty())
                                       found.emplace_back(std::get<1>(*parts));
                                     return found.size() < limit;
                                   }));
@@ -207,9 +209,9 @@ result<std::uint64_t> block_ledger::release_removed(const records::reader& state
     if (at.value.empty())
       return dropped;
     WEIR_TRY(auto c, state.find<content>(at));
-    if (!c || c->value.state != content_state::removed)
+    if (c ? c->value.state != content_state::removed : owner_of_unpinned(at).value.empty())
       continue; // a pin, or an upload that goes on
-    WEIR_TRY(auto blocks, release(at));
+    WEIR_TRY(auto blocks, release(at, [&at](const cid&) { return import_in_progress(at); }));
     dropped += blocks;
   }
 }

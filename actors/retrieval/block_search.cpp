@@ -2,6 +2,7 @@
 
 #include "actors/content/pin_holders.hpp"
 #include "actors/content/pins.hpp"
+#include "actors/content/unpinned.hpp"
 #include "messages/types/ffs.hpp"
 
 #include <algorithm>
@@ -30,6 +31,9 @@ result<std::optional<content>> block_search::content_in_scope(const records::rea
 result<std::optional<block_holder>> block_search::holder_in_scope(const records::reader& state,
                                                                   const content_id& holder) const {
   const std::optional<block_holder> none;
+  // An unpinned block may link to other owners' data, so only the operator may read everything below it.
+  if (const auto owner = owner_of_unpinned(holder); !owner.value.empty())
+    return scope_.all ? std::optional{block_holder{owner, true}} : none;
   if (!is_pin(holder)) {
     WEIR_TRY(const auto found, content_in_scope(state, holder));
     return found ? std::optional{block_holder{found->owner, found->local}} : none;

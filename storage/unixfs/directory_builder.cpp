@@ -138,28 +138,32 @@ status directory_builder::close_directory(std::string_view path) {
   auto found = p.parent->entries.find(p.name);
   if (found == p.parent->entries.end() || !found->second.below)
     return bad_path("No open folder has this path.", path);
-  WEIR_TRY(found->second.node, write(*found->second.below));
+  WEIR_TRY(found->second.node, write(*found->second.below, path));
   found->second.below.reset();
   return {};
 }
 
-result<child> directory_builder::write(folder& f) {
+result<child> directory_builder::write(folder& f, std::string_view path) {
   entries_ -= f.entries.size();
   std::vector<directory_entry> entries;
   entries.reserve(f.entries.size());
   while (!f.entries.empty()) { // taken apart on the way: the tree is not held twice
     auto taken = f.entries.extract(f.entries.begin());
     if (taken.mapped().below) {
-      WEIR_TRY(taken.mapped().node, write(*taken.mapped().below));
+      const auto inner = path.empty() ? taken.key() : std::string{path} + '/' + taken.key();
+      WEIR_TRY(taken.mapped().node, write(*taken.mapped().below, inner));
     }
     entries.push_back({std::move(taken.key()), std::move(taken.mapped().node)});
   }
-  return put_directory(writer_, entries, f.attr);
+  auto node = put_directory(writer_, entries, f.attr);
+  if (node && on_folder_)
+    on_folder_(path, *node);
+  return node;
 }
 
 result<imported> directory_builder::finish() {
   WEIR_CHECK(usable_);
-  WEIR_TRY(auto root, write(*root_));
+  WEIR_TRY(auto root, write(*root_, {}));
   return imported{std::move(root.id), root.file_size, root.dag_size, blocks_below_ + writer_.blocks()};
 }
 

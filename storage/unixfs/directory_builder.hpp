@@ -40,6 +40,10 @@ public:
   /// The root folder, empty or not. Once.
   result<imported> finish();
 
+  using folder_listener = std::function<void(std::string_view path, const child& node)>;
+  /// Sees each folder as its blocks are made, after the folders inside it. The root has the empty path.
+  void on_folder(folder_listener listener) { on_folder_ = std::move(listener); }
+
 private:
   struct folder;
   struct entry;
@@ -50,7 +54,7 @@ private:
   result<place> find_place(std::string_view path);
   result<folder*> enter(folder& parent, const std::string& name, std::string_view path);
   status insert(std::string_view path, child node);
-  result<child> write(folder& f);
+  result<child> write(folder& f, std::string_view path);
   status count_entry(std::string_view path);
 
   node_writer writer_;
@@ -59,6 +63,7 @@ private:
   std::size_t entries_ = 0;
   std::uint64_t blocks_below_ = 0;
   status usable_;
+  folder_listener on_folder_;
 };
 
 } // namespace weir::unixfs

@@ -1,0 +1,16 @@
+#pragma once
+// Hashes, writes and releases unpinned blocks (unpinned.hpp) for the API, whose thread must not block.
+//
+// in:  steps, which run one after another in the order of their arrival
+// out: the outcome of each step
+// Survives a restart: nothing of its own. The ledger has the blocks that were committed.
+#include "actors/content/ledger.hpp"
+#include "actors/support/domain.hpp"
+#include "messages/actors/block_writes.hpp"
+
+namespace weir {
+
+block_importer_actor spawn_block_importer(caf::actor_system& system, const domain& d,
+                                          const std::shared_ptr<block_ledger>& ledger);
+
+} // namespace weir

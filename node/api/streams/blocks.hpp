@@ -1,0 +1,9 @@
+#pragma once
+// The operations that send and receive single blocks, or a CAR of unpinned ones.
+#include "node/api/core/call.hpp"
+
+namespace weir::api {
+
+operations block_stream_operations();
+
+} // namespace weir::api

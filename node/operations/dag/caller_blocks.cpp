@@ -1,0 +1,135 @@
+#include "node/operations/dag/caller_blocks.hpp"
+
+#include "actors/content/pins.hpp"
+#include "actors/content/unpinned.hpp"
+#include "node/operations/dag/codecs.hpp"
+#include "storage/hash/cid_names.hpp"
+#include "storage/ipld/node_value.hpp"
+#include "storage/ipld/path.hpp"
+#include "storage/unixfs/any_node.hpp"
+
+namespace weir::api {
+
+namespace {
+
+/// Follows names inside one value. Returns the first link on the way, or nothing if the path ends before one.
+result<std::optional<cid>> follow_to_link(const ipld::value& root, std::string_view& path) {
+  for (const auto* at = &root;;) {
+    if (const auto* link = std::get_if<cid>(&at->is))
+      return std::optional{*link};
+    const auto name = ipld::take_name(path);
+    if (name.empty())
+      return std::optional<cid>{};
+    at = ipld::child_of(*at, name);
+    if (at == nullptr)
+      return fail(errc::not_found, "The node has no member with this name.", std::string{name});
+  }
+}
+
+} // namespace
+
+caller_blocks::caller_blocks(const context& c)
+    : records_{c.node->commits.records}, scope_{c.who.owner, c.who.instance, c.who.admin} {}
+
+void caller_blocks::run(const context& c, const step& work, const std::function<void(const status&)>& done) {
+  if (!c.node->actors.retriever)
+    return done(not_in_this_role<retriever_actor>());
+  const auto me = shared_from_this();
+  auto with_source = [me, work](block_source& source) {
+    me->source_ = &source;
+    me->step_bytes_ = 0;
+    return work(*me);
+  };
+  auto failed = [me, done](const caf::error& e) {
+    const auto why = from_caf(e);
+    // After a timeout the step may still be running. The error of a search would reveal that the block exists.
+    done(why.code != errc::timeout && me->search_failed_ ? block_not_found(me->searched_) : why);
+  };
+  c.self
+      ->request(caf::actor_cast<block_reader_actor>(c.node->actors.retriever), slow_ask_time,
+                run_read_step{std::move(with_source), read_from::local_or_provider, session_})
+      .then([done](nothing) { done({}); }, std::move(failed));
+}
+
+result<dag_position> caller_blocks::resolve(const cid& root, std::string_view path) {
+  WEIR_TRY(root_kept_, scope_.all ? is_kept(root) : is_own_root(root));
+  const auto max_links = unixfs::tree_limits{}.depth;
+  auto id = root;
+  for (std::size_t links = 0; links <= max_links; ++links) {
+    auto after_name = path;
+    const auto name = ipld::take_name(after_name);
+    if (name.empty())
+      return dag_position{id, {}};
+    if (!is_structured_codec(id.codec())) {
+      WEIR_TRY(id, unixfs::named_link(*this, id, name));
+      path = after_name;
+      continue;
+    }
+    const auto inside = path.substr(path.find_first_not_of('/'));
+    WEIR_TRY(const auto block, get(id));
+    WEIR_TRY(const auto value, ipld::decode_node(id, block));
+    WEIR_TRY(const auto link, follow_to_link(value, path));
+    if (!link)
+      return dag_position{id, std::string{inside}};
+    id = *link;
+  }
+  return fail(errc::too_large, "The path passes through too many blocks.", root.text(), std::to_string(max_links));
+}
+
+bool caller_blocks::should_yield() const {
+  constexpr std::uint64_t max_step_bytes = 2 << 20;
+  return step_bytes_ >= max_step_bytes;
+}
+
+void caller_blocks::expect(std::span<const cid> ids) {
+  if (root_kept_)
+    source_->expect(ids);
+}
+
+/// An inner block does not count, because the bytes of a user's file may also be a node that links to other data.
+result<bool> caller_blocks::is_own_root(const cid& id) const {
+  const auto state = records_->snapshot();
+  for (const auto& name : names_of(id)) {
+    WEIR_TRY(const auto pinned, find_pin(*records_, pins_as(scope_.owner), name));
+    if (pinned && pinned->recursive)
+      return true;
+    WEIR_TRY(const auto keys, state->keys<records::cid_contents>(name));
+    for (const auto& key : keys) {
+      WEIR_TRY(const auto found, state->find<content>(std::get<1>(key)));
+      if (found && found->value.owner == scope_.owner && found->value.state != content_state::removed)
+        return true;
+    }
+  }
+  return false;
+}
+
+result<bool> caller_blocks::is_kept(const cid& id) {
+  if (id.hash_code() == hash_code::identity)
+    return false;
+  if (!search_ || searched_ != id)
+    search_.emplace(records_, scope_, searched_ = id);
+  const auto searched = search_->run(*source_);
+  search_failed_ = !searched;
+  WEIR_CHECK(searched);
+  return search_->found().has_value();
+}
+
+result<bool> caller_blocks::may_read(const cid& id) {
+  if (root_kept_)
+    return true;
+  WEIR_TRY(const bool own, has_unpinned(*records_, scope_.owner, id));
+  WEIR_TRY(const bool shared, is_public_unpinned(*records_, id));
+  return own || shared ? result<bool>{true} : is_kept(id);
+}
+
+status caller_blocks::read(const cid& id, bytes& out) {
+  constexpr std::uint64_t min_block_cost = 4096;
+  WEIR_TRY(const bool allowed, may_read(id));
+  if (!allowed)
+    return block_not_found(id);
+  WEIR_CHECK(source_->get(id, out));
+  step_bytes_ += std::max<std::uint64_t>(out.size(), min_block_cost);
+  return {};
+}
+
+} // namespace weir::api

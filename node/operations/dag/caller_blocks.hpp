@@ -1,0 +1,53 @@
+#pragma once
+// The node's blocks as one caller may read them: all of its contents and pins, its unpinned blocks, and what is public.
+// Any other block is errc::not_found, so a node that links to another owner's data does not expose it.
+#include "actors/retrieval/block_search.hpp"
+#include "messages/actors/block_reads.hpp"
+#include "node/operations/core/context.hpp"
+
+namespace weir::api {
+
+/// Where a path ends.
+struct dag_position {
+  cid id;
+  std::string rest; ///< the path inside that block; empty if the path ends at a link
+};
+
+/// One object serves one request, and one step of it at a time.
+class caller_blocks : public block_source, public std::enable_shared_from_this<caller_blocks> {
+public:
+  using step = std::function<status(caller_blocks&)>;
+
+  explicit caller_blocks(const context& c);
+
+  /// Runs `work` on the retriever's thread and then calls `done` on the caller's. If a block has to be retrieved
+  /// first, `work` runs again, so it must be able to continue after an error.
+  void run(const context& c, const step& work, const std::function<void(const status&)>& done);
+
+  // The rest may be used only inside a step.
+
+  /// Starts to read at `root`, and follows names in folders, maps and lists. Does not read the last block unless the
+  /// path leads into it. errc::not_found for a missing name, errc::invalid_path for a path through a file.
+  result<dag_position> resolve(const cid& root, std::string_view path);
+  /// Whether this step has read enough, and should return to let other reads run.
+  bool should_yield() const;
+  void expect(std::span<const cid> ids) override;
+
+private:
+  status read(const cid& id, bytes& out) override;
+  result<bool> is_own_root(const cid& id) const;
+  result<bool> is_kept(const cid& id);
+  result<bool> may_read(const cid& id);
+
+  std::shared_ptr<records::record_store> records_;
+  search_scope scope_;
+  std::shared_ptr<read_session> session_ = std::make_shared<read_session>();
+  block_source* source_ = nullptr;
+  bool root_kept_ = false; ///< the caller keeps the current root, and so may read everything below it
+  std::uint64_t step_bytes_ = 0;
+  cid searched_;
+  std::optional<block_search> search_; ///< for `searched_`
+  bool search_failed_ = false;
+};
+
+} // namespace weir::api
