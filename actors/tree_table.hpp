@@ -23,6 +23,7 @@
 #include "actors/checks/alert_log.hpp"
 #include "actors/checks/copy_checker.hpp"
 #include "actors/checks/transfer_monitor.hpp"
+#include "actors/content/block_importer.hpp"
 #include "actors/content/content.hpp"
 #include "actors/content/dropper.hpp"
 #include "actors/content/keeper.hpp"
@@ -109,6 +110,8 @@ WEIR_ACTOR(bucket_gc,        bucket_gc_actor,        leader_only, options.core,
 WEIR_ACTOR(retriever,        retriever_actor,        every_node,  options.api,
            spawn_retriever(system, env(), {parts.blocks, parts.pieces, parts.fetcher, actors.block_repairer},
                            options.contents))
+WEIR_ACTOR(block_importer,   block_importer_actor,   every_node,  options.api,
+           spawn_block_importer(system, env(), ledger))
 WEIR_ACTOR(keeper,           keeper_actor,           every_node,  options.api,
            spawn_keeper(system, env(), ledger, pins, actors.restorer))
 WEIR_ACTOR(content,          content_actor,          every_node,  options.api,

@@ -18,6 +18,7 @@ namespace weir::api {
   X(deal)                                                                                                              \
   X(provider)                                                                                                          \
   X(store)                                                                                                             \
+  X(dag)                                                                                                               \
   X(pin)                                                                                                               \
   X(wallet)                                                                                                            \
   X(seed)                                                                                                              \
