@@ -1,5 +1,6 @@
 // What owners ask of their contents, as transactions.
 #include "actors/buckets/rules.hpp"
+#include "actors/collections/entries.hpp"
 #include "actors/content/content.hpp"
 #include "actors/content/upload.hpp"
 #include "actors/deals/rollup_rules.hpp"
@@ -121,6 +122,7 @@ result<transaction_builder> remove(const records::reader& state, const remove_co
       t.update(*b, drained);
     }
   }
+  WEIR_CHECK(collections::remove_entries_of(state, out.id, t));
   reach(out, content_state::removed, now, time);
   out.local = false;
   out.problem = {};

@@ -1,0 +1,126 @@
+// Collections themselves and their names.
+#include "actors/collections/entries.hpp"
+#include "actors/content/upload.hpp"
+#include "storage/records/transaction_batch.hpp"
+
+namespace weir::collections {
+
+using records::fact;
+
+namespace {
+
+status check_texts(const collection& c) {
+  if (c.name.empty())
+    return fail(errc::invalid_argument, "The collection name must not be empty.");
+  if (c.description.size() > max_description)
+    return fail(errc::too_large, "The description is too long.", std::to_string(c.description.size()),
+                std::to_string(max_description) + " bytes");
+  return check_name(c.name, max_name);
+}
+
+status claim_name(const records::reader& state, const collection& c, bool allow_duplicate, transaction_builder& t) {
+  WEIR_TRY(const auto other, find_by_name(state, c.owner, c.name));
+  if (other && !allow_duplicate)
+    return fail(errc::already_exists, "A collection with this name already exists. Choose another name.", c.name);
+  t.create(collection_name{c.owner, c.name, other ? c.id.value : std::string{}, c.id});
+  return {};
+}
+
+status release_name(const records::reader& state, const collection& c, transaction_builder& t) {
+  WEIR_TRY(const auto duplicate, state.find<collection_name>({c.owner, c.name, c.id.value}));
+  t.erase(duplicate ? duplicate->value : collection_name{c.owner, c.name, {}, c.id});
+  return {};
+}
+
+} // namespace
+
+result<stored<collection>> get_collection(const records::reader& state, const collection_id& id) {
+  WEIR_TRY(auto found, state.find<collection>(id));
+  if (!found)
+    return fail(errc::not_found, "There is no such collection.", id.value);
+  return *std::move(found);
+}
+
+result<std::optional<collection>> find_by_name(const records::reader& state, const owner_id& owner,
+                                               const std::string& name) {
+  WEIR_TRY(auto row, state.find<collection_name>({owner, name, {}}));
+  if (!row) {
+    auto take_first = [&](stored<collection_name> any) {
+      row = std::move(any);
+      return false;
+    };
+    WEIR_CHECK(state.each<collection_name>(take_first, {records::encode_prefix(owner, name), {}}));
+  }
+  if (!row)
+    return std::optional<collection>{};
+  WEIR_TRY(auto found, get_collection(state, row->value.id));
+  return std::optional{std::move(found.value)};
+}
+
+result<transaction_builder> create_collection(const records::reader& state, const collection& made,
+                                              bool allow_duplicate_name) {
+  transaction_builder t;
+  WEIR_CHECK(check_texts(made));
+  WEIR_TRY(const auto earlier_try, state.find<collection>(made.id));
+  if (earlier_try)
+    return t;
+  WEIR_CHECK(claim_name(state, made, allow_duplicate_name, t));
+  t.create(made).say(event_kind::collection_created, made.id.value, made.owner, {fact("name", made.name)});
+  return t;
+}
+
+result<transaction_builder> change_collection(const records::reader& state, const collection_id& id,
+                                              const std::function<void(collection&)>& change) {
+  transaction_builder t;
+  WEIR_TRY(const auto before, get_collection(state, id));
+  auto after = before.value;
+  change(after);
+  WEIR_CHECK(check_texts(after));
+  if (after.name != before.value.name) {
+    WEIR_CHECK(claim_name(state, after, false, t));
+    WEIR_CHECK(release_name(state, before.value, t));
+  }
+  t.update(before, after);
+  t.say(event_kind::collection_changed, id.value, after.owner, {fact("name", after.name), fact("cid", after.cid)});
+  return t;
+}
+
+result<transaction_builder> remove_collection(const records::reader& state, const collection_id& id) {
+  transaction_builder t;
+  WEIR_TRY(const auto before, get_collection(state, id));
+  if (before.value.entries != 0)
+    return fail(errc::precondition, "The collection is not empty. Remove its entries first, or pass `force`.",
+                before.value.name);
+  WEIR_CHECK(release_name(state, before.value, t));
+  t.remove(before).say(event_kind::collection_removed, id.value, before.value.owner, {fact("name", before.value.name)});
+  return t;
+}
+
+result<transaction_builder> remove_some_of(const records::reader& state, const owner_id& owner) {
+  constexpr std::size_t step = 500;
+  transaction_builder keys;
+  WEIR_CHECK(state.each<s3_key>([&](const stored<s3_key>& key) {
+    if (key.value.owner == owner)
+      keys.erase(key.value);
+    return keys.look().mutations.size() < step;
+  }));
+  if (!keys.empty())
+    return keys;
+  collection_id id;
+  auto take_first = [&](const stored<collection_name>& row) {
+    id = row.value.id;
+    return false;
+  };
+  WEIR_CHECK(state.each<collection_name>(take_first, {records::encode_prefix(owner), {}}));
+  if (id.value.empty())
+    return transaction_builder{};
+  WEIR_TRY(const auto page, list(state, id, {{}, {}, {}, step}));
+  if (page.entries.empty())
+    return remove_collection(state, id);
+  records::transaction_batch batch{state};
+  for (const auto& entry : page.entries)
+    WEIR_CHECK(batch.add(remove_entry(batch, id, entry.path, true, {})));
+  return std::move(batch).take();
+}
+
+} // namespace weir::collections

@@ -1,0 +1,161 @@
+#include "actors/collections/multipart_store.hpp"
+
+#include "storage/records/codec.hpp"
+
+namespace weir::collections {
+
+namespace {
+
+constexpr const char* multipart_uploads_table = "multipart-uploads"; // (collection, path, id) → multipart_upload
+constexpr const char* multipart_parts_table = "multipart-parts";     // (upload id, number) → multipart_part
+
+std::string upload_key(const collection_id& collection, const std::string& path, const std::string& id) {
+  return records::encode_key(std::tie(collection, path, id));
+}
+
+std::string part_key(const std::string& upload, std::uint32_t number) {
+  return records::encode_key(std::tie(upload, number));
+}
+
+records::local_mutation upload_row(const multipart_upload& upload, std::optional<std::string> value) {
+  return {multipart_uploads_table, upload_key(upload.collection, upload.path, upload.id), std::move(value)};
+}
+
+template <class Row, class Visit>
+status each_row(const records::record_store& local, const char* table, const records::scan_range& range,
+                const Visit& visit) {
+  status decoded;
+  WEIR_CHECK(local.local_scan(table, range, [&](std::string_view, std::string_view value) {
+    auto row = records::decode<Row>(value);
+    if (!row)
+      decoded = row.error();
+    return row.ok() && visit(*std::move(row));
+  }));
+  return decoded;
+}
+
+} // namespace
+
+result<multipart_upload> get_upload(const records::record_store& local, const collection_id& collection,
+                                    const std::string& path, const std::string& id) {
+  WEIR_TRY(const auto row, local.local_find(multipart_uploads_table, upload_key(collection, path, id)));
+  if (!row)
+    return fail(errc::not_found, "There is no such multipart upload. It may have been completed or aborted.", id);
+  return records::decode<multipart_upload>(*row);
+}
+
+status each_upload(const records::record_store& local, const collection_id& collection, const std::string& prefix,
+                   const std::string& after_path, const std::string& after_id,
+                   const std::function<bool(multipart_upload)>& visit) {
+  const auto after =
+      after_path < prefix ? std::string{} : upload_key(collection, after_path, after_id.empty() ? "\xff" : after_id);
+  return each_row<multipart_upload>(local, multipart_uploads_table,
+                                    {records::encode_prefix(collection) + prefix, after}, visit);
+}
+
+result<std::vector<multipart_part>> parts_of(const records::record_store& local, const std::string& upload,
+                                             std::uint32_t after, std::size_t limit) {
+  std::vector<multipart_part> parts;
+  WEIR_CHECK(each_row<multipart_part>(local, multipart_parts_table,
+                                      {records::encode_prefix(upload), part_key(upload, after)},
+                                      [&](multipart_part part) {
+                                        parts.push_back(std::move(part));
+                                        return parts.size() < limit;
+                                      }));
+  return parts;
+}
+
+status multipart_store::begin(const multipart_upload& upload) {
+  const auto row = upload_row(upload, records::encode(upload));
+  return records_->local_write({&row, 1}, records::durability::synced);
+}
+
+result<multipart_upload> multipart_store::get_unlocked(const multipart_upload& upload) const {
+  if (locked_.contains(upload.id))
+    return fail(errc::conflict, "The multipart upload is being completed or aborted.", upload.id);
+  return get_upload(*records_, upload.collection, upload.path, upload.id);
+}
+
+status multipart_store::release(const content_id& holder) {
+  WEIR_CHECK(ledger_->release(holder));
+  return ledger_->finish_upload(holder);
+}
+
+// A holder that the ledger lists as an unfinished upload is released at the next start. A part is on that list before
+// its row is written and again before its row is deleted, so that no crash leaves blocks without an owner.
+status multipart_store::add_part(const multipart_upload& upload, const multipart_part& part) {
+  content_id replaced;
+  {
+    const std::lock_guard guard{mutex_};
+    WEIR_TRY(auto current, get_unlocked(upload));
+    WEIR_TRY(const auto old, parts_of(*records_, upload.id, part.number - 1, 1));
+    if (!old.empty() && old[0].number == part.number) {
+      replaced = old[0].holder;
+      current.size -= old[0].size;
+      WEIR_CHECK(ledger_->start_upload(replaced));
+    }
+    current.size += part.size;
+    current.touched = part.modified;
+    const std::array rows{
+        upload_row(current, records::encode(current)),
+        records::local_mutation{multipart_parts_table, part_key(upload.id, part.number), records::encode(part)}};
+    WEIR_CHECK(records_->local_write(rows, records::durability::lazy));
+    WEIR_CHECK(ledger_->finish_upload(part.holder));
+  }
+  WEIR_CHECK(ledger_->sync());
+  return replaced.value.empty() ? status{} : release(replaced);
+}
+
+status multipart_store::lock(const multipart_upload& upload) {
+  const std::lock_guard guard{mutex_};
+  WEIR_CHECK(get_unlocked(upload));
+  locked_.insert(upload.id);
+  return {};
+}
+
+void multipart_store::unlock(const multipart_upload& upload) {
+  const std::lock_guard guard{mutex_};
+  locked_.erase(upload.id);
+}
+
+status multipart_store::discard(const multipart_upload& upload) {
+  const auto parts = parts_of(*records_, upload.id);
+  auto delete_rows = [&]() -> status {
+    WEIR_CHECK(parts);
+    std::vector rows{upload_row(upload, std::nullopt)};
+    for (const auto& part : *parts) {
+      WEIR_CHECK(ledger_->start_upload(part.holder));
+      rows.push_back({multipart_parts_table, part_key(upload.id, part.number), std::nullopt});
+    }
+    return records_->local_write(rows, records::durability::synced);
+  };
+  const auto deleted = delete_rows();
+  unlock(upload);
+  WEIR_CHECK(deleted);
+  for (const auto& part : *parts)
+    WEIR_CHECK(release(part.holder));
+  return {};
+}
+
+result<std::optional<unix_ms>> multipart_store::expire(unix_ms now) {
+  constexpr std::size_t max_expired = 1000; // in one call
+  std::vector<multipart_upload> expired;
+  std::optional<unix_ms> next;
+  WEIR_CHECK(each_row<multipart_upload>(*records_, multipart_uploads_table, {}, [&](multipart_upload upload) {
+    const unix_ms due{upload.touched.value + std::chrono::milliseconds{max_upload_idle}.count()};
+    if (due <= now && expired.size() < max_expired)
+      expired.push_back(std::move(upload));
+    else
+      next = std::min(due, next.value_or(due));
+    return true;
+  }));
+  for (const auto& upload : expired) {
+    if (lock(upload))
+      WEIR_CHECK(discard(upload));
+    else
+      next = now; // it is being completed, which may fail
+  }
+  return next;
+}
+
+} // namespace weir::collections

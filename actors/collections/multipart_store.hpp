@@ -1,0 +1,58 @@
+#pragma once
+// Unfinished multipart uploads and their parts, in two local tables. Each part holds its blocks in the ledger.
+#include "actors/content/ledger.hpp"
+#include "messages/actors/collections.hpp"
+
+#include <chrono>
+#include <mutex>
+#include <set>
+
+namespace weir::collections {
+
+inline constexpr std::uint32_t max_parts = 10'000;
+/// An upload that gets no part for this long is discarded.
+inline constexpr std::chrono::hours max_upload_idle{7 * 24};
+
+/// errc::not_found.
+result<multipart_upload> get_upload(const records::record_store& local, const collection_id& collection,
+                                    const std::string& path, const std::string& id);
+/// Visits the uploads whose path has the prefix, in the order of paths and ids, until `visit` returns false. It starts
+/// after the upload `after_id` of `after_path`, or without an id after all uploads of that path.
+status each_upload(const records::record_store& local, const collection_id& collection, const std::string& prefix,
+                   const std::string& after_path, const std::string& after_id,
+                   const std::function<bool(multipart_upload)>& visit);
+/// In the order of their numbers.
+result<std::vector<multipart_part>> parts_of(const records::record_store& local, const std::string& upload,
+                                             std::uint32_t after = 0, std::size_t limit = max_parts);
+
+/// Changes the tables. Thread-safe; every function blocks on the disk.
+class multipart_store {
+public:
+  multipart_store(std::shared_ptr<records::record_store> records, std::shared_ptr<block_ledger> ledger)
+      : records_{std::move(records)}, ledger_{std::move(ledger)} {}
+
+  status begin(const multipart_upload& upload);
+  /// Takes over the part's blocks, which are durable, and releases those of a part with the same number.
+  status add_part(const multipart_upload& upload, const multipart_part& part);
+
+  /// Reserves the upload for the caller: its parts stay as they are until `unlock` or `discard`. errc::conflict when
+  /// it is reserved already.
+  status lock(const multipart_upload& upload);
+  void unlock(const multipart_upload& upload);
+  /// Removes a locked upload and releases its parts.
+  status discard(const multipart_upload& upload);
+
+  /// Discards the uploads that have been idle for too long. Returns when the next one expires; nothing without any.
+  result<std::optional<unix_ms>> expire(unix_ms now);
+
+private:
+  result<multipart_upload> get_unlocked(const multipart_upload& upload) const;
+  status release(const content_id& holder);
+
+  std::shared_ptr<records::record_store> records_;
+  std::shared_ptr<block_ledger> ledger_;
+  std::mutex mutex_;
+  std::set<std::string> locked_;
+};
+
+} // namespace weir::collections

@@ -1,0 +1,99 @@
+#include "actors/collections/object_import.hpp"
+
+#include "storage/ipld/dag_pb.hpp"
+#include "storage/ipld/links.hpp"
+#include "storage/unixfs/directory_builder.hpp"
+
+namespace weir::collections {
+
+void object_import::count(const cid& id, std::uint64_t size) {
+  if (seen_.insert(std::hash<cid>{}(id)).second)
+    dag_size_ += size;
+}
+
+status object_import::write(const cid& id, bytes_view block) {
+  count(id, block.size());
+  return sink_.put(id, block);
+}
+
+status object_import::append(const multipart_part& part) {
+  auto left = part.size;
+  return append_node(part.cid, left);
+}
+
+status object_import::append_node(const cid& id, std::uint64_t& left) {
+  const std::uint64_t leaf_size = unixfs::unixfs_v1_2025().chunks.most;
+  if (id.codec() == codec::raw && left >= leaf_size && importer_.size() % leaf_size == 0) {
+    WEIR_CHECK(ledger_.hold(holder_, id));
+    if (!ledger_.blocks().has(id))
+      return block_not_found(id);
+    left -= leaf_size;
+    count(id, leaf_size);
+    return importer_.add_known({id, leaf_size, leaf_size});
+  }
+  WEIR_TRY(const auto block, ledger_.blocks().get(id));
+  if (id.codec() == codec::raw) {
+    left -= block.size();
+    return importer_.write(block);
+  }
+  std::vector<cid> links;
+  WEIR_CHECK(links_of(id, block, links));
+  for (const auto& link : links)
+    WEIR_CHECK(append_node(link, left));
+  return {};
+}
+
+result<uploaded> object_import::finish() {
+  WEIR_CHECK(chunks_.flush());
+  WEIR_TRY(const auto file, importer_.finish());
+  WEIR_CHECK(sink_.commit());
+  return uploaded{file.id, file.size, dag_size_, seen_.size(), 1};
+}
+
+namespace {
+
+/// The size that a link to the content states. Unlike the content's own figure, it counts repeated blocks each time.
+result<std::uint64_t> link_size(const content& c, block_source& blocks) {
+  if (c.cid.codec() != codec::dag_pb)
+    return c.dag_size;
+  WEIR_TRY(const auto block, blocks.get(c.cid));
+  WEIR_TRY(const auto node, decode_dag_pb(block));
+  std::uint64_t size = block.size();
+  for (const auto& link : node.links)
+    size += link.tsize.value_or(0);
+  return size;
+}
+
+} // namespace
+
+result<cid> write_tree(const records::reader& state, const collection_id& id, block_ledger& ledger,
+                       const content_id& holder) {
+  held_sink sink{ledger, holder};
+  unixfs::directory_builder tree{sink};
+  std::string open_folder; // with its final "/"; the paths below a folder are adjacent, so it is closed when they end
+  auto add = [&](const collection_entry& entry) -> status {
+    while (!entry.path.starts_with(open_folder)) {
+      open_folder.pop_back();
+      WEIR_CHECK(tree.close_directory(open_folder));
+      open_folder.resize(open_folder.rfind('/') + 1);
+    }
+    open_folder = entry.path.substr(0, entry.path.rfind('/') + 1);
+    if (entry.path.size() > 1 && entry.path.ends_with('/') && entry.size == 0)
+      return tree.add_directory(std::string_view{entry.path}.substr(0, entry.path.size() - 1));
+    WEIR_TRY(const auto target, state.get<content>(entry.content));
+    if (!target.value.local)
+      return fail(errc::precondition, "An entry is offloaded. Restore its content before you commit the collection.",
+                  entry.path);
+    WEIR_TRY(const auto size, link_size(target.value, ledger.blocks()));
+    return tree.add(entry.path, {entry.cid, entry.size, size, target.value.blocks});
+  };
+  status added;
+  auto visit = [&](const records::stored<collection_entry>& entry) { return (added = add(entry.value)).ok(); };
+  WEIR_CHECK(state.each<collection_entry>(visit, {records::encode_prefix(id), {}}));
+  WEIR_CHECK(added);
+  WEIR_TRY(const auto root, tree.finish());
+  WEIR_CHECK(sink.commit());
+  return root.id;
+}
+
+} // namespace weir::collections

@@ -1,0 +1,153 @@
+#include "actors/collections/object_store.hpp"
+
+#include "actors/collections/object_writer.hpp"
+#include "actors/support/prepare.hpp"
+#include "actors/support/self.hpp"
+#include "messages/support/log.hpp"
+#include "storage/hash/digest.hpp"
+
+#include <map>
+
+namespace weir::collections {
+
+namespace {
+
+constexpr std::size_t max_writers = 128;
+constexpr std::size_t max_writers_per_owner = 64;
+constexpr std::size_t max_small_objects = 4096; ///< that are not committed yet
+
+struct object_store_state {
+  explicit object_store_state(object_store_actor::pointer self) : self{self} {}
+
+  struct small_object {
+    put_small_object request;
+    caf::typed_response_promise<collection_entry> answer;
+    content_id id;
+    weir::cid cid;
+  };
+
+  caf::result<collection_entry> put(const put_small_object& request) {
+    if (request.data->size() > max_chunk)
+      return to_caf(fail(errc::too_large, "The object is too large for one message.", {}, std::to_string(max_chunk)));
+    if (waiting.size() + committing >= max_small_objects)
+      return to_caf(fail(errc::overloaded, "Too many objects are waiting to be written. Try again later.", {},
+                         std::to_string(max_small_objects)));
+    auto answer = self->make_response_promise<collection_entry>();
+    waiting.push_back({request, answer, content_id{services.d.world.uuid()},
+                       cid::v1(codec::raw, hash_code::sha2_256, sha2_256(*request.data))});
+    if (waiting.size() == 1)
+      self->send(object_store_actor{self}, atom::flush_v); // after the objects that are in the mailbox
+    return answer;
+  }
+
+  status write_blocks(const std::vector<small_object>& objects) const {
+    auto& ledger = *services.ledger;
+    const auto writer = ledger.blocks().writer();
+    for (const auto& object : objects) {
+      WEIR_CHECK(ledger.start_upload(object.id));
+      WEIR_CHECK(ledger.hold(object.id, object.cid));
+      WEIR_CHECK(writer->put(object.cid, *object.request.data));
+    }
+    WEIR_CHECK(writer->commit());
+    return ledger.sync();
+  }
+
+  void flush() {
+    const auto objects = std::exchange(waiting, {});
+    const auto written = write_blocks(objects);
+    for (const auto& object : objects) {
+      if (!written) {
+        services.release(object.id);
+        deliver<collection_entry>(object.answer, written.error());
+        continue;
+      }
+      const auto size = object.request.data->size();
+      ++committing;
+      services.commit(self, object.id, {object.cid, size, size, 1, 1}, object.request.object,
+                      [this, answer = object.answer](const result<collection_entry>& outcome) {
+                        --committing;
+                        deliver(answer, outcome);
+                      });
+    }
+  }
+
+  result<opened_object> open(const owner_id& owner) {
+    const auto of_owner = std::ranges::count_if(writers, [&](const auto& writer) { return writer.second == owner; });
+    if (writers.size() >= max_writers || static_cast<std::size_t>(of_owner) >= max_writers_per_owner)
+      return fail(errc::overloaded, "Too many large objects are being written at once. Try again later.", {},
+                  std::to_string(writers.size() >= max_writers ? max_writers : max_writers_per_owner));
+    auto writer = spawn_object_writer(self->system(), services, owner);
+    self->monitor(writer);
+    writers.emplace(writer, owner);
+    return opened_object{std::move(writer)};
+  }
+
+  status begin(const multipart_upload& upload) {
+    WEIR_CHECK(services.multiparts->begin(upload));
+    expire_after(max_upload_idle);
+    return {};
+  }
+
+  void expire_after(std::chrono::milliseconds time) {
+    if (!std::exchange(expiry_due, true))
+      run_after(self, services.d.commits.timer, time, [this] { expire(); });
+  }
+
+  void expire() {
+    constexpr std::chrono::milliseconds min_wait = std::chrono::minutes{1};
+    expiry_due = false;
+    const auto now = services.d.world.wall();
+    const auto next = services.multiparts->expire(now);
+    if (!next)
+      spdlog::error("cannot discard abandoned multipart uploads: {}", to_string(next.error()));
+    if (const auto due = next.value_or(unix_ms{now.value + 60 * min_wait.count()}))
+      expire_after(std::max(min_wait, std::chrono::milliseconds{due->value - now.value}));
+  }
+
+  static constexpr const char* name = "object_store";
+  object_store_actor::pointer self;
+  object_services services;
+  std::vector<small_object> waiting;
+  std::size_t committing = 0;
+  std::map<object_writer_actor, owner_id> writers;
+  bool expiry_due = false;
+};
+
+object_store_actor::behavior_type object_store(self_of<object_store_actor, object_store_state> self,
+                                               const object_services& services) {
+  prepare(self);
+  self->state.services = services;
+  self->state.expire();
+  self->set_down_handler([self](const caf::down_msg& down) {
+    std::erase_if(self->state.writers, [&](const auto& writer) { return writer.first.address() == down.source; });
+  });
+  self->set_exit_handler([self](const caf::exit_msg& exit) {
+    for (const auto& writer : self->state.writers)
+      self->send_exit(writer.first, exit.reason);
+    self->quit(exit.reason);
+  });
+  return {
+      [self](const put_small_object& request) { return self->state.put(request); },
+      [self](const open_object& request) { return reply(self->state.open(request.owner)); },
+      [self](const begin_multipart& request) { return reply(self->state.begin(request.upload)); },
+      [self](atom::flush) { self->state.flush(); },
+  };
+}
+
+} // namespace
+
+} // namespace weir::collections
+
+namespace weir {
+
+object_store_actor spawn_object_store(caf::actor_system& system, const domain& d,
+                                      const std::shared_ptr<block_ledger>& ledger,
+                                      const collection_editor_actor& editor) {
+  const collections::object_services services{
+      d, ledger, std::make_shared<collections::multipart_store>(d.commits.records, ledger), editor};
+  if (d.detach)
+    return system.spawn<caf::detached>(collections::object_store, services);
+  return system.spawn(collections::object_store, services);
+}
+
+} // namespace weir

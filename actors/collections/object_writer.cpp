@@ -1,0 +1,215 @@
+#include "actors/collections/object_writer.hpp"
+
+#include "actors/collections/entries.hpp"
+#include "actors/collections/object_import.hpp"
+#include "actors/content/content.hpp"
+#include "actors/deals/rollup_rules.hpp"
+#include "actors/support/prepare.hpp"
+#include "actors/support/quota.hpp"
+#include "actors/support/request.hpp"
+#include "actors/support/self.hpp"
+#include "messages/support/log.hpp"
+#include "storage/records/transaction_batch.hpp"
+
+namespace weir::collections {
+
+namespace {
+
+constexpr std::chrono::minutes edit_timeout{15};
+
+content content_of_object(const content_id& id, const uploaded& dag, const new_object& object,
+                          const change_time& when) {
+  content made;
+  made.id = id;
+  made.owner = object.owner;
+  made.name = object.entry.path;
+  std::ranges::replace_if(
+      made.name, [](unsigned char c) { return c < 0x20 || c == 0x7f; }, ' ');
+  made.cid = dag.cid;
+  made.size = dag.size;
+  made.dag_size = dag.dag_size;
+  made.blocks = dag.blocks;
+  made.files = 1;
+  made.use = ffs::instance_of(object.owner).value.empty() ? content_use::promise : content_use::stage;
+  made.created_at = when.now;
+  made.created = when.time;
+  reach(made, content_state::stored, when.now, when.time);
+  return made;
+}
+
+struct object_writer_state {
+  explicit object_writer_state(object_writer_actor::pointer self) : self{self} {}
+
+  status write(const chunk& data) {
+    if (usable)
+      usable = file->write(data);
+    return usable;
+  }
+
+  result<uploaded> finish_import() {
+    WEIR_CHECK(usable);
+    return file->finish();
+  }
+
+  /// `completes` is the locked upload that the object is made of, if any.
+  caf::typed_response_promise<collection_entry> commit(const new_object& object,
+                                                       const std::optional<multipart_upload>& completes) {
+    auto answer = self->make_response_promise<collection_entry>();
+    auto done = [this, answer, completes](const result<collection_entry>& outcome) {
+      if (completes && !outcome)
+        services.multiparts->unlock(*completes);
+      if (const auto discarded = completes && outcome ? services.multiparts->discard(*completes) : status{}; !discarded)
+        spdlog::warn("cannot discard a completed multipart upload: {}", to_string(discarded.error()));
+      deliver(answer, outcome);
+      self->quit();
+    };
+    committing = true;
+    if (const auto dag = finish_import()) {
+      services.commit(self, id, *dag, object, done);
+    } else {
+      services.release(id);
+      done(dag.error());
+    }
+    return answer;
+  }
+
+  result<multipart_part> store_part(const finish_part& request) {
+    WEIR_TRY(const auto dag, finish_import());
+    transaction_builder unused; // parts count toward a quota only once they are a content
+    WEIR_CHECK(quotas::take_bytes(*services.d.look(), services.d.records(), owner, dag.cid,
+                                  request.upload.size + dag.size, unused));
+    auto part = request.part;
+    part.holder = id;
+    part.cid = dag.cid;
+    part.size = dag.size;
+    part.modified = services.d.world.wall();
+    WEIR_CHECK(services.multiparts->add_part(request.upload, part));
+    return part;
+  }
+
+  status append_parts(const complete_multipart& request) {
+    for (const auto& part : request.parts) {
+      if (services.d.stopping->load())
+        return fail(errc::shutting_down, "The node is stopping.");
+      WEIR_TRY(const auto current, parts_of(services.d.records(), request.upload.id, part.number - 1, 1));
+      if (current.empty() || current[0].cid != part.cid)
+        return fail(errc::conflict, "A part was replaced while the upload was being completed.",
+                    std::to_string(part.number));
+      WEIR_CHECK(file->append(part));
+    }
+    return {};
+  }
+
+  caf::result<collection_entry> complete(const complete_multipart& request) {
+    if (const auto locked = services.multiparts->lock(request.upload); !locked) {
+      abort();
+      return to_caf(locked.error());
+    }
+    if (usable)
+      usable = append_parts(request);
+    return commit(request.object, request.upload);
+  }
+
+  status discard(const multipart_upload& upload) const {
+    WEIR_CHECK(services.multiparts->lock(upload));
+    return services.multiparts->discard(upload);
+  }
+
+  result<collection_tree> tree_of(const collection_id& collection) const {
+    WEIR_CHECK(usable);
+    WEIR_TRY(auto root, write_tree(*services.d.look(), collection, *services.ledger, id));
+    return collection_tree{std::move(root)};
+  }
+
+  void abort() {
+    if (committing)
+      return;
+    file.reset();
+    services.release(id);
+    self->quit();
+  }
+
+  static constexpr const char* name = "object_writer";
+  object_writer_actor::pointer self;
+  object_services services;
+  owner_id owner;
+  content_id id;
+  std::unique_ptr<object_import> file;
+  status usable; ///< the first error, which every later request gets
+  bool committing = false;
+};
+
+object_writer_actor::behavior_type object_writer(self_of<object_writer_actor, object_writer_state> self,
+                                                 const object_services& services, const owner_id& owner) {
+  prepare(self);
+  auto& state = self->state;
+  state.services = services;
+  state.owner = owner;
+  state.id = content_id{services.d.world.uuid()};
+  state.usable = services.ledger->start_upload(state.id);
+  state.file = std::make_unique<object_import>(*services.ledger, state.id);
+  return {
+      [self](const chunk& data) { return reply(self->state.write(data)); },
+      [self](const finish_object& request) { return self->state.commit(request.object, std::nullopt); },
+      [self](const finish_part& request) {
+        auto part = self->state.store_part(request);
+        part ? self->quit() : self->state.abort();
+        return reply(std::move(part));
+      },
+      [self](const complete_multipart& request) { return self->state.complete(request); },
+      [self](const abort_multipart& request) {
+        self->state.abort();
+        return reply(self->state.discard(request.upload));
+      },
+      [self](const write_collection_tree& request) { return reply(self->state.tree_of(request.id)); },
+      [self](atom::abort) { self->state.abort(); },
+  };
+}
+
+} // namespace
+
+void object_services::commit(caf::scheduled_actor* self, const content_id& id, const uploaded& dag,
+                             const new_object& object,
+                             const std::function<void(const result<collection_entry>&)>& done) const {
+  const change_time when{d.clock->now(), d.world.wall()};
+  auto entry = std::make_shared<collection_entry>(object.entry);
+  entry->content = id;
+  entry->modified = when.time;
+  entry->owns_content = true;
+  auto build = [local = d.commits.records, made = content_of_object(id, dag, object, when), entry, when,
+                condition = object.condition](const records::reader& newest) -> result<transaction_builder> {
+    records::transaction_batch batch{newest};
+    WEIR_CHECK(batch.add(create(batch, *local, made)));
+    if (batch.mutations() > 0) // otherwise a try with an unknown outcome has committed both
+      WEIR_CHECK(batch.add(put_entry(batch, *entry, condition, when)));
+    return std::move(batch).take();
+  };
+  auto committed = [this, id, entry, done](nothing) {
+    if (const auto finished = ledger->finish_upload(id); !finished)
+      spdlog::warn("object {}: cleanup after the commit failed: {}", id.value, to_string(finished.error()));
+    done(*entry);
+  };
+  auto failed = [this, id, done](const caf::error& e) {
+    // Without an answer from the editor the content may still be committed. The next start settles that.
+    if (e.category() == caf::atom("weir"))
+      release(id);
+    done(from_caf(e));
+  };
+  request_by(self, editor, edit_timeout, committed, failed, edit_collections{build});
+}
+
+void object_services::release(const content_id& id) const {
+  if (const auto record = d.look()->find<content>(id); !record || *record)
+    return;
+  if (!ledger->release(id) || !ledger->finish_upload(id))
+    spdlog::warn("object {}: cannot release its blocks; they are kept until the next start", id.value);
+}
+
+object_writer_actor spawn_object_writer(caf::actor_system& system, const object_services& services,
+                                        const owner_id& owner) {
+  if (services.d.detach)
+    return system.spawn<caf::detached>(object_writer, services, owner);
+  return system.spawn(object_writer, services, owner);
+}
+
+} // namespace weir::collections

@@ -1,0 +1,73 @@
+// collection create, ls, show, change, files, link, mv, cp, cat, rm, delete, commit.
+#include "node/cli/commands/collections.hpp"
+
+#include "node/cli/commands/api_command.hpp"
+
+namespace weir::cli {
+
+namespace {
+
+/// Lets the user name the content by its CID.
+result<int> link_content(context& c, api_request request) {
+  WEIR_TRY(const auto contents, contents_of(c.node(), c.argument(1)));
+  member_at(request.body, "content") = json_string(contents.front()["id"].text);
+  return as_line("{path}  {cid}")(c, request);
+}
+
+result<int> remove_collection_entries(context& c, const api_request& request) {
+  const bool folder = c.given().has("recursive");
+  if (!c.given().has("dry-run"))
+    return as_line("entries removed: {entries}")(c, request);
+  const auto base = "/collections/" + coded(c.argument(0));
+  std::uint64_t count = folder ? 0 : 1;
+  if (folder)
+    WEIR_CHECK(c.node().each(base + "/entries", {{"path", c.argument(1)}, {"recursive", "1"}},
+                             [&](const json::value&) { return ++count > 0; }));
+  else
+    WEIR_CHECK(c.node().get(base + "/entry" + query_text({{"path", c.argument(1)}})));
+  return report_removal(c, c.argument(1), counted(count, "file"), {});
+}
+
+result<int> delete_collection(context& c, const api_request& request) {
+  WEIR_TRY(const auto found, c.node().get(request.path));
+  if (!c.given().has("dry-run"))
+    WEIR_CHECK(request.send(c));
+  return report_removal(c, c.argument(0), "the collection with " + counted(found["entries"].u64().value_or(0), "file"),
+                        {});
+}
+
+std::string size_unless_folder(const json::value& entry) {
+  return entry["type"].text == "folder" ? std::string{} : fill("{size:size}", entry);
+}
+
+} // namespace
+
+std::vector<command> collection_commands() {
+  return {
+      api_command("collection create NAME", "collections.create", "photos", as_line("{id}  {name}")),
+      api_command("collection ls", "collections.list", "",
+                  as_table({{"NAME", "{name}"},
+                            {"FILES", "{entries}"},
+                            {"SIZE", "{size:size}"},
+                            {"ID", "{id}"},
+                            {"COMMITTED", "{cid}"}})),
+      api_command("collection show COLLECTION", "collections.get", "photos"),
+      api_command("collection change COLLECTION", "collections.change", "photos --name pictures"),
+      api_command("collection files COLLECTION [PATH]", "entries.list search=q", "photos 2026/",
+                  as_table({{"PATH", "{path}"}, {"SIZE", size_unless_folder}, {"CID", "{cid}"}})),
+      api_command("collection link COLLECTION CONTENT PATH", "entries.link", "photos bafy… 2026/beach.jpg",
+                  link_content),
+      api_command("collection cat COLLECTION PATH", "entries.download", "photos 2026/beach.jpg"),
+      api_command("collection mv COLLECTION FROM TO", "entries.move", "photos 2026 archive/2026 --recursive",
+                  as_line("entries moved: {entries}")),
+      api_command("collection cp COLLECTION FROM TO", "entries.copy", "photos 2026/beach.jpg best/",
+                  as_line("entries copied: {entries}")),
+      api_command("collection rm COLLECTION PATH", "entries.remove path content all", "photos 2026 --recursive",
+                  remove_collection_entries, {dry_run_option}),
+      api_command("collection commit COLLECTION", "collections.commit", "photos", as_line("{cid}")),
+      api_command("collection delete COLLECTION", "collections.remove", "photos --force", delete_collection,
+                  {dry_run_option}),
+  };
+}
+
+} // namespace weir::cli

@@ -1,0 +1,9 @@
+#pragma once
+// The commands for collections.
+#include "node/cli/options.hpp"
+
+namespace weir::cli {
+
+std::vector<command> collection_commands();
+
+} // namespace weir::cli
