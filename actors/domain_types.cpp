@@ -17,6 +17,7 @@ void add_domain_types(caf::actor_system_config& config) {
   config.add_message_types<caf::id_block::weir_chain>();
   config.add_message_types<caf::id_block::weir_deals>();
   config.add_message_types<caf::id_block::weir_content>();
+  config.add_message_types<caf::id_block::weir_collections>();
   config.add_message_types<caf::id_block::weir_fetch>();
   config.add_message_types<caf::id_block::weir_buckets>();
   config.add_message_types<caf::id_block::weir_pieces>();

@@ -23,6 +23,8 @@
 #include "actors/checks/alert_log.hpp"
 #include "actors/checks/copy_checker.hpp"
 #include "actors/checks/transfer_monitor.hpp"
+#include "actors/collections/collection_editor.hpp"
+#include "actors/collections/object_store.hpp"
 #include "actors/content/block_importer.hpp"
 #include "actors/content/content.hpp"
 #include "actors/content/dropper.hpp"
@@ -118,6 +120,10 @@ WEIR_ACTOR(content,          content_actor,          every_node,  options.api,
            spawn_content(system, env(), ledger, actors.restorer, actors.copy_checker, options.contents))
 WEIR_ACTOR(user_deleter,     accounts::user_deleter_actor, leader_only, options.core,
            accounts::spawn_user_deleter(system, env(), actors.keeper))
+WEIR_ACTOR(collection_editor, collection_editor_actor, every_node, true,
+           spawn_collection_editor(system, env()))
+WEIR_ACTOR(object_store,     object_store_actor,     every_node,  options.api,
+           spawn_object_store(system, env(), ledger, actors.collection_editor))
 
 // FFS
 WEIR_ACTOR(hot_store,        ffs::hot_layer_actor,   leader_only, runs_ffs(),

@@ -49,6 +49,11 @@ enum class table_id : std::uint8_t {
   serial_numbers = 60,
   numbered_objects = 61,
   provider_profiles = 70,
+  collections = 62,
+  collection_names = 63,
+  collection_entries = 64,
+  content_entries = 65, ///< index: (content, collection, path) → empty
+  s3_keys = 66,
 };
 
 /// Puts `value`, or deletes when there is none.

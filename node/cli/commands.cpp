@@ -1,3 +1,4 @@
+#include "node/cli/commands/collections.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/tools/tools.hpp"
 
@@ -13,6 +14,7 @@ constexpr std::array command_groups{
     get_commands,
     dag_commands,
     bucket_commands,
+    collection_commands,
     place_commands,
     watch_commands,
     wallet_commands,

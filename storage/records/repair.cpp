@@ -114,7 +114,7 @@ result<revision> repair_journal_files(const std::filesystem::path& folder,
 result<std::map<table_id, std::set<std::string>>> expected_indexes(const reader& state) {
   std::map<table_id, std::set<std::string>> expected;
   for (auto table : {piece_contents::id, piece_deals::id, bucket_contents::id, cid_contents::id, content_order::id,
-                     ffs_cid_jobs::id, ffs_open_jobs::id, ffs_due::id})
+                     ffs_cid_jobs::id, ffs_open_jobs::id, ffs_due::id, content_entries::id})
     expected.try_emplace(table);
   auto collect = [&](const auto& record) {
     for (auto& [table, key] : index_of(record.value))

@@ -62,6 +62,11 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::numbered_objects, "numbered-objects"},
     {table_id::provider_profiles, "provider-profiles"},
     {table_id::content_order, "content-order"},
+    {table_id::collections, "collections"},
+    {table_id::collection_names, "collection-names"},
+    {table_id::collection_entries, "collection-entries"},
+    {table_id::content_entries, "content-entries"},
+    {table_id::s3_keys, "s3-keys"},
 });
 
 } // namespace
@@ -104,6 +109,10 @@ index_keys index_of(const placement& p) {
 
 index_keys index_of(const deal& d) {
   return {{piece_deals::id, encode_key(piece_deals::key_type{d.piece, d.uuid})}};
+}
+
+index_keys index_of(const collection_entry& e) {
+  return {{content_entries::id, encode_key(std::tie(e.content, e.collection, e.path))}};
 }
 
 index_keys index_of(const ffs::cid_entry& e) {

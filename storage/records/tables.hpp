@@ -5,6 +5,7 @@
 // An index is a table of keys without values. The `transaction_builder` keeps
 // the indexes; nobody else writes them.
 #include "messages/types/accounts.hpp"
+#include "messages/types/collections.hpp"
 #include "messages/types/ffs.hpp"
 #include "messages/types/records.hpp"
 #include "messages/types/transaction.hpp"
@@ -76,6 +77,12 @@ WEIR_TABLE_(ffs::log_line, ffs_logs, ffs_log_key, r.instance, r.cid, static_cast
 WEIR_TABLE_(ffs::webhook, ffs_webhooks, ffs_hook_key, r.instance, r.id);
 WEIR_TABLE_(ffs::node_defaults, ffs_defaults, std::string, std::string{"node"});
 WEIR_TABLE_(ffs::retrieval, ffs_retrievals, ffs_job_key, r.instance, r.id);
+using collection_name_key = std::tuple<owner_id, std::string, std::string>;
+using collection_entry_key = std::tuple<collection_id, std::string>;
+WEIR_TABLE_(collection, collections, collection_id, r.id);
+WEIR_TABLE_(collection_name, collection_names, collection_name_key, r.owner, r.name, r.suffix);
+WEIR_TABLE_(collection_entry, collection_entries, collection_entry_key, r.collection, r.path);
+WEIR_TABLE_(s3_key, s3_keys, std::string, r.access_key);
 #undef WEIR_TABLE_
 
 /// Calls X with each of them. What reads and writes a record is compiled once, in compiled.cpp, and not in every file
@@ -92,6 +99,10 @@ WEIR_TABLE_(ffs::retrieval, ffs_retrievals, ffs_job_key, r.instance, r.id);
   X(chain_message)                                                                                                     \
   X(access_token)                                                                                                      \
   X(idempotent_answer)                                                                                                 \
+  X(collection)                                                                                                        \
+  X(collection_name)                                                                                                   \
+  X(collection_entry)                                                                                                  \
+  X(s3_key)                                                                                                            \
   X(content_selection)                                                                                                 \
   X(accounts::user)                                                                                                    \
   X(accounts::user_key)                                                                                                \
@@ -125,6 +136,10 @@ struct cid_contents {
   static constexpr table_id id = table_id::cid_contents;
   using key_type = std::tuple<cid, content_id>;
 };
+struct content_entries {
+  static constexpr table_id id = table_id::content_entries;
+  using key_type = std::tuple<content_id, collection_id, std::string>;
+};
 
 struct ffs_cid_jobs {
   static constexpr table_id id = table_id::ffs_cid_jobs;
@@ -157,6 +172,7 @@ index_keys index_of(const R&) {
 index_keys index_of(const content& c);
 index_keys index_of(const placement& p);
 index_keys index_of(const deal& d);
+index_keys index_of(const collection_entry& e);
 index_keys index_of(const ffs::job& j);
 index_keys index_of(const ffs::cid_entry& e);
 
@@ -168,6 +184,8 @@ template <>
 inline constexpr bool index_changes<content> = true;
 template <>
 inline constexpr bool index_changes<placement> = true;
+template <>
+inline constexpr bool index_changes<collection_entry> = true;
 template <>
 inline constexpr bool index_changes<ffs::job> = true;
 template <>

@@ -12,6 +12,9 @@ namespace weir::api {
   X(evidence)                                                                                                          \
   X(file)                                                                                                              \
   X(upload)                                                                                                            \
+  X(collection)                                                                                                        \
+  X(entry)                                                                                                             \
+  X(multipart)                                                                                                         \
   X(bucket)                                                                                                            \
   X(estimate)                                                                                                          \
   X(piece)                                                                                                             \
