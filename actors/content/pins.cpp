@@ -1,5 +1,6 @@
 #include "actors/content/pins.hpp"
 
+#include "actors/content/holdings.hpp"
 #include "actors/content/pin_holders.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/ffs.hpp"
@@ -228,6 +229,26 @@ result<pin> pin_set::add(const add_pin& wanted, std::int64_t now, const on_progr
   if (!done)
     return done.error();
   return p;
+}
+
+result<pin> pin_set::take_over(pin made, const content_id& holder) {
+  WEIR_TRY(const auto known, find_pin(*records_, made.owner, made.cid));
+  if (known && known->recursive && !made.recursive)
+    return fail(errc::precondition, "The CID is already pinned recursively. Remove that pin first.", made.cid.text());
+  if (known)
+    made.created = known->created;
+  const auto own = holder_of(made.owner, made.cid);
+  WEIR_CHECK(mark(own, true));
+  auto done = move_holdings(*records_, holder, own);
+  if (done)
+    done = ledger_->sync();
+  if (done)
+    done = put(made);
+  if (!done)
+    (void)undo(made, known);
+  (void)mark(own, false);
+  WEIR_CHECK(done);
+  return made;
 }
 
 status pin_set::undo(const pin& made, const std::optional<pin>& before) {

@@ -38,6 +38,8 @@ public:
   /// Durable when it returns. All its blocks are here. Fine when the owner has
   /// that pin already (the name is changed); a direct one may become recursive.
   result<pin> add(const add_pin& wanted, std::int64_t now, const on_progress& go_on);
+  /// The same for a complete DAG whose blocks `holder` holds: the pin takes them over.
+  result<pin> take_over(pin made, const content_id& holder);
   status remove(const remove_pin& wanted);
   /// Back to the pin that there was before one was made, or to none.
   status undo(const pin& made, const std::optional<pin>& before);

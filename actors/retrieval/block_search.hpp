@@ -39,6 +39,8 @@ public:
   status run(block_source& blocks);
   /// Empty if nothing in the scope contains the block.
   const std::optional<block_holder>& found() const { return found_; }
+  /// Whether a DAG in the scope links to the block under the same codec, and so has everything below it too.
+  bool found_by_link() const { return found_by_link_; }
 
 private:
   status search_ledger();
@@ -53,7 +55,7 @@ private:
   search_scope scope_;
   cid block_;
   std::optional<block_holder> found_;
-  bool indexes_searched_ = false;
+  bool indexes_searched_ = false, found_by_link_ = false;
   std::vector<block_place> places_;                                       ///< of the wanted block
   std::multimap<std::uint64_t, std::pair<cid, block_holder>> candidates_; ///< roots still to be searched, by distance
   std::optional<dag_walk> walk_;                                          ///< of the first candidate

@@ -81,17 +81,28 @@ bool is_local_url(std::string_view url) {
   return where && (is_inside(where->host) || is_loopback(where->authority));
 }
 
-void write_addresses(const std::filesystem::path& data, const std::map<std::string, std::string>& urls) {
+std::string addresses_json(const std::map<std::string, std::string>& urls, const std::vector<std::string>& swarm) {
   json::writer w;
   w.begin_object();
   for (const auto& [name, url] : urls)
     w.member(name, url);
-  w.end_object();
+  if (!swarm.empty()) {
+    w.key("swarm").begin_array();
+    for (const auto& address : swarm)
+      w.value(address);
+    w.end_array();
+  }
+  return w.end_object().take();
+}
+
+void write_addresses(const std::filesystem::path& data, const std::map<std::string, std::string>& urls,
+                     const std::vector<std::string>& swarm) {
+  const auto text = addresses_json(urls, swarm);
   remove_addresses(data); // after a kill it may be a link to the spare
   // A hard link needs no free block. Some file systems have no hard links.
-  const auto spare = write_spare(data, w.text());
+  const auto spare = write_spare(data, text);
   if (!spare || ::link(spare->c_str(), addresses_file(data).c_str()) != 0)
-    write_if_possible(addresses_file(data), w.text());
+    write_if_possible(addresses_file(data), text);
 }
 
 void remove_addresses(const std::filesystem::path& data) {

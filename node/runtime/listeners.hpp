@@ -11,6 +11,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace weir {
 
@@ -35,8 +36,11 @@ private:
 /// Whether a URL leads nowhere from outside: to this machine, or into a private network.
 bool is_local_url(std::string_view url);
 
-/// {"api":URL,…}; durable and whole when it is there.
-void write_addresses(const std::filesystem::path& data, const std::map<std::string, std::string>& urls);
+/// {"api":URL,…}, and "swarm" as a list unless it is empty.
+std::string addresses_json(const std::map<std::string, std::string>& urls, const std::vector<std::string>& swarm);
+/// Durable and whole when it is there.
+void write_addresses(const std::filesystem::path& data, const std::map<std::string, std::string>& urls,
+                     const std::vector<std::string>& swarm = {});
 void remove_addresses(const std::filesystem::path& data);
 
 } // namespace weir

@@ -1,5 +1,6 @@
 #include "actors/ffs/instances/eraser.hpp"
 
+#include "actors/ipfs/public_roots.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "storage/records/content_order.hpp"
@@ -106,6 +107,11 @@ bool speaks_of(const mutation& m, const instance_id& id) {
     auto t = m.value ? records::decode<access_token>(*m.value) : result<access_token>{access_token{}};
     return t && t->instance == id;
   }
+  case table_id::public_roots: {
+    auto key = records::decode_key<records::table_of<public_root>::key_type>(m.key);
+    return key && user_of({{}, std::get<1>(*key), {}, true, {}}) == owner_of(id);
+  }
+  case table_id::fetches:
   case table_id::idempotency:
     return m.key.starts_with(records::encode_prefix(owner_of(id)));
   case table_id::ffs_open_jobs:

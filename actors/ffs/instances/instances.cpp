@@ -1,6 +1,7 @@
 #include "actors/ffs/instances/instances.hpp"
 
 #include "actors/content/content.hpp"
+#include "actors/ipfs/fetches.hpp"
 
 #include <algorithm>
 
@@ -112,6 +113,14 @@ result<transaction_builder> erase_open_buckets(const records::reader& state, con
     t.say(event_kind::bucket_collected, b.value.id.value, owner);
     return true;
   }));
+  return t;
+}
+
+/// Their events cancel the running ones.
+result<transaction_builder> remove_fetches(const records::reader& state, const owner_id& owner) {
+  transaction_builder t;
+  WEIR_CHECK(state.each<dag_fetch>([&](const stored<dag_fetch>& f) { remove_fetch(f, t); },
+                                   {records::encode_prefix(owner), {}}));
   return t;
 }
 
@@ -259,6 +268,9 @@ result<transaction_builder> remove_slice(const records::reader& state, const ins
     content gone;
     return weir::remove(state, remove_content{owner_of(id), *left, true}, now, time, gone);
   }
+  WEIR_TRY(auto fetches, remove_fetches(state, owner_of(id)));
+  if (!fetches.empty())
+    return fetches;
   WEIR_TRY(auto names, erase_names(state, owner_of(id), how.names));
   if (!names.empty())
     return names;

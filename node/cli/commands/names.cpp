@@ -36,6 +36,7 @@ constexpr lookup_rule lookup_rules[] = {
     {"", "WALLET", "address", "/wallets", "addr"},
     {"ffs", "CID NEW_CID CID[/PATH]", "CID", "~/cids?q /contents?q", "cid"},
     {"pin rm", "CID", "pin", "/pins", "cid"},
+    {"public", "CID", "content or pin", "/contents?q /pins", "cid"},
     {"pin add", "CID", "content", "/contents?q", "cid"},
     {"estimate", "PATH|CID", "file or content", "/contents?q", "cid"},
     {"", "FILE|CONTENT|PIECE", "file, content or piece", "/contents?q /contents?after /pieces", "id cid"},

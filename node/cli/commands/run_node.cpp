@@ -75,20 +75,16 @@ result<node_options> options_of(context& c) {
   return o;
 }
 
-void tell(context& c, const std::map<std::string, std::string>& addresses) {
-  if (c.json()) {
-    json::writer w;
-    w.begin_object();
-    for (const auto& [name, url] : addresses)
-      w.member(name, url);
-    w.end_object();
-    return c.object(w.take());
-  }
+void tell(context& c, const std::map<std::string, std::string>& addresses, const std::vector<std::string>& swarm = {}) {
+  if (c.json())
+    return c.object(addresses_json(addresses, swarm));
   for (const auto& [name, url] : addresses) {
     auto label = name;
     label.resize(10, ' ');
     c.line(label + url);
   }
+  for (const auto& address : swarm)
+    c.line("swarm     " + address);
   c.out() << std::flush;
 }
 
@@ -100,7 +96,7 @@ result<int> run_node(context& c) {
   log_to_stderr(options.log_level);
   bool lonely = !options.devnet && options.chain.empty();
   WEIR_TRY(auto node, runtime::start(std::move(options)));
-  tell(c, node->addresses());
+  tell(c, node->addresses(), node->swarm_addresses());
   if (lonely)
     c.note("This node has neither --devnet nor --chain, so it stores data but makes no deals.");
   if (auto file = node->admin_token_file(); !file.empty())

@@ -3,6 +3,7 @@
 
 #include "actors/content/content.hpp"
 #include "node/operations/core/pages.hpp"
+#include "node/operations/ipfs/pinning.hpp"
 
 #include <algorithm>
 
@@ -87,8 +88,7 @@ status add(const context& c, const add_request& q, const reply<pin_view>& done) 
   if (q.name.size() > max_name)
     return fail(errc::too_large, "The name of a pin is too long.", std::to_string(q.name.size()),
                 std::to_string(max_name) + " bytes");
-  return c.ask(done.from<pin>(pin_view::of), slow_ask_time, c.node->actors.keeper,
-               add_pin{pins_as(c.who.owner), q.cid, !q.direct && q.mode != "direct", q.name});
+  return pin_local(c, q.cid, !q.direct && q.mode != "direct", q.name, done.from<pin>(pin_view::of));
 }
 
 struct remove_request {
@@ -109,7 +109,14 @@ status remove(const context& c, const remove_request& q, const reply<nothing>& d
   const auto owner = c.who.admin && !q.owner.value.empty() ? q.owner : pins_as(c.who.owner);
   WEIR_CHECK(check_not_kept(*c.newest(), owner, q.cid,
                             "Disable hot storage instead: `weir ffs push CID --set hot.enabled=false --override`."));
-  return c.ask(done, ask_time, c.node->actors.keeper, remove_pin{owner, q.cid});
+  auto unpin = [c, done, request = remove_pin{owner, q.cid}](bool was_fetching) {
+    const reply<nothing> removed{[done, was_fetching](const error* failure, const void*) {
+      failure == nullptr || (was_fetching && failure->code == errc::not_found) ? done(nothing{}) : done(*failure);
+    }};
+    return c.ask(removed, ask_time, c.node->actors.keeper, request);
+  };
+  const auto tenant = tenant_of(owner);
+  return remove_pin_fetches(c, tenant.value.empty() ? owner : ffs::owner_of(tenant), q.cid, done.after<bool>(unpin));
 }
 
 operations table() {
@@ -117,7 +124,7 @@ operations table() {
       define<list>("pins.list", "GET /pins", allow::reader, "List your pins. The operator sees all."),
       define<add>("pins.add", "POST /pins", allow::writer, "Pin a block or a DAG that this node holds.",
                   {.status = 201}),
-      define<remove>("pins.remove", "DELETE /pins/{cid}", allow::writer, "Remove a pin."),
+      define<remove>("pins.remove", "DELETE /pins/{cid}", allow::writer, "Remove a pin, or cancel its fetch."),
   };
 }
 

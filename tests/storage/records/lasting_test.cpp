@@ -1,5 +1,6 @@
 // What any Weir ever wrote can be read for ever. tests/data/records.txt has a record of each version and each name that
 // a journal may have; lines are only added to it: this test prints those that are missing.
+#include "actors/ipfs/tables.hpp"
 #include "storage/records/codec.hpp"
 #include "storage/records/tables.hpp"
 #include "tests/storage/records/samples.hpp"
@@ -59,6 +60,8 @@ TEST(lasting, records_of_every_version_are_read) {
   auto lines = all_written();
 #define WEIR_EXPECT_(R) expect_lasting<R>(#R, lines);
   WEIR_EACH_RECORD(WEIR_EXPECT_)
+  WEIR_EXPECT_(public_root)
+  WEIR_EXPECT_(dag_fetch)
 #undef WEIR_EXPECT_
 }
 

@@ -1,0 +1,30 @@
+#pragma once
+// The blocking work of the pin queue. Any thread may call it, one at a time for each fetch.
+//
+// A fetch holds its blocks in the ledger under its own id, which a content inherits and a pin takes over. A local table
+// lists the fetches that may hold blocks, so that none are left behind by a crash.
+#include "actors/content/ledger.hpp"
+#include "messages/actors/dag_fetcher.hpp"
+#include "messages/actors/ipfs.hpp"
+#include "messages/types/ipfs.hpp"
+
+namespace weir {
+
+struct fetch_worker {
+  std::shared_ptr<records::record_store> store;
+  std::shared_ptr<block_ledger> ledger;
+  std::shared_ptr<dag_fetcher> network;
+
+  /// Makes the whole DAG durable, and returns a content with its CID and sizes. Blocks of an earlier run are not
+  /// fetched again. After an error the blocks stay until `release`.
+  result<content> fetch(const dag_fetch& request, const std::function<void(const dag_totals&)>& on_progress,
+                        const std::stop_token& stop) const;
+  /// Drops the blocks of a fetch, unless it has become a content.
+  status release(const std::string& id) const;
+  /// The owners and ids of the fetches that have not been released.
+  result<std::vector<std::pair<owner_id, std::string>>> unreleased() const;
+
+  result<chunk> fetch_one(const fetch_block& request, const std::stop_token& stop) const;
+};
+
+} // namespace weir

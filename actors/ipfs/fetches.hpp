@@ -1,0 +1,19 @@
+#pragma once
+// Transactions on the pin queue. Committing one is enough, because the queue's actor follows their events.
+#include "actors/ipfs/tables.hpp"
+#include "actors/support/committer.hpp"
+
+namespace weir {
+
+inline constexpr std::size_t max_fetches_per_owner = 10'000;
+/// Of these, the newest finished ones that are kept. Older ones are deleted.
+inline constexpr std::size_t max_finished_fetches_per_owner = 1'000;
+
+/// Adds a queued fetch to `t`, unless its id exists. The caller sets the request's fields, `id` and `created`.
+/// Errors: overloaded, not_found (the bucket or the instance), forbidden (a user's direct pin).
+status add_fetch(const records::reader& state, const dag_fetch& fetch, transaction_builder& t);
+
+/// Deletes the record, which cancels an unfinished fetch. A finished one leaves its pin or content.
+void remove_fetch(const stored<dag_fetch>& fetch, transaction_builder& t);
+
+} // namespace weir

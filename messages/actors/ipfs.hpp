@@ -1,0 +1,59 @@
+#pragma once
+// Public roots and the pin queue, implemented in actors/ipfs.
+#include "messages/actors/content.hpp"
+#include "messages/actors/store.hpp"
+
+namespace weir {
+
+/// Makes a content or a pin public.
+struct publish_root {
+  weir::cid cid;
+  owner_id owner;     ///< of the content, or of the pin as `pins_as` names it
+  content_id content; ///< empty for the owner's pin
+};
+
+/// Returns one block that the owner may read here, or else from the network. Nothing is stored.
+struct fetch_block {
+  owner_id owner;
+  bool by_operator = false;
+  weir::cid cid;
+  std::vector<std::string> origins{};
+};
+
+/// Like `add_pin`, but only for a DAG that `user` keeps already or that is public.
+struct add_user_pin {
+  owner_id user;
+  add_pin request;
+};
+
+/// Creates a pin from the blocks that a finished fetch holds, without reading them.
+struct add_fetched_pin {
+  add_pin request;
+  content_id holder;
+  std::uint64_t blocks = 0, bytes = 0;
+};
+
+} // namespace weir
+
+CAF_BEGIN_TYPE_ID_BLOCK(weir_ipfs, WEIR_TYPE_IDS(40))
+WEIR_OWN_MESSAGE(weir_ipfs, (weir::publish_root))
+WEIR_OWN_MESSAGE(weir_ipfs, (weir::fetch_block))
+WEIR_OWN_MESSAGE(weir_ipfs, (weir::add_user_pin))
+WEIR_OWN_MESSAGE(weir_ipfs, (weir::add_fetched_pin))
+CAF_END_TYPE_ID_BLOCK(weir_ipfs)
+
+namespace weir {
+
+/// Answers when the record is committed and peers can get every block. Errors: not_found (no such content or pin),
+/// precondition (the content is not local).
+using public_indexer_actor = caf::typed_actor<caf::replies_to<publish_root>::with<nothing>>;
+
+/// The queue follows the table of fetches, so a fetch needs no message: see actors/ipfs/fetches.hpp.
+/// Errors of `fetch_block`: those of `dag_fetcher`, and overloaded.
+using pin_queue_actor = caf::typed_actor<caf::replies_to<fetch_block>::with<chunk>>;
+
+/// Implemented by the keeper. The errors are those of `add_pin`.
+using pin_adder_actor =
+    caf::typed_actor<caf::replies_to<add_user_pin>::with<pin>, caf::replies_to<add_fetched_pin>::with<pin>>;
+
+} // namespace weir
