@@ -3,6 +3,7 @@
 #include "actors/tree.hpp"
 #include "messages/actors/attributes.hpp"
 #include "messages/actors/deal_resolution.hpp"
+#include "messages/actors/ipfs.hpp"
 #include "messages/actors/payments.hpp"
 #include "messages/actors/signing.hpp"
 
@@ -31,6 +32,7 @@ void add_domain_types(caf::actor_system_config& config) {
   config.add_message_types<caf::id_block::weir_deal_resolution>();
   config.add_message_types<caf::id_block::weir_attributes>();
   config.add_message_types<caf::id_block::weir_signing>();
+  config.add_message_types<caf::id_block::weir_ipfs>();
   config.add_message_types<caf::id_block::weir_support>();
   config.add_message_types<caf::id_block::weir_internal>();
   config.add_message_types<caf::id_block::weir_record_writer>();

@@ -69,6 +69,7 @@ struct tree_parts {
   std::map<std::string, ffs::hot_layer_actor> hot_layers; ///< outside of the node, by the operator's names
   outside_world world;
   bool detach = true; ///< false: everything inline, for deterministic tests
+  std::shared_ptr<dag_fetcher> ipfs_network;
 };
 
 /// Where an actor runs in a cluster. A single node runs all three kinds.

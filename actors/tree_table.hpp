@@ -42,6 +42,8 @@
 #include "actors/ffs/jobs/job_alarm.hpp"
 #include "actors/ffs/scheduler/scheduler.hpp"
 #include "actors/ffs/webhooks/webhooks.hpp"
+#include "actors/ipfs/pin_queue.hpp"
+#include "actors/ipfs/public_indexer.hpp"
 #include "actors/pieces/builder.hpp"
 #include "actors/pieces/host.hpp"
 #include "actors/pieces/prover.hpp"
@@ -124,6 +126,12 @@ WEIR_ACTOR(collection_editor, collection_editor_actor, every_node, true,
            spawn_collection_editor(system, env()))
 WEIR_ACTOR(object_store,     object_store_actor,     every_node,  options.api,
            spawn_object_store(system, env(), ledger, actors.collection_editor))
+
+// IPFS
+WEIR_ACTOR(public_indexer,   public_indexer_actor,   every_node,  parts.ipfs_network,
+           spawn_public_indexer(system, env(), parts.blocks, parts.ipfs_network))
+WEIR_ACTOR(pin_queue,        pin_queue_actor,        leader_only, options.api && parts.ipfs_network,
+           spawn_pin_queue(system, env(), {ledger, parts.ipfs_network, actors.keeper, actors.public_indexer}))
 
 // FFS
 WEIR_ACTOR(hot_store,        ffs::hot_layer_actor,   leader_only, runs_ffs(),

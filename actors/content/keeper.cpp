@@ -2,9 +2,12 @@
 
 #include "actors/content/pin_holders.hpp"
 #include "actors/content/store_report.hpp"
+#include "actors/ipfs/public_roots.hpp"
+#include "actors/ipfs/readable_blocks.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/quota.hpp"
 #include "actors/support/self.hpp"
+#include "messages/actors/ipfs.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/accounts.hpp"
 
@@ -14,6 +17,7 @@ namespace weir {
 
 namespace {
 
+using keeper_impl = keeper_actor::extend_with<pin_adder_actor>;
 using worker_actor = caf::typed_actor<caf::replies_to<collect_garbage>::with<garbage>,
                                       caf::replies_to<check_store>::with<store_report_ptr>,
                                       caf::replies_to<atom::status>::with<store_stat_ptr>>;
@@ -64,17 +68,54 @@ worker_actor::behavior_type worker(worker_actor::pointer self, domain d, std::sh
 }
 
 struct keeper_state {
-  explicit keeper_state(keeper_actor::pointer self) : self{self} {}
+  explicit keeper_state(keeper_impl::pointer self) : self{self} {}
 
   worker_actor helper() const {
     return d.detach ? self->spawn<caf::detached>(worker, d, ledger, restorer)
                     : self->spawn(worker, d, ledger, restorer);
   }
 
-  /// A pin of an instance or a user counts for its quota; one that is too much goes again.
   caf::result<pin> add(const add_pin& wanted) {
+    return within_quota(wanted, [&] { return pins->add(wanted, d.world.wall().value, until_stopped(d)); });
+  }
+
+  /// A direct pin is checked as a whole DAG too, because it lets its owner read below its root.
+  caf::result<pin> add(const add_user_pin& m) {
+    readable_blocks readable{d.commits.records, ledger->blocks(), m.user, false};
+    if (auto allowed = readable.check_dag(m.request.cid, until_stopped(d)); !allowed)
+      return to_caf(allowed.error());
+    return add(m.request);
+  }
+
+  caf::result<pin> add(const add_fetched_pin& m) {
+    const auto& r = m.request;
+    const pin made{r.owner, r.cid, r.recursive, r.name, d.world.wall().value, m.blocks, m.bytes};
+    return within_quota(r, [&] { return pins->take_over(made, m.holder); });
+  }
+
+  /// The pin stops being public first, so that a crash cannot leave a public root without its pin.
+  caf::result<nothing> remove(const remove_pin& wanted) {
+    auto withdraw = [wanted](const records::reader& newest) -> result<transaction_builder> {
+      transaction_builder t;
+      WEIR_TRY(const auto roots, find_public_roots(newest, wanted.cid));
+      for (const auto& root : roots)
+        if (root.value.owner == wanted.owner && root.value.content.value.empty())
+          remove_public_root(root, t);
+      return t;
+    };
+    auto answer = self->make_response_promise<nothing>();
+    auto unpin = [this, wanted, answer](const status& withdrawn) mutable {
+      const auto removed = withdrawn ? pins->remove(wanted) : withdrawn;
+      removed ? answer.deliver(nothing{}) : answer.deliver(to_caf(removed.error()));
+    };
+    d.commits.commit(self, withdraw, unpin, {.patient = false});
+    return answer;
+  }
+
+  /// A pin of an instance or a user counts for its quota; one that is too much goes again.
+  caf::result<pin> within_quota(const add_pin& wanted, const std::function<result<pin>()>& make) {
     auto before = find_pin(d.records(), wanted.owner, wanted.cid);
-    auto made = before ? pins->add(wanted, d.world.wall().value, until_stopped(d)) : result<pin>{before.error()};
+    auto made = before ? make() : result<pin>{before.error()};
     auto of = tenant_of(wanted.owner);
     const bool has_quota = !of.value.empty() || d.look()->get<accounts::user>(wanted.owner).ok();
     if (!made || !has_quota || (*before && (*before)->bytes >= made->bytes))
@@ -99,15 +140,15 @@ struct keeper_state {
   }
 
   static constexpr const char* name = "keeper";
-  keeper_actor::pointer self;
+  keeper_impl::pointer self;
   domain d;
   std::shared_ptr<block_ledger> ledger;
   restorer_actor restorer;
   std::unique_ptr<pin_set> pins;
 };
 
-keeper_actor::behavior_type keeper(self_of<keeper_actor, keeper_state> self, domain d,
-                                   std::shared_ptr<block_ledger> ledger, pin_copy copy, restorer_actor restorer) {
+keeper_impl::behavior_type keeper(self_of<keeper_impl, keeper_state> self, domain d,
+                                  std::shared_ptr<block_ledger> ledger, pin_copy copy, restorer_actor restorer) {
   prepare(self);
   auto& state = self->state;
   state.pins = std::make_unique<pin_set>(d.commits.records, ledger, std::move(copy));
@@ -121,11 +162,13 @@ keeper_actor::behavior_type keeper(self_of<keeper_actor, keeper_state> self, dom
                   to_string(parted.error()));
   return {
       [self](const add_pin& wanted) { return self->state.add(wanted); },
-      [self](const remove_pin& wanted) { return reply(self->state.pins->remove(wanted)); },
+      [self](const remove_pin& wanted) { return self->state.remove(wanted); },
       [self](const list_pins& wanted) { return reply(pins_in(self->state.d.records(), wanted)); },
       [self](const collect_garbage& wanted) { return self->delegate(self->state.helper(), wanted); },
       [self](const check_store& wanted) { return self->delegate(self->state.helper(), wanted); },
       [self](atom::status verb) { return self->delegate(self->state.helper(), verb); },
+      [self](const add_user_pin& wanted) { return self->state.add(wanted); },
+      [self](const add_fetched_pin& wanted) { return self->state.add(wanted); },
   };
 }
 

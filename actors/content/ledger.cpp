@@ -1,5 +1,6 @@
 #include "actors/content/ledger.hpp"
 
+#include "actors/content/holdings.hpp"
 #include "actors/content/pin_holders.hpp"
 #include "actors/content/unpinned.hpp"
 #include "storage/ipld/links.hpp"
@@ -132,6 +133,30 @@ result<std::vector<content_id>> holders_of_block(const records::record_store& re
                                   return found.size() < limit;
                                 }));
   return found;
+}
+
+result<bool> holds_block(const records::record_store& records, const content_id& holder, const cid& block) {
+  WEIR_TRY(const auto row, records.local_find(holdings_table, key_of(holder.value, text_of(block))));
+  return row.has_value();
+}
+
+status move_holdings(records::record_store& records, const content_id& from, const content_id& to) {
+  for (std::string after;;) {
+    std::vector<local_mutation> rows;
+    WEIR_CHECK(records.local_scan(holdings_table, {records::encode_prefix(from.value), after},
+                                  [&](std::string_view key, std::string_view) {
+                                    const auto block = key.substr(records::encode_prefix(from.value).size());
+                                    rows.push_back({holders_table, key_of(block, to.value), std::string{}});
+                                    rows.push_back({holdings_table, key_of(to.value, block), std::string{}});
+                                    rows.push_back({holders_table, key_of(block, from.value), std::nullopt});
+                                    rows.push_back({holdings_table, std::string{key}, std::nullopt});
+                                    return rows.size() < 16 * slice;
+                                  }));
+    if (rows.empty())
+      return {};
+    after = rows.back().key;
+    WEIR_CHECK(records.local_write(rows, durability::lazy));
+  }
 }
 
 result<std::uint64_t> block_ledger::release(const content_id& holder, const std::function<bool(const cid&)>& except) {

@@ -113,6 +113,8 @@ status block_search::search_links(block_source& blocks) {
     }
     if (is_wanted(*id) || std::ranges::any_of(links, is_wanted))
       found_ = holder;
+    const auto is_exact = [&](const cid& link) { return is_wanted(link) && link.codec() == block_.codec(); };
+    found_by_link_ = is_exact(*id) || std::ranges::any_of(links, is_exact);
     std::multimap<std::uint64_t, cid> nearest_first;
     for (const auto& link : links)
       if (!found_ && link.codec() != codec::raw) {

@@ -103,6 +103,14 @@ constexpr std::array kinds{
     event_info{user_deleted, "user.deleted", "A user and all of the user's data were deleted."},
     event_info{invitation_created, "invitation.created", "An invitation was created."},
     event_info{invitation_revoked, "invitation.revoked", "An invitation was revoked."},
+    event_info{public_added, "public.added", "A content or a pin was made public."},
+    event_info{public_removed, "public.removed", "A content or a pin is no longer public."},
+    event_info{fetch_queued, "fetch.queued", "A DAG was put in the pin queue."},
+    event_info{fetch_started, "fetch.started", "The fetch of a DAG started."},
+    event_info{fetch_progress, "fetch.progress", "A fetch received more blocks. Sent at most once a second."},
+    event_info{fetch_done, "fetch.done", "A fetched DAG became a pin or a content."},
+    event_info{fetch_failed, "fetch.failed", "A fetch ended with an error."},
+    event_info{fetch_removed, "fetch.removed", "A fetch was cancelled or forgotten."},
 };
 
 } // namespace listed
@@ -115,7 +123,7 @@ constexpr bool kinds_in_order() {
   return true;
 }
 static_assert(kinds_in_order(), "the kinds follow the order of the enumeration");
-static_assert(kinds.back().kind == event_kind::invitation_revoked, "a kind without an entry");
+static_assert(kinds.back().kind == event_kind::fetch_removed, "a kind without an entry");
 
 } // namespace
 

@@ -104,6 +104,14 @@ enum class event_kind : std::uint16_t {
   user_deleted,
   invitation_created,
   invitation_revoked,
+  public_added,
+  public_removed,
+  fetch_queued,
+  fetch_started,
+  fetch_progress,
+  fetch_done,
+  fetch_failed,
+  fetch_removed,
 };
 
 struct event_info {

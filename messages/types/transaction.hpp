@@ -42,6 +42,8 @@ enum class table_id : std::uint8_t {
   ffs_webhooks = 25,
   ffs_defaults = 26,
   content_order = 27, ///< index: (order, place in it, owner, content) → empty
+  public_roots = 28,
+  fetches = 29,
   users = 56,
   user_keys = 57,
   invitations = 58,

@@ -1,4 +1,5 @@
 #include "node/cli/commands/collections.hpp"
+#include "node/cli/commands/ipfs.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/tools/tools.hpp"
 
@@ -20,6 +21,7 @@ constexpr std::array command_groups{
     wallet_commands,
     pin_and_token_commands,
     user_commands,
+    ipfs_commands,
     ffs_commands,
     devnet_commands,
     cid_commands,

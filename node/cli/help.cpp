@@ -52,6 +52,7 @@ std::vector<std::pair<std::string, definitions>> commands_by_task() {
       {"Manage deals and funds",
        {{"deal, provider, piece", "Inspect deals, storage providers and pieces"},
         {"estimate, wallet", "Estimate costs, manage addresses and keys"}}},
+      {"Join the IPFS network", {{"swarm, peering, public", "Manage peers, and choose what they may fetch"}}},
       {"Share the node", {{"user, token, ffs", "Manage users, tokens and tenants (FFS instances)"}}},
       {"Work with CARs and DAGs",
        {{"dag", "Import, export and inspect DAGs"},

@@ -39,6 +39,8 @@ status check_options(const node_options& o) {
   if (!is_loopback(o.rpc) && o.rpc_cert.empty())
     return fail(errc::usage, "--rpc needs TLS when it is not on loopback. Pass --rpc-cert FILE and --rpc-key FILE.",
                 o.rpc);
+  if (o.swarm.empty() && !(o.bootstrap.empty() && o.swarm_announce.empty() && o.allow_peers.empty()))
+    return fail(errc::usage, "--bootstrap, --swarm-announce and --allow-peers need --swarm.");
   if (!o.chain_token_file.empty() && o.chain.empty())
     return fail(errc::usage, "--chain-token-file needs --chain.");
   if (o.hot_layer != built_in_layer && !o.hot_layers.contains(o.hot_layer))

@@ -3,6 +3,7 @@
 #include "actors/providers/select.hpp"
 #include "node/cli/units.hpp"
 #include "node/config/options.hpp"
+#include "node/config/swarm_settings.hpp"
 #include "node/config/values.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
@@ -65,6 +66,32 @@ constexpr auto all_settings = std::to_array<setting>({
      [](node_options& o, text t) {
        return into_http_url(o.public_url, t.substr(0, t.find_last_not_of('/') + 1)); // a path is put behind it
      }},
+    {"swarm", "MULTIADDR,…", "listen addresses of the IPFS (libp2p) host, as in /ip4/0.0.0.0/tcp/4001",
+     "none, so the node has no peers", [](node_options& o, text t) { return into_listen_addresses(o.swarm, t); }},
+    {"swarm-announce", "MULTIADDR,…", "addresses at which peers reach --swarm", "its listen addresses",
+     [](node_options& o, text t) { return into_multiaddrs(o.swarm_announce, t); }},
+    {"swarm-security", "tls|noise|both", "security protocols of the swarm", "both",
+     [](node_options& o, text t) {
+       return into_choice(o.swarm_security, t, {"tls", "noise", "both"});
+     }},
+    {"swarm-connections", "NUMBER", "maximum connections to peers", "512",
+     [](node_options& o, text t) { return into_number_between(o.swarm_connections, t, 1, 100'000); }},
+    {"bootstrap", "MULTIADDR,…", "peers through which the node joins a network; `public` is the public IPFS network",
+     "none", [](node_options& o, text t) { return into_bootstrap_peers(o.bootstrap, t); }},
+    {"share", "public|all", "blocks that every peer may fetch: those below public roots, or all as Kubo does", "public",
+     [](node_options& o, text t) {
+       return into_choice(o.share, t, {"public", "all"});
+     }},
+    {"allow-peers", "PEER,…", "ids of the peers that may also fetch private blocks", "none",
+     [](node_options& o, text t) { return into_peer_ids(o.allow_peers, t); }},
+    {"fetch-gateways", "URL,…", "trustless gateways that fetches ask for blocks that no peer has", "none",
+     [](node_options& o, text t) { return into_gateway_urls(o.fetch_gateways, t); }},
+    {"fetch-timeout", "SECONDS", "time without a new block after which a fetch fails", "60",
+     [](node_options& o, text t) { return into_number_between(o.fetch_timeout_s, t, 1, 604'800); }},
+    {"max-fetch-size", "SIZE", "largest DAG that a fetch accepts", "1TiB",
+     [](node_options& o, text t) { return into(o.max_fetch_size, cli::parse_size(t)); }},
+    {"private-origins", "", "allow users to fetch from loopback and private addresses", "off",
+     [](node_options& o, text t) { return into_switch(o.private_origins, t); }},
     {"devnet", "", "run a simulated chain and eight providers inside the node", "off",
      [](node_options& o, text t) { return into_switch(o.devnet, t); }},
     {"chain", "URL", "JSON-RPC endpoint of a Lotus node or gateway (http or https)", "none, so no deals are made",
@@ -72,19 +99,20 @@ constexpr auto all_settings = std::to_array<setting>({
     {"chain-token-file", "FILE", "file with the API token for --chain", "none",
      [](node_options& o, text t) { return into_path(o.chain_token_file, t); }},
     {"wallet-key-file", "FILE",
-     "key file or passphrase file that encrypts the wallet keys; WEIR_WALLET_PASSPHRASE is an alternative",
+     "key file or passphrase file that encrypts the wallet keys; WEIR_WALLET_PASSPHRASE is an "
+     "alternative",
      "a generated key file in the data folder",
      [](node_options& o, text t) { return into_path(o.wallet_key_file, t); }},
     {"role", "api|core|both",
      "run only the uploading (api) or only the deal-making (core) actors; a working node needs both", "both",
      [](node_options& o, text t) { return into_role(o.role, t); }},
     {"tls-in-front", "",
-     "a TLS proxy is in front of --api and --gateway, so every request needs a token; required off loopback", "off",
-     [](node_options& o, text t) { return into_switch(o.tls_in_front, t); }},
+     "a TLS proxy is in front of --api and --gateway, so every request needs a token; required off "
+     "loopback",
+     "off", [](node_options& o, text t) { return into_switch(o.tls_in_front, t); }},
     {"log-level", "LEVEL", "trace, debug, info, warn, error or off", "info",
-     [](node_options& o, text t) {
-       return into_choice(o.log_level, t, {"trace", "debug", "info", "warn", "error", "off"});
-     }},
+     [](node_options& o,
+        text t) { return into_choice(o.log_level, t, {"trace", "debug", "info", "warn", "error", "off"}); }},
     {"bucket-size", "SIZE", "default size at which a bucket is packed", "16GiB",
      [](node_options& o, text t) { return into(o.bucket_size, cli::parse_size(t)); }},
     {"small-block", "SIZE",
@@ -172,6 +200,7 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
   auto size = [](std::uint64_t said, std::uint64_t standard) { return std::to_string(said == 0 ? standard : said); };
   auto out = hot_layers_in_force(o.hot_layers);
   out.merge(schedulers_in_force(o.schedulers));
+  out.merge(swarm_settings_in_force(o));
   out.merge(std::map<std::string, std::string>{
       {"data", o.data},
       {"api", o.api},

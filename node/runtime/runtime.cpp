@@ -2,6 +2,7 @@
 
 #include "actors/records/record_store.hpp"
 #include "messages/support/log.hpp"
+#include "node/operations/ipfs/ipfs_services.hpp"
 #include "node/runtime/ask.hpp"
 #include "node/runtime/first_start.hpp"
 #include "node/runtime/runtime_parts.hpp"
@@ -36,8 +37,10 @@ result<std::unique_ptr<runtime>> runtime::start(node_options options) {
   auto& i = *out->impl_;
   remove_addresses(i.folder.root());
   WEIR_CHECK(i.open_storage());
+  WEIR_TRY(i.ipfs, api::ipfs_services::start(i.options, i.folder.root(), i.records, i.blocks));
   i.start_records();
   WEIR_CHECK(i.bind());
+  i.doors->services().ipfs = i.ipfs;
   WEIR_CHECK(i.open_network());
   WEIR_TRY(i.layers, hot_layers::open(*i.system, i.options.hot_layers, i.records));
   i.grow();
@@ -52,7 +55,7 @@ result<std::unique_ptr<runtime>> runtime::start(node_options options) {
   i.shorten_journal_hourly();
   i.say(event_kind::node_started);
   i.folder.keep_reserve(); // first, so that a node that has announced itself can be killed without losing it
-  write_addresses(i.folder.root(), i.addresses());
+  write_addresses(i.folder.root(), i.addresses(), out->swarm_addresses());
   // CAF keeps its logger for the thread that made the system, and the system's end waits for
   // the logger's: without this a node could be stopped only by the thread that started it.
   caf::logger::set_current_actor_system(nullptr);
@@ -119,6 +122,7 @@ tree_parts runtime::impl::parts_of_tree() const {
   parts.poster = net->poster;
   parts.hot_layers = layers->all();
   parts.world = world;
+  parts.ipfs_network = ipfs->fetcher;
   return parts;
 }
 
@@ -190,6 +194,7 @@ void runtime::stop() {
   i.domain = tree{};
   if (i.doors)
     i.doors->stop();
+  i.ipfs->stop();
   if (i.layers)
     i.layers->stop();
   if (i.net)
@@ -209,6 +214,10 @@ void runtime::stop() {
 
 std::map<std::string, std::string> runtime::addresses() const {
   return impl_->addresses();
+}
+
+std::vector<std::string> runtime::swarm_addresses() const {
+  return impl_->ipfs->host ? impl_->ipfs->host->info().texts() : std::vector<std::string>{};
 }
 
 std::string runtime::admin_token_file() const {

@@ -21,6 +21,8 @@ public:
 
   /// URLs of "api", "gateway", "pieces", and of a devnet "devnet" and "rpc".
   std::map<std::string, std::string> addresses() const;
+  /// Multiaddrs that end in /p2p/ID; none without --swarm.
+  std::vector<std::string> swarm_addresses() const;
   /// Where a first start put the admin's token; empty otherwise.
   std::string admin_token_file() const;
 

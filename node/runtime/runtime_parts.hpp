@@ -31,6 +31,7 @@ struct runtime::impl {
   std::shared_ptr<records::record_store> records;
   std::shared_ptr<block_store> blocks;
   std::shared_ptr<filecoin::keystore> keys;
+  std::shared_ptr<api::ipfs_services> ipfs;
   config settings;
   std::unique_ptr<caf::actor_system> system;
   watch_hub_actor hub;

@@ -54,6 +54,10 @@ inline constexpr std::string_view crash_names[] = {
     "offload.after_drop",    // blocks are gone, piece files maybe not
     "remove.before_drop",    // committed as removed, blocks still here
     "restore.before_commit", // blocks are back, not yet committed as local
+    // actors/ipfs
+    "fetch.checkpoint", // a part of the DAG is durable
+    "fetch.stored",     // all of it is, but it is no pin or content yet
+    "fetch.kept",       // it is one, but the fetch has not been recorded as done
     // actors/buckets
     "bucket.assigned", // contents were put in a bucket
     "bucket.ready",    // a bucket was found ready, nothing packed

@@ -4,6 +4,7 @@
 #include "node/api/core/idempotency.hpp"
 #include "node/api/streams/blocks.hpp"
 #include "node/api/streams/object_upload.hpp"
+#include "node/api/streams/swarm_watch.hpp"
 #include "node/operations/schema/json.hpp"
 
 #include <algorithm>
@@ -105,9 +106,10 @@ status start_operation(const operation& op, call c) {
 const operations& all_operations() {
   static const operations all = [] {
     auto found = core_operations();
-    for (const auto& group : {upload_stream_operations(), object_stream_operations(), download_operations(),
-                              watch_operations(), ffs_watch_operations(), session_operations(), login_operations(),
-                              monitoring_operations(), block_stream_operations(), other_listener_operations()})
+    for (const auto& group :
+         {upload_stream_operations(), object_stream_operations(), download_operations(), watch_operations(),
+          ffs_watch_operations(), swarm_watch_operations(), session_operations(), login_operations(),
+          monitoring_operations(), block_stream_operations(), other_listener_operations()})
       found.insert(found.end(), group.begin(), group.end());
     return found;
   }();

@@ -23,6 +23,9 @@ namespace weir::api {
   X(store)                                                                                                             \
   X(dag)                                                                                                               \
   X(pin)                                                                                                               \
+  X(fetch)                                                                                                             \
+  X(public_root)                                                                                                       \
+  X(swarm)                                                                                                             \
   X(wallet)                                                                                                            \
   X(seed)                                                                                                              \
   X(token)                                                                                                             \
