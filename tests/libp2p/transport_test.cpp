@@ -177,6 +177,28 @@ TEST_F(yamux_session, answers_pings_and_ignores_unknown_streams) {
   EXPECT_EQ(output(), frame(frame_type::ping, yamux::ack, 0, 42));
 }
 
+TEST_F(yamux_session, a_response_without_a_request_ends_only_after_a_round_trip) {
+  for (std::uint32_t id : {1U, 3U})
+    must(feed(frame(frame_type::window_update, yamux::syn, id, 0)));
+  output();
+  loop.run([this] {
+    for (const auto& opened : streams)
+      dynamic_cast<yamux::muxed_stream&>(*opened).set_protocol("/test");
+  });
+  auto respond = [this](std::size_t index) {
+    loop.run([&] {
+      streams.at(index)->write(bytes(5, 'x'));
+      streams.at(index)->close_write();
+    });
+    return output();
+  };
+  EXPECT_EQ(respond(0), concat(frame(frame_type::data, 0, 1, 5), frame(frame_type::ping, yamux::syn, 0, 1)));
+  must(feed(frame(frame_type::ping, yamux::ack, 0, 1)));
+  EXPECT_EQ(output(), frame(frame_type::window_update, yamux::fin, 1, 0));
+  must(feed(frame(frame_type::data, 0, 3, 1)));
+  EXPECT_EQ(respond(1), frame(frame_type::data, yamux::fin, 3, 5));
+}
+
 TEST_F(yamux_session, a_writer_stops_at_the_window) {
   must(feed(frame(frame_type::window_update, yamux::syn, 1, 0)));
   output();

@@ -31,7 +31,8 @@ public:
 
   /// Wraps the stream in the pointer that its user holds. Call it once.
   stream_ptr make_handle();
-  void set_protocol(std::string name) { protocol_ = std::move(name); }
+  /// Call it when multistream-select has ended.
+  void set_protocol(std::string name);
 
   const peer_id& peer() const override { return peer_; }
   const std::string& protocol() const override { return protocol_; }
@@ -48,6 +49,7 @@ private:
 
   void on_data(bytes_view data);
   void on_fin();
+  void on_pong();
   void on_window_update(std::uint32_t delta);
   /// Appends the next frame to `out`. Returns whether another is ready.
   bool produce(bytes& out);
@@ -96,6 +98,9 @@ private:
   std::uint64_t send_credit_ = initial_window;
   handler<void> on_drained_;
   bool write_closed_ = false, fin_sent_ = false, scheduled_ = false;
+  /// js-libp2p discards data whose FIN arrives before it has processed the protocol's confirmation. Until the dialer
+  /// has shown that it did, the FIN waits for the answer to a ping that carries the stream's id.
+  enum class fin_gate : std::uint8_t { open, needs_ping, awaits_pong } gate_ = fin_gate::open;
 };
 
 struct session_options {

@@ -66,6 +66,8 @@ status session::begin_frame() {
   if (type == frame_type::ping) {
     if ((frame_flags_ & syn) != 0)
       send_control(frame_type::ping, ack, 0, length);
+    else if (auto pinged = streams_.find(length); pinged != streams_.end())
+      pinged->second->on_pong();
     return {};
   }
   if ((frame_flags_ & syn) != 0)

@@ -34,6 +34,19 @@ stream_ptr muxed_stream::make_handle() {
   return stream_ptr{this, [self = shared_from_this()](stream*) mutable { std::exchange(self, nullptr)->abandon(); }};
 }
 
+void muxed_stream::set_protocol(std::string name) {
+  protocol_ = std::move(name);
+  if (session_ && session_->is_inbound(id_) && buffered().empty() && !input_ended_)
+    gate_ = fin_gate::needs_ping;
+}
+
+void muxed_stream::on_pong() {
+  if (!session_ || gate_ != fin_gate::awaits_pong)
+    return;
+  gate_ = fin_gate::open;
+  session_->schedule(*this);
+}
+
 void muxed_stream::read_some(std::size_t max_size, milliseconds timeout, read_handler done) {
   start_read(max_size, false, timeout, std::move(done));
 }
@@ -131,6 +144,8 @@ void muxed_stream::watch_reads() {
 void muxed_stream::on_data(bytes_view data) {
   if (!session_ || input_ended_)
     return;
+  if (gate_ == fin_gate::needs_ping)
+    gate_ = fin_gate::open;
   auto size = data.size();
   if (abandoned_)
     return grant(size);
@@ -210,7 +225,11 @@ void muxed_stream::on_window_update(std::uint32_t delta) {
 
 bool muxed_stream::produce(bytes& out) {
   auto size = std::min({queued_, max_frame_data, static_cast<std::size_t>(send_credit_)});
-  bool last = write_closed_ && !fin_sent_ && size == queued_;
+  if (write_closed_ && queued_ == 0 && gate_ == fin_gate::needs_ping) {
+    put_header(out, frame_type::ping, syn, 0, id_);
+    gate_ = fin_gate::awaits_pong;
+  }
+  bool last = write_closed_ && !fin_sent_ && size == queued_ && gate_ == fin_gate::open;
   if (size == 0 && !last)
     return false;
   put_header(out, size > 0 ? frame_type::data : frame_type::window_update, last ? fin : 0, id_, size);
@@ -229,7 +248,7 @@ bool muxed_stream::produce(bytes& out) {
   watch_writes();
   notify_drained();
   detach_if_closed();
-  return queued_ > 0 && send_credit_ > 0;
+  return queued_ > 0 ? send_credit_ > 0 : write_closed_ && gate_ == fin_gate::needs_ping;
 }
 
 /// Limits how long the peer may leave data unread, or leave a released stream open.
