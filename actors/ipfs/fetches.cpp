@@ -47,4 +47,11 @@ void remove_fetch(const stored<dag_fetch>& fetch, transaction_builder& t) {
   t.say(event_kind::fetch_removed, fetch.value.id, fetch.value.owner, {records::fact("cid", fetch.value.cid)});
 }
 
+result<transaction_builder> remove_fetches_of(const records::reader& state, const owner_id& owner) {
+  transaction_builder t;
+  WEIR_CHECK(state.each<dag_fetch>([&](const stored<dag_fetch>& fetch) { remove_fetch(fetch, t); },
+                                   {records::encode_prefix(owner), {}}));
+  return t;
+}
+
 } // namespace weir

@@ -15,5 +15,7 @@ status add_fetch(const records::reader& state, const dag_fetch& fetch, transacti
 
 /// Deletes the record, which cancels an unfinished fetch. A finished one leaves its pin or content.
 void remove_fetch(const stored<dag_fetch>& fetch, transaction_builder& t);
+/// Deletes all fetches of an owner who is being deleted. The transaction is empty when there are none.
+result<transaction_builder> remove_fetches_of(const records::reader& state, const owner_id& owner);
 
 } // namespace weir

@@ -87,12 +87,12 @@ def identity_and_peering_survive_a_restart(folder: pathlib.Path) -> None:
         check(again.id == b.id, "the peer id changed")
         peering = again.api.get("/api/v1/peering")
         check(not peering["running"] and [p["id"] for p in peering["items"]] == [a.id], f"the list is {peering}")
-        again("peering", "add", a.address)
-        again("peering", "start")
-        await_peers(again, lambda s: [p["id"] for p in s["items"]] == [a.id])
         again("peering", "rm", a.id)
         check(again("peering", "ls") == [], "the peer is still listed")
         again("peering", "rm", a.id, expect=1)
+        again("peering", "add", a.address)
+        again("peering", "start")
+        await_peers(again, lambda s: [p["id"] for p in s["items"]] == [a.id])
 
 
 def unknown_peer_id() -> str:
@@ -149,9 +149,10 @@ def a_killed_fetch_resumes_and_missing_cids_block_no_other(folder: pathlib.Path)
         missing = [b.api.post("/api/v1/fetches", {"cid": NOWHERE, "origins": [a.address]}) for _ in range(10)]
         fetch = b.api.post("/api/v1/fetches", {"cid": root, "origins": [a.address], "content": {"name": "large"}})
         check(b.process.wait_exit() == CRASHED, "the node did not reach a checkpoint")
+        sent = a.traffic("bytesSent")
         b.process.start(WEIR_CRASH_AT="fetch.kept")
         check(b.process.wait_exit() == CRASHED, "the node did not finish the transfer")
-        check(a.traffic("bytesSent") < 2 * size, "the fetch started again from nothing")
+        check(a.traffic("bytesSent") - sent < size, "the fetch started again from nothing")
         b.start()
         check(b.ended(fetch)["state"] == "done", "the fetch did not end")
         check(b.traffic("blocksReceived") == 0 and len(b("ls")) == 1, "the last step was not repeated exactly")
@@ -240,7 +241,28 @@ def users_may_not_name_private_addresses(folder: pathlib.Path) -> None:
         check(b.ended(fetch)["state"] == "failed" and a("swarm", "peers") == [] and asked == [], "a private address was dialed")
 
 
+def fetches_count_for_quotas_and_end_with_their_owner(folder: pathlib.Path) -> None:
+    small, large = ipld.block(ipld.RAW, bytes(600)), ipld.block(ipld.RAW, bytes(700))
+    with (gateway({raw_path(block): block[1] for block in (small, large)}) as (url, _),
+          swarm_node(folder / "a", "--fetch-gateways", url, "--fetch-timeout", 3600) as a):
+        user = a.api.post("/api/v1/users", {"name": "ann", "quota": 1000})
+        tenant = a.api.post("/api/v1/ffs/instances", {"name": "tenant"})
+        a.api.request("PATCH", f"/api/v1/ffs/instances/{tenant['id']}", {"limits": {"bytes": 1000}})
+        for token in (("--token", user["token"]), ("--token", tenant["token"])):
+            a("pin", "add", ipld.text(small[0]), "--fetch", "--wait", "--public", *token)
+            [fetch] = a("pin", "add", ipld.text(large[0]), "--fetch", *token)
+            check(a.ended(fetch)["problem"]["code"] == "too-large", f"it ended as {a.ended(fetch)}")
+            a("pin", "add", NOWHERE, "--fetch", *token)
+        check(len(a("public", "ls")) == 2, "the pins are not public")
+        a.api.request("DELETE", "/api/v1/users/ann")
+        a.api.request("DELETE", f"/api/v1/ffs/instances/{tenant['id']}")
+        a.watch.wait_for(lambda e: e["kind"] == "user.deleted")
+        left = [item for name in ("fetches", "pins", "public-roots") for item in a.api.everything(f"/api/v1/{name}")]
+        check(left == [], f"the deleted owners left {left}")
+
+
 if __name__ == "__main__":
     run_tests([identity_and_peering_survive_a_restart, peers_get_only_what_is_public,
                a_killed_fetch_resumes_and_missing_cids_block_no_other, gateways_are_verified_and_bounded,
-               users_get_no_private_blocks_of_others, users_may_not_name_private_addresses])
+               users_get_no_private_blocks_of_others, users_may_not_name_private_addresses,
+               fetches_count_for_quotas_and_end_with_their_owner])

@@ -116,14 +116,6 @@ result<transaction_builder> erase_open_buckets(const records::reader& state, con
   return t;
 }
 
-/// Their events cancel the running ones.
-result<transaction_builder> remove_fetches(const records::reader& state, const owner_id& owner) {
-  transaction_builder t;
-  WEIR_CHECK(state.each<dag_fetch>([&](const stored<dag_fetch>& f) { remove_fetch(f, t); },
-                                   {records::encode_prefix(owner), {}}));
-  return t;
-}
-
 /// Configs, jobs, logs and the rest; an empty transaction when nothing is left.
 result<transaction_builder> erase_records(const records::reader& state, const instance_id& of) {
   transaction_builder t;
@@ -268,7 +260,7 @@ result<transaction_builder> remove_slice(const records::reader& state, const ins
     content gone;
     return weir::remove(state, remove_content{owner_of(id), *left, true}, now, time, gone);
   }
-  WEIR_TRY(auto fetches, remove_fetches(state, owner_of(id)));
+  WEIR_TRY(auto fetches, remove_fetches_of(state, owner_of(id)));
   if (!fetches.empty())
     return fetches;
   WEIR_TRY(auto names, erase_names(state, owner_of(id), how.names));
