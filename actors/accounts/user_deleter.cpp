@@ -3,6 +3,7 @@
 #include "actors/accounts/users.hpp"
 #include "actors/content/content.hpp"
 #include "actors/content/pins.hpp"
+#include "actors/ipfs/fetches.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
@@ -58,6 +59,9 @@ struct user_deleter_state {
     transaction_builder t;
     WEIR_TRY(const auto account, state.get<user>(current));
     if (account.value.deleted)
+      return t;
+    WEIR_TRY(t, remove_fetches_of(state, current));
+    if (!t.empty())
       return t;
     std::optional<stored<content>> found;
     std::size_t examined = 0;
