@@ -59,8 +59,7 @@ status tar_stream::append_entry(bytes& out, const cid& id, const std::string& pa
     entry.type = tar_entry::kind::symlink;
     symlinks_.insert(std::hash<std::string>{}(path));
   } else {
-    entry.type = tar_entry::kind::folder;
-    entry.path += '/';
+    entry.type = tar_entry::kind::folder; // Kubo's client refuses a name that ends in a slash.
     entry.mode = 0755;
     folders_.push_back({path, folder_cursor{id}});
   }

@@ -4,6 +4,7 @@
 #include "actors/content/pin_holders.hpp"
 #include "actors/content/pins.hpp"
 #include "actors/content/unpinned.hpp"
+#include "node/operations/ipfs/ipfs_services.hpp"
 #include "storage/hash/cid_names.hpp"
 
 #include <caf/send.hpp>
@@ -45,7 +46,7 @@ void block_import::run(const std::function<status()>& step, bool last,
   if (!who.instance.value.empty())
     return done(fail(errc::forbidden, "An FFS instance cannot import unpinned blocks, because its quota would not "
                                       "count them. Upload the data instead."));
-  auto write = [to = target_, store = context_.node->commits.records, step, last,
+  auto write = [to = target_, store = context_.node->commits.records, ipfs = context_.node->ipfs, step, last,
                 who](const std::shared_ptr<block_ledger>& ledger) -> status {
     if (!to->sink) {
       WEIR_TRY(const auto quota, accounts::bytes_left(*store->snapshot(), *store, who.owner));
@@ -56,7 +57,12 @@ void block_import::run(const std::function<status()>& step, bool last,
     auto outcome = step();
     if (auto counted = to->sink->check_limit(); outcome)
       outcome = std::move(counted);
-    return outcome && last ? to->sink->commit() : outcome;
+    if (!outcome || !last)
+      return outcome;
+    WEIR_CHECK(to->sink->commit());
+    if (to->mode == import_mode::public_blocks)
+      ipfs->fetcher->offer_new_blocks();
+    return {};
   };
   const reply<nothing> finished{
       [done](const error* failure, const void*) { done(failure != nullptr ? status{*failure} : status{}); }};

@@ -2,7 +2,9 @@
 
 #include "actors/content/pins.hpp"
 #include "actors/content/unpinned.hpp"
+#include "messages/actors/ipfs.hpp"
 #include "node/operations/dag/codecs.hpp"
+#include "node/operations/ipfs/ipfs_services.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/ipld/node_value.hpp"
 #include "storage/ipld/path.hpp"
@@ -28,22 +30,32 @@ result<std::optional<cid>> follow_to_link(const ipld::value& root, std::string_v
 
 } // namespace
 
-caller_blocks::caller_blocks(const context& c)
-    : records_{c.node->commits.records}, scope_{c.who.owner, c.who.instance, c.who.admin} {}
+caller_blocks::caller_blocks(const context& c, bool may_fetch)
+    : records_{c.node->commits.records}, ipfs_{c.node->ipfs}, scope_{c.who.owner, c.who.instance, c.who.admin},
+      may_fetch_{may_fetch} {}
 
-void caller_blocks::run(const context& c, const step& work, const std::function<void(const status&)>& done) {
-  if (!c.node->actors.retriever)
-    return done(not_in_this_role<retriever_actor>());
+void caller_blocks::run(const context& c, const step& work, const finisher& done) {
+  requested_.clear();
+  c.node->actors.retriever ? attempt(c, work, done) : done(not_in_this_role<retriever_actor>());
+}
+
+void caller_blocks::attempt(const context& c, const step& work, const finisher& done) {
   const auto me = shared_from_this();
   auto with_source = [me, work](block_source& source) {
     me->source_ = &source;
     me->step_bytes_ = 0;
+    me->missing_ = {};
     return work(*me);
   };
-  auto failed = [me, done](const caf::error& e) {
+  auto failed = [me, c, work, done](const caf::error& e) {
     const auto why = from_caf(e);
-    // After a timeout the step may still be running. The error of a search would reveal that the block exists.
-    done(why.code != errc::timeout && me->search_failed_ ? block_not_found(me->searched_) : why);
+    if (why.code == errc::timeout) // The step may still be running.
+      return done(why);
+    if (me->search_failed_) // Its error would reveal that the block exists.
+      return done(block_not_found(me->searched_));
+    if (!me->may_fetch_ || me->missing_.empty() || c.is_cancelled() || !me->requested_.insert(me->missing_).second)
+      return done(why);
+    me->fetch_and_retry(c, work, done);
   };
   c.self
       ->request(caf::actor_cast<block_reader_actor>(c.node->actors.retriever), slow_ask_time,
@@ -51,8 +63,22 @@ void caller_blocks::run(const context& c, const step& work, const std::function<
       .then([done](nothing) { done({}); }, std::move(failed));
 }
 
+void caller_blocks::fetch_and_retry(const context& c, const step& work, const finisher& done) {
+  const reply<chunk> received{[me = shared_from_this(), c, work, done](const error* failure, const void* block) {
+    if (failure != nullptr)
+      return done(*failure);
+    me->fetched_.put(me->missing_, **static_cast<const chunk*>(block));
+    me->attempt(c, work, done);
+  }};
+  if (const auto sent =
+          c.ask(received, slow_ask_time, c.node->actors.pin_queue, fetch_block{scope_.owner, scope_.all, missing_});
+      !sent)
+    done(sent);
+}
+
 result<dag_position> caller_blocks::resolve(const cid& root, std::string_view path) {
   WEIR_TRY(root_kept_, scope_.all ? is_kept(root) : is_own_root(root));
+  root_kept_ = root_kept_ || ipfs_->published->contains_dag(root);
   const auto max_links = unixfs::tree_limits{}.depth;
   auto id = root;
   for (std::size_t links = 0; links <= max_links; ++links) {
@@ -78,7 +104,8 @@ result<dag_position> caller_blocks::resolve(const cid& root, std::string_view pa
 
 bool caller_blocks::should_yield() const {
   constexpr std::uint64_t max_step_bytes = 2 << 20;
-  return step_bytes_ >= max_step_bytes;
+  constexpr std::size_t max_step_fetches = 64;
+  return step_bytes_ >= max_step_bytes || requested_.size() >= max_step_fetches;
 }
 
 void caller_blocks::expect(std::span<const cid> ids) {
@@ -119,15 +146,18 @@ result<bool> caller_blocks::may_read(const cid& id) {
     return true;
   WEIR_TRY(const bool own, has_unpinned(*records_, scope_.owner, id));
   WEIR_TRY(const bool shared, is_public_unpinned(*records_, id));
-  return own || shared ? result<bool>{true} : is_kept(id);
+  return own || shared || ipfs_->published->contains(id) ? result<bool>{true} : is_kept(id);
 }
 
 status caller_blocks::read(const cid& id, bytes& out) {
   constexpr std::uint64_t min_block_cost = 4096;
   WEIR_TRY(const bool allowed, may_read(id));
-  if (!allowed)
+  if (allowed) {
+    WEIR_CHECK(source_->get(id, out));
+  } else if (!fetched_.get(id, out)) {
+    missing_ = id;
     return block_not_found(id);
-  WEIR_CHECK(source_->get(id, out));
+  }
   step_bytes_ += std::max<std::uint64_t>(out.size(), min_block_cost);
   return {};
 }

@@ -2,8 +2,11 @@
 // The node's blocks as one caller may read them: all of its contents and pins, its unpinned blocks, and what is public.
 // Any other block is errc::not_found, so a node that links to another owner's data does not expose it.
 #include "actors/retrieval/block_search.hpp"
+#include "actors/retrieval/read_source.hpp"
 #include "messages/actors/block_reads.hpp"
 #include "node/operations/core/context.hpp"
+
+#include <set>
 
 namespace weir::api {
 
@@ -18,7 +21,8 @@ class caller_blocks : public block_source, public std::enable_shared_from_this<c
 public:
   using step = std::function<status(caller_blocks&)>;
 
-  explicit caller_blocks(const context& c);
+  /// With `may_fetch`, any other block is requested from the network. It is not stored.
+  explicit caller_blocks(const context& c, bool may_fetch = false);
 
   /// Runs `work` on the retriever's thread and then calls `done` on the caller's. If a block has to be retrieved
   /// first, `work` runs again, so it must be able to continue after an error.
@@ -34,20 +38,29 @@ public:
   void expect(std::span<const cid> ids) override;
 
 private:
+  using finisher = std::function<void(const status&)>;
+  void attempt(const context& c, const step& work, const finisher& done);
+  void fetch_and_retry(const context& c, const step& work, const finisher& done);
   status read(const cid& id, bytes& out) override;
   result<bool> is_own_root(const cid& id) const;
   result<bool> is_kept(const cid& id);
   result<bool> may_read(const cid& id);
 
   std::shared_ptr<records::record_store> records_;
+  std::shared_ptr<ipfs_services> ipfs_;
   search_scope scope_;
   std::shared_ptr<read_session> session_ = std::make_shared<read_session>();
   block_source* source_ = nullptr;
-  bool root_kept_ = false; ///< the caller keeps the current root, and so may read everything below it
+  bool root_kept_ = false; ///< the caller may read everything below the current root
   std::uint64_t step_bytes_ = 0;
   cid searched_;
   std::optional<block_search> search_; ///< for `searched_`
   bool search_failed_ = false;
+
+  bool may_fetch_;
+  cid missing_;             ///< the block that the last attempt could not read
+  std::set<cid> requested_; ///< from the network, for the current step
+  block_cache fetched_{8 << 20};
 };
 
 } // namespace weir::api

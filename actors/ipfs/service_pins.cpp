@@ -1,0 +1,54 @@
+#include "actors/ipfs/service_pins.hpp"
+
+#include "actors/content/content.hpp"
+#include "actors/ipfs/fetches.hpp"
+
+namespace weir {
+
+result<service_pin_status> status_of(const records::reader& state, const service_pin& pin) {
+  WEIR_TRY(const auto fetch, state.find<dag_fetch>({pin.owner, pin.id}));
+  if (fetch && fetch->value.state != fetch_state::done)
+    return service_pin_status{fetch->value.state, fetch->value.problem.message};
+  WEIR_TRY(const auto made, state.find<content>(content_id{pin.id}));
+  if (made && made->value.state != content_state::removed)
+    return service_pin_status{fetch_state::done, {}, made->value.dag_size};
+  return service_pin_status{fetch_state::failed,
+                            made ? "The content was removed." : "The fetch failed or was cancelled."};
+}
+
+status add_service_pin(const records::reader& state, service_pin& pin, const dag_fetch& fetch, transaction_builder& t) {
+  auto after_newest = [&pin](const stored<service_pin>& newest) {
+    pin.created.value = std::max(pin.created.value, newest.value.created.value + 1);
+    return false;
+  };
+  WEIR_CHECK(state.each<service_pin>(after_newest, {records::encode_prefix(pin.owner), {}}));
+  t.create(pin).say(event_kind::service_pin_added, pin.id, pin.owner, {records::fact("cid", pin.cid)});
+  return add_fetch(state, fetch, t);
+}
+
+result<transaction_builder> remove_service_pin(const records::reader& state, const stored<service_pin>& pin,
+                                               const content_id& successor, epoch now, unix_ms time) {
+  const auto& owner = pin.value.owner;
+  const content_id id{pin.value.id};
+  transaction_builder t;
+  WEIR_TRY(auto made, state.find<content>(id));
+  if (!made) {
+    t.must_be_absent<content>(id); // The fetch may be about to create it.
+  } else if (!successor.value.empty()) {
+    t.create(replaced_content{owner, id, successor});
+  } else {
+    WEIR_TRY(t, remove(state, remove_content{owner, id}, now, time, made->value));
+  }
+  auto pass_on = [&](const stored<replaced_content>& earlier) {
+    if (earlier.value.successor == id)
+      t.update(earlier, replaced_content{owner, earlier.value.content, successor});
+  };
+  WEIR_CHECK(state.each<replaced_content>(pass_on, {records::encode_prefix(owner), {}}));
+  WEIR_TRY(const auto fetch, state.find<dag_fetch>({owner, id.value}));
+  if (fetch)
+    remove_fetch(*fetch, t);
+  t.remove(pin).say(event_kind::service_pin_removed, id.value, owner, {records::fact("cid", pin.value.cid)});
+  return t;
+}
+
+} // namespace weir

@@ -1,0 +1,169 @@
+#include "node/api/kubo/command.hpp"
+
+#include "messages/types/text.hpp"
+#include "node/operations/schema/json.hpp"
+
+#include <charconv>
+
+namespace weir::api::kubo {
+
+namespace {
+
+/// Kubo's client takes text/plain for a stream of bytes. The other fields keep a browser from running them.
+http::headers response_fields(bool is_bytes, const http::headers& more = {}) {
+  http::headers fields{{"Content-Type", is_bytes ? "text/plain" : "application/json"},
+                       {is_bytes ? "X-Stream-Output" : "X-Chunked-Output", "1"},
+                       {"Cache-Control", "no-store"},
+                       {"X-Content-Type-Options", "nosniff"},
+                       {"Content-Security-Policy", "sandbox; default-src 'none'"}};
+  for (const auto& field : more)
+    fields.add(field.name, field.value);
+  return fields;
+}
+
+/// Kubo reserves 404 for an unknown command, and reports a failed one as 500.
+int kubo_status(errc code) {
+  const int own = info(code).http;
+  return own == 400 || own == 401 || own == 403 || own == 413 || own == 429 || own == 503 ? own : 500;
+}
+
+error invalid_option(std::string_view name, const std::string& rule, const std::string& value) {
+  return fail(errc::invalid_argument, "The option `" + std::string{name} + "` must be " + rule + ".", value);
+}
+
+/// Runs the steps in a loop, so that those that continue at once do not grow the stack.
+struct step_sequence : std::enable_shared_from_this<step_sequence> {
+  std::function<status(std::size_t, const command::continuation&)> step;
+  command::continuation done;
+  std::size_t count = 0, index = 0;
+  bool in_step = false, continued = false;
+
+  status advance() {
+    continued = true;
+    while (!in_step && std::exchange(continued, false)) {
+      if (index == count)
+        return done();
+      in_step = true;
+      auto started = step(index++, [me = shared_from_this()] { return me->advance(); });
+      in_step = false;
+      WEIR_CHECK(started);
+    }
+    return {};
+  }
+};
+
+} // namespace
+
+std::string cid_encoder::operator()(const cid& id) const {
+  if (!base || (id.version() == 0 && *base == multibase::base58btc))
+    return id.text();
+  return cid::v1(id.codec(), id.multihash()).text(*base);
+}
+
+std::string json_line(const json::value& object) {
+  return object.dump() + "\n";
+}
+
+json::value json_link(const std::string& id) {
+  return json::object({{"/", id}});
+}
+
+std::string error_text(const error& why) {
+  auto text = why.message.empty() ? std::string{info(why.code).title} : why.message;
+  if (!why.value.empty())
+    text += " (" + why.value + ")";
+  if (!why.limit.empty())
+    text += " (limit: " + why.limit + ")";
+  return text;
+}
+
+std::optional<std::string> command::option(std::string_view name, std::string_view alias) const {
+  const auto& query = http.x->request().params;
+  const auto found = query.get(alias.empty() || query.has(name) ? name : alias);
+  return found ? std::optional{std::string{*found}} : std::nullopt;
+}
+
+result<bool> command::flag(std::string_view name, bool absent, std::string_view alias) const {
+  const auto text = ascii_lower(option(name, alias).value_or(absent ? "true" : "false"));
+  if (text.empty() || text == "true" || text == "t" || text == "1")
+    return true;
+  if (text == "false" || text == "f" || text == "0")
+    return false;
+  return invalid_option(name, "true or false", text);
+}
+
+result<std::int64_t> command::number(std::string_view name, std::int64_t absent, std::string_view alias) const {
+  const auto text = option(name, alias).value_or(std::to_string(absent));
+  std::int64_t value = 0;
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), value);
+  if (parsed.ec != std::errc{} || parsed.ptr != text.data() + text.size())
+    return invalid_option(name, "a whole number", text);
+  return value;
+}
+
+void command::finish(http::owned_bytes rest) const {
+  if (!http.x->begun())
+    return http.x->respond({200, response_fields(sends_bytes), std::move(rest)});
+  http.x->write(std::move(rest));
+  http.x->end();
+}
+
+void command::finish(const json::value& object) const {
+  finish(http::owned_bytes{json_line(object)});
+}
+
+void command::send(http::owned_bytes part, const http::headers& fields) const {
+  if (!http.x->begun())
+    http.x->begin({200, response_fields(sends_bytes, fields), {}});
+  http.x->write(std::move(part));
+}
+
+void command::fail(const error& why, int status) const {
+  if (status == 0)
+    status = kubo_status(why.code);
+  const int kind = status == 400 || status == 404 ? 1 : 0; // Kubo's ErrClient and ErrNormal
+  auto body = json_line(json::object({{"Message", error_text(why)}, {"Code", kind}, {"Type", "error"}}));
+  if (!http.x->begun()) {
+    auto response = http::response::json(status, std::move(body));
+    if (status == 401)
+      response.fields.add("WWW-Authenticate", "Bearer realm=\"weir\"");
+    if (status == 405)
+      response.fields.add("Allow", "POST");
+    return http.respond(std::move(response));
+  }
+  // Kubo uses a trailer here, which ipfs-cluster ignores: it would take a failed pin for a finished one.
+  if (!sends_bytes)
+    http.x->write(std::move(body));
+  http.x->on_drain([x = http.x] { x->abort(); });
+}
+
+status command::invoke(std::string_view name, const json::value& request,
+                       const std::function<status(const json::value&)>& next) const {
+  const auto* op = find_operation(core_operations(), name);
+  if (op == nullptr)
+    return weir::fail(errc::internal, "There is no such operation.", std::string{name});
+  WEIR_CHECK(authorize(http.who, op->allowed));
+  const auto input = op->request->create();
+  WEIR_CHECK(schema::read_members(*op->request, input.get(), request));
+  const completion done{[self = *this, op, next](const error* failure, const void* response) {
+    if (failure != nullptr)
+      return self.fail(*failure);
+    json::writer w;
+    op->response != nullptr ? schema::write_json(w, *op->response, response) : void(w.null());
+    self.then<json::value>(next)(json::parse(w.text()));
+  }};
+  return op->run(http, input.get(), done);
+}
+
+status command::for_each(std::size_t count, const std::function<status(std::size_t, const continuation&)>& step,
+                         const continuation& done) const {
+  auto sequence = std::make_shared<step_sequence>();
+  sequence->step = [x = http.x, step](std::size_t index, const continuation& next) {
+    return x->open() ? step(index, next) : status{weir::fail(errc::cancelled)};
+  };
+  sequence->done = done;
+  sequence->count = count;
+  return sequence->advance();
+}
+
+} // namespace weir::api::kubo

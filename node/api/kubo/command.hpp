@@ -1,0 +1,89 @@
+#pragma once
+// One call of Kubo's RPC (https://docs.ipfs.tech/reference/kubo/rpc/): its arguments, options and response.
+// HTTP thread only.
+#include "adapters/json/build.hpp"
+#include "node/api/core/call.hpp"
+
+namespace weir::api::kubo {
+
+/// Writes CIDs as the `cid-base` option asks. Any thread may use it.
+struct cid_encoder {
+  std::optional<multibase> base;
+  std::string operator()(const cid& id) const;
+};
+
+/// The option functions take the long name and the one-letter alias, and fail with errc::invalid_argument.
+struct command {
+  call http;
+  std::vector<std::string> arguments{};
+  std::string file{}; ///< the body of a command with `body_use::small_file`
+  cid_encoder encode{};
+  bool sends_bytes = false;     ///< the response is not JSON
+  bool may_fetch = false;       ///< missing blocks may be fetched from the network
+  std::shared_ptr<void> slot{}; ///< counts this call as running
+
+  std::optional<std::string> option(std::string_view name, std::string_view alias = {}) const;
+  result<bool> flag(std::string_view name, bool absent = false, std::string_view alias = {}) const;
+  result<std::int64_t> number(std::string_view name, std::int64_t absent, std::string_view alias = {}) const;
+
+  /// Sends the rest of the response.
+  void finish(http::owned_bytes rest) const;
+  void finish(const json::value& object) const;
+  /// Sends a part of the response. Send the next only from `http.x->on_drain`.
+  void send(http::owned_bytes part, const http::headers& fields = {}) const;
+  /// Sends Kubo's error object. After a part was sent, it also breaks the connection so that no client misses it.
+  void fail(const error& why, int status = 0) const;
+
+  /// Returns a reply that passes a value to `next`, which returns a status. Any error fails the command.
+  template <class T, class Next>
+  reply<T> then(Next next) const {
+    return reply<T>{[self = *this, next](const error* failure, const void* value) {
+      if (const status done = failure != nullptr ? status{*failure} : next(*static_cast<const T*>(value)); !done)
+        self.fail(done.error());
+    }};
+  }
+
+  /// Runs one of Weir's operations as the caller, with JSON in and out.
+  status invoke(std::string_view name, const json::value& request,
+                const std::function<status(const json::value&)>& next) const;
+  /// Runs `step` for each index below `count`, one after another, and then `done`. A step calls `next` to continue.
+  using continuation = std::function<status()>;
+  status for_each(std::size_t count, const std::function<status(std::size_t, const continuation& next)>& step,
+                  const continuation& done) const;
+};
+
+std::string json_line(const json::value& object);
+/// A CID as Kubo's JSON has it: {"/": "bafy…"}.
+json::value json_link(const std::string& id);
+std::string error_text(const error& why);
+
+enum class body_use : std::uint8_t {
+  arguments,  ///< an optional file with one more argument on each line
+  small_file, ///< one file of at most 1 MiB
+  stream,     ///< the handler reads it
+};
+
+/// A handler either returns an error, or returns success and ends the response.
+struct command_definition {
+  std::string_view name;
+  status (*run)(const command&);
+  access allowed;
+  std::size_t min_arguments = 0, max_arguments = 0;
+  body_use body = body_use::arguments;
+  bool sends_bytes = false;
+};
+using command_table = std::vector<command_definition>;
+
+inline constexpr std::size_t many_arguments = 10'000;
+
+/// `name resolve`
+status resolve_name(const command& c);
+
+command_table read_commands();
+command_table dag_commands();
+command_table import_commands();
+command_table pin_commands();
+command_table node_commands();
+command_table network_commands();
+
+} // namespace weir::api::kubo

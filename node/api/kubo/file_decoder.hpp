@@ -1,0 +1,41 @@
+#pragma once
+// The multipart body of a command that imports files. It is decoded on the importer's thread.
+#include "adapters/http/multipart.hpp"
+#include "node/api/kubo/command.hpp"
+#include "node/api/streams/body_import.hpp"
+
+namespace weir::api::kubo {
+
+class file_decoder : public body_decoder {
+public:
+  /// Call it before `feed`.
+  void set_boundary(std::string_view boundary);
+  status feed(bytes_view data) override;
+  status finish() override;
+
+  std::string output;     ///< JSON lines that have not been sent yet
+  std::vector<cid> roots; ///< to be pinned
+
+protected:
+  virtual status begin_part(const http::multipart_part& part) = 0;
+  virtual status part_data(bytes_view data) = 0;
+  virtual status end_part() = 0;
+  virtual status end_body() { return {}; }
+  /// errc::too_large after 100,000 roots.
+  status add_root(const cid& root);
+
+private:
+  std::unique_ptr<http::multipart_parser> parser_;
+  bool has_part_ = false;
+};
+
+/// The decoder of `add`, with the command's options. `sink` outlives its use.
+result<std::shared_ptr<file_decoder>> make_adder(const command& c, block_sink& sink, bool pin);
+
+/// Decodes the request's body and calls `done` when the blocks are durable. The decoder's output is held back as long
+/// as it is under 1 MiB, so that an error can have its own status and a client need not read while it sends.
+/// With `eager` it is sent as it comes. `done` sends the rest.
+status import_files(const command& c, const std::shared_ptr<block_import>& blocks,
+                    const std::shared_ptr<file_decoder>& decoder, bool eager, const command::continuation& done);
+
+} // namespace weir::api::kubo

@@ -1,0 +1,146 @@
+#include "node/api/kubo/server.hpp"
+
+#include "adapters/http/guard.hpp"
+#include "adapters/http/multipart.hpp"
+#include "messages/types/text.hpp"
+#include "node/api/kubo/command.hpp"
+#include "node/operations/ipfs/ipfs_services.hpp"
+
+#include <algorithm>
+
+namespace weir::api {
+
+namespace kubo::server {
+
+using running_calls = std::multiset<owner_id>;
+
+const command_definition* find_command(std::string_view name) {
+  static const auto all = [] {
+    command_table found;
+    for (const auto& group :
+         {read_commands(), dag_commands(), import_commands(), pin_commands(), node_commands(), network_commands()})
+      found.insert(found.end(), group.begin(), group.end());
+    return found;
+  }();
+  const auto found = std::ranges::find(all, name, &command_definition::name);
+  return found == all.end() ? nullptr : &*found;
+}
+
+/// As in Kubo, a last segment that names no subcommand is the first argument. Returns null for an unknown command.
+const command_definition* route(std::string_view path, std::vector<std::string>& arguments) {
+  constexpr std::string_view prefix = "/api/v0/";
+  if (!path.starts_with(prefix))
+    return nullptr;
+  path = path.substr(prefix.size(), path.find_last_not_of('/') + 1 - prefix.size());
+  const auto slash = path.rfind('/');
+  if (const auto* whole = find_command(path); whole != nullptr || slash == path.npos)
+    return whole;
+  const auto* parent = find_command(path.substr(0, slash));
+  arguments.emplace_back(path.substr(slash + 1));
+  return parent != nullptr && parent->max_arguments > 0 && cid::parse(arguments.back()) ? parent : nullptr;
+}
+
+/// An owner may run as many calls as are left for all others.
+result<std::shared_ptr<void>> take_slot(const std::shared_ptr<running_calls>& running, const owner_id& owner) {
+  constexpr std::size_t max_calls = 512;
+  if (running->count(owner) + running->size() >= max_calls)
+    return fail(errc::overloaded, "Too many commands are running. Retry later.");
+  return std::shared_ptr<void>{nullptr, [running, place = running->insert(owner)](void*) { running->erase(place); }};
+}
+
+result<cid_encoder> encoder_of(const command& c) {
+  static const std::map<std::string, multibase> bases{
+      {"base16", multibase::base16}, {"base32", multibase::base32},       {"base32upper", multibase::base32_upper},
+      {"base36", multibase::base36}, {"base58btc", multibase::base58btc}, {"base64url", multibase::base64url}};
+  const auto name = c.option("cid-base").value_or("");
+  if (name.empty())
+    return cid_encoder{};
+  if (const auto found = bases.find(name); found != bases.end())
+    return cid_encoder{found->second};
+  return fail(errc::invalid_argument,
+              "The option `cid-base` must be base16, base32, base32upper, base36, base58btc or base64url.", name);
+}
+
+status run_checked(const command_definition& definition, const command& c) {
+  const auto name = "`" + std::string{definition.name} + "`";
+  if (c.arguments.size() < definition.min_arguments)
+    return fail(errc::invalid_argument, "An argument of " + name + " is missing. Pass it as the parameter `arg`.");
+  if (c.arguments.size() > definition.max_arguments)
+    return fail(errc::invalid_argument, name + " has too many arguments.", std::to_string(c.arguments.size()),
+                std::to_string(definition.max_arguments));
+  return definition.run(c);
+}
+
+/// Concatenates the files of a multipart body.
+result<std::string> files_in(const std::string& body, const std::string& boundary) {
+  std::string content;
+  auto append = [&content](bytes_view data) {
+    content += as_text(data);
+    return status{};
+  };
+  auto ignore = [](const auto&...) { return status{}; };
+  http::multipart_parser parser{boundary, {ignore, append, ignore}};
+  WEIR_CHECK(parser.feed(as_bytes(body)));
+  WEIR_CHECK(parser.finish());
+  return content;
+}
+
+status run_with_body(const command_definition& definition, command c, const result<std::string>& content) {
+  if (!content)
+    return content.error();
+  if (definition.body == body_use::small_file)
+    c.file = *content;
+  for (std::string_view rest = *content; definition.body == body_use::arguments && !rest.empty();) {
+    const auto line = rest.substr(0, rest.find('\n'));
+    rest.remove_prefix(std::min(line.size() + 1, rest.size()));
+    if (!trim_spaces(line).empty())
+      c.arguments.emplace_back(trim_spaces(line));
+  }
+  return run_checked(definition, c);
+}
+
+status start(command& c, const access_rules& rules, const std::shared_ptr<running_calls>& running) {
+  constexpr std::size_t max_small_body = 1 << 20;
+  const auto& request = c.http.x->request();
+  http::guard_rules guard;
+  guard.any_host = rules.need_token; // every request there has a token instead
+  WEIR_CHECK(http::check_guard(guard, request));
+  const auto* definition = route(request.path, c.arguments);
+  if (definition == nullptr) {
+    c.fail(fail(errc::not_found, "Weir does not have this command of Kubo's RPC.", request.path), 404);
+    return {};
+  }
+  if (request.verb != http::method::post) {
+    c.fail(fail(errc::invalid_argument, "Kubo's RPC accepts only POST."), 405);
+    return {};
+  }
+  WEIR_TRY(c.http.who, admit(request, *c.http.node, rules, definition->allowed));
+  WEIR_TRY(c.slot, take_slot(running, c.http.who.owner));
+  WEIR_TRY(c.encode, encoder_of(c));
+  WEIR_TRY(const bool offline, c.flag("offline"));
+  c.may_fetch = !offline && (c.http.node->ipfs->host || !c.http.node->options.fetch_gateways.empty());
+  c.http.cancelled = [x = c.http.x] { return !x->open(); };
+  c.sends_bytes = definition->sends_bytes;
+  std::ranges::copy(request.params.all("arg"), std::back_inserter(c.arguments));
+  const auto boundary = http::multipart_boundary(request.header("Content-Type").value_or(""));
+  if (!boundary && definition->body == body_use::small_file)
+    return boundary.error();
+  if (!boundary || !request.has_body || definition->body == body_use::stream)
+    return run_checked(*definition, c);
+  c.http.x->read_all(max_small_body, c.then<std::string>([c, definition, boundary](const std::string& body) {
+    return run_with_body(*definition, c, files_in(body, *boundary));
+  }));
+  return {};
+}
+
+} // namespace kubo::server
+
+http::handler kubo_handler(services& node, const access_rules& rules) {
+  return [&node, rules, running = std::make_shared<kubo::server::running_calls>()](const http::exchange_ptr& x) {
+    kubo::command c{call{{{}, &node, node.self}, x}};
+    if (const auto started = kubo::server::start(c, rules, running); !started)
+      c.fail(started.error());
+  };
+}
+
+} // namespace weir::api

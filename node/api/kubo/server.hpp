@@ -1,0 +1,10 @@
+#pragma once
+// Kubo's RPC under /api/v0, with the access rules of Weir's API. docs/ipfs-tools.md lists the commands.
+#include "adapters/http/exchange.hpp"
+#include "node/operations/core/services.hpp"
+
+namespace weir::api {
+
+http::handler kubo_handler(services& node, const access_rules& rules);
+
+} // namespace weir::api

@@ -1,0 +1,18 @@
+#pragma once
+// The calls of the Pinning Service API 1.0 (https://ipfs.github.io/pinning-services-api-spec/), with its JSON in and
+// out. They follow the rule of handlers, and see only the caller's own pin objects. HTTP thread only.
+#include "adapters/http/url.hpp"
+#include "adapters/json/value.hpp"
+#include "node/operations/core/context.hpp"
+
+namespace weir::api::pinning {
+
+/// Takes a Pin and replies with its PinStatus. `replaces` is a request id, or empty.
+status add_pin_object(const context& c, const json::value& body, const std::string& replaces,
+                      const reply<json::value>& done);
+result<json::value> get_pin_object(const context& c, const std::string& request_id);
+status remove_pin_object(const context& c, const std::string& request_id, const reply<nothing>& done);
+/// Replies with PinResults.
+status list_pin_objects(const context& c, const http::query& query, const reply<json::value>& done);
+
+} // namespace weir::api::pinning

@@ -1,0 +1,122 @@
+#!/usr/bin/env python3
+"""The Pinning Service API at /pinning."""
+import concurrent.futures
+import json
+import pathlib
+import urllib.error
+import urllib.parse
+import urllib.request
+from typing import Any
+
+from harness import DEADLINE, check, run_tests
+from ipld import RAW, block, text
+from swarm import SwarmNode, swarm_node
+
+EVERY_STATUS = "queued,pinning,pinned,failed"
+
+
+class Service:
+    def __init__(self, node: SwarmNode, name: str = "") -> None:
+        self.node = node
+        token = node.api.post("/api/v1/tokens", {"name": name})["token"] if name else ""
+        self.headers = {"Authorization": "Bearer " + token} if name else {}
+
+    def __call__(self, method: str, path: str = "", body: object = None, expect: int = 200, **query: object) -> Any:
+        request = urllib.request.Request(f"{self.node.api.base}/pinning/pins{path}?{urllib.parse.urlencode(query)}",
+                                         None if body is None else json.dumps(body).encode(), self.headers, method=method)
+        try:
+            with urllib.request.urlopen(request, timeout=DEADLINE) as response:
+                status, content = response.status, response.read()
+        except urllib.error.HTTPError as refusal:
+            status, content = refusal.code, refusal.read()
+        check(status == expect, f"{method} {path} {query}: {status} {content[:300]!r}")
+        return json.loads(content) if content else None
+
+    def put_block(self, data: bytes) -> str:
+        return self.node.api.request("POST", "/api/v1/blocks", data, self.headers)["cid"]
+
+    def finished(self, pin: Any) -> Any:
+        fetch = pin["requestid"].partition("-")[2]
+        self.node.watch.wait_for(lambda e: e["subject"] == fetch and e["kind"] in ("fetch.done", "fetch.failed"))
+        return self("GET", "/" + pin["requestid"])
+
+    def names(self, **query: object) -> list[str]:
+        return [each["pin"].get("name") for each in self("GET", **query)["results"]]
+
+
+def absent(seed: object) -> str:
+    return text(block(RAW, f"absent {seed}".encode())[0])
+
+
+def same(found: object, expected: object) -> None:
+    check(found == expected, f"{found} is not {expected}")
+
+
+def tokens_and_bad_input(node: SwarmNode, alice: Service) -> None:
+    same(Service(node)("GET", expect=401)["error"]["reason"], "UNAUTHORIZED")
+    for query in ({"limit": 0}, {"limit": 1001}, {"status": "done"}, {"cid": "x"}, {"meta": "[]"}, {"before": "x"},
+                  {"match": "fuzzy"}, {"cid": ",".join(map(absent, range(11)))}):
+        same(alice("GET", expect=400, **query)["error"]["reason"], "BAD_REQUEST")
+    for more in ({"cid": "x"}, {"name": "x" * 256}, {"meta": {"a": 1}}, {"origins": "x"}):
+        alice("POST", body={"cid": absent(0)} | more, expect=400)
+    same(alice("GET", "/nothing", expect=404)["error"]["reason"], "NOT_FOUND")
+
+
+def filters_and_pages(service: Service) -> None:
+    def add(i: int) -> Any:
+        return service("POST", expect=202, body={"cid": absent(i % 6), "name": f"Étude {i:02}",
+                                                 "meta": {"even": str(i % 2 == 0), "third": str(i % 3 == 0)}})
+
+    with concurrent.futures.ThreadPoolExecutor(6) as pool:
+        pins = sorted(pool.map(add, range(12)), key=lambda pin: pin["created"], reverse=True)
+    same(len({pin["created"] for pin in pins}), 12)
+    newest_first = [pin["pin"]["name"] for pin in pins]
+    same(service("GET"), {"count": 0, "results": []})
+    same(service("GET", status=EVERY_STATUS, limit=1)["count"], 12)
+    same(service.names(status=EVERY_STATUS), newest_first[:10])
+    same(service.names(status=EVERY_STATUS, before=pins[9]["created"], limit=1000), newest_first[10:])
+    same(service.names(status=EVERY_STATUS, after=pins[2]["created"]), newest_first[:2])
+    same(service("GET", cid=f"{absent(0)},{absent(1)}")["count"], 4)
+    same(sorted(service.names(meta='{"even":"True","third":"True"}')), ["Étude 00", "Étude 06"])
+    for match, name, count in (("exact", "Étude 03", 1), ("exact", "étude 03", 0), ("iexact", "éTUDE 03", 1),
+                               ("partial", "ude 1", 2), ("partial", "UDE", 0), ("ipartial", "UDE 1", 2)):
+        same(service("GET", name=name, match=match)["count"], count)
+    for pin in pins:
+        service("DELETE", "/" + pin["requestid"], expect=202)
+    same(service("GET", status=EVERY_STATUS)["count"], 0)
+
+
+def life_of_a_pin(node: SwarmNode, alice: Service, bob: Service) -> None:
+    def state_of(pin: Any) -> str:
+        return node.api.get("/api/v1/contents/" + pin["info"]["content_id"])["state"]
+
+    private = alice.put_block(b"first")
+    same(bob.finished(bob("POST", body={"cid": private}, expect=202))["status"], "failed")
+    first = alice.finished(alice("POST", body={"cid": private, "name": "first"}, expect=202))
+    same((first["status"], first["info"]["dag_size"], len(first["delegates"])), ("pinned", "5", 1))
+    same(node.api.get("/api/v1/contents/" + first["info"]["content_id"])["use"], "promise")
+    same(node.api.request("GET", "/api/v1/blocks/" + private, None, bob.headers, raw=True), b"first")  # public
+    bob("DELETE", "/" + first["requestid"], expect=404)
+
+    failed = alice.finished(alice("POST", "/" + first["requestid"], {"cid": absent("second")}, expect=202))
+    check(failed["status"] == "failed" and failed["info"]["status_details"], f"the pin is {failed}")
+    alice("GET", "/" + first["requestid"], expect=404)
+    check(state_of(first) != "removed", "a failed replacement removed the old content")
+
+    third = alice.finished(alice("POST", "/" + failed["requestid"], {"cid": alice.put_block(b"third")}, expect=202))
+    node.watch.wait_for(lambda e: e["kind"] == "content.removed" and e["subject"] == first["info"]["content_id"])
+    same([each["requestid"] for each in alice("GET")["results"]], [third["requestid"]])
+    alice("DELETE", "/" + third["requestid"], expect=202)
+    same(state_of(third), "removed")
+
+
+def pin_objects_follow_the_specification(folder: pathlib.Path) -> None:
+    with swarm_node(folder / "node", swarm=False) as node:  # so a missing CID fails at once
+        alice, bob = Service(node, "alice"), Service(node, "bob")
+        tokens_and_bad_input(node, alice)
+        filters_and_pages(alice)
+        life_of_a_pin(node, alice, bob)
+
+
+if __name__ == "__main__":
+    run_tests([pin_objects_follow_the_specification])
