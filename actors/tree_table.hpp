@@ -43,6 +43,7 @@
 #include "actors/ffs/scheduler/scheduler.hpp"
 #include "actors/ffs/webhooks/webhooks.hpp"
 #include "actors/ipfs/pin_queue.hpp"
+#include "actors/ipfs/pin_replacer.hpp"
 #include "actors/ipfs/public_indexer.hpp"
 #include "actors/pieces/builder.hpp"
 #include "actors/pieces/host.hpp"
@@ -132,6 +133,8 @@ WEIR_ACTOR(public_indexer,   public_indexer_actor,   every_node,  parts.ipfs_net
            spawn_public_indexer(system, env(), parts.blocks, parts.ipfs_network))
 WEIR_ACTOR(pin_queue,        pin_queue_actor,        leader_only, options.api && parts.ipfs_network,
            spawn_pin_queue(system, env(), {ledger, parts.ipfs_network, actors.keeper, actors.public_indexer}))
+WEIR_ACTOR(pin_replacer,     pin_replacer_actor,     leader_only, options.api && parts.ipfs_network,
+           spawn_pin_replacer(system, env()))
 
 // FFS
 WEIR_ACTOR(hot_store,        ffs::hot_layer_actor,   leader_only, runs_ffs(),

@@ -111,6 +111,8 @@ constexpr std::array kinds{
     event_info{fetch_done, "fetch.done", "A fetched DAG became a pin or a content."},
     event_info{fetch_failed, "fetch.failed", "A fetch ended with an error."},
     event_info{fetch_removed, "fetch.removed", "A fetch was cancelled or forgotten."},
+    event_info{service_pin_added, "pinning.added", "A pin was requested through the Pinning Service API."},
+    event_info{service_pin_removed, "pinning.removed", "A pin of the Pinning Service API was deleted or replaced."},
 };
 
 } // namespace listed
@@ -123,7 +125,7 @@ constexpr bool kinds_in_order() {
   return true;
 }
 static_assert(kinds_in_order(), "the kinds follow the order of the enumeration");
-static_assert(kinds.back().kind == event_kind::fetch_removed, "a kind without an entry");
+static_assert(kinds.back().kind == event_kind::service_pin_removed, "a kind without an entry");
 
 } // namespace
 

@@ -112,6 +112,8 @@ enum class event_kind : std::uint16_t {
   fetch_done,
   fetch_failed,
   fetch_removed,
+  service_pin_added,
+  service_pin_removed,
 };
 
 struct event_info {

@@ -44,6 +44,8 @@ enum class table_id : std::uint8_t {
   content_order = 27, ///< index: (order, place in it, owner, content) → empty
   public_roots = 28,
   fetches = 29,
+  service_pins = 34,
+  replaced_contents = 35,
   users = 56,
   user_keys = 57,
   invitations = 58,

@@ -7,6 +7,7 @@
 #include "node/api/core/idempotency.hpp"
 #include "node/api/core/server.hpp"
 #include "node/api/gateway/doors.hpp"
+#include "node/api/kubo/server.hpp"
 #include "node/api/streams/watch.hpp"
 #include "node/operations/accounts/accounts.hpp"
 #include "node/operations/core/read_queue.hpp"
@@ -57,6 +58,10 @@ constexpr auto http_listeners = std::to_array<http_listener>({
     {"gateway", &node_options::gateway,
      [](api::services& node) {
        return api::gateway_handler(node, {needs_token(node.options, node.options.gateway), node.rules.cookie});
+     }},
+    {"kuboApi", &node_options::kubo_api,
+     [](api::services& node) {
+       return api::kubo_handler(node, {needs_token(node.options, node.options.kubo_api), node.rules.cookie});
      }},
     {"pieces", &node_options::pieces,
      [](api::services& node) { return api::pieces_handler(node, node.actors.piece_host); }},

@@ -67,6 +67,8 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::collection_entries, "collection-entries"},
     {table_id::content_entries, "content-entries"},
     {table_id::s3_keys, "s3-keys"},
+    {table_id::service_pins, "service-pins"},
+    {table_id::replaced_contents, "replaced-contents"},
     {table_id::public_roots, "public-roots"},
     {table_id::fetches, "fetches"},
 });

@@ -2,6 +2,7 @@
 
 #include "adapters/http/guard.hpp"
 #include "node/api/core/routes.hpp"
+#include "node/api/pinning/routes.hpp"
 #include "webui/assets.hpp"
 
 namespace weir::api {
@@ -53,7 +54,9 @@ http::router api_routes(services& node) {
 http::handler api_handler(services& node) {
   http::guard_rules rules;
   rules.any_host = node.rules.need_token; // every request there has a token instead
-  return http::guarded(std::move(rules), api_routes(node).handler());
+  auto routes = api_routes(node);
+  pinning::add_routes(routes, node);
+  return http::guarded(std::move(rules), routes.handler());
 }
 
 } // namespace weir::api

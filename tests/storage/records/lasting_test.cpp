@@ -1,5 +1,6 @@
 // What any Weir ever wrote can be read for ever. tests/data/records.txt has a record of each version and each name that
 // a journal may have; lines are only added to it: this test prints those that are missing.
+#include "actors/ipfs/service_pins.hpp"
 #include "actors/ipfs/tables.hpp"
 #include "storage/records/codec.hpp"
 #include "storage/records/tables.hpp"
@@ -62,6 +63,8 @@ TEST(lasting, records_of_every_version_are_read) {
   WEIR_EACH_RECORD(WEIR_EXPECT_)
   WEIR_EXPECT_(public_root)
   WEIR_EXPECT_(dag_fetch)
+  WEIR_EXPECT_(service_pin)
+  WEIR_EXPECT_(replaced_content)
 #undef WEIR_EXPECT_
 }
 
