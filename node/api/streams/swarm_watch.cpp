@@ -16,6 +16,7 @@ struct sample : swarm_view {
   std::vector<swarm_peer_view> items;
   void describe(schema::builder& f) {
     swarm_view::describe(f);
+    f.named("SwarmSample");
     f("time", time);
     f("items", items);
   }

@@ -25,6 +25,7 @@ swarm_view swarm_view::of(const services& node) {
 }
 
 void swarm_view::describe(schema::builder& f) {
+  f.named("Swarm");
   f("enabled", enabled, "Whether the node runs with --swarm.");
   f("id", id, "The peer id.");
   f("addresses", addresses, "Multiaddrs that end in /p2p/ID.");

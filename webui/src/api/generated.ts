@@ -10,6 +10,16 @@ export type Address = {
   instance: string
 }
 
+export type ApiKey = {
+  id: string
+  label: string
+  level: 'read' | 'upload' | 'user' | 'admin'
+  session: boolean // The key was made by a login.
+  created: number
+  expires: number // 0 is never.
+  lastUse: number // To the minute; 0 is never.
+}
+
 export type Attention = {
   kind: string
   subject: string
@@ -116,7 +126,7 @@ export type CidWithProposals = {
   unverified: boolean // The CID was imported by a deal's label, and the piece has not been read.
 }
 
-export type Code = 'none' | 'usage' | 'invalid-argument' | 'malformed' | 'invalid-cid' | 'invalid-path' | 'invalid-range' | 'too-large' | 'unauthenticated' | 'forbidden' | 'not-found' | 'already-exists' | 'unsupported' | 'precondition' | 'conflict' | 'not-leader' | 'outcome-unknown' | 'compacted' | 'disk-full' | 'io' | 'corrupt' | 'changed' | 'data-in-use' | 'data-too-new' | 'wrong-network' | 'overloaded' | 'timeout' | 'cancelled' | 'shutting-down' | 'unreachable' | 'protocol' | 'no-network' | 'chain-error' | 'out-of-sync' | 'deal-rejected' | 'no-providers' | 'insufficient-funds' | 'price-too-high' | 'signature' | 'internal' | 'needs-approval' | 'over-budget'
+export type Code = 'none' | 'usage' | 'invalid-argument' | 'malformed' | 'invalid-cid' | 'invalid-path' | 'invalid-range' | 'too-large' | 'unauthenticated' | 'forbidden' | 'not-found' | 'already-exists' | 'unsupported' | 'precondition' | 'conflict' | 'not-leader' | 'outcome-unknown' | 'compacted' | 'disk-full' | 'io' | 'corrupt' | 'changed' | 'data-in-use' | 'data-too-new' | 'wrong-network' | 'overloaded' | 'timeout' | 'cancelled' | 'shutting-down' | 'unreachable' | 'protocol' | 'no-network' | 'chain-error' | 'out-of-sync' | 'deal-rejected' | 'no-providers' | 'insufficient-funds' | 'price-too-high' | 'signature' | 'internal' | 'needs-approval' | 'over-budget' | 'rate-limited'
 
 export type ColdConfig = {
   enabled: boolean
@@ -137,6 +147,30 @@ export type ColdConfig = {
   acceptTimeout: number
   publishTimeout: number
   sealTimeout: number
+}
+
+export type Collection = {
+  id: string
+  owner: string
+  name: string
+  description: string
+  created: number
+  entries: number
+  size: number
+  cid: string
+  committed: number
+}
+
+export type CollectionEntry = {
+  path: string // The whole path. That of a folder ends with `/`.
+  type: 'file' | 'folder'
+  size: number
+  cid: string
+  content: string
+  etag: string
+  modified: number
+  ownsContent: boolean // Removing the entry removes the content, unless another entry has it.
+  metadata: Record<string, string>
 }
 
 export type Content = {
@@ -243,6 +277,49 @@ export type ContentWithPlacements = {
   deals: DealBrief[]
   pieces: string[]
   placements: Placement[]
+}
+
+export type CreatedApiKey = {
+  id: string
+  label: string
+  level: 'read' | 'upload' | 'user' | 'admin'
+  session: boolean // The key was made by a login.
+  created: number
+  expires: number // 0 is never.
+  lastUse: number // To the minute; 0 is never.
+  user: string
+  token: string
+}
+
+export type CreatedUser = {
+  name: string
+  admin: boolean
+  created: number
+  quota: number // In bytes; 0 is no limit.
+  disabled: boolean
+  deleting: boolean // The user's data is being removed.
+  hasPassword: boolean
+  address: string
+  token: string // The user's first API key.
+}
+
+export type DagLink = {
+  name: string // In DAG-CBOR and DAG-JSON, the path to the link inside the node.
+  cid: string
+  size?: number // Bytes of the DAG below the link, as a DAG-PB node states them.
+}
+
+export type DagNode = {
+  cid: string
+  codec: string
+  size: number // Bytes of the block.
+  kind: 'file' | 'directory' | 'shard' | 'symlink' | 'raw' | 'node' // `node` is anything that is not UnixFS.
+  fileSize?: number
+  target?: string // What a symbolic link points to.
+  value?: string // A CBOR or JSON node as DAG-JSON text, at most 64 KiB of it.
+  truncated: boolean // `value` is incomplete.
+  linkCount: number
+  links: DagLink[]
 }
 
 export type Deal = {
@@ -442,6 +519,23 @@ export type Explanation = {
   deals: DealBrief[]
 }
 
+export type Fetch = {
+  id: string // With `asContent`, also the id of the content.
+  owner: string
+  cid: string
+  name: string
+  mode: 'recursive' | 'direct'
+  origins: string[]
+  public: boolean
+  asContent: boolean
+  state: 'queued' | 'fetching' | 'done' | 'failed'
+  blocks: number // Of the DAG so far.
+  bytes: number
+  problem: Problem // Why the fetch failed.
+  created: number
+  finished: number
+}
+
 export type File = {
   cid: string
   size: number
@@ -552,6 +646,15 @@ export type InstanceWithUsage = {
   usage?: Quota
 }
 
+export type Invitation = {
+  code: string
+  createdBy: string
+  created: number
+  expires: number
+  quota: number
+  claimedBy: string
+}
+
 export type Job = {
   instance: string
   id: string
@@ -657,6 +760,23 @@ export type Message = {
   message: string // The CID of the chain message.
 }
 
+export type MultipartUpload = {
+  id: string
+  path: string
+  size: number // The bytes of the parts that have arrived.
+  created: number
+  metadata: Record<string, string>
+}
+
+export type MultipartUploadWithParts = {
+  id: string
+  path: string
+  size: number // The bytes of the parts that have arrived.
+  created: number
+  metadata: Record<string, string>
+  parts: Part[]
+}
+
 export type Node = {
   version: string
   network: string
@@ -689,6 +809,26 @@ export type Node = {
     limit: number
   }[]
   config?: Record<string, string> // The settings in force. Only for the operator.
+}
+
+export type Part = {
+  number: number
+  size: number
+  etag: string // The MD5 of the part's bytes.
+  modified: number
+}
+
+export type Peering = {
+  running: boolean // Whether the peers are dialed.
+  items: PeeringEntry[]
+}
+
+export type PeeringEntry = {
+  id: string
+  addresses: string[]
+  connected: boolean
+  failures: number // Failed dials since the last connection.
+  problem: string // Why the last dial failed.
 }
 
 export type PieceWithContents = {
@@ -865,6 +1005,14 @@ export type ProviderWithSelections = {
   lastSelections: Selection[] // The last 20 selections that considered the provider.
 }
 
+export type PublicRoot = {
+  cid: string
+  owner: string
+  content: string // The id of the content. Empty for a pin.
+  recursive: boolean // False if only the root block is public.
+  created: number
+}
+
 export type Quota = {
   bytes: number
   jobs: number
@@ -1007,6 +1155,31 @@ export type Summary = {
   revision: number
 }
 
+export type Swarm = {
+  enabled: boolean // Whether the node runs with --swarm.
+  id: string // The peer id.
+  addresses: string[] // Multiaddrs that end in /p2p/ID.
+  share: 'public' | 'all' // The blocks that every peer gets.
+  peers: number // The number of connected peers.
+  blocksSent: number // Over bitswap, since the node started.
+  bytesSent: number
+  blocksReceived: number
+  bytesReceived: number
+}
+
+export type SwarmPeer = {
+  id: string
+  address: string // The remote multiaddr of the newest connection.
+  direction: 'inbound' | 'outbound'
+  security: string
+  agent: string
+  protocols: string[]
+  streams: number
+  bytesSent: number // On the open connections.
+  bytesReceived: number
+  allowed: boolean // Whether the peer gets private blocks.
+}
+
 export type Token = {
   name: string
   owner: string
@@ -1037,6 +1210,31 @@ export type Usage = {
   name: string
   limits: Quota
   usage: Quota
+}
+
+export type User = {
+  name: string
+  admin: boolean
+  created: number
+  quota: number // In bytes; 0 is no limit.
+  disabled: boolean
+  deleting: boolean // The user's data is being removed.
+  hasPassword: boolean
+  address: string
+}
+
+export type UserWithUsage = {
+  name: string
+  admin: boolean
+  created: number
+  quota: number // In bytes; 0 is no limit.
+  disabled: boolean
+  deleting: boolean // The user's data is being removed.
+  hasPassword: boolean
+  address: string
+  usedBytes: number // Of the user's contents and pins, each CID once.
+  contents: number
+  pins: number
 }
 
 export type Wallet = {

@@ -103,7 +103,7 @@ function Place({ c }: { c: Content }) {
       <h2>Details</h2>
       <Facts
         rows={[
-          ['CID', <Cid cid={c.cid} head={16} />],
+          ['CID', <><Cid cid={c.cid} head={16} /> <a href={link('dag', c.cid)}>Explore</a></>],
           ['Size', <><Bytes n={c.size} /> in {isRemoved(c) ? plural(c.files, 'file') : <a href={link('files', c.id)}>{plural(c.files, 'file')}</a>}</>],
           ['Blocks', <>{count(c.blocks)} (<Bytes n={c.dagSize} /> deduplicated)</>],
           ['Local copy', whereItIs(c)],

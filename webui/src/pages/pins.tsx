@@ -1,7 +1,7 @@
 // Pins: blocks that stay on this node whatever becomes of its contents. They
 // are this node's own and not on the event stream, so they are asked for again
 // when something may have changed them.
-import { useEffect } from 'preact/hooks'
+import { useCallback, useEffect } from 'preact/hooks'
 import { at, send } from '../api/http'
 import type { Pin } from '../api/types'
 import { onNode, onTransaction } from '../live/feed'
@@ -22,6 +22,7 @@ import { bytes, count, exactBytes, plural } from '../words/amounts'
 import { shortCid, shortId } from '../words/names'
 import { weir } from '../words/shell'
 import { shown } from '../words/shown'
+import { Fetches } from './ipfs/fetches'
 import { NewPin } from './newpin'
 
 const keyOf = (p: Pin) => `${p.cid}@${p.owner}`
@@ -83,6 +84,7 @@ function columnsOf(list: () => LiveList<Pin>): Column<Pin>[] {
           label={`Actions for ${p.name || p.cid}`}
           choices={() => [
             { name: 'Find contents with this CID', href: `${link('files')}?q=${p.cid}` },
+            { name: 'Explore', href: link('dag', p.cid) },
             { name: 'Copy CID', run: () => void copy(p.cid) },
             { name: 'Unpin…', run: () => askUnpin(p, list()), loss: true },
           ]}
@@ -122,6 +124,7 @@ export function PinsPage() {
     named: `${q} ${whose}`,
   })
   useFresh(list)
+  const refresh = useCallback(throttle(500, () => void list.refresh()), [list])
   if (at.value !== null)
     return <Empty title="Pins are not available for past revisions."><button type="button" class="as-link" onClick={() => (at.value = null)}>Return to the present</button></Empty>
   const sum = [...list.items.values()].reduce((n, p) => n + p.bytes, 0)
@@ -136,6 +139,7 @@ export function PinsPage() {
       >
         <button type="button" class="primary" onClick={add}>New pin</button>
       </Answer>
+      <Fetches pinned={refresh} />
       {(list.order.length > 0 || q || whose) && (
         <div class="tools row">
           <Search label="Search names and CIDs" />

@@ -12,6 +12,7 @@ export const places: [letter: string, path: string, name: string][] = [
   ['d', '/deals', 'Deals'],
   ['r', '/providers', 'Providers'],
   ['i', '/ffs', 'FFS'],
+  ['s', '/peers', 'Peers'],
   ['e', '/events', 'Events'],
   ['n', '/node', 'Node'],
 ]

@@ -2,27 +2,16 @@
 import { locked } from '../api/http'
 import { status } from '../live/feed'
 import { node } from '../live/node'
-import { BucketPage } from '../pages/bucket'
-import { BucketsPage } from '../pages/buckets'
 import { ContentPage } from '../pages/content'
-import { DealPage } from '../pages/deal'
-import { DealsPage } from '../pages/deals'
 import { EventsPage } from '../pages/events'
-import { InstancePage } from '../pages/ffs/instance'
-import { InstancesPage } from '../pages/ffs/instances'
-import { SchedulersPage } from '../pages/ffs/schedulers'
-import { NodeDefaultPage } from '../pages/ffs/settings'
 import { FilesPage } from '../pages/files'
 import { FolderPage } from '../pages/folder'
 import { LoginPage } from '../pages/login'
 import { NodePage } from '../pages/node'
 import { OverviewPage } from '../pages/overview'
-import { PiecePage } from '../pages/piece'
-import { PiecesPage } from '../pages/pieces'
 import { PinsPage } from '../pages/pins'
-import { ProviderPage } from '../pages/provider'
-import { ProvidersPage } from '../pages/providers'
 import { DialogRoom } from '../parts/dialog'
+import { lazy } from '../parts/lazy'
 import { ToastLine } from '../parts/toast'
 import { Empty, Trouble, Waiting } from '../parts/trouble'
 import { link, route } from '../routes'
@@ -33,6 +22,21 @@ import { begin, startError } from './begin'
 import { Help } from './help'
 import { Rail } from './rail'
 
+const InstancePage = lazy(async () => (await import('../pages/ffs/pages')).InstancePage)
+const InstancesPage = lazy(async () => (await import('../pages/ffs/pages')).InstancesPage)
+const SchedulersPage = lazy(async () => (await import('../pages/ffs/pages')).SchedulersPage)
+const NodeDefaultPage = lazy(async () => (await import('../pages/ffs/pages')).NodeDefaultPage)
+const BucketPage = lazy(async () => (await import('../pages/filecoin')).BucketPage)
+const BucketsPage = lazy(async () => (await import('../pages/filecoin')).BucketsPage)
+const DealPage = lazy(async () => (await import('../pages/filecoin')).DealPage)
+const DealsPage = lazy(async () => (await import('../pages/filecoin')).DealsPage)
+const PiecePage = lazy(async () => (await import('../pages/filecoin')).PiecePage)
+const PiecesPage = lazy(async () => (await import('../pages/filecoin')).PiecesPage)
+const ProviderPage = lazy(async () => (await import('../pages/filecoin')).ProviderPage)
+const ProvidersPage = lazy(async () => (await import('../pages/filecoin')).ProvidersPage)
+const PeersPage = lazy(async () => (await import('../pages/ipfs/peers')).PeersPage)
+const ExplorerPage = lazy(async () => (await import('../pages/ipfs/explorer')).ExplorerPage)
+
 function Page() {
   const { parts } = route.value
   const [place, id, ...rest] = parts
@@ -42,6 +46,8 @@ function Page() {
     case 'contents': return id ? <ContentPage key={id} id={id} /> : <FilesPage />
     case 'buckets': return id ? <BucketPage key={id} id={id} /> : <BucketsPage />
     case 'pins': return <PinsPage />
+    case 'peers': return <PeersPage />
+    case 'dag': return <ExplorerPage trail={parts.slice(1)} />
     case 'pieces': return id ? <PiecePage key={id} cid={id} /> : <PiecesPage />
     case 'deals': return id ? <DealPage key={id} uuid={id} /> : <DealsPage />
     case 'providers': return id ? <ProviderPage key={id} id={id} /> : <ProvidersPage />

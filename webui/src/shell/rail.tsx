@@ -18,7 +18,7 @@ actions.u = () => choose(false)
 
 function isHere(path: string): boolean {
   const place = route.value.parts[0] ?? ''
-  return path === '/' + place || (path === '/files' && (place === 'contents' || place === 'pins'))
+  return path === '/' + place || (path === '/files' && (place === 'contents' || place === 'pins' || place === 'dag'))
 }
 
 function needsAt(path: string): number {
