@@ -15,6 +15,12 @@ constexpr std::size_t max_connected_peers = 16; ///< of a fetch's places; the ot
 constexpr std::size_t max_gateways = 32, max_unread_providers = 256;
 constexpr std::chrono::seconds provider_lookup_interval{20};
 
+bool speaks_bitswap(const libp2p::peer_status& peer) {
+  return std::ranges::any_of(peer.protocols, [](const auto& name) { return name.starts_with("/ipfs/bitswap"); });
+}
+
+} // namespace
+
 /// What other threads report to a fetch.
 struct fetch_news {
   std::vector<std::string> providers;
@@ -42,12 +48,6 @@ struct fetch_inbox {
   std::condition_variable arrived;
   std::optional<fetch_news> unread;
 };
-
-bool speaks_bitswap(const libp2p::peer_status& peer) {
-  return std::ranges::any_of(peer.protocols, [](const auto& name) { return name.starts_with("/ipfs/bitswap"); });
-}
-
-} // namespace
 
 result<origin> origin::parse(const std::string& text) {
   const auto invalid = [&](const std::string& shown) {
