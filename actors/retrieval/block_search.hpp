@@ -20,11 +20,13 @@ struct search_scope {
   owner_id owner;
   instance_id instance; ///< the FFS instance whose hot CIDs count; may be empty
   bool all = false;     ///< those of every owner
+  bool by_link = false; ///< only a DAG that links to the block under the same codec counts
 };
 
 struct block_holder {
   owner_id owner;
   bool local = true; ///< false if the content is offloaded
+  cid root{};        ///< of the content or pin, if the ledger named it
 };
 
 class block_search {

@@ -15,11 +15,15 @@ struct root_query {
   bool cached_only = false; ///< nothing may be retrieved from elsewhere
 };
 
-/// Permission to read a root and everything below it.
+/// Says whether a block may be read. It runs on the thread that reads blocks.
+using block_filter = std::function<bool(const cid&, block_source&)>;
+
+/// Permission to read a root and what is below it.
 struct root_access {
   std::string name;        ///< its extension gives the type of a single file
   bool local = true;       ///< false if it is offloaded
   bool retrievable = true; ///< missing blocks may be retrieved from providers
+  block_filter filter{};   ///< if set, other blocks look missing
 };
 
 struct client {
@@ -39,6 +43,12 @@ struct resolved_name {
   std::uint32_t ttl_s = 0;
 };
 
+/// A signed IPNS record.
+struct name_record {
+  bytes data;
+  std::uint32_t ttl_s = 0;
+};
+
 struct backend {
   /// Identifies the sender by its token or cookie, or as the operator where none is needed.
   std::function<result<client>(const http::request&)> authenticate;
@@ -48,8 +58,14 @@ struct backend {
 
   /// Optional. A public root is served to every client and origin, without a token.
   std::function<bool(const cid& root)> is_public;
+  /// Optional, and called on any thread. Such a block is public too, but what it links to need not be.
+  std::function<bool(const cid& block)> is_public_block;
   /// Optional. Resolves an IPNS key or a DNSLink name. Without it there is no /ipns.
   std::function<void(const std::string& name, std::function<void(const result<resolved_name>&)>)> resolve_name;
+  /// Optional. Finds the record of an IPNS key.
+  std::function<void(const std::string& name, std::function<void(const result<name_record>&)>)> find_record;
+  /// Whether a Host with a DNSLink to a public root is served as a website. Needs `is_public` and `resolve_name`.
+  bool websites = false;
 };
 
 } // namespace weir::gateway

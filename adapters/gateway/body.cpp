@@ -131,9 +131,8 @@ result<response_plan> plan_sized(const http::headers& conditions, const sized_co
   return response_plan{std::move(single.first), segments_body(content.read, std::move(segments)), {}};
 }
 
-body_producer listing_body(block_source& source, const cid& folder, const std::string& url_path) {
-  return [&source, url_path, entries = folder_cursor{folder},
-          header = listing_header(url_path)](body_part& part) mutable -> status {
+body_producer listing_body(block_source& source, const cid& folder, const request& r) {
+  return [&source, &r, entries = folder_cursor{folder}, header = listing_header(r)](body_part& part) mutable -> status {
     append_text(part.buffer, std::exchange(header, {}));
     while (!part.last && part.buffer.size() < part_size) {
       WEIR_TRY(const auto* entry, entries.peek(source));
@@ -141,7 +140,7 @@ body_producer listing_body(block_source& source, const cid& folder, const std::s
       if (part.last) {
         append_text(part.buffer, listing_footer());
       } else {
-        append_text(part.buffer, listing_row(url_path, *entry));
+        append_text(part.buffer, listing_row(r, *entry));
         entries.advance();
       }
     }

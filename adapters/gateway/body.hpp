@@ -1,5 +1,6 @@
 #pragma once
 // Response bodies that are produced part by part, on the thread that reads blocks.
+#include "adapters/gateway/request.hpp"
 #include "adapters/http/content.hpp"
 #include "storage/blocks/block_io.hpp"
 
@@ -43,7 +44,7 @@ struct response_plan {
 result<response_plan> plan_sized(const http::headers& conditions, const sized_content& content, std::string_view type,
                                  const std::string& etag, http::headers fields);
 
-/// The HTML listing of a folder. `source` outlives the result.
-body_producer listing_body(block_source& source, const cid& folder, const std::string& url_path);
+/// The HTML listing of a folder. `source` and `r` outlive the result.
+body_producer listing_body(block_source& source, const cid& folder, const request& r);
 
 } // namespace weir::gateway

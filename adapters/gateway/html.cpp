@@ -29,48 +29,62 @@ std::string anchor(const std::string& href, std::string_view text) {
   return "<a href=\"" + href + "\">" + escape_html(text) + "</a>";
 }
 
-std::string page_header(std::string_view title, std::string_view url_path) {
+std::string page_header(std::string_view title, const request& r) {
+  const auto path = content_path_of(r);
   std::string out = "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">"
                     "<meta name=\"viewport\" content=\"width=device-width\"><title>"
-                    + escape_html(url_path)
+                    + escape_html(path)
                     + "</title><style>:root{color-scheme:light dark}body{font:15px/1.5 system-ui,sans-serif;margin:2em}"
                       "h1{font-size:1.1em}h1,td,pre{overflow-wrap:anywhere}pre{white-space:pre-wrap}"
                       "td,th{padding:.1em 2em .1em 0;text-align:left}.ipfs-hash{font-family:monospace}"
                       "</style></head><body>\n<h1>";
-  auto href = "/" + http::percent_encode(ipld::take_name(url_path));
+  std::string_view rest = path;
+  auto href = "/" + http::percent_encode(ipld::take_name(rest));
   out.append(title).append(" ").append(href);
-  for (auto name = ipld::take_name(url_path); !name.empty(); name = ipld::take_name(url_path)) {
+  if (!r.website.empty()) {
+    href = "//" + http::percent_encode(ipld::take_name(rest));
+    out.append("/").append(anchor(href + "/", r.website));
+  }
+  for (auto name = ipld::take_name(rest); !name.empty(); name = ipld::take_name(rest)) {
     href.append("/").append(http::percent_encode(name));
     out.append("/").append(anchor(href, name));
   }
   return out + "</h1>\n";
 }
 
+/// A website has no /ipfs of its own, so its CIDs lead to the IPFS project's CID inspector.
+std::string cid_anchor(const request& r, const std::string& id, const std::string& query) {
+  const auto target = r.website.empty()
+                          ? "/ipfs/" + id + query
+                          : "https://cid.ipfs.tech/#" + id + R"(" target="_blank" rel="noreferrer noopener)";
+  return R"(<a class="ipfs-hash" translate="no" href=")" + target + "\">" + id + "</a>";
+}
+
 } // namespace
 
-std::string listing_header(std::string_view url_path) {
-  auto out = page_header("Index of", url_path) + "<p>Download as " + anchor("?format=tar", "tar") + " or "
+std::string listing_header(const request& r) {
+  auto out = page_header("Index of", r) + "<p>Download as " + anchor("?format=tar", "tar") + " or "
              + anchor("?format=car", "CAR") + "</p>\n<table>\n<tr><th>Name</th><th>CID</th><th>DAG bytes</th></tr>\n";
-  if (std::ranges::count(url_path, '/') > 3)
-    out += "<tr><td>" + anchor(http::percent_encode(url_path, true) + "..", "..") + "</td><td></td><td></td></tr>\n";
+  if (std::ranges::count(r.url_path, '/') > (r.website.empty() ? 3 : 1))
+    out += "<tr><td>" + anchor(http::percent_encode(r.url_path, true) + "..", "..") + "</td><td></td><td></td></tr>\n";
   return out;
 }
 
-std::string listing_row(std::string_view url_path, const unixfs::directory_link& entry) {
+/// The `filename` of the CID's link is encoded twice, as Kubo does and the conformance suite requires.
+std::string listing_row(const request& r, const unixfs::directory_link& entry) {
   const auto name = http::percent_encode(entry.name);
-  const auto id = entry.id.text();
-  return "<tr><td>" + anchor(http::percent_encode(url_path, true) + name, entry.name)
-         + R"(</td><td><a class="ipfs-hash" translate="no" href="/ipfs/)" + id + "?filename=" + name + "\">" + id
-         + "</a></td><td>" + std::to_string(entry.dag_size) + "</td></tr>\n";
+  return "<tr><td>" + anchor(http::percent_encode(r.url_path, true) + name, entry.name) + "</td><td>"
+         + cid_anchor(r, entry.id.text(), "?filename=" + http::percent_encode(name)) + "</td><td>"
+         + std::to_string(entry.dag_size) + "</td></tr>\n";
 }
 
 std::string_view listing_footer() {
   return "</table>\n</body></html>\n";
 }
 
-std::string block_preview(std::string_view url_path, const cid& id, bytes_view block) {
+std::string block_preview(const request& r, const cid& id, bytes_view block) {
   constexpr std::size_t max_text = 256 << 10, max_links = 1000;
-  auto out = page_header("Block", url_path) + "<p>Download as " + anchor("?format=raw", "a block") + " or "
+  auto out = page_header("Block", r) + "<p>Download as " + anchor("?format=raw", "a block") + " or "
              + anchor("?format=car", "CAR") + "</p>\n";
   const auto value = ipld::decode_node(id, block);
   const auto text = value ? ipld::display_dag_json(*value) : result<std::string>{value.error()};
@@ -81,7 +95,7 @@ std::string block_preview(std::string_view url_path, const cid& id, bytes_view b
   std::size_t links = 0;
   ipld::for_each_link(*value, [&](const cid& link) {
     if (++links <= max_links)
-      out += "<li>" + anchor("/ipfs/" + link.text(), link.text()) + "</li>\n";
+      out += "<li>" + cid_anchor(r, link.text(), {}) + "</li>\n";
   });
   return out + "</ul>\n</body></html>\n";
 }

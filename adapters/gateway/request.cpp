@@ -1,5 +1,7 @@
 #include "adapters/gateway/request.hpp"
 
+#include "adapters/routing/paths.hpp"
+
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -23,8 +25,9 @@ constexpr std::array formats{
     format_names{format::dag_cbor, "dag-cbor", "application/vnd.ipld.dag-cbor"},
     format_names{format::json, "json", "application/json"},
     format_names{format::cbor, "cbor", "application/cbor"},
+    format_names{format::ipns_record, "ipns-record", "application/vnd.ipfs.ipns-record"},
 };
-constexpr const char* format_list = "raw, car, tar, dag-json, dag-cbor, json or cbor";
+constexpr const char* format_list = "raw, car, tar, dag-json, dag-cbor, json, cbor or ipns-record";
 
 /// One item of an Accept header.
 struct media_range {
@@ -154,8 +157,16 @@ std::vector<std::string_view> split_list(std::string_view text, char separator) 
   return items;
 }
 
-result<request> parse_request(const http::request& r) {
+std::string website_of(const http::request& r) {
+  if (r.raw_path.starts_with("/ipfs/") || r.raw_path.starts_with("/ipns/") || r.raw_path == "/health")
+    return {};
+  const auto host = http::parse_host_port(r.host);
+  return host && routing::is_domain(host->host) ? host->host : std::string{};
+}
+
+result<request> parse_request(const http::request& r, std::string website) {
   request out;
+  out.website = std::move(website);
   out.url_path = r.path;
   out.query = r.raw_query;
   out.head = r.verb == http::method::head;
@@ -165,7 +176,7 @@ result<request> parse_request(const http::request& r) {
   for (const auto* name : {"Range", "If-Range", "If-None-Match"})
     if (const auto value = r.header(name))
       out.conditions.add(name, std::string{*value});
-  if (r.header("Service-Worker") == "script" && std::ranges::count(r.path, '/') < 3)
+  if (out.website.empty() && r.header("Service-Worker") == "script" && std::ranges::count(r.path, '/') < 3)
     return fail(errc::invalid_argument, "A service worker here would control every CID. Put it in a folder.", r.path);
 
   const auto accept = r.fields.joined("Accept");

@@ -6,7 +6,7 @@
 
 namespace weir::gateway {
 
-enum class format : std::uint8_t { automatic, raw, car, tar, dag_json, dag_cbor, json, cbor };
+enum class format : std::uint8_t { automatic, raw, car, tar, dag_json, dag_cbor, json, cbor, ipns_record };
 
 /// The value of the `format` parameter. Empty for format::automatic.
 std::string_view name_of(format f);
@@ -16,6 +16,7 @@ std::string_view media_type_of(format f);
 struct request {
   std::string url_path; ///< decoded, such as "/ipfs/CID/a/b/"
   std::string query;    ///< as it was sent
+  std::string website;  ///< the DNSLink domain whose root is "/"; empty for /ipfs and /ipns
   bool head = false;
   bool cached_only = false; ///< Cache-Control: only-if-cached
 
@@ -29,9 +30,17 @@ struct request {
   http::headers conditions; ///< Range, If-Range and If-None-Match
 };
 
+/// The decoded path in /ipfs or /ipns, also for a website.
+inline std::string content_path_of(const request& r) {
+  return r.website.empty() ? r.url_path : "/ipns/" + r.website + r.url_path;
+}
+
 /// The `format` and `car-*` parameters take precedence over Accept. Fails with errc::unsupported, which is a 406, for a
 /// format or CAR variant that the gateway lacks, and with errc::invalid_argument for other bad parameters.
-result<request> parse_request(const http::request& r);
+result<request> parse_request(const http::request& r, std::string website = {});
+
+/// The domain in Host if the request is for a website and not for one of the gateway's own routes; otherwise empty.
+std::string website_of(const http::request& r);
 
 /// Splits a header's value at `separator`, and trims the items.
 std::vector<std::string_view> split_list(std::string_view text, char separator);

@@ -2,11 +2,14 @@
 
 #include "adapters/gateway/html.hpp"
 #include "adapters/gateway/media_type.hpp"
+#include "adapters/gateway/redirects.hpp"
 #include "adapters/http/ranges.hpp"
 #include "storage/export/tar_stream.hpp"
 #include "storage/hash/digest.hpp"
 #include "storage/ipld/plain_codecs.hpp"
 #include "storage/unixfs/any_node.hpp"
+
+#include <utility>
 
 namespace weir::gateway {
 
@@ -54,7 +57,7 @@ body_producer stream_body(std::shared_ptr<Stream> stream) {
 } // namespace
 
 void responder::step_source::expect(std::span<const cid> ids) {
-  if (current != nullptr)
+  if (current != nullptr && !filter)
     current->expect(ids);
 }
 
@@ -63,20 +66,26 @@ status responder::step_source::read(const cid& id, bytes& out) {
     out.assign(cached.view.begin(), cached.view.end());
     return {};
   }
-  auto outcome = current != nullptr ? current->get(id, out) : status{block_not_found(id)};
+  const bool allowed = current != nullptr && (!filter || filter(id, *current));
+  auto outcome = allowed ? current->get(id, out) : status{block_not_found(id)};
   failed = !outcome;
   return outcome;
 }
 
 responder::responder(request r, content_target target)
-    : request_{std::move(r)}, target_{std::move(target)}, path_{target_.root, target_.path} {}
+    : request_{std::move(r)}, target_{std::move(target)}, path_{target_.root, target_.path} {
+  source_.filter = std::move(target_.filter);
+}
 
 status responder::step(block_source& blocks) {
   source_.current = target_.inline_only ? nullptr : &blocks;
-  source_.failed = false;
+  if (std::exchange(source_.failed, false)) // the block that the last step lacked has been retrieved
+    target_.local = false;
   if (!planned_) {
     WEIR_TRY(plan, make_plan());
     planned_ = true;
+    if (rewrite_status_ > 200)
+      plan.head.status = rewrite_status_;
   }
   if (plan.complete || request_.head)
     return {};
@@ -87,7 +96,10 @@ status responder::step(block_source& blocks) {
 }
 
 result<response_plan> responder::make_plan() {
-  WEIR_CHECK(path_.run(source_));
+  if (const auto found = path_.run(source_); !found) {
+    const bool has_rules = !request_.website.empty() && rewrite_status_ == 0 && !is_binding(request_);
+    return has_rules && is_missing(found.error()) ? plan_redirect(found.error()) : found.error();
+  }
   const auto& id = path_.target();
   WEIR_TRY(source_.cached, source_.get(id));
   source_.cached_id = id;
@@ -102,6 +114,47 @@ result<response_plan> responder::make_plan() {
     return plan_unixfs({});
   WEIR_TRY(const auto node, unixfs::stat_any(source_, id));
   return plan_unixfs(node);
+}
+
+result<std::string> responder::read_redirects() {
+  path_resolver file{target_.root, target_.site_path + "/_redirects"};
+  if (const auto found = file.run(source_); !found)
+    return is_missing(found.error()) ? result<std::string>{""} : found.error();
+  WEIR_TRY(const auto content, file_content(source_, file.target()));
+  if (content.size > max_redirects_size)
+    return fail(errc::too_large, "The _redirects file is too large.", std::to_string(content.size),
+                std::to_string(max_redirects_size) + " bytes");
+  std::string text;
+  while (text.size() < content.size) {
+    WEIR_TRY(const auto data, content.read(text.size(), content.size - text.size()));
+    text += as_text(data.view);
+  }
+  return text;
+}
+
+result<response_plan> responder::plan_redirect(const error& missing) {
+  const auto rules = read_redirects();
+  if (source_.failed && !rules)
+    return rules.error();
+  const auto found = rules ? find_redirect(*rules, request_.url_path) : rules.error();
+  if (!found)
+    return response_plan{{}, {}, http::response::problem(found.error(), 500)};
+  const auto& rule = *found;
+  if (!rule)
+    return missing;
+  if (rule->is_external()) {
+    http::response moved{rule->status, common_fields(), {}};
+    const bool keeps_query = !request_.query.empty() && rule->target.find_first_of("?#") == std::string::npos;
+    moved.fields.add("Location", keeps_query ? rule->target + "?" + request_.query : rule->target);
+    return response_plan{{}, {}, std::move(moved)};
+  }
+  const auto path = rule->target.substr(0, rule->target.find_first_of("?#"));
+  target_.path = target_.site_path + http::percent_decode(path).value_or(path);
+  path_ = path_resolver{target_.root, target_.path};
+  rewrite_status_ = rule->status;
+  if (rewrite_status_ != 200) // an error page has no ranges and is never "not modified"
+    request_.conditions = {};
+  return make_plan();
 }
 
 result<response_plan> responder::plan_unixfs(const unixfs::node_info& node) {
@@ -125,7 +178,7 @@ result<response_plan> responder::plan_unixfs(const unixfs::node_info& node) {
 
 result<response_plan> responder::plan_folder() {
   const auto& id = path_.target();
-  if (!request_.url_path.ends_with('/')) {
+  if (!request_.url_path.ends_with('/') && rewrite_status_ == 0) {
     auto redirect = http::response::empty(301);
     redirect.fields = common_fields();
     redirect.fields.add("Location", http::percent_encode(request_.url_path, true) + "/"
@@ -141,7 +194,7 @@ result<response_plan> responder::plan_folder() {
       return plan_file(index->id, index->name);
   }
   return plan_stream(http::entity_tag("DirIndex-" + std::string{html_version} + "_CID-" + id.text()), html_type,
-                     common_fields(true), listing_body(source_, id, request_.url_path));
+                     common_fields(true), listing_body(source_, id, request_));
 }
 
 result<response_plan> responder::plan_file(const cid& file, std::string_view name) {
@@ -163,8 +216,8 @@ result<response_plan> responder::plan_file(const cid& file, std::string_view nam
 result<response_plan> responder::plan_codec(format native) {
   const auto& id = path_.target();
   if (request_.wants_html && !request_.download)
-    return plan_sized(request_.conditions, memory_content(block_preview(request_.url_path, id, source_.cached.view)),
-                      html_type, http::entity_tag("DagIndex-" + std::string{html_version} + "_CID-" + id.text()),
+    return plan_sized(request_.conditions, memory_content(block_preview(request_, id, source_.cached.view)), html_type,
+                      http::entity_tag("DagIndex-" + std::string{html_version} + "_CID-" + id.text()),
                       common_fields(true));
   const bool is_json = native == format::json || native == format::dag_json;
   const bool matches = request_.wanted == native || request_.wanted == (is_json ? format::json : format::cbor);
@@ -218,14 +271,20 @@ http::headers responder::common_fields(bool generated_page) const {
   else
     caching += generated_page ? "604800, stale-while-revalidate=2678400" : "29030400, immutable";
   http::headers fields;
-  fields.add("X-Ipfs-Path", http::percent_encode(request_.url_path, true));
+  fields.add("X-Ipfs-Path", http::percent_encode(content_path_of(request_), true));
   fields.add("X-Ipfs-Roots", std::move(roots));
   fields.add("Cache-Control", std::move(caching));
   fields.add("Weir-Source", target_.local ? "local" : "provider");
   fields.add("X-Content-Type-Options", "nosniff");
-  // All CIDs share one origin, so a stored page must not run scripts or load anything with the reader's rights.
-  fields.add("Content-Security-Policy",
-             generated_page ? "default-src 'none'; style-src 'unsafe-inline'" : "sandbox; default-src 'none'");
+  // All CIDs share one origin. The sandbox gives a public page an origin of its own, so that its requests lack the
+  // reader's rights. A private page could load nothing without those rights.
+  if (generated_page)
+    fields.add("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'");
+  else if (!target_.is_public)
+    fields.add("Content-Security-Policy", "sandbox; default-src 'none'");
+  else if (request_.website.empty())
+    fields.add("Content-Security-Policy",
+               "sandbox allow-downloads allow-forms allow-modals allow-popups allow-scripts");
   return fields;
 }
 

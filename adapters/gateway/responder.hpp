@@ -1,6 +1,7 @@
 #pragma once
 // Computes the response to one authorized request from blocks: resolves the path, chooses the representation, and
 // produces the body part by part. It knows no socket. One thread uses it at a time.
+#include "adapters/gateway/backend.hpp"
 #include "adapters/gateway/body.hpp"
 #include "adapters/gateway/request.hpp"
 #include "storage/unixfs/tree_reader.hpp"
@@ -11,9 +12,12 @@ namespace weir::gateway {
 struct content_target {
   cid root;
   std::string path;                   ///< below `root`
+  std::string site_path;              ///< the start of `path` that a name resolved to
   std::string name;                   ///< of the root; its extension gives the type of a single file
   bool local = true;                  ///< false if the root is offloaded
+  block_filter filter;                ///< may be null
   bool inline_only = false;           ///< only identity blocks may be read
+  bool is_public = false;             ///< pages may run scripts and load resources
   bool shared_caches = false;         ///< caches other than the client's own may store the response
   std::optional<std::uint32_t> ttl_s; ///< set if the URL has a mutable name
   std::int64_t now_s = 0;             ///< Unix time, for tar entries without their own
@@ -41,7 +45,8 @@ private:
     void expect(std::span<const cid> ids) override;
 
     block_source* current = nullptr; ///< null: only identity blocks can be read
-    cid cached_id;                   ///< the target's block, which planning reads several times
+    block_filter filter;
+    cid cached_id; ///< the target's block, which planning reads several times
     http::owned_bytes cached;
     bool failed = false;
 
@@ -49,7 +54,16 @@ private:
     status read(const cid& id, bytes& out) override;
   };
 
+  /// Whether the error says that a path does not exist, and not that a block is unavailable.
+  bool is_missing(const error& e) const {
+    return !source_.failed && (e.code == errc::not_found || e.code == errc::invalid_path);
+  }
+
   result<response_plan> make_plan();
+  /// Returns the website's `_redirects` file, or nothing if it has none.
+  result<std::string> read_redirects();
+  /// Applies `_redirects` to a path that does not exist. Returns `missing` if no rule matches.
+  result<response_plan> plan_redirect(const error& missing);
   result<response_plan> plan_unixfs(const unixfs::node_info& node);
   result<response_plan> plan_folder();
   result<response_plan> plan_file(const cid& file, std::string_view name);
@@ -68,6 +82,7 @@ private:
   path_resolver path_;
   step_source source_;
   bool planned_ = false;
+  int rewrite_status_ = 0; ///< set once `_redirects` has replaced the path
 };
 
 } // namespace weir::gateway

@@ -1,7 +1,11 @@
 #include "adapters/gateway/routes.hpp"
 
+#include "adapters/gateway/media_type.hpp"
 #include "adapters/gateway/transfer.hpp"
 #include "adapters/http/guard.hpp"
+#include "adapters/http/ranges.hpp"
+#include "adapters/routing/paths.hpp"
+#include "storage/hash/digest.hpp"
 
 namespace weir::gateway {
 
@@ -39,29 +43,33 @@ struct gateway_state {
 /// One request on its way through authentication, name resolution and authorization.
 class admission : public std::enable_shared_from_this<admission> {
 public:
-  admission(std::shared_ptr<gateway_state> gateway, http::exchange_ptr x)
-      : gateway_{std::move(gateway)}, x_{std::move(x)}, has_token_{x_->request().fields.has("Authorization")},
+  admission(std::shared_ptr<gateway_state> gateway, http::exchange_ptr x, std::string website)
+      : gateway_{std::move(gateway)}, x_{std::move(x)}, website_{std::move(website)},
+        has_token_{x_->request().fields.has("Authorization")},
         fields_{has_token_ ? open_fields() : same_origin_fields(x_->request())}, client_{identify()} {}
 
   void start() {
     const auto& r = x_->request();
     // A token that is sent must be valid, even for a public root.
-    if (!client_ && (has_token_ || !gateway_->node.is_public))
+    if (!client_ && website_.empty() && (has_token_ || !gateway_->node.is_public))
       return refuse(client_.error());
-    auto parsed = parse_request(r);
+    auto parsed = parse_request(r, website_);
     if (!parsed)
       return refuse(parsed.error(), parsed.error().code == errc::unsupported ? 406 : 0);
     request_ = *std::move(parsed);
-    target_.path = r.capture("path");
-    if (const auto name = r.capture("name"); !name.empty())
-      return gateway_->node.resolve_name(
-          std::string{name}, [me = shared_from_this()](const result<resolved_name>& to) { me->on_name(to); });
+    target_.path = website_.empty() ? r.capture("path") : std::string_view{r.path};
+    if (const auto name = website_.empty() ? r.capture("name") : std::string_view{website_}; !name.empty())
+      return resolve(std::string{name});
+    if (request_.wanted == format::ipns_record)
+      return refuse(fail(errc::unsupported, "Only /ipns/NAME has an IPNS record."), 406);
     const auto root = cid::parse(r.capture("cid"));
     root ? authorize(*root) : refuse(root.error());
   }
 
 private:
   result<client> identify() const {
+    if (!website_.empty())
+      return fail(errc::not_found, "The DNSLink of this host does not lead to public content.", website_);
     if (!has_token_)
       WEIR_CHECK(check_same_origin(x_->request()));
     return gateway_->node.authenticate(x_->request());
@@ -69,23 +77,63 @@ private:
 
   void refuse(const error& why, int status = 0) const { respond_error(*x_, why, fields_, status); }
 
-  void on_name(const result<resolved_name>& to) {
-    if (!to)
-      return refuse(to.error());
-    target_.path = to->path + "/" + target_.path;
-    target_.ttl_s = to->ttl_s;
-    authorize(to->root);
+  void resolve(const std::string& name) {
+    if (name.find('/') != name.npos)
+      return refuse(fail(errc::invalid_argument, "A name must be an IPNS key or a domain.", name));
+    const auto key = routing::canonical_name(name);
+    const auto& node = gateway_->node;
+    if (request_.wanted == format::ipns_record) {
+      if (!key || !target_.path.empty() || !node.find_record)
+        return refuse(fail(errc::invalid_argument, "Only an IPNS key without a path has an IPNS record.", name));
+      return node.find_record(*key, [me = shared_from_this(), key = *key](const result<name_record>& record) {
+        record ? me->send_record(key, *record) : me->refuse(record.error());
+      });
+    }
+    if (key && (name.starts_with("Qm") || name.starts_with('1'))) {
+      const auto rest = http::percent_encode(request_.url_path.substr(("/ipns/" + name).size()), true);
+      http::response moved{302, fields_, {}};
+      moved.fields.add("Location", "/ipns/" + *key + rest + (request_.query.empty() ? "" : "?" + request_.query));
+      return x_->respond(std::move(moved));
+    }
+    node.resolve_name(name, [me = shared_from_this(), is_key = key.ok()](const result<resolved_name>& to) {
+      // A record that was not found may still exist, so that is a failure of the gateway and not a 404.
+      to ? me->on_name(*to) : me->refuse(to.error(), is_key && to.error().code == errc::not_found ? 502 : 0);
+    });
+  }
+
+  void send_record(const std::string& name, const name_record& record) {
+    const bool is_open = static_cast<bool>(gateway_->node.is_public);
+    const auto etag = http::entity_tag(to_hex(sha2_256(record.data)));
+    const bool unchanged = http::none_match(request_.conditions.get("If-None-Match").value_or(""), etag);
+    http::response response{unchanged ? 304 : 200, is_open ? open_fields() : fields_,
+                            unchanged ? bytes{} : record.data};
+    response.fields.add("Content-Type", std::string{media_type_of(format::ipns_record)});
+    response.fields.add(
+        "Content-Disposition",
+        content_disposition(true, request_.filename.empty() ? name + ".ipns-record" : request_.filename));
+    response.fields.add("Cache-Control",
+                        (is_open ? "public, max-age=" : "private, max-age=") + std::to_string(record.ttl_s));
+    response.fields.add("ETag", etag);
+    response.fields.add("X-Content-Type-Options", "nosniff");
+    x_->respond(std::move(response));
+  }
+
+  void on_name(const resolved_name& to) {
+    target_.site_path = to.path;
+    target_.path = to.path + "/" + target_.path;
+    target_.ttl_s = to.ttl_s;
+    authorize(to.root);
   }
 
   void authorize(const cid& root) {
     target_.root = root;
-    if (gateway_->node.is_public && gateway_->node.is_public(root)) {
-      fields_ = open_fields();
-      target_.shared_caches = true;
-      return respond({root.text()});
-    }
+    if (gateway_->node.is_public && gateway_->node.is_public(root))
+      return respond_to_anyone({});
+    // Anyone may read an identity CID where anyone may read public data.
+    if (!client_ && root.hash_code() == hash_code::identity)
+      return on_access(fail(errc::not_found));
     if (!client_)
-      return refuse(client_.error());
+      return respond_with_public_blocks(client_.error(), 0);
     // `public` would let a proxy give one client's response to the next one.
     target_.shared_caches = !has_token_ && !x_->request().fields.has("Cookie");
     const bool verifiable = request_.wanted == format::raw || request_.wanted == format::car;
@@ -98,14 +146,30 @@ private:
       return respond(*access);
     const bool unknown = access.error().code == errc::not_found;
     if (!unknown || target_.root.hash_code() != hash_code::identity)
-      return refuse(access.error(), unknown && request_.cached_only ? 412 : 0);
+      return respond_with_public_blocks(access.error(), unknown && request_.cached_only ? 412 : 0);
     // An identity CID contains its own data. Its links could name anyone's blocks, and are not followed.
     target_.inline_only = true;
     fields_ = open_fields();
     respond({target_.root.text(), true, false});
   }
 
+  /// Serves a root whose own block is public, as far as it links to such blocks. Refuses any other root.
+  void respond_with_public_blocks(const error& refusal, int status) {
+    const auto& is_public_block = gateway_->node.is_public_block;
+    if (!is_public_block || !is_public_block(target_.root))
+      return refuse(refusal, status);
+    respond_to_anyone(
+        {{}, true, false, [is_public_block](const cid& id, block_source&) { return is_public_block(id); }});
+  }
+
+  void respond_to_anyone(const root_access& access) {
+    fields_ = open_fields();
+    target_.is_public = target_.shared_caches = true;
+    respond(access);
+  }
+
   void respond(const root_access& access) {
+    target_.filter = access.filter;
     target_.name = access.name;
     target_.local = access.local;
     target_.now_s = gateway_->node.clock().value / 1000;
@@ -118,6 +182,7 @@ private:
 
   std::shared_ptr<gateway_state> gateway_;
   http::exchange_ptr x_;
+  std::string website_;
   bool has_token_;
   http::headers fields_;
   result<client> client_;
@@ -130,21 +195,34 @@ private:
 void add_routes(http::router& routes, backend node, std::size_t max_transfers) {
   auto transfers = std::make_shared<transfer_pool>(max_transfers, node.clock);
   const auto state = std::make_shared<gateway_state>(gateway_state{std::move(node), std::move(transfers)});
-  const auto serve = [state](const http::exchange_ptr& x) { std::make_shared<admission>(state, x)->start(); };
+  const auto serve = [state](const http::exchange_ptr& x) { std::make_shared<admission>(state, x, "")->start(); };
   routes.add("GET", "/ipfs/{cid}", serve);
   routes.add("GET", "/ipfs/{cid}/{path*}", serve);
   if (!state->node.resolve_name)
     return;
   routes.add("GET", "/ipns/{name}", serve);
   routes.add("GET", "/ipns/{name}/{path*}", serve);
+  if (!state->node.websites)
+    return;
+  routes.fallback([state](const http::exchange_ptr& x) {
+    const auto& r = x->request();
+    auto website = website_of(r);
+    if (website.empty())
+      return x->respond(http::response::problem(fail(errc::not_found, "The gateway has no such route.", r.path)));
+    if (r.verb != http::method::get && r.verb != http::method::head)
+      return respond_error(*x, fail(errc::unsupported, "A website can only be read."), {{"Allow", allowed_methods}},
+                           405);
+    std::make_shared<admission>(state, x, std::move(website))->start();
+  });
 }
 
-http::handler guarded(bool any_host, http::handler routes) {
-  return [any_host, routes = std::move(routes)](const http::exchange_ptr& x) {
+http::handler guarded(bool any_host, http::handler routes, bool websites) {
+  return [any_host, websites, routes = std::move(routes)](const http::exchange_ptr& x) {
     const auto& r = x->request();
-    const bool is_content = r.raw_path.starts_with("/ipfs/") || r.raw_path.starts_with("/ipns/");
-    const auto allowed =
-        http::check_guard({.hosts = {}, .any_host = any_host, .origins = {}, .same_origin = !is_content}, r);
+    const bool is_website = websites && !website_of(r).empty();
+    const bool is_content = is_website || r.raw_path.starts_with("/ipfs/") || r.raw_path.starts_with("/ipns/");
+    const auto allowed = http::check_guard(
+        {.hosts = {}, .any_host = any_host || is_website, .origins = {}, .same_origin = !is_content}, r);
     if (!allowed)
       return x->respond(http::response::problem(allowed.error()));
     if (!is_content || r.verb != http::method::options)

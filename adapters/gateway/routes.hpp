@@ -3,6 +3,7 @@
 //
 // A browser adds cookies by itself, and on loopback a request needs no credentials at all. A page of another origin
 // must not use either, so its requests are refused unless they carry a token or name a public root.
+// Anyone can point a domain at this machine, so a website is served only if it is public, whoever asks.
 #include "adapters/gateway/backend.hpp"
 #include "adapters/http/router.hpp"
 
@@ -10,11 +11,12 @@ namespace weir::gateway {
 
 inline constexpr std::size_t default_max_transfers = 512;
 
-/// Adds GET and HEAD of /ipfs, and of /ipns if the backend resolves names.
+/// Adds GET and HEAD of /ipfs, of /ipns if the backend resolves names, and of websites if it serves them.
 void add_routes(http::router& routes, backend node, std::size_t max_transfers = default_max_transfers);
 
 /// Wraps the listener's handler. Checks Host against DNS rebinding unless `any_host` is set, answers CORS preflights,
 /// and keeps other origins away from every route but those of `add_routes`, which check for themselves.
-http::handler guarded(bool any_host, http::handler routes);
+/// With `websites`, requests for websites pass too.
+http::handler guarded(bool any_host, http::handler routes, bool websites = false);
 
 } // namespace weir::gateway

@@ -1,6 +1,10 @@
 #include "node/runtime/door.hpp"
 
 #include "adapters/loop/uv_loop.hpp"
+#include "node/runtime/wall_clock.hpp"
+
+#include <array>
+#include <ctime>
 
 namespace weir {
 
@@ -10,6 +14,15 @@ constexpr loop::milliseconds drain_time{400};
 
 void not_yet(const http::exchange_ptr& x) {
   x->respond(http::response::problem(fail(errc::overloaded, "The node is starting; try again in a moment."), 503));
+}
+
+/// Caches compute the age of a response from its Date.
+std::string current_http_date() {
+  const std::time_t now = wall_clock().value / 1000;
+  std::tm fields{};
+  gmtime_r(&now, &fields);
+  std::array<char, 40> text{};
+  return {text.data(), std::strftime(text.data(), text.size(), "%a, %d %b %Y %H:%M:%S GMT", &fields)};
 }
 
 } // namespace
@@ -31,6 +44,7 @@ result<http::bound_address> door::listen(loop::uv_loop& loop, const std::string&
   o.host = host;
   o.port = port;
   o.name = name;
+  o.date = current_http_date;
   o.drain_timeout = drain_time;
   server_ = std::make_unique<http::server>(loop, std::move(o),
                                            [current = handler_](http::exchange_ptr x) { (*current)(std::move(x)); });

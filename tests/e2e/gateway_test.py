@@ -105,6 +105,19 @@ def private_data_needs_its_owners_token(folder: pathlib.Path) -> None:
         through_identity = text(inlined(DAG_CBOR, b"\x81" + cbor_link(block(RAW, b"hello")[0]))[0])
         for path in (root + "/a", HELLO, HELLO + "?format=raw", through_identity + "/0", through_identity + "?format=car"):
             expect(fetch(node, path, Authorization="Bearer " + bob), 404)
+        # Bob's file has the bytes of a node that links to Alice's block.
+        forged = b"\x81" + cbor_link(block(RAW, b"hello")[0])
+        (folder / "forged").write_bytes(forged)
+        weir(api, "add", folder / "forged", "--token", bob)
+        as_node = text(block(DAG_CBOR, forged)[0])
+        expect(fetch(node, as_node + "?format=raw", Authorization="Bearer " + bob), 200, forged)
+        expect(fetch(node, as_node + "/0", Authorization="Bearer " + bob), 404)
+        weir(api, "cat", as_node + "/0", "--token", bob, expect=1)
+        write_tree(folder / "nested", {"sub/c": b"inner"})
+        outer = weir(api, "add", folder / "nested", "--token", bob)[0]["cid"]
+        inner = fetch(node, outer + "/sub/").headers["X-Ipfs-Roots"].split(",")[1]
+        expect(fetch(node, inner + "/c", Authorization="Bearer " + bob), 200, b"inner")
+        check(weir(api, "cat", inner + "/c", "--token", bob, json_lines=False) == "inner", "an inner folder is unreadable")
         expect(fetch(node, "bafkqaaa?format=raw", Authorization="Bearer " + bob), 200, b"")
         expect(fetch(node, HELLO, Authorization="Bearer " + bob, Cache_Control="only-if-cached"), 412)
 

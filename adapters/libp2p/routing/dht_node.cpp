@@ -68,10 +68,13 @@ void dht_node::consider(const peer_id& peer) {
   if (connected->outbound)
     connected->info.add(connected->remote);
   auto reachable = filtered(connected->info);
+  const bool was_empty = table.size() == 0;
   if (std::ranges::find(connected->protocols, protocol_) != connected->protocols.end() && !reachable.addresses.empty())
     table.update(reachable);
   else
     table.remove(peer);
+  if (was_empty && table.size() > 0 && options.on_first_peer)
+    options.on_first_peer();
 }
 
 void dht_node::bootstrap(handler<std::size_t> done) {

@@ -25,6 +25,7 @@ struct kademlia_options {
   milliseconds refresh_interval{600'000};
   std::chrono::seconds record_lifetime{48 * 3600};
   std::function<std::chrono::system_clock::time_point()> clock = std::chrono::system_clock::now;
+  std::function<void()> on_first_peer{}; ///< called on the loop thread whenever the empty routing table gets a peer
 };
 
 class dht_node;

@@ -3,10 +3,12 @@
 #include "adapters/gateway/routes.hpp"
 #include "adapters/http/content.hpp"
 #include "adapters/http/ranges.hpp"
+#include "adapters/routing/paths.hpp"
 #include "messages/actors/block_reads.hpp"
 #include "node/api/core/call.hpp"
-#include "node/operations/contents/kept.hpp"
+#include "node/api/gateway/access.hpp"
 #include "node/operations/core/token_uses.hpp"
+#include "node/operations/routing/routing_services.hpp"
 #include "storage/support/file.hpp"
 
 #include <fcntl.h>
@@ -19,23 +21,6 @@ void health(const http::exchange_ptr& x) {
   x->respond(http::response::json(200, R"({"status":"ok"})"));
 }
 
-/// The operator also gets any local block as a block or a CAR, even if nothing keeps it.
-void authorize_root(const context& c, const gateway::root_query& query,
-                    const std::function<void(const result<gateway::root_access>&)>& done) {
-  auto found = [done, any_local = c.who.admin && query.verifiable](const result<kept_dag>& kept) {
-    if (kept)
-      done(gateway::root_access{kept->name, kept->local, true});
-    else
-      done(any_local ? result<gateway::root_access>{gateway::root_access{{}, true, false}} : kept.error());
-  };
-  find_kept(c, query.root, found, query.cached_only ? read_from::local : read_from::local_or_provider);
-}
-
-result<gateway::client> gateway_client(services& node, const access_rules& rules, const http::request& r) {
-  WEIR_TRY(auto who, admit(r, node, rules, allow::reader));
-  return gateway::client{who.owner.value, std::bind_front(authorize_root, context{who, &node, node.self})};
-}
-
 gateway::block_reader retriever_reader(services& node, bool may_retrieve) {
   return [&node, from = may_retrieve ? read_from::local_or_provider : read_from::local,
           session = std::make_shared<read_session>()](std::function<status(block_source&)> step,
@@ -46,6 +31,28 @@ gateway::block_reader retriever_reader(services& node, bool may_retrieve) {
         ->request(caf::actor_cast<block_reader_actor>(node.actors.retriever), slow_ask_time,
                   run_read_step{std::move(step), from, session})
         .then([done](nothing) { done({}); }, [done](const caf::error& e) { done(from_caf(e)); });
+  };
+}
+
+result<gateway::resolved_name> as_gateway_name(const routing::resolved_path& to) {
+  WEIR_TRY(auto path, routing::content_path::parse(to.path));
+  WEIR_TRY(auto root, cid::parse(path.root));
+  return gateway::resolved_name{std::move(root), std::move(path.rest), to.ttl_s};
+}
+
+void add_name_hooks(gateway::backend& backend, services& node) {
+  backend.resolve_name = [&node](const std::string& name, const auto& done) {
+    node.self->request(node.routing->parts.router, routing::request_timeout, routing::resolve_path{name})
+        .then([done](const routing::resolved_path& to) { done(as_gateway_name(to)); },
+              [done](const caf::error& e) { done(from_caf(e)); });
+  };
+  backend.find_record = [&node](const std::string& name, const auto& done) {
+    node.self->request(node.routing->parts.router, routing::request_timeout, routing::get_record{name})
+        .then(
+            [done](const ipns_record& record) {
+              done(gateway::name_record{record.data, record.ttl_s});
+            },
+            [done](const caf::error& e) { done(from_caf(e)); });
   };
 }
 
@@ -82,15 +89,17 @@ http::router gateway_routes(services& node, access_rules rules) {
   http::router routes;
   routes.add("GET", "/health", health);
   gateway::backend backend;
-  backend.authenticate = [&node, rules](const http::request& r) { return gateway_client(node, rules, r); };
   backend.open_reader = [&node](bool may_retrieve) { return retriever_reader(node, may_retrieve); };
   backend.clock = [&node] { return node.clock(); };
+  backend.websites = node.options.gateway_public;
+  add_access_hooks(backend, node, rules);
+  add_name_hooks(backend, node);
   gateway::add_routes(routes, std::move(backend));
   return routes;
 }
 
 http::handler gateway_handler(services& node, access_rules rules) {
-  return gateway::guarded(rules.need_token, gateway_routes(node, rules).handler());
+  return gateway::guarded(rules.need_token, gateway_routes(node, rules).handler(), node.options.gateway_public);
 }
 
 http::router pieces_routes(services& node, const piece_host_actor& host) {

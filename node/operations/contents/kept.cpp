@@ -44,16 +44,20 @@ std::optional<kept_dag> kept_hot(const context& c, const records::reader& r, con
 
 /// Searches on the retriever's thread. A failed search is not-found too, because its error would reveal that another
 /// owner's block is in the same piece.
-void find_inner_block(const context& c, const cid& block, read_from from,
+void find_inner_block(const context& c, const cid& block, read_from from, bool caller_checks_links,
                       const std::function<void(const result<kept_dag>&)>& then) {
-  auto search = std::make_shared<block_search>(c.node->commits.records,
-                                               search_scope{c.who.owner, c.who.instance, c.who.admin}, block);
+  const bool links_are_safe = c.who.admin || block.codec() == codec::raw;
+  const search_scope scope{c.who.owner, c.who.instance, c.who.admin, !links_are_safe && !caller_checks_links};
+  auto search = std::make_shared<block_search>(c.node->commits.records, scope, block);
   auto none = fail(errc::not_found, "None of your contents or pins contains this CID.", block.text());
   if (!c.node->actors.retriever)
     return then(none);
-  auto searched = [search, block, then, none](nothing) {
+  auto searched = [search, block, then, none, links_are_safe](nothing) {
     const auto& holder = search->found();
-    then(holder ? result<kept_dag>{kept_dag{{holder->owner, {}, {}, {}, block}, block.text(), holder->local}} : none);
+    if (!holder)
+      return then(none);
+    then(kept_dag{
+        {holder->owner, {}, {}, {}, block}, block.text(), holder->local, links_are_safe || search->found_by_link()});
   };
   auto failed = [then, none](const caf::error& e) {
     auto why = from_caf(e);
@@ -67,7 +71,8 @@ void find_inner_block(const context& c, const cid& block, read_from from,
 
 } // namespace
 
-void find_kept(const context& c, const cid& root, std::function<void(const result<kept_dag>&)> then, read_from from) {
+void find_kept(const context& c, const cid& root, std::function<void(const result<kept_dag>&)> then, read_from from,
+               bool caller_checks_links) {
   auto r = c.node->newest();
   auto names = names_of(root);
   auto stored = content_of(c.who, *r, names);
@@ -96,7 +101,7 @@ void find_kept(const context& c, const cid& root, std::function<void(const resul
   }
   if (*stored)
     return then(as_content());
-  find_inner_block(c, root, from, then);
+  find_inner_block(c, root, from, caller_checks_links, then);
 }
 
 } // namespace weir::api

@@ -40,7 +40,7 @@ TEST(gateway_negotiation, prefers_the_url_and_then_the_highest_quality) {
 }
 
 TEST(gateway_negotiation, refuses_what_it_cannot_give) {
-  EXPECT_EQ(negotiate("", "application/vnd.ipfs.ipns-record").error().code, errc::unsupported);
+  EXPECT_EQ(negotiate("", "application/vnd.ipfs.unknown").error().code, errc::unsupported);
   EXPECT_EQ(negotiate("", "application/vnd.ipld.car;version=2").error().code, errc::unsupported);
   for (const auto* query : {"format=zip", "format=car&dag-scope=x", "format=car&car-order=bfs"})
     EXPECT_EQ(negotiate(query).error().code, errc::unsupported) << query;
@@ -67,7 +67,7 @@ TEST(gateway_names, stay_text_in_headers_and_pages) {
   const std::string name = "\"><script>'&";
   const auto block = R"({"<script>":"</pre><script>"})";
   const auto id = *cid_of({.codec = codec::dag_json}, as_bytes(block));
-  const auto path = "/ipfs/cid/" + name + "/";
+  const request path{.url_path = "/ipfs/cid/" + name + "/"};
   for (const auto& page :
        {listing_header(path), listing_row(path, {name, id}), block_preview(path, id, as_bytes(block))}) {
     EXPECT_THAT(page, Not(HasSubstr("<script")));

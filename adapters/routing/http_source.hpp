@@ -1,0 +1,23 @@
+#pragma once
+// Routing over HTTP: Delegated Routing V1 (https://specs.ipfs.tech/routing/http-routing-v1/) and the query API of an
+// IPNI indexer (https://github.com/ipni/specs), which knows providers only.
+#include "adapters/http/client.hpp"
+#include "adapters/routing/source.hpp"
+
+namespace weir::routing {
+
+enum class http_api : std::uint8_t { delegated, indexer };
+
+/// `client` outlives the source.
+std::unique_ptr<source> make_http_source(http::client& client, std::string url, http_api api);
+
+inline constexpr std::size_t max_routes = 100;
+
+/// Reads the peers in a JSON response of either API. Skips invalid entries and addresses, and providers that offer
+/// neither bitswap nor HTTP. errc::protocol.
+result<peer_routes> parse_routes(std::string_view response, const std::string& url);
+
+/// Adds a peer, or its further addresses, unless `max` peers are listed.
+void merge_route(peer_routes& into, const peer_route& route, std::size_t max);
+
+} // namespace weir::routing

@@ -1,0 +1,44 @@
+#pragma once
+// Runs the router actor of messages/actors/routing.hpp on a loop thread of its own. It asks all sources at once: the
+// public and the local DHT, delegated routers and IPNI indexers. Nothing survives a restart.
+#include "adapters/libp2p/host/host.hpp"
+#include "adapters/routing/name_resolver.hpp"
+
+#include <caf/fwd.hpp>
+
+namespace weir::routing {
+
+struct router_options {
+  libp2p::host* host = nullptr; ///< null: no DHT. It outlives `stop`.
+  /// "client", "server" or "auto", which serves the public DHT only on a host that has a public address.
+  std::string dht = "auto";
+  std::vector<libp2p::peer_info> bootstrap_peers;
+  std::vector<std::string> routers, indexers; ///< base URLs
+  resolver_options names;
+};
+
+class router {
+public:
+  /// Of each kind: requests for names, and all others.
+  static constexpr std::size_t max_requests = 1024;
+
+  static result<std::unique_ptr<router>> start(caf::actor_system& system, router_options options);
+  ~router() { stop(); }
+  /// Drops pending requests without an answer.
+  void stop();
+
+  const router_actor& actor() const { return actor_; }
+  /// Calls `found` on the router's thread for each source that knows other providers, with addresses that end in
+  /// /p2p/ID or /http, and at the end with none. Any thread may call it.
+  void find_origins(const cid& block, const std::function<void(std::vector<std::string>)>& found);
+
+  struct core;
+
+private:
+  router() = default;
+
+  std::shared_ptr<core> core_;
+  router_actor actor_;
+};
+
+} // namespace weir::routing

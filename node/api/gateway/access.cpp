@@ -1,0 +1,72 @@
+#include "node/api/gateway/access.hpp"
+
+#include "actors/content/unpinned.hpp"
+#include "actors/retrieval/block_search.hpp"
+#include "node/api/core/call.hpp"
+#include "node/operations/contents/kept.hpp"
+#include "node/operations/ipfs/ipfs_services.hpp"
+
+namespace weir::api {
+
+namespace {
+
+/// Allows the blocks that the caller keeps.
+gateway::block_filter kept_blocks_filter(const context& c) {
+  return [records = c.node->commits.records,
+          scope = search_scope{c.who.owner, c.who.instance, false}](const cid& block, block_source& blocks) {
+    block_search search{records, scope, block};
+    return search.run(blocks) && search.found().has_value();
+  };
+}
+
+/// The operator also gets any local block as a block or a CAR, even if nothing keeps it.
+void authorize_root(const context& c, const gateway::root_query& query,
+                    const std::function<void(const result<gateway::root_access>&)>& done) {
+  auto found = [c, done, any_local = c.who.admin && query.verifiable](const result<kept_dag>& kept) {
+    if (kept)
+      done(gateway::root_access{kept->name, kept->local, true, kept->with_links ? nullptr : kept_blocks_filter(c)});
+    else
+      done(any_local ? result<gateway::root_access>{gateway::root_access{{}, true, false}} : kept.error());
+  };
+  find_kept(c, query.root, found, query.cached_only ? read_from::local : read_from::local_or_provider, true);
+}
+
+/// Every request asks this, so a node without public roots answers from memory.
+class public_root_check {
+public:
+  explicit public_root_check(const services& node) : node_{node} {}
+
+  bool operator()(const cid& root) {
+    if (const auto head = node_.commits.records->head(); std::exchange(checked_at_, head) != head) {
+      has_public_roots_ = false;
+      (void)node_.newest()->scan_raw(table_id::public_roots, {}, [this](std::string_view, std::string_view, revision) {
+        has_public_roots_ = true;
+        return false;
+      });
+    }
+    return (has_public_roots_ || node_.ipfs->share_all) && node_.ipfs->is_public(root);
+  }
+
+private:
+  const services& node_;
+  revision checked_at_;
+  bool has_public_roots_ = false;
+};
+
+} // namespace
+
+void add_access_hooks(gateway::backend& backend, services& node, const access_rules& rules) {
+  backend.authenticate = [&node, rules](const http::request& r) -> result<gateway::client> {
+    WEIR_TRY(auto who, admit(r, node, rules, allow::reader));
+    return gateway::client{who.owner.value, std::bind_front(authorize_root, context{who, &node, node.self})};
+  };
+  // On loopback the pages of a public site need these to load their parts, because they lack the operator's rights.
+  if (rules.need_token && !node.options.gateway_public)
+    return;
+  backend.is_public = public_root_check{node};
+  backend.is_public_block = [ipfs = node.ipfs, records = node.commits.records](const cid& block) {
+    return ipfs->published->contains(block) || is_public_unpinned(*records, block).value_or(false);
+  };
+}
+
+} // namespace weir::api
