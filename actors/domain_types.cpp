@@ -5,6 +5,7 @@
 #include "messages/actors/deal_resolution.hpp"
 #include "messages/actors/ipfs.hpp"
 #include "messages/actors/payments.hpp"
+#include "messages/actors/routing.hpp"
 #include "messages/actors/signing.hpp"
 
 #include <caf/actor_system_config.hpp>
@@ -31,6 +32,7 @@ void add_domain_types(caf::actor_system_config& config) {
   config.add_message_types<caf::id_block::weir_payments>();
   config.add_message_types<caf::id_block::weir_deal_resolution>();
   config.add_message_types<caf::id_block::weir_attributes>();
+  config.add_message_types<caf::id_block::weir_routing>();
   config.add_message_types<caf::id_block::weir_signing>();
   config.add_message_types<caf::id_block::weir_ipfs>();
   config.add_message_types<caf::id_block::weir_support>();

@@ -70,6 +70,7 @@ struct tree_parts {
   outside_world world;
   bool detach = true; ///< false: everything inline, for deterministic tests
   std::shared_ptr<dag_fetcher> ipfs_network;
+  routing::routing_parts routing;
 };
 
 /// Where an actor runs in a cluster. A single node runs all three kinds.

@@ -45,6 +45,8 @@
 #include "actors/ipfs/pin_queue.hpp"
 #include "actors/ipfs/pin_replacer.hpp"
 #include "actors/ipfs/public_indexer.hpp"
+#include "actors/ipfs/routing/announcer.hpp"
+#include "actors/ipfs/routing/name_renewer.hpp"
 #include "actors/pieces/builder.hpp"
 #include "actors/pieces/host.hpp"
 #include "actors/pieces/prover.hpp"
@@ -135,6 +137,12 @@ WEIR_ACTOR(pin_queue,        pin_queue_actor,        leader_only, options.api &&
            spawn_pin_queue(system, env(), {ledger, parts.ipfs_network, actors.keeper, actors.public_indexer}))
 WEIR_ACTOR(pin_replacer,     pin_replacer_actor,     leader_only, options.api && parts.ipfs_network,
            spawn_pin_replacer(system, env()))
+WEIR_ACTOR(root_announcer,   routing::announcer_actor, every_node, parts.routing.announces_roots,
+           routing::spawn_root_announcer(system, env(), parts.routing.router))
+WEIR_ACTOR(name_announcer,   routing::announcer_actor, leader_only, parts.routing.announces_names,
+           routing::spawn_name_announcer(system, env(), parts.routing.router))
+WEIR_ACTOR(name_renewer,     routing::name_renewer_actor, every_node, parts.routing.sign,
+           routing::spawn_name_renewer(system, env(), parts.routing.sign))
 
 // FFS
 WEIR_ACTOR(hot_store,        ffs::hot_layer_actor,   leader_only, runs_ffs(),

@@ -6,6 +6,7 @@
 #include "messages/types/ffs.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace weir {
 
@@ -36,7 +37,7 @@ result<std::optional<block_holder>> block_search::holder_in_scope(const records:
     return scope_.all ? std::optional{block_holder{owner, true}} : none;
   if (!is_pin(holder)) {
     WEIR_TRY(const auto found, content_in_scope(state, holder));
-    return found ? std::optional{block_holder{found->owner, found->local}} : none;
+    return found ? std::optional{block_holder{found->owner, found->local, found->cid}} : none;
   }
   WEIR_TRY(const auto found, pin_of_holder(*records_, holder));
   if (!found)
@@ -46,7 +47,7 @@ result<std::optional<block_holder>> block_search::holder_in_scope(const records:
     WEIR_TRY(const auto entry, state.find<ffs::cid_entry>({scope_.instance, found->cid}));
     counts = entry && entry->value.hot.enabled;
   }
-  return counts ? std::optional{block_holder{found->owner, true}} : none;
+  return counts ? std::optional{block_holder{found->owner, true, found->recursive ? found->cid : cid{}}} : none;
 }
 
 status block_search::search_ledger() {
@@ -56,8 +57,10 @@ status block_search::search_ledger() {
     WEIR_TRY(const auto holders, holders_of_block(*records_, block_, after, page_size));
     for (const auto& holder : holders) {
       WEIR_TRY(found_, holder_in_scope(*state, holder));
-      if (found_)
+      if (found_ && !scope_.by_link)
         return {};
+      if (const auto candidate = std::exchange(found_, {}); candidate && !candidate->root.empty())
+        candidates_.emplace(0, std::pair{candidate->root, *candidate});
     }
     if (holders.size() < page_size)
       return {};
@@ -111,10 +114,10 @@ status block_search::search_links(block_source& blocks) {
       searched_bytes_ += std::max<std::uint64_t>(block.size(), min_block_cost);
       WEIR_CHECK(links_of(*id, block, links));
     }
-    if (is_wanted(*id) || std::ranges::any_of(links, is_wanted))
-      found_ = holder;
     const auto is_exact = [&](const cid& link) { return is_wanted(link) && link.codec() == block_.codec(); };
     found_by_link_ = is_exact(*id) || std::ranges::any_of(links, is_exact);
+    if (found_by_link_ || (!scope_.by_link && (is_wanted(*id) || std::ranges::any_of(links, is_wanted))))
+      found_ = holder;
     std::multimap<std::uint64_t, cid> nearest_first;
     for (const auto& link : links)
       if (!found_ && link.codec() != codec::raw) {

@@ -113,6 +113,10 @@ constexpr std::array kinds{
     event_info{fetch_removed, "fetch.removed", "A fetch was cancelled or forgotten."},
     event_info{service_pin_added, "pinning.added", "A pin was requested through the Pinning Service API."},
     event_info{service_pin_removed, "pinning.removed", "A pin of the Pinning Service API was deleted or replaced."},
+    event_info{name_published, "name.published", "An IPNS record was signed, renewed or stored."},
+    event_info{name_removed, "name.removed", "An IPNS record was removed or has expired."},
+    event_info{name_key_created, "key.created", "An IPNS key was created."},
+    event_info{name_key_removed, "key.removed", "An IPNS key was deleted."},
 };
 
 } // namespace listed
@@ -125,7 +129,7 @@ constexpr bool kinds_in_order() {
   return true;
 }
 static_assert(kinds_in_order(), "the kinds follow the order of the enumeration");
-static_assert(kinds.back().kind == event_kind::service_pin_removed, "a kind without an entry");
+static_assert(kinds.back().kind == event_kind::name_key_removed, "a kind without an entry");
 
 } // namespace
 

@@ -114,6 +114,10 @@ enum class event_kind : std::uint16_t {
   fetch_removed,
   service_pin_added,
   service_pin_removed,
+  name_published,
+  name_removed,
+  name_key_created,
+  name_key_removed,
 };
 
 struct event_info {

@@ -46,6 +46,8 @@ enum class table_id : std::uint8_t {
   fetches = 29,
   service_pins = 34,
   replaced_contents = 35,
+  ipns_keys = 32,
+  ipns_records = 33,
   users = 56,
   user_keys = 57,
   invitations = 58,

@@ -1,5 +1,6 @@
 #include "node/cli/commands/collections.hpp"
 #include "node/cli/commands/ipfs.hpp"
+#include "node/cli/commands/routing.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/tools/tools.hpp"
 
@@ -22,6 +23,7 @@ constexpr std::array command_groups{
     pin_and_token_commands,
     user_commands,
     ipfs_commands,
+    routing_commands,
     ffs_commands,
     devnet_commands,
     cid_commands,

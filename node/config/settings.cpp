@@ -3,6 +3,7 @@
 #include "actors/providers/select.hpp"
 #include "node/cli/units.hpp"
 #include "node/config/options.hpp"
+#include "node/config/routing_settings.hpp"
 #include "node/config/swarm_settings.hpp"
 #include "node/config/values.hpp"
 #include "storage/filecoin/provider_filter.hpp"
@@ -94,6 +95,20 @@ constexpr auto all_settings = std::to_array<setting>({
      [](node_options& o, text t) { return into(o.max_fetch_size, cli::parse_size(t)); }},
     {"private-origins", "", "allow users to fetch from loopback and private addresses", "off",
      [](node_options& o, text t) { return into_switch(o.private_origins, t); }},
+    {"dht", "auto|client|server|off", "role in the DHT; auto serves the public one only with a public address", "auto",
+     [](node_options& o, text t) {
+       return into_choice(o.dht, t, {"auto", "client", "server", "off"});
+     }},
+    {"routers", "URL,…", "delegated HTTP routers, or none", "https://delegated-ipfs.dev with --bootstrap public",
+     [](node_options& o, text t) { return into_router_urls(o.routers, t); }},
+    {"ipni", "URL,…", "IPNI indexers, or none", "https://cid.contact with --bootstrap public, and that of --devnet",
+     [](node_options& o, text t) { return into_router_urls(o.ipni, t); }},
+    {"dnslink", "DOMAIN=PATH,…", "DNSLinks that take precedence over DNS", "none",
+     [](node_options& o, text t) { return into_dnslink_map(o.dnslink, t); }},
+    {"dns-server", "IPV4:PORT", "DNS server for DNSLink lookups", "the system's",
+     [](node_options& o, text t) { return into_dns_server(o.dns_server, t); }},
+    {"gateway-public", "", "serve public data and DNSLink websites on --gateway without a token", "off",
+     [](node_options& o, text t) { return into_switch(o.gateway_public, t); }},
     {"devnet", "", "run a simulated chain and eight providers inside the node", "off",
      [](node_options& o, text t) { return into_switch(o.devnet, t); }},
     {"chain", "URL", "JSON-RPC endpoint of a Lotus node or gateway (http or https)", "none, so no deals are made",
@@ -203,6 +218,7 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
   auto out = hot_layers_in_force(o.hot_layers);
   out.merge(schedulers_in_force(o.schedulers));
   out.merge(swarm_settings_in_force(o));
+  out.merge(routing_settings_in_force(o));
   out.merge(std::map<std::string, std::string>{
       {"data", o.data},
       {"api", o.api},

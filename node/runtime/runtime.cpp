@@ -42,6 +42,9 @@ result<std::unique_ptr<runtime>> runtime::start(node_options options) {
   WEIR_CHECK(i.bind());
   i.doors->services().ipfs = i.ipfs;
   WEIR_CHECK(i.open_network());
+  WEIR_TRY(i.routing,
+           routing_runtime::start(*i.system, i.options, i.folder.root(), i.records, *i.ipfs, i.net->control_url()));
+  i.doors->services().routing = i.routing->services;
   WEIR_TRY(i.layers, hot_layers::open(*i.system, i.options.hot_layers, i.records));
   i.grow();
   WEIR_CHECK(i.make_first_token());
@@ -123,6 +126,7 @@ tree_parts runtime::impl::parts_of_tree() const {
   parts.hot_layers = layers->all();
   parts.world = world;
   parts.ipfs_network = ipfs->fetcher;
+  parts.routing = routing->services->parts;
   return parts;
 }
 
@@ -194,6 +198,7 @@ void runtime::stop() {
   i.domain = tree{};
   if (i.doors)
     i.doors->stop();
+  i.routing.reset();
   i.ipfs->stop();
   if (i.layers)
     i.layers->stop();

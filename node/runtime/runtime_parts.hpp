@@ -7,6 +7,7 @@
 #include "node/runtime/hot_layers.hpp"
 #include "node/runtime/network.hpp"
 #include "node/runtime/remote.hpp"
+#include "node/runtime/routing.hpp"
 #include "node/runtime/runtime.hpp"
 #include "node/runtime/wall_ticks.hpp"
 #include "storage/support/data_folder.hpp"
@@ -43,6 +44,7 @@ struct runtime::impl {
   std::shared_ptr<api::token_uses> uses; ///< of both APIs
   std::unique_ptr<network> net;
   std::unique_ptr<hot_layers> layers;
+  std::unique_ptr<routing_runtime> routing;
   std::unique_ptr<front> doors;
   std::unique_ptr<remote> programs; ///< the remote API
   std::unique_ptr<wall_ticks> ticks;

@@ -43,6 +43,8 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::piece_deals, "piece-deals"},
     {table_id::bucket_contents, "bucket-contents"},
     {table_id::cid_contents, "cid-contents"},
+    {table_id::ipns_keys, "ipns-keys"},
+    {table_id::ipns_records, "ipns-records"},
     {table_id::ffs_instances, "ffs-instances"},
     {table_id::ffs_cids, "ffs-cids"},
     {table_id::ffs_jobs, "ffs-jobs"},

@@ -7,6 +7,7 @@
 #include "messages/types/accounts.hpp"
 #include "messages/types/collections.hpp"
 #include "messages/types/ffs.hpp"
+#include "messages/types/ipns.hpp"
 #include "messages/types/records.hpp"
 #include "messages/types/transaction.hpp"
 #include "storage/records/key.hpp"
@@ -65,6 +66,8 @@ WEIR_TABLE_(accounts::quota_share, quota_shares, quota_share_key, r.owner, r.num
 WEIR_TABLE_(accounts::serial_number, serial_numbers, serial_key, r.kind, r.id);
 WEIR_TABLE_(accounts::numbered_object, numbered_objects, numbered_key, r.kind, r.number);
 WEIR_TABLE_(accounts::provider_profile, provider_profiles, address, r.provider);
+WEIR_TABLE_(ipns_key, ipns_keys, std::string, r.label);
+WEIR_TABLE_(ipns_record, ipns_records, std::string, r.name);
 using ffs_cid_key = std::tuple<instance_id, cid>;
 using ffs_job_key = std::tuple<instance_id, ffs::job_id>;
 using ffs_hook_key = std::tuple<instance_id, std::string>;
@@ -111,6 +114,8 @@ WEIR_TABLE_(s3_key, s3_keys, std::string, r.access_key);
   X(accounts::serial_number)                                                                                           \
   X(accounts::numbered_object)                                                                                         \
   X(accounts::provider_profile)                                                                                        \
+  X(ipns_key)                                                                                                          \
+  X(ipns_record)                                                                                                       \
   X(ffs::instance)                                                                                                     \
   X(ffs::cid_entry)                                                                                                    \
   X(ffs::job)                                                                                                          \

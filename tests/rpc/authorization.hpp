@@ -102,6 +102,19 @@ inline constexpr access_row http_rows[] = {
     {"GET /api/v1/pins", "ruo"},
     {"POST /api/v1/pins", "suo"},
     {"DELETE /api/v1/pins/{cid}", "suo"},
+    {"GET /api/v1/names", "o"},
+    {"POST /api/v1/names", "o"},
+    {"GET /api/v1/names/resolve", "ruo"},
+    {"GET /api/v1/names/{name}", "ruo"},
+    {"PUT /api/v1/names/{name}", "o"},
+    {"DELETE /api/v1/names/{name}", "o"},
+    {"GET /api/v1/name-keys", "o"},
+    {"POST /api/v1/name-keys", "o"},
+    {"DELETE /api/v1/name-keys/{label}", "o"},
+    {"GET /api/v1/routing", "o"},
+    {"GET /api/v1/routing/providers/{cid}", "o"},
+    {"POST /api/v1/routing/providers/{cid}", "o"},
+    {"GET /api/v1/routing/peers/{id}", "o"},
     {"GET /api/v1/buckets", "ruo"},
     {"POST /api/v1/buckets", "suo"},
     {"GET /api/v1/buckets/{id}", "ruo"},
@@ -209,9 +222,8 @@ inline constexpr access_row http_rows[] = {
 };
 
 inline constexpr access_row gateway_rows[] = {
-    {"GET /health", "*"},
-    {"GET /ipfs/{cid}", "ruo"},
-    {"GET /ipfs/{cid}/{path*}", "ruo"},
+    {"GET /health", "*"},        {"GET /ipfs/{cid}", "ruo"},          {"GET /ipfs/{cid}/{path*}", "ruo"},
+    {"GET /ipns/{name}", "ruo"}, {"GET /ipns/{name}/{path*}", "ruo"},
 };
 
 /// Not by scopes: the piece host asks for the bearer token of a live deal.

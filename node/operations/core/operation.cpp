@@ -26,6 +26,8 @@ namespace weir::api {
   X(fetch)                                                                                                             \
   X(public_root)                                                                                                       \
   X(swarm)                                                                                                             \
+  X(name)                                                                                                              \
+  X(routing)                                                                                                           \
   X(wallet)                                                                                                            \
   X(seed)                                                                                                              \
   X(token)                                                                                                             \
