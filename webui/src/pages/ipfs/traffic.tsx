@@ -15,7 +15,7 @@ export function Traffic({ samples }: { samples: SwarmSample[] }) {
   return (
     <section class="traffic" aria-label="Traffic">
       <header class="row plot-head">
-        <h2>Traffic</h2>
+        <h2>Block traffic</h2>
         <span class="quiet">Last two minutes, peak {rate(peak)}</span>
       </header>
       <svg viewBox={`0 0 ${maxSamples - 1} 100`} preserveAspectRatio="none" aria-hidden="true">
