@@ -1,5 +1,6 @@
 // The files of pieces: they serve blocks as long as somebody needs them here, and are deleted then.
 #include "actors/content/dropper_state.hpp"
+#include "actors/datasets/dataset_contents.hpp"
 #include "actors/deals/maker/needs.hpp"
 #include "actors/pieces/block_index.hpp"
 #include "actors/pieces/old_place.hpp"
@@ -57,6 +58,8 @@ void dropper_state::shelve_piece(const cid& id) {
     lose_piece(id);
     return;
   }
+  if (datasets::is_unindexed_piece(*state, id))
+    return;
   auto done = shelf->put_up(id);
   crash_point("piece.shelved");
   if (auto indexed = block_index{d.commits.records}.complete(id, shelf->path_of(id)); !indexed)

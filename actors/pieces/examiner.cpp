@@ -1,5 +1,6 @@
 #include "actors/pieces/examiner.hpp"
 
+#include "actors/datasets/dataset_contents.hpp"
 #include "actors/deals/maker/other_bytes.hpp"
 #include "actors/pieces/salvage.hpp"
 #include "actors/support/prepare.hpp"
@@ -127,7 +128,8 @@ struct examiner_state {
     }
     WEIR_CHECK(name_piece_file(fresh, file));
     spdlog::info("piece {}: its file was rebuilt", p.cid.text());
-    WEIR_CHECK(shelf->put_up(p.cid, true));
+    if (!datasets::is_unindexed_piece(state, p.cid))
+      WEIR_CHECK(shelf->put_up(p.cid, true));
     return true;
   }
 

@@ -1,5 +1,6 @@
 #include "actors/pieces/piece_fetching.hpp"
 
+#include "actors/datasets/dataset_contents.hpp"
 #include "actors/pieces/block_index.hpp"
 #include "actors/pieces/old_place.hpp"
 #include "actors/pieces/salvage.hpp"
@@ -152,12 +153,12 @@ void piece_fetching::count(const address& from, const cid& id, const error& e) {
 
 /// Its blocks are served out of it before the record says that it is here.
 void piece_fetching::here(const cid& id, bool fresh) {
-  if (auto shelved = shelf_->put_up(id, fresh); !shelved) {
-    finish(id, shelved);
-    return;
+  if (!datasets::is_unindexed_piece(*domain_.look(), id)) {
+    if (auto shelved = shelf_->put_up(id, fresh); !shelved)
+      return finish(id, shelved);
+    if (auto indexed = block_index{domain_.commits.records}.complete(id, shelf_->path_of(id)); !indexed)
+      spdlog::warn("piece {}: cannot index its blocks: {}", id.text(), to_string(indexed.error()));
   }
-  if (auto indexed = block_index{domain_.commits.records}.complete(id, shelf_->path_of(id)); !indexed)
-    spdlog::warn("piece {}: cannot index its blocks: {}", id.text(), to_string(indexed.error()));
   auto build = [this, id](const records::reader& newest) { return losses_.regain(newest, id); };
   domain_.commits.commit(self_, build, [this, id](const status& s) {
     if (s)

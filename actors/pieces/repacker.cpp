@@ -1,5 +1,6 @@
 #include "actors/pieces/repacker.hpp"
 
+#include "actors/datasets/dataset_contents.hpp"
 #include "actors/deals/maker/needs.hpp"
 #include "actors/pieces/builder.hpp"
 #include "actors/pieces/old_place.hpp"
@@ -34,7 +35,8 @@ result<std::vector<content>> movable_contents(const records::reader& state, cons
     if (part == old_part || !c || c->value.state > content_state::degraded)
       continue;
     WEIR_TRY(auto at, state.get<placement>({id, part}));
-    if (at.value.parts != 1)
+    WEIR_TRY(auto managed, datasets::managed_content(state, id)); // an index names its pieces
+    if (at.value.parts != 1 || managed)
       return none;
     found.push_back(std::move(c->value));
   }

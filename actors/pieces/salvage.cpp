@@ -1,5 +1,6 @@
 #include "actors/pieces/salvage.hpp"
 
+#include "actors/datasets/dataset_contents.hpp"
 #include "actors/deals/deal_records.hpp"
 #include "actors/deals/rollup_rules.hpp"
 #include "actors/pieces/old_place.hpp"
@@ -17,7 +18,8 @@ namespace {
 /// In this piece alone, which keeps it no more, or never has: it can be packed as if it had not been. Maybe another one
 /// keeps it. What is lost under terms of its own is its job's.
 result<bool> can_leave(const records::reader& state, const content& c, const placement& at) {
-  if (at.parts != 1 || at.part == old_part)
+  WEIR_TRY(auto managed, datasets::managed_content(state, c.id));
+  if (at.parts != 1 || at.part == old_part || managed)
     return false;
   if (c.state == content_state::packed || (c.state == content_state::degraded && !c.terms.own))
     return true;

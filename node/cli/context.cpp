@@ -130,6 +130,8 @@ int run_command(std::vector<std::string> words, std::ostream& out, std::ostream&
   }
   if (!words.empty() && (words[0] == "--version" || words[0] == "-V"))
     words[0] = "version";
+  if (!words.empty() && words[0] == "preparation")
+    words[0] = "prep";
   const bool no_command = words.empty();
   const auto operation = words.size() > 1 && words[0] == "api" ? operation_command(words[1]) : std::nullopt;
   auto which = no_command  ? fail(errc::usage)

@@ -29,6 +29,7 @@ void hold_signals() {
   auto set = endings();
   pthread_sigmask(SIG_BLOCK, &set, nullptr);
   std::signal(SIGPIPE, SIG_IGN);
+  std::signal(SIGXFSZ, SIG_IGN); // a write over the file size limit then fails like one to a full disk
 }
 
 void wait_for_signal() {

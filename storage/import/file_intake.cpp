@@ -108,6 +108,17 @@ status file_intake::add_large(const source_file& file) {
   unixfs::file_importer importer{sink_, options_.how, attributes_of(file.info, options_)};
   WEIR_CHECK(skip_known(file, importer));
   reader_.begin(file.fd, importer.size(), file.size(), file.path);
+  return read_rest(file, importer, 0);
+}
+
+status file_intake::add_part(const source_file& file, std::uint64_t offset, std::uint64_t length) {
+  WEIR_CHECK(flush());
+  unixfs::file_importer importer{sink_, options_.how};
+  reader_.begin(file.fd, offset, offset + length, file.path);
+  return read_rest(file, importer, file.size() - length);
+}
+
+status file_intake::read_rest(const source_file& file, unixfs::file_importer& importer, std::uint64_t left_out) {
   while (reader_.left() > 0) {
     WEIR_TRY(auto n, read_part(importer));
     if (n == 0)
@@ -116,7 +127,7 @@ status file_intake::add_large(const source_file& file) {
     if (reader_.left() > 0)
       WEIR_CHECK(go_on());
   }
-  WEIR_CHECK(expect_unchanged(file, importer.size()));
+  WEIR_CHECK(expect_unchanged(file, importer.size() + left_out));
   ++progress_.files;
   WEIR_CHECK(go_on());
   WEIR_TRY(auto made, importer.finish());

@@ -29,6 +29,8 @@ public:
 
   /// Its bytes are read when it returns; its blocks may still wait.
   status add(const source_file& file);
+  /// Imports `length` bytes from `offset` on as a file of their own.
+  status add_part(const source_file& file, std::uint64_t offset, std::uint64_t length);
   /// Nothing waits any more: before other blocks go to the sink.
   status flush();
 
@@ -44,6 +46,7 @@ private:
   status read_small(const source_file& file, std::span<std::uint8_t> into);
   status small_is_made(const std::string& path, const unixfs::child& leaf);
   status add_large(const source_file& file);
+  status read_rest(const source_file& file, unixfs::file_importer& importer, std::uint64_t left_out);
   result<std::uint64_t> read_part(unixfs::file_importer& importer);
   status skip_known(const source_file& file, unixfs::file_importer& importer);
   result<std::uint64_t> each_known(const source_file& file, const std::function<status(const unixfs::child&)>& use);

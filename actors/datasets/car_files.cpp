@@ -1,0 +1,77 @@
+#include "actors/datasets/car_files.hpp"
+
+#include "storage/car/car_header.hpp"
+#include "storage/pieces/piece_cid.hpp"
+#include "storage/pieces/piece_file.hpp"
+#include "storage/support/file.hpp"
+
+#include <algorithm>
+
+#include <fcntl.h>
+
+namespace weir::datasets {
+
+namespace {
+
+constexpr std::string_view unfinished_car_prefix = "dataset-";
+
+std::filesystem::path pieces_folder(const piece_shelf& shelf) {
+  return shelf.unfinished({}).parent_path();
+}
+
+} // namespace
+
+std::filesystem::path unfinished_car_path(const piece_shelf& shelf) {
+  return pieces_folder(shelf) / (std::string{unfinished_car_prefix} + make_uuid() + ".part");
+}
+
+void remove_unfinished_cars(const piece_shelf& shelf) {
+  std::error_code code;
+  for (std::filesystem::directory_iterator it{pieces_folder(shelf), code}, end; !code && it != end; it.increment(code))
+    if (it->path().filename().string().starts_with(unfinished_car_prefix))
+      (void)remove_file(it->path());
+}
+
+result<stored_car> store_car(piece_shelf& shelf, const std::filesystem::path& file, const built_car& car,
+                             std::uint64_t min_piece) {
+  const auto size = std::max(car.commp.padded_size, min_piece);
+  stored_car made{car.root, piece_cid_v1(extended_to(car.commp, size).root), size, car.size, car.blocks};
+  made.claim = shelf.claim(made.piece);
+  const auto name = [&]() -> status {
+    WEIR_TRY(const auto fd, open_descriptor(file, O_WRONLY));
+    WEIR_CHECK(cut_file(fd.get(), unpadded_size_of(size), file));
+    WEIR_CHECK(sync_file(fd.get(), file));
+    return name_piece_file(file, shelf.path_of(made.piece));
+  };
+  if (const auto named = name(); !named) {
+    (void)remove_file(file);
+    return named.error();
+  }
+  shelf.note_good(made.piece, true);
+  return made;
+}
+
+status car_series::write(const cid& id, bytes_view block) {
+  if (open_ && open_->size() + car_frame_size(id, block.size()) > max_size_)
+    WEIR_CHECK(close());
+  if (!open_) {
+    path_ = unfinished_car_path(shelf_);
+    WEIR_TRY(open_, car_builder::create(path_, id, 1));
+  }
+  last_ = id;
+  return open_->put(id, block);
+}
+
+status car_series::close() {
+  WEIR_TRY(const auto car, std::exchange(open_, nullptr)->finish(last_));
+  WEIR_TRY(auto made, store_car(shelf_, path_, car, min_piece_));
+  stored_.push_back(std::move(made));
+  return {};
+}
+
+result<std::vector<stored_car>> car_series::finish() {
+  WEIR_CHECK(close());
+  return std::move(stored_);
+}
+
+} // namespace weir::datasets

@@ -1,0 +1,159 @@
+#include "actors/datasets/dataset_reader.hpp"
+
+#include "actors/pieces/shelf.hpp"
+#include "actors/retrieval/sources.hpp"
+#include "actors/support/prepare.hpp"
+#include "actors/support/self.hpp"
+#include "messages/support/log.hpp"
+#include "storage/datasets/file_list.hpp"
+#include "storage/datasets/part_reader.hpp"
+#include "storage/filecoin/address_text.hpp"
+
+#include <algorithm>
+
+#include <caf/typed_response_promise.hpp>
+
+#include <fcntl.h>
+
+namespace weir {
+
+namespace datasets::reading {
+
+constexpr std::chrono::seconds fetch_timeout{120};
+
+using read_ptr = std::shared_ptr<part_read>;
+using chunk_promise = caf::typed_response_promise<chunk>;
+
+struct reader_state {
+  explicit reader_state(dataset_reader_actor::pointer self) : self{self} {}
+
+  void read(const read_ptr& r, chunk_promise answer) {
+    if (r->local_failed || !r->only_provider.empty())
+      return fetch(r, answer);
+    auto data = read_local(*r);
+    if (data)
+      return deliver(r, *std::move(data), answer);
+    r->local_failed = true;
+    if (data.error().code != errc::not_found) {
+      spdlog::error("piece {}: its local file is damaged: {}", r->piece.text(), to_string(data.error()));
+      r->problems += " The local CAR: " + data.error().message;
+    }
+    fetch(r, answer);
+  }
+
+  /// The range with a part's nodes yields no bytes.
+  void deliver(const read_ptr& r, bytes data, chunk_promise answer) {
+    if (data.empty())
+      return read(r, answer);
+    answer.deliver(chunk{std::make_shared<bytes>(std::move(data))});
+  }
+
+  result<bytes> read_local(const part_read& r) {
+    const auto path = piece_path(parts.pieces, r.piece);
+    const auto range = r.reader->wanted();
+    WEIR_TRY(const auto file, open_descriptor(path, O_RDONLY));
+    buffer.resize(range.length);
+    WEIR_TRY(const auto got, read_at(file.get(), buffer, range.offset, path));
+    return r.reader->accept(bytes_view{buffer}.first(got));
+  }
+
+  result<provider_endpoint> next_provider(const part_read& r) const {
+    WEIR_TRY(const auto sources, sources_of(*d.look(), r.piece));
+    for (const auto& source : sources)
+      if (parts.fetcher && !r.failed.contains(source.provider)
+          && (r.only_provider.empty() || r.only_provider == source.provider))
+        return source;
+    if (!r.failed.empty())
+      return fail(errc::unreachable, "The file could not be retrieved from any provider." + r.problems, r.piece.text());
+    return fail(errc::unreachable,
+                r.only_provider.empty()
+                    ? "The file's CAR is not readable on this node, and no provider has an active deal for it."
+                          + r.problems
+                    : "This provider has no active deal for the file's CAR.",
+                r.piece.text());
+  }
+
+  void fetch(const read_ptr& r, chunk_promise answer) {
+    const auto from = next_provider(*r);
+    if (!from) {
+      answer.deliver(to_caf(from.error()));
+      return;
+    }
+    const auto failed = [this, r, answer, who = from->provider](const error& e) {
+      r->failed.insert(who);
+      r->problems += " " + filecoin::to_text(who) + ": " + e.message;
+      count(who, r->piece, e);
+      fetch(r, answer);
+    };
+    const auto range = r->reader->wanted();
+    self->request(parts.fetcher, fetch_timeout, fetch_range{*from, r->piece, range.offset, range.length})
+        .then(
+            [this, r, answer, failed, who = from->provider](const chunk& fetched) {
+              auto data = r->reader->accept(fetched ? bytes_view{*fetched} : bytes_view{});
+              if (!data)
+                return failed(data.error());
+              if (last_counted != std::pair{who, r->piece}) // not for each of a million small files
+                count(who, r->piece, fail(errc::none));
+              last_counted = {who, r->piece};
+              deliver(r, *std::move(data), answer);
+            },
+            [failed](const caf::error& e) { failed(from_caf(e)); });
+  }
+
+  void count(const address& from, const cid& piece_id, const error& e) {
+    const auto build = [counted = std::make_shared<bool>(false), from, piece_id,
+                        e](const records::reader& newest) -> result<transaction_builder> {
+      return std::exchange(*counted, true) ? transaction_builder{} : count_retrieval(newest, from, piece_id, e);
+    };
+    d.commits.commit(self, build, [](const status&) {});
+  }
+
+  result<generation_files> list(const list_generation& wanted) const {
+    WEIR_TRY(auto entries, list_reader::open(parts.lists / wanted.dataset, wanted.list));
+    generation_files found;
+    for (std::uint64_t seen = 0; !found.more;) {
+      WEIR_TRY(auto entry, entries.next());
+      if (!entry)
+        break;
+      if (entry->kind != entry_kind::file || seen++ < wanted.skip)
+        continue;
+      found.more = found.files.size() == wanted.limit;
+      if (!found.more)
+        found.files.push_back(
+            {std::move(entry->path), entry->size, entry->offset, entry->offset + entry->length, entry->node});
+    }
+    return found;
+  }
+
+  static constexpr const char* name = "dataset_reader";
+  dataset_reader_actor::pointer self;
+  domain d;
+  dataset_reader_parts parts;
+  bytes buffer;
+  std::pair<address, cid> last_counted;
+};
+
+dataset_reader_actor::behavior_type run_reader(self_of<dataset_reader_actor, reader_state> self, domain d,
+                                               dataset_reader_parts parts) {
+  prepare(self);
+  self->state.d = std::move(d);
+  self->state.parts = std::move(parts);
+  return {
+      [self](const read_part& request) {
+        auto answer = self->make_response_promise<chunk>();
+        self->state.read(request.read, answer);
+        return answer;
+      },
+      [self](const list_generation& wanted) { return reply(self->state.list(wanted)); },
+  };
+}
+
+} // namespace datasets::reading
+
+dataset_reader_actor spawn_dataset_reader(caf::actor_system& system, domain d, dataset_reader_parts parts) {
+  if (d.detach)
+    return system.spawn<caf::detached>(datasets::reading::run_reader, std::move(d), std::move(parts));
+  return system.spawn(datasets::reading::run_reader, std::move(d), std::move(parts));
+}
+
+} // namespace weir

@@ -1,0 +1,23 @@
+#pragma once
+// Reads the files of data sets out of their CARs, verified: from the local piece file, or by range from the providers
+// that have a deal for it. A source that fails is not asked again by the same read.
+//
+// in:  read_part, list_generation
+// out: ranges from providers (fetcher); retrieval.done, retrieval.failed
+// Survives a restart: nothing; the state of a read is the caller's.
+#include "actors/support/domain.hpp"
+#include "messages/actors/datasets.hpp"
+#include "messages/actors/fetch.hpp"
+
+#include <filesystem>
+
+namespace weir {
+
+struct dataset_reader_parts {
+  std::filesystem::path pieces, lists;
+  fetcher_actor fetcher; ///< null in a node without a network
+};
+
+dataset_reader_actor spawn_dataset_reader(caf::actor_system& system, domain d, dataset_reader_parts parts);
+
+} // namespace weir

@@ -1,0 +1,255 @@
+#include "actors/datasets/preparation_service.hpp"
+
+#include "actors/datasets/car_files.hpp"
+#include "actors/datasets/preparation_task.hpp"
+#include "actors/support/prepare.hpp"
+#include "actors/support/self.hpp"
+#include "actors/support/subscription.hpp"
+#include "messages/support/log.hpp"
+#include "storage/support/crash_point.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include <caf/event_based_actor.hpp>
+
+namespace weir {
+
+namespace datasets::service {
+
+constexpr unsigned max_attempts = 3;
+
+using service_actor = preparation_actor::extend<follows_log>;
+using task_outcome = std::optional<result<build_transaction>>; ///< empty if the worker died
+
+/// A worker runs one task and exits. The service monitors it, and reads the outcome when it is down.
+caf::behavior run_worker(caf::event_based_actor* self, std::shared_ptr<preparation_task> task,
+                         std::shared_ptr<task_outcome> outcome, task_environment env) {
+  prepare(self);
+  return {[self, task = std::move(task), outcome = std::move(outcome), env = std::move(env)](atom::start) {
+    outcome->emplace(run_task(*task, env));
+    self->quit();
+  }};
+}
+
+struct worker_slot {
+  std::shared_ptr<preparation_task> task; ///< null while idle; kept until the outcome is committed
+  std::shared_ptr<task_outcome> outcome;
+  caf::actor worker;
+};
+
+/// What the service remembers of a data set that has work to do.
+struct dataset_work {
+  std::shared_ptr<open_scan> scan = std::make_shared<open_scan>();
+  std::string started_until; ///< the key of the last generation that is done or was given to a worker
+  unsigned failed_attempts = 0;
+  std::uint64_t last_turn = 0;
+};
+
+struct service_state {
+  explicit service_state(service_actor::pointer self) : self{self} {}
+  ~service_state() {
+    for (const auto& slot : slots)
+      if (slot.task)
+        slot.task->cancelled = true;
+  }
+
+  static std::vector<event_kind> kinds() {
+    return {event_kind::dataset_created, event_kind::dataset_changed, event_kind::dataset_removed};
+  }
+  static std::string worker_id(std::size_t slot) { return "worker-" + std::to_string(slot + 1); }
+
+  void start() {
+    remove_unfinished_cars(*env.shelf);
+    const auto state = env.d.look();
+    if (const auto seen = state->each<dataset>([this](const stored<dataset>& s) { work[s.value.id]; }); !seen)
+      spdlog::error("preparation: cannot read the data sets: {}", to_string(seen.error()));
+    follow_log(self, env.d, state->at(), kinds());
+    dispatch();
+  }
+
+  void on_change(const std::string& id) {
+    work[id] = {};
+    dispatch();
+  }
+
+  std::vector<preparation_task*> tasks_of(const std::string& id) const {
+    std::vector<preparation_task*> found;
+    for (const auto& slot : slots)
+      if (slot.task && slot.task->set.id == id)
+        found.push_back(slot.task.get());
+    return found;
+  }
+
+  /// Cancels the tasks that the record no longer wants. After a failure the other CARs in progress are finished.
+  /// Returns whether new tasks may start.
+  bool may_start(const dataset& set) const {
+    bool any_cancelled = false;
+    for (auto* task : tasks_of(set.id)) {
+      const bool stopped = set.state == dataset_state::paused || set.state == dataset_state::removed;
+      if (task->step != preparation_step::removing && (stopped || task->set.scan != set.scan))
+        task->cancelled = true;
+      any_cancelled = any_cancelled || task->cancelled;
+    }
+    return !any_cancelled && (set.state == dataset_state::active || set.state == dataset_state::removed);
+  }
+
+  /// Leaves `task` idle if the data set has nothing for a worker at the moment.
+  status choose_step(const records::reader& state, dataset_work& w, preparation_task& task) const {
+    using enum preparation_step;
+    const auto& set = task.set;
+    const auto running = tasks_of(set.id);
+    if (set.state == dataset_state::removed || (set.scanned && set.generated == set.generations)) {
+      task.step = !running.empty() ? idle : set.state == dataset_state::removed ? removing : indexing;
+      return {};
+    }
+    if (!set.scanned && std::ranges::none_of(running, [](auto* other) { return other->step == scanning; })) {
+      task.step = scanning;
+      task.scan = w.scan;
+      return {};
+    }
+    const auto take = [&](const stored<generation>& g) {
+      w.started_until = records::table_of<generation>::encoded_key(g.value);
+      const auto same = [&g](auto* other) {
+        return other->step == preparation_step::generating && other->planned.index == g.value.index;
+      };
+      if (g.value.done() || std::ranges::any_of(running, same))
+        return true;
+      task.step = preparation_step::generating;
+      task.planned = g.value;
+      return false;
+    };
+    return state.each<generation>(take, {records::encode_prefix(set.id), std::string{w.started_until}});
+  }
+
+  /// The data sets that may start a task, the one that has waited longest first. Forgets those that are at rest.
+  std::vector<dataset> ready_datasets(const records::reader& state) {
+    std::vector<dataset> ready;
+    std::erase_if(work, [&](const auto& item) {
+      const auto set = state.get<dataset>(item.first);
+      if (!set || !may_start(set->value))
+        return tasks_of(item.first).empty();
+      ready.push_back(set->value);
+      return false;
+    });
+    std::ranges::sort(ready, {}, [this](const dataset& set) { return work[set.id].last_turn; });
+    return ready;
+  }
+
+  /// Returns whether a task was started.
+  bool start_one() {
+    const auto state = env.d.look();
+    const auto ready = ready_datasets(*state);
+    const auto slot = std::ranges::find_if(slots, [](const worker_slot& s) { return !s.task; });
+    for (std::size_t i = 0; slot != slots.end() && i < ready.size(); ++i) {
+      auto task = std::make_shared<preparation_task>();
+      task->set = ready[i];
+      task->worker = worker_id(static_cast<std::size_t>(slot - slots.begin()));
+      task->updated = env.d.world.wall().value;
+      auto& w = work[ready[i].id];
+      if (const auto chosen = choose_step(*state, w, *task); !chosen)
+        spdlog::error("data set {}: cannot read its generations: {}", ready[i].name, to_string(chosen.error()));
+      if (task->step == preparation_step::idle)
+        continue;
+      w.last_turn = ++turns;
+      slot->task = task;
+      slot->outcome = std::make_shared<task_outcome>();
+      slot->worker = env.d.detach ? self->system().spawn<caf::detached>(run_worker, task, slot->outcome, env)
+                                  : self->system().spawn(run_worker, task, slot->outcome, env);
+      self->monitor(slot->worker);
+      caf::anon_send(slot->worker, atom::start_v);
+      return true;
+    }
+    return false;
+  }
+
+  void dispatch() {
+    while (!*env.d.stopping && start_one()) {
+    }
+  }
+
+  void release(worker_slot& slot) {
+    slot = {};
+    dispatch();
+  }
+
+  void on_worker_down(const caf::down_msg& down) {
+    const auto slot = std::ranges::find_if(slots, [&down](const worker_slot& s) { return s.worker == down.source; });
+    if (slot == slots.end())
+      return;
+    auto outcome = std::exchange(*slot->outcome, std::nullopt);
+    if (!outcome)
+      return on_failure(*slot, fail(errc::internal, "A worker died: " + to_string(from_caf(down.reason))));
+    if (!*outcome)
+      return on_failure(*slot, outcome->error());
+    env.d.commits.commit(self, **outcome, [this, slot](const status& committed) {
+      if (!committed)
+        return on_failure(*slot, committed.error());
+      crash_point("dataset.committed");
+      work[slot->task->set.id].failed_attempts = 0;
+      release(*slot);
+    });
+  }
+
+  /// A file that changed while it was read is skipped by the next attempt, if the data set allows that.
+  void on_failure(worker_slot& slot, const error& why) {
+    const auto task = slot.task;
+    auto& w = work[task->set.id];
+    w.started_until.clear();
+    w.scan = std::make_shared<open_scan>();
+    const bool retry = why.code == errc::internal || (why.code == errc::changed && task->set.skip_unreadable);
+    if (why.code == errc::cancelled || (retry && ++w.failed_attempts < max_attempts))
+      return release(slot);
+    spdlog::error("data set {}: {}", task->set.name, to_string(why));
+    const auto build = [task, why](const records::reader& newest) { return fail_task(newest, *task, why); };
+    env.d.commits.commit(self, build, [this, &slot, task](const status& committed) {
+      if (committed && task->step != preparation_step::removing)
+        return release(slot);
+      // No record stops the task from being started again.
+      run_after(self, env.d.commits.timer, std::chrono::seconds{30}, [this, &slot] { release(slot); });
+    });
+  }
+
+  worker_list workers() const {
+    worker_list list;
+    for (std::size_t i = 0; i < slots.size(); ++i)
+      if (const auto& task = slots[i].task)
+        list.workers.push_back(
+            {task->worker, task->step, task->set.id, task->planned.index, task->bytes, unix_ms{task->updated.load()}});
+      else
+        list.workers.push_back({worker_id(i)});
+    return list;
+  }
+
+  static constexpr const char* name = "preparation_service";
+  service_actor::pointer self;
+  task_environment env;
+  std::vector<worker_slot> slots; ///< never resized after the start
+  std::map<std::string, dataset_work> work;
+  std::uint64_t turns = 0;
+};
+
+service_actor::behavior_type run_service(self_of<service_actor, service_state> self, task_environment env,
+                                         std::size_t workers) {
+  prepare(self);
+  auto& state = self->state;
+  state.env = std::move(env);
+  state.slots.resize(workers);
+  self->set_down_handler([self](const caf::down_msg& down) { self->state.on_worker_down(down); });
+  state.start();
+  return {
+      [self](const list_workers&) { return self->state.workers(); },
+      log_handler(self, state.env.d, service_state::kinds(),
+                  [self](const event& e) { self->state.on_change(e.subject); }),
+  };
+}
+
+} // namespace datasets::service
+
+preparation_actor spawn_preparation_service(caf::actor_system& system, domain d, std::shared_ptr<piece_shelf> shelf,
+                                            std::filesystem::path folder, std::size_t workers) {
+  return system.spawn(datasets::service::run_service,
+                      datasets::task_environment{std::move(d), std::move(shelf), std::move(folder)}, workers);
+}
+
+} // namespace weir

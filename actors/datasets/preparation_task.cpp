@@ -1,0 +1,337 @@
+#include "actors/datasets/preparation_task.hpp"
+
+#include "actors/datasets/car_files.hpp"
+#include "actors/datasets/dataset_records.hpp"
+#include "storage/datasets/car_generator.hpp"
+#include "storage/datasets/index_writer.hpp"
+#include "storage/support/crash_point.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace weir::datasets {
+
+namespace preparation {
+
+namespace fs = std::filesystem;
+
+/// One step of a scan ends at either of these.
+constexpr std::size_t chunks_per_step = 32, entries_per_step = 20'000;
+constexpr std::size_t removals_per_step = 500;
+/// Curio takes no smaller piece.
+constexpr std::uint64_t smallest_useful_piece = 1 << 20;
+
+/// The record, if the task's scan is still the current one.
+result<std::optional<stored<dataset>>> current_record(const records::reader& state, const dataset& at_start) {
+  WEIR_TRY(auto found, state.find<dataset>(at_start.id));
+  if (found && (found->value.scan != at_start.scan || found->value.state == dataset_state::removed))
+    found.reset();
+  return found;
+}
+
+void add_skipped(const skip_report& report, dataset& set, transaction_builder& t) {
+  for (std::size_t i = 0; i < report.named.size() && set.skipped + i < max_named_skips; ++i)
+    t.put(skipped_path{set.id, static_cast<std::uint32_t>(set.skipped + i), report.named[i].path,
+                       report.named[i].reason});
+  set.skipped += report.count;
+}
+
+content new_content(const dataset& set, const cid& named_by, const std::string& name, const domain& d) {
+  content made;
+  made.id = content_id_for(set.id, named_by);
+  made.owner = set.owner;
+  made.name = set.name + "/" + name;
+  made.created_at = d.clock->now();
+  made.created = d.world.wall();
+  return made;
+}
+
+class task_runner {
+public:
+  task_runner(preparation_task& task, const task_environment& env)
+      : task_{task}, set_{task.set}, env_{env}, lists_{env.folder / task.set.id} {}
+
+  result<build_transaction> scan();
+  result<build_transaction> generate();
+  result<build_transaction> index();
+  result<build_transaction> remove();
+
+private:
+  /// Reports that the worker is alive, and whether it may continue.
+  status check() {
+    if (task_.cancelled || *env_.d.stopping)
+      return fail(errc::cancelled);
+    if (++checks_ % 64 == 1)
+      task_.updated = env_.d.world.wall().value;
+    return {};
+  }
+  std::uint64_t min_piece() const { return std::min(set_.deal_size, smallest_useful_piece); }
+  result<std::vector<catalog_car>> generated_cars(std::uint32_t before_scan) const;
+  status open_scanner();
+  void remove_other_lists(const std::vector<catalog_car>& cars) const;
+
+  preparation_task& task_;
+  const dataset& set_;
+  const task_environment& env_;
+  fs::path lists_;
+  std::uint64_t checks_ = 0;
+};
+
+result<std::vector<catalog_car>> task_runner::generated_cars(std::uint32_t before_scan) const {
+  WEIR_TRY(const auto generations, generations_of(*env_.d.look(), set_.id));
+  std::vector<catalog_car> cars;
+  for (const auto& [g, written] : generations)
+    if (g.scan < before_scan)
+      cars.push_back({g.scan, g.manifest, g.root, g.piece, g.piece_size});
+  return cars;
+}
+
+status task_runner::open_scanner() {
+  auto& open = *task_.scan;
+  if (open.scanner && open.scan == set_.scan && open.next_generation == set_.next_generation)
+    return {};
+  open = {std::nullopt, set_.scan, set_.next_generation};
+  WEIR_CHECK(make_folder(env_.folder, 0700));
+  WEIR_CHECK(make_folder(lists_, 0700));
+  WEIR_TRY(auto earlier, generated_cars(set_.scan));
+  WEIR_TRY(open.scanner, scanner::open({set_.path, lists_, set_.min_size, set_.max_size, set_.skip_unreadable},
+                                       {set_.cursor_path, set_.cursor_offset, set_.cursor_ctime}, std::move(earlier)));
+  return {};
+}
+
+result<transaction_builder> record_plans(const records::reader& state, const dataset& at_start,
+                                         const std::vector<planned_chunk>& chunks) {
+  transaction_builder t;
+  WEIR_TRY(const auto before, current_record(state, at_start));
+  if (!before || before->value.scanned || before->value.next_generation != at_start.next_generation)
+    return t;
+  auto set = before->value;
+  for (const auto& chunk : chunks) {
+    add_skipped(chunk.skipped, set, t);
+    if (chunk.plan.empty())
+      continue;
+    generation planned;
+    planned.dataset = set.id;
+    planned.index = set.next_generation++;
+    planned.scan = set.scan;
+    planned.plan = chunk.plan;
+    planned.files = chunk.files;
+    planned.bytes = chunk.bytes;
+    t.create(planned);
+    ++set.generations;
+    set.files += chunk.files;
+    set.bytes += chunk.bytes;
+  }
+  const auto cursor = chunks.back().next.value_or(scan_cursor{});
+  set.scanned = !chunks.back().next;
+  set.cursor_path = cursor.path;
+  set.cursor_offset = cursor.offset;
+  set.cursor_ctime = cursor.ctime;
+  update_dataset(*before, set, event_kind::dataset_progress, t);
+  return t;
+}
+
+result<build_transaction> task_runner::scan() {
+  WEIR_CHECK(open_scanner());
+  auto& open = *task_.scan;
+  std::vector<planned_chunk> chunks;
+  for (std::uint64_t entries = 0; open.scanner && chunks.size() < chunks_per_step && entries < entries_per_step;) {
+    auto chunk = open.scanner->next([this] { return check(); });
+    if (!chunk || !chunk->next)
+      open.scanner.reset();
+    if (!chunk && chunks.empty())
+      return chunk.error();
+    if (!chunk)
+      break; // the next step meets the error again
+    entries += chunk->entries + chunk->skipped.count;
+    ++open.next_generation;
+    chunks.push_back(*std::move(chunk));
+  }
+  crash_point("dataset.planned");
+  return build_transaction{[set = set_, chunks = std::move(chunks)](const records::reader& newest) {
+    return record_plans(newest, set, chunks);
+  }};
+}
+
+result<transaction_builder> record_car(const records::reader& state, const dataset& at_start, const generation& done,
+                                       const content& made, const stored_car& car, const skip_report& skipped) {
+  transaction_builder t;
+  WEIR_TRY(const auto before, current_record(state, at_start));
+  WEIR_TRY(const auto planned, state.find<generation>({done.dataset, done.index}));
+  if (!before || !planned || planned->value.done())
+    return t;
+  auto set = before->value;
+  ++set.generated;
+  set.bytes_generated += done.bytes;
+  add_skipped(skipped, set, t);
+  t.update(*planned, done);
+  WEIR_CHECK(add_content(state, made, {made.id, set.id, false}, {&car, 1}, t));
+  update_dataset(*before, set, event_kind::dataset_progress, t);
+  return t;
+}
+
+result<build_transaction> task_runner::generate() {
+  const auto progress = [this](std::uint64_t bytes) {
+    task_.bytes = bytes;
+    return check();
+  };
+  const auto file = unfinished_car_path(*env_.shelf);
+  WEIR_TRY(auto output, generate_car(task_.planned.plan, file, {set_.path, lists_, set_.skip_unreadable, progress}));
+  WEIR_TRY(auto car, store_car(*env_.shelf, file, output.car, min_piece()));
+  if (car.piece_size > set_.deal_size)
+    return fail(errc::too_large, "A CAR exceeds the deal size. Prepare the data set with a smaller `maxSize`.");
+  auto done = task_.planned;
+  auto made = new_content(set_, car.piece, std::to_string(done.index) + ".car", env_.d);
+  made.cid = done.root = car.root;
+  made.size = done.bytes;
+  made.files = done.files;
+  made.dag_size = done.car_size = car.car_size;
+  made.blocks = car.blocks;
+  done.manifest = output.manifest;
+  done.piece = car.piece;
+  done.piece_size = car.piece_size;
+  done.content = made.id;
+  done.worker = task_.worker;
+  done.problem = {};
+  crash_point("dataset.generated");
+  return build_transaction{
+      [set = set_, done, made, car, skipped = std::move(output.skipped)](const records::reader& newest) {
+        return record_car(newest, set, done, made, car, skipped);
+      }};
+}
+
+result<transaction_builder> record_index(const records::reader& state, const dataset& at_start,
+                                         const written_index& index, const content& made,
+                                         const std::vector<stored_car>& cars) {
+  transaction_builder t;
+  WEIR_TRY(const auto before, current_record(state, at_start));
+  if (!before || before->value.state != dataset_state::active)
+    return t;
+  auto set = before->value;
+  if (!set.index.empty() && set.index_content != made.id)
+    WEIR_CHECK(drop_content(state, set.index_content, made.created_at, made.created, t));
+  WEIR_CHECK(add_content(state, made, {made.id, set.id, true}, cars, t));
+  set.index = index.root;
+  set.index_content = made.id;
+  set.files = index.files;
+  set.bytes = set.bytes_generated = index.bytes;
+  set.state = dataset_state::completed;
+  update_dataset(*before, set, event_kind::dataset_completed, t);
+  return t;
+}
+
+/// No other task of the data set runs during the index step.
+void task_runner::remove_other_lists(const std::vector<catalog_car>& cars) const {
+  std::set<fs::path> needed;
+  for (const auto& car : cars)
+    needed.insert(list_path(lists_, car.manifest));
+  std::error_code code;
+  for (fs::directory_iterator it{lists_, code}, end; !code && it != end; it.increment(code))
+    if (!needed.contains(it->path()))
+      (void)remove_file(it->path());
+}
+
+result<build_transaction> task_runner::index() {
+  WEIR_TRY(auto generated, generated_cars(set_.scan + 1));
+  if (generated.empty())
+    return fail(errc::precondition, "The source has nothing to store. Add files and run `weir prep rescan`.",
+                set_.path);
+  remove_other_lists(generated);
+  WEIR_TRY(auto entries, catalog::open(lists_, std::move(generated)));
+  car_series series{*env_.shelf, set_.max_size, min_piece()};
+  const auto block_target = std::min<std::uint64_t>(index_block_target, set_.max_size / 4);
+  WEIR_TRY(const auto index, write_index(entries, series, block_target, [this] { return check(); }));
+  WEIR_TRY(const auto cars, series.finish());
+  for (const auto& car : cars)
+    WEIR_CHECK(env_.shelf->put_up(car.piece)); // the index is readable as soon as it is committed
+  auto made = new_content(set_, index.root, "index", env_.d);
+  made.cid = index.root;
+  made.size = made.dag_size = index.dag_size;
+  made.blocks = index.blocks;
+  crash_point("dataset.indexed");
+  return build_transaction{[set = set_, index, made, cars](const records::reader& newest) {
+    return record_index(newest, set, index, made, cars);
+  }};
+}
+
+/// Removes some generations, or the data set's record when none is left.
+result<transaction_builder> remove_records(const records::reader& state, const std::string& id, epoch now,
+                                           unix_ms time) {
+  transaction_builder t;
+  WEIR_TRY(const auto set, state.find<dataset>(id));
+  if (!set)
+    return t;
+  const records::scan_range own{records::encode_prefix(id), {}};
+  std::set<content_id> contents;
+  std::size_t count = 0;
+  const auto erase = [&](const stored<generation>& g) {
+    t.erase(g.value);
+    contents.insert(g.value.content);
+    return ++count < removals_per_step;
+  };
+  WEIR_CHECK(state.each<generation>(erase, own));
+  if (count < removals_per_step) {
+    contents.insert(set->value.index_content);
+    WEIR_CHECK(state.each<skipped_path>([&t](const stored<skipped_path>& s) { t.erase(s.value); }, own));
+    t.remove(*set);
+  }
+  contents.erase(content_id{});
+  for (const auto& content : contents)
+    WEIR_CHECK(drop_content(state, content, now, time, t));
+  return t;
+}
+
+result<build_transaction> task_runner::remove() {
+  std::error_code code;
+  fs::remove_all(lists_, code);
+  if (code)
+    return fail(errc::io, "The file lists could not be deleted: " + code.message() + ".", lists_.string());
+  crash_point("dataset.removing");
+  return build_transaction{[id = set_.id, now = env_.d.clock->now(), time = env_.d.world.wall()](
+                               const records::reader& newest) { return remove_records(newest, id, now, time); }};
+}
+
+const char* advice_for(const error& e) {
+  if (e.code == errc::changed || e.code == errc::not_found)
+    return " Run `weir prep rescan` to continue with the source as it is now.";
+  if (e.code == errc::disk_full)
+    return " Free space in the data folder and run `weir prep resume`.";
+  if (is_skippable(e))
+    return " Fix that and run `weir prep resume`, or add --skip-unreadable to leave such paths out.";
+  return e.code == errc::io || e.code == errc::internal ? " Run `weir prep resume` to try again." : "";
+}
+
+} // namespace preparation
+
+result<build_transaction> run_task(preparation_task& task, const task_environment& env) {
+  preparation::task_runner runner{task, env};
+  switch (task.step) {
+  case preparation_step::scanning:
+    return runner.scan();
+  case preparation_step::generating:
+    return runner.generate();
+  case preparation_step::indexing:
+    return runner.index();
+  default:
+    return runner.remove();
+  }
+}
+
+result<transaction_builder> fail_task(const records::reader& state, const preparation_task& task, const error& why) {
+  transaction_builder t;
+  WEIR_TRY(const auto before, preparation::current_record(state, task.set));
+  if (!before || before->value.state != dataset_state::active)
+    return t;
+  auto set = before->value;
+  set.state = dataset_state::failed;
+  set.problem = {why.code, (why.value.empty() ? "" : why.value + ": ") + why.message + preparation::advice_for(why)};
+  if (task.step == preparation_step::generating) {
+    auto failed = task.planned;
+    failed.problem = set.problem;
+    t.put(failed);
+  }
+  update_dataset(*before, set, event_kind::dataset_failed, t);
+  return t;
+}
+
+} // namespace weir::datasets

@@ -1,0 +1,212 @@
+#include "node/api/streams/dataset_downloads.hpp"
+
+#include "actors/datasets/dataset_contents.hpp"
+#include "actors/pieces/shelf.hpp"
+#include "adapters/http/content.hpp"
+#include "adapters/http/ranges.hpp"
+#include "adapters/http/url.hpp"
+#include "node/api/core/routes.hpp"
+#include "node/api/streams/streamed_answer.hpp"
+#include "node/operations/datasets/index_reads.hpp"
+#include "storage/datasets/part_reader.hpp"
+#include "storage/hash/digest.hpp"
+
+#include <algorithm>
+
+#include <fcntl.h>
+
+namespace weir::api {
+
+namespace dataset_download_ops {
+
+constexpr std::string_view car_type = "application/vnd.ipld.car";
+
+/// Sends a range of a file, part after part, with one read in flight.
+class file_sender : public std::enable_shared_from_this<file_sender> {
+public:
+  file_sender(const call& c, resolved_path file, address provider, http::head head, std::uint64_t from,
+              std::uint64_t to)
+      : out_{c, std::move(head)}, file_{std::move(file)}, provider_{std::move(provider)}, at_{from}, end_{to} {}
+
+  void step() {
+    if (!out_.wanted())
+      return;
+    const auto self = shared_from_this();
+    const reply<chunk> received{[self](const error* failure, const void* value) {
+      failure != nullptr ? self->out_.fail(*failure) : self->send(*static_cast<const chunk*>(value));
+    }};
+    auto started = read_ && !read_->reader->done() ? status{} : open_next_part();
+    if (started)
+      started = out_.asked().ask(received, slow_ask_time, out_.asked().node->actors.dataset_reader, read_part{read_});
+    if (!started)
+      out_.fail(started.error());
+  }
+
+private:
+  status open_next_part() {
+    while (file_.sources.at(part_).offset + file_.sources[part_].length <= at_)
+      ++part_;
+    const auto& source = file_.sources[part_];
+    WEIR_TRY(const auto place, datasets::find_car(*out_.asked().newest(), file_.set.id, source.car));
+    WEIR_TRY(auto reader, datasets::part_reader::open(source));
+    reader.select(at_, end_);
+    read_ = std::make_shared<part_read>(
+        part_read{std::make_shared<datasets::part_reader>(std::move(reader)), place.piece, provider_});
+    return {};
+  }
+
+  void send(const chunk& data) {
+    at_ += data->size();
+    out_.send(data, at_ >= end_, [self = shared_from_this()] { self->step(); });
+  }
+
+  streamed_answer out_;
+  resolved_path file_;
+  address provider_;
+  std::uint64_t at_, end_;
+  std::size_t part_ = 0;
+  std::shared_ptr<part_read> read_;
+};
+
+struct data_request : dataset_path_request {
+  address provider;
+  std::uint64_t offset = 0;
+  std::optional<std::uint64_t> length;
+  void describe(schema::builder& f) {
+    dataset_path_request::describe(f);
+    f("provider", provider, "Read only from this provider. The default is the local CAR, else any provider.");
+    f("offset", offset, "Begin at this byte. A Range header counts from here.").in(schema::unit::bytes);
+    f("length", length, "Send at most this many bytes.").in(schema::unit::bytes);
+  }
+};
+
+status send_file(const call& c, const data_request& q, const resolved_path& at) {
+  if (at.entry.kind != datasets::entry_kind::file)
+    return fail(errc::invalid_path, "The path is not a file. `weir retrieve` downloads folders.", q.path);
+  if (q.offset > at.entry.size)
+    return fail(errc::invalid_range, "`offset` is beyond the end of the file.", std::to_string(q.offset),
+                std::to_string(at.entry.size));
+  const auto size = std::min(at.entry.size - q.offset, q.length.value_or(at.entry.size));
+  std::string version;
+  for (const auto& source : at.sources)
+    version += as_text(source.node.data());
+  const auto name = datasets::name_of(at.entry.path);
+  const http::headers fields{{"X-Content-Type-Options", "nosniff"},
+                             {"Content-Security-Policy", "sandbox; default-src 'none'"},
+                             {"Cross-Origin-Resource-Policy", "same-origin"},
+                             {"Content-Disposition", "attachment; filename*=UTF-8''" + http::percent_encode(name)}};
+  auto plan = http::plan_content(c.x->request(), size, http::mime_type(name),
+                                 http::entity_tag(to_hex(sha2_256(as_bytes(version)))), fields);
+  if (plan.answer) {
+    c.x->respond(std::move(*plan.answer));
+  } else if (plan.length == 0 || c.x->request().verb == http::method::head) {
+    c.x->begin(std::move(plan.first));
+    c.x->end();
+  } else {
+    const auto from = q.offset + plan.offset;
+    std::make_shared<file_sender>(c, at, q.provider, std::move(plan.first), from, from + plan.length)->step();
+  }
+  return {};
+}
+
+status data(const call& c, const data_request& q) {
+  const reply<nothing> failed{[c](const error* failure, const void*) { c.fail(*failure); }};
+  return resolve_dataset_path(
+      c, q, failed.after<resolved_path>([c, q](const resolved_path& at) { return send_file(c, q, at); }));
+}
+
+/// A piece file is the CAR and zeros.
+status send_car(const services& node, http::exchange& x, const placement& place, loop::file_observer observer) {
+  auto file = open_descriptor(piece_path(std::filesystem::path{node.options.data} / "pieces", place.piece), O_RDONLY);
+  if (!file)
+    return fail(errc::not_found, "The CAR is not stored on this node.", place.root.text());
+  http::content what;
+  what.type = car_type;
+  what.etag = http::entity_tag(place.piece.text() + ".car");
+  what.fields.add("X-Content-Type-Options", "nosniff");
+  what.file = loop::owned_fd{file->release()};
+  what.size = place.length;
+  what.observer = std::move(observer);
+  http::respond_content(x, std::move(what));
+  return {};
+}
+
+struct car_request : dataset_request {
+  weir::cid cid;
+  void describe(schema::builder& f) {
+    dataset_request::describe(f);
+    f("cid", cid, "The CAR's data CID or piece CID.");
+  }
+};
+
+status car(const call& c, const car_request& q) {
+  const auto state = c.newest();
+  WEIR_TRY(const auto set, visible_dataset(c.who, *state, q.id));
+  WEIR_TRY(const auto place, datasets::find_car(*state, set.id, q.cid));
+  return send_car(*c.node, *c.x, place, {});
+}
+
+status serve_hosted_car(services& node, const piece_host_actor& host, const http::exchange_ptr& x) {
+  const auto name = x->request().capture("car");
+  if (!name.ends_with(".car"))
+    return fail(errc::not_found, "There is no such route. This listener serves /piece/CID and /CID.car.");
+  WEIR_TRY(const auto id, cid::parse(name.substr(0, name.size() - 4)));
+  const auto state = node.newest();
+  WEIR_TRY(const auto cars, datasets::cars_named(*state, id));
+  auto token = bearer_of(x->request());
+  if (token.empty())
+    token = x->request().params.get("token").value_or("");
+  const bool is_public = std::ranges::any_of(cars, [&state](const datasets::named_car& found) {
+    const auto set = state->get<dataset>(found.dataset);
+    return set && set->value.is_public;
+  });
+  const auto refusal = fail(errc::unauthenticated, "Downloading a CAR requires the transfer token of a live deal.");
+  if (cars.empty() || !host)
+    return refusal; // the same as for a private CAR
+  const auto respond = [&node, x, place = cars.front().place](loop::file_observer observer) {
+    if (const auto sent = send_car(node, *x, place, std::move(observer)); !sent)
+      x->respond(http::response::problem(sent.error()));
+  };
+  node.self->request(host, ask_time, piece_access{cars.front().place.piece, token})
+      .then([respond](const hosted_piece& hosted) { respond(hosted.report); },
+            [x, respond, is_public, refusal](const caf::error& e) {
+              const auto why = from_caf(e);
+              is_public ? respond({})
+                        : x->respond(http::response::problem(why.code == errc::unauthenticated ? refusal : why));
+            });
+  return {};
+}
+
+struct hosted_car_request {
+  std::string car, token;
+  void describe(schema::builder& f) {
+    f("car", car, "The data CID or piece CID, followed by `.car`.");
+    f("token", token, "A deal's transfer token, for clients that cannot send an Authorization header.");
+  }
+};
+
+} // namespace dataset_download_ops
+
+void host_car(services& node, const piece_host_actor& host, const http::exchange_ptr& x) {
+  if (const auto started = dataset_download_ops::serve_hosted_car(node, host, x); !started)
+    x->respond(http::response::problem(started.error()));
+}
+
+operations dataset_download_operations() {
+  namespace ops = dataset_download_ops;
+  return {
+      define<ops::data>("datasets.download", "GET /datasets/{id}/data/{path*}", allow::reader,
+                        "Download a file of a data set, verified.",
+                        {.description = "Supports Range and ETag.", .produces = "*/*"}),
+      define<ops::car>("datasets.car", "GET /datasets/{id}/cars/{cid}", allow::reader, "Download a CAR of a data set.",
+                       {.description = "Supports Range and ETag.", .produces = ops::car_type}),
+      make_operation("pieces.car", "GET /{car}", allow::anyone, "Download a CAR of a data set, as a provider does.",
+                     {.description = "Needs the transfer token of a deal, unless the data set is public.",
+                      .produces = ops::car_type,
+                      .prefix = "",
+                      .listener = "pieces"},
+                     schema::type_of<ops::hosted_car_request>(), nullptr, nullptr),
+  };
+}
+
+} // namespace weir::api

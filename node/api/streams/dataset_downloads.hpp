@@ -1,0 +1,11 @@
+#pragma once
+// Downloads of the files and the CARs of data sets.
+#include "node/api/core/call.hpp"
+
+namespace weir::api {
+
+/// Serves `/CID.car` on the pieces listener, by the CAR's root or its piece CID. It takes the transfer token of a live
+/// deal, as a bearer token or as `?token=`, unless the data set is public.
+void host_car(services& node, const piece_host_actor& host, const http::exchange_ptr& x);
+
+} // namespace weir::api

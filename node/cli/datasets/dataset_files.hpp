@@ -1,0 +1,38 @@
+#pragma once
+// Where the command line reads the files of a data set from. Everything that is returned has been verified.
+#include "node/cli/context.hpp"
+
+namespace weir::cli {
+
+struct dataset_file {
+  std::string path; ///< inside the data set
+  std::string type; ///< file, dir or symlink
+  std::uint64_t size = 0;
+  std::string target; ///< of a symbolic link
+};
+
+/// For one thread at a time.
+class dataset_files {
+public:
+  using visitor = std::function<status(const dataset_file&)>;
+  virtual ~dataset_files() = default;
+
+  /// A copy for another thread.
+  virtual std::unique_ptr<dataset_files> clone() const = 0;
+  virtual result<dataset_file> find(const std::string& path) = 0;
+  /// Folders come before what is in them.
+  virtual status list(const std::string& folder, bool recursive, const visitor& visit) = 0;
+  /// The range is inside the file.
+  virtual status read(const std::string& path, std::uint64_t offset, std::uint64_t length, const byte_sink& sink) = 0;
+};
+
+struct opened_dataset {
+  std::unique_ptr<dataset_files> files;
+  std::string name; ///< for the folder that the whole data set is written to
+  std::string path; ///< what the location names inside it
+};
+
+/// `location` is a data set's name or id, or /ipfs/INDEX, followed by a path. Uses the option --provider.
+result<opened_dataset> open_dataset(context& c, std::string_view location);
+
+} // namespace weir::cli

@@ -1,0 +1,176 @@
+// weir prep and weir search.
+#include "messages/types/cid.hpp"
+#include "node/cli/commands/api_command.hpp"
+#include "node/cli/datasets/commands.hpp"
+#include "node/cli/progress.hpp"
+#include "node/cli/tools/output.hpp"
+#include "node/cli/units.hpp"
+
+#include <filesystem>
+
+namespace weir::cli {
+
+namespace prep_commands {
+
+std::string step_of(const json::value& set) {
+  if (set["state"].text != "active")
+    return set["state"].text;
+  return !set["scanned"].boolean()                          ? "scanning"
+         : set["generated"].text == set["generations"].text ? "indexing"
+                                                            : "generating";
+}
+
+std::string cars_of(const json::value& set) {
+  return fill("{generated} of {generations}", set) + (set["scanned"].boolean() ? "" : "+");
+}
+
+void print_status(context& c, const json::value& set) {
+  if (c.json())
+    return c.object(set);
+  c.line(fill("{name}  {id}", set));
+  c.line(fill("source   {path}", set));
+  c.line("state    " + step_of(set));
+  if (set["problem"]["code"].text != "none")
+    c.line(fill("problem  {problem.message}", set));
+  c.line(fill("files    {files}, {bytes:size}", set));
+  c.line("CARs     " + cars_of(set) + fill(", for deals of {dealSize:size}", set));
+  if (set["skipped"].text != "0")
+    c.line(fill("skipped  {skipped}; `weir prep skipped {name}` lists them", set));
+  if (!set["index"].text.empty())
+    c.line(fill("index    /ipfs/{index}", set));
+}
+
+/// The total grows during the scan, so the bar with the time left begins after it.
+result<int> watch(context& c, const std::string& id) {
+  auto bar = std::make_unique<progress>(c.err(), error_is_terminal() && !c.json());
+  std::string step;
+  std::uint64_t done_before = 0;
+  const auto show = [&](const json::value& set) {
+    if (set["state"].text != "active")
+      return true;
+    const auto done = set["bytesGenerated"].u64().value_or(0);
+    if (step != step_of(set)) {
+      step = step_of(set);
+      done_before = done;
+      bar->start(step, step == "generating" ? set["bytes"].u64().value_or(done) - done : 0);
+    }
+    bar->update(done - std::min(done, done_before), cars_of(set) + " CARs");
+    return false;
+  };
+  WEIR_TRY(const auto set, follow_resource(c, "/datasets/" + coded(id), {{"kind", "dataset"}}, show));
+  bar.reset();
+  print_status(c, set);
+  if (set["state"].text == "failed")
+    return fail(errc_from_name(set["problem"]["code"].text), set["problem"]["message"].text);
+  return set["state"].text == "completed" ? 0 : 1;
+}
+
+/// Prints `accepted`, or the status if that is empty. With --watch, follows the preparation instead.
+api_output then_watch(std::string accepted) {
+  return [accepted = std::move(accepted)](context& c, api_request request) -> result<int> {
+    if (std::error_code code; c.given().has("path") && !c.given().get("path").empty())
+      member_at(request.body, "path") = json_string(std::filesystem::absolute(c.given().get("path"), code).string());
+    WEIR_TRY(const auto set, request.send(c));
+    if (!c.json() && !accepted.empty())
+      c.line(fill(accepted, set));
+    if (c.given().has("watch"))
+      return watch(c, set["id"].text);
+    if (c.json() || accepted.empty())
+      print_status(c, set);
+    return 0;
+  };
+}
+
+api_output with_state(std::string state, api_output output) {
+  return [state = std::move(state), output = std::move(output)](context& c, api_request request) {
+    member_at(request.body, "state") = json_string(state);
+    return output(c, request);
+  };
+}
+
+result<int> remove(context& c) {
+  const auto path = "/datasets/" + coded(c.argument(0));
+  WEIR_TRY(const auto set, c.node().get(path));
+  if (!c.given().has("dry-run"))
+    WEIR_CHECK(c.node().send("DELETE", path));
+  return report_removal(c, set["id"].text, "the data set, its index and its local CARs",
+                        {"the source " + set["path"].text, "any deals, until they end"});
+}
+
+result<int> export_cars(context& c) {
+  const std::filesystem::path folder = c.given().get("output");
+  if (folder.empty())
+    return fail(errc::usage, "The output folder is required. Pass -o DIR.");
+  WEIR_CHECK(make_folder(folder));
+  const auto path = "/datasets/" + coded(c.argument(0));
+  std::vector<json::value> cars;
+  WEIR_CHECK(c.node().each(path + "/generations", {}, [&cars](const json::value& g) {
+    if (g["state"].text == "completed")
+      cars.push_back(g);
+    return true;
+  }));
+  for (const auto& g : cars) {
+    WEIR_TRY(const auto root, cid::parse(g["dataCid"].text));
+    const auto file = folder / (root.text() + ".car");
+    if (std::error_code code; std::filesystem::file_size(file, code) != g["carSize"].u64()) {
+      WEIR_TRY(const auto out, whole_output::inside(file, c.given().has("force")));
+      WEIR_CHECK(
+          c.node().download(path + "/cars/" + root.text(), [&out](bytes_view data) { return out->write(data); }));
+      WEIR_CHECK(out->finish());
+    }
+    c.print(g, file.string() + fill("  {pieceCid}  {pieceSize}", g));
+  }
+  return 0;
+}
+
+} // namespace prep_commands
+
+std::vector<command> preparation_commands() {
+  namespace prep = prep_commands;
+  const option watch{"watch", "", "show progress until the preparation ends", false, {}, not_sent};
+  const std::vector<column> entry_columns{{"TYPE", "{type}"}, {"SIZE", "{size:size}"}, {"PATH", "{path}"}};
+  return {
+      api_command("prep start", "datasets.create", "--name survey --path /data/survey --deal-size 32GiB",
+                  prep::then_watch("Accepted. dataset-id: {id}"), {watch}),
+      api_command("prep status DATASET", "datasets.get", "survey --watch", prep::then_watch(""), {watch}),
+      api_command("prep list", "datasets.list", "",
+                  as_table({{"ID", "{id}"},
+                            {"NAME", "{name}"},
+                            {"STATE", prep::step_of},
+                            {"CARS", prep::cars_of},
+                            {"FILES", "{files}"},
+                            {"SIZE", "{bytes:size}"}})),
+      api_command("prep pause DATASET", "datasets.change state skipUnreadable", "survey",
+                  prep::with_state("paused", as_line("{name}  is paused")))
+          .with_summary("Pause a preparation. The CARs that are being written start again when it is resumed."),
+      api_command("prep resume DATASET", "datasets.change state", "survey",
+                  prep::with_state("active", prep::then_watch("{name}  is resumed")), {watch})
+          .with_summary("Resume a preparation after a pause or a failure."),
+      api_command("prep rescan DATASET", "datasets.rescan", "survey", prep::then_watch("{name}  is being scanned"),
+                  {watch}),
+      {"prep remove DATASET",
+       "Remove a data set with its index and its local CARs. The source is not touched.",
+       "survey",
+       prep::remove,
+       {dry_run_option}},
+      api_command("prep cars DATASET", "datasets.generations", "survey",
+                  as_table({{"INDEX", "{index}"},
+                            {"STATE", "{state}"},
+                            {"FILES", "{files}"},
+                            {"SIZE", "{bytes:size}"},
+                            {"DATA CID", "{dataCid}"},
+                            {"PIECE CID", "{pieceCid}"}})),
+      api_command("prep files DATASET INDEX", "datasets.generations.files", "survey 0"),
+      api_command("prep skipped DATASET", "datasets.skipped", "survey"),
+      {"prep export DATASET",
+       "Copy the generated CARs to a folder as DATA_CID.car, for offline deals or another web server.",
+       "survey -o /mnt/disk",
+       prep::export_cars,
+       {{"output", "DIR", "the folder; CARs that it has already are not copied again; required"}, force_option}},
+      api_command("prep workers", "datasets.workers", ""),
+      api_command("search DATASET [PATTERN]", "datasets.files q recursive", "survey '*.fits'", as_table(entry_columns))
+          .with_summary("Search a data set by name or path. Without a pattern, list one of its folders."),
+  };
+}
+
+} // namespace weir::cli

@@ -1,0 +1,149 @@
+#include "node/operations/datasets/index_reads.hpp"
+
+#include "messages/actors/block_reads.hpp"
+#include "node/operations/core/pages.hpp"
+
+namespace weir::api {
+
+namespace dataset_file_ops {
+
+/// A page ends after this many entries were compared with the pattern, because it delays other reads.
+constexpr std::size_t max_searched = 10'000;
+
+/// Runs `read` with the index and a T, again after each block that had to be retrieved, and replies with the T.
+template <class T, class Read>
+status read_index(const context& c, const dataset& set, const reply<T>& done, Read read) {
+  static datasets::index_cache cache;
+  if (set.index.empty())
+    return fail(errc::precondition, "The data set has no index until its preparation completes.", set.name);
+  if (!c.node->actors.retriever)
+    return not_in_this_role<retriever_actor>();
+  auto value = std::make_shared<T>();
+  const auto step = [root = set.index, value, read](block_source& blocks) -> status {
+    datasets::index_reader index{blocks, cache, root};
+    return read(index, *value);
+  };
+  return c.ask(done.template from<nothing>([value](nothing) -> const T& { return *value; }), slow_ask_time,
+               caf::actor_cast<block_reader_actor>(c.node->actors.retriever),
+               run_read_step{step, read_from::local_or_provider, std::make_shared<read_session>()});
+}
+
+struct entry_view {
+  std::string path, type;
+  std::uint64_t size = 0;
+  std::string target;
+
+  static entry_view of(const datasets::index_entry& e) {
+    constexpr const char* types[] = {"file", "dir", "symlink"};
+    return {e.path, types[static_cast<std::size_t>(e.kind)], e.size, e.target};
+  }
+  void describe(schema::builder& f) {
+    f.named("DatasetEntry");
+    f("path", path);
+    f("type", type).one_of("file dir symlink");
+    f("size", size, "Of a folder: all files below it.");
+    f("target", target, "Of a symbolic link.").omit_empty();
+  }
+};
+
+struct list_request : dataset_path_request {
+  std::string pattern;
+  bool recursive = false;
+  page_request page;
+  void describe(schema::builder& f) {
+    dataset_path_request::describe(f);
+    f("q", pattern, "Search below the path: a pattern such as *.fits or 2024/*, or a text that the path contains.");
+    f("recursive", recursive, "Include the entries of all folders below. A search always does.");
+    page.describe(f, false);
+  }
+};
+
+struct search_progress {
+  page<entry_view> found;
+  std::size_t searched = 0;
+};
+
+status search_index(datasets::index_reader& index, const list_request& q, search_progress& progress) {
+  auto& found = progress.found;
+  WEIR_TRY(const auto folder, index.find(q.path));
+  if (folder.kind != datasets::entry_kind::folder)
+    return fail(errc::invalid_path, "The path is not a folder.", q.path);
+  const auto take = [&](const datasets::index_entry& entry) {
+    found.next = entry.path;
+    if (datasets::matches_pattern(q.pattern, entry.path))
+      found.items.push_back(entry_view::of(entry));
+    return found.items.size() < q.page.limit && ++progress.searched < max_searched;
+  };
+  const auto after = found.next.empty() ? q.page.after : found.next;
+  WEIR_TRY(const bool at_end, index.list(folder, after, q.recursive || !q.pattern.empty(), take));
+  if (at_end)
+    found.next.clear();
+  return {};
+}
+
+status list(const context& c, const list_request& q, const reply<page<entry_view>>& done) {
+  const auto state = c.newest();
+  WEIR_TRY(const auto set, visible_dataset(c.who, *state, q.id));
+  const auto convert = [at = state->at()](const search_progress& progress) {
+    auto found = progress.found;
+    found.at = at;
+    return found;
+  };
+  return read_index(c, set, done.from<search_progress>(convert),
+                    [q](datasets::index_reader& index, search_progress& p) { return search_index(index, q, p); });
+}
+
+struct source_view : datasets::index_source {
+  void describe(schema::builder& f) {
+    f("cid", car, "The root of a CAR.");
+    f("selector", selector, "The UnixFS path below that root.");
+    f("offset", offset);
+    f("length", length);
+    f("node", node, "The CID of this part of a file.");
+  }
+};
+
+struct entry_details : entry_view {
+  std::string dataset;
+  std::vector<source_view> sources;
+  void describe(schema::builder& f) {
+    entry_view::describe(f);
+    f.named("DatasetEntryDetails");
+    f("dataset", dataset, "The data set's name.");
+    f("sources", sources);
+  }
+};
+
+status entry(const context& c, const dataset_path_request& q, const reply<entry_details>& done) {
+  return resolve_dataset_path(c, q, done.from<resolved_path>([](const resolved_path& at) {
+    entry_details details{entry_view::of(at.entry), at.set.name, {}};
+    for (const auto& source : at.sources)
+      details.sources.push_back({source});
+    return details;
+  }));
+}
+
+operations table() {
+  return {
+      define<list>("datasets.files", "GET /datasets/{id}/files", allow::reader,
+                   "List or search the files of a data set.",
+                   {.description = "A page of a search can be short or empty and still have a next one."}),
+      define<entry>("datasets.entry", "GET /datasets/{id}/entry", allow::reader,
+                    "Show a file or folder of a data set, and the CARs that hold it."),
+  };
+}
+
+} // namespace dataset_file_ops
+
+status resolve_dataset_path(const context& c, const dataset_path_request& q, const reply<resolved_path>& done) {
+  WEIR_TRY(const auto set, visible_dataset(c.who, *c.newest(), q.id));
+  return dataset_file_ops::read_index(c, set, done,
+                                      [set, path = q.path](datasets::index_reader& index, resolved_path& at) -> status {
+                                        at.set = set;
+                                        WEIR_TRY(at.entry, index.find(path));
+                                        WEIR_TRY(at.sources, index.sources(at.entry));
+                                        return {};
+                                      });
+}
+
+} // namespace weir::api

@@ -1,0 +1,352 @@
+// Creating, following and changing the preparation of data sets.
+#include "node/operations/datasets/preparations.hpp"
+
+#include "actors/datasets/dataset_contents.hpp"
+#include "actors/datasets/dataset_records.hpp"
+#include "node/cli/options.hpp"
+#include "node/cli/units.hpp"
+#include "node/operations/core/pages.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+namespace weir::schema {
+
+WEIR_DEFINE_SCHEMA_TYPE(dataset_state, enumeration("active paused failed completed removed"))
+WEIR_DEFINE_SCHEMA_TYPE(preparation_step, enumeration("idle scanning generating indexing removing"))
+
+void describe(builder& f, dataset& d) {
+  f.named("Dataset");
+  f("id", d.id);
+  f("name", d.name);
+  f("owner", d.owner);
+  f("path", d.path);
+  f("dealSize", d.deal_size);
+  f("minSize", d.min_size);
+  f("maxSize", d.max_size);
+  f("skipUnreadable", d.skip_unreadable);
+  f("public", d.is_public);
+  f("created", d.created);
+  f("state", d.state);
+  f("problem", d.problem);
+  f("scan", d.scan, "1, and one more for each rescan.");
+  f("scanned", d.scanned, "Whether the scan is complete, so that the totals are final.");
+  f("generations", d.generations, "CARs planned.");
+  f("generated", d.generated, "CARs written.");
+  f("files", d.files);
+  f("bytes", d.bytes);
+  f("bytesGenerated", d.bytes_generated);
+  f("skipped", d.skipped, "Paths that the current scan left out.");
+  f("index", d.index, "The root of the index; empty until the first preparation completes.");
+}
+
+void describe(builder& f, worker_status& w) {
+  f.named("PreparationWorker");
+  f("id", w.id);
+  f("step", w.step);
+  f("dataset", w.dataset);
+  f("generation", w.generation);
+  f("bytes", w.bytes, "Read so far for that generation.");
+  f("updatedAt", w.updated, "When a busy worker last reported progress.");
+}
+
+void describe(builder& f, worker_list& list) {
+  f("items", list.workers);
+}
+
+void describe(builder& f, skipped_path& s) {
+  f("path", s.path);
+  f("reason", s.reason);
+}
+
+void describe(builder& f, listed_file& file) {
+  f("path", file.path);
+  f("size", file.size, "Of the whole file.");
+  f("start", file.start);
+  f("end", file.end, "The byte after the last one in this CAR.");
+  f("cid", file.node, "Of this part; empty until the CAR is generated.");
+}
+
+} // namespace weir::schema
+
+namespace weir::api {
+
+namespace dataset_ops {
+
+namespace fs = std::filesystem;
+
+bool contains(const fs::path& folder, const fs::path& path) {
+  const auto inside = path.lexically_relative(folder);
+  return !inside.empty() && *inside.begin() != "..";
+}
+
+/// Returns the path without links. A path outside of the roots gets the same error whether or not it exists.
+result<std::string> allowed_source(const node_options& options, const std::string& given) {
+  if (!given.starts_with('/') || given.find('\0') != std::string::npos)
+    return fail(errc::invalid_argument, "`path` must be an absolute path on the node's machine.", given);
+  std::error_code code;
+  const auto path = fs::weakly_canonical(given, code);
+  if (code || std::ranges::none_of(cli::split_at(options.reference_root, ':'), [&path](const std::string& root) {
+        return contains(root, path);
+      }))
+    return fail(errc::forbidden,
+                "The source must be under a --reference-root folder of the node. Start the node with that option.",
+                given);
+  const auto source = fs::canonical(path, code);
+  if (code)
+    return fail(errc::not_found, "The source folder does not exist on the node's machine.", given);
+  if (!fs::is_directory(source, code))
+    return fail(errc::invalid_argument, "The source must be a folder.", given);
+  if (const auto data = fs::canonical(options.data, code); contains(source, data) || contains(data, source))
+    return fail(errc::invalid_argument, "The source must neither contain the node's data folder nor be inside it.",
+                given);
+  return source.string();
+}
+
+struct list_request : page_request {
+  void describe(schema::builder& f) { page_request::describe(f, false); }
+};
+
+result<page<dataset>> list(const context& c, const list_request& q) {
+  page<dataset> found;
+  const auto take = [&](const dataset& set) {
+    if (c.who.sees(set.owner) && set.state != dataset_state::removed)
+      found.items.push_back(set);
+    return status{};
+  };
+  WEIR_CHECK(scan_page<dataset>(*c.newest(), range_after(q.after), q.limit, found, take,
+                                [](const dataset& set) { return set.id; }));
+  return found;
+}
+
+result<dataset> get(const context& c, const dataset_request& q) {
+  return visible_dataset(c.who, *c.newest(), q.id);
+}
+
+struct change_request : dataset_request {
+  std::string state;
+  bool skip_unreadable = false;
+  void describe(schema::builder& f) {
+    dataset_request::describe(f);
+    f("state", state, "Pause, or resume after a pause or a failure.").one_of("active paused").required();
+    f("skipUnreadable", skip_unreadable, "From now on, leave out paths that cannot be read.");
+  }
+};
+
+status change(const context& c, const change_request& q, const reply<dataset>& done) {
+  return change_dataset(c, q.id, q.state, q.skip_unreadable, done);
+}
+
+status remove(const context& c, const dataset_request& q, const reply<nothing>& done) {
+  return change_dataset(c, q.id, "removed", false, done.with<dataset>({}));
+}
+
+status rescan(const context& c, const dataset_request& q, const reply<dataset>& done) {
+  WEIR_TRY(const auto set, visible_dataset(c.who, *c.newest(), q.id));
+  WEIR_CHECK(allowed_source(c.node->options, set.path));
+  return c.commit(done, [id = set.id, scan = set.scan + 1, now = c.current_epoch(),
+                         time = c.node->clock()](const records::reader& newest, dataset& after) {
+    return datasets::begin_rescan(newest, id, scan, now, time, after);
+  });
+}
+
+struct rows_request : dataset_request {
+  page_request page;
+  void describe(schema::builder& f) {
+    dataset_request::describe(f);
+    page.describe(f, false);
+  }
+
+  /// The cursor of these lists is the number of the last row.
+  result<records::scan_range> range_in(const dataset& set) const {
+    records::scan_range range{records::encode_prefix(set.id), {}};
+    if (page.after.empty())
+      return range;
+    const auto last = cli::parse_number(page.after);
+    if (!last || *last > UINT32_MAX)
+      return invalid_cursor(page.after);
+    range.after = records::encode_key(records::dataset_row_key{set.id, static_cast<std::uint32_t>(*last)});
+    return range;
+  }
+};
+
+struct generation_view : generation {
+  std::string state;
+  void describe(schema::builder& f) {
+    f.named("Generation");
+    f("index", index);
+    f("state", state).one_of("waiting generating paused failed completed");
+    f("worker", worker);
+    f("scan", scan);
+    f("files", files, "Files that end in this CAR.");
+    f("bytes", bytes);
+    f("dataCid", root);
+    f("pieceCid", piece);
+    f("pieceSize", piece_size);
+    f("carSize", car_size);
+    f("content", content);
+    f("problem", problem);
+  }
+};
+
+status generations(const context& c, const rows_request& q, const reply<page<generation_view>>& done) {
+  return ask_workers(c, done.from<worker_list>([c, q](const worker_list& running) -> result<page<generation_view>> {
+    const auto state = c.newest();
+    WEIR_TRY(const auto set, visible_dataset(c.who, *state, q.id));
+    WEIR_TRY(const auto range, q.range_in(set));
+    page<generation_view> found;
+    const auto take = [&](const generation& g) {
+      auto& view = found.items.emplace_back(generation_view{g, {}});
+      view.state = generation_state(set, g, running, view.worker);
+      return status{};
+    };
+    WEIR_CHECK(scan_page<generation>(*state, range, q.page.limit, found, take,
+                                     [](const generation& g) { return std::to_string(g.index); }));
+    return found;
+  }));
+}
+
+struct generation_files_request : rows_request {
+  std::uint32_t index = 0;
+  void describe(schema::builder& f) {
+    rows_request::describe(f);
+    f("index", index, "The number of the CAR.");
+  }
+};
+
+status files(const context& c, const generation_files_request& q, const reply<page<listed_file>>& done) {
+  const auto state = c.newest();
+  WEIR_TRY(const auto set, visible_dataset(c.who, *state, q.id));
+  WEIR_TRY(const auto g, state->find<generation>({set.id, q.index}));
+  if (!g)
+    return no_such("generation", std::to_string(q.index));
+  const auto skip = cli::parse_number(q.page.after.empty() ? "0" : q.page.after);
+  if (!skip)
+    return invalid_cursor(q.page.after);
+  const auto convert = [skip = *skip, at = state->at()](const generation_files& listed) {
+    return page<listed_file>{listed.files, listed.more ? std::to_string(skip + listed.files.size()) : "", at};
+  };
+  return c.ask(done.from<generation_files>(convert), ask_time, c.node->actors.dataset_reader,
+               list_generation{set.id, g->value.done() ? g->value.manifest : g->value.plan, *skip, q.page.limit});
+}
+
+result<page<skipped_path>> skipped(const context& c, const rows_request& q) {
+  const auto state = c.newest();
+  WEIR_TRY(const auto set, visible_dataset(c.who, *state, q.id));
+  WEIR_TRY(const auto range, q.range_in(set));
+  page<skipped_path> found;
+  const auto take = [&found](const skipped_path& s) {
+    found.items.push_back(s);
+    return status{};
+  };
+  WEIR_CHECK(scan_page<skipped_path>(*state, range, q.page.limit, found, take,
+                                     [](const skipped_path& s) { return std::to_string(s.number); }));
+  return found;
+}
+
+status workers(const context& c, const no_request&, const reply<worker_list>& done) {
+  return ask_workers(c, done);
+}
+
+operations table() {
+  return {
+      define<create_dataset>("datasets.create", "POST /datasets", allow::admin,
+                             "Prepare a folder of the node's machine as CARs with an index.", {.status = 201}),
+      define<list>("datasets.list", "GET /datasets", allow::reader, "List your data sets. The operator sees all."),
+      define<get>("datasets.get", "GET /datasets/{id}", allow::reader, "Show a data set and its progress."),
+      define<change>("datasets.change", "PATCH /datasets/{id}", allow::writer, "Pause or resume a preparation."),
+      define<remove>("datasets.remove", "DELETE /datasets/{id}", allow::writer,
+                     "Remove a data set with its CARs and its index.",
+                     {.description = "The source is not touched. Deals run until they end and are not renewed."}),
+      define<rescan>("datasets.rescan", "POST /datasets/{id}/rescan", allow::admin,
+                     "Add the files that are new or have changed."),
+      define<generations>("datasets.generations", "GET /datasets/{id}/generations", allow::reader,
+                          "List the CARs of a data set."),
+      define<files>("datasets.generations.files", "GET /datasets/{id}/generations/{index}/files", allow::reader,
+                    "List the files and parts of files in one CAR."),
+      define<skipped>("datasets.skipped", "GET /datasets/{id}/skipped", allow::reader,
+                      "List the first 10,000 paths that the current scan left out."),
+      define<workers>("datasets.workers", "GET /preparation-workers", allow::admin,
+                      "Show what each preparation worker is doing."),
+  };
+}
+
+} // namespace dataset_ops
+
+result<dataset> visible_dataset(const caller& who, const records::reader& state, const std::string& id) {
+  auto found = datasets::find_dataset(state, id);
+  if (const auto index = cid::parse(id); !found && index) {
+    WEIR_TRY(const auto cars, datasets::cars_named(state, *index));
+    for (const auto& car : cars)
+      if (auto set = datasets::find_dataset(state, car.dataset);
+          set && set->value.index == *index && who.sees(set->value.owner))
+        return std::move(set->value);
+  }
+  if (!found)
+    return found.error();
+  if (!who.sees(found->value.owner))
+    return no_such("data set", id);
+  return std::move(found->value);
+}
+
+status ask_workers(const context& c, const reply<worker_list>& done) {
+  if (c.node->actors.preparation)
+    return c.ask(done, ask_time, c.node->actors.preparation, list_workers{});
+  done(worker_list{});
+  return {};
+}
+
+void new_dataset_request::describe(schema::builder& f) {
+  f("name", wanted.name, "A unique name.").required();
+  f("path", wanted.path, "The source folder, under a --reference-root of the node.").required();
+  f("dealSize", wanted.deal_size, "The piece size, a power of two. The default is 32GiB.").in(schema::unit::bytes);
+  f("minSize", wanted.min_size, "A CAR is closed at this size. The default is 60 % of the deal size.")
+      .in(schema::unit::bytes);
+  f("maxSize", wanted.max_size, "No CAR is larger. The default is 90 % of the deal size.").in(schema::unit::bytes);
+  f("skipUnreadable", wanted.skip_unreadable, "Leave out paths that cannot be read, instead of stopping.");
+  f("public", wanted.is_public, "Let anyone download the CARs, and so the files and their names.");
+  f("owner", wanted.owner, "The user who gets the data set. The default is the caller.");
+}
+
+status create_dataset(const context& c, const new_dataset_request& q, const reply<dataset>& done) {
+  auto wanted = q.wanted;
+  wanted.id = c.node->world.uuid();
+  wanted.created = c.node->clock();
+  if (wanted.owner.value.empty())
+    wanted.owner = c.who.owner;
+  if (wanted.deal_size == 0)
+    wanted.deal_size = piece_options{}.max_piece;
+  WEIR_CHECK(datasets::complete_request(wanted));
+  WEIR_TRY(wanted.path, dataset_ops::allowed_source(c.node->options, wanted.path));
+  return c.commit(done, [wanted](const records::reader& newest, dataset& made) {
+    made = wanted;
+    return datasets::create_dataset(newest, wanted);
+  });
+}
+
+status change_dataset(const context& c, const std::string& id, std::string_view state, bool skip_unreadable,
+                      const reply<dataset>& done) {
+  WEIR_TRY(const auto set, visible_dataset(c.who, *c.newest(), id));
+  const auto to = state == "active"   ? dataset_state::active
+                  : state == "paused" ? dataset_state::paused
+                                      : dataset_state::removed;
+  return c.commit(done, [id = set.id, to, skip_unreadable](const records::reader& newest, dataset& after) {
+    return datasets::change_state(newest, id, to, skip_unreadable, after);
+  });
+}
+
+std::string generation_state(const dataset& set, const generation& g, const worker_list& running, std::string& worker) {
+  worker = g.worker;
+  if (g.done())
+    return "completed";
+  for (const auto& w : running.workers)
+    if (w.step == preparation_step::generating && w.dataset == g.dataset && w.generation == g.index) {
+      worker = w.id;
+      return "generating";
+    }
+  if (set.state == dataset_state::failed && g.problem.any())
+    return "failed";
+  return set.state == dataset_state::active ? "waiting" : "paused";
+}
+
+} // namespace weir::api

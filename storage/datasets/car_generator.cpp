@@ -1,0 +1,156 @@
+#include "storage/datasets/car_generator.hpp"
+
+#include "storage/datasets/car_layout.hpp"
+#include "storage/import/file_intake.hpp"
+
+namespace weir::datasets {
+
+namespace {
+
+/// Passes a file's leaves on at once, and holds its other nodes back until the last leaf is written.
+class leaves_first_sink : public block_sink {
+public:
+  explicit leaves_first_sink(block_sink& out) : out_{out} {}
+
+  /// Returns the bytes that the nodes take in the CAR.
+  result<std::uint64_t> write_nodes() {
+    std::uint64_t size = 0;
+    for (const auto& [id, block] : std::exchange(nodes_, {})) {
+      WEIR_CHECK(out_.put(id, block));
+      size += frame_size(block.size());
+    }
+    return size;
+  }
+
+private:
+  status write(const cid& id, bytes_view block) override {
+    if (id.codec() == codec::raw)
+      return out_.put(id, block);
+    nodes_.emplace_back(id, to_bytes(block));
+    return {};
+  }
+
+  block_sink& out_;
+  std::vector<std::pair<cid, bytes>> nodes_; ///< at most 3.3 MB, for 64 GiB
+};
+
+class car_generator {
+public:
+  car_generator(const generation_options& options, source_folder source, car_builder& car, list_writer& manifest)
+      : options_{options}, source_{std::move(source)}, car_{car}, manifest_{manifest}, sink_{car}, tree_{car},
+        files_{sink_, import_, [this](const std::string&, const auto& made) { return file_done(made); }, [] {}} {}
+
+  result<cid> run(list_reader& plan) {
+    for (;;) {
+      WEIR_TRY(auto entry, plan.next());
+      if (!entry)
+        break;
+      WEIR_CHECK(add(std::move(*entry)));
+    }
+    WEIR_CHECK(files_.flush());
+    WEIR_TRY(auto root, tree_.finish());
+    return std::move(root.id);
+  }
+
+  skip_report skipped;
+
+private:
+  status add(list_entry entry) {
+    WEIR_CHECK(report_progress());
+    if (entry.kind == entry_kind::file)
+      return add_file(std::move(entry));
+    WEIR_CHECK(move_to(entry.path));
+    WEIR_CHECK(files_.flush());
+    if (entry.kind == entry_kind::folder)
+      folder_ = entry.path;
+    WEIR_CHECK(entry.kind == entry_kind::folder ? tree_.add_directory(entry.path)
+                                                : tree_.add_symlink(entry.path, entry.target));
+    return manifest_.add(entry);
+  }
+
+  /// Writes the folders that end before `path`, which frees their entries.
+  status move_to(const std::string& path) {
+    for (; !is_below(path, folder_); folder_.resize(parent_of(folder_).size())) {
+      WEIR_CHECK(files_.flush());
+      WEIR_CHECK(tree_.close_directory(folder_));
+    }
+    folder_ = parent_of(path);
+    return {};
+  }
+
+  status add_file(list_entry entry) {
+    struct stat info {};
+    const auto file = source_.open_file(entry, info);
+    if (!file && options_.skip_unreadable && is_skippable(file.error())) {
+      skipped.add(entry.path, file.error());
+      return {};
+    }
+    WEIR_CHECK(file ? move_to(entry.path) : file.error());
+    if (in_progress_.empty())
+      next_offset_ = car_.size();
+    const auto path = source_.root() + "/" + entry.path;
+    const auto offset = entry.offset, length = entry.length;
+    const source_file input{file->get(), path, info};
+    in_progress_.push_back(std::move(entry));
+    const auto added = length == input.size() ? files_.add(input) : files_.add_part(input, offset, length);
+    return !added && added.error().code == errc::changed ? changed_since_scan(printable_path(path)) : added;
+  }
+
+  /// Files are completed in the order in which they were added, and are adjacent in the CAR.
+  status file_done(const unixfs::imported& made) {
+    auto entry = std::move(in_progress_.front());
+    in_progress_.pop_front();
+    if (made.size != entry.length)
+      return changed_since_scan(printable_path(entry.path));
+    WEIR_TRY(const auto nodes, sink_.write_nodes());
+    entry.node = made.id;
+    entry.car_offset = next_offset_;
+    entry.car_length = leaf_frames_size(entry.length) + nodes;
+    next_offset_ += entry.car_length;
+    if (in_progress_.empty() && next_offset_ != car_.size())
+      return fail(errc::internal, "A file is not where the manifest says.", printable_path(entry.path));
+    WEIR_CHECK(tree_.add(entry.path, made));
+    return manifest_.add(entry);
+  }
+
+  status report_progress() const { return options_.progress ? options_.progress(bytes_read_) : status{}; }
+
+  tree_import_options import_options() {
+    tree_import_options import;
+    import.places = &car_;
+    import.go_on = [this](const import_progress& done) { bytes_read_ = done.bytes;
+    return report_progress();
+  };
+  return import;
+}
+
+const generation_options& options_;
+source_folder source_;
+car_builder& car_;
+list_writer& manifest_;
+leaves_first_sink sink_;
+unixfs::directory_builder tree_;
+tree_import_options import_ = import_options();
+file_intake files_;
+std::string folder_;                 ///< the innermost folder that is open in `tree_`
+std::deque<list_entry> in_progress_; ///< small files wait to be hashed together
+std::uint64_t next_offset_ = 0;      ///< in the CAR, of the first of them
+std::uint64_t bytes_read_ = 0;
+}; // namespace
+
+} // namespace weir::datasets
+
+result<generated_car> generate_car(const cid& plan, const std::filesystem::path& output,
+                                   const generation_options& options) {
+  WEIR_TRY(auto entries, list_reader::open(options.lists, plan));
+  WEIR_TRY(auto source, source_folder::open(options.source));
+  WEIR_TRY(const auto manifest, list_writer::create(options.lists));
+  WEIR_TRY(const auto car, car_builder::create(output, cid::v1(codec::dag_pb, hash_code::sha2_256, sha256_digest{})));
+  car_generator generator{options, std::move(source), *car, *manifest};
+  WEIR_TRY(const auto root, generator.run(entries));
+  WEIR_TRY(auto manifest_id, manifest->finish());
+  WEIR_TRY(auto built, car->finish(root));
+  return generated_car{std::move(built), std::move(manifest_id), std::move(generator.skipped)};
+}
+
+} // namespace weir::datasets

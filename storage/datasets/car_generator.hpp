@@ -1,0 +1,28 @@
+#pragma once
+// Turns one plan into a CAR, its commP and its manifest, reading each byte of the source once. The CAR holds a complete
+// UnixFS folder tree of its own. A part of a split file is a file of that tree under the original path.
+#include "storage/datasets/scanner.hpp"
+#include "storage/import/car_builder.hpp"
+
+namespace weir::datasets {
+
+struct generation_options {
+  std::string source;
+  std::filesystem::path lists;
+  bool skip_unreadable = false; ///< leaves out files that are gone, unreadable or changed when they are opened
+  /// Is called after every few MiB with the bytes read so far. Its error stops the generation.
+  std::function<status(std::uint64_t bytes)> progress{};
+};
+
+struct generated_car {
+  built_car car;
+  cid manifest;
+  skip_report skipped;
+};
+
+/// Writes the CAR to `output`, which is deleted after an error. errc::changed if a file differs from the plan or
+/// changes while it is read; errc::disk_full.
+result<generated_car> generate_car(const cid& plan, const std::filesystem::path& output,
+                                   const generation_options& options);
+
+} // namespace weir::datasets

@@ -1,0 +1,57 @@
+#pragma once
+// Merges the manifests of all scans of a data set into one sorted stream of paths. A rescan compares the source with
+// it, and the index is written from it. Memory: one buffer for each scan.
+#include "storage/datasets/file_list.hpp"
+
+#include <vector>
+
+namespace weir::datasets {
+
+/// A generated CAR. Lists of these are in the order of generation.
+struct catalog_car {
+  std::uint32_t scan = 0;
+  cid manifest;
+  cid root;
+  cid piece{};
+  std::uint64_t piece_size = 0;
+};
+
+struct catalog_part : list_entry {
+  std::size_t car = 0; ///< position in the list of CARs
+};
+
+/// Everything that the CARs hold under one path.
+struct catalog_item {
+  std::string path;
+  std::vector<catalog_part> all; ///< newest first
+  /// The newest version that is complete: a folder, a link, or the parts of a file in order. Empty if there is none.
+  std::vector<catalog_part> current;
+};
+
+class catalog {
+public:
+  static result<catalog> open(std::filesystem::path folder, std::vector<catalog_car> cars);
+
+  /// Nothing after the last path. Paths below a folder that became a file or a link are left out.
+  result<std::optional<catalog_item>> next();
+  const std::vector<catalog_car>& cars() const { return cars_; }
+
+private:
+  /// The manifests of one scan, which are sorted when read one after the other.
+  struct scan_stream {
+    std::size_t next_car = 0, end_car = 0;
+    std::optional<list_reader> reader{};
+    catalog_part head{};
+  };
+
+  status advance(std::size_t stream);
+  bool comes_later(std::size_t a, std::size_t b) const;
+
+  std::filesystem::path folder_;
+  std::vector<catalog_car> cars_;
+  std::vector<scan_stream> streams_;
+  std::vector<std::size_t> heap_; ///< the streams that have a head
+  std::string last_leaf_;         ///< the last path that is not a folder
+};
+
+} // namespace weir::datasets

@@ -1,0 +1,70 @@
+#pragma once
+// Divides a source into the plans of CARs. It reads no file contents. The same source gives the same plans, also when
+// a scan is resumed from its cursor.
+#include "storage/datasets/catalog.hpp"
+#include "storage/datasets/source_folder.hpp"
+
+#include <deque>
+#include <functional>
+
+namespace weir::datasets {
+
+/// Is called often during long work. Its error stops the work and is returned.
+using interruption = std::function<status()>;
+
+/// The first byte that no plan has yet.
+struct scan_cursor {
+  std::string path; ///< empty at the start
+  std::uint64_t offset = 0;
+  std::int64_t ctime = 0; ///< a file that has changed since is planned again from its start
+};
+
+struct scan_options {
+  std::string source;
+  std::filesystem::path lists; ///< the folder for plans and manifests
+  std::uint64_t min_size = 0, max_size = 0;
+  bool skip_unreadable = false;
+};
+
+/// One call reports at most this many skipped entries by name.
+inline constexpr std::size_t max_named_skips = 10'000;
+
+struct skip_report {
+  std::vector<skipped_entry> named;
+  std::uint64_t count = 0;
+
+  void add(std::string_view path, const error& why);
+};
+
+struct planned_chunk {
+  cid plan;                  ///< empty if nothing was left to plan
+  std::uint64_t entries = 0; ///< files, parts of files, folders and links
+  std::uint64_t files = 0;   ///< that end in this chunk
+  std::uint64_t bytes = 0;
+  skip_report skipped;
+  std::optional<scan_cursor> next; ///< nothing when the scan is complete
+};
+
+class scanner {
+public:
+  /// What the CARs of `earlier` scans hold is left out. A file counts as unchanged if its size and mtime are.
+  static result<scanner> open(scan_options options, scan_cursor from, std::vector<catalog_car> earlier);
+
+  /// The plan is durable when this returns. After an error the scanner must be opened again.
+  result<planned_chunk> next(const interruption& check);
+
+private:
+  scanner(scan_options options, scan_cursor from, folder_walk walk, catalog known);
+  /// Fills `pending_`, unless the source has no more new entries.
+  status find_pending(skip_report& skipped, const interruption& check);
+  void queue_missing(list_entry entry);
+
+  scan_options options_;
+  scan_cursor from_;
+  folder_walk walk_;
+  catalog known_;
+  std::optional<catalog_item> known_item_;
+  std::deque<list_entry> pending_; ///< ranges of one entry
+};
+
+} // namespace weir::datasets

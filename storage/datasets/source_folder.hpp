@@ -1,0 +1,67 @@
+#pragma once
+// Reads the folder that a data set is made from. No symbolic link is followed at any level, so a link that replaces a
+// folder cannot lead the node out of the source.
+#include "storage/datasets/file_list.hpp"
+
+#include <vector>
+
+#include <sys/stat.h>
+
+namespace weir::datasets {
+
+/// Whether the error concerns one entry only, so that a data set can leave the entry out and continue.
+bool is_skippable(const error& e);
+
+struct skipped_entry {
+  std::string path; ///< printable
+  std::string reason;
+};
+
+/// Writes control characters, and the bytes of a text that is not UTF-8, as \xNN.
+std::string printable_path(std::string_view path);
+
+/// Lists a folder depth first, with sorted names. Memory: the names of the folders on the current path.
+class folder_walk {
+public:
+  /// Begins at the path `from`, or at the first one after it. `root` is absolute and contains no links.
+  static result<folder_walk> open(const std::string& root, std::string from);
+
+  /// Nothing after the last entry. After a skippable error, the next call continues with the following entry.
+  result<std::optional<list_entry>> next();
+  /// Of the entry that was returned or failed last.
+  const std::string& path() const { return path_; }
+
+private:
+  struct level {
+    file_descriptor folder;
+    std::size_t path_size = 0;
+    std::string names;               ///< each ends with NUL
+    std::vector<std::size_t> starts; ///< in `names`, sorted by name
+    std::size_t next = 0;
+  };
+
+  status enter(int parent, const char* name);
+  result<list_entry> examine(int folder, const char* name);
+  std::string full_path() const { return root_ + "/" + printable_path(path_); }
+
+  std::string root_, from_, path_;
+  std::vector<level> levels_;
+};
+
+/// Opens the files of a plan.
+class source_folder {
+public:
+  static result<source_folder> open(const std::string& root);
+
+  /// errc::changed unless the file is the version that `entry` describes.
+  result<file_descriptor> open_file(const list_entry& entry, struct stat& info);
+  const std::string& root() const { return root_; }
+
+private:
+  std::string root_, parent_path_;
+  file_descriptor top_, parent_;
+};
+
+error changed_since_scan(const std::string& path);
+
+} // namespace weir::datasets
