@@ -36,7 +36,7 @@ result<bool> is_lost_car(const records::reader& state, const generation& g) {
 } // namespace
 
 result<stored<dataset>> find_dataset(const records::reader& state, const std::string& id_or_name) {
-  const auto none = fail(errc::not_found, "There is no such data set.", id_or_name);
+  auto none = fail(errc::not_found, "There is no such data set.", id_or_name);
   if (id_or_name.empty() || id_or_name.size() > max_dataset_name)
     return none;
   WEIR_TRY(const auto named, state.find<dataset_name>(id_or_name));

@@ -160,7 +160,7 @@ status serve_hosted_car(services& node, const piece_host_actor& host, const http
     const auto set = state->get<dataset>(found.dataset);
     return set && set->value.is_public;
   });
-  const auto refusal = fail(errc::unauthenticated, "Downloading a CAR requires the transfer token of a live deal.");
+  auto refusal = fail(errc::unauthenticated, "Downloading a CAR requires the transfer token of a live deal.");
   if (cars.empty() || !host)
     return refusal; // the same as for a private CAR
   const auto respond = [&node, x, place = cars.front().place](loop::file_observer observer) {
