@@ -2,6 +2,7 @@
 #include "actors/support/types.hpp"
 #include "actors/tree.hpp"
 #include "messages/actors/attributes.hpp"
+#include "messages/actors/datasets.hpp"
 #include "messages/actors/deal_resolution.hpp"
 #include "messages/actors/ipfs.hpp"
 #include "messages/actors/payments.hpp"
@@ -35,6 +36,7 @@ void add_domain_types(caf::actor_system_config& config) {
   config.add_message_types<caf::id_block::weir_routing>();
   config.add_message_types<caf::id_block::weir_signing>();
   config.add_message_types<caf::id_block::weir_ipfs>();
+  config.add_message_types<caf::id_block::weir_datasets>();
   config.add_message_types<caf::id_block::weir_support>();
   config.add_message_types<caf::id_block::weir_internal>();
   config.add_message_types<caf::id_block::weir_record_writer>();

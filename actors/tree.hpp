@@ -48,6 +48,7 @@ struct tree_options {
   selection_limits limits;
   wallet_options wallet;
   ffs::ffs_options ffs;
+  std::size_t prep_workers = 2;
 };
 
 /// What the node opened. `chain`, `carrier`, `fetcher` are null in a node

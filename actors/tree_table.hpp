@@ -30,6 +30,8 @@
 #include "actors/content/dropper.hpp"
 #include "actors/content/keeper.hpp"
 #include "actors/content/mender.hpp"
+#include "actors/datasets/dataset_reader.hpp"
+#include "actors/datasets/preparation_service.hpp"
 #include "actors/deals/maker/deal_maker.hpp"
 #include "actors/deals/rollup.hpp"
 #include "actors/deals/tracker/chain_watcher.hpp"
@@ -143,6 +145,13 @@ WEIR_ACTOR(name_announcer,   routing::announcer_actor, leader_only, parts.routin
            routing::spawn_name_announcer(system, env(), parts.routing.router))
 WEIR_ACTOR(name_renewer,     routing::name_renewer_actor, every_node, parts.routing.sign,
            routing::spawn_name_renewer(system, env(), parts.routing.sign))
+
+// Data sets
+WEIR_ACTOR(preparation,      preparation_actor,      leader_only, options.core,
+           spawn_preparation_service(system, env(), shelf, parts.pieces.parent_path() / "datasets",
+                                     options.prep_workers))
+WEIR_ACTOR(dataset_reader,   dataset_reader_actor,   every_node,  options.api,
+           spawn_dataset_reader(system, env(), {parts.pieces, parts.pieces.parent_path() / "datasets", parts.fetcher}))
 
 // FFS
 WEIR_ACTOR(hot_store,        ffs::hot_layer_actor,   leader_only, runs_ffs(),

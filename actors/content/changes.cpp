@@ -3,6 +3,7 @@
 #include "actors/collections/entries.hpp"
 #include "actors/content/content.hpp"
 #include "actors/content/upload.hpp"
+#include "actors/datasets/dataset_contents.hpp"
 #include "actors/deals/rollup_rules.hpp"
 #include "actors/ffs/hot/disowned.hpp"
 #include "actors/ffs/instances/instances.hpp"
@@ -72,6 +73,7 @@ result<transaction_builder> change(const records::reader& state, const change_co
   if (wanted.copies != 0 && wanted.copies != out.copies) {
     WEIR_CHECK(check_not_kept(state, out.owner, out.cid,
                               "Push a config with a different cold.repFactor instead: `weir ffs push CID`."));
+    WEIR_CHECK(datasets::check_not_managed(state, out.id, "Its replications set the number of copies."));
     out.copies = wanted.copies;
   }
   transaction_builder t;
@@ -110,6 +112,7 @@ result<transaction_builder> remove(const records::reader& state, const remove_co
   transaction_builder t;
   if (out.state == content_state::removed)
     return t;
+  WEIR_CHECK(datasets::check_not_managed(state, out.id, "Use `weir prep remove`."));
   if (!wanted.kept_too)
     WEIR_CHECK(
         check_not_kept(state, out.owner, out.cid, "Remove it from the instance instead: `weir ffs remove CID`."));

@@ -117,6 +117,12 @@ constexpr std::array kinds{
     event_info{name_removed, "name.removed", "An IPNS record was removed or has expired."},
     event_info{name_key_created, "key.created", "An IPNS key was created."},
     event_info{name_key_removed, "key.removed", "An IPNS key was deleted."},
+    event_info{dataset_created, "dataset.created", "A data set was created."},
+    event_info{dataset_changed, "dataset.changed", "A preparation was paused, resumed or told to rescan."},
+    event_info{dataset_progress, "dataset.progress", "CARs of a data set were planned, or one was generated."},
+    event_info{dataset_completed, "dataset.completed", "All CARs of a data set and its index are written."},
+    event_info{dataset_failed, "dataset.failed", "A preparation stopped with an error."},
+    event_info{dataset_removed, "dataset.removed", "A data set was removed."},
 };
 
 } // namespace listed
@@ -129,7 +135,7 @@ constexpr bool kinds_in_order() {
   return true;
 }
 static_assert(kinds_in_order(), "the kinds follow the order of the enumeration");
-static_assert(kinds.back().kind == event_kind::name_key_removed, "a kind without an entry");
+static_assert(kinds.back().kind == event_kind::dataset_removed, "a kind without an entry");
 
 } // namespace
 

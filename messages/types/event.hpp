@@ -118,6 +118,12 @@ enum class event_kind : std::uint16_t {
   name_removed,
   name_key_created,
   name_key_removed,
+  dataset_created,
+  dataset_changed,
+  dataset_progress,
+  dataset_completed,
+  dataset_failed,
+  dataset_removed,
 };
 
 struct event_info {

@@ -60,6 +60,11 @@ enum class table_id : std::uint8_t {
   collection_entries = 64,
   content_entries = 65, ///< index: (content, collection, path) → empty
   s3_keys = 66,
+  datasets = 48,
+  dataset_names = 49,
+  generations = 50,
+  dataset_contents = 51,
+  skipped_paths = 52,
 };
 
 /// Puts `value`, or deletes when there is none.

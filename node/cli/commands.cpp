@@ -1,3 +1,4 @@
+#include "node/cli/datasets/commands.hpp"
 #include "node/cli/commands/collections.hpp"
 #include "node/cli/commands/ipfs.hpp"
 #include "node/cli/commands/routing.hpp"
@@ -17,6 +18,8 @@ constexpr std::array command_groups{
     dag_commands,
     bucket_commands,
     collection_commands,
+    preparation_commands,
+    retrieve_commands,
     place_commands,
     watch_commands,
     wallet_commands,

@@ -73,6 +73,11 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::replaced_contents, "replaced-contents"},
     {table_id::public_roots, "public-roots"},
     {table_id::fetches, "fetches"},
+    {table_id::datasets, "datasets"},
+    {table_id::dataset_names, "dataset-names"},
+    {table_id::generations, "generations"},
+    {table_id::dataset_contents, "dataset-contents"},
+    {table_id::skipped_paths, "skipped-paths"},
 });
 
 } // namespace

@@ -6,10 +6,12 @@
 // the indexes; nobody else writes them.
 #include "messages/types/accounts.hpp"
 #include "messages/types/collections.hpp"
+#include "messages/types/datasets.hpp"
 #include "messages/types/ffs.hpp"
 #include "messages/types/ipns.hpp"
 #include "messages/types/records.hpp"
 #include "messages/types/transaction.hpp"
+#include "storage/records/codec.hpp"
 #include "storage/records/key.hpp"
 
 #include <array>
@@ -86,6 +88,14 @@ WEIR_TABLE_(collection, collections, collection_id, r.id);
 WEIR_TABLE_(collection_name, collection_names, collection_name_key, r.owner, r.name, r.suffix);
 WEIR_TABLE_(collection_entry, collection_entries, collection_entry_key, r.collection, r.path);
 WEIR_TABLE_(s3_key, s3_keys, std::string, r.access_key);
+using dataset_row_key = std::tuple<std::string, std::uint32_t>;
+template <>
+inline constexpr std::uint64_t enum_size<dataset_state> = static_cast<std::uint64_t>(dataset_state::removed) + 1;
+WEIR_TABLE_(dataset, datasets, std::string, r.id);
+WEIR_TABLE_(dataset_name, dataset_names, std::string, r.name);
+WEIR_TABLE_(generation, generations, dataset_row_key, r.dataset, r.index);
+WEIR_TABLE_(dataset_content, dataset_contents, content_id, r.content);
+WEIR_TABLE_(skipped_path, skipped_paths, dataset_row_key, r.dataset, r.number);
 #undef WEIR_TABLE_
 
 /// Calls X with each of them. What reads and writes a record is compiled once, in compiled.cpp, and not in every file
@@ -116,6 +126,11 @@ WEIR_TABLE_(s3_key, s3_keys, std::string, r.access_key);
   X(accounts::provider_profile)                                                                                        \
   X(ipns_key)                                                                                                          \
   X(ipns_record)                                                                                                       \
+  X(dataset)                                                                                                           \
+  X(dataset_name)                                                                                                      \
+  X(generation)                                                                                                        \
+  X(dataset_content)                                                                                                   \
+  X(skipped_path)                                                                                                      \
   X(ffs::instance)                                                                                                     \
   X(ffs::cid_entry)                                                                                                    \
   X(ffs::job)                                                                                                          \

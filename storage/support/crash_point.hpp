@@ -89,6 +89,12 @@ inline constexpr std::string_view crash_names[] = {
     "ffs.cancelled",  // its cancellation is, its actor still runs
     "ffs.brought",    // blocks came out of a hot layer outside, their job does not know
     "ffs.taken_over", // some CIDs of an instance are another scheduler's, not yet in its memory
+    // actors/datasets
+    "dataset.planned",   // plans are durable, their generations are not committed
+    "dataset.generated", // a CAR and its manifest are durable, and not committed
+    "dataset.indexed",   // the same of the index
+    "dataset.committed", // one of these steps is committed
+    "dataset.removing",  // the file lists are deleted, the records are not
 };
 
 inline constexpr std::size_t crash_index(std::string_view name) {

@@ -158,6 +158,26 @@ inline constexpr access_row http_rows[] = {
     {"DELETE /api/v1/peering/{id}", "o"},
     {"POST /api/v1/peering/start", "o"},
     {"POST /api/v1/peering/stop", "o"},
+    // data sets, one's own; only the operator makes the node read its folders
+    {"POST /api/v1/datasets", "o"},
+    {"GET /api/v1/datasets", "ruo"},
+    {"GET /api/v1/datasets/{id}", "ruo"},
+    {"PATCH /api/v1/datasets/{id}", "suo"},
+    {"DELETE /api/v1/datasets/{id}", "suo"},
+    {"POST /api/v1/datasets/{id}/rescan", "o"},
+    {"GET /api/v1/datasets/{id}/generations", "ruo"},
+    {"GET /api/v1/datasets/{id}/generations/{index}/files", "ruo"},
+    {"GET /api/v1/datasets/{id}/skipped", "ruo"},
+    {"GET /api/v1/datasets/{id}/files", "ruo"},
+    {"GET /api/v1/datasets/{id}/entry", "ruo"},
+    {"GET /api/v1/datasets/{id}/data/{path*}", "ruo"},
+    {"GET /api/v1/datasets/{id}/cars/{cid}", "ruo"},
+    {"GET /api/v1/preparation-workers", "o"},
+    {"POST /preparation", "o"},
+    {"POST /preparation/{id}", "suo"},
+    {"GET /preparation/{id}", "ruo"},
+    {"GET /preparations", "ruo"},
+    {"GET /generation/{id}", "ruo"},
     // what the chain and the providers know
     {"GET /api/v1/pieces", "ruo"},
     {"GET /api/v1/pieces/{cid}", "ruo"},
@@ -230,6 +250,7 @@ inline constexpr access_row gateway_rows[] = {
 inline constexpr access_row piece_rows[] = {
     {"GET /health", "*"},
     {"GET /piece/{cid}", ""},
+    {"GET /{car}", ""},
 };
 
 /// Of the remote API. An FFS instance's capabilities exist for the operator by Manager.open.

@@ -109,7 +109,8 @@ const operations& all_operations() {
     for (const auto& group :
          {upload_stream_operations(), object_stream_operations(), download_operations(), watch_operations(),
           ffs_watch_operations(), swarm_watch_operations(), session_operations(), login_operations(),
-          monitoring_operations(), block_stream_operations(), other_listener_operations()})
+          monitoring_operations(), block_stream_operations(), dataset_download_operations(),
+          singularity_preparation_operations(), other_listener_operations()})
       found.insert(found.end(), group.begin(), group.end());
     return found;
   }();

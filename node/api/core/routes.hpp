@@ -15,6 +15,8 @@ operations session_operations();
 operations monitoring_operations();
 operations upload_stream_operations();
 operations download_operations();
+operations dataset_download_operations();
+operations singularity_preparation_operations();
 operations watch_operations();
 operations ffs_watch_operations();
 operations other_listener_operations();

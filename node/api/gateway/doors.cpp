@@ -7,6 +7,7 @@
 #include "messages/actors/block_reads.hpp"
 #include "node/api/core/call.hpp"
 #include "node/api/gateway/access.hpp"
+#include "node/api/streams/dataset_downloads.hpp"
 #include "node/operations/core/token_uses.hpp"
 #include "node/operations/routing/routing_services.hpp"
 #include "storage/support/file.hpp"
@@ -106,6 +107,7 @@ http::router pieces_routes(services& node, const piece_host_actor& host) {
   http::router routes;
   routes.add("GET", "/health", health);
   routes.add("GET", "/piece/{cid}", [&node, host](const http::exchange_ptr& x) { serve_piece(node, host, x); });
+  routes.add("GET", "/{car}", [&node, host](const http::exchange_ptr& x) { host_car(node, host, x); });
   return routes;
 }
 

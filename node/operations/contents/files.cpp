@@ -1,6 +1,7 @@
 // What is inside a content: folder listings and the size of a DAG.
 #include "node/operations/contents/files.hpp"
 
+#include "actors/datasets/dataset_contents.hpp"
 #include "adapters/http/url.hpp"
 #include "node/operations/contents/views.hpp"
 #include "storage/ipld/utf8.hpp"
@@ -33,6 +34,10 @@ void file_request::describe(schema::builder& f) {
 
 status open_path(const context& c, const file_request& q, const reply<opened_path>& done) {
   const auto open = done.after<kept_dag>([c, q, done](kept_dag dag) {
+    const auto mark = datasets::managed_content(*c.newest(), dag.read.content).value_or({});
+    if (mark && !mark->is_index)
+      return status{
+          fail(errc::precondition, "The content is a CAR of a data set. Use `weir retrieve`.", mark->dataset)};
     dag.read.path = q.path;
     dag.read.from = q.from.empty()      ? read_from::local_or_provider
                     : q.from == "local" ? read_from::local

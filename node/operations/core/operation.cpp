@@ -28,6 +28,8 @@ namespace weir::api {
   X(swarm)                                                                                                             \
   X(name)                                                                                                              \
   X(routing)                                                                                                           \
+  X(dataset)                                                                                                           \
+  X(dataset_file)                                                                                                      \
   X(wallet)                                                                                                            \
   X(seed)                                                                                                              \
   X(token)                                                                                                             \
