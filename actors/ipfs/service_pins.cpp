@@ -51,4 +51,18 @@ result<transaction_builder> remove_service_pin(const records::reader& state, con
   return t;
 }
 
+result<transaction_builder> remove_service_pins_of(const records::reader& state, const owner_id& owner) {
+  constexpr std::size_t max_records = 1000;
+  transaction_builder t;
+  auto drop = [&t](const auto& record) { return t.remove(record).look().mutations.size() < max_records; };
+  auto drop_pin = [&](const stored<service_pin>& pin) {
+    t.say(event_kind::service_pin_removed, pin.value.id, owner, {records::fact("cid", pin.value.cid)});
+    return drop(pin);
+  };
+  WEIR_CHECK(state.each<service_pin>(drop_pin, {records::encode_prefix(owner), {}}));
+  if (t.empty())
+    WEIR_CHECK(state.each<replaced_content>(drop, {records::encode_prefix(owner), {}}));
+  return t;
+}
+
 } // namespace weir

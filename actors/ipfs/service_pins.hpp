@@ -93,4 +93,7 @@ status add_service_pin(const records::reader& state, service_pin& pin, const dag
 result<transaction_builder> remove_service_pin(const records::reader& state, const stored<service_pin>& pin,
                                                const content_id& successor, epoch now, unix_ms time);
 
+/// Deletes up to 1,000 records of an owner who is being deleted. The transaction is empty when none are left.
+result<transaction_builder> remove_service_pins_of(const records::reader& state, const owner_id& owner);
+
 } // namespace weir

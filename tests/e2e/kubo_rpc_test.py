@@ -126,6 +126,18 @@ def blocks_and_dags(rpc: Rpc) -> None:
     check("pinned" in rpc("block/rm", key)[0]["Error"], "a pinned block was removed")
 
 
+def names(rpc: Rpc) -> None:
+    published = rpc("name/publish", HELLO, lifetime="1h30m0s", ttl="1m")[0]
+    name = "/ipns/" + published["Name"]
+    same(published["Value"], "/ipfs/" + HELLO)
+    same(rpc("name/resolve"), [{"Path": "/ipfs/" + HELLO}])
+    same(rpc.raw("cat", name), b"hello world")
+    record = rpc.raw("name/get", name)
+    same(rpc("routing/put", name, files={"": record})[0]["ID"], rpc("id")[0]["ID"])
+    rpc.refused(400, "routing/put", name, files={"": b"no record"})
+    rpc.refused(400, "name/publish", HELLO, lifetime="soon")
+
+
 def bad_requests(rpc: Rpc) -> None:
     rpc.refused(404, "files/ls")
     rpc.refused(404, "refs/local")
@@ -163,6 +175,7 @@ def commands_on_one_node(folder: pathlib.Path) -> None:
         rpc = Rpc(node)
         files_and_pins(rpc)
         blocks_and_dags(rpc)
+        names(rpc)
         bad_requests(rpc)
         same(node.api.get("/api/v1/contents")["items"], [])  # so no deals
         access_rules(node)

@@ -110,12 +110,23 @@ def life_of_a_pin(node: SwarmNode, alice: Service, bob: Service) -> None:
     same(state_of(third), "removed")
 
 
+def a_deleted_user_leaves_no_pin_objects(node: SwarmNode) -> None:
+    carol = Service(node)
+    carol.headers = {"Authorization": "Bearer " + node.api.post("/api/v1/users", {"name": "carol"})["token"]}
+    pin = carol("POST", body={"cid": absent("carol")}, expect=202)
+    node.api.request("DELETE", "/api/v1/users/carol")
+    node.watch.wait_for(lambda e: e["kind"] == "user.deleted")
+    check(any(e["kind"] == "pinning.removed" and pin["requestid"].endswith(e["subject"]) for _, e in node.watch.events()),
+          "the pin object outlived its owner")
+
+
 def pin_objects_follow_the_specification(folder: pathlib.Path) -> None:
     with swarm_node(folder / "node", swarm=False) as node:  # so a missing CID fails at once
         alice, bob = Service(node, "alice"), Service(node, "bob")
         tokens_and_bad_input(node, alice)
         filters_and_pages(alice)
         life_of_a_pin(node, alice, bob)
+        a_deleted_user_leaves_no_pin_objects(node)
 
 
 if __name__ == "__main__":

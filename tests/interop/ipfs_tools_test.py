@@ -78,6 +78,12 @@ def the_command_line_prints_what_it_prints_with_kubo(folder: pathlib.Path) -> No
         (folder / "dag.car").write_bytes(exported)
         both("dag", "import", "--stats", folder / "dag.car")
 
+        name = weir("name", "publish", "-Q", "--lifetime=1h", root)
+        same(weir("name", "resolve", name), "/ipfs/" + root)
+        same(weir("cat", f"/ipns/{name}/a b.txt"), "hello")
+        (folder / "record").write_bytes(Rpc(node).raw("name/get", name))
+        same(weir("routing", "put", "/ipns/" + name, folder / "record"), weir("id", "-f=<id>"))
+
         # Over bitswap: Kubo gets what was added to Weir, and Weir pins what only Kubo has.
         same(weir("swarm", "connect", ipfs.address), f"connect {ipfs.id} success")
         check(ipfs.id in weir("swarm", "peers"), "Kubo is not listed as a peer")

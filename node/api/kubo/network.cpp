@@ -71,7 +71,8 @@ command::continuation report_connections(const command& c, const std::string& ve
   return [c, verb] {
     auto lines = json::array();
     for (const auto& address : c.arguments)
-      lines.items.push_back(json::scalar(verb + " " + last_segment(address).append(" success")));
+      lines.items.push_back(
+          json::scalar(std::string{verb}.append(" ").append(last_segment(address)).append(" success")));
     c.finish(json::object({{"Strings", lines}}));
     return status{};
   };
