@@ -4,6 +4,7 @@
 #include "actors/content/content.hpp"
 #include "actors/content/pins.hpp"
 #include "actors/ipfs/fetches.hpp"
+#include "actors/ipfs/service_pins.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
@@ -61,6 +62,9 @@ struct user_deleter_state {
     if (account.value.deleted)
       return t;
     WEIR_TRY(t, remove_fetches_of(state, current));
+    if (!t.empty())
+      return t;
+    WEIR_TRY(t, remove_service_pins_of(state, current));
     if (!t.empty())
       return t;
     std::optional<stored<content>> found;
