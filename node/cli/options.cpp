@@ -124,7 +124,8 @@ command::command(std::string_view usage, std::string summary, std::string exampl
                  std::vector<option> options)
     : summary{std::move(summary)}, run{std::move(run)}, options{std::move(options)} {
   for (const auto& word : split_at(usage, ' ')) {
-    const bool in_name = arguments.empty() && word.find_first_not_of("abcdefghijklmnopqrstuvwxyz-") == word.npos;
+    const bool in_name =
+        arguments.empty() && word.find_first_not_of("abcdefghijklmnopqrstuvwxyz-0123456789") == word.npos;
     auto& part = in_name ? name : arguments;
     part += (part.empty() ? "" : " ") + word;
   }

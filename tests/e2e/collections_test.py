@@ -4,11 +4,12 @@ import concurrent.futures
 import functools
 import hashlib
 import json
+import os
 import random
 import urllib.error
 import urllib.parse
 
-from harness import Api, Failure, check, devnet_node, run_tests, weir
+from harness import Api, Failure, check, devnet_node, run_tests, weir, write_tree
 
 MIB = 1 << 20
 LARGE = random.Random(1).randbytes(3 * MIB + 5)
@@ -154,6 +155,32 @@ def parts_survive_a_crash_and_join_to_the_cid_of_the_whole(folder):
         check(api.get("/api/v1/store")["loose"]["blocks"] == before - 1, "an aborted part keeps its block")
 
 
+def sync_sends_only_what_is_new_and_resumes_a_large_file(folder):
+    source, large = folder / "source", random.Random(2).randbytes(16 * MIB + 1)
+    write_tree(source, {"a": b"a", "sub/b c": b"b", "empty": b"", "large": large})
+    (source / "hollow").mkdir()
+    (source / "link").symlink_to("a")
+    os.utime(source / "large", ns=(0, 1_000_000_005))
+    with devnet_node(folder) as (_, api, _):
+        def sync(*options):
+            return tuple(weir(api, "sync", source, "files", "--to", "in", *options)[0].values())
+
+        check(sync("--dry-run") == (5, len(large) + 2, 0) and not weir(api, "collection", "ls"), "a dry run changed something")
+        c = Collection(api, "files")
+        upload = c.call("POST", "/uploads", {"path": "in/large", "mtime": "1.000000005"})["id"]
+        c.call("PUT", f"/uploads/{upload}/parts/1", large[:8 * MIB], path="in/large")
+        c.call("PUT", f"/uploads/{upload}/parts/3", b"wrong", path="in/large")
+        check(sync() == (5, 8 * MIB + 3, 0) and c.read("in/large") == large, "the large file was not resumed")
+        check(c.paths(recursive=1) == ["in/a", "in/empty", "in/hollow/", "in/large", "in/sub/b c"], str(c.paths(recursive=1)))
+
+        before = (source / "a").stat()
+        (source / "a").write_bytes(b"A")
+        os.utime(source / "a", ns=(before.st_atime_ns, before.st_mtime_ns))
+        os.utime(source / "sub/b c", ns=(0, 0))
+        check(sync() == (0, 0, 5), "a file with the same time or the same bytes was sent")
+        check(sync("--checksum") == (1, 1, 4) and c.read("in/a") == b"A", "--checksum missed a change")
+
+
 if __name__ == "__main__":
     run_tests([entries_are_listed_moved_and_removed, a_commit_has_the_cid_of_the_same_files_added_whole,
-               parts_survive_a_crash_and_join_to_the_cid_of_the_whole])
+               parts_survive_a_crash_and_join_to_the_cid_of_the_whole, sync_sends_only_what_is_new_and_resumes_a_large_file])

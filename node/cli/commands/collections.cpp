@@ -1,4 +1,4 @@
-// collection create, ls, show, change, files, link, mv, cp, cat, rm, delete, commit.
+// collection create, ls, show, change, files, link, mv, cp, cat, rm, delete, commit; s3 key new, ls, rm.
 #include "node/cli/commands/collections.hpp"
 
 #include "node/cli/commands/api_command.hpp"
@@ -66,6 +66,20 @@ std::vector<command> collection_commands() {
                   remove_collection_entries, {dry_run_option}),
       api_command("collection commit COLLECTION", "collections.commit", "photos", as_line("{cid}")),
       api_command("collection delete COLLECTION", "collections.remove", "photos --force", delete_collection,
+                  {dry_run_option}),
+      sync_command(),
+      api_command("s3 key new", "s3.keys.create", "--name backups",
+                  with_printer([](context& c, const json::value& key) {
+                    c.line("AWS_ACCESS_KEY_ID=" + key["accessKey"].text);
+                    c.line("AWS_SECRET_ACCESS_KEY=" + key["secretKey"].text);
+                  }))
+          .with_summary("Create credentials for the S3 API. The secret key is shown only once."),
+      api_command("s3 key ls", "s3.keys.list", "",
+                  as_table({{"ACCESS KEY", "{accessKey}"},
+                            {"OWNER", "{owner}"},
+                            {"READ-ONLY", "{readOnly:yes}"},
+                            {"NAME", "{name}"}})),
+      api_command("s3 key rm ACCESS_KEY", "s3.keys.revoke", "WEIR…", as_removal("S3 key", "accessKey"),
                   {dry_run_option}),
   };
 }

@@ -5,5 +5,6 @@
 namespace weir::cli {
 
 std::vector<command> collection_commands();
+command sync_command();
 
 } // namespace weir::cli

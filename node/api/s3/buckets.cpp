@@ -1,0 +1,173 @@
+// Buckets and their listings.
+#include "adapters/http/ranges.hpp"
+#include "messages/types/base64.hpp"
+#include "node/api/s3/s3_call.hpp"
+
+#include <algorithm>
+
+namespace weir::api::s3 {
+
+namespace {
+
+/// https://docs.aws.amazon.com/AmazonS3/latest/userguide/bucketnamingrules.html
+bool is_bucket_name(std::string_view name) {
+  auto is_alphanumeric = [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9'); };
+  auto has = [&](std::string_view part) { return name.find(part) != std::string_view::npos; };
+  const bool like_address =
+      name.find_first_not_of("0123456789.") == std::string_view::npos && std::ranges::count(name, '.') == 3;
+  return name.size() >= 3 && name.size() <= 63 && is_alphanumeric(name.front()) && is_alphanumeric(name.back())
+         && std::ranges::all_of(name, [&](char c) { return is_alphanumeric(c) || c == '.' || c == '-'; }) && !has("..")
+         && !has(".-") && !has("-.") && !like_address;
+}
+
+enum class list_version : std::uint8_t { v1, v2, versions };
+
+result<collections::list_query> list_query_of(const s3_call& c, list_version version) {
+  if (c.request().params.get("encoding-type").value_or("url") != "url")
+    return s3_error("InvalidArgument", "encoding-type must be `url`.");
+  WEIR_TRY(const auto limit, c.count("max-keys", 1000, 1000));
+  auto after = c.parameter(version == list_version::v1   ? "marker"
+                           : version == list_version::v2 ? "start-after"
+                                                         : "key-marker");
+  if (const auto token = c.parameter("continuation-token"); !token.empty()) {
+    const auto decoded = base64_decode(token);
+    if (!decoded)
+      return s3_error("InvalidArgument", "The continuation token is not one that a listing returned.");
+    after = as_text(*decoded);
+  }
+  return collections::list_query{c.parameter("prefix"), c.parameter("delimiter"), std::move(after), limit};
+}
+
+void write_list_position(const s3_call& c, list_version version, const collections::listing& found, xml_writer& out) {
+  if (version == list_version::v1) {
+    out.text("Marker", c.encoded(c.parameter("marker"))).optional("NextMarker", c.encoded(found.next));
+  } else if (version == list_version::versions) {
+    out.text("KeyMarker", c.encoded(c.parameter("key-marker")))
+        .text("VersionIdMarker", c.parameter("version-id-marker"));
+    out.optional("NextKeyMarker", c.encoded(found.next))
+        .optional("NextVersionIdMarker", found.next.empty() ? "" : "null");
+  } else {
+    out.number("KeyCount", found.entries.size() + found.folders.size());
+    out.optional("StartAfter", c.encoded(c.parameter("start-after")));
+    if (const auto token = c.request().params.get("continuation-token"))
+      out.text("ContinuationToken", *token);
+    out.optional("NextContinuationToken", base64_encode(as_bytes(found.next)));
+  }
+}
+
+} // namespace
+
+/// A collection whose name S3 does not allow is not listed. Clients reach it by its id.
+status list_buckets(const s3_call& c) {
+  WEIR_TRY(auto left, c.count("max-buckets", 10'000, 10'000));
+  const auto r = c.newest();
+  const auto prefix = c.parameter("prefix");
+  auto last = c.parameter("continuation-token");
+  xml_writer out{"ListAllMyBucketsResult"};
+  out.owner("Owner", c.who.owner.value).open("Buckets");
+  bool truncated = false;
+  auto write = [&](const stored<collection_name>& row) {
+    if (row.value.name <= last || !is_bucket_name(row.value.name))
+      return true;
+    truncated = left-- == 0;
+    if (const auto found = r->get<collection>(row.value.id); found && !truncated) {
+      last = row.value.name;
+      out.open("Bucket").text("Name", last).text("CreationDate", iso_time(found->value.created)).close();
+    }
+    return !truncated;
+  };
+  WEIR_CHECK(r->each<collection_name>(write, {records::encode_prefix(c.who.owner) + prefix, {}}));
+  c.respond(out.close().optional("Prefix", prefix).optional("ContinuationToken", truncated ? last : ""));
+  return {};
+}
+
+/// Succeeds for a bucket that the caller already has, as S3 does in us-east-1. A location in the body is ignored.
+status create_bucket(const s3_call& c) {
+  if (!is_bucket_name(c.bucket))
+    return s3_error("InvalidBucketName",
+                    "A bucket name must have 3 to 63 lower-case letters, digits, dots and hyphens.");
+  const reply<collection_view> created{[c](const error* failure, const void*) {
+    if (failure != nullptr && failure->code != errc::already_exists)
+      c.refuse(*failure);
+    else
+      c.respond(200, {{"Location", "/" + c.bucket}});
+  }};
+  return collection_ops::create(c, {c.bucket, {}}, created);
+}
+
+status head_bucket(const s3_call& c) {
+  WEIR_CHECK(c.find_bucket());
+  c.respond(200, {{"x-amz-bucket-region", "us-east-1"}});
+  return {};
+}
+
+status delete_bucket(const s3_call& c) {
+  WEIR_TRY(const auto found, c.find_bucket());
+  const reply<nothing> removed{[c](const error* failure, const void*) {
+    if (failure == nullptr)
+      c.respond(204);
+    else
+      c.refuse(failure->code == errc::precondition ? s3_error("BucketNotEmpty", "The bucket is not empty.") : *failure);
+  }};
+  return collection_ops::remove(c, {{found.id.value}}, removed);
+}
+
+status get_bucket_location(const s3_call& c) {
+  WEIR_CHECK(c.find_bucket());
+  xml_writer us_east_1{"LocationConstraint"};
+  c.respond(us_east_1);
+  return {};
+}
+
+status get_bucket_versioning(const s3_call& c) {
+  WEIR_CHECK(c.find_bucket());
+  xml_writer never_enabled{"VersioningConfiguration"};
+  c.respond(never_enabled);
+  return {};
+}
+
+/// Every bucket and object is private to its owner.
+status get_acl(const s3_call& c) {
+  WEIR_TRY(const auto found, c.find_bucket());
+  if (!c.key.empty())
+    WEIR_CHECK(collections::get_entry(*c.newest(), found.id, c.key));
+  xml_writer out{"AccessControlPolicy"};
+  out.owner("Owner", found.owner.value).open("AccessControlList").open("Grant");
+  out.open("Grantee", R"( xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:type="CanonicalUser")");
+  out.text("ID", found.owner.value).text("DisplayName", found.owner.value).close();
+  c.respond(out.text("Permission", "FULL_CONTROL"));
+  return {};
+}
+
+/// ListObjects, ListObjectsV2 and ListObjectVersions, for which each object is its only version.
+status list_objects(const s3_call& c) {
+  const auto version = c.request().params.has("versions") ? list_version::versions
+                       : c.parameter("list-type") == "2"  ? list_version::v2
+                                                          : list_version::v1;
+  const auto r = c.newest();
+  WEIR_TRY(const auto parent, c.find_bucket(*r, c.bucket));
+  WEIR_TRY(const auto query, list_query_of(c, version));
+  WEIR_TRY(const auto found, collections::list(*r, parent.id, query));
+  xml_writer out{version == list_version::versions ? "ListVersionsResult" : "ListBucketResult"};
+  out.text("Name", c.bucket).text("Prefix", c.encoded(query.prefix)).optional("Delimiter", c.encoded(query.delimiter));
+  out.number("MaxKeys", query.limit).optional("EncodingType", c.parameter("encoding-type"));
+  out.flag("IsTruncated", !found.next.empty());
+  write_list_position(c, version, found, out);
+  const bool with_owner = version != list_version::v2 || c.parameter("fetch-owner") == "true";
+  for (const auto& entry : found.entries) {
+    out.open(version == list_version::versions ? "Version" : "Contents").text("Key", c.encoded(entry.path));
+    if (version == list_version::versions)
+      out.text("VersionId", "null").flag("IsLatest", true);
+    out.text("LastModified", iso_time(entry.modified)).text("ETag", http::entity_tag(entry.etag));
+    out.number("Size", entry.size).text("StorageClass", "STANDARD");
+    if (with_owner)
+      out.owner("Owner", parent.owner.value);
+    out.close();
+  }
+  for (const auto& folder : found.folders)
+    out.open("CommonPrefixes").text("Prefix", c.encoded(folder)).close();
+  c.respond(out);
+  return {};
+}
+
+} // namespace weir::api::s3

@@ -1,0 +1,169 @@
+#include "node/api/s3/s3_call.hpp"
+
+#include "adapters/http/retry_after.hpp"
+#include "messages/types/text.hpp"
+#include "storage/hash/md5.hpp"
+
+#include <pugixml.hpp>
+
+namespace weir::api::s3 {
+
+namespace {
+
+constexpr std::uint64_t max_xml_body = 4 << 20;
+constexpr std::string_view kept_headers =
+    "cache-control,content-disposition,content-encoding,content-language,content-type,expires";
+
+/// Whether a list of entity tags has this one. S3 also accepts tags without their quotes.
+bool lists_etag(std::string_view list, const std::string& etag) {
+  return list == "*" || http::has_token(list, "\"" + etag + "\"") || http::has_token(list, etag);
+}
+
+/// Removes the coding of the transfer, which the stored bytes do not have.
+std::string without_aws_chunked(std::string_view codings) {
+  std::string kept;
+  for (std::size_t start = 0, end = 0; start < codings.size(); start = end + 1) {
+    end = std::min(codings.find(',', start), codings.size());
+    if (const auto coding = codings.substr(start, end - start); http::trimmed(coding) != "aws-chunked")
+      kept.append(kept.empty() ? "" : ",").append(coding);
+  }
+  return std::string{http::trimmed(kept)};
+}
+
+} // namespace
+
+result<std::uint64_t> s3_call::count(std::string_view name, std::uint64_t otherwise, std::uint64_t max) const {
+  const auto text = parameter(name);
+  const auto number = text.empty() ? otherwise : parse_unsigned(text);
+  if (!number)
+    return s3_error("InvalidArgument", std::string{name} + " must be a number that is not negative.");
+  return std::min(*number, max);
+}
+
+std::string s3_call::encoded(const std::string& text) const {
+  return request().params.get("encoding-type") == "url" ? http::percent_encode(text, true) : text;
+}
+
+result<collection> s3_call::find_bucket(const records::reader& r, const std::string& name) const {
+  auto found = find_collection(who, r, name);
+  if (!found && found.error().code == errc::not_found)
+    return s3_error("NoSuchBucket", "You have no bucket with this name.");
+  return found;
+}
+
+status s3_call::read_xml(std::string_view root, bool with_checksum,
+                         const std::function<status(const pugi::xml_node&)>& next) const {
+  WEIR_TRY(const auto payload, payload_reader::create(request(), payload_hash, chain, with_checksum));
+  auto parse = [payload, root, next](const result<std::string>& body) -> status {
+    WEIR_CHECK(body);
+    std::string text;
+    WEIR_CHECK(payload->feed(as_bytes(*body), [&](bytes_view piece) { text += as_text(piece); }));
+    md5_stream md5;
+    md5.update(as_bytes(text));
+    WEIR_CHECK(payload->finish(md5.current()));
+    pugi::xml_document document;
+    if (!document.load_buffer(text.data(), text.size(), pugi::parse_default | pugi::parse_ws_pcdata_single)
+        || document.document_element().name() != root)
+      return s3_error("MalformedXML", "The body must be an XML document with the root " + std::string{root} + ".");
+    return next(document.document_element());
+  };
+  x->read_all(max_xml_body, [c = *this, parse](const result<std::string>& body) {
+    if (const auto handled = parse(body); !handled)
+      c.refuse(handled.error());
+  });
+  return {};
+}
+
+void s3_call::respond(int code, http::headers fields) const {
+  x->respond({code, std::move(fields), {}});
+}
+
+void s3_call::respond(xml_writer& document, http::headers fields) const {
+  fields.add("Content-Type", "application/xml");
+  x->respond({200, std::move(fields), document.take()});
+}
+
+void s3_call::refuse(const error& e) const {
+  if (x->begun())
+    return x->abort();
+  const auto code = code_of(e, request().params.has("uploadId") ? "NoSuchUpload"
+                               : key.empty()                    ? "NoSuchBucket"
+                                                                : "NoSuchKey");
+  xml_writer document{"Error"};
+  document.text("Code", code.name).text("Message", e.message.empty() ? info(e.code).title : e.message);
+  document.text("Resource", http::percent_encode(request().path, true));
+  x->respond({code.status, {{"Content-Type", "application/xml"}}, document.take()});
+}
+
+std::string iso_time(unix_ms time) {
+  return format_time(time.value / 1000, "%Y-%m-%dT%H:%M:%S.") + std::to_string(1000 + time.value % 1000).substr(1)
+         + "Z";
+}
+
+std::string unquoted(std::string_view etag) {
+  std::string text{http::trimmed(etag)};
+  std::erase(text, '"');
+  return text;
+}
+
+result<std::vector<entry_header>> stored_headers(const s3_call& c) {
+  std::vector<entry_header> headers;
+  for (const auto& field : c.request().fields) {
+    auto name = ascii_lower(field.name);
+    const bool is_metadata = name.starts_with("x-amz-meta-") && name != "x-amz-meta-cid";
+    if (!is_metadata && !http::has_token(kept_headers, name))
+      continue;
+    auto value =
+        name == "content-encoding" ? without_aws_chunked(field.value) : std::string{http::trimmed(field.value)};
+    if (const auto known = std::ranges::find(headers, name, &entry_header::name); known != headers.end())
+      known->value += "," + value;
+    else if (is_metadata || !value.empty())
+      headers.push_back({std::move(name), std::move(value)});
+  }
+  if (const auto checked = collections::check_headers(headers); !checked && checked.error().code == errc::too_large)
+    return s3_error("MetadataTooLarge", "The metadata must not exceed " + checked.error().limit + ".");
+  return headers;
+}
+
+result<entry_condition> write_condition(const s3_call& c) {
+  const auto none_match = c.request().header("if-none-match");
+  if (none_match && *none_match != "*")
+    return s3_error("NotImplemented", "If-None-Match must be `*` when an object is written.");
+  return entry_condition{none_match.has_value(), unquoted(c.request().header("if-match").value_or(""))};
+}
+
+read_condition evaluate_conditions(const http::request& r, const std::string& prefix, const collection_entry& entry) {
+  const auto modified = entry.modified.value / 1000;
+  auto date = [&](const char* name) {
+    const auto text = r.header(prefix + name);
+    return text ? http::parse_http_date(*text) : std::nullopt;
+  };
+  const auto match = r.header(prefix + "if-match"), none_match = r.header(prefix + "if-none-match");
+  if (match ? !lists_etag(*match, entry.etag) : modified > date("if-unmodified-since").value_or(modified))
+    return read_condition::failed;
+  if (none_match ? lists_etag(*none_match, entry.etag) : modified <= date("if-modified-since").value_or(-1))
+    return read_condition::not_modified;
+  return read_condition::holds;
+}
+
+result<collection_entry> copy_source(const s3_call& c) {
+  auto named = c.request().header("x-amz-copy-source").value_or("");
+  named.remove_prefix(named.starts_with('/') ? 1 : 0);
+  const auto version = std::min(named.find("?versionId="), named.size());
+  if (version < named.size() && named.substr(version) != "?versionId=null")
+    return s3_error("NotImplemented", "Objects have no versions.");
+  WEIR_TRY(const auto path, http::percent_decode(named.substr(0, version)));
+  const auto slash = path.find('/');
+  if (slash == std::string::npos)
+    return s3_error("InvalidArgument", "x-amz-copy-source must be BUCKET/KEY.");
+  const auto r = c.newest();
+  WEIR_TRY(const auto from, c.find_bucket(*r, path.substr(0, slash)));
+  WEIR_TRY(auto source, r->find<collection_entry>({from.id, path.substr(slash + 1)}));
+  if (!source)
+    return s3_error("NoSuchKey", "The source of the copy does not exist.");
+  if (evaluate_conditions(c.request(), "x-amz-copy-source-", source->value) != read_condition::holds)
+    return s3_error("PreconditionFailed", "A condition on the source of the copy does not hold.");
+  return std::move(source->value);
+}
+
+} // namespace weir::api::s3

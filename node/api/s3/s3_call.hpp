@@ -1,0 +1,89 @@
+#pragma once
+// One authenticated S3 request, and the handlers of S3's actions. A handler either returns an error, or returns
+// success and responds exactly once.
+#include "node/api/core/call.hpp"
+#include "node/api/s3/errors.hpp"
+#include "node/api/s3/payload.hpp"
+#include "node/api/s3/xml_writer.hpp"
+#include "node/operations/collections/objects.hpp"
+
+namespace pugi {
+class xml_node;
+}
+
+namespace weir::api::s3 {
+
+struct s3_call : context {
+  http::exchange_ptr x{};
+  std::string bucket{}, key{};
+  std::string payload_hash{};
+  signature_chain chain{};
+
+  const http::request& request() const { return x->request(); }
+  /// Empty when the request does not have it.
+  std::string parameter(std::string_view name) const { return std::string{request().params.get(name).value_or("")}; }
+  /// A parameter that limits or continues a list. Larger values than `max` mean `max`.
+  result<std::uint64_t> count(std::string_view name, std::uint64_t otherwise, std::uint64_t max) const;
+  /// Percent-encodes a key if the request has encoding-type=url.
+  std::string encoded(const std::string& text) const;
+
+  result<collection> find_bucket() const { return find_bucket(*newest(), bucket); }
+  result<collection> find_bucket(const records::reader& r, const std::string& name) const;
+
+  /// Reads and verifies the body, and passes its root element to `next`.
+  status read_xml(std::string_view root, bool with_checksum,
+                  const std::function<status(const pugi::xml_node&)>& next) const;
+
+  void respond(int code, http::headers fields = {}) const;
+  void respond(xml_writer& document, http::headers fields = {}) const;
+  void refuse(const error& e) const;
+
+  /// A reply that responds to an error itself, and passes a value to `next`.
+  template <class T, class Next>
+  reply<T> then(Next next) const {
+    return reply<T>{[c = *this, next = std::move(next)](const error* failure, const void* value) {
+      failure != nullptr ? c.refuse(*failure) : next(c, *static_cast<const T*>(value));
+    }};
+  }
+};
+
+/// "2026-12-26T05:00:00.000Z"
+std::string iso_time(unix_ms time);
+std::string unquoted(std::string_view etag);
+
+/// The headers of the request that are stored with an object.
+result<std::vector<entry_header>> stored_headers(const s3_call& c);
+/// What If-Match and If-None-Match demand of the object that a request replaces.
+result<entry_condition> write_condition(const s3_call& c);
+
+enum class read_condition : std::uint8_t { holds, not_modified, failed };
+/// Evaluates the four conditional headers, whose names start with `prefix`.
+read_condition evaluate_conditions(const http::request& r, const std::string& prefix, const collection_entry& entry);
+/// The object that x-amz-copy-source names, if its conditions hold.
+result<collection_entry> copy_source(const s3_call& c);
+
+// buckets.cpp
+status list_buckets(const s3_call& c);
+status create_bucket(const s3_call& c);
+status head_bucket(const s3_call& c);
+status delete_bucket(const s3_call& c);
+status get_bucket_location(const s3_call& c);
+status get_bucket_versioning(const s3_call& c);
+status get_acl(const s3_call& c);
+status list_objects(const s3_call& c);
+// objects.cpp
+status put_object(const s3_call& c);
+status delete_object(const s3_call& c);
+status delete_objects(const s3_call& c);
+status get_object_tagging(const s3_call& c);
+// get_object.cpp
+status get_object(const s3_call& c);
+// multipart.cpp
+status create_multipart(const s3_call& c);
+status upload_part(const s3_call& c);
+status complete_upload(const s3_call& c);
+status abort_upload(const s3_call& c);
+status list_parts(const s3_call& c);
+status list_uploads(const s3_call& c);
+
+} // namespace weir::api::s3

@@ -1,0 +1,144 @@
+// Authenticates a request and finds its action.
+#include "node/api/s3/server.hpp"
+
+#include "actors/accounts/users.hpp"
+#include "messages/types/text.hpp"
+#include "node/api/s3/s3_call.hpp"
+
+#include <algorithm>
+
+namespace weir::api::s3 {
+
+namespace {
+
+enum class resource : std::uint8_t { service, bucket, object };
+
+struct action {
+  resource on;
+  http::method verb; ///< GET also serves HEAD, unless HEAD has a row before it
+  std::string_view subresource;
+  status (*handler)(const s3_call&);
+};
+
+constexpr auto s3_actions = std::to_array<action>({
+    {resource::service, http::method::get, "", list_buckets},
+    {resource::bucket, http::method::head, "", head_bucket},
+    {resource::bucket, http::method::get, "", list_objects},
+    {resource::bucket, http::method::get, "versions", list_objects},
+    {resource::bucket, http::method::get, "location", get_bucket_location},
+    {resource::bucket, http::method::get, "versioning", get_bucket_versioning},
+    {resource::bucket, http::method::get, "acl", get_acl},
+    {resource::bucket, http::method::get, "uploads", list_uploads},
+    {resource::bucket, http::method::put, "", create_bucket},
+    {resource::bucket, http::method::post, "delete", delete_objects},
+    {resource::bucket, http::method::del, "", delete_bucket},
+    {resource::object, http::method::get, "", get_object},
+    {resource::object, http::method::get, "acl", get_acl},
+    {resource::object, http::method::get, "tagging", get_object_tagging},
+    {resource::object, http::method::get, "uploadId", list_parts},
+    {resource::object, http::method::put, "", put_object},
+    {resource::object, http::method::put, "uploadId", upload_part},
+    {resource::object, http::method::post, "uploads", create_multipart},
+    {resource::object, http::method::post, "uploadId", complete_upload},
+    {resource::object, http::method::del, "", delete_object},
+    {resource::object, http::method::del, "uploadId", abort_upload},
+});
+
+/// Any other parameter selects an action. One that Weir does not know must never fall through to PutObject or
+/// DeleteBucket, which have the same verb and path.
+bool is_argument(std::string_view name) {
+  constexpr std::string_view arguments =
+      "x-id,partNumber,versionId,prefix,delimiter,marker,max-keys,encoding-type,list-type,start-after,"
+      "continuation-token,fetch-owner,key-marker,version-id-marker,upload-id-marker,max-uploads,max-parts,"
+      "part-number-marker,max-buckets,bucket-region,AWSAccessKeyId,Signature,Expires,content-type,content-md5";
+  return name.empty() || name.starts_with("response-") || ascii_lower(name).starts_with("x-amz-")
+         || http::has_token(arguments, name);
+}
+
+/// Whether the header asks for something that must not be ignored, such as encryption or public access.
+bool is_unsupported(const http::headers::field& field) {
+  constexpr auto prefixes = std::to_array<std::string_view>(
+      {"x-amz-server-side-encryption", "x-amz-copy-source-server-side-encryption", "x-amz-object-lock-", "x-amz-grant-",
+       "x-amz-website-redirect-location", "x-amz-write-offset-bytes"});
+  const auto name = ascii_lower(field.name);
+  return std::ranges::any_of(prefixes, [&](std::string_view prefix) { return name.starts_with(prefix); })
+         || (name == "x-amz-tagging" && !field.value.empty())
+         || (name == "x-amz-bucket-object-lock-enabled" && ascii_lower(field.value) == "true")
+         || (name == "x-amz-acl" && !field.value.empty() && field.value != "private"
+             && !field.value.starts_with("bucket-owner-"));
+}
+
+result<const action*> find_action(const s3_call& c) {
+  const auto& r = c.request();
+  if (const auto field = std::ranges::find_if(r.fields, is_unsupported); field != r.fields.end())
+    return s3_error("NotImplemented", "The header " + field->name + " asks for a feature that Weir does not have.");
+  if (r.params.get("versionId").value_or("null") != "null")
+    return s3_error("NotImplemented", "Objects have no versions.");
+  std::string subresource;
+  for (const auto& parameter : r.params)
+    if (!is_argument(parameter.first))
+      subresource.append(subresource.empty() ? "" : "&").append(http::percent_encode(parameter.first));
+  const auto on = !c.key.empty() ? resource::object : c.bucket.empty() ? resource::service : resource::bucket;
+  for (const auto& row : s3_actions)
+    if (row.on == on && row.subresource == subresource
+        && (row.verb == r.verb || (row.verb == http::method::get && r.verb == http::method::head)))
+      return &row;
+  return s3_error("NotImplemented", "Weir does not implement " + r.verb_name + (subresource.empty() ? "" : " ?")
+                                        + subresource + " on this resource.");
+}
+
+/// The bucket in BUCKET.DOMAIN; empty for any other host.
+std::string bucket_in_host(const std::string& host, const std::string& domain) {
+  const auto name = ascii_lower(std::string_view{host}.substr(0, host.find(':')));
+  if (domain.empty() || !name.ends_with("." + domain))
+    return {};
+  return name.substr(0, name.size() - domain.size() - 1);
+}
+
+status authenticate(s3_call& c, const std::string& host_bucket) {
+  auto& r = c.x->request();
+  WEIR_TRY(auto claimed, parse_signature(r));
+  const auto state = c.newest();
+  const auto now = c.node->clock();
+  WEIR_TRY(const auto found, state->find<s3_key>(claimed.access_key));
+  if (!found || (found->value.expires.value != 0 && found->value.expires < now))
+    return s3_error("InvalidAccessKeyId", "The access key is unknown, revoked or expired.");
+  WEIR_TRY(c.chain, verify_signature(r, claimed, found->value.secret, now.value / 1000, host_bucket));
+  WEIR_CHECK(accounts::check_enabled(*state, found->value.owner));
+  if (found->value.read_only && r.verb != http::method::get && r.verb != http::method::head)
+    return s3_error("AccessDenied", "The access key is read-only.");
+  c.who.owner = found->value.owner;
+  c.payload_hash = std::move(claimed.payload_hash);
+  return {};
+}
+
+status serve_s3(s3_call& c) {
+  const auto host_bucket = bucket_in_host(c.request().host, c.node->options.s3_domain);
+  const auto path = host_bucket.empty() ? c.request().path.substr(1) : host_bucket + c.request().path;
+  const auto slash = std::min(path.find('/'), path.size());
+  c.bucket = path.substr(0, slash);
+  c.key = path.substr(std::min(slash + 1, path.size()));
+  WEIR_CHECK(authenticate(c, host_bucket));
+  if (c.key.size() > collections::max_path)
+    return s3_error("KeyTooLongError", "A key must not be longer than 1024 bytes.");
+  if (!is_utf8(c.key))
+    return s3_error("InvalidURI", "A key must be valid UTF-8.");
+  WEIR_TRY(const auto* found, find_action(c));
+  return found->handler(c);
+}
+
+} // namespace
+
+} // namespace weir::api::s3
+
+namespace weir::api {
+
+http::handler s3_handler(services& node) {
+  return [&node](const http::exchange_ptr& x) {
+    s3::s3_call c{{{}, &node, node.self}, x};
+    if (const auto served = s3::serve_s3(c); !served)
+      c.refuse(served.error());
+  };
+}
+
+} // namespace weir::api

@@ -1,0 +1,264 @@
+#include "node/api/s3/signature.hpp"
+
+#include "adapters/http/retry_after.hpp"
+#include "messages/types/base64.hpp"
+#include "messages/types/text.hpp"
+#include "node/api/s3/errors.hpp"
+#include "storage/hash/hmac.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <ctime>
+#include <map>
+#include <set>
+
+namespace weir::api::s3 {
+
+namespace {
+
+constexpr std::string_view v4_algorithm = "AWS4-HMAC-SHA256";
+constexpr const char* v4_time_format = "%Y%m%dT%H%M%SZ";
+constexpr std::int64_t max_clock_skew = 900;
+constexpr std::uint64_t max_presigned_seconds = 604'800;
+
+/// The query parameters that version 2 signs.
+constexpr std::string_view v2_subresources =
+    "acl,attributes,cors,delete,lifecycle,location,logging,notification,partNumber,policy,requestPayment,"
+    "response-cache-control,response-content-disposition,response-content-encoding,response-content-language,"
+    "response-content-type,response-expires,tagging,torrent,uploadId,uploads,versionId,versioning,versions,website";
+
+std::vector<std::string_view> split_on(std::string_view text, char separator) {
+  std::vector<std::string_view> parts;
+  for (auto end = text.find(separator); end != std::string_view::npos; end = text.find(separator)) {
+    parts.push_back(text.substr(0, end));
+    text.remove_prefix(end + 1);
+  }
+  parts.push_back(text);
+  return parts;
+}
+
+std::optional<std::int64_t> parse_v4_time(const std::string& text) {
+  std::tm parts{};
+  if (text.size() != 16 || ::strptime(text.c_str(), v4_time_format, &parts) == nullptr)
+    return std::nullopt;
+  const std::int64_t seconds = ::timegm(&parts);
+  return format_time(seconds, v4_time_format) == text ? std::optional{seconds} : std::nullopt;
+}
+
+/// Sets the validity of a signature in the Authorization header, and returns the request's time.
+result<std::int64_t> read_request_time(const http::request& r, claimed_signature& claimed) {
+  const std::string text{r.header("x-amz-date").value_or(r.header("date").value_or(""))};
+  auto seconds = parse_v4_time(text);
+  if (!seconds)
+    seconds = http::parse_http_date(text);
+  if (!seconds)
+    return s3_error("AccessDenied", "The request must have a valid Date or x-amz-date header.");
+  claimed.valid_from = *seconds - max_clock_skew;
+  claimed.valid_until = *seconds + max_clock_skew;
+  return *seconds;
+}
+
+/// Checks what the two forms of version 4 share.
+result<claimed_signature> with_credential(claimed_signature claimed, std::string_view credential) {
+  const auto* code = claimed.presigned ? "AuthorizationQueryParametersError" : "AuthorizationHeaderMalformed";
+  const auto parts = split_on(credential, '/');
+  if (parts.size() != 5 || parts[1] != claimed.time.substr(0, 8) || parts[3] != "s3" || parts[4] != "aws4_request")
+    return s3_error(code, "The credential must be KEY/DATE/REGION/s3/aws4_request, with the date of the request.");
+  if (claimed.signature.empty() || std::ranges::count(split_on(claimed.signed_headers, ';'), "host") != 1)
+    return s3_error(code, "The request must have a signature and signed headers that include `host`.");
+  claimed.access_key = parts[0];
+  claimed.scope = credential.substr(parts[0].size() + 1);
+  return claimed;
+}
+
+result<claimed_signature> parse_v4_header(const http::request& r, std::string_view fields) {
+  claimed_signature claimed;
+  std::string_view credential;
+  for (const auto item : split_on(fields, ',')) {
+    const auto field = http::trimmed(item);
+    const auto value = field.substr(std::min(field.find('='), field.size() - 1) + 1);
+    if (field.starts_with("Credential="))
+      credential = value;
+    else if (field.starts_with("SignedHeaders="))
+      claimed.signed_headers = value;
+    else if (field.starts_with("Signature="))
+      claimed.signature = value;
+  }
+  WEIR_TRY(const auto seconds, read_request_time(r, claimed));
+  claimed.time = format_time(seconds, v4_time_format);
+  claimed.payload_hash = r.header("x-amz-content-sha256").value_or(r.has_body ? "" : empty_sha256);
+  if (claimed.payload_hash.empty())
+    return s3_error("InvalidRequest", "A request with a body must have the header x-amz-content-sha256.");
+  return with_credential(std::move(claimed), credential);
+}
+
+result<claimed_signature> parse_v4_query(const http::request& r) {
+  auto parameter = [&](std::string_view name) { return r.params.get(name).value_or(""); };
+  claimed_signature claimed;
+  claimed.presigned = true;
+  claimed.time = parameter("X-Amz-Date");
+  claimed.signature = parameter("X-Amz-Signature");
+  claimed.signed_headers = parameter("X-Amz-SignedHeaders");
+  claimed.payload_hash = r.params.get("X-Amz-Content-Sha256").value_or(unsigned_payload);
+  const auto seconds = parse_v4_time(claimed.time);
+  const auto lifetime = parse_unsigned(parameter("X-Amz-Expires"));
+  if (parameter("X-Amz-Algorithm") != v4_algorithm || !seconds || !lifetime || *lifetime > max_presigned_seconds)
+    return s3_error("AuthorizationQueryParametersError",
+                    "A presigned URL must have X-Amz-Algorithm=AWS4-HMAC-SHA256, a valid X-Amz-Date, and X-Amz-Expires "
+                    "of at most 604800 seconds.");
+  claimed.valid_from = *seconds - max_clock_skew;
+  claimed.valid_until = *seconds + static_cast<std::int64_t>(*lifetime);
+  return with_credential(std::move(claimed), parameter("X-Amz-Credential"));
+}
+
+result<claimed_signature> parse_v2(const http::request& r, std::string_view header) {
+  claimed_signature claimed;
+  claimed.version_2 = true;
+  claimed.presigned = header.empty();
+  claimed.payload_hash = unsigned_payload;
+  if (claimed.presigned) {
+    claimed.access_key = r.params.get("AWSAccessKeyId").value_or("");
+    claimed.signature = r.params.get("Signature").value_or("");
+    claimed.time = r.params.get("Expires").value_or("");
+    claimed.valid_until =
+        static_cast<std::int64_t>(std::min<std::uint64_t>(parse_unsigned(claimed.time).value_or(0), INT64_MAX));
+    return claimed;
+  }
+  const auto colon = header.find(':');
+  if (colon == std::string_view::npos)
+    return s3_error("InvalidArgument", "The Authorization header must be `AWS KEY:SIGNATURE`.");
+  claimed.access_key = header.substr(0, colon);
+  claimed.signature = header.substr(colon + 1);
+  claimed.time = r.fields.has("x-amz-date") ? "" : r.header("date").value_or("");
+  WEIR_CHECK(read_request_time(r, claimed));
+  return claimed;
+}
+
+/// The values of each header by its lower-case name, joined by commas.
+std::map<std::string, std::string, std::less<>> joined_headers(const http::request& r) {
+  std::map<std::string, std::string, std::less<>> joined;
+  for (const auto& field : r.fields) {
+    const auto [entry, is_first] = joined.try_emplace(ascii_lower(field.name));
+    entry->second.append(is_first ? "" : ",").append(http::trimmed(field.value));
+  }
+  return joined;
+}
+
+bool matches_v2(const http::request& r, const claimed_signature& claimed, std::string_view secret,
+                std::string_view host_bucket) {
+  auto text = r.verb_name + "\n" + r.fields.joined("content-md5") + "\n" + r.fields.joined("content-type") + "\n"
+              + claimed.time + "\n";
+  for (const auto& [name, value] : joined_headers(r))
+    if (name.starts_with("x-amz-"))
+      text.append(name).append(":").append(value).append("\n");
+  text.append(host_bucket.empty() ? "" : "/").append(host_bucket).append(r.raw_path);
+  std::string resource;
+  for (const auto& [name, value] : std::multiset(r.params.begin(), r.params.end()))
+    if (http::has_token(v2_subresources, name))
+      resource.append(resource.empty() ? "?" : "&").append(name).append(value.empty() ? "" : "=").append(value);
+  auto matches = [&](const std::string& signed_text) {
+    return equal_in_constant_time(base64_encode(keyed_sha1(as_bytes(secret), signed_text)), claimed.signature);
+  };
+  // Clients sign the path of a bucket with or without a final slash.
+  return matches(text + resource)
+         || (r.raw_path.rfind('/') == 0 && host_bucket.empty() && matches(text + "/" + resource));
+}
+
+/// The canonical request after its path.
+result<std::string> canonical_rest(const http::request& r, const claimed_signature& claimed) {
+  std::multiset<std::pair<std::string, std::string>> query;
+  for (const auto& [name, value] : r.params)
+    if (!claimed.presigned || name != "X-Amz-Signature")
+      query.emplace(http::percent_encode(name), http::percent_encode(value));
+  std::string text;
+  for (const auto& [name, value] : query)
+    text.append(text.empty() ? "" : "&").append(name).append("=").append(value);
+  text += '\n';
+  auto headers = joined_headers(r);
+  for (const auto name : split_on(claimed.signed_headers, ';')) {
+    auto header = headers.extract(std::string{name});
+    auto value = header ? std::move(header.mapped()) : std::string{};
+    value.erase(std::unique(value.begin(), value.end(), [](char a, char b) { return a == ' ' && b == ' '; }),
+                value.end());
+    text.append(name).append(":").append(value).append("\n");
+  }
+  for (const auto& [name, value] : headers)
+    if (name.starts_with("x-amz-") && name != "x-amz-content-sha256" && r.params.get(name) != value)
+      return s3_error("AccessDenied", "Every x-amz- header must be signed, but " + name + " is not.");
+  return text + "\n" + claimed.signed_headers + "\n" + claimed.payload_hash;
+}
+
+} // namespace
+
+std::optional<std::uint64_t> parse_unsigned(std::string_view text, int base) {
+  std::uint64_t number = 0;
+  const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), number, base);
+  return problem == std::errc{} && end == text.data() + text.size() ? std::optional{number} : std::nullopt;
+}
+
+std::string format_time(std::int64_t seconds, const char* format) {
+  const auto time = static_cast<std::time_t>(seconds);
+  std::tm parts{};
+  ::gmtime_r(&time, &parts);
+  std::array<char, 48> text{};
+  return {text.data(), std::strftime(text.data(), text.size(), format, &parts)};
+}
+
+bool signature_chain::verify_next(std::string_view kind, std::string_view hashes, std::string_view signature) {
+  auto text = std::string{v4_algorithm}.append("-").append(kind);
+  text.append("\n").append(time).append("\n").append(scope).append("\n").append(previous).append("\n").append(hashes);
+  previous = to_hex(keyed_sha256(key, text));
+  return equal_in_constant_time(previous, signature);
+}
+
+result<claimed_signature> parse_signature(http::request& r) {
+  const auto authorization = r.fields.joined("authorization");
+  const bool v4_url = r.params.has("X-Amz-Algorithm"), v2_url = r.params.has("AWSAccessKeyId");
+  if ((v4_url || v2_url) && !authorization.empty())
+    return s3_error("InvalidArgument", "A request must not have both an Authorization header and a presigned URL.");
+  if (v4_url || v2_url) {
+    // Some SDKs put the checksum of an empty body into every URL that they presign.
+    for (const auto& [name, value] : r.params)
+      if (name.starts_with("x-amz-") && (v2_url || name.find("checksum") == std::string::npos))
+        r.fields.set(name, value);
+    return v4_url ? parse_v4_query(r) : parse_v2(r, {});
+  }
+  if (authorization.starts_with(std::string{v4_algorithm} + " "))
+    return parse_v4_header(r, std::string_view{authorization}.substr(v4_algorithm.size()));
+  if (authorization.starts_with("AWS ") && authorization.size() > 4)
+    return parse_v2(r, std::string_view{authorization}.substr(4));
+  if (authorization.empty())
+    return s3_error("AccessDenied", "The request must be signed. Create credentials with `weir s3 key new`.");
+  return s3_error("InvalidArgument", "The Authorization header must use AWS4-HMAC-SHA256.");
+}
+
+result<signature_chain> verify_signature(const http::request& r, const claimed_signature& claimed,
+                                         std::string_view secret, std::int64_t now, std::string_view host_bucket) {
+  if (now < claimed.valid_from || now > claimed.valid_until)
+    return claimed.presigned ? s3_error("AccessDenied", "The presigned URL has expired or is not valid yet.")
+                             : s3_error("RequestTimeTooSkewed",
+                                        "The request's time differs from the node's by more than 15 minutes.");
+  auto mismatch = [] {
+    return s3_error("SignatureDoesNotMatch", "The signature does not match the request. Check the secret key.");
+  };
+  signature_chain chain{{}, claimed.time, claimed.scope, claimed.signature};
+  if (claimed.version_2)
+    return matches_v2(r, claimed, secret, host_bucket) ? result<signature_chain>{chain} : mismatch();
+
+  const auto steps = split_on(claimed.scope, '/');
+  chain.key = keyed_sha256(as_bytes("AWS4" + std::string{secret}), steps[0]);
+  for (std::size_t i = 1; i < steps.size(); ++i)
+    chain.key = keyed_sha256(chain.key, steps[i]);
+  WEIR_TRY(const auto rest, canonical_rest(r, claimed));
+  auto matches = [&](const std::string& path) {
+    const auto hash = to_hex(sha2_256(as_bytes(r.verb_name + "\n" + path + "\n" + rest)));
+    const auto text = std::string{v4_algorithm} + "\n" + claimed.time + "\n" + claimed.scope + "\n" + hash;
+    return equal_in_constant_time(to_hex(keyed_sha256(chain.key, text)), claimed.signature);
+  };
+  // A browser or a proxy may have changed which characters of the path are percent-encoded.
+  if (matches(r.raw_path) || matches(http::percent_encode(r.path, true)))
+    return chain;
+  return mismatch();
+}
+
+} // namespace weir::api::s3
