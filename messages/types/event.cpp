@@ -98,6 +98,8 @@ constexpr std::array kinds{
     event_info{collection_removed, "collection.removed", "A collection was removed."},
     event_info{entry_stored, "entry.stored", "A content was put at a path of a collection."},
     event_info{entry_removed, "entry.removed", "A path was removed from a collection."},
+    event_info{s3_key_created, "s3key.created", "An S3 key was created."},
+    event_info{s3_key_revoked, "s3key.revoked", "An S3 key was revoked."},
     event_info{user_created, "user.created", "A user was created."},
     event_info{user_changed, "user.changed", "A user's settings changed, or the user's deletion began."},
     event_info{user_deleted, "user.deleted", "A user and all of the user's data were deleted."},

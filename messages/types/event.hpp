@@ -99,6 +99,8 @@ enum class event_kind : std::uint16_t {
   collection_removed,
   entry_stored,
   entry_removed,
+  s3_key_created,
+  s3_key_revoked,
   user_created,
   user_changed,
   user_deleted,

@@ -1,6 +1,7 @@
 #include "actors/buckets/rules.hpp"
 #include "actors/pieces/options.hpp"
 #include "actors/providers/select.hpp"
+#include "messages/types/text.hpp"
 #include "node/cli/units.hpp"
 #include "node/config/options.hpp"
 #include "node/config/routing_settings.hpp"
@@ -56,6 +57,10 @@ constexpr auto all_settings = std::to_array<setting>({
      [](node_options& o, text t) { return into_address(o.gateway, t); }},
     {"kubo-api", "HOST:PORT", "listen address of Kubo's RPC API, for IPFS programs", "off",
      [](node_options& o, text t) { return into_address(o.kubo_api, t); }},
+    {"s3", "HOST:PORT", "listen address of the S3 API", "off",
+     [](node_options& o, text t) { return t.empty() ? (o.s3.clear(), status{}) : into_address(o.s3, t); }},
+    {"s3-domain", "DOMAIN", "let the host name BUCKET.DOMAIN select an S3 bucket", "none",
+     [](node_options& o, text t) { return o.s3_domain = ascii_lower(t), status{}; }},
     {"pieces", "HOST:PORT", "listen address from which providers download pieces", "127.0.0.1:3006",
      [](node_options& o, text t) { return into_address(o.pieces, t); }},
     {"rpc", "HOST:PORT",
@@ -225,6 +230,8 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
       {"gateway", o.gateway},
       {"kubo-api", o.kubo_api},
       {"pieces", o.pieces},
+      {"s3", o.s3},
+      {"s3-domain", o.s3_domain},
       {"rpc", o.rpc},
       {"rpc-cert", o.rpc_cert},
       {"rpc-key", o.rpc_key},

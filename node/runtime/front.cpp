@@ -8,6 +8,7 @@
 #include "node/api/core/server.hpp"
 #include "node/api/gateway/doors.hpp"
 #include "node/api/kubo/server.hpp"
+#include "node/api/s3/server.hpp"
 #include "node/api/streams/watch.hpp"
 #include "node/operations/accounts/accounts.hpp"
 #include "node/operations/core/read_queue.hpp"
@@ -55,6 +56,7 @@ struct http_listener {
 
 constexpr auto http_listeners = std::to_array<http_listener>({
     {"api", &node_options::api, api::api_handler},
+    {"s3", &node_options::s3, api::s3_handler},
     {"gateway", &node_options::gateway,
      [](api::services& node) {
        return api::gateway_handler(node, {needs_token(node.options, node.options.gateway), node.rules.cookie});

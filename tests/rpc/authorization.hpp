@@ -120,6 +120,9 @@ inline constexpr access_row http_rows[] = {
     {"GET /api/v1/buckets/{id}", "ruo"},
     {"POST /api/v1/buckets/{id}/close", "suo"},
     // collections
+    {"GET /api/v1/s3/keys", "uo"},
+    {"POST /api/v1/s3/keys", "uo"},
+    {"DELETE /api/v1/s3/keys/{accessKey}", "uo"},
     {"GET /api/v1/collections", "ruo"},
     {"POST /api/v1/collections", "suo"},
     {"GET /api/v1/collections/{id}", "ruo"},

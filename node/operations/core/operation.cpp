@@ -15,6 +15,7 @@ namespace weir::api {
   X(collection)                                                                                                        \
   X(entry)                                                                                                             \
   X(multipart)                                                                                                         \
+  X(s3_key)                                                                                                            \
   X(bucket)                                                                                                            \
   X(estimate)                                                                                                          \
   X(piece)                                                                                                             \
