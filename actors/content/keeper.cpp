@@ -51,7 +51,10 @@ worker_actor::behavior_type worker(worker_actor::pointer self, domain d, std::sh
     return reply(std::move(answer));
   };
   return {
-      [done, d, ledger](const collect_garbage&) { return done(ledger->collect(*d.look(), until_stopped(d))); },
+      [done, d, ledger](const collect_garbage& request) {
+        return done(request.dry_run ? ledger->count_garbage(*d.look(), until_stopped(d))
+                                    : ledger->collect(*d.look(), until_stopped(d)));
+      },
       [done, d, ledger, restorer](const check_store& wanted) {
         auto found = check_whole_store(ledger->blocks(), d.records(), {wanted.repair, until_stopped(d)});
         if (found && wanted.repair && restorer)

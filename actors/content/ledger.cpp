@@ -261,6 +261,31 @@ result<garbage> block_ledger::collect(const records::reader& state, const std::f
   return out;
 }
 
+result<garbage> block_ledger::count_garbage(const records::reader& state, const std::function<status()>& go_on) {
+  WEIR_CHECK(complete_);
+  auto needed = [this, &state](bytes_view multihash) -> result<bool> {
+    WEIR_TRY(const auto all, holders(cid::v1(codec::raw, multihash), SIZE_MAX));
+    for (const auto& holder : all) {
+      WEIR_TRY(const auto record, state.find<content>(holder));
+      if (!record || record->value.state != content_state::removed)
+        return true;
+    }
+    return false;
+  };
+  garbage out;
+  WEIR_CHECK(blocks_->for_each_loose([&](bytes_view multihash, std::uint64_t size) -> status {
+    WEIR_CHECK(go_on());
+    WEIR_TRY(const bool keep, needed(multihash));
+    out.blocks += keep ? 0 : 1;
+    out.bytes += keep ? 0 : size;
+    return {};
+  }));
+  WEIR_TRY(const auto packs, blocks_->compact(needed, go_on, true));
+  out.packs = packs.packs;
+  out.pack_bytes = packs.freed;
+  return out;
+}
+
 result<store_compaction> block_ledger::compact(const std::function<status()>& go_on) {
   WEIR_CHECK(complete_);
   return blocks_->compact([this](bytes_view multihash) { return held(multihash); }, go_on);

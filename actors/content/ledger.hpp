@@ -49,6 +49,8 @@ public:
   /// that nobody holds and the dead part of the block store's own packs.
   /// Beside everything else: who needs a block holds it first.
   result<garbage> collect(const records::reader& state, const std::function<status()>& go_on);
+  /// Returns what `collect` would remove now, and changes nothing.
+  result<garbage> count_garbage(const records::reader& state, const std::function<status()>& go_on);
   /// Only the packs.
   result<store_compaction> compact(const std::function<status()>& go_on);
   bool holds_anything(const content_id& holder) const;

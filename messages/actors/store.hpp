@@ -41,7 +41,9 @@ struct list_pins {
 };
 using pin_list = std::vector<pin>;
 
-struct collect_garbage {};
+struct collect_garbage {
+  bool dry_run = false; ///< count the garbage and remove nothing
+};
 struct garbage {
   std::uint64_t blocks = 0, bytes = 0;     ///< loose ones that nobody needed
   std::uint64_t packs = 0, pack_bytes = 0; ///< that were made smaller, or went

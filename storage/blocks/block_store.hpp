@@ -153,7 +153,9 @@ public:
   /// anew with that half, or go. Concurrent with all else; a crash leaves the
   /// old pack or the new one. A pack is looked at when half of it was let go by
   /// `remove` since it was last looked at, or never was; a damaged one is written anew.
-  result<store_compaction> compact(const keep_rule& keep, const std::function<status()>& go_on = {});
+  /// With `dry_run` every pack is examined and none is changed.
+  result<store_compaction> compact(const keep_rule& keep, const std::function<status()>& go_on = {},
+                                   bool dry_run = false);
   std::vector<pack_info> packs() const;
   /// The pack that the file is; nothing when it is none.
   std::optional<pack_info> pack_at(const std::filesystem::path& file) const;

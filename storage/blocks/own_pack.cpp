@@ -154,14 +154,16 @@ std::uint64_t half_of_frames(const pack_set::pack& p) {
 
 } // namespace
 
-result<store_compaction> block_store::compact(const keep_rule& keep, const std::function<status()>& go_on) {
+result<store_compaction> block_store::compact(const keep_rule& keep, const std::function<status()>& go_on,
+                                              bool dry_run) {
   // Two at a time would each pass over what the other looks at, and say it was done.
   std::lock_guard one_at_a_time{state_->compacting};
   store_compaction out;
   for (const auto& p : state_->packed->packs()) {
     if (!p->fd || !state_->packed->is_own(*p))
       continue;
-    if (p->counted && p->is_here() && (p->manifest.references ? p->let_go == 0 : p->let_go < half_of_frames(*p)))
+    if (!dry_run && p->counted && p->is_here()
+        && (p->manifest.references ? p->let_go == 0 : p->let_go < half_of_frames(*p)))
       continue;
     WEIR_TRY(auto live, state_->count_live(p, keep, go_on));
     // A damaged one is written anew with all that it still serves.
@@ -169,13 +171,17 @@ result<store_compaction> block_store::compact(const keep_rule& keep, const std::
       p->let_go += p->manifest.references ? 0 : p->bytes - live;
       continue;
     }
+    ++out.packs;
+    out.freed += p->manifest.references ? 0 : p->bytes - live;
+    if (dry_run) {
+      p->let_go += p->bytes; // so that the next compaction examines it
+      continue;
+    }
     WEIR_CHECK(state_->small.end_pack(p));
     if (auto done = state_->replace_pack(p, keep, go_on); !done) {
       p->let_go += p->bytes; // who comes next tries again
       return done.error();
     }
-    ++out.packs;
-    out.freed += p->manifest.references ? 0 : p->bytes - live;
   }
   return out;
 }

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 """What users of Kubo, git and rclone expect of the command line: help, names, ls and cat, add, and safe removal."""
+import base64
+import hashlib
 import json
 import os
 import shutil
@@ -229,8 +231,23 @@ def every_operation_is_a_command(folder):
         check("Did you mean pins.list?" in run(api, "api", "pin.list", expect=2)[1], "a mistyped operation gets no hint")
 
 
+def a_dry_run_of_gc_counts_and_keeps_the_garbage(folder):
+    with devnet_node(folder, "--small-block", "0") as (_, api, _):
+        write_tree(folder / "in", {"kept": b"kept"})
+        run(api, "add", folder / "in/kept")
+    digest = hashlib.sha256(b"orphan").digest()
+    name = base64.b32encode(b"\x12\x20" + digest).decode().rstrip("=")
+    write_tree(folder / "node/blocks", {f"{name[-3:-1]}/{name}.data": b"orphan"})
+    with devnet_node(folder) as (_, api, _):
+        check("would remove 1 blocks, 6 B" in run(api, "store", "gc", "--dry-run")[0], "the orphan is not counted")
+        counted = weir(api, "store", "gc", "-n")[0]
+        check(counted["bytes"] == 6 and weir(api, "store", "gc") == [counted], f"gc does not remove {counted}")
+        check(weir(api, "store", "gc", "-n")[0]["blocks"] == 0, "removed blocks are counted")
+
+
 if __name__ == "__main__":
     run_tests([help_fits_one_screen_and_lists_values, a_node_ends_its_start_with_the_dashboard_and_ready,
                names_and_prefixes_select_contents, ls_cat_and_get_take_paths_and_inner_cids, add_excludes_warns_and_takes_profiles,
                exclude_patterns_mean_what_they_mean_to_git, ffs_takes_names_and_reports_removals,
-               a_deleted_instance_without_funds_is_not_listed, every_operation_is_a_command])
+               a_deleted_instance_without_funds_is_not_listed, every_operation_is_a_command,
+               a_dry_run_of_gc_counts_and_keeps_the_garbage])

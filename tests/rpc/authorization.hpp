@@ -37,6 +37,7 @@ inline constexpr access_row http_rows[] = {
     {"GET /api/v1/watch", "ruo"},
     {"GET /api/v1/store", "o"},
     {"POST /api/v1/store/check", "o"},
+    {"GET /api/v1/store/garbage", "o"},
     {"POST /api/v1/store/gc", "o"},
     {"GET /api/v1/dag/{cid}/{path*}", "ruo"},
     {"GET /api/v1/blocks/{cid}", "ruo"},

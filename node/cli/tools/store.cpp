@@ -233,6 +233,13 @@ void print_collected(context& c, const json::value& collected) {
              *left));
 }
 
+result<int> collect_or_count(context& c, const api_request& request) {
+  if (!c.given().has("dry-run"))
+    return with_printer(print_collected)(c, request);
+  const auto count = as_line("would remove {blocks} blocks, {bytes:size}, and compact {packs} packs, {packBytes:size}");
+  return count(c, {"GET", "/store/garbage", {}, {}});
+}
+
 /// Copies blocks in groups, each durable before the next. A damaged one is told and left out.
 class exporter {
 public:
@@ -311,7 +318,7 @@ std::vector<command> store_commands() {
        "~/.ipfs/blocks --data ~/weir",
        export_all,
        {{"data", "DIR", "the data folder of a stopped node; required"}}},
-      api_command("store gc", "store.gc", "", with_printer(print_collected)),
+      api_command("store gc", "store.gc", "", collect_or_count, {dry_run_option}),
   };
 }
 

@@ -87,10 +87,16 @@ status collect(const context& c, const no_request&, const reply<garbage>& done) 
   return c.ask(done, slow_ask_time, c.node->actors.keeper, collect_garbage{});
 }
 
+status count_garbage(const context& c, const no_request&, const reply<garbage>& done) {
+  return c.ask(done, slow_ask_time, c.node->actors.keeper, collect_garbage{.dry_run = true});
+}
+
 operations table() {
   return {
       define<stat>("store.stat", "GET /store", allow::admin, "Show statistics of the block store."),
       define<check>("store.check", "POST /store/check", allow::admin, "Verify every block and record."),
+      define<count_garbage>("store.garbage", "GET /store/garbage", allow::admin,
+                            "Show what garbage collection would delete."),
       define<collect>("store.gc", "POST /store/gc", allow::admin, "Delete blocks that nothing refers to."),
   };
 }
