@@ -20,18 +20,6 @@ namespace weir {
 enum class node_role : std::uint8_t { both, api, core };
 std::string_view to_string(node_role role);
 
-struct cluster_settings {
-  bool create = false;                 ///< make this folder the first member of a new cluster
-  std::string join, join_file;         ///< an invitation, or a file that holds one
-  bool recover = false;                ///< continue alone after the majority was lost for good
-  std::string name;                    ///< of this member; empty: the host name
-  std::vector<std::string> tags;       ///< KEY:VALUE, most significant first
-  std::uint64_t replication = 3;       ///< copies on different members
-  std::uint64_t max_storage = 0;       ///< bytes of replicas on this member; 0: only the disk limits them
-  std::int64_t failure_grace = 600;    ///< seconds before the replicas of a failed member are replaced
-  std::int64_t election_timeout = 500; ///< milliseconds
-};
-
 struct node_options {
   std::string data;                       ///< folder of everything the node has
   std::string api = "127.0.0.1:3004";     ///< dashboard, API
@@ -75,12 +63,7 @@ struct node_options {
   bool ffs_share_address = false;        ///< new instances get none: the node's pays for them
   /// attoFIL that the node sends to the address of each new instance.
   token_amount ffs_first_funds{250'000'000'000'000'000ull};
-  cluster_settings cluster;
-  std::string gateway_url;       ///< of the gateway listener, as clients reach it; empty: its address
-  std::string auth_url;          ///< of a `weir auth-server` that checks the tokens which this node does not know
-  std::uint64_t auth_cache = 10; ///< seconds for which an answer of `auth_url` is reused
-  bool accounts_only = false;    ///< set by `weir auth-server`
-  std::map<std::string, std::map<std::string, std::string>> jobs; ///< by name; in the configuration file only
+
   bool gateway_public = false; ///< public roots and DNSLink hosts are served without a token
   std::string dht = "auto";    ///< auto, client, server or off
   std::string routers, ipni;   ///< URLs separated by commas, or "none"; empty selects the default

@@ -92,8 +92,6 @@ public:
   /// What is wrong with it is its answer when the group was written.
   void add(transaction t, unix_ms now);
   std::size_t size() const; ///< transactions
-  /// The outcome that the transaction added last will have if the group is written.
-  const result<committed_ptr>& last() const;
 
 private:
   friend class record_store;
@@ -176,7 +174,6 @@ public:
   result<std::vector<damage>> check(std::size_t limit = 1000) const;
 
 private:
-  friend class copy_source;
   struct impl;
   explicit record_store(std::unique_ptr<impl> parts);
   status write(transaction_group::impl& group);

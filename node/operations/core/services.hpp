@@ -30,11 +30,8 @@ class summary_cache;
 class tally;
 class watch_service;
 struct account_services;
-struct cluster_services;
-struct dataset_services;
 struct ipfs_services;
 struct routing_services;
-struct s3_services;
 
 struct node_figures {
   std::string network;
@@ -86,10 +83,7 @@ struct services {
   // Each is defined with its operations, so that a change to one does not rebuild all others.
   std::shared_ptr<ipfs_services> ipfs;
   std::shared_ptr<routing_services> routing;
-  std::shared_ptr<cluster_services> cluster;
-  std::shared_ptr<dataset_services> datasets;
   std::shared_ptr<account_services> accounts;
-  std::shared_ptr<s3_services> s3;
 
   // These belong to the HTTP thread.
   caf::event_based_actor* self = nullptr; ///< sends that thread's requests to actors
