@@ -43,23 +43,22 @@ std::vector<std::pair<std::string, definitions>> commands_by_task() {
   std::vector<std::pair<std::string, definitions>> tasks{
       {"Run a node",
        {{"node, demo, devnet", "Start a node, a demo or a simulated network"},
-        {"doctor, watch, store", "Check the set-up, follow events, check the blocks"}}},
+        {"doctor, watch, store", "Check the set-up, follow events, check the blocks"},
+        {"user, token, ffs, s3", "Manage users, tokens, tenants and S3 keys"}}},
       {"Store and read files",
        {{"add, rm, bucket, pin", "Add, remove, group and pin files and folders"},
         {"ls, cat, get", "List, print or download them"},
-        {"status, explain", "Show their deals and what they are waiting for"},
-        {"offload, restore", "Delete the local copy, or retrieve it again"}}},
-      {"Store large data sets",
-       {{"prep", "Prepare a folder as CARs with an index"},
-        {"search, retrieve", "Find and download its files by path"}}},
+        {"collection, sync", "Keep them under paths, and upload what changed"},
+        {"prep, search, retrieve", "Prepare a large data set, and read it by path"},
+        {"dag, cid, commp, car", "Work with DAGs and CARs, mostly without a node"}}},
       {"Manage deals and funds",
-       {{"deal, provider, piece", "Inspect deals, storage providers and pieces"},
-        {"estimate, wallet", "Estimate costs, manage addresses and keys"}}},
-      {"Join the IPFS network", {{"swarm, peering, public", "Manage peers, and choose what they may fetch"}}},
-      {"Share the node", {{"user, token, ffs", "Manage users, tokens and tenants (FFS instances)"}}},
-      {"Work with CARs and DAGs",
-       {{"dag", "Import, export and inspect DAGs"},
-        {"cid, commp, car, offline", "Prepare and verify data without a node"}}}};
+       {{"status, explain, estimate", "Show deals, what they wait for and their cost"},
+        {"offload, restore", "Delete the local copy, or retrieve it again"},
+        {"deal, provider, piece", "Inspect deals, storage providers and pieces"},
+        {"wallet, offline", "Manage addresses and keys, prepare offline deals"}}},
+      {"Join the IPFS network",
+       {{"swarm, peering, public", "Manage peers, and choose what they may fetch"},
+        {"name, routing", "Publish and resolve names, find providers"}}}};
   std::set<std::string> others;
   for (const auto& c : commands())
     others.insert(c.name.substr(0, c.name.find(' ')));

@@ -156,7 +156,8 @@ def main() -> int:
     with scratch(keep_on_failure=False) as folder:
         memory = fetch_memory(folder, given.size, given.runs)
     name = f"memory while fetching {given.size} GiB"
-    print(json.dumps({"name": name, "weir": memory, "unit": "MiB", "floor": 256}) if given.json else f"{name}: {memory:.0f} MiB (under 256)")
+    print(json.dumps({"name": name, "weir": memory, "unit": "MiB", "floor": 256}) if given.json
+          else f"{name}: {memory:.0f} MiB (under 256)")
     return int(missed or memory >= 256)
 
 
