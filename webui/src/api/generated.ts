@@ -322,6 +322,52 @@ export type DagNode = {
   links: DagLink[]
 }
 
+export type Dataset = {
+  id: string
+  name: string
+  owner: string
+  path: string
+  dealSize: number
+  minSize: number
+  maxSize: number
+  skipUnreadable: boolean
+  public: boolean
+  created: number
+  state: 'active' | 'paused' | 'failed' | 'completed' | 'removed'
+  problem: Problem
+  scan: number // 1, and one more for each rescan.
+  scanned: boolean // Whether the scan is complete, so that the totals are final.
+  generations: number // CARs planned.
+  generated: number // CARs written.
+  files: number
+  bytes: number
+  bytesGenerated: number
+  skipped: number // Paths that the current scan left out.
+  index: string // The root of the index; empty until the first preparation completes.
+}
+
+export type DatasetEntry = {
+  path: string
+  type: 'file' | 'dir' | 'symlink'
+  size: number // Of a folder: all files below it.
+  target?: string // Of a symbolic link.
+}
+
+export type DatasetEntryDetails = {
+  path: string
+  type: 'file' | 'dir' | 'symlink'
+  size: number // Of a folder: all files below it.
+  target?: string // Of a symbolic link.
+  dataset: string // The data set's name.
+  sources: {
+    cid: string // The root of a CAR.
+    selector: string // The UnixFS path below that root.
+    offset: number
+    length: number
+    node: string // The CID of this part of a file.
+  }[]
+}
+
 export type Deal = {
   uuid: string
   piece: string
@@ -568,6 +614,21 @@ export type FoundEntry = {
   encodedPath?: string
 }
 
+export type Generation = {
+  index: number
+  state: 'waiting' | 'generating' | 'paused' | 'failed' | 'completed'
+  worker: string
+  scan: number
+  files: number // Files that end in this CAR.
+  bytes: number
+  dataCid: string
+  pieceCid: string
+  pieceSize: number
+  carSize: number
+  content: string
+  problem: Problem
+}
+
 export type HotConfig = {
   enabled: boolean
   allowUnfreeze: boolean
@@ -653,6 +714,22 @@ export type Invitation = {
   expires: number
   quota: number
   claimedBy: string
+}
+
+export type IpnsKey = {
+  label: string
+  name: string // The IPNS name that the key signs.
+}
+
+export type IpnsRecord = {
+  name: string
+  value: string // The path that the name points to.
+  sequence: number
+  expires: number
+  ttl: number // Seconds for which a resolver may cache the record.
+  renewed: boolean // Whether this node signs the record again before it expires.
+  record: string // The signed record.
+  peers?: number // After publishing: the DHT peers and HTTP routers that accepted the record.
 }
 
 export type Job = {
@@ -777,6 +854,16 @@ export type MultipartUploadWithParts = {
   parts: Part[]
 }
 
+export type NewS3Key = {
+  accessKey: string
+  owner: string
+  name: string
+  readOnly: boolean
+  created: number
+  expires: number // 0 is never.
+  secretKey: string // Shown only once.
+}
+
 export type Node = {
   version: string
   network: string
@@ -816,6 +903,12 @@ export type Part = {
   size: number
   etag: string // The MD5 of the part's bytes.
   modified: number
+}
+
+export type PeerRoute = {
+  id: string
+  addresses: string[]
+  source: string // dht, or the URL of the HTTP router that knew the peer.
 }
 
 export type Peering = {
@@ -907,6 +1000,15 @@ export type Placement = {
   offset: number
   length: number
   root: string
+}
+
+export type PreparationWorker = {
+  id: string
+  step: 'idle' | 'scanning' | 'generating' | 'indexing' | 'removing'
+  dataset: string
+  generation: number
+  bytes: number // Read so far for that generation.
+  updatedAt: number // When a busy worker last reported progress.
 }
 
 export type Problem = {
@@ -1039,6 +1141,15 @@ export type Retrieval = {
   ended: number
   updated: number
   err: ErrCause
+}
+
+export type S3Key = {
+  accessKey: string
+  owner: string
+  name: string
+  readOnly: boolean
+  created: number
+  expires: number // 0 is never.
 }
 
 export type Scheduler = {
