@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """clang-tidy passes on new C++ files. Usage: clang_tidy.py [BUILD_FOLDER [PATH_PREFIX...]]
 
-Parsing CAF or GoogleTest costs far more than parsing a source file, so the new files of one folder are checked as one
-unity batch with the flags of the build. A clean result is cached under the hash of the preprocessed batch.
+Parsing CAF or GoogleTest costs far more than parsing a source file, so the new files of neighbouring folders are checked
+as one unity batch with the flags of the build. A batch whose folders clash in their file-local names is split. Results
+are cached under the hash of the preprocessed batch.
 """
 import collections
 import concurrent.futures
@@ -18,9 +19,11 @@ import sys
 from common import ROOT, finish, new_files, relative
 
 CLANG, TIDY = "clang++-19", "clang-tidy-19"
+MAX_BATCH = 48  # files; a larger folder is a batch of its own
 BUILD = ROOT / (sys.argv[1] if len(sys.argv) > 1 else "build/release")
 CAPNP_SHIM = BUILD / "lint/capnp_shim.hpp"
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME", pathlib.Path.home() / ".cache")) / "weir/clang-tidy"
+HUGE_PAGES = {"GLIBC_TUNABLES": "glibc.malloc.hugetlb=1", **os.environ}  # a third of the time goes to page faults without them
 SETUP = subprocess.run([TIDY, "--version"], capture_output=True, check=True).stdout + (ROOT / ".clang-tidy").read_bytes()
 
 
@@ -37,35 +40,52 @@ def build_flags():
 
 
 def make_batches(files):
-    """Returns (flags, files) pairs. A file that the build does not compile gets the flags of its nearest neighbour."""
+    """Returns (flags, folders) pairs. A file that the build does not compile gets the flags of its nearest neighbour."""
     flags = build_flags()
     batches = collections.defaultdict(list)
     for path in files:
         neighbour = path if path in flags else max(flags, key=lambda other: len(os.path.commonpath([path, other])))
         is_program = re.search(r"\b(main|LLVMFuzzerTestOneInput)\(", path.read_text())
         batches[flags[neighbour], path if is_program else path.parent].append(path)
-    return [(key[0], members) for key, members in batches.items()]
+    merged = collections.defaultdict(list)
+    for (own_flags, place), members in sorted(batches.items()):
+        open_batches = merged[own_flags, place if place.is_file() else relative(place).split("/")[0]]
+        if not open_batches or sum(map(len, open_batches[-1])) + len(members) > MAX_BATCH:
+            open_batches.append([])
+        open_batches[-1].append(members)
+    return [(key[0], folders) for key, group in merged.items() for folders in group]
 
 
-def findings(number, flags, files):
+def findings(number, flags, folders):
+    def by_halves():
+        half = len(folders) // 2
+        return "".join(findings(number, flags, part) for part in (folders[:half], folders[half:]))
+
+    files = [path for folder in folders for path in folder]
     names = [relative(path) for path in files]
     batch = BUILD / f"lint/batch_{number}.cpp"
     batch.write_text("".join(f'#include "{name}" // NOLINT(bugprone-suspicious-include)\n' for name in names))
-    flags = ["-std=c++20", "-w", *flags]
-    text = subprocess.run([CLANG, *flags, "-E", "-P", batch], capture_output=True, check=False).stdout
+    options = ["-std=c++20", "-w", "-ferror-limit=1", *flags]
+    text = subprocess.run([CLANG, *options, "-E", "-P", batch], capture_output=True, check=False).stdout
     sources = b"".join(path.read_bytes() for path in files)  # NOLINT comments are not in the preprocessed text
     passed = CACHE / hashlib.sha256(SETUP + sources + text.replace(bytes(ROOT), b"")).hexdigest()
     if passed.exists():
-        return None
+        return ""
+    clashes = passed.with_suffix(".clashes")
+    if clashes.exists():
+        return by_halves()
     if b"namespace capnp" in text:
-        flags += ["-include", CAPNP_SHIM]
+        options += ["-include", CAPNP_SHIM]
     only_these = "/(" + "|".join(map(re.escape, names)) + ")$"
     done = subprocess.run([TIDY, "--quiet", f"--config-file={ROOT}/.clang-tidy", f"--header-filter={only_these}", batch,
-                           "--", *flags], capture_output=True, text=True, check=False)
+                           "--", *options], capture_output=True, text=True, check=False, env=HUGE_PAGES)
+    if len(folders) > 1 and "[clang-diagnostic-error]" in done.stdout:
+        clashes.touch()
+        return by_halves()
     if done.returncode != 0:
         return done.stdout or done.stderr
     passed.touch()
-    return None
+    return ""
 
 
 CACHE.mkdir(parents=True, exist_ok=True)
