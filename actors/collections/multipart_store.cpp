@@ -121,7 +121,8 @@ void multipart_store::unlock(const multipart_upload& upload) {
 status multipart_store::discard(const multipart_upload& upload) {
   const auto parts = parts_of(*records_, upload.id);
   auto delete_rows = [&]() -> status {
-    WEIR_CHECK(parts);
+    if (!parts)
+      return parts.error();
     std::vector rows{upload_row(upload, std::nullopt)};
     for (const auto& part : *parts) {
       WEIR_CHECK(ledger_->start_upload(part.holder));
@@ -131,7 +132,8 @@ status multipart_store::discard(const multipart_upload& upload) {
   };
   const auto deleted = delete_rows();
   unlock(upload);
-  WEIR_CHECK(deleted);
+  if (!deleted)
+    return deleted.error();
   for (const auto& part : *parts)
     WEIR_CHECK(release(part.holder));
   return {};

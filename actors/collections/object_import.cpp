@@ -90,7 +90,8 @@ result<cid> write_tree(const records::reader& state, const collection_id& id, bl
   status added;
   auto visit = [&](const records::stored<collection_entry>& entry) { return (added = add(entry.value)).ok(); };
   WEIR_CHECK(state.each<collection_entry>(visit, {records::encode_prefix(id), {}}));
-  WEIR_CHECK(added);
+  if (!added)
+    return added.error();
   WEIR_TRY(const auto root, tree.finish());
   WEIR_CHECK(sink.commit());
   return root.id;

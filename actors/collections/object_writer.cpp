@@ -47,7 +47,8 @@ struct object_writer_state {
   }
 
   result<uploaded> finish_import() {
-    WEIR_CHECK(usable);
+    if (!usable)
+      return usable.error();
     return file->finish();
   }
 
@@ -116,7 +117,8 @@ struct object_writer_state {
   }
 
   result<collection_tree> tree_of(const collection_id& collection) const {
-    WEIR_CHECK(usable);
+    if (!usable)
+      return usable.error();
     WEIR_TRY(auto root, write_tree(*services.d.look(), collection, *services.ledger, id));
     return collection_tree{std::move(root)};
   }

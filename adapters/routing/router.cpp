@@ -174,7 +174,8 @@ result<std::unique_ptr<router>> router::start(caf::actor_system& system, router_
   auto& r = *(started->core_ = std::make_shared<core>(system, std::move(options)));
   status opened;
   r.thread->run([&] { opened = r.open(); });
-  WEIR_CHECK(opened);
+  if (!opened)
+    return opened.error();
   started->actor_ = r.actors->spawn(router_behavior, &r);
   return started;
 }

@@ -46,7 +46,8 @@ struct step_sequence : std::enable_shared_from_this<step_sequence> {
       in_step = true;
       auto started = step(index++, [me = shared_from_this()] { return me->advance(); });
       in_step = false;
-      WEIR_CHECK(started);
+      if (!started)
+        return started.error();
     }
     return {};
   }

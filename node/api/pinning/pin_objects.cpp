@@ -158,7 +158,8 @@ status list_pin_objects(const context& c, const http::query& query, const reply<
       return outcome && pin.value.created.value > filter.after;
     };
     WEIR_CHECK(state->each<service_pin>(visit, {records::encode_prefix(owner), {}}));
-    WEIR_CHECK(outcome);
+    if (!outcome)
+      return outcome.error();
     return json::object({{"count", count}, {"results", std::move(results)}});
   };
   return c.in_background(done, false, read);

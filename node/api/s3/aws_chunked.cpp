@@ -28,7 +28,8 @@ status aws_chunked_decoder::feed(bytes_view data, const body_sink& sink) {
       if (chain_)
         hash_.update(piece);
       sink(piece);
-      if ((left_ -= piece.size()) == 0)
+      left_ -= piece.size();
+      if (left_ == 0)
         stage_ = stage::chunk_end;
       continue;
     }

@@ -70,7 +70,7 @@ result<std::vector<multipart_part>> listed_parts(const pugi::xml_node& root) {
       return s3_error("InvalidPartOrder", "The parts must be listed in ascending order.");
     parts.push_back({static_cast<std::uint32_t>(number), unquoted(element.child_value("ETag")), {}});
     for (const auto& kind : checksum_kinds)
-      if (const std::string value = element.child_value(kind.element.data()); !value.empty())
+      if (const std::string value = element.child_value(std::string{kind.element}.c_str()); !value.empty())
         parts.back().checksum = std::string{kind.element} + ":" + value;
   }
   if (parts.empty())

@@ -55,7 +55,8 @@ status s3_call::read_xml(std::string_view root, bool with_checksum,
                          const std::function<status(const pugi::xml_node&)>& next) const {
   WEIR_TRY(const auto payload, payload_reader::create(request(), payload_hash, chain, with_checksum));
   auto parse = [payload, root, next](const result<std::string>& body) -> status {
-    WEIR_CHECK(body);
+    if (!body)
+      return body.error();
     std::string text;
     WEIR_CHECK(payload->feed(as_bytes(*body), [&](bytes_view piece) { text += as_text(piece); }));
     md5_stream md5;

@@ -228,7 +228,8 @@ result<int> run(context& c) {
   const bool missing = !target && target.error().code == errc::not_found;
   if (missing)
     target = dry_run ? json::value{} : c.node().send("POST", "/collections", one_member("name", c.argument(1)));
-  WEIR_CHECK(target);
+  if (!target)
+    return target.error();
   const auto route = missing && dry_run ? std::string{} : "/collections/" + (*target)["id"].text;
   WEIR_TRY(const auto plan, make_plan(c, route));
 

@@ -71,7 +71,8 @@ public:
       return fatal_;
     });
     workers.finish();
-    WEIR_CHECK(listed);
+    if (!listed)
+      return listed.error();
     WEIR_CHECK(fatal_);
     for (const auto& [link, to] : links)
       WEIR_CHECK(write_link(link, to));

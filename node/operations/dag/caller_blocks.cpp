@@ -137,7 +137,8 @@ result<bool> caller_blocks::is_kept(const cid& id) {
     search_.emplace(records_, scope_, searched_ = id);
   const auto searched = search_->run(*source_);
   search_failed_ = !searched;
-  WEIR_CHECK(searched);
+  if (!searched)
+    return searched.error();
   return search_->found().has_value();
 }
 
