@@ -1,7 +1,5 @@
 #include "actors/retrieval/read_source.hpp"
 
-#include "storage/hash/sha256_many.hpp"
-
 namespace weir {
 
 namespace {
@@ -37,7 +35,7 @@ bool block_cache::get(const cid& id, bytes& out) {
 
 /// Each is read once more for it.
 void read_source::expect(std::span<const cid> ids) {
-  if (from_ != read_from::provider && many_are_much_faster())
+  if (from_ != read_from::provider)
     loose_.expect(ids);
 }
 

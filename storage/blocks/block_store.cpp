@@ -1,6 +1,7 @@
 #include "storage/blocks/block_store_state.hpp"
 #include "storage/blocks/own_pack.hpp"
 #include "storage/hash/block_cid.hpp"
+#include "storage/hash/sha256_many.hpp"
 #include "storage/hash/verify_many.hpp"
 
 #include <algorithm>
@@ -128,19 +129,33 @@ status block_store::get_hashed(std::span<const cid* const> ids, std::span<bytes>
   return {};
 }
 
-void block_store::expect(std::span<const cid> ids) {
+void block_store::state::verify_ahead(std::span<const cid> ids) {
   std::array<bytes, max_expected_blocks> blocks;
   std::vector<named_block> found;
   std::vector<std::uint64_t> copies;
   for (const auto& id : ids.first(std::min(ids.size(), blocks.size())))
-    if (auto& block = blocks[found.size()]; auto copy = state_->read_if_unchecked(id, block)) {
+    if (auto& block = blocks[found.size()]; auto copy = read_if_unchecked(id, block)) {
       found.push_back({&id, block});
       copies.push_back(*copy);
     }
   const auto good = verify_blocks(found);
   for (std::size_t i = 0; i < found.size(); ++i)
     if (good[i])
-      state_->verified.insert(*found[i].id, copies[i]);
+      verified.insert(*found[i].id, copies[i]);
+}
+
+/// With a SHA unit, one helper thread verifies the blocks from the last one backwards, while the reader verifies them
+/// from the first. The hint is dropped while that thread is busy.
+void block_store::expect(std::span<const cid> ids) {
+  if (many_are_much_faster())
+    return state_->verify_ahead(ids);
+  const std::lock_guard lock{state_->ahead_mutex};
+  if (state_->ahead.valid() && state_->ahead.wait_for(std::chrono::seconds{0}) != std::future_status::ready)
+    return;
+  state_->ahead = std::async(std::launch::async, [&store = *state_, left = std::vector(ids.rbegin(), ids.rend())] {
+    for (std::size_t i = 0; i < left.size(); i += 2) // a SHA unit interleaves two streams
+      store.verify_ahead(std::span{left}.subspan(i, std::min<std::size_t>(2, left.size() - i)));
+  });
 }
 
 bool block_store::has(const cid& id) const {

@@ -7,6 +7,8 @@
 #include "storage/blocks/verified_set.hpp"
 #include "storage/blocks/write_group.hpp"
 
+#include <future>
+
 namespace weir {
 
 struct block_store::state {
@@ -23,6 +25,8 @@ struct block_store::state {
   std::mutex compacting;    ///< held by a whole `compact`, before `packing`
   std::mutex listener_mutex;
   damage_listener listener;
+  std::mutex ahead_mutex;
+  std::future<void> ahead; ///< runs `verify_ahead`. It is the last member, so its thread ends before the others go.
 
   state(std::unique_ptr<flatfs> f, std::unique_ptr<pack_set> p, const options& o)
       : files{std::move(f)}, packed{std::move(p)}, group{*files, {o.group_blocks, o.group_bytes}},
@@ -43,6 +47,8 @@ struct block_store::state {
   status read_unchecked(const cid& id, bytes& out) const;
   /// The copy that a read would give, unless that was checked before; its number in `verified`.
   std::optional<std::uint64_t> read_if_unchecked(const cid& id, bytes& out) const;
+  /// Verifies the blocks that are not verified yet, so that reading them needs no hash. Ignores damaged ones.
+  void verify_ahead(std::span<const cid> ids);
   status read_loose(const cid& id, bytes& out);
   status read_place(const cid& id, const pack_set::found& where, bytes& out);
   /// From the first pack that has it whole.
