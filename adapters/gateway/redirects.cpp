@@ -34,7 +34,7 @@ std::optional<redirect> parse_rule(const std::vector<std::string_view>& words) {
       || (words.size() == 3 && std::ranges::find(statuses, words[2]) == statuses.end())
       || std::ranges::any_of(words[1], [](unsigned char c) { return c < 0x20 || c == 0x7f; }))
     return std::nullopt;
-  const redirect rule{std::string{words[1]}, words.size() == 3 ? std::stoi(std::string{words[2]}) : 301};
+  redirect rule{std::string{words[1]}, words.size() == 3 ? std::stoi(std::string{words[2]}) : 301};
   constexpr std::array<std::string_view, 4> schemes{"http://", "https://", "ipfs://", "ipns://"};
   const bool is_url = std::ranges::any_of(schemes, [&](std::string_view s) { return rule.target.starts_with(s); });
   if (!rule.target.starts_with('/') && !(is_url && rule.is_external()))
