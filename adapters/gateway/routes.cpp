@@ -63,7 +63,7 @@ public:
     if (request_.wanted == format::ipns_record)
       return refuse(fail(errc::unsupported, "Only /ipns/NAME has an IPNS record."), 406);
     const auto root = cid::parse(r.capture("cid"));
-    root ? authorize(*root) : refuse(root.error());
+    root ? authorize(*root) : refuse(client_ || !website_.empty() ? root.error() : client_.error());
   }
 
 private:

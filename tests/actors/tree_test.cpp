@@ -36,9 +36,10 @@ struct actor_table : domain_fixture {
 TEST_F(actor_table, the_api_role_follows_the_chain_but_has_no_buckets_deals_or_ffs) {
   options.core = false;
   start();
-  EXPECT_EQ(names(), (std::vector<std::string>{"timer", "ticker", "alert_log", "wallet", "restorer", "evictor",
-                                               "block_repairer", "copy_checker", "chain_watcher", "retriever",
-                                               "block_importer", "keeper", "content", "eraser"}));
+  EXPECT_EQ(names(),
+            (std::vector<std::string>{"timer", "ticker", "alert_log", "wallet", "restorer", "evictor", "block_repairer",
+                                      "copy_checker", "chain_watcher", "retriever", "block_importer", "keeper",
+                                      "content", "collection_editor", "object_store", "dataset_reader", "eraser"}));
   EXPECT_FALSE(domain_tree.bucket_creator);
   EXPECT_FALSE(domain_tree.deal_tracker);
   EXPECT_FALSE(domain_tree.ffs);
