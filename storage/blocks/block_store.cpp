@@ -129,8 +129,7 @@ status block_store::get_hashed(std::span<const cid* const> ids, std::span<bytes>
   return {};
 }
 
-void block_store::state::verify_ahead(std::span<const cid> ids) {
-  std::array<bytes, max_expected_blocks> blocks;
+void block_store::state::verify_ahead(std::span<const cid> ids, std::span<bytes> blocks) {
   std::vector<named_block> found;
   std::vector<std::uint64_t> copies;
   for (const auto& id : ids.first(std::min(ids.size(), blocks.size())))
@@ -147,14 +146,16 @@ void block_store::state::verify_ahead(std::span<const cid> ids) {
 /// With a SHA unit, one helper thread verifies the blocks from the last one backwards, while the reader verifies them
 /// from the first. The hint is dropped while that thread is busy.
 void block_store::expect(std::span<const cid> ids) {
-  if (many_are_much_faster())
-    return state_->verify_ahead(ids);
+  if (many_are_much_faster()) {
+    std::array<bytes, max_expected_blocks> blocks;
+    return state_->verify_ahead(ids, blocks);
+  }
   const std::lock_guard lock{state_->ahead_mutex};
   if (state_->ahead.valid() && state_->ahead.wait_for(std::chrono::seconds{0}) != std::future_status::ready)
     return;
   state_->ahead = std::async(std::launch::async, [&store = *state_, left = std::vector(ids.rbegin(), ids.rend())] {
-    for (std::size_t i = 0; i < left.size(); i += 2) // a SHA unit interleaves two streams
-      store.verify_ahead(std::span{left}.subspan(i, std::min<std::size_t>(2, left.size() - i)));
+    for (std::size_t i = 0; i < left.size(); i += store.ahead_buffers.size()) // a SHA unit interleaves two streams
+      store.verify_ahead(std::span{left}.subspan(i), store.ahead_buffers);
   });
 }
 

@@ -7,6 +7,7 @@
 #include "storage/blocks/verified_set.hpp"
 #include "storage/blocks/write_group.hpp"
 
+#include <array>
 #include <future>
 
 namespace weir {
@@ -26,6 +27,7 @@ struct block_store::state {
   std::mutex listener_mutex;
   damage_listener listener;
   std::mutex ahead_mutex;
+  std::array<bytes, 2> ahead_buffers; ///< kept, because a new buffer costs as much as reading into it
   std::future<void> ahead; ///< runs `verify_ahead`. It is the last member, so its thread ends before the others go.
 
   state(std::unique_ptr<flatfs> f, std::unique_ptr<pack_set> p, const options& o)
@@ -48,7 +50,7 @@ struct block_store::state {
   /// The copy that a read would give, unless that was checked before; its number in `verified`.
   std::optional<std::uint64_t> read_if_unchecked(const cid& id, bytes& out) const;
   /// Verifies the blocks that are not verified yet, so that reading them needs no hash. Ignores damaged ones.
-  void verify_ahead(std::span<const cid> ids);
+  void verify_ahead(std::span<const cid> ids, std::span<bytes> blocks);
   status read_loose(const cid& id, bytes& out);
   status read_place(const cid& id, const pack_set::found& where, bytes& out);
   /// From the first pack that has it whole.
