@@ -22,14 +22,15 @@ export function NewPin({ cid: known = '', name: usual = '', fetch: remote = fals
   const line = weir('pin add', [cid.trim() || 'CID'], { direct, name, fetch, origin: fetch && origin.trim(), public: isPublic })
   const { busy, submit } = useSubmit(async () => {
     try {
-      const request = { cid: cid.trim(), mode: direct ? 'direct' : 'recursive', name, public: isPublic }
+      const request = { cid: cid.trim(), mode: direct ? 'direct' : 'recursive', name }
       if (fetch) {
-        await send('POST', '/fetches', { ...request, origins: origin.trim() ? [origin.trim()] : [] })
+        await send('POST', '/fetches', { ...request, public: isPublic, origins: origin.trim() ? [origin.trim()] : [] })
         closeDialog()
         return go(link('pins'))
       }
       const p = await send<Pin>('POST', '/pins', request)
       made?.(p)
+      if (isPublic) await send('POST', '/public-roots', { cid: p.cid })
       pinChanges.value++
       closeDialog()
       say(`Pinned ${plural(p.blocks, 'block')}.`)
