@@ -1,11 +1,9 @@
 #include "storage/blocks/block_store_state.hpp"
 #include "storage/blocks/own_pack.hpp"
 #include "storage/hash/block_cid.hpp"
-#include "storage/hash/sha256_many.hpp"
 #include "storage/hash/verify_many.hpp"
 
 #include <algorithm>
-#include <array>
 
 namespace weir {
 
@@ -89,6 +87,8 @@ status block_store::put(const cid& id, bytes_view block) {
 }
 
 status block_store::read(const cid& id, bytes& out) {
+  if (state_->prefetched.take(id, out))
+    return {};
   // What is on its way into a pack is there next.
   if (state_->small.read(id.multihash(), out))
     return {};
@@ -131,32 +131,21 @@ status block_store::get_hashed(std::span<const cid* const> ids, std::span<bytes>
 
 void block_store::state::verify_ahead(std::span<const cid> ids, std::span<bytes> blocks) {
   std::vector<named_block> found;
-  std::vector<std::uint64_t> copies;
-  for (const auto& id : ids.first(std::min(ids.size(), blocks.size())))
-    if (auto& block = blocks[found.size()]; auto copy = read_if_unchecked(id, block)) {
-      found.push_back({&id, block});
-      copies.push_back(*copy);
+  std::vector<std::pair<bytes*, std::uint64_t>> copies;
+  for (std::size_t i = 0; i < ids.size(); ++i)
+    if (const auto copy = read_if_unchecked(ids[i], blocks[i])) {
+      found.push_back({&ids[i], blocks[i]});
+      copies.emplace_back(&blocks[i], *copy);
+    } else {
+      blocks[i].clear();
     }
   const auto good = verify_blocks(found);
   for (std::size_t i = 0; i < found.size(); ++i)
-    if (good[i])
-      verified.insert(*found[i].id, copies[i]);
+    good[i] ? verified.insert(*found[i].id, copies[i].second) : copies[i].first->clear();
 }
 
-/// With a SHA unit, one helper thread verifies the blocks from the last one backwards, while the reader verifies them
-/// from the first. The hint is dropped while that thread is busy.
 void block_store::expect(std::span<const cid> ids) {
-  if (many_are_much_faster()) {
-    std::array<bytes, max_expected_blocks> blocks;
-    return state_->verify_ahead(ids, blocks);
-  }
-  const std::lock_guard lock{state_->ahead_mutex};
-  if (state_->ahead.valid() && state_->ahead.wait_for(std::chrono::seconds{0}) != std::future_status::ready)
-    return;
-  state_->ahead = std::async(std::launch::async, [&store = *state_, left = std::vector(ids.rbegin(), ids.rend())] {
-    for (std::size_t i = 0; i < left.size(); i += store.ahead_buffers.size()) // a SHA unit interleaves two streams
-      store.verify_ahead(std::span{left}.subspan(i), store.ahead_buffers);
-  });
+  state_->prefetched.expect(ids);
 }
 
 bool block_store::has(const cid& id) const {
@@ -174,6 +163,8 @@ result<std::uint64_t> block_store::measure(const cid& id) {
 }
 
 status block_store::remove(const cid& id) {
+  bytes unused;
+  state_->prefetched.take(id, unused);
   state_->verified.erase(id.multihash());
   WEIR_TRY(auto places, state_->packed->places(id.multihash()));
   for (const auto& where : places)
@@ -183,11 +174,12 @@ status block_store::remove(const cid& id) {
 }
 
 status block_store::check(const cid& id) {
+  bytes block;
+  state_->prefetched.take(id, block); // the copy on the disk is what counts
   state_->verified.erase(id.multihash());
   WEIR_TRY(auto places, state_->packed->places(id.multihash()));
   for (const auto& where : places)
     state_->verified.erase(id.multihash(), number_of(where.place));
-  bytes block;
   return get(id, block);
 }
 

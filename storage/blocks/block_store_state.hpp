@@ -1,14 +1,13 @@
 #pragma once
 // What a block store is made of (internal to storage/blocks): the order in
 // which a block is looked for, checked and put aside.
+#include "storage/blocks/block_prefetcher.hpp"
 #include "storage/blocks/block_store.hpp"
 #include "storage/blocks/pack_group.hpp"
 #include "storage/blocks/pack_set.hpp"
 #include "storage/blocks/verified_set.hpp"
 #include "storage/blocks/write_group.hpp"
-
-#include <array>
-#include <future>
+#include "storage/hash/sha256_many.hpp"
 
 namespace weir {
 
@@ -26,9 +25,9 @@ struct block_store::state {
   std::mutex compacting;    ///< held by a whole `compact`, before `packing`
   std::mutex listener_mutex;
   damage_listener listener;
-  std::mutex ahead_mutex;
-  std::array<bytes, 2> ahead_buffers; ///< kept, because a new buffer costs as much as reading into it
-  std::future<void> ahead; ///< runs `verify_ahead`. It is the last member, so its thread ends before the others go.
+  /// The last member, so that its thread ends before the others are destroyed. A SHA unit interleaves two streams.
+  block_prefetcher prefetched{std::bind_front(&state::verify_ahead, this),
+                              many_are_much_faster() ? max_expected_blocks : 2};
 
   state(std::unique_ptr<flatfs> f, std::unique_ptr<pack_set> p, const options& o)
       : files{std::move(f)}, packed{std::move(p)}, group{*files, {o.group_blocks, o.group_bytes}},
@@ -49,7 +48,7 @@ struct block_store::state {
   status read_unchecked(const cid& id, bytes& out) const;
   /// The copy that a read would give, unless that was checked before; its number in `verified`.
   std::optional<std::uint64_t> read_if_unchecked(const cid& id, bytes& out) const;
-  /// Verifies the blocks that are not verified yet, so that reading them needs no hash. Ignores damaged ones.
+  /// Reads and verifies the blocks that are not verified yet. Leaves the others, and damaged ones, empty.
   void verify_ahead(std::span<const cid> ids, std::span<bytes> blocks);
   status read_loose(const cid& id, bytes& out);
   status read_place(const cid& id, const pack_set::found& where, bytes& out);

@@ -101,10 +101,13 @@ status file_reader::seek(std::uint64_t offset) {
 /// Who has read a few blocks in a row will want the next ones; a short range pays for no more than it reads.
 void file_reader::expect_from(level& at, std::size_t child) {
   constexpr std::size_t few = 4;
-  if (++in_a_row_ <= few || child < at.expected)
+  // Half a window is announced at a time, so that the source is never idle.
+  if (++in_a_row_ <= few || child + max_expected_blocks / 2 < at.expected)
     return;
+  const auto first = std::max(child, at.expected);
   at.expected = std::min(child + max_expected_blocks, at.parent->children.size());
-  source_.expect(std::span{at.parent->children}.subspan(child, at.expected - child));
+  if (first < at.expected)
+    source_.expect(std::span{at.parent->children}.subspan(first, at.expected - first));
 }
 
 status file_reader::to_next_leaf() {
