@@ -7,7 +7,7 @@
 #include "storage/blocks/pack_set.hpp"
 #include "storage/blocks/verified_set.hpp"
 #include "storage/blocks/write_group.hpp"
-#include "storage/hash/sha256_many.hpp"
+#include "storage/commp/kernel.hpp"
 
 namespace weir {
 
@@ -25,9 +25,8 @@ struct block_store::state {
   std::mutex compacting;    ///< held by a whole `compact`, before `packing`
   std::mutex listener_mutex;
   damage_listener listener;
-  /// The last member, so that its thread ends before the others are destroyed. A SHA unit interleaves two streams.
-  block_prefetcher prefetched{std::bind_front(&state::verify_ahead, this),
-                              many_are_much_faster() ? max_expected_blocks : 2};
+  /// The last member, so that its thread ends before the others are destroyed. A group fills the hash kernel's lanes.
+  block_prefetcher prefetched{std::bind_front(&state::verify_ahead, this), commp::best_kernel().width};
 
   state(std::unique_ptr<flatfs> f, std::unique_ptr<pack_set> p, const options& o)
       : files{std::move(f)}, packed{std::move(p)}, group{*files, {o.group_blocks, o.group_bytes}},

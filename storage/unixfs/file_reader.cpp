@@ -101,11 +101,11 @@ status file_reader::seek(std::uint64_t offset) {
 /// Who has read a few blocks in a row will want the next ones; a short range pays for no more than it reads.
 void file_reader::expect_from(level& at, std::size_t child) {
   constexpr std::size_t few = 4;
-  // Half a window is announced at a time, so that the source is never idle.
+  // The next blocks are announced before the last ones are used up, so that the source is never idle.
   if (++in_a_row_ <= few || child + max_expected_blocks / 2 < at.expected)
     return;
   const auto first = std::max(child, at.expected);
-  at.expected = std::min(child + max_expected_blocks, at.parent->children.size());
+  at.expected = std::min(first + max_expected_blocks, at.parent->children.size());
   if (first < at.expected)
     source_.expect(std::span{at.parent->children}.subspan(first, at.expected - first));
 }
