@@ -2,6 +2,7 @@
 #include "actors/support/types.hpp"
 #include "actors/tree.hpp"
 #include "messages/actors/attributes.hpp"
+#include "messages/actors/consensus.hpp"
 #include "messages/actors/datasets.hpp"
 #include "messages/actors/deal_resolution.hpp"
 #include "messages/actors/ipfs.hpp"
@@ -37,6 +38,7 @@ void add_domain_types(caf::actor_system_config& config) {
   config.add_message_types<caf::id_block::weir_signing>();
   config.add_message_types<caf::id_block::weir_ipfs>();
   config.add_message_types<caf::id_block::weir_datasets>();
+  config.add_message_types<caf::id_block::weir_consensus>();
   config.add_message_types<caf::id_block::weir_support>();
   config.add_message_types<caf::id_block::weir_internal>();
   config.add_message_types<caf::id_block::weir_record_writer>();

@@ -1,5 +1,6 @@
 #include "actors/tree.hpp"
 
+#include "actors/cluster/context.hpp"
 #include "actors/content/pins.hpp"
 #include "actors/support/supervisor.hpp"
 #include "messages/support/log.hpp"
@@ -87,6 +88,9 @@ private:
 
   // The rest is for the rows of the table.
 
+  bool clustered() const {
+    return parts.cluster != nullptr;
+  }
   bool makes_deals() const {
     return options.core && parts.chain && parts.carrier && parts.fetcher;
   }
@@ -102,7 +106,8 @@ private:
             .world = parts.world,
             .clock = actors.clock,
             .detach = parts.detach,
-            .stopping = actors.stopping};
+            .stopping = actors.stopping,
+            .cluster = parts.cluster};
   }
 
   copy_check_options check_options() const {

@@ -72,6 +72,7 @@ struct tree_parts {
   bool detach = true; ///< false: everything inline, for deterministic tests
   std::shared_ptr<dag_fetcher> ipfs_network;
   routing::routing_parts routing;
+  std::shared_ptr<cluster::cluster_context> cluster; ///< null on a node that is alone
 };
 
 /// Where an actor runs in a cluster. A single node runs all three kinds.

@@ -11,6 +11,10 @@
 #include <span>
 #include <string>
 
+namespace weir::cluster {
+struct cluster_context;
+}
+
 namespace weir {
 
 struct outside_world {
@@ -43,6 +47,8 @@ struct domain {
   bool detach = true;
   /// Set when the node stops: work in slices is left at the next one.
   std::shared_ptr<std::atomic<bool>> stopping = std::make_shared<std::atomic<bool>>(false);
+  /// Null on a node that is alone. See actors/cluster/context.hpp.
+  std::shared_ptr<cluster::cluster_context> cluster = {};
 
   snapshot look() const { return commits.records->snapshot(); }
   records::record_store& records() const { return *commits.records; }

@@ -70,6 +70,8 @@ constexpr std::array catalogue{
                "The piece is mostly padding and needs approval."},
     error_info{over_budget, "over-budget", 402, 1, failed, true, "The deals would exceed the node's budget."},
     error_info{rate_limited, "rate-limited", 429, 1, busy, false, "Too many attempts have failed. Try again later."},
+    error_info{no_quorum, "no-quorum", 503, 1, disconnected, true,
+               "This member cannot reach a majority of the cluster, so it accepts no writes."},
 };
 static_assert(catalogue.size() == static_cast<std::size_t>(errc_count), "a code without an entry");
 

@@ -60,6 +60,7 @@ enum class errc : std::uint8_t {
   needs_approval,     ///< a piece is mostly padding and waits for the operator
   over_budget,        ///< the deals would exceed the node's budget
   rate_limited,       ///< too many attempts; `limit` has the seconds to wait
+  no_quorum,          ///< this member cannot reach a majority of its cluster
   errc_count          ///< not a code
 };
 

@@ -125,6 +125,13 @@ constexpr std::array kinds{
     event_info{dataset_completed, "dataset.completed", "All CARs of a data set and its index are written."},
     event_info{dataset_failed, "dataset.failed", "A preparation stopped with an error."},
     event_info{dataset_removed, "dataset.removed", "A data set was removed."},
+    event_info{member_joined, "member.joined", "A node became a member of the cluster."},
+    event_info{member_changed, "member.changed", "A member's description changed, or its draining began or ended."},
+    event_info{member_removed, "member.removed", "A member was removed from the cluster."},
+    event_info{member_invited, "member.invited", "An invitation to the cluster was created."},
+    event_info{leader_elected, "leader.elected", "A member became the leader of the cluster."},
+    event_info{payments_paused, "payments.paused", "The cluster was recovered or imported and pays for nothing."},
+    event_info{payments_resumed, "payments.resumed", "The operator allowed payments again."},
 };
 
 } // namespace listed
@@ -137,7 +144,7 @@ constexpr bool kinds_in_order() {
   return true;
 }
 static_assert(kinds_in_order(), "the kinds follow the order of the enumeration");
-static_assert(kinds.back().kind == event_kind::dataset_removed, "a kind without an entry");
+static_assert(kinds.back().kind == event_kind::payments_resumed, "a kind without an entry");
 
 } // namespace
 

@@ -126,6 +126,13 @@ enum class event_kind : std::uint16_t {
   dataset_completed,
   dataset_failed,
   dataset_removed,
+  member_joined,
+  member_changed,
+  member_removed,
+  member_invited,
+  leader_elected,
+  payments_paused,
+  payments_resumed,
 };
 
 struct event_info {

@@ -65,6 +65,12 @@ enum class table_id : std::uint8_t {
   generations = 50,
   dataset_contents = 51,
   skipped_paths = 52,
+  cluster_members = 36,
+  cluster_leader = 37,
+  cluster_identity = 38,
+  cluster_invitations = 39,
+  cluster_keys = 80,
+  cluster_state = 81,
 };
 
 /// Puts `value`, or deletes when there is none.

@@ -1,5 +1,7 @@
 #include "node/config/options.hpp"
 
+#include "node/config/cluster_settings.hpp"
+
 #include <algorithm>
 #include <array>
 #include <set>
@@ -28,7 +30,7 @@ status check_options(const node_options& o) {
     return fail(errc::usage, "The data folder is required. Pass --data DIR.");
   if (o.devnet && !o.chain.empty())
     return fail(errc::usage, "--devnet cannot be combined with --chain: a data folder belongs to one network.");
-  for (const auto& where : {o.api, o.gateway, o.kubo_api, o.s3})
+  for (const auto& where : {o.api, o.gateway, o.kubo_api, o.s3, o.cluster.cluster_api, o.cluster.ipfs_proxy})
     if (!where.empty() && !is_loopback(where) && !o.tls_in_front)
       return fail(
           errc::usage,
@@ -41,6 +43,7 @@ status check_options(const node_options& o) {
                 o.rpc);
   if (o.swarm.empty() && !(o.bootstrap.empty() && o.swarm_announce.empty() && o.allow_peers.empty()))
     return fail(errc::usage, "--bootstrap, --swarm-announce and --allow-peers need --swarm.");
+  WEIR_CHECK(check_cluster_settings(o));
   if (!o.chain_token_file.empty() && o.chain.empty())
     return fail(errc::usage, "--chain-token-file needs --chain.");
   if (o.hot_layer != built_in_layer && !o.hot_layers.contains(o.hot_layer))

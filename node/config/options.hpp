@@ -3,6 +3,7 @@
 // file and the documentation: `settings()` is the whole list. The command
 // line wins over the file; the file over the defaults.
 #include "messages/types/address.hpp"
+#include "messages/types/cluster_settings.hpp"
 #include "messages/types/ids.hpp"
 #include "messages/types/result.hpp"
 #include "messages/types/token_amount.hpp"
@@ -81,6 +82,8 @@ struct node_options {
   std::uint64_t fetch_timeout_s = 60;        ///< without a new block
   std::uint64_t max_fetch_size = 1ull << 40; ///< bytes of one fetched DAG
   bool private_origins = false;              ///< users' fetches may dial private addresses
+
+  cluster::cluster_settings cluster;
 };
 
 struct setting {

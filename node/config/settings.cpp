@@ -3,6 +3,7 @@
 #include "actors/providers/select.hpp"
 #include "messages/types/text.hpp"
 #include "node/cli/units.hpp"
+#include "node/config/cluster_settings.hpp"
 #include "node/config/options.hpp"
 #include "node/config/routing_settings.hpp"
 #include "node/config/swarm_settings.hpp"
@@ -114,6 +115,36 @@ constexpr auto all_settings = std::to_array<setting>({
      [](node_options& o, text t) { return into_dns_server(o.dns_server, t); }},
     {"gateway-public", "", "serve public data and DNSLink websites on --gateway without a token", "off",
      [](node_options& o, text t) { return into_switch(o.gateway_public, t); }},
+    {"cluster", "", "make this data folder, with all its data, the first member of a cluster", "off",
+     [](node_options& o, text t) { return into_switch(o.cluster.create, t); }},
+    {"join", "TOKEN", "join a cluster with a token from `weir cluster invite`; the data folder must be new", "none",
+     [](node_options& o, text t) { return o.cluster.join = trim_spaces(t), status{}; }},
+    {"join-file", "FILE", "file with the token for --join, which keeps it out of the process list", "none",
+     [](node_options& o, text t) { return into_path(o.cluster.join_file, t); }},
+    {"member-name", "NAME", "name of this member of a cluster", "its earlier name, or that of the data folder",
+     [](node_options& o, text t) { return into_member_name(o.cluster.member_name, t); }},
+    {"member-tags", "NAME=VALUE,…", "where this member is, as in region=eu,rack=4; copies are spread over tags", "none",
+     [](node_options& o, text t) { return into_member_tags(o.cluster.tags, t); }},
+    {"election-timeout", "DURATION", "time without a leader after which a member calls an election", "300ms",
+     [](node_options& o, text t) { return into_milliseconds(o.cluster.election_timeout_ms, t, 100, 60'000); }},
+    {"replication", "NUMBER", "members of a cluster that hold a copy of each pin and content", "3",
+     [](node_options& o, text t) { return into_number_between(o.cluster.replication, t, 1, 100); }},
+    {"ack-replicas", "NUMBER", "members that must have an upload before it is acknowledged; at most --replication", "2",
+     [](node_options& o, text t) { return into_number_between(o.cluster.ack_replicas, t, 1, 100); }},
+    {"failure-grace", "DURATION", "how long a member may be down before its data is copied elsewhere", "10m",
+     [](node_options& o, text t) { return into(o.cluster.failure_grace_s, cli::parse_seconds(t)); }},
+    {"repair-rate", "NUMBER", "pins and contents that repair and rebalancing may move per second", "100",
+     [](node_options& o, text t) { return into_number_between(o.cluster.repair_rate, t, 1, 1'000'000); }},
+    {"disk-limit", "SIZE", "size above which the cluster allocates nothing to this member", "the size of the disk",
+     [](node_options& o, text t) { return into(o.cluster.disk_limit, cli::parse_size(t)); }},
+    {"metric-interval", "DURATION", "time between two reports of this member's health and free space", "1s",
+     [](node_options& o, text t) { return into_milliseconds(o.cluster.metric_interval_ms, t, 50, 3'600'000); }},
+    {"cluster-ipfs", "URL", "RPC API of a Kubo daemon that holds this member's cluster pins", "the node's own store",
+     [](node_options& o, text t) { return into_http_url(o.cluster.ipfs_api, t); }},
+    {"cluster-api", "HOST:PORT", "listen address of ipfs-cluster's REST API", "off",
+     [](node_options& o, text t) { return into_address(o.cluster.cluster_api, t); }},
+    {"ipfs-proxy", "HOST:PORT", "listen address of Kubo's RPC API with pins that go to the cluster", "off",
+     [](node_options& o, text t) { return into_address(o.cluster.ipfs_proxy, t); }},
     {"devnet", "", "run a simulated chain and eight providers inside the node", "off",
      [](node_options& o, text t) { return into_switch(o.devnet, t); }},
     {"chain", "URL", "JSON-RPC endpoint of a Lotus node or gateway (http or https)", "none, so no deals are made",
@@ -223,6 +254,7 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
   auto out = hot_layers_in_force(o.hot_layers);
   out.merge(schedulers_in_force(o.schedulers));
   out.merge(swarm_settings_in_force(o));
+  out.merge(cluster_settings_in_force(o.cluster));
   out.merge(routing_settings_in_force(o));
   out.merge(std::map<std::string, std::string>{
       {"data", o.data},

@@ -78,6 +78,12 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::generations, "generations"},
     {table_id::dataset_contents, "dataset-contents"},
     {table_id::skipped_paths, "skipped-paths"},
+    {table_id::cluster_members, "cluster-members"},
+    {table_id::cluster_leader, "cluster-leader"},
+    {table_id::cluster_identity, "cluster-identity"},
+    {table_id::cluster_invitations, "cluster-invitations"},
+    {table_id::cluster_keys, "cluster-keys"},
+    {table_id::cluster_state, "cluster-state"},
 });
 
 } // namespace

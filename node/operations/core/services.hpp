@@ -30,7 +30,9 @@ class summary_cache;
 class tally;
 class watch_service;
 struct account_services;
+struct cluster_services;
 struct ipfs_services;
+struct member_services;
 struct routing_services;
 
 struct node_figures {
@@ -84,6 +86,10 @@ struct services {
   std::shared_ptr<ipfs_services> ipfs;
   std::shared_ptr<routing_services> routing;
   std::shared_ptr<account_services> accounts;
+  // These three are null on a node that is alone.
+  std::shared_ptr<cluster::cluster_context> cluster;
+  std::shared_ptr<member_services> members;       ///< membership, and forwarding to the leader
+  std::shared_ptr<cluster_services> cluster_pins; ///< pins and replicas
 
   // These belong to the HTTP thread.
   caf::event_based_actor* self = nullptr; ///< sends that thread's requests to actors

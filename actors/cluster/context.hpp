@@ -1,0 +1,25 @@
+#pragma once
+// What actors and operations know of the cluster. The pointer to it is null on a node that is alone.
+// Any thread may use it.
+#include "actors/cluster/tables.hpp"
+#include "messages/actors/consensus.hpp"
+#include "messages/types/cluster_settings.hpp"
+
+#include <atomic>
+
+namespace weir::cluster {
+
+struct cluster_context {
+  member_id self;
+  cluster_settings settings;
+  consensus_actor consensus;
+  peer_rpc_actor peers;
+
+  /// Since it started, this member has applied everything that the cluster had committed at some moment after that
+  /// start. Until then a missing record proves nothing, and no bytes may be deleted. It never becomes false again.
+  std::atomic<bool> caught_up{false};
+  /// This member runs the leader-only actors. It is a hint: only the fence is safe.
+  std::atomic<bool> leading{false};
+};
+
+} // namespace weir::cluster
