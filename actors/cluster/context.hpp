@@ -9,11 +9,17 @@
 
 namespace weir::cluster {
 
+struct replication_context;
+
+/// The local table whose key "self" holds the id of this member, for tools that have only the record store.
+inline constexpr const char* member_table = "cluster";
+
 struct cluster_context {
   member_id self;
   cluster_settings settings;
   consensus_actor consensus;
   peer_rpc_actor peers;
+  std::shared_ptr<replication_context> replication; ///< set when the actor tree starts
 
   /// Since it started, this member has applied everything that the cluster had committed at some moment after that
   /// start. Until then a missing record proves nothing, and no bytes may be deleted. It never becomes false again.
