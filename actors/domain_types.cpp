@@ -1,3 +1,4 @@
+#include "actors/cluster/consensus/internal_messages.hpp"
 #include "actors/records/record_writer.hpp"
 #include "actors/support/types.hpp"
 #include "actors/tree.hpp"
@@ -39,6 +40,7 @@ void add_domain_types(caf::actor_system_config& config) {
   config.add_message_types<caf::id_block::weir_ipfs>();
   config.add_message_types<caf::id_block::weir_datasets>();
   config.add_message_types<caf::id_block::weir_consensus>();
+  config.add_message_types<caf::id_block::weir_consensus_internal>();
   config.add_message_types<caf::id_block::weir_support>();
   config.add_message_types<caf::id_block::weir_internal>();
   config.add_message_types<caf::id_block::weir_record_writer>();

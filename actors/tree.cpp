@@ -1,5 +1,6 @@
 #include "actors/tree.hpp"
 
+#include "actors/cluster/consensus/fence.hpp"
 #include "actors/cluster/context.hpp"
 #include "actors/content/pins.hpp"
 #include "actors/support/supervisor.hpp"
@@ -31,7 +32,11 @@ public:
     if (auto pinned = pin_again(*parts.records, *ledger, pins); !pinned)
       spdlog::error("pins: cannot restore the lost pins: {}", to_string(pinned.error()));
     read_table();
-    auto made = spawn_supervisor(system, children_.size(), [this](const auto& relays) { return specs(relays); });
+    auto made = spawn_supervisor(
+        system, children_.size(), [this](const auto& relays) { return specs(relays); }, {}, leadership());
+    if (clustered())
+      caf::anon_send(parts.cluster->consensus,
+                     cluster::watch_leadership{caf::actor_cast<cluster::leadership_listener>(made.supervisor)});
     auto handles = actors;
     handles.supervisor = made.supervisor; // not in `actors`, or the supervisor would keep itself alive
     return handles;
@@ -69,10 +74,29 @@ private:
     std::vector<child_spec> list;
     for (std::size_t i = 0; i < children_.size(); ++i) {
       children_[i].set_handle(relays[i]);
-      list.push_back({actors.started[i].name, [self = shared_from_this(), i] { return self->children_[i].spawn(); }});
+      const bool fenced = clustered() && actors.started[i].placement == actor_placement::leader_only;
+      auto spawn = [self = shared_from_this(), i, fenced] {
+        self->spawning_fenced_ = fenced;
+        return self->children_[i].spawn();
+      };
+      list.push_back({actors.started[i].name, spawn, fenced});
     }
     forward_store_events();
     return list;
+  }
+
+  leadership_hooks leadership() {
+    if (!clustered())
+      return {};
+    auto self = shared_from_this();
+    return {[self](std::uint64_t fence) {
+              self->fence_ = revision{fence};
+              self->term_ended_ = std::make_shared<std::atomic<bool>>(false);
+            },
+            [self](bool running) {
+              self->parts.cluster->leading = running;
+              self->term_ended_->store(!running);
+            }};
   }
 
   /// The stores outlive the actors, so their callbacks hold weak handles.
@@ -100,13 +124,16 @@ private:
   }
 
   domain env() const {
-    return {.commits = {parts.store, parts.records, actors.timer},
+    committer commits{parts.store, parts.records, actors.timer};
+    if (spawning_fenced_)
+      commits.store = cluster::spawn_fence(system, commits, fence_);
+    return {.commits = commits,
             .hub = parts.hub,
             .ticker = actors.ticker,
             .world = parts.world,
             .clock = actors.clock,
             .detach = parts.detach,
-            .stopping = actors.stopping,
+            .stopping = spawning_fenced_ ? term_ended_ : actors.stopping,
             .cluster = parts.cluster};
   }
 
@@ -147,7 +174,10 @@ private:
   std::shared_ptr<piece_shelf> shelf = std::make_shared<piece_shelf>(ledger, parts.pieces);
   std::shared_ptr<transfer_meter> meter = std::make_shared<transfer_meter>(parts.records);
   tree actors;
-  std::vector<child> children_; ///< parallel to `actors.started`
+  std::vector<child> children_;  ///< parallel to `actors.started`
+  bool spawning_fenced_ = false; ///< `env` is called for a leader-only actor of a cluster
+  revision fence_;
+  std::shared_ptr<std::atomic<bool>> term_ended_ = std::make_shared<std::atomic<bool>>(true);
 };
 
 } // namespace

@@ -10,6 +10,7 @@ commit_next after_commit_error(errc code) {
   case errc::conflict:
     return commit_next::at_once;
   case errc::not_leader:
+  case errc::no_quorum:
   case errc::outcome_unknown:
   case errc::timeout:
   case errc::overloaded:
@@ -56,6 +57,11 @@ void committer::failed(caf::scheduled_actor* self, const std::shared_ptr<pending
   work->perhaps_written |= e.code == errc::outcome_unknown;
   if (e.code == errc::disk_full && !work->options.patient && !work->perhaps_written)
     next = commit_next::done;
+  if (e.code == errc::no_quorum && !work->options.patient) {
+    const auto* unknown = "This member lost the majority of the cluster during the write, which may still be applied.";
+    work->done(work->perhaps_written ? fail(errc::outcome_unknown, unknown) : e);
+    return;
+  }
   if (next == commit_next::done) {
     work->done(e);
     return;

@@ -9,11 +9,12 @@ namespace weir {
 
 namespace {
 
-void refuse(const caf::mailbox_element& request, caf::actor_id, bool closed, caf::execution_unit* host) {
+void refuse(const caf::mailbox_element& request, bool leader_only, bool closed, caf::execution_unit* host) {
   if (!request.mid.is_request() || !request.sender)
     return;
-  auto e = closed ? fail(errc::shutting_down, "The node is stopping.")
-                  : fail(errc::overloaded, "This part of the node is restarting; try again.");
+  auto e = closed        ? fail(errc::shutting_down, "The node is stopping.")
+           : leader_only ? fail(errc::not_leader, "This member is not the leader of the cluster. Retry.")
+                         : fail(errc::overloaded, "This part of the node is restarting; try again.");
   request.sender->enqueue(nullptr, request.mid.response_id(), caf::make_message(to_caf(e)), host);
 }
 
@@ -30,7 +31,7 @@ void relay::enqueue(caf::mailbox_element_ptr what, caf::execution_unit* host) {
   if (target)
     target->enqueue(std::move(what), host);
   else
-    refuse(*what, id(), closed, host);
+    refuse(*what, leader_only_, closed, host);
 }
 
 void relay::point_to(caf::strong_actor_ptr target) {

@@ -21,6 +21,8 @@ public:
   const char* name() const override { return "relay"; }
 
   void point_to(caf::strong_actor_ptr target);
+  /// While there is no incarnation, requests get errc::not_leader.
+  void mark_leader_only() { leader_only_ = true; }
   /// For good: nothing is passed on from now.
   void close();
 
@@ -28,6 +30,7 @@ private:
   std::mutex mutex_;
   caf::strong_actor_ptr target_;
   bool closed_ = false;
+  bool leader_only_ = false; ///< set before the handle is used
 };
 
 caf::strong_actor_ptr make_relay(caf::actor_system& system);

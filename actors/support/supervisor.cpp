@@ -2,7 +2,7 @@
 
 #include "actors/support/prepare.hpp"
 #include "actors/support/relay.hpp"
-#include "messages/actors/caf.hpp"
+#include "messages/actors/consensus.hpp"
 #include "messages/support/log.hpp"
 
 #include <deque>
@@ -27,7 +27,7 @@ struct supervisor_state {
 
   void start(std::size_t index) {
     auto& c = children[index];
-    if (stopping || c.running || !c.spec.start)
+    if (stopping || c.running || !c.spec.start || (c.spec.leader_only && (fence == 0 || demoting)))
       return;
     c.running = c.spec.start();
     self->monitor(c.running);
@@ -39,7 +39,12 @@ struct supervisor_state {
       if (children[i].running && children[i].running == d.source) {
         relay_of(children[i].relay_handle).point_to(nullptr);
         children[i].running = nullptr;
-        stopping ? stop_next() : revive(i, d.reason);
+        if (stopping)
+          stop_next();
+        else if (demoting && children[i].spec.leader_only)
+          demote_next();
+        else
+          revive(i, d.reason);
         return;
       }
   }
@@ -61,9 +66,51 @@ struct supervisor_state {
     self->delayed_send(self, c.wait, atom::start_v, index);
   }
 
+  void lead(std::uint64_t next_fence) {
+    if (stopping || std::exchange(wanted_fence, next_fence) == next_fence || demoting)
+      return;
+    demoting = true;
+    hooks.changed(false);
+    for (auto& c : children)
+      if (c.spec.leader_only)
+        relay_of(c.relay_handle).point_to(nullptr);
+    demote_next();
+  }
+
+  /// Ends the last leader-only child; its DOWN brings us back here. Then starts them all if this member leads.
+  void demote_next() {
+    for (auto i = children.size(); i-- > 0;)
+      if (const auto& c = children[i]; c.running && c.spec.leader_only) {
+        self->send_exit(caf::actor_cast<caf::actor>(c.running), caf::exit_reason::user_shutdown);
+        self->delayed_send(self, policy.grace, atom::abort_v, i, c.running->id());
+        return;
+      }
+    demoting = false;
+    fence = wanted_fence;
+    if (fence == 0)
+      return;
+    hooks.before_start(fence);
+    for (std::size_t i = 0; i < children.size(); ++i)
+      if (children[i].spec.leader_only)
+        start(i);
+    hooks.changed(true);
+  }
+
+  /// The fence keeps a child that is stuck from committing, so the next leadership need not wait for it.
+  void abandon(std::size_t index, caf::actor_id id) {
+    auto& c = children[index];
+    if (stopping || !c.running || c.running->id() != id)
+      return;
+    self->send_exit(caf::actor_cast<caf::actor>(c.running), caf::exit_reason::kill);
+    c.running = nullptr;
+    demote_next();
+  }
+
   void stop() {
     if (std::exchange(stopping, true))
       return;
+    if (hooks.changed)
+      hooks.changed(false);
     for (auto& c : children)
       relay_of(c.relay_handle).close();
     next = children.size();
@@ -101,15 +148,19 @@ struct supervisor_state {
   std::size_t next = 0;
   bool stopping = false;
   caf::error give_up;
+  leadership_hooks hooks;
+  std::uint64_t fence = 0, wanted_fence = 0; ///< 0: this member does not lead
+  bool demoting = false;
 };
 
 /// The children run already (or have died: their DOWN comes at once).
-caf::behavior supervise(caf::stateful_actor<supervisor_state>* self, restart_policy policy,
+caf::behavior supervise(caf::stateful_actor<supervisor_state>* self, restart_policy policy, leadership_hooks hooks,
                         std::vector<child_spec> specs, const std::vector<caf::strong_actor_ptr>& relays,
                         const std::vector<caf::strong_actor_ptr>& running) {
   prepare(self);
   auto& state = self->state;
   state.policy = policy;
+  state.hooks = std::move(hooks);
   for (std::size_t i = 0; i < specs.size(); ++i) {
     state.children.push_back({std::move(specs[i]), relays[i], running[i], {}, {}});
     if (running[i])
@@ -120,6 +171,8 @@ caf::behavior supervise(caf::stateful_actor<supervisor_state>* self, restart_pol
   return {
       [self](atom::start, std::size_t index) { self->state.start(index); },
       [self](atom::abort, std::size_t index) { self->state.kill(index); },
+      [self](atom::abort, std::size_t index, caf::actor_id id) { self->state.abandon(index, id); },
+      [self](const cluster::leadership& now) { self->state.lead(now.fence.value); },
   };
 }
 
@@ -128,7 +181,7 @@ caf::behavior supervise(caf::stateful_actor<supervisor_state>* self, restart_pol
 supervised
 spawn_supervisor(caf::actor_system& system, std::size_t children,
                  const std::function<std::vector<child_spec>(const std::vector<caf::strong_actor_ptr>&)>& specs,
-                 restart_policy policy) {
+                 restart_policy policy, leadership_hooks hooks) {
   supervised made;
   for (std::size_t i = 0; i < children; ++i)
     made.relays.push_back(make_relay(system));
@@ -136,11 +189,13 @@ spawn_supervisor(caf::actor_system& system, std::size_t children,
   // Here and not in the supervisor's first turn: whoever gets the handles can use them at once.
   std::vector<caf::strong_actor_ptr> running(children);
   for (std::size_t i = 0; i < children; ++i)
-    if (list[i].start) {
+    if (list[i].leader_only) {
+      relay_of(made.relays[i]).mark_leader_only();
+    } else if (list[i].start) {
       running[i] = list[i].start();
       relay_of(made.relays[i]).point_to(running[i]);
     }
-  made.supervisor = system.spawn(supervise, policy, std::move(list), made.relays, running);
+  made.supervisor = system.spawn(supervise, policy, std::move(hooks), std::move(list), made.relays, running);
   return made;
 }
 

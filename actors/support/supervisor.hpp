@@ -9,6 +9,7 @@
 // each child gets EXIT, its DOWN is awaited, after a grace it is killed, then
 // the next. Survives a restart: nothing.
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <vector>
@@ -21,6 +22,7 @@ namespace weir {
 struct child_spec {
   std::string name;
   std::function<caf::strong_actor_ptr()> start; ///< empty: this role does not run it; its relay refuses
+  bool leader_only = false;                     ///< runs only while this member leads its cluster
 };
 
 struct restart_policy {
@@ -29,6 +31,13 @@ struct restart_policy {
   unsigned limit = 8;                     ///< deaths of one child …
   std::chrono::seconds within{60};        ///< … in this time are too many
   std::chrono::milliseconds grace{1'000}; ///< from EXIT to kill
+};
+
+/// The supervisor of a cluster member takes `cluster::leadership` messages. It stops the leader-only children in
+/// reverse order when the fence changes, and starts them when all have ended and this member leads.
+struct leadership_hooks {
+  std::function<void(std::uint64_t fence)> before_start;
+  std::function<void(bool running)> changed; ///< after the start, and before the stop
 };
 
 struct supervised {
@@ -41,6 +50,6 @@ struct supervised {
 supervised
 spawn_supervisor(caf::actor_system& system, std::size_t children,
                  const std::function<std::vector<child_spec>(const std::vector<caf::strong_actor_ptr>&)>& specs,
-                 restart_policy policy = {});
+                 restart_policy policy = {}, leadership_hooks hooks = {});
 
 } // namespace weir

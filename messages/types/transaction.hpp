@@ -71,6 +71,7 @@ enum class table_id : std::uint8_t {
   cluster_invitations = 39,
   cluster_keys = 80,
   cluster_state = 81,
+  cluster_payments = 82,
 };
 
 /// Puts `value`, or deletes when there is none.

@@ -1,4 +1,5 @@
 #include "node/cli/datasets/commands.hpp"
+#include "node/cli/commands/cluster.hpp"
 #include "node/cli/commands/collections.hpp"
 #include "node/cli/commands/ipfs.hpp"
 #include "node/cli/commands/routing.hpp"
@@ -27,6 +28,7 @@ constexpr std::array command_groups{
     user_commands,
     ipfs_commands,
     routing_commands,
+    membership_commands,
     ffs_commands,
     devnet_commands,
     cid_commands,

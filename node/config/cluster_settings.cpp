@@ -32,8 +32,8 @@ status into_member_tags(std::map<std::string, std::string>& tags, const std::str
   for (const auto& item : cli::split_at(text, ',')) {
     const auto tag = trim_spaces(item);
     const auto equals = tag.find('=');
-    if (equals == std::string_view::npos || !is_member_label(tag.substr(0, equals)) ||
-        !is_member_label(tag.substr(equals + 1)))
+    if (equals == std::string_view::npos || !is_member_label(tag.substr(0, equals))
+        || !is_member_label(tag.substr(equals + 1)))
       return fail(errc::invalid_argument,
                   "A tag must be NAME=VALUE, each with 1 to 64 letters, digits, '-', '_' and '.', as in region=eu.",
                   item);

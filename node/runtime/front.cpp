@@ -11,6 +11,7 @@
 #include "node/api/s3/server.hpp"
 #include "node/api/streams/watch.hpp"
 #include "node/operations/accounts/accounts.hpp"
+#include "node/operations/cluster/forwarding.hpp"
 #include "node/operations/core/read_queue.hpp"
 #include "node/operations/ffs/deal_feed.hpp"
 #include "node/operations/ffs/instance_actors.hpp"
@@ -174,6 +175,8 @@ void front::impl::meet(const tree& all, const chain_actor& chain, const std::str
   if (chain)
     listen_to_chain(*host, ear, chain);
   api::forget_old_answers(node);
+  if (node.cluster)
+    api::serve_forwarded_operations(*host, node);
 }
 
 status front::open_doors(const tree& domain, const outside_world& world, const ffs::config_limits& limits,

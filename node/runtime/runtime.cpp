@@ -36,17 +36,25 @@ result<std::unique_ptr<runtime>> runtime::start(node_options options) {
   std::unique_ptr<runtime> out{new runtime{std::make_unique<impl>(std::move(options), std::move(folder))}};
   auto& i = *out->impl_;
   remove_addresses(i.folder.root());
+  i.system = std::make_unique<caf::actor_system>(i.settings);
+  i.running = true;
+  WEIR_TRY(i.wallet_passphrase, wallet_secret(i.options.wallet_key_file));
+  WEIR_CHECK(i.prepare_membership());
   WEIR_CHECK(i.open_storage());
-  WEIR_TRY(i.ipfs, api::ipfs_services::start(i.options, i.folder.root(), i.records, i.blocks));
-  i.start_records();
+  WEIR_CHECK(i.start_ipfs());
+  WEIR_CHECK(i.start_records());
+  filecoin::wipe_memory(i.wallet_passphrase.words.data(), i.wallet_passphrase.words.size());
   WEIR_CHECK(i.bind());
   i.doors->services().ipfs = i.ipfs;
+  i.doors->services().cluster = i.member ? i.member->context() : nullptr;
   WEIR_CHECK(i.open_network());
   WEIR_TRY(i.routing,
            routing_runtime::start(*i.system, i.options, i.folder.root(), i.records, *i.ipfs, i.net->control_url()));
   i.doors->services().routing = i.routing->services;
   WEIR_TRY(i.layers, hot_layers::open(*i.system, i.options.hot_layers, i.records));
   i.grow();
+  if (i.member)
+    i.member->wait_for_leader_actors();
   WEIR_CHECK(i.make_first_token());
   WEIR_CHECK(i.prepare_wallet());
   WEIR_CHECK(i.doors->open_doors(i.domain, i.world, i.config_limits, i.net->chain, i.net->control_url()));
@@ -56,6 +64,8 @@ result<std::unique_ptr<runtime>> runtime::start(node_options options) {
   else if (i.net->exists())
     i.ask_chain_later();
   i.shorten_journal_hourly();
+  if (i.member)
+    i.member->announce(i.addresses(), i.doors->public_url());
   i.say(event_kind::node_started);
   i.folder.keep_reserve(); // first, so that a node that has announced itself can be killed without losing it
   write_addresses(i.folder.root(), i.addresses(), out->swarm_addresses());
@@ -74,23 +84,23 @@ status runtime::impl::open_storage() {
   WEIR_TRY(auto store,
            block_store::open(folder.blocks(), {.small_block = static_cast<std::size_t>(options.small_block)}));
   blocks = std::move(store);
-  WEIR_TRY(auto secret, wallet_secret(options.wallet_key_file));
-  WEIR_TRY(auto ring, filecoin::keystore::open(folder.keys(), secret));
+  WEIR_TRY(auto ring, filecoin::keystore::open(folder.keys(), wallet_passphrase));
   keys = std::make_shared<filecoin::keystore>(std::move(ring));
   blocks->on_damage(
       [](const cid& id, const std::string&) { spdlog::error("block {} is damaged and was quarantined", id.text()); });
   return {};
 }
 
-void runtime::impl::start_records() {
-  system = std::make_unique<caf::actor_system>(settings);
-  running = true;
+status runtime::impl::start_records() {
   watch_hub_options watching;
   watches = watching.counts;
   hub = system->spawn(watch_hub, std::shared_ptr<const records::record_store>{records}, std::move(watching));
-  store = system->spawn(record_store, records, system->spawn<caf::detached>(record_writer, records), hub,
-                        std::function<unix_ms()>{wall_clock}, record_store_options{});
   timer = spawn_timer(*system);
+  WEIR_CHECK(start_cluster());
+  if (!member)
+    store = system->spawn(record_store, records, system->spawn<caf::detached>(record_writer, records), hub,
+                          std::function<unix_ms()>{wall_clock}, record_store_options{});
+  return {};
 }
 
 status runtime::impl::bind() {
@@ -127,6 +137,7 @@ tree_parts runtime::impl::parts_of_tree() const {
   parts.world = world;
   parts.ipfs_network = ipfs->fetcher;
   parts.routing = routing->services->parts;
+  parts.cluster = member ? member->context() : nullptr;
   return parts;
 }
 
@@ -139,7 +150,7 @@ status runtime::impl::make_first_token() {
 }
 
 status runtime::impl::prepare_wallet() {
-  if (!options.devnet || !domain.wallet)
+  if (!options.devnet || !domain.wallet || (member && !member->context()->leading))
     return {};
   WEIR_TRY(auto who, default_wallet(*system, domain.wallet));
   return net->fund(who);
@@ -164,6 +175,8 @@ void runtime::impl::shorten_journal_hourly() {
 void runtime::impl::say(event_kind what) {
   transaction t;
   t.events.push_back({what, "node", {}, {{"version", std::string{version()}}}});
+  if (member)
+    t.events.back().fields.emplace_back("member", member->context()->self);
   (void)ask_and_wait<committed_ptr>(*system, store_end, store, atom::commit_v, std::move(t));
 }
 
@@ -199,14 +212,17 @@ void runtime::stop() {
   if (i.doors)
     i.doors->stop();
   i.routing.reset();
-  i.ipfs->stop();
+  i.member.reset();
+  if (i.ipfs)
+    i.ipfs->stop();
   if (i.layers)
     i.layers->stop();
   if (i.net)
     i.net->stop();
   end_and_wait(*i.system, caf::actor_cast<caf::actor>(i.store), store_end);
   end_and_wait(*i.system, caf::actor_cast<caf::actor>(i.hub), store_end);
-  caf::anon_send_exit(i.timer, caf::exit_reason::user_shutdown);
+  if (i.timer)
+    caf::anon_send_exit(i.timer, caf::exit_reason::user_shutdown);
   i.timer = timer_actor{};
   i.store = record_store_actor{};
   i.hub = watch_hub_actor{};

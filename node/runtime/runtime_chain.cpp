@@ -16,7 +16,9 @@ constexpr std::chrono::milliseconds chain_wait{5'000};
 
 /// A folder belongs to one network for ever; a chain that does not answer yet is asked later.
 status runtime::impl::open_network() {
-  WEIR_TRY(net, network::open(*system, options, folder.root()));
+  if (!net) { // a node that has just joined a cluster has it already
+    WEIR_TRY(net, network::open(*system, options, folder.root()));
+  }
   if (!net->exists())
     return {};
   auto info = net->info(chain_wait);

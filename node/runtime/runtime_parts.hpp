@@ -3,6 +3,7 @@
 #include "actors/records/watch_hub.hpp"
 #include "actors/support/scheduler.hpp"
 #include "actors/tree.hpp"
+#include "node/runtime/cluster/cluster_runtime.hpp"
 #include "node/runtime/front.hpp"
 #include "node/runtime/hot_layers.hpp"
 #include "node/runtime/network.hpp"
@@ -52,10 +53,14 @@ struct runtime::impl {
   std::optional<chain_info> chain; ///< once it has answered
   std::string admin_token;
   bool running = false;
+  filecoin::key_secret wallet_passphrase; ///< only during the start
+  std::optional<cluster::member_file> membership;
+  bool joining = false;
+  std::unique_ptr<cluster::cluster_runtime> member; ///< null on a node that is alone
 
   // runtime.cpp: what is opened at a start, in this order
   status open_storage();
-  void start_records();
+  status start_records();
   status bind();
   void grow();
   tree_parts parts_of_tree() const;
@@ -65,6 +70,10 @@ struct runtime::impl {
   void shorten_journal_hourly();
   void say(event_kind what);
   std::map<std::string, std::string> addresses() const;
+  // runtime_cluster.cpp
+  status prepare_membership();
+  status start_ipfs();
+  status start_cluster();
   // runtime_chain.cpp: whose chain it is
   status open_network();
   status know(const chain_info& info, const tipset& genesis);

@@ -269,6 +269,12 @@ status key_lock::change(const fs::path& folder, const fs::path& own, const key_s
   return next.words.empty() || !fs::exists(own, failed) ? status{} : remove_file(own);
 }
 
+key_lock key_lock::with_key(bytes_view key) {
+  key_lock made;
+  std::copy_n(key.begin(), std::min(key.size(), made.key_.data.size()), made.key_.data.begin());
+  return made;
+}
+
 std::string key_lock::seal(std::string_view name, std::string_view secret) const {
   return to_hex(encrypt(key_, name, as_bytes(secret)));
 }

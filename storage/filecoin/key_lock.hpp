@@ -40,6 +40,9 @@ public:
   static status change(const std::filesystem::path& folder, const std::filesystem::path& own, const key_secret& given,
                        const key_secret& next);
 
+  /// Seals with this key of 32 bytes, which no folder holds.
+  static key_lock with_key(bytes_view key);
+
   /// Text without a newline. What is sealed under one name opens under no other.
   std::string seal(std::string_view name, std::string_view secret) const;
   /// errc::corrupt; wipe what it gives.

@@ -1,6 +1,8 @@
 // Preconditions and before-images, one transaction after the other.
 #include "storage/records/group_impl.hpp"
+#include "storage/replication/transaction_codec.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace weir::records {
@@ -8,8 +10,6 @@ namespace weir::records {
 namespace {
 
 status check_sizes(const transaction& t) {
-  if (t.mutations.empty() && t.events.empty())
-    return fail(errc::invalid_argument, "A transaction must contain at least one mutation or event.");
   if (t.mutations.size() > max_transaction_mutations)
     return fail(errc::too_large, "The transaction has too many mutations.", std::to_string(t.mutations.size()),
                 std::to_string(max_transaction_mutations));
@@ -97,7 +97,19 @@ transaction_group::transaction_group(std::unique_ptr<impl> parts) : impl_{std::m
 transaction_group::~transaction_group() = default;
 
 void transaction_group::add(transaction t, unix_ms now) {
-  impl_->done.push_back(impl_->apply(std::move(t), now));
+  const bool replicated = take_replicated_mark(t);
+  if (!replicated && t.mutations.empty() && t.events.empty()) {
+    impl_->done.emplace_back(
+        fail(errc::invalid_argument, "A transaction must contain at least one mutation or event."));
+    return;
+  }
+  if (replicated) // the time must not go back within the group
+    if (const auto last = std::find_if(impl_->done.rbegin(), impl_->done.rend(), [](auto& d) { return d.ok(); });
+        last != impl_->done.rend())
+      now = std::max(now, (**last)->time);
+  const auto& answer = impl_->done.emplace_back(impl_->apply(std::move(t), now));
+  if (replicated && !answer && !is_deterministic(answer.error()))
+    impl_->closed = answer.error();
 }
 
 std::size_t transaction_group::size() const {

@@ -1,5 +1,6 @@
 #include "actors/deals/tracker/chain_watcher.hpp"
 
+#include "actors/cluster/context.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
@@ -53,6 +54,8 @@ struct chain_watcher_state {
   }
 
   void say(event_kind kind, records::facts fields) {
+    if (d.cluster && !d.cluster->leading) // only the leader's view of the chain affects deals
+      return;
     auto said = std::make_shared<bool>(false);
     auto build = [kind, fields, said](const records::reader&) -> result<transaction_builder> {
       transaction_builder t;

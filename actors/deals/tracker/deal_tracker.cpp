@@ -39,6 +39,12 @@ void tracker_state::start() {
   if (!seen)
     spdlog::error("deal_tracker: cannot read the deal records: {}", to_string(seen.error()));
   follow_log(self, d, state->at(), kinds());
+  if (d.cluster && d.clock->now() != no_epoch) { // a new leader has missed the last head
+    head_changes last;
+    last.changes.emplace_back().at.height = d.clock->now();
+    last.finalized = d.clock->finalized();
+    hear(last);
+  }
 }
 
 std::vector<event_kind> tracker_state::kinds() {

@@ -1,6 +1,7 @@
 #include "node/api/core/idempotency.hpp"
 
 #include "messages/support/log.hpp"
+#include "node/api/core/shared_idempotency.hpp"
 #include "storage/hash/digest.hpp"
 #include "storage/records/codec.hpp"
 
@@ -62,6 +63,8 @@ void forget_hourly(services& node) {
   if (!last || *last == hour)
     return;
   forget_old_answers(node);
+  if (node.cluster)
+    forget_old_shared_keys(node);
   std::vector<records::local_mutation> puts{{swept, "hour", hour}};
   if (auto done = node.commits.records->local_write(puts, records::durability::lazy); !done)
     spdlog::warn("Cannot record the cleanup of idempotency keys: {}", to_string(done.error()));
@@ -88,12 +91,25 @@ void answer_once(call c, std::string_view body, const std::function<void(call)>&
     return c.fail(
         weir::fail(errc::conflict, "The first request with this Idempotency-Key is still running.", std::string{*key}));
   c.once = std::make_shared<idempotent_write>(idempotent_write{std::string{*key}, hash, false});
-  run(c);
+  if (!c.node->cluster)
+    return run(c);
+  claim_shared_key(c, *c.once, reply<std::string>{[c, run](const error* failure, const void* stored) {
+                     if (failure == nullptr && static_cast<const std::string*>(stored)->empty())
+                       return run(c);
+                     auto unclaimed = c;
+                     c.node->busy_keys.erase(busy_key(c, std::exchange(unclaimed.once, nullptr)->key));
+                     failure != nullptr ? unclaimed.fail(*failure)
+                                        : c.x->respond(unpacked(*static_cast<const std::string*>(stored)));
+                   }});
 }
 
 void forget_write(call& c) {
-  if (auto write = std::exchange(c.once, nullptr))
-    c.node->busy_keys.erase(busy_key(c, write->key));
+  const auto write = std::exchange(c.once, nullptr);
+  if (!write)
+    return;
+  c.node->busy_keys.erase(busy_key(c, write->key));
+  if (c.node->cluster)
+    settle_shared_key(c, *write, {}, [] {});
 }
 
 std::string order_of(const call& c) {
@@ -110,6 +126,11 @@ void remember_answer(call c, http::response answer) {
   forget_hourly(*c.node);
   auto write = std::exchange(c.once, nullptr);
   auto key = busy_key(c, write->key);
+  if (c.node->cluster)
+    return settle_shared_key(c, *write, packed(answer), [c, key, response = std::make_shared<http::response>(answer)] {
+      c.node->busy_keys.erase(key);
+      c.x->respond(std::move(*response));
+    });
   idempotent_answer kept{write->key, c.who.owner, write->request_hash, packed(answer), c.node->clock()};
   // An answer that cannot be kept is given all the same: the write has happened.
   std::vector<records::local_mutation> puts{{kept_answers, key, records::encode(kept)}};

@@ -5,9 +5,11 @@
 #include "node/api/streams/blocks.hpp"
 #include "node/api/streams/object_upload.hpp"
 #include "node/api/streams/swarm_watch.hpp"
+#include "node/operations/cluster/forwarding.hpp"
 #include "node/operations/schema/json.hpp"
 
 #include <algorithm>
+#include <charconv>
 
 namespace weir::api {
 
@@ -92,13 +94,26 @@ status start_operation(const operation& op, call c) {
       const auto request = decoded ? input.finish() : decoded.error();
       if (!request)
         return c.fail(request.error());
-      answer_once(c, *body, [&](call ready) { run_operation(op, std::move(ready), request->get()); });
+      answer_once(c, *body,
+                  [&op, request = *request](call ready) { run_operation(op, std::move(ready), request.get()); });
     });
   } else {
     WEIR_TRY(const auto request, input.finish());
     run_operation(op, std::move(c), request.get());
   }
   return {};
+}
+
+/// The newest revision that a read names. The client may have learned it from another member of the cluster.
+revision named_revision(const http::request& r) {
+  revision newest;
+  for (const std::string_view text :
+       {std::string_view{r.header("last-event-id").value_or("")}, std::string_view{r.params.get("from").value_or("")},
+        std::string_view{r.params.get("at").value_or("")}})
+    if (revision named;
+        std::from_chars(text.data(), text.data() + text.size(), named.value).ptr == text.data() + text.size())
+      newest = std::max(newest, named);
+  return newest;
 }
 
 } // namespace
@@ -119,8 +134,11 @@ const operations& all_operations() {
 
 void serve_operation(const operation& op, services& node, const http::exchange_ptr& x) {
   const call c{{{}, &node, node.self}, x};
-  if (const auto started = start_operation(op, c); !started)
-    c.fail(started.error());
+  auto start = [&op, c] {
+    if (const auto started = start_operation(op, c); !started)
+      c.fail(started.error());
+  };
+  node.cluster&& op.verb == "GET" ? await_revision(c, named_revision(x->request()), start) : start();
 }
 
 } // namespace weir::api

@@ -120,7 +120,7 @@ state_listener::behavior_type streaming(state_listener::stateful_pointer<stream_
 }
 
 status open_stream(const call& c, std::optional<revision> after, record_stream what) {
-  if (!c.node->actors.ffs)
+  if (!c.node->actors.ffs && !c.node->cluster)
     return ffs_unavailable();
   open_state_watch request{what.tables, what.prefix, after};
   c.node->watches->host().spawn_patient(streaming, c, std::move(what), std::move(request));

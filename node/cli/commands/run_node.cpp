@@ -8,6 +8,7 @@
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/units.hpp"
 #include "node/config/values.hpp"
+#include "node/runtime/cluster/cluster_runtime.hpp"
 #include "node/runtime/listeners.hpp"
 #include "node/runtime/new_devnet.hpp"
 #include "node/runtime/open_files.hpp"
@@ -95,6 +96,7 @@ result<int> run_node(context& c) {
   allow_open_files();
   log_to_stderr(options.log_level);
   bool lonely = !options.devnet && options.chain.empty();
+  const auto data = options.data;
   WEIR_TRY(auto node, runtime::start(std::move(options)));
   tell(c, node->addresses(), node->swarm_addresses());
   if (lonely)
@@ -105,6 +107,10 @@ result<int> run_node(context& c) {
   wait_for_signal();
   spdlog::info("stopping");
   node->stop();
+  node.reset();
+  if (cluster::needs_restart(data))
+    return fail(errc::compacted, "This member fell behind the journal that the others keep. Start it again: it then "
+                                 "copies their records.");
   return 0;
 }
 

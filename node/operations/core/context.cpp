@@ -29,6 +29,8 @@ epoch context::current_epoch() const {
 status context::run_commit(build_transaction build, std::shared_ptr<const void> value, const completion& done,
                            commit_options options) const {
   auto finish = [value = std::move(value), done](const status& s) { s ? done.succeed(value.get()) : done(s.error()); };
+  if (node->cluster) // a member without a majority answers, instead of keeping the caller waiting
+    options.patient = false;
   node->commits.commit(self, std::move(build), std::move(finish), std::move(options));
   return {};
 }

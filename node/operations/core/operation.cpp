@@ -1,5 +1,7 @@
 #include "node/operations/core/operation.hpp"
 
+#include "node/operations/cluster/forwarding.hpp"
+
 #include <algorithm>
 
 namespace weir::api {
@@ -29,6 +31,7 @@ namespace weir::api {
   X(swarm)                                                                                                             \
   X(name)                                                                                                              \
   X(routing)                                                                                                           \
+  X(member)                                                                                                            \
   X(dataset)                                                                                                           \
   X(dataset_file)                                                                                                      \
   X(wallet)                                                                                                            \
@@ -63,6 +66,7 @@ const operations& core_operations() {
     for (const auto& group : {WEIR_EACH_OPERATION_GROUP(WEIR_GROUP_TABLE_)})
       found.insert(found.end(), group.begin(), group.end());
 #undef WEIR_GROUP_TABLE_
+    forward_leader_operations(found);
     return found;
   }();
   return all;

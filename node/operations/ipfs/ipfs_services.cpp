@@ -46,6 +46,8 @@ result<libp2p::host_options> host_options_of(const node_options& options) {
                                                        : libp2p::security_protocol::noise};
   chosen.agent = "weir/" + std::string{version()};
   chosen.limits.max_connections = options.swarm_connections;
+  if (options.cluster.create) // a transaction of 16 MiB may be on its way in both directions
+    chosen.limits.max_peer_memory = 96U << 20U;
   return chosen;
 }
 

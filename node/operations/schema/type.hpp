@@ -290,9 +290,11 @@ struct type_maker<std::optional<T>> {
 template <class T>
 struct type_maker<patch<T>> {
   static type make() {
-    return {.is = type::kind::patch, .item = &type_of<T>(), .append = [](void* p) -> void* {
-              return &static_cast<patch<T>*>(p)->whole.emplace();
-            }};
+    return {.is = type::kind::patch,
+            .item = &type_of<T>(),
+            .size = [](const void* p) -> std::size_t { return static_cast<const patch<T>*>(p)->whole ? 1 : 0; },
+            .at = [](const void* p, std::size_t) -> const void* { return &*static_cast<const patch<T>*>(p)->whole; },
+            .append = [](void* p) -> void* { return &static_cast<patch<T>*>(p)->whole.emplace(); }};
   }
 };
 

@@ -1,0 +1,311 @@
+#include "actors/cluster/consensus/consensus.hpp"
+
+#include "actors/support/prepare.hpp"
+#include "actors/support/self.hpp"
+#include "messages/support/log.hpp"
+#include "storage/records/transaction_builder.hpp"
+
+#include <caf/typed_response_promise.hpp>
+
+namespace weir::cluster {
+
+namespace {
+
+constexpr std::uint64_t change_timeout_ms = 10'000;
+
+class consensus_state {
+public:
+  explicit consensus_state(consensus_service::pointer self) : self_{self} {}
+  static constexpr const char* name = "consensus";
+  using done_promise = caf::typed_response_promise<nothing>;
+
+  void configure(consensus_parts given) {
+    parts = std::move(given);
+    parts.options.send = [this](const member_id& to, std::string frame) {
+      parts.transport->send(to, std::move(frame));
+    };
+    parts.options.apply = [this](apply_job job) { self_->send(parts.applier, std::move(job)); };
+    parts.options.copy_journal = [this](const member_id& from) { self_->send(parts.applier, copy_job{from}); };
+    core.emplace(parts.options, parts.make_log());
+  }
+
+  status start() {
+    WEIR_CHECK(core->start(parts.loaded));
+    started_ = true;
+    tick();
+    return {};
+  }
+
+  void stop(const caf::error& reason) {
+    core->fail_all(fail(errc::shutting_down, "The node is stopping."));
+    core.reset();
+    parts = {};
+    listeners_.clear();
+    conditions_.clear();
+    self_->quit(reason);
+  }
+
+  /// Advances after the messages that are already in the mailbox, so that their transactions form one proposal.
+  void schedule_advance() {
+    if (!std::exchange(advance_scheduled_, true))
+      self_->send(consensus_service{self_}, atom::flush_v);
+  }
+
+  void advance() {
+    advance_scheduled_ = false;
+    if (!started_)
+      return;
+    core->advance();
+    publish_leadership();
+  }
+
+  void tick() {
+    if (!started_)
+      return;
+    core->tick();
+    publish_members();
+    advance();
+    report_refusal();
+    std::erase_if(conditions_, [](auto& is_answered) { return is_answered(); });
+    self_->delayed_send(consensus_service{self_}, parts.tick_interval, atom::wake_v);
+  }
+
+  void receive(const peer_frame& frame) {
+    if (!started_)
+      return;
+    frame.data ? core->receive(frame.from, *frame.data) : core->disconnected(frame.from);
+    advance();
+  }
+
+  void applied(const apply_report& report) {
+    ++groups_;
+    core->applied(report);
+    if (report.members)
+      publish_members();
+    schedule_advance();
+  }
+
+  void submit(transaction t, replica::commit_handler done) {
+    if (const auto prepared = parts.before_commit(t); !prepared)
+      return done(prepared.error());
+    core->commit(std::move(t), std::move(done));
+    schedule_advance();
+  }
+
+  caf::result<committed_ptr> commit(transaction t) {
+    auto answer = self_->make_response_promise<committed_ptr>();
+    submit(std::move(t), [answer](const result<committed_ptr>& outcome) mutable {
+      outcome ? answer.deliver(*outcome) : answer.deliver(to_caf(outcome.error()));
+    });
+    return answer;
+  }
+
+  caf::result<nothing> sync() {
+    auto answer = self_->make_response_promise<nothing>();
+    core->sync([answer](const result<committed_ptr>& outcome) mutable {
+      outcome ? answer.deliver(nothing{}) : answer.deliver(to_caf(outcome.error()));
+    });
+    schedule_advance();
+    return answer;
+  }
+
+  caf::result<nothing> ready() {
+    if (published_.caught_up)
+      return nothing{};
+    return ready_waiters_.emplace_back(self_->make_response_promise<nothing>());
+  }
+
+  caf::result<nothing> add(member added) {
+    added.joined = parts.options.wall();
+    records::transaction_builder t;
+    t.create(added).say(event_kind::member_joined, added.id, {}, {records::fact("name", added.name)});
+    return change_members(t.take(), added.id, true);
+  }
+
+  caf::result<nothing> remove(const member_id& id) {
+    const auto stored = parts.records->snapshot()->get<member>(id);
+    if (!stored)
+      return to_caf(fail(errc::not_found, "The cluster has no such member.", id));
+    // The transaction requires the other members unchanged, so that two removals cannot both pass this check.
+    records::transaction_builder t;
+    std::size_t voters = 0, alive = 0;
+    for (const auto& peer : core->peers())
+      if (peer.member.id != id) {
+        t.must_be_present<member>(peer.member.id);
+        voters += peer.voter ? 1 : 0;
+        alive += peer.voter && peer.alive ? 1 : 0;
+      }
+    if (2 * alive <= voters)
+      return to_caf(fail(errc::precondition,
+                         voters == 0 ? "The last member of a cluster cannot be removed."
+                                     : "Without this member the cluster would have no majority that is up. Remove the "
+                                       "members that are down first.",
+                         id));
+    t.remove(*stored).say(event_kind::member_removed, id, {}, {records::fact("name", stored->value.name)});
+    return change_members(t.take(), id, false);
+  }
+
+  caf::result<nothing> transfer(member_id to) {
+    if (const auto refused = core->refusal())
+      return to_caf(*refused);
+    const auto peers = core->peers();
+    int best = 0;
+    for (const auto& peer : peers)
+      best = std::max(best, peer.voter && peer.alive ? leader_rank(peer.member) : 0);
+    const auto target = std::ranges::find_if(peers, [&](const peer_state& p) {
+      return p.voter && p.alive && leader_rank(p.member) == best && (to.empty() ? !p.leader : p.member.id == to);
+    });
+    if (target == peers.end())
+      return to_caf(fail(errc::precondition,
+                         "The new leader must be a voter that is up and has the same roles as the present one.", to));
+    to = target->member.id;
+    auto answer = self_->make_response_promise<nothing>();
+    auto has_moved = [this, to, asked_at = std::uint64_t{0}]() mutable {
+      const auto fence = parts.records->snapshot()->get<leader>(records::table_of<leader>::key());
+      if (core->state().leader == to)
+        return fence && fence->value.id == to;
+      if (parts.options.clock() - asked_at >= 1000) {
+        asked_at = parts.options.clock();
+        core->request_transfer(to);
+      }
+      return false;
+    };
+    answer_when(answer, has_moved, "The leadership was not transferred in time.");
+    return answer;
+  }
+
+  status clean() {
+    if (!core->is_removed())
+      return fail(errc::precondition, "The Raft log of a member cannot be deleted. Remove the member first.");
+    started_ = false;
+    core->fail_all(*core->refusal());
+    parts.options.known_members.clear();
+    core.emplace(parts.options, parts.make_log());
+    return parts.delete_log();
+  }
+
+  void subscribe(const leadership_listener& listener) {
+    self_->monitor(listener);
+    self_->send(listeners_.emplace_back(listener), published_);
+  }
+  void unsubscribe(const caf::actor_addr& gone) {
+    std::erase_if(listeners_, [&](const leadership_listener& l) { return l.address() == gone; });
+  }
+
+  record_store_status figures() const {
+    const auto head = parts.records->head();
+    return {head, parts.records->oldest(), core->waiting(), groups_, head.value - parts.loaded.head.value};
+  }
+
+  consensus_parts parts;
+  std::optional<replica> core;
+
+private:
+  /// Answers when the record is committed and the log's configuration has followed it.
+  done_promise change_members(transaction t, const member_id& id, bool present) {
+    auto answer = self_->make_response_promise<nothing>();
+    submit(std::move(t), [this, answer, id, present](const result<committed_ptr>& outcome) mutable {
+      if (!outcome)
+        return static_cast<void>(answer.deliver(to_caf(outcome.error())));
+      auto has_followed = [this, id, present] { return id == parts.options.self || core->is_in_log(id) == present; };
+      answer_when(answer, has_followed, "The change is committed, but the Raft group has not followed it yet.");
+    });
+    return answer;
+  }
+
+  void answer_when(done_promise answer, std::function<bool()> holds, const char* timeout_message) {
+    conditions_.emplace_back([this, answer, holds = std::move(holds), timeout_message,
+                              deadline = parts.options.clock() + change_timeout_ms]() mutable {
+      if (holds())
+        answer.deliver(nothing{});
+      else if (parts.options.clock() > deadline)
+        answer.deliver(to_caf(fail(errc::timeout, timeout_message)));
+      else
+        return false;
+      return true;
+    });
+  }
+
+  void publish_members() {
+    auto reachable = core->reachable_peers();
+    const bool caught_up = core->state().caught_up;
+    if (reachable == reachable_ && caught_up == members_published_ && core->members().size() == member_count_)
+      return;
+    reachable_ = std::move(reachable);
+    members_published_ = caught_up;
+    member_count_ = core->members().size();
+    parts.transport->set_members(reachable_);
+    parts.on_members(reachable_, caught_up ? &core->members() : nullptr);
+  }
+
+  void publish_leadership() {
+    const auto now = core->state();
+    if (now == published_)
+      return;
+    if (now.leader != published_.leader)
+      spdlog::info("cluster: the leader is {}", now.leader.empty() ? "unknown" : now.leader);
+    published_ = now;
+    if (now.caught_up) {
+      parts.on_caught_up();
+      for (auto& waiter : std::exchange(ready_waiters_, {}))
+        waiter.deliver(nothing{});
+    }
+    for (const auto& listener : listeners_)
+      self_->send(listener, now);
+  }
+
+  void report_refusal() {
+    const auto refused = core->refusal();
+    if (const auto text = refused ? to_string(*refused) : std::string{}; std::exchange(refusal_, text) != text)
+      refused ? spdlog::warn("cluster: {}", text) : spdlog::info("cluster: this member accepts writes again");
+  }
+
+  consensus_service::pointer self_;
+  bool started_ = false, advance_scheduled_ = false, members_published_ = false;
+  leadership published_;
+  std::vector<member> reachable_;
+  std::size_t member_count_ = 0;
+  std::string refusal_;
+  std::uint64_t groups_ = 0;
+  std::vector<leadership_listener> listeners_;
+  std::vector<done_promise> ready_waiters_;
+  std::vector<std::function<bool()>> conditions_; ///< each returns true when it has answered its request
+};
+
+consensus_service::behavior_type consensus(self_of<consensus_service, consensus_state> self, consensus_parts parts) {
+  prepare(self);
+  auto* state = &self->state;
+  state->configure(std::move(parts));
+  self->set_exit_handler([state](const caf::exit_msg& exit) { state->stop(exit.reason); });
+  self->set_down_handler([state](const caf::down_msg& down) { state->unsubscribe(down.source); });
+  return {
+      [state](const peer_frame& frame) { state->receive(frame); },
+      [state](atom::commit, transaction& t) { return state->commit(std::move(t)); },
+      [state](const apply_report& report) { state->applied(report); },
+      [state](atom::flush) { state->advance(); },
+      [state](atom::wake) { state->tick(); },
+      [state](atom::start) { return reply(state->start()); },
+      [state](atom::status) { return state->figures(); },
+      [state, self](const fold_log& request) { self->send(state->parts.compactor, request); },
+      [state](wait_until_ready) { return state->ready(); },
+      [state](log_pin& request) { return state->commit(std::move(request.change)); },
+      [state](log_unpin& request) { return state->commit(std::move(request.change)); },
+      [state](const add_peer& request) { return state->add(request.member); },
+      [state](const remove_peer& request) { return state->remove(request.id); },
+      [state](get_state) { return shared_state{state->parts.records->snapshot()}; },
+      [state](get_leader) { return state->core->state(); },
+      [state](wait_for_sync) { return state->sync(); },
+      [state](clean_log) { return reply(state->clean()); },
+      [state](get_peers) { return peer_set{state->core->peers()}; },
+      [state](const transfer_leadership& request) { return state->transfer(request.to); },
+      [state](const watch_leadership& request) { state->subscribe(request.listener); },
+  };
+}
+
+} // namespace
+
+consensus_service spawn_consensus(caf::actor_system& system, consensus_parts parts) {
+  return system.spawn<caf::detached>(consensus, std::move(parts));
+}
+
+} // namespace weir::cluster

@@ -1,0 +1,38 @@
+#pragma once
+// consensus: the Consensus component. In a cluster it also takes the place of the record_store actor.
+//
+// In:  commits and the requests of messages/actors/consensus.hpp; frames from the other members.
+// Out: frames; jobs for the applier; changes of the leadership to its subscribers.
+// Survives a restart: the replicated log. It waits for that log's disk, so it has a thread of its own.
+#include "actors/cluster/consensus/applier.hpp"
+#include "actors/cluster/consensus/replica.hpp"
+
+namespace weir::cluster {
+
+struct consensus_parts {
+  replica_options options; ///< the actor sets `send`, `apply` and `copy_journal`
+  std::function<std::unique_ptr<replicated_log>()> make_log;
+  std::chrono::milliseconds tick_interval{25};
+  apply_report loaded;
+  std::shared_ptr<records::record_store> records;
+  std::shared_ptr<peer_transport> transport;
+  applier_actor applier;
+  caf::typed_actor<caf::reacts_to<fold_log>> compactor;
+
+  /// May add to a transaction before it is proposed, or refuse it.
+  std::function<status(transaction&)> before_commit;
+  /// Gets the peers that may connect, and the members if this one has caught up, whenever either changes.
+  std::function<void(const std::vector<member>& reachable, const std::vector<member>* members)> on_members;
+  std::function<void()> on_caught_up;
+  std::function<status()> delete_log;
+};
+
+/// `atom::start` opens the log.
+using consensus_service =
+    consensus_actor::extend_with<record_store_actor>::extend<caf::replies_to<atom::start>::with<nothing>,
+                                                             caf::reacts_to<peer_frame>, caf::reacts_to<apply_report>,
+                                                             caf::reacts_to<atom::flush>, caf::reacts_to<atom::wake>>;
+
+consensus_service spawn_consensus(caf::actor_system& system, consensus_parts parts);
+
+} // namespace weir::cluster

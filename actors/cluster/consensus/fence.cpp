@@ -1,0 +1,46 @@
+#include "actors/cluster/consensus/fence.hpp"
+
+#include "actors/cluster/consensus/replica.hpp"
+
+#include <caf/typed_event_based_actor.hpp>
+
+namespace weir::cluster {
+
+namespace {
+
+status check_payments(const transaction& t, const records::record_store& store) {
+  for (const auto& e : t.events) {
+    if (e.kind != event_kind::deal_intended && e.kind != event_kind::message_intended)
+      continue;
+    WEIR_TRY(const auto paused, store.snapshot()->find<payment_pause>(payment_pause::key));
+    if (!paused)
+      break;
+    // The committer retries errc::overloaded, so a deal waits. A message may have a user who waits for the answer.
+    return fail(e.kind == event_kind::deal_intended ? errc::overloaded : errc::precondition,
+                "Payments are paused since the " + paused->value.reason
+                    + " of the cluster. Run `weir cluster resume` when no other copy of it is running.");
+  }
+  return {};
+}
+
+record_store_actor::behavior_type fenced_store(record_store_actor::pointer self, record_store_actor store,
+                                               std::shared_ptr<records::record_store> records, revision fence) {
+  return {
+      [self, store, records, fence](atom::commit, transaction& t) -> caf::result<committed_ptr> {
+        if (const auto allowed = check_payments(t, *records); !allowed)
+          return to_caf(allowed.error());
+        add_fence(t, fence);
+        return self->delegate(store, atom::commit_v, std::move(t));
+      },
+      [self, store](const fold_log& request) { self->send(store, request); },
+      [self, store](atom::status) { return self->delegate(store, atom::status_v); },
+  };
+}
+
+} // namespace
+
+record_store_actor spawn_fence(caf::actor_system& system, const committer& unfenced, revision fence) {
+  return system.spawn(fenced_store, unfenced.store, unfenced.records, fence);
+}
+
+} // namespace weir::cluster

@@ -1,0 +1,192 @@
+// The replica's view of the members, the pacing of the state machine, and the duties of the leader.
+#include "actors/cluster/consensus/replica.hpp"
+
+namespace weir::cluster {
+
+namespace {
+
+constexpr std::uint64_t greeting_interval_ms = 200, alive_ms = 2'000;
+constexpr std::uint64_t apply_retry_ms = 500, copy_without_leader_ms = 1'000, transfer_interval_ms = 1'000;
+constexpr std::size_t max_apply_bytes = 1U << 20U;
+
+bool has_member(const std::vector<member>& members, const member_id& id) {
+  return std::ranges::find(members, id, &member::id) != members.end();
+}
+
+} // namespace
+
+status replica::start(const apply_report& state) {
+  if (state.problem)
+    return *state.problem;
+  leader_seen_at_ = options_.clock();
+  applied(state);
+  return log_->start({[this](const member_id& to, const std::string& m) { options_.send(to, frame_kind::raft + m); },
+                      [this](std::uint64_t term) { return fence_entry(term); }});
+}
+
+void replica::receive(const member_id& from, std::string_view frame) {
+  if (frame.empty())
+    return;
+  const auto body = frame.substr(1);
+  auto& peer = greetings_[from];
+  peer.heard = options_.clock();
+  if (frame.front() == frame_kind::raft) {
+    log_->receive(from, body);
+  } else if (frame.front() == frame_kind::greeting) {
+    peer.head.value = records::wire_reader{body}.number();
+  } else if (frame.front() == frame_kind::transfer) {
+    hand_over(member_id{body});
+  } else if (frame.front() == frame_kind::proposal) {
+    if (auto p = records::decode<proposal>(body))
+      accept(*std::move(p));
+  }
+}
+
+void replica::applied(const apply_report& report) {
+  applying_ = false;
+  const bool advanced = report.head != head_ || report.index != applied_index_;
+  apply_again_at_ = advanced && !report.problem ? 0 : options_.clock() + apply_retry_ms;
+  applied_index_ = report.index;
+  applied_term_ = std::max(applied_term_, report.term);
+  head_ = report.head;
+  apply_problem_ = report.problem;
+  if (report.between_entries)
+    log_->applied({report.index, report.head});
+  if (report.members) {
+    members_ = *report.members;
+    fence_ = report.fence;
+  }
+  take_answers(report);
+}
+
+void replica::tick() {
+  log_->tick();
+  const auto now = options_.clock();
+  if (now - greeted_at_ >= greeting_interval_ms) {
+    greeted_at_ = now;
+    records::wire_writer out{std::string{frame_kind::greeting}};
+    out.number(head_.value);
+    const auto frame = out.take();
+    for (const auto& peer : reachable_peers())
+      if (peer.id != options_.self)
+        options_.send(peer.id, frame);
+  }
+  if (log_->state().is_leader)
+    lead();
+  expire_requests();
+}
+
+void replica::advance() {
+  auto log = log_->state();
+  if (!log.leader.empty())
+    leader_seen_at_ = options_.clock();
+  propose(log);
+  append_accepted(log);
+  log = log_->state();
+  start_applying(log);
+  if (log.is_leader && log.commit == log.last && std::exchange(announced_commit_, log.commit) != log.commit)
+    log_->announce_commit();
+}
+
+void replica::start_applying(const log_status& log) {
+  const auto now = options_.clock();
+  if (applying_ || (apply_problem_ && now < apply_again_at_))
+    return;
+  const bool behind_snapshot = log.snapshot.index > applied_index_;
+  if (behind_snapshot ? head_ >= log.snapshot.head : log.commit > applied_index_) {
+    applying_ = true;
+    options_.apply({log.snapshot, log_->read(std::max(applied_index_, log.snapshot.index) + 1, max_apply_bytes)});
+  } else if (behind_snapshot || now - leader_seen_at_ > copy_without_leader_ms) {
+    // The second case is for a leader that joined while this member was down, and so is a stranger to it.
+    start_copying();
+  }
+}
+
+void replica::start_copying() {
+  std::vector<member_id> ahead;
+  for (const auto& [id, peer] : greetings_)
+    if (peer.head > head_ && is_alive(id))
+      ahead.push_back(id);
+  if (ahead.empty() || options_.clock() < apply_again_at_)
+    return;
+  applying_ = true;
+  options_.copy_journal(ahead[copies_++ % ahead.size()]);
+}
+
+void replica::lead() {
+  const auto self = std::ranges::find(members_, options_.self, &member::id);
+  if (state().leading) {
+    std::vector<member_id> ids;
+    for (const auto& m : members_)
+      ids.push_back(m.id);
+    log_->reconfigure(ids);
+  }
+  if (options_.clock() - transferred_at_ < transfer_interval_ms)
+    return;
+  int best = self == members_.end() || apply_problem_ ? -1 : leader_rank(*self);
+  if (std::ranges::none_of(members_, [best](const member& m) { return leader_rank(m) > best; }))
+    return;
+  member_id successor;
+  for (const auto& peer : peers())
+    if (peer.voter && peer.alive && !peer.leader && leader_rank(peer.member) > best) {
+      best = leader_rank(peer.member);
+      successor = peer.member.id;
+    }
+  if (!successor.empty())
+    hand_over(successor);
+}
+
+void replica::hand_over(const member_id& to) {
+  if (log_->transfer(to))
+    transferred_at_ = options_.clock();
+}
+
+void replica::request_transfer(const member_id& to) {
+  if (const auto log = log_->state(); log.is_leader)
+    hand_over(to);
+  else if (!log.leader.empty())
+    options_.send(log.leader, frame_kind::transfer + to);
+}
+
+leadership replica::state() const {
+  const auto log = log_->state();
+  const bool leading = log.is_leader && fence_ && fence_->value.id == options_.self && fence_->value.term == log.term;
+  return {is_removed() ? member_id{} : log.leader, leading, caught_up_, leading ? fence_->rev : revision{}};
+}
+
+bool replica::is_removed() const {
+  return !has_member(caught_up_ ? members_ : options_.known_members, options_.self);
+}
+
+bool replica::is_alive(const member_id& id) const {
+  const auto peer = greetings_.find(id);
+  return id == options_.self || (peer != greetings_.end() && options_.clock() - peer->second.heard < alive_ms);
+}
+
+bool replica::is_in_log(const member_id& id) const {
+  const auto servers = log_->servers();
+  return std::ranges::find(servers, id, &log_server::id) != servers.end();
+}
+
+std::vector<member> replica::reachable_peers() const {
+  auto all = caught_up_ ? std::vector<member>{} : options_.known_members;
+  for (const auto& m : members_)
+    if (!has_member(all, m.id))
+      all.push_back(m);
+  for (const auto& server : log_->servers())
+    if (!has_member(all, server.id))
+      all.emplace_back().id = server.id;
+  return all;
+}
+
+std::vector<peer_state> replica::peers() const {
+  const auto leader_id = state().leader;
+  const auto servers = log_->servers();
+  std::vector<peer_state> all;
+  for (const auto& m : members_)
+    all.push_back(
+        {m, m.id == leader_id, std::ranges::find(servers, log_server{m.id, true}) != servers.end(), is_alive(m.id)});
+  return all;
+}
+
+} // namespace weir::cluster

@@ -1,0 +1,143 @@
+#pragma once
+// One member's part in consensus, without threads, clocks or sockets, so that a simulation can drive it.
+//
+// A member has one proposal in flight, and collects the transactions for the next one meanwhile. The leader has one
+// entry in flight, which holds the proposals of all members. A proposal names a term and is appended only in that term,
+// at most once. If the member applies an entry of a later term first, the proposal is lost for certain and is sent
+// again.
+#include "actors/cluster/consensus/state_machine.hpp"
+#include "messages/actors/consensus.hpp"
+
+#include <deque>
+#include <map>
+
+namespace weir::cluster {
+
+struct replica_options {
+  member_id self;
+  std::uint64_t session = 1;
+  std::vector<member> known_members;        ///< from before the start; they count until this member has caught up
+  std::uint64_t leader_wait_ms = 3'000;     ///< without a leader, before writes are refused
+  std::uint64_t commit_timeout_ms = 10'000; ///< with one
+
+  std::function<std::uint64_t()> clock; ///< monotonic milliseconds
+  std::function<unix_ms()> wall;
+  std::function<void(const member_id& to, std::string frame)> send;
+  // Each of these two is answered with one call of `replica::applied`, later.
+  std::function<void(apply_job)> apply;
+  std::function<void(const member_id& from)> copy_journal;
+};
+
+class replica {
+public:
+  using commit_handler = std::function<void(const result<committed_ptr>&)>;
+
+  replica(replica_options options, std::unique_ptr<replicated_log> log)
+      : options_{std::move(options)}, log_{std::move(log)} {}
+
+  /// `state` comes from `state_machine::load`.
+  status start(const apply_report& state);
+
+  // Call `advance` after any number of these.
+  void commit(transaction t, commit_handler done);
+  /// `done` gets a null pointer when this member has applied everything that was committed before the call.
+  void sync(commit_handler done);
+  void receive(const member_id& from, std::string_view frame);
+  void disconnected(const member_id& peer) { log_->disconnected(peer); }
+  void applied(const apply_report& report);
+  void tick();
+  /// Asks the leader to hand over.
+  void request_transfer(const member_id& to);
+
+  /// Sends, appends and applies what is due.
+  void advance();
+  void fail_all(const error& reason);
+
+  leadership state() const;
+  /// Why writes are refused at the moment.
+  std::optional<error> refusal() const;
+  const std::vector<member>& members() const { return members_; }
+  /// The members, and other peers that the log may still need.
+  std::vector<member> reachable_peers() const;
+  std::vector<peer_state> peers() const;
+  bool is_in_log(const member_id& id) const;
+  bool is_removed() const;
+  std::size_t waiting() const { return queue_.size() + flight_.requests.size(); }
+
+private:
+  struct request {
+    std::string transaction; ///< empty for a sync
+    commit_handler done;
+    std::uint64_t since = 0;
+  };
+  struct proposal_in_flight {
+    bool exists = false;
+    proposal body; ///< its term is 0 until it is sent
+    std::vector<commit_handler> requests, syncs;
+    member_id sent_to;
+    std::uint64_t since = 0, sent_at = 0;
+  };
+  struct greeting {
+    std::uint64_t heard = 0;
+    revision head;
+  };
+
+  // replica_proposals.cpp
+  void enqueue(std::string encoded, commit_handler done);
+  void propose(const log_status& log);
+  void take_answers(const apply_report& report);
+  void abandon_flight(const std::optional<error>& for_syncs);
+  void expire_requests();
+  void accept(proposal p);
+  void append_accepted(const log_status& log);
+  std::string fence_entry(std::uint64_t term) const;
+
+  // replica.cpp
+  void start_applying(const log_status& log);
+  void start_copying();
+  void lead();
+  void hand_over(const member_id& to);
+  bool is_alive(const member_id& id) const;
+
+  replica_options options_;
+  std::unique_ptr<replicated_log> log_;
+  std::uint64_t leader_seen_at_ = 0, greeted_at_ = 0, transferred_at_ = 0;
+  std::map<member_id, greeting> greetings_;
+
+  // What the state machine has reported.
+  std::uint64_t applied_index_ = 0, applied_term_ = 0;
+  revision head_;
+  std::vector<member> members_;
+  std::optional<records::stored<leader>> fence_;
+  std::optional<error> apply_problem_;
+  bool applying_ = false, caught_up_ = false;
+  std::uint64_t apply_again_at_ = 0;
+  std::size_t copies_ = 0;
+
+  // This member's proposals.
+  std::deque<request> queue_;
+  std::size_t queued_bytes_ = 0;
+  proposal_in_flight flight_;
+  std::uint64_t sequence_ = 0;
+  std::optional<std::uint64_t> unsettled_since_; ///< an abandoned proposal may still be committed
+
+  // As the leader.
+  std::uint64_t accepting_term_ = 0, announced_commit_ = 0;
+  std::map<std::uint64_t, std::uint64_t> accepted_; ///< the last sequence of each session in this term
+  std::deque<proposal> to_append_;
+};
+
+/// The first byte of a frame between two replicas.
+namespace frame_kind {
+inline constexpr char raft = 'r', proposal = 'p', greeting = 'g', transfer = 't';
+}
+
+/// Leader-only actors need the core role, and some need both. The leader hands over to a member of a higher rank.
+inline int leader_rank(const member& m) {
+  return (m.core ? 2 : 0) + (m.api ? 1 : 0);
+}
+
+/// Makes the transaction fail with errc::not_leader once another leader has committed its fence.
+void add_fence(transaction& t, revision fence);
+
+} // namespace weir::cluster

@@ -1,0 +1,63 @@
+#pragma once
+// Applies the replicated log to the record store. Every member evaluates the preconditions itself and assigns the same
+// revisions. A local fault never becomes a transaction's answer: the machine stops there, and resumes when called
+// again.
+#include "actors/cluster/consensus/consensus_records.hpp"
+#include "messages/actors/replicated_log.hpp"
+#include "storage/replication/state_copy.hpp"
+
+namespace weir::cluster {
+
+struct apply_job {
+  log_marker snapshot; ///< entries up to it are skipped if the store has reached its revision
+  std::vector<log_entry> entries;
+};
+
+struct apply_report {
+  struct answer {
+    std::uint64_t sequence = 0;
+    std::size_t position = 0; ///< in its proposal
+    result<committed_ptr> outcome;
+  };
+
+  std::uint64_t index = 0, term = 0; ///< of the last entry that is applied completely; the term may be 0
+  bool between_entries = false;      ///< no part of the next entry is applied
+  revision head;
+  std::vector<committed_ptr> committed;
+
+  std::vector<answer> answers; ///< to the proposals of this member's session
+  std::uint64_t finished = 0;  ///< the sequence of the last such proposal that is applied completely
+  bool skipped = false;        ///< entries were passed over, and their answers are lost
+
+  std::optional<std::vector<member>> members; ///< set if they may have changed
+  std::optional<records::stored<leader>> fence;
+  std::optional<error> problem;
+};
+
+class state_machine {
+public:
+  state_machine(std::shared_ptr<records::record_store> store, std::uint64_t session)
+      : store_{std::move(store)}, session_{session} {}
+
+  /// Reads from the store where the machine stands. Call it first.
+  apply_report load();
+  apply_report apply(const apply_job& job);
+  /// Commits a page of another member's journal.
+  apply_report copy(const records::copy_page& page);
+
+private:
+  struct step;
+  status plan(const log_entry& entry, records::transaction_group& group, std::vector<step>& steps) const;
+  void settle(const std::vector<step>& steps, std::vector<result<committed_ptr>> outcomes, apply_report& report);
+  status read_position();
+  void finish(apply_report& report);
+
+  std::shared_ptr<records::record_store> store_;
+  std::uint64_t session_;
+  std::uint64_t index_ = 0, term_ = 0;
+  std::uint64_t done_ = 0; ///< transactions of the entry after `index_`
+  unix_ms time_;           ///< of the newest revision
+  bool position_is_stale_ = true, members_are_stale_ = true;
+};
+
+} // namespace weir::cluster

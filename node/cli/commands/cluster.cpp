@@ -1,0 +1,119 @@
+// cluster: members, leadership, and the recovery of a stopped member.
+#include "node/cli/commands/cluster.hpp"
+
+#include "adapters/json/writer.hpp"
+#include "node/cli/commands/api_command.hpp"
+#include "node/runtime/cluster/founding.hpp"
+#include "node/runtime/first_start.hpp"
+
+namespace weir::cli {
+
+namespace {
+
+std::string member_state_cell(const json::value& member) {
+  std::string state = member["leader"].boolean() ? "leader" : member["alive"].boolean() ? "up" : "down";
+  if (!member["voter"].boolean())
+    state += ", no vote";
+  return member["draining"].boolean() ? state + ", draining" : state;
+}
+
+result<int> print_members(context& c, const api_request& request) {
+  WEIR_TRY(const auto all, request.send(c));
+  if (c.json()) {
+    for (const auto& member : all["items"].items)
+      c.object(member);
+  } else {
+    print_table(c, {{"ID", "{id}"}, {"NAME", "{name}"}, {"STATE", member_state_cell}, {"ROLE", "{role}"}},
+                all["items"].items);
+  }
+  if (all["leader"].is_null())
+    c.note("This member knows of no leader, so it accepts no writes.");
+  if (all["paymentsPaused"].boolean())
+    c.note("Payments are paused. Run `weir cluster resume` when no other copy of this cluster is running.");
+  return 0;
+}
+
+result<data_folder> open_stopped_member(const parsed& given, bool must_exist) {
+  const std::filesystem::path data = given.get("data");
+  if (data.empty())
+    return fail(errc::usage, "The data folder is required. Pass --data DIR.");
+  if (std::error_code ignored; must_exist && !std::filesystem::exists(data / "version", ignored))
+    return fail(errc::not_found, "This is not the data folder of a node.", data.string());
+  return data_folder::open(data);
+}
+
+int report_founding(context& c, const cluster::founding_report& report) {
+  if (c.json()) {
+    json::writer w;
+    w.begin_object().member("id", report.self).member("revision", report.head.value).key("removed").begin_array();
+    for (const auto& m : report.removed)
+      w.value(m.id);
+    w.end_array().end_object();
+    c.object(w.take());
+  } else {
+    c.line(report.self + " is the only member now, at revision " + std::to_string(report.head.value) + "; "
+           + counted(report.removed.size(), "member") + " removed");
+  }
+  c.note("Start the node and invite new members. Payments are paused until you run `weir cluster resume`.");
+  return 0;
+}
+
+result<int> recover_member(context& c) {
+  if (!c.given().has("yes"))
+    return fail(errc::usage, "This removes all other members, and loses the writes that only they have. They must "
+                             "never be started again. Pass --yes to confirm it.");
+  WEIR_TRY(const auto folder, open_stopped_member(c.given(), true));
+  WEIR_TRY(const auto report, cluster::recover_cluster(folder));
+  return report_founding(c, report);
+}
+
+result<int> export_member(context& c) {
+  WEIR_TRY(const auto secret, wallet_secret(c.given().get("wallet-key-file")));
+  WEIR_TRY(const auto folder, open_stopped_member(c.given(), true));
+  WEIR_TRY(const auto head, cluster::export_cluster(folder, secret, c.argument(0)));
+  const auto number = std::to_string(head.value);
+  c.json() ? c.object(R"({"revision":)" + number + "}") : c.line("exported the state at revision " + number);
+  c.note("The file gives access to the wallet keys. It has no blocks or pieces.");
+  return 0;
+}
+
+result<int> import_member(context& c) {
+  WEIR_TRY(const auto secret, wallet_secret(c.given().get("wallet-key-file")));
+  WEIR_TRY(auto folder, open_stopped_member(c.given(), false));
+  WEIR_TRY(const auto report, cluster::import_cluster(folder, secret, c.argument(0)));
+  return report_founding(c, report);
+}
+
+} // namespace
+
+std::vector<command> membership_commands() {
+  const option data{"data", "DIR", "the member's data folder; required"};
+  const option key_file{"wallet-key-file", "FILE", "as for `weir node`"};
+  return {
+      api_command("cluster peers", "cluster.peers", "", print_members),
+      api_command("cluster invite", "cluster.invite", "--expires 1h",
+                  as_line("{token}", "The token admits one node, which receives the wallet keys. Keep it secret.")),
+      api_command("cluster drain MEMBER", "cluster.drain", "b", as_line("{name}  draining: {draining:yesno}")),
+      api_command("cluster remove MEMBER", "cluster.remove", "b",
+                  as_line("{0}  removed", "The node still has the wallet keys. Delete its folder, or move the funds.")),
+      api_command("cluster transfer [MEMBER]", "cluster.transfer", "b", as_line("{name} is the leader")),
+      api_command("cluster resume", "cluster.resume", "", as_line("payments are allowed")),
+      {"cluster recover-majority",
+       "Make a stopped member the only one, after the majority is lost for good.",
+       "--data ~/weir --yes",
+       recover_member,
+       {data, {"yes", "", "confirm the removal of all other members"}}},
+      {"cluster export FILE",
+       "Write the shared state of a stopped member to a file.",
+       "state.weir --data ~/weir",
+       export_member,
+       {data, key_file}},
+      {"cluster import FILE",
+       "Start a cluster of one member in a new folder, from an export.",
+       "state.weir --data ~/new",
+       import_member,
+       {data, key_file}},
+  };
+}
+
+} // namespace weir::cli

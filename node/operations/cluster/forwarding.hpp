@@ -1,0 +1,24 @@
+#pragma once
+// Runs the operations that need a leader-only actor on the leader, whichever member and transport they arrive at.
+//
+// The member that was called authorizes the caller. Before the leader runs the operation it applies what that member
+// had applied, and before that member answers it applies what the leader had. So a client reads its own writes.
+#include "actors/cluster/context.hpp"
+#include "node/operations/core/operation.hpp"
+
+namespace weir::loop {
+class host;
+}
+
+namespace weir::api {
+
+/// Wraps the handlers of those operations. Call it once.
+void forward_leader_operations(operations& all);
+/// Answers the other members' forwarded calls on the HTTP thread.
+void serve_forwarded_operations(loop::host& http_thread, services& node);
+
+/// Completes when this node has applied `wanted`, or everything that its cluster had committed. It completes at once on
+/// a node that is alone, and also without a majority: the caller then works with what the node has.
+void await_revision(const context& c, revision wanted, std::function<void()> next);
+
+} // namespace weir::api

@@ -1,0 +1,276 @@
+#include "node/runtime/cluster/cluster_runtime.hpp"
+
+#include "actors/cluster/consensus/admission.hpp"
+#include "actors/cluster/consensus/consensus.hpp"
+#include "actors/cluster/consensus/peer_rpc.hpp"
+#include "actors/records/record_writer.hpp"
+#include "adapters/raft/peer_network.hpp"
+#include "adapters/raft/raft_log.hpp"
+#include "messages/support/log.hpp"
+#include "node/operations/ipfs/ipfs_services.hpp"
+#include "node/runtime/ask.hpp"
+#include "node/runtime/cluster/joining.hpp"
+#include "node/runtime/cluster/shared_keys.hpp"
+#include "node/runtime/first_start.hpp"
+#include "node/runtime/wall_clock.hpp"
+
+#include <caf/send.hpp>
+#include <csignal>
+#include <unistd.h>
+
+namespace weir::cluster {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+std::uint64_t monotonic_ms() {
+  return static_cast<std::uint64_t>(std::chrono::steady_clock::now().time_since_epoch() / 1ms);
+}
+
+/// Never 0 or 1, which the fence and the recovery use as sessions.
+std::uint64_t random_session() {
+  std::array<std::uint8_t, 7> data{};
+  fill_random(data);
+  std::uint64_t number = 1;
+  for (const auto byte : data)
+    number = number << 8U | byte;
+  return number;
+}
+
+/// Only the start of the node waits like this.
+void wait_at_start(std::chrono::milliseconds timeout, const std::function<bool()>& holds) {
+  for (const auto end = std::chrono::steady_clock::now() + timeout; !holds() && std::chrono::steady_clock::now() < end;)
+    std::this_thread::sleep_for(10ms);
+}
+
+/// Signals are blocked until the node has started, and a join may take long.
+bool is_stop_pending() {
+  sigset_t pending;
+  return ::sigpending(&pending) == 0 && (::sigismember(&pending, SIGTERM) == 1 || ::sigismember(&pending, SIGINT) == 1);
+}
+
+} // namespace
+
+struct cluster_runtime::state {
+  state(caf::actor_system& system, node_options options, parts given)
+      : system{system}, options{std::move(options)}, given{std::move(given)} {}
+
+  /// The consensus actor and the applier both change the file.
+  void change_file(const std::function<void(member_file&)>& change) {
+    const std::lock_guard lock{file_mutex};
+    change(given.file);
+    if (const auto written = write_member_file(given.folder->root(), given.file); !written)
+      spdlog::warn("cluster: cannot write the member file: {}", to_string(written.error()));
+  }
+
+  void on_members(const std::vector<member>& reachable, const std::vector<member>* members) {
+    std::set<libp2p::peer_id> ids;
+    for (const auto& m : reachable)
+      if (const auto id = libp2p::peer_id::parse(m.id); id && m.id != context->self)
+        ids.insert(*id);
+    given.ipfs->set_cluster_members(std::move(ids));
+    if (members != nullptr)
+      change_file([members](member_file& file) { file.members = *members; });
+  }
+
+  void restart_for_copy() {
+    spdlog::warn("cluster: the other members no longer have the revisions that this one lacks; stopping");
+    if (std::exchange(restarting, true))
+      return;
+    change_file([](member_file& file) { file.needs_copy = true; });
+    ::kill(::getpid(), SIGTERM);
+  }
+
+  consensus_parts make_consensus_parts(std::uint64_t session) {
+    const auto timeout = options.cluster.election_timeout_ms;
+    const auto log_folder = raft_folder(given.folder->root());
+    consensus_parts made;
+    made.options.self = context->self;
+    made.options.session = session;
+    made.options.known_members = given.file.members;
+    made.options.leader_wait_ms = std::max<std::uint64_t>(3000, 5 * timeout);
+    made.options.commit_timeout_ms = made.options.leader_wait_ms + 7000;
+    made.options.clock = monotonic_ms;
+    made.options.wall = wall_clock;
+    made.make_log = [self = context->self, log_folder, session, timeout] {
+      return make_raft_log(
+          {self, records::make_synced_map(log_folder), monotonic_ms, session, static_cast<unsigned>(timeout)});
+    };
+    made.tick_interval = std::chrono::milliseconds{std::min<std::uint64_t>(timeout / 12, 50)};
+    made.records = given.records;
+    made.transport = transport;
+    made.applier = applier;
+    made.compactor = compactor;
+    made.before_commit = [this](transaction& t) { return keys->share_for(t); };
+    made.on_members = [this](const auto& reachable, const auto* members) { on_members(reachable, members); };
+    made.on_caught_up = [this] { context->caught_up = true; };
+    made.delete_log = [log_folder]() -> status {
+      std::error_code failed;
+      std::filesystem::remove_all(log_folder, failed);
+      return failed ? os_error(failed.value(), "The Raft log cannot be deleted", log_folder) : status{};
+    };
+    return made;
+  }
+
+  /// A member that has forgotten its votes and its entries could elect a leader that lacks acknowledged writes.
+  status check_log() const {
+    const auto& members = given.file.members;
+    std::error_code ignored;
+    if (given.is_joining || std::ranges::find(members, context->self, &member::id) == members.end()
+        || std::filesystem::exists(raft_folder(given.folder->root()) / "CURRENT", ignored)
+        || given.file.bound_swarm.empty())
+      return {};
+    return fail(errc::corrupt,
+                "The Raft log of this member is missing. Remove the member and join with a new folder, or run `weir "
+                "cluster recover` if it is the only one.",
+                raft_folder(given.folder->root()).string());
+  }
+
+  caf::actor_system& system;
+  const node_options options;
+  parts given;
+  std::mutex file_mutex;
+  bool restarting = false;
+  std::shared_ptr<cluster_context> context = std::make_shared<cluster_context>();
+  std::optional<shared_keys> keys;
+  std::shared_ptr<peer_transport> transport;
+  peer_rpc_service rpc;
+  applier_actor applier;
+  record_writer_actor compactor;
+  consensus_service consensus;
+  peer_handler state_server;
+  admission_actor admission;
+};
+
+cluster_runtime::cluster_runtime(caf::actor_system& system, const node_options& options, parts given)
+    : state_{std::make_unique<state>(system, options, std::move(given))} {}
+
+cluster_runtime::~cluster_runtime() {
+  auto& s = *state_;
+  for (const auto& actor : {caf::actor_cast<caf::actor>(s.admission), caf::actor_cast<caf::actor>(s.consensus),
+                            caf::actor_cast<caf::actor>(s.applier), caf::actor_cast<caf::actor>(s.compactor),
+                            caf::actor_cast<caf::actor>(s.state_server), caf::actor_cast<caf::actor>(s.rpc)})
+    if (!end_and_wait(s.system, actor, 30s))
+      spdlog::warn("cluster: an actor did not stop in time");
+  // An actor releases its state after its DOWN, and the transport must not outlive the host.
+  wait_at_start(5s, [&] { return s.transport.use_count() <= 1; });
+  s.context->consensus = consensus_actor{};
+  s.context->peers = peer_rpc_actor{};
+  s.context->replication.reset();
+}
+
+status cluster_runtime::start() {
+  auto& s = *state_;
+  const auto& store = s.given.records;
+  s.context->self = s.given.file.self;
+  s.context->settings = s.options.cluster;
+  if (s.given.ipfs->host->self().id().text() != s.context->self)
+    return fail(errc::corrupt, "The file swarm.key is not that of this member. Restore it, or join with a new folder.",
+                s.given.ipfs->identity_file.string());
+  WEIR_CHECK(s.check_log());
+  const records::local_mutation own_id{member_table, "self", s.context->self};
+  (void)store->local_write({&own_id, 1}, records::durability::lazy); // a full disk must not prevent the start
+  s.keys.emplace(s.given.secret, *s.given.keys, s.given.folder->root(), store);
+  if (const auto installed = s.keys->install_all(); !installed)
+    spdlog::error("cluster: cannot store a shared key: {}", to_string(installed.error()));
+
+  const auto session = random_session();
+  const auto machine = std::make_shared<state_machine>(store, session);
+  auto loaded = machine->load();
+  s.transport = make_peer_network(*s.given.ipfs->host);
+  s.context->peers = s.rpc = spawn_peer_rpc(s.system, s.context->self, s.transport);
+  s.applier = spawn_applier(s.system, {store, machine, s.given.hub, s.rpc,
+                                       [&s](const committed& c) { s.keys->install(c, s.context->leading); },
+                                       [&s] { s.restart_for_copy(); }});
+  s.compactor = s.system.spawn<caf::detached>(record_writer, store);
+  auto consensus = s.make_consensus_parts(session);
+  consensus.loaded = std::move(loaded);
+  s.context->consensus = s.consensus = spawn_consensus(s.system, std::move(consensus));
+  s.state_server = spawn_state_server(s.system, store);
+  s.admission = spawn_admission(s.system, {{s.consensus, store, s.given.timer},
+                                           wall_clock,
+                                           [data = s.given.folder->root()] { return chain_identity(data); },
+                                           s.given.secret});
+  caf::anon_send(s.consensus, watch_leadership{s.rpc});
+  caf::anon_send(s.rpc, register_method{state_copy_method, call_policy::members, s.state_server});
+  caf::anon_send(s.rpc, register_method{join_method, call_policy::anyone, s.admission});
+  WEIR_CHECK(
+      s.transport->listen({[&s](const member_id& from, auto frame) {
+                             caf::anon_send(s.consensus, peer_frame{from, std::move(frame)});
+                           },
+                           [&s](const member_id& peer) {
+                             caf::anon_send(s.consensus, peer_frame{peer, nullptr});
+                           },
+                           [&s](peer_transport::incoming_call call) { caf::anon_send(s.rpc, std::move(call)); }}));
+  WEIR_CHECK(ask_and_wait<nothing>(s.system, 10min, s.consensus, atom::start_v));
+  return {};
+}
+
+status cluster_runtime::catch_up() {
+  auto& s = *state_;
+  // The wait goes on for as long as revisions arrive.
+  const auto quiet = s.given.is_joining ? 60s : 3s;
+  for (auto head = s.given.records->head();; head = s.given.records->head()) {
+    wait_at_start(quiet, [&] { return s.context->caught_up || is_stop_pending(); });
+    if (s.context->caught_up || is_stop_pending() || head == s.given.records->head())
+      break;
+    spdlog::info("cluster: catching up, now at revision {}", s.given.records->head().value);
+  }
+  if (s.context->caught_up)
+    return {};
+  if (s.given.is_joining)
+    return fail(errc::no_quorum, "This node is a member now, but did not catch up with the cluster. Start it again.");
+  spdlog::warn("cluster: no majority is reachable yet; this member serves what it holds");
+  return {};
+}
+
+void cluster_runtime::wait_for_leader_actors() const {
+  auto& s = *state_;
+  if (ask_and_wait<leadership>(s.system, 5s, s.consensus, get_leader{}).value_or({}).leading)
+    wait_at_start(5s, [&] { return s.context->leading.load(); });
+}
+
+void cluster_runtime::announce(const std::map<std::string, std::string>& urls, const std::string& piece_url) {
+  auto& s = *state_;
+  auto own = describe_member(s.options);
+  own.id = s.context->self;
+  own.piece_url = piece_url;
+  for (const auto& [name, url] : urls)
+    own.urls.push_back({name, url});
+  for (const auto& multiaddr : s.given.ipfs->host->info().addresses)
+    own.addresses.push_back(multiaddr.text());
+  s.change_file([&](member_file& file) {
+    const auto known = std::ranges::find(file.members, own.id, &member::id);
+    if (own.name.empty())
+      own.name = known == file.members.end() ? default_member_name(*s.given.folder) : known->name;
+    file.bound_swarm = s.options.swarm;
+    auto& first = file.bound_swarm.front();
+    if (first.ends_with("/tcp/0") && s.options.swarm_announce.empty() && !own.addresses.empty())
+      first.replace(first.size() - 1, 1, own.addresses[0].substr(own.addresses[0].rfind('/') + 1));
+  });
+  // The commit goes on after the timeout.
+  (void)ask_and_wait<nothing>(s.system, s.context->caught_up ? 5000ms : 1ms, s.admission, add_peer{own});
+  if (!s.given.is_joining)
+    return;
+  wait_at_start(5s, [&] {
+    const auto peers = ask_and_wait<peer_set>(s.system, 5s, s.consensus, get_peers{}).value_or({}).peers;
+    return std::ranges::count(peers, true, &peer_state::voter) >= std::int64_t{raft_options{}.max_voters}
+           || std::ranges::any_of(peers, [&](const peer_state& p) { return p.voter && p.member.id == own.id; });
+  });
+}
+
+record_store_actor cluster_runtime::store() const {
+  return state_->consensus;
+}
+
+const std::shared_ptr<cluster_context>& cluster_runtime::context() const {
+  return state_->context;
+}
+
+bool needs_restart(const std::filesystem::path& data) {
+  const auto file = read_member_file(data);
+  return file && *file && (*file)->needs_copy;
+}
+
+} // namespace weir::cluster

@@ -1,0 +1,233 @@
+#include "node/runtime/cluster/founding.hpp"
+
+#include "actors/cluster/consensus/state_machine.hpp"
+#include "adapters/libp2p/core/keys.hpp"
+#include "adapters/raft/raft_log.hpp"
+#include "node/runtime/cluster/joining.hpp"
+#include "node/runtime/cluster/shared_keys.hpp"
+#include "node/runtime/first_start.hpp"
+#include "node/runtime/wall_clock.hpp"
+#include "storage/support/checksum.hpp"
+
+#include <fcntl.h>
+
+namespace weir::cluster {
+
+namespace {
+
+/// An export is this line and then frames: a header, the pages of the base, the pages of the journal.
+/// A frame is its size and its CRC-32C, each in eight hexadecimal digits, and its bytes.
+constexpr std::string_view export_magic = "weir cluster export 1\n";
+constexpr std::size_t max_export_frame = 64U << 20U;
+
+struct export_header {
+  static constexpr std::uint32_t version = 1;
+  bytes cluster_secret;
+  std::string network; ///< the folder's file of that name
+  revision head;
+
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("clusterSecret", s.cluster_secret);
+    v("network", s.network);
+    v("head", s.head);
+  }
+};
+
+std::string frame_head(std::string_view frame) {
+  std::array<char, 17> text{};
+  std::snprintf(text.data(), text.size(), "%08x%08x", static_cast<unsigned>(frame.size()), crc32c(as_bytes(frame)));
+  return text.data();
+}
+
+class export_reader {
+public:
+  explicit export_reader(std::filesystem::path path) : path_{std::move(path)} {}
+
+  status open() {
+    WEIR_TRY(file_, open_descriptor(path_, O_RDONLY));
+    if (read(export_magic.size()).value_or({}) != export_magic)
+      return fail(errc::malformed, "The file was not written by `weir cluster export`.", path_.string());
+    return {};
+  }
+
+  template <class Frame>
+  result<Frame> next() {
+    WEIR_TRY(const auto head, read(16));
+    const auto size = std::strtoull(head.substr(0, 8).c_str(), nullptr, 16);
+    WEIR_TRY(const auto frame, size > max_export_frame ? damaged() : read(size));
+    return head == frame_head(frame) ? records::decode<Frame>(frame) : damaged();
+  }
+
+private:
+  error damaged() const { return fail(errc::corrupt, "The export is damaged or incomplete.", path_.string()); }
+
+  result<std::string> read(std::size_t size) {
+    bytes data(size);
+    WEIR_TRY(const auto got, read_at(file_.get(), data, offset_, path_));
+    if (got != size)
+      return damaged();
+    offset_ += size;
+    return std::string{as_text(data)};
+  }
+
+  std::filesystem::path path_;
+  file_descriptor file_;
+  std::uint64_t offset_ = 0;
+};
+
+result<member_file> require_member_file(const data_folder& folder) {
+  WEIR_TRY(auto file, read_member_file(folder.root()));
+  if (!file || file->needs_copy)
+    return fail(errc::precondition, "The data folder does not hold the state of a cluster.", folder.root().string());
+  return *std::move(file);
+}
+
+/// Commits `t` with the removal of all other members, and starts a new log after it.
+result<founding_report> become_only_member(const data_folder& folder, records::record_store& store, member_file& file,
+                                           member own, records::transaction_builder t) {
+  founding_report report{own.id, {}, {}};
+  const auto newest = store.snapshot();
+  WEIR_TRY(const auto members, newest->list<member>());
+  for (const auto& m : members)
+    if (m.value.id != own.id) {
+      t.erase(m.value).say(event_kind::member_removed, m.value.id, {}, {records::fact("name", m.value.name)});
+      report.removed.push_back(m.value);
+    }
+  WEIR_CHECK(newest->each<member_invitation>([&](const records::stored<member_invitation>& i) { t.erase(i.value); }));
+  if (own.joined.value == 0) {
+    own.joined = wall_clock();
+    t.say(event_kind::member_joined, own.id, {}, {records::fact("name", own.name)});
+  }
+  own.draining = false;
+  t.put(own);
+  WEIR_TRY(const auto position, newest->find<log_position>(log_position::key));
+  WEIR_TRY(const auto last, store.read_log(revision{std::max<std::uint64_t>(store.head().value, 1) - 1}, {1, 1}));
+  WEIR_TRY(const auto done, store.commit(t.take(), std::max(wall_clock(), last.empty() ? unix_ms{} : last[0]->time)));
+  report.head = done->rev;
+  WEIR_CHECK(make_folder(folder.root() / "cluster", 0700));
+  WEIR_CHECK(reset_raft_log(*records::make_synced_map(raft_folder(folder.root())), own.id,
+                            {(position ? position->value.index : 0) + 1, report.head}));
+  file.self = own.id;
+  file.members = {std::move(own)};
+  WEIR_CHECK(write_member_file(folder.root(), file));
+  return report;
+}
+
+records::transaction_builder pause_payments(const char* reason) {
+  records::transaction_builder t;
+  t.put(payment_pause{reason, wall_clock()});
+  t.say(event_kind::payments_paused, "cluster", {}, {records::fact("reason", reason)});
+  return t;
+}
+
+/// An acknowledged write may be in this member's log without the news that it was committed.
+status apply_whole_log(const data_folder& folder, const std::shared_ptr<records::record_store>& store) {
+  WEIR_TRY(auto log, read_raft_log(*records::make_synced_map(raft_folder(folder.root()))));
+  if (store->head() < log.snapshot.head)
+    return fail(errc::precondition, "This member was still copying the records. Recover from another member.");
+  // An interrupted recovery has committed its own transaction, and had applied the log before that.
+  const auto report = state_machine{store, 1}.apply({log.snapshot, std::move(log.entries)});
+  return report.problem ? status{*report.problem} : status{};
+}
+
+status import_records(export_reader& source, const std::filesystem::path& into, revision head) {
+  WEIR_CHECK(
+      records::install_base(into, [&](const records::copy_request&) { return source.next<records::copy_page>(); }));
+  WEIR_TRY(const auto store, records::record_store::open(into));
+  while (store->head() < head) {
+    WEIR_TRY(const auto page, source.next<records::copy_page>());
+    WEIR_CHECK(records::replay_journal(*store, page));
+  }
+  return {};
+}
+
+} // namespace
+
+result<member_file> create_cluster(const data_folder& folder, const std::shared_ptr<records::record_store>& store,
+                                   const filecoin::keystore& keys, const filecoin::key_secret& given, member own) {
+  filecoin::secret_bytes<32> secret;
+  fill_random(secret.data);
+  member_file file;
+  WEIR_TRY(file.sealed_secret, seal_cluster_secret(folder, given, secret.view()));
+  records::transaction_builder t;
+  t.put(cluster_identity{make_uuid(), wall_clock()});
+  WEIR_CHECK(shared_keys(secret.view(), keys, folder.root(), store).share_all(t));
+  WEIR_CHECK(become_only_member(folder, *store, file, std::move(own), std::move(t)));
+  return file;
+}
+
+result<founding_report> recover_cluster(const data_folder& folder) {
+  WEIR_TRY(auto file, require_member_file(folder));
+  WEIR_TRY(const std::shared_ptr<records::record_store> store, records::record_store::open(folder.records()));
+  WEIR_CHECK(apply_whole_log(folder, store));
+  WEIR_TRY(const auto stored, store->snapshot()->find<member>(file.self));
+  auto own = stored ? stored->value : member{};
+  own.id = file.self;
+  if (!stored)
+    own.name = default_member_name(folder);
+  return become_only_member(folder, *store, file, std::move(own), pause_payments("recovery"));
+}
+
+result<revision> export_cluster(const data_folder& folder, const filecoin::key_secret& given,
+                                const std::filesystem::path& file) {
+  WEIR_TRY(const auto own, require_member_file(folder));
+  WEIR_TRY(const auto store, records::record_store::open(folder.records()));
+  export_header header{{}, read_small_file(folder.root() / "network").value_or({}), store->head()};
+  WEIR_TRY(header.cluster_secret, unseal_cluster_secret(folder, given, own));
+  if (std::error_code ignored; std::filesystem::exists(file, ignored))
+    return fail(errc::already_exists, "The file exists. Choose another name.", file.string());
+  WEIR_TRY(const auto out, open_descriptor(file, O_WRONLY | O_CREAT | O_EXCL, 0600));
+  auto write = [&](const std::string& frame) {
+    return write_all(out.get(), as_bytes(frame_head(frame) + frame), file);
+  };
+  auto read = [&](const records::copy_request& request) { return records::read_copy_page(*store, request); };
+  auto write_everything = [&]() -> status {
+    WEIR_CHECK(write_all(out.get(), as_bytes(export_magic), file));
+    WEIR_CHECK(write(records::encode(header)));
+    WEIR_CHECK(
+        records::each_base_page(read, [&](const records::copy_page& page) { return write(records::encode(page)); }));
+    for (auto at = store->oldest(); at < header.head;) {
+      WEIR_TRY(const auto page, read({false, at, 0, {}}));
+      if (page.journal.empty())
+        return fail(errc::corrupt, "The journal ends early. Run `weir store check`.");
+      WEIR_CHECK(write(records::encode(page)));
+      at.value += page.journal.size();
+    }
+    return sync_file(out.get(), file);
+  };
+  if (const auto written = write_everything(); !written) {
+    (void)remove_file(file); // an import would refuse it anyway
+    return written.error();
+  }
+  return header.head;
+}
+
+result<founding_report> import_cluster(data_folder& folder, const filecoin::key_secret& given,
+                                       const std::filesystem::path& file) {
+  WEIR_CHECK(check_folder_is_new(folder));
+  export_reader source{file};
+  WEIR_CHECK(source.open());
+  WEIR_TRY(const auto header, source.next<export_header>());
+  const auto fresh = folder.root() / "cluster" / "records.new";
+  std::error_code ignored;
+  std::filesystem::remove_all(fresh.parent_path(), ignored);
+  WEIR_CHECK(make_folder(fresh.parent_path(), 0700));
+  WEIR_CHECK(import_records(source, fresh, header.head));
+  if (!header.network.empty())
+    WEIR_CHECK(write_file_durably(folder.root() / "network", as_bytes(header.network)));
+  WEIR_TRY(const auto identity, libp2p::identity::load_or_create(folder.root() / "swarm.key"));
+  member own;
+  own.id = identity.id().text();
+  own.name = default_member_name(folder);
+  member_file membership;
+  WEIR_TRY(membership.sealed_secret, seal_cluster_secret(folder, given, header.cluster_secret));
+  WEIR_TRY(auto store, records::record_store::open(fresh));
+  WEIR_TRY(auto report, become_only_member(folder, *store, membership, std::move(own), pause_payments("import")));
+  store.reset();
+  WEIR_CHECK(rename_file(fresh, folder.records())); // last, so that the folder counts as new until then
+  WEIR_CHECK(sync_folder(folder.root()));
+  return report;
+}
+
+} // namespace weir::cluster

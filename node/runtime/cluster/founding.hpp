@@ -1,0 +1,30 @@
+#pragma once
+// Makes a data folder the only member of a cluster: a new one, a recovered one or an imported one. No node may be
+// running on the folder. Each function can be repeated after a crash.
+#include "node/runtime/cluster/member_file.hpp"
+#include "storage/filecoin/keystore.hpp"
+#include "storage/records/store.hpp"
+
+namespace weir::cluster {
+
+/// `own` needs its id and name.
+result<member_file> create_cluster(const data_folder& folder, const std::shared_ptr<records::record_store>& store,
+                                   const filecoin::keystore& keys, const filecoin::key_secret& given, member own);
+
+struct founding_report {
+  member_id self;
+  revision head;
+  std::vector<member> removed;
+};
+
+/// Applies this member's whole log, removes all other members and pauses payments.
+result<founding_report> recover_cluster(const data_folder& folder);
+
+/// Writes the shared records, their history and the cluster's secret. Returns the revision.
+result<revision> export_cluster(const data_folder& folder, const filecoin::key_secret& given,
+                                const std::filesystem::path& file);
+/// Fills a new folder from such a file, and pauses payments.
+result<founding_report> import_cluster(data_folder& folder, const filecoin::key_secret& given,
+                                       const std::filesystem::path& file);
+
+} // namespace weir::cluster

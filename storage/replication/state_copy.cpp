@@ -1,0 +1,139 @@
+#include "storage/replication/state_copy.hpp"
+
+#include "storage/records/engine.hpp"
+#include "storage/records/journal.hpp"
+#include "storage/records/layout.hpp"
+#include "storage/replication/transaction_codec.hpp"
+
+namespace weir::records {
+
+namespace {
+
+constexpr std::size_t copy_page_bytes = 1U << 20U;
+
+error malformed_copy() {
+  return fail(errc::protocol, "The copy of the records is incomplete, or a newer version of Weir made it.");
+}
+
+status add_journal(copy_page& page, const record_store& source, revision after, std::size_t count) {
+  WEIR_TRY(const auto entries, source.read_log(after, {copy_page_bytes, count}));
+  for (const auto& entry : entries)
+    page.journal.push_back(layout::encode_committed(*entry));
+  return {};
+}
+
+status write_base_rows(engine& target, const copy_page& page) {
+  leveldb::WriteBatch batch;
+  for (const auto& row : page.rows) {
+    const auto key = layout::record_key(static_cast<table_id>(row.table), row.key);
+    batch.Put(key, layout::seal(key, layout::encode_record(row.value, row.rev)));
+  }
+  const auto written = target.db().Write({}, &batch);
+  return written.ok() ? status{} : from_leveldb(written, "the copy of the records");
+}
+
+/// Returns the revision of the entry.
+result<revision> begin_journal(const std::filesystem::path& folder, const copy_page& first) {
+  const auto oldest = first.journal.empty() ? std::nullopt : layout::decode_committed(first.journal.front());
+  if (!oldest || oldest->rev.value == 0)
+    return malformed_copy();
+  WEIR_TRY(const auto log, journal::open(folder, revision{oldest->rev.value - 1}, store_options{}.journal_file));
+  std::string entry;
+  const auto begun = begin_entry(entry);
+  entry += first.journal.front();
+  seal_entry(entry, begun, oldest->rev, oldest->rev);
+  WEIR_CHECK(log->append(entry, oldest->rev));
+  return oldest->rev;
+}
+
+} // namespace
+
+result<copy_page> read_copy_page(const record_store& source, const copy_request& request) {
+  copy_page page;
+  if (!request.base) {
+    if (request.at < source.head())
+      WEIR_CHECK(add_journal(page, source, request.at, 4096));
+    return page;
+  }
+  page.base = request.at;
+  if (page.base.value == 0) {
+    // Never revision 0: rows that a migration wrote are at revision 1 and not in the journal.
+    const revision before{source.oldest().value - 1};
+    page.base.value = std::max<std::uint64_t>(before.value, 1);
+    WEIR_CHECK(add_journal(page, source, before, 1));
+  }
+  WEIR_TRY(const auto view, source.view_at(page.base));
+  std::size_t size = 0;
+  for (unsigned number = request.table; number <= UINT8_MAX && !page.more; ++number) {
+    const auto table = static_cast<table_id>(number);
+    auto take = [&](std::string_view key, std::string_view value, revision rev) {
+      page.rows.push_back({static_cast<std::uint8_t>(number), std::string{key}, std::string{value}, rev});
+      size += key.size() + value.size() + sizeof(copied_row);
+      page.more = size >= copy_page_bytes;
+      return !page.more;
+    };
+    if (!table_name(table).empty())
+      WEIR_CHECK(view->scan_raw(table, {{}, number == request.table ? request.key : std::string{}}, take));
+  }
+  return page;
+}
+
+status each_base_page(const page_source& fetch, const std::function<status(const copy_page&)>& take) {
+  for (copy_request next{true, {}, 0, {}};;) {
+    WEIR_TRY(const auto page, fetch(next));
+    WEIR_CHECK(take(page));
+    if (!page.more)
+      return {};
+    if (page.rows.empty())
+      return malformed_copy();
+    next = {true, page.base, page.rows.back().table, page.rows.back().key};
+  }
+}
+
+status install_base(const std::filesystem::path& folder, const page_source& fetch) {
+  WEIR_TRY(const auto target, engine::open(folder, {.write_buffer = 8U << 20U, .block_cache = 1U << 20U}));
+  WEIR_CHECK(target->writable());
+  revision base, oldest;
+  WEIR_CHECK(each_base_page(fetch, [&](const copy_page& page) -> status {
+    if (oldest.value == 0) {
+      base = page.base;
+      WEIR_TRY(oldest, begin_journal(folder / "journal", page));
+    }
+    return write_base_rows(*target, page);
+  }));
+  leveldb::WriteBatch numbers;
+  engine::put_number(numbers, "head", base.value);
+  engine::put_number(numbers, "oldest", oldest.value);
+  engine::put_number(numbers, "format", first_format);
+  engine::put_number(numbers, "contents-ordered", 1);
+  leveldb::WriteOptions durable;
+  durable.sync = true;
+  if (const auto written = target->db().Write(durable, &numbers); !written.ok())
+    return from_leveldb(written, folder.string());
+  target->flush();
+  return {};
+}
+
+result<std::vector<committed_ptr>> replay_journal(record_store& target, const copy_page& page) {
+  const auto group = target.begin_group();
+  auto next = target.head().value + 1;
+  for (const auto& encoded : page.journal) {
+    auto entry = layout::decode_committed(encoded);
+    if (!entry || entry->rev.value > next)
+      return malformed_copy();
+    if (entry->rev.value < next)
+      continue;
+    transaction t{{}, std::move(entry->mutations), std::move(entry->events)};
+    mark_replicated(t);
+    group->add(std::move(t), entry->time);
+    ++next;
+  }
+  std::vector<committed_ptr> entries;
+  for (auto& answer : target.write_group(*group)) {
+    WEIR_TRY(auto entry, std::move(answer));
+    entries.push_back(std::move(entry));
+  }
+  return entries;
+}
+
+} // namespace weir::records
