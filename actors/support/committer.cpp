@@ -57,11 +57,12 @@ void committer::failed(caf::scheduled_actor* self, const std::shared_ptr<pending
   work->perhaps_written |= e.code == errc::outcome_unknown;
   if (e.code == errc::disk_full && !work->options.patient && !work->perhaps_written)
     next = commit_next::done;
-  if (e.code == errc::no_quorum && !work->options.patient) {
-    const auto* unknown = "This member lost the majority of the cluster during the write, which may still be applied.";
-    work->done(work->perhaps_written ? fail(errc::outcome_unknown, unknown) : e);
-    return;
-  }
+  // A write that may still be applied is not given up: the caller would release what its record needs.
+  if (e.code == errc::no_quorum && !work->options.patient && !work->perhaps_written)
+    next = commit_next::done;
+  if (e.code == errc::no_quorum && work->perhaps_written && work->options.blocked && !std::exchange(work->told, true))
+    work->options.blocked(fail(errc::outcome_unknown, "This member lost the majority of the cluster during the write, "
+                                                      "which is completed when the majority is back."));
   if (next == commit_next::done) {
     work->done(e);
     return;

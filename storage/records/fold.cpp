@@ -81,13 +81,16 @@ public:
     auto entry = layout::decode_committed(from.what);
     if (!entry)
       return layout::damaged("journal/" + std::to_string(from.rev.value));
+    // A member of a cluster that replays this journal may have the record, and needs its deletion.
+    const bool replicated = !entry->mutations.empty() && entry->mutations.back().table == table_id::cluster_state;
     std::vector<mutation> kept;
     for (auto& m : entry->mutations) {
       WEIR_TRY(auto named, names(m, entry->rev));
       if (named) {
         batch.Delete(layout::history_key(m.table, m.key, entry->rev));
         erased.add(m.table, m.key);
-      } else
+      }
+      if (!named || (replicated && !m.value))
         kept.push_back(std::move(m));
     }
     entry->mutations = std::move(kept);

@@ -85,7 +85,7 @@ public:
     schedule_advance();
   }
 
-  void submit(transaction t, replica::commit_handler done) {
+  void submit(transaction t, raft_replica::commit_handler done) {
     if (const auto prepared = parts.before_commit(t); !prepared)
       return done(prepared.error());
     core->commit(std::move(t), std::move(done));
@@ -198,7 +198,7 @@ public:
   }
 
   consensus_parts parts;
-  std::optional<replica> core;
+  std::optional<raft_replica> core;
 
 private:
   /// Answers when the record is committed and the log's configuration has followed it.

@@ -15,7 +15,7 @@ bool has_member(const std::vector<member>& members, const member_id& id) {
 
 } // namespace
 
-status replica::start(const apply_report& state) {
+status raft_replica::start(const apply_report& state) {
   if (state.problem)
     return *state.problem;
   leader_seen_at_ = options_.clock();
@@ -24,7 +24,7 @@ status replica::start(const apply_report& state) {
                       [this](std::uint64_t term) { return fence_entry(term); }});
 }
 
-void replica::receive(const member_id& from, std::string_view frame) {
+void raft_replica::receive(const member_id& from, std::string_view frame) {
   if (frame.empty())
     return;
   const auto body = frame.substr(1);
@@ -42,7 +42,7 @@ void replica::receive(const member_id& from, std::string_view frame) {
   }
 }
 
-void replica::applied(const apply_report& report) {
+void raft_replica::applied(const apply_report& report) {
   applying_ = false;
   const bool advanced = report.head != head_ || report.index != applied_index_;
   apply_again_at_ = advanced && !report.problem ? 0 : options_.clock() + apply_retry_ms;
@@ -59,7 +59,7 @@ void replica::applied(const apply_report& report) {
   take_answers(report);
 }
 
-void replica::tick() {
+void raft_replica::tick() {
   log_->tick();
   const auto now = options_.clock();
   if (now - greeted_at_ >= greeting_interval_ms) {
@@ -76,7 +76,7 @@ void replica::tick() {
   expire_requests();
 }
 
-void replica::advance() {
+void raft_replica::advance() {
   auto log = log_->state();
   if (!log.leader.empty())
     leader_seen_at_ = options_.clock();
@@ -88,7 +88,7 @@ void replica::advance() {
     log_->announce_commit();
 }
 
-void replica::start_applying(const log_status& log) {
+void raft_replica::start_applying(const log_status& log) {
   const auto now = options_.clock();
   if (applying_ || (apply_problem_ && now < apply_again_at_))
     return;
@@ -102,7 +102,7 @@ void replica::start_applying(const log_status& log) {
   }
 }
 
-void replica::start_copying() {
+void raft_replica::start_copying() {
   std::vector<member_id> ahead;
   for (const auto& [id, peer] : greetings_)
     if (peer.head > head_ && is_alive(id))
@@ -113,7 +113,7 @@ void replica::start_copying() {
   options_.copy_journal(ahead[copies_++ % ahead.size()]);
 }
 
-void replica::lead() {
+void raft_replica::lead() {
   const auto self = std::ranges::find(members_, options_.self, &member::id);
   if (state().leading) {
     std::vector<member_id> ids;
@@ -136,39 +136,39 @@ void replica::lead() {
     hand_over(successor);
 }
 
-void replica::hand_over(const member_id& to) {
+void raft_replica::hand_over(const member_id& to) {
   if (log_->transfer(to))
     transferred_at_ = options_.clock();
 }
 
-void replica::request_transfer(const member_id& to) {
+void raft_replica::request_transfer(const member_id& to) {
   if (const auto log = log_->state(); log.is_leader)
     hand_over(to);
   else if (!log.leader.empty())
     options_.send(log.leader, frame_kind::transfer + to);
 }
 
-leadership replica::state() const {
+leadership raft_replica::state() const {
   const auto log = log_->state();
   const bool leading = log.is_leader && fence_ && fence_->value.id == options_.self && fence_->value.term == log.term;
   return {is_removed() ? member_id{} : log.leader, leading, caught_up_, leading ? fence_->rev : revision{}};
 }
 
-bool replica::is_removed() const {
+bool raft_replica::is_removed() const {
   return !has_member(caught_up_ ? members_ : options_.known_members, options_.self);
 }
 
-bool replica::is_alive(const member_id& id) const {
+bool raft_replica::is_alive(const member_id& id) const {
   const auto peer = greetings_.find(id);
   return id == options_.self || (peer != greetings_.end() && options_.clock() - peer->second.heard < alive_ms);
 }
 
-bool replica::is_in_log(const member_id& id) const {
+bool raft_replica::is_in_log(const member_id& id) const {
   const auto servers = log_->servers();
   return std::ranges::find(servers, id, &log_server::id) != servers.end();
 }
 
-std::vector<member> replica::reachable_peers() const {
+std::vector<member> raft_replica::reachable_peers() const {
   auto all = caught_up_ ? std::vector<member>{} : options_.known_members;
   for (const auto& m : members_)
     if (!has_member(all, m.id))
@@ -179,7 +179,7 @@ std::vector<member> replica::reachable_peers() const {
   return all;
 }
 
-std::vector<peer_state> replica::peers() const {
+std::vector<peer_state> raft_replica::peers() const {
   const auto leader_id = state().leader;
   const auto servers = log_->servers();
   std::vector<peer_state> all;

@@ -23,16 +23,16 @@ struct replica_options {
   std::function<std::uint64_t()> clock; ///< monotonic milliseconds
   std::function<unix_ms()> wall;
   std::function<void(const member_id& to, std::string frame)> send;
-  // Each of these two is answered with one call of `replica::applied`, later.
+  // Each of these two is answered with one call of `raft_replica::applied`, later.
   std::function<void(apply_job)> apply;
   std::function<void(const member_id& from)> copy_journal;
 };
 
-class replica {
+class raft_replica {
 public:
   using commit_handler = std::function<void(const result<committed_ptr>&)>;
 
-  replica(replica_options options, std::unique_ptr<replicated_log> log)
+  raft_replica(replica_options options, std::unique_ptr<replicated_log> log)
       : options_{std::move(options)}, log_{std::move(log)} {}
 
   /// `state` comes from `state_machine::load`.

@@ -35,7 +35,7 @@ void add_fence(transaction& t, revision fence) {
                                                    precondition::rule::unchanged, fence});
 }
 
-std::optional<error> replica::refusal() const {
+std::optional<error> raft_replica::refusal() const {
   if (is_removed())
     return fail(errc::no_quorum, "This node was removed from its cluster and accepts no writes. Use a member.");
   if (apply_problem_)
@@ -50,7 +50,7 @@ std::optional<error> replica::refusal() const {
   return std::nullopt;
 }
 
-void replica::commit(transaction t, commit_handler done) {
+void raft_replica::commit(transaction t, commit_handler done) {
   auto has_no_table = [](const mutation& m) { return records::table_name(m.table).empty(); };
   if ((t.mutations.empty() && t.events.empty()) || std::ranges::any_of(t.mutations, has_no_table))
     return done(fail(errc::invalid_argument, "A transaction must contain an event or a mutation of a known table."));
@@ -64,11 +64,11 @@ void replica::commit(transaction t, commit_handler done) {
   enqueue(std::move(encoded), std::move(done));
 }
 
-void replica::sync(commit_handler done) {
+void raft_replica::sync(commit_handler done) {
   enqueue({}, std::move(done));
 }
 
-void replica::enqueue(std::string encoded, commit_handler done) {
+void raft_replica::enqueue(std::string encoded, commit_handler done) {
   if (const auto refused = refusal())
     return done(*refused);
   if (queue_.size() >= max_queued_requests || queued_bytes_ + encoded.size() > max_queued_bytes)
@@ -78,7 +78,7 @@ void replica::enqueue(std::string encoded, commit_handler done) {
   queue_.push_back({std::move(encoded), std::move(done), options_.clock()});
 }
 
-void replica::propose(const log_status& log) {
+void raft_replica::propose(const log_status& log) {
   if (log.leader.empty())
     return;
   const auto now = options_.clock();
@@ -106,7 +106,7 @@ void replica::propose(const log_status& log) {
                 : options_.send(log.leader, frame_kind::proposal + records::encode(flight_.body));
 }
 
-void replica::take_answers(const apply_report& report) {
+void raft_replica::take_answers(const apply_report& report) {
   if (!flight_.exists)
     return;
   for (const auto& [sequence, position, outcome] : report.answers) {
@@ -129,7 +129,7 @@ void replica::take_answers(const apply_report& report) {
 }
 
 /// The next proposal settles this one: once it is applied, this one has been applied or never will be.
-void replica::abandon_flight(const std::optional<error>& for_syncs) {
+void raft_replica::abandon_flight(const std::optional<error>& for_syncs) {
   auto flight = std::exchange(flight_, {});
   if (!flight.requests.empty() && !unsettled_since_)
     unsettled_since_ = options_.clock();
@@ -141,7 +141,7 @@ void replica::abandon_flight(const std::optional<error>& for_syncs) {
     for_syncs ? done(*for_syncs) : queue_.push_front({{}, std::move(done), flight.since});
 }
 
-void replica::expire_requests() {
+void raft_replica::expire_requests() {
   const auto now = options_.clock();
   const auto refused = refusal();
   auto is_overdue = [&](std::uint64_t since) { return refused || now - since > options_.commit_timeout_ms; };
@@ -155,14 +155,14 @@ void replica::expire_requests() {
   }
 }
 
-void replica::fail_all(const error& reason) {
+void raft_replica::fail_all(const error& reason) {
   abandon_flight(reason);
   queued_bytes_ = 0;
   for (const auto& waiting : std::exchange(queue_, {}))
     waiting.done(reason);
 }
 
-void replica::accept(proposal p) {
+void raft_replica::accept(proposal p) {
   const auto log = log_->state();
   if (!log.is_leader || p.term != log.term)
     return;
@@ -178,7 +178,7 @@ void replica::accept(proposal p) {
   to_append_.push_back(std::move(p));
 }
 
-void replica::append_accepted(const log_status& log) {
+void raft_replica::append_accepted(const log_status& log) {
   if (!log.is_leader || log.term != accepting_term_)
     to_append_.clear();
   if (to_append_.empty() || log.commit != log.last || log.commit > applied_index_ + max_unapplied_on_leader)
@@ -193,7 +193,7 @@ void replica::append_accepted(const log_status& log) {
 }
 
 /// As the first entry of the term, the fence precedes everything that a deposed leader may forward to this one.
-std::string replica::fence_entry(std::uint64_t term) const {
+std::string raft_replica::fence_entry(std::uint64_t term) const {
   const auto now = options_.wall();
   records::transaction_builder t;
   t.put(leader{options_.self, term, now});

@@ -1,8 +1,10 @@
 #include "actors/ffs/instances/eraser.hpp"
 
+#include "actors/cluster/context.hpp"
 #include "actors/ipfs/public_roots.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
+#include "actors/support/subscription.hpp"
 #include "storage/records/content_order.hpp"
 
 #include <caf/typed_response_promise.hpp>
@@ -15,7 +17,10 @@ namespace weir::ffs {
 
 namespace {
 
-using eraser_impl = eraser_actor::extend<caf::reacts_to<atom::wake>>;
+using eraser_impl = eraser_actor::extend<caf::reacts_to<atom::wake>, follows_log>;
+
+/// In cluster::member_table: the revision up to which this member has erased the deleted instances.
+constexpr const char* erased_until_key = "erased-until";
 
 /// Of an index whose keys have the instance somewhere inside.
 template <class Index, std::size_t Place, class Id>
@@ -35,10 +40,23 @@ struct eraser_state {
 
   done_promise erase(const std::string& id) {
     auto answer = self->make_response_promise<nothing>();
-    waiting.push_back({instance_id{id}, answer});
+    enqueue({instance_id{id}, answer});
+    return answer;
+  }
+
+  void enqueue(order next) {
+    waiting.push_back(std::move(next));
     if (waiting.size() == 1 && orders.empty())
       self->send(eraser_impl{self}, atom::wake_v);
-    return answer;
+  }
+
+  /// Each member of a cluster erases its own journal, also if it was down when the instance was deleted.
+  void follow_deletions() {
+    const auto saved = d.records().local_find(cluster::member_table, erased_until_key).value_or({});
+    const revision from{std::strtoull(saved.value_or("0").c_str(), nullptr, 10)};
+    const auto& store = d.records();
+    follow_log(self, d, std::clamp(from, revision{store.oldest().value - 1}, store.head()),
+               {event_kind::instance_deleted});
   }
 
   /// The whole journal is looked through once for all that wait, then the disk is cleaned: a part at a time, and a stop
@@ -61,14 +79,27 @@ struct eraser_state {
     auto named = [this](const auto& what) {
       return std::ranges::any_of(orders, [&](const order& o) { return speaks_of(what, o.id); });
     };
-    WEIR_TRY(at, d.records().erase_from_history(named, named, at));
+    // A new member rebuilds its records from this journal, so a cluster keeps the history of those that exist.
+    auto mutation_goes = [&, newest = d.look()](const mutation& m) {
+      return named(m) && !(d.cluster && newest->find_raw(m.table, m.key).value_or(records::raw_record{}));
+    };
+    auto event_goes = [&](const event& e) {
+      return named(e) && !(d.cluster && e.kind == event_kind::instance_deleted);
+    };
+    WEIR_TRY(at, d.records().erase_from_history(mutation_goes, event_goes, at));
     forgotten = at >= upto;
     return fail(errc::timeout, "The instance's history has not been completely erased from disk yet.");
   }
 
   void end(const status& how) {
     for (auto& o : std::exchange(orders, {}))
-      how ? o.answer.deliver(nothing{}) : o.answer.deliver(to_caf(how.error()));
+      if (o.answer.pending())
+        how ? o.answer.deliver(nothing{}) : o.answer.deliver(to_caf(how.error()));
+    has_failed = has_failed || !how;
+    if (has_failed || !waiting.empty() || followed.value == 0)
+      return;
+    const records::local_mutation row{cluster::member_table, erased_until_key, std::to_string(followed.value)};
+    (void)d.records().local_write({&row, 1}, records::durability::lazy); // else the next start erases again
   }
 
   static constexpr const char* name = "eraser";
@@ -78,12 +109,23 @@ struct eraser_state {
   revision upto;                      ///< nothing is written of `orders` any more
   revision at;
   bool forgotten = false; ///< the journal says nothing of `orders`
+  revision followed;      ///< in a cluster: the deletions up to here are erased or queued
+  bool has_failed = false;
 };
 
 eraser_impl::behavior_type eraser(self_of<eraser_impl, eraser_state> self, domain d) {
   prepare(self);
   self->state.d = std::move(d);
+  if (self->state.d.cluster)
+    self->state.follow_deletions();
+  auto take = log_handler(self, self->state.d, {event_kind::instance_deleted}, [self](const event& e) {
+    self->state.enqueue({instance_id{e.subject}, {}});
+  });
   return {
+      [self, take](const log_batch& batch) {
+        self->state.followed = batch.upto;
+        take(batch);
+      },
       [self](atom::remove, const std::string& id) { return self->state.erase(id); },
       [self](atom::wake) { self->state.slice(); },
   };

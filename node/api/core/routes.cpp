@@ -138,7 +138,12 @@ void serve_operation(const operation& op, services& node, const http::exchange_p
     if (const auto started = start_operation(op, c); !started)
       c.fail(started.error());
   };
-  node.cluster&& op.verb == "GET" ? await_revision(c, named_revision(x->request()), start) : start();
+  if (!node.cluster)
+    start();
+  else if (op.verb == "GET")
+    await_revision(c, named_revision(x->request()), start);
+  else
+    before_write(op, c, start, [c](const error& e) { c.fail(e); });
 }
 
 } // namespace weir::api

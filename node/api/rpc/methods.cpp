@@ -1,6 +1,7 @@
 #include "node/api/rpc/methods.hpp"
 
 #include "messages/rpc/weir.capnp.h"
+#include "node/operations/cluster/forwarding.hpp"
 
 #include <algorithm>
 #include <sstream>
@@ -161,7 +162,14 @@ status bound_method::run(const api::context& c, capnp::AnyPointer::Reader from, 
     WEIR_CHECK(input.set(*field, value));
   WEIR_CHECK(params.read(from.getAs<capnp::DynamicStruct>(method.getParamType()), input));
   WEIR_TRY(const auto request, input.finish());
-  return operation->run(c, request.get(), done);
+  if (!c.node->cluster)
+    return operation->run(c, request.get(), done);
+  auto start = [op = operation, c, request, done] {
+    if (const auto started = op->run(c, request.get(), done); !started)
+      done(started.error());
+  };
+  api::before_write(*operation, c, start, [done](const error& e) { done(e); });
+  return {};
 }
 
 void bound_method::write_results(capnp::CallContext<capnp::AnyPointer, capnp::AnyPointer> call,

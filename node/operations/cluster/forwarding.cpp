@@ -26,6 +26,10 @@ constexpr auto leader_operations = std::to_array<std::string_view>({
     "ffs.wallets.default", "ffs.wallets.send",     "ffs.wallets.fund",     "ffs.wallets.sign",
     "datasets.create",     "datasets.rescan",      "datasets.workers",
 });
+/// Beginnings of the names of operations that are not GET and still need no majority.
+constexpr auto local_operations = std::to_array<std::string_view>(
+    {"session.", "swarm.", "peering.", "store.", "devnet.", "routing.provide", "uploads.abandon", "uploads.folder",
+     "uploads.symlink", "uploads.reference", "ffs.verify", "ffs.config.validate"});
 /// The operations with their own handlers, in the same order.
 std::array<operation, leader_operations.size()> unforwarded;
 
@@ -183,6 +187,17 @@ void await_revision(const context& c, revision wanted, std::function<void()> nex
   request_by(
       c.self, c.node->cluster->consensus, caf::infinite, // infinite: consensus answers within its commit timeout
       [next](nothing) { next(); }, [next](const caf::error&) { next(); }, cluster::wait_for_sync{});
+}
+
+void before_write(const operation& op, const context& c, std::function<void()> next,
+                  std::function<void(const error&)> refuse) {
+  auto is_named = [&op](std::string_view prefix) { return op.name.starts_with(prefix); };
+  if (!c.node->cluster || op.verb == "GET" || !op.consumes.empty() || std::ranges::any_of(local_operations, is_named))
+    return next();
+  request_by(
+      c.self, c.node->cluster->consensus, caf::infinite, // infinite: consensus answers within its commit timeout
+      [next = std::move(next)](nothing) { next(); },
+      [refuse = std::move(refuse)](const caf::error& e) { refuse(from_caf(e)); }, cluster::wait_for_sync{});
 }
 
 } // namespace weir::api

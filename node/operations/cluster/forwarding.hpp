@@ -20,5 +20,10 @@ void serve_forwarded_operations(loop::host& http_thread, services& node);
 /// Completes when this node has applied `wanted`, or everything that its cluster had committed. It completes at once on
 /// a node that is alone, and also without a majority: the caller then works with what the node has.
 void await_revision(const context& c, revision wanted, std::function<void()> next);
+/// Runs `next` when this member has applied everything that the cluster had committed, so that a write is not refused,
+/// or found unnecessary, because of outdated records. Without a majority `refuse` gets the error instead. Reads, byte
+/// streams and operations that concern only this node do not wait.
+void before_write(const operation& op, const context& c, std::function<void()> next,
+                  std::function<void(const error&)> refuse);
 
 } // namespace weir::api

@@ -27,6 +27,7 @@ unit unit_of(const field& f) {
 template <class Record>
 type record_type(std::string_view name) {
   type made{.is = type::kind::object, .name = name};
+  made.create = []() -> std::shared_ptr<void> { return std::make_shared<Record>(); };
   Record example{};
   builder{made, &example}.record(example);
   for (auto& f : made.fields)

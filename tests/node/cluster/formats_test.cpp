@@ -1,0 +1,64 @@
+// What a cluster stores stays readable, and forwarded operations can be encoded.
+#include "actors/cluster/consensus/consensus_records.hpp"
+#include "adapters/raft/raft_format.hpp"
+#include "node/operations/core/operation.hpp"
+#include "node/operations/schema/binary.hpp"
+#include "storage/replication/state_copy.hpp"
+#include "storage/replication/transaction_codec.hpp"
+#include "tests/storage/records/samples.hpp"
+
+#include <gtest/gtest.h>
+
+namespace weir::cluster {
+namespace {
+
+/// A changed format needs a new version, and a line that still reads the old bytes.
+template <class Record>
+void expect_format(std::string_view hex) {
+  EXPECT_EQ(to_hex(as_bytes(records::encode(test::sample<Record>()))), hex) << typeid(Record).name();
+}
+
+TEST(cluster_formats, stored_records_keep_their_encoding) {
+  expect_format<member>("0106746578742032067465787420330206746578742035067465787420360000021007746578742031310774" "6578742031321007746578742031340774657874203135010210077465787420313907746578742032301007" "74657874203232077465787420323307746578742032340774657874203235eb92c4dbc101");
+  expect_format<leader>("01067465787420325db7a0d9e61d");
+  expect_format<log_position>("013e5d");
+  expect_format<payment_pause>("0106746578742032a9f882ad16");
+  expect_format<cluster_identity>("0106746578742032a9f882ad16");
+  expect_format<member_invitation>("0106746578742032a9f882ad1606746578742034");
+  expect_format<shared_key>("010674657874203206746578742033");
+  expect_format<entry_body>("019bd0acf30e02169b01ba01d9010206746578742039077465787420313017f4029303b20302077465787420" "31360774657874203137");
+  expect_format<raft_record>("013e5d06746578742034");
+  expect_format<raft_vote>("013e5d");
+  expect_format<raft_checkpoint>("013e5d7c0208067465787420370109077465787420313001f402");
+  expect_format<records::copy_page>("013e02129b010674657874203606746578742037f80113360774657874203131077465787420313293030102" "07746578742031360774657874203137");
+}
+
+TEST(cluster_formats, a_transaction_keeps_its_preconditions) {
+  const transaction sent{{{table_id::deals, "a", precondition::rule::unchanged, revision{7}}},
+                         {{table_id::deals, "a", "x", true}, {table_id::pieces, "b", std::nullopt, false}},
+                         {{event_kind::deal_intended, "a", owner_id{"ada"}, {{"size", "1"}}}}};
+  const auto encoded = records::encode_transaction(sent);
+  const auto received = records::decode_transaction(encoded);
+  ASSERT_TRUE(received);
+  EXPECT_EQ(received->preconditions, sent.preconditions);
+  EXPECT_EQ(received->mutations, sent.mutations);
+  EXPECT_EQ(received->events, sent.events);
+  EXPECT_TRUE(received->mutations[0].fresh);
+  EXPECT_FALSE(records::decode_transaction(encoded.substr(0, encoded.size() - 1)));
+}
+
+TEST(cluster_formats, every_request_and_response_can_be_forwarded) {
+  for (const auto& op : api::core_operations())
+    for (const auto* type : {op.request, op.response}) {
+      if (type == nullptr || type->is != schema::type::kind::object)
+        continue;
+      ASSERT_NE(type->create, nullptr) << op.name;
+      const auto encoded = schema::to_binary(*type, type->create().get());
+      const auto decoded = schema::from_binary(*type, encoded);
+      ASSERT_TRUE(decoded) << op.name;
+      EXPECT_EQ(schema::to_binary(*type, decoded->get()), encoded) << op.name;
+    }
+}
+
+} // namespace
+} // namespace weir::cluster
