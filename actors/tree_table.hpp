@@ -137,6 +137,8 @@ WEIR_ACTOR(public_indexer,   public_indexer_actor,   every_node,  parts.ipfs_net
            spawn_public_indexer(system, env(), parts.blocks, parts.ipfs_network))
 WEIR_ACTOR(pin_queue,        pin_queue_actor,        leader_only, options.api && parts.ipfs_network,
            spawn_pin_queue(system, env(), {ledger, parts.ipfs_network, actors.keeper, actors.public_indexer}))
+WEIR_ACTOR(block_fetcher,    pin_queue_actor,        every_node,  options.api && parts.ipfs_network && clustered(),
+           spawn_block_fetcher(system, env(), {ledger, parts.ipfs_network, actors.keeper, actors.public_indexer}))
 WEIR_ACTOR(pin_replacer,     pin_replacer_actor,     leader_only, options.api && parts.ipfs_network,
            spawn_pin_replacer(system, env()))
 WEIR_ACTOR(root_announcer,   routing::announcer_actor, every_node, parts.routing.announces_roots,
@@ -147,7 +149,7 @@ WEIR_ACTOR(name_renewer,     routing::name_renewer_actor, every_node, parts.rout
            routing::spawn_name_renewer(system, env(), parts.routing.sign))
 
 // Data sets
-WEIR_ACTOR(preparation,      preparation_actor,      leader_only, options.core,
+WEIR_ACTOR(preparation,      preparation_actor,      leased,      options.core,
            spawn_preparation_service(system, env(), shelf, parts.pieces.parent_path() / "datasets",
                                      options.prep_workers))
 WEIR_ACTOR(dataset_reader,   dataset_reader_actor,   every_node,  options.api,

@@ -6,6 +6,7 @@
 #include "messages/types/cluster_settings.hpp"
 
 #include <atomic>
+#include <functional>
 
 namespace weir::cluster {
 
@@ -20,6 +21,8 @@ struct cluster_context {
   consensus_actor consensus;
   peer_rpc_actor peers;
   std::shared_ptr<replication_context> replication; ///< set when the actor tree starts
+  /// Whether this member may and can read the source of a data set.
+  std::function<bool(const std::string& path)> can_read_source;
 
   /// Since it started, this member has applied everything that the cluster had committed at some moment after that
   /// start. Until then a missing record proves nothing, and no bytes may be deleted. It never becomes false again.

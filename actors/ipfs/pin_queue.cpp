@@ -340,14 +340,15 @@ struct queue_state {
   std::stop_source stop_single_blocks;
 };
 
-queue_impl::behavior_type queue(self_of<queue_impl, queue_state> self, domain d, pin_queue_parts parts) {
+queue_impl::behavior_type queue(self_of<queue_impl, queue_state> self, domain d, pin_queue_parts parts,
+                                bool runs_queue) {
   prepare(self);
   auto& state = self->state;
   state.worker = {d.commits.records, std::move(parts.ledger), std::move(parts.network)};
   state.d = std::move(d);
   state.keeper = std::move(parts.keeper);
   state.indexer = std::move(parts.indexer);
-  if (const auto started = state.start(); !started)
+  if (const auto started = runs_queue ? state.start() : status{}; !started)
     spdlog::error("cannot resume the pin queue: {}", to_string(started.error()));
   return {
       [self](const fetch_block& request) { return self->state.fetch_one(request); },
@@ -358,7 +359,11 @@ queue_impl::behavior_type queue(self_of<queue_impl, queue_state> self, domain d,
 } // namespace pin_queueing
 
 pin_queue_actor spawn_pin_queue(caf::actor_system& system, domain d, pin_queue_parts parts) {
-  return system.spawn(pin_queueing::queue, std::move(d), std::move(parts));
+  return system.spawn(pin_queueing::queue, std::move(d), std::move(parts), true);
+}
+
+pin_queue_actor spawn_block_fetcher(caf::actor_system& system, domain d, pin_queue_parts parts) {
+  return system.spawn(pin_queueing::queue, std::move(d), std::move(parts), false);
 }
 
 } // namespace weir

@@ -22,5 +22,7 @@ struct pin_queue_parts {
 };
 
 pin_queue_actor spawn_pin_queue(caf::actor_system& system, domain d, pin_queue_parts parts);
+/// Only answers fetch_block. Every member of a cluster runs one, because the queue runs only on the leader.
+pin_queue_actor spawn_block_fetcher(caf::actor_system& system, domain d, pin_queue_parts parts);
 
 } // namespace weir

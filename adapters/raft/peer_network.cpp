@@ -159,6 +159,8 @@ private:
     if (const auto old = std::exchange(l->in, stream))
       old->reset();
     read_frame(from, *stream);
+    if (!l->out || !l->out->writable())
+      open_link(from, *l);
   }
 
   void read_frame(const member_id& from, libp2p::stream& stream) {

@@ -72,6 +72,7 @@ enum class table_id : std::uint8_t {
   cluster_keys = 80,
   cluster_state = 81,
   cluster_payments = 82,
+  preparation_leases = 83,
 };
 
 /// Puts `value`, or deletes when there is none.

@@ -153,7 +153,7 @@ public:
     for (const auto& peer : peers)
       best = std::max(best, peer.voter && peer.alive ? leader_rank(peer.member) : 0);
     const auto target = std::ranges::find_if(peers, [&](const peer_state& p) {
-      return p.voter && p.alive && leader_rank(p.member) == best && (to.empty() ? !p.leader : p.member.id == to);
+      return p.voter && leader_rank(p.member) >= best && (to.empty() ? p.alive && !p.leader : p.member.id == to);
     });
     if (target == peers.end())
       return to_caf(fail(errc::precondition,
@@ -170,7 +170,7 @@ public:
       }
       return false;
     };
-    answer_when(answer, has_moved, "The leadership was not transferred in time.");
+    answer_when(answer, has_moved, "The leadership was not transferred in time. Check that the member is up.");
     return answer;
   }
 

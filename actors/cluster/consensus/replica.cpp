@@ -117,6 +117,7 @@ void raft_replica::lead() {
   const auto self = std::ranges::find(members_, options_.self, &member::id);
   if (state().leading) {
     std::vector<member_id> ids;
+    ids.reserve(members_.size());
     for (const auto& m : members_)
       ids.push_back(m.id);
     log_->reconfigure(ids);
@@ -137,7 +138,7 @@ void raft_replica::lead() {
 }
 
 void raft_replica::hand_over(const member_id& to) {
-  if (log_->transfer(to))
+  if (is_alive(to) && log_->transfer(to)) // no write is accepted during the attempt
     transferred_at_ = options_.clock();
 }
 
@@ -183,6 +184,7 @@ std::vector<peer_state> raft_replica::peers() const {
   const auto leader_id = state().leader;
   const auto servers = log_->servers();
   std::vector<peer_state> all;
+  all.reserve(members_.size());
   for (const auto& m : members_)
     all.push_back(
         {m, m.id == leader_id, std::ranges::find(servers, log_server{m.id, true}) != servers.end(), is_alive(m.id)});

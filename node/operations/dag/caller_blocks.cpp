@@ -71,7 +71,8 @@ void caller_blocks::fetch_and_retry(const context& c, const step& work, const fi
     me->attempt(c, work, done);
   }};
   if (const auto sent =
-          c.ask(received, slow_ask_time, c.node->actors.pin_queue, fetch_block{scope_.owner, scope_.all, missing_});
+          c.ask(received, slow_ask_time, c.node->cluster ? c.node->actors.block_fetcher : c.node->actors.pin_queue,
+                fetch_block{scope_.owner, scope_.all, missing_});
       !sent)
     done(sent);
 }

@@ -1,4 +1,5 @@
 // Collects the facts for the set-up checks. All probes run concurrently on the API's loop.
+#include "actors/cluster/context.hpp"
 #include "adapters/chain/rpc_client.hpp"
 #include "adapters/http/client.hpp"
 #include "adapters/json/writer.hpp"
@@ -43,6 +44,8 @@ public:
     if (node.has_network()) {
       if (!public_url_is_unusable(facts_))
         fetch({.url = node.options.public_url + "/health"}, facts_.public_url);
+    }
+    if (node.has_network() && (!node.cluster || node.cluster->leading)) {
       request(node.actors.wallet, atom::list_v, facts_.wallets);
       request(node.actors.miner_selector, selection_request{.wanted = default_copies}, facts_.providers);
     }

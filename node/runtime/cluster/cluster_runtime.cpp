@@ -38,8 +38,8 @@ std::uint64_t random_session() {
   return number;
 }
 
-/// Only the start of the node waits like this.
-void wait_at_start(std::chrono::milliseconds timeout, const std::function<bool()>& holds) {
+/// Only the main thread waits like this, when the node starts or stops.
+void block_until(std::chrono::milliseconds timeout, const std::function<bool()>& holds) {
   for (const auto end = std::chrono::steady_clock::now() + timeout; !holds() && std::chrono::steady_clock::now() < end;)
     std::this_thread::sleep_for(10ms);
 }
@@ -117,7 +117,7 @@ struct cluster_runtime::state {
   status check_log() const {
     const auto& members = given.file.members;
     std::error_code ignored;
-    if (given.is_joining || std::ranges::find(members, context->self, &member::id) == members.end()
+    if (std::ranges::find(members, context->self, &member::id) == members.end()
         || std::filesystem::exists(raft_folder(given.folder->root()) / "CURRENT", ignored)
         || given.file.bound_swarm.empty())
       return {};
@@ -154,7 +154,8 @@ cluster_runtime::~cluster_runtime() {
     if (!end_and_wait(s.system, actor, 30s))
       spdlog::warn("cluster: an actor did not stop in time");
   // An actor releases its state after its DOWN, and the transport must not outlive the host.
-  wait_at_start(5s, [&] { return s.transport.use_count() <= 1; });
+  block_until(5s, [&] { return s.transport.use_count() <= 1; });
+  s.transport.reset(); // its callbacks use the handles
   s.context->consensus = consensus_actor{};
   s.context->peers = peer_rpc_actor{};
   s.context->replication.reset();
@@ -212,7 +213,7 @@ status cluster_runtime::catch_up() {
   // The wait goes on for as long as revisions arrive.
   const auto quiet = s.given.is_joining ? 60s : 3s;
   for (auto head = s.given.records->head();; head = s.given.records->head()) {
-    wait_at_start(quiet, [&] { return s.context->caught_up || is_stop_pending(); });
+    block_until(quiet, [&] { return s.context->caught_up || is_stop_pending(); });
     if (s.context->caught_up || is_stop_pending() || head == s.given.records->head())
       break;
     spdlog::info("cluster: catching up, now at revision {}", s.given.records->head().value);
@@ -228,7 +229,7 @@ status cluster_runtime::catch_up() {
 void cluster_runtime::wait_for_leader_actors() const {
   auto& s = *state_;
   if (ask_and_wait<leadership>(s.system, 5s, s.consensus, get_leader{}).value_or({}).leading)
-    wait_at_start(5s, [&] { return s.context->leading.load(); });
+    block_until(5s, [&] { return s.context->leading.load(); });
 }
 
 void cluster_runtime::announce(const std::map<std::string, std::string>& urls, const std::string& piece_url) {
@@ -251,12 +252,15 @@ void cluster_runtime::announce(const std::map<std::string, std::string>& urls, c
   });
   // The commit goes on after the timeout.
   (void)ask_and_wait<nothing>(s.system, s.context->caught_up ? 5000ms : 1ms, s.admission, add_peer{own});
+  auto peers = [&] { return ask_and_wait<peer_set>(s.system, 5s, s.consensus, get_peers{}).value_or({}).peers; };
+  // Otherwise the first requests would see members as down that have not greeted this one yet.
+  block_until(s.given.is_joining ? 3s : 1s, [&] { return std::ranges::all_of(peers(), &peer_state::alive); });
   if (!s.given.is_joining)
     return;
-  wait_at_start(5s, [&] {
-    const auto peers = ask_and_wait<peer_set>(s.system, 5s, s.consensus, get_peers{}).value_or({}).peers;
-    return std::ranges::count(peers, true, &peer_state::voter) >= std::int64_t{raft_options{}.max_voters}
-           || std::ranges::any_of(peers, [&](const peer_state& p) { return p.voter && p.member.id == own.id; });
+  block_until(5s, [&] {
+    const auto all = peers();
+    return std::ranges::count(all, true, &peer_state::voter) >= std::int64_t{raft_options{}.max_voters}
+           || std::ranges::any_of(all, [&](const peer_state& p) { return p.voter && p.member.id == own.id; });
   });
 }
 
