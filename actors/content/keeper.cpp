@@ -1,11 +1,14 @@
 #include "actors/content/keeper.hpp"
 
+#include "actors/cluster/replication/components.hpp"
+#include "actors/cluster/replication/pins.hpp"
 #include "actors/content/pin_holders.hpp"
 #include "actors/content/store_report.hpp"
 #include "actors/ipfs/public_roots.hpp"
 #include "actors/ipfs/readable_blocks.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/quota.hpp"
+#include "actors/support/request.hpp"
 #include "actors/support/self.hpp"
 #include "messages/actors/ipfs.hpp"
 #include "messages/support/log.hpp"
@@ -79,7 +82,7 @@ struct keeper_state {
   }
 
   caf::result<pin> add(const add_pin& wanted) {
-    return within_quota(wanted, [&] { return pins->add(wanted, d.world.wall().value, until_stopped(d)); });
+    return within_quota(wanted, [this, wanted] { return pins->add(wanted, d.world.wall().value, until_stopped(d)); });
   }
 
   /// A direct pin is checked as a whole DAG too, because it lets its owner read below its root.
@@ -93,11 +96,13 @@ struct keeper_state {
   caf::result<pin> add(const add_fetched_pin& m) {
     const auto& r = m.request;
     const pin made{r.owner, r.cid, r.recursive, r.name, d.world.wall().value, m.blocks, m.bytes};
-    return within_quota(r, [&] { return pins->take_over(made, m.holder); });
+    return within_quota(r, [this, made, holder = m.holder] { return pins->take_over(made, holder); });
   }
 
   /// The pin stops being public first, so that a crash cannot leave a public root without its pin.
   caf::result<nothing> remove(const remove_pin& wanted) {
+    if (d.cluster)
+      return remove_everywhere(wanted);
     auto withdraw = [wanted](const records::reader& newest) -> result<transaction_builder> {
       transaction_builder t;
       WEIR_TRY(const auto roots, find_public_roots(newest, wanted.cid));
@@ -115,8 +120,79 @@ struct keeper_state {
     return answer;
   }
 
+  /// Every member's tracker then releases its copy.
+  caf::result<nothing> remove_everywhere(const remove_pin& wanted) {
+    const auto id = cluster::pin_object(wanted.owner, wanted.cid);
+    auto existed = std::make_shared<bool>(false);
+    auto build = [id, existed](const records::reader& newest) -> result<transaction_builder> {
+      transaction_builder t;
+      WEIR_CHECK(cluster::remove_pin_object(newest, id, "it was unpinned", t));
+      *existed = *existed || !t.empty();
+      return t;
+    };
+    auto answer = self->make_response_promise<nothing>();
+    auto done = [wanted, existed, answer](status s) mutable {
+      if (s && !*existed)
+        s = fail(errc::not_found, "There is no such pin.", wanted.cid.text());
+      s ? answer.deliver(nothing{}) : answer.deliver(to_caf(s.error()));
+    };
+    d.commits.commit(self, build, done, {.patient = false});
+    return answer;
+  }
+
+  /// Makes the pin, commits it for the whole cluster, and answers when enough members have its blocks.
+  void add_everywhere(const add_pin& wanted, const std::function<result<pin>()>& make,
+                      caf::typed_response_promise<pin> answer, int retries) {
+    const auto id = cluster::pin_object(wanted.owner, wanted.cid);
+    auto retry = [this, wanted, make, answer, retries](const error& e) mutable {
+      if (e.code != errc::overloaded || retries == 0) {
+        answer.deliver(to_caf(e));
+        return;
+      }
+      run_after(self, d.commits.timer, std::chrono::milliseconds{50},
+                [this, wanted, make, answer, retries] { add_everywhere(wanted, make, answer, retries - 1); });
+    };
+    const auto busy = fail(errc::overloaded, "This member is deleting an earlier pin of the CID. Try again.");
+    const auto state = d.look();
+    if (state->get<cluster::replica>({id, d.cluster->self}) && !state->get<cluster::replicated_object>(id))
+      return retry(busy);
+    const auto before = find_local_pin(d.records(), wanted.owner, wanted.cid);
+    const auto made = before ? make() : result<pin>{before.error()};
+    if (!made)
+      return retry(made.error());
+    auto build = [this, made = *made, busy](const records::reader& newest) -> result<transaction_builder> {
+      transaction_builder t;
+      WEIR_TRY(const auto kept, find_local_pin(d.records(), made.owner, made.cid));
+      if (!kept)
+        return busy;
+      if (const auto of = tenant_of(made.owner); !of.value.empty())
+        WEIR_CHECK(quotas::take_bytes(newest, d.records(), of, made.cid, made.bytes, t));
+      else if (newest.get<accounts::user>(made.owner))
+        WEIR_CHECK(quotas::take_bytes(newest, d.records(), made.owner, made.cid, made.bytes, t));
+      WEIR_CHECK(cluster::replicate_local_pin(*d.cluster, newest, made, "it was pinned", t));
+      return t;
+    };
+    auto done = [this, id, answer, retry, made = *made, before = *before](const status& s) mutable {
+      if (!s && (!before || (!before->recursive && made.recursive)))
+        (void)pins->undo(made, before); // the next start would adopt the pin
+      if (!s)
+        return retry(s.error());
+      constexpr std::chrono::minutes timeout{10};
+      request_by(
+          self, d.cluster->replication->waiter, 2 * timeout, [answer, made](nothing) mutable { answer.deliver(made); },
+          [answer](const caf::error& e) mutable { answer.deliver(e); },
+          cluster::await_copies{id, static_cast<std::uint32_t>(d.cluster->settings.ack_replicas), timeout});
+    };
+    d.commits.commit(self, build, done, {.patient = false});
+  }
+
   /// A pin of an instance or a user counts for its quota; one that is too much goes again.
   caf::result<pin> within_quota(const add_pin& wanted, const std::function<result<pin>()>& make) {
+    if (d.cluster) {
+      auto answer = self->make_response_promise<pin>();
+      add_everywhere(wanted, make, answer, 100);
+      return answer;
+    }
     auto before = find_pin(d.records(), wanted.owner, wanted.cid);
     auto made = before ? make() : result<pin>{before.error()};
     auto of = tenant_of(wanted.owner);
@@ -147,14 +223,15 @@ struct keeper_state {
   domain d;
   std::shared_ptr<block_ledger> ledger;
   restorer_actor restorer;
-  std::unique_ptr<pin_set> pins;
+  shared_pin_set pins;
 };
 
 keeper_impl::behavior_type keeper(self_of<keeper_impl, keeper_state> self, domain d,
                                   std::shared_ptr<block_ledger> ledger, pin_copy copy, restorer_actor restorer) {
   prepare(self);
   auto& state = self->state;
-  state.pins = std::make_unique<pin_set>(d.commits.records, ledger, std::move(copy));
+  state.pins = d.cluster ? cluster::components_of(*d.cluster).pins
+                         : shared_pin_set{pin_set{d.commits.records, ledger, std::move(copy)}};
   state.d = std::move(d);
   state.ledger = std::move(ledger);
   state.restorer = std::move(restorer);

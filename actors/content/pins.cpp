@@ -1,7 +1,9 @@
 #include "actors/content/pins.hpp"
 
+#include "actors/cluster/replication/pins.hpp"
 #include "actors/content/holdings.hpp"
 #include "actors/content/pin_holders.hpp"
+#include "actors/content/shared_pin_set.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/ffs.hpp"
 #include "messages/types/varint.hpp"
@@ -65,7 +67,7 @@ instance_id tenant_of(const owner_id& of_pin) {
   return instance_id{of_pin.value.starts_with(tenants) ? of_pin.value.substr(tenants.size()) : std::string{}};
 }
 
-result<pin_list> pins_in(const records::record_store& records, const list_pins& wanted) {
+result<pin_list> local_pins_in(const records::record_store& records, const list_pins& wanted) {
   pin_list found;
   status bad;
   auto after = wanted.after.empty() ? std::string{} : pin_key(wanted.after_owner, wanted.after);
@@ -84,7 +86,7 @@ result<pin_list> pins_in(const records::record_store& records, const list_pins& 
   return found;
 }
 
-result<std::optional<pin>> find_pin(const records::record_store& records, const owner_id& owner, const cid& id) {
+result<std::optional<pin>> find_local_pin(const records::record_store& records, const owner_id& owner, const cid& id) {
   auto key = pin_key(owner, id);
   WEIR_TRY(auto value, records.local_find(pins_table, key));
   if (!value)
@@ -93,9 +95,21 @@ result<std::optional<pin>> find_pin(const records::record_store& records, const 
   return std::optional{std::move(p)};
 }
 
+result<pin_list> pins_in(const records::record_store& records, const list_pins& wanted) {
+  const auto state = records.snapshot();
+  WEIR_TRY(const bool clustered, cluster::is_clustered(*state));
+  return clustered ? cluster::list_cluster_pins(*state, wanted) : local_pins_in(records, wanted);
+}
+
+result<std::optional<pin>> find_pin(const records::record_store& records, const owner_id& owner, const cid& id) {
+  const auto state = records.snapshot();
+  WEIR_TRY(const bool clustered, cluster::is_clustered(*state));
+  return clustered ? cluster::find_cluster_pin(*state, owner, id) : find_local_pin(records, owner, id);
+}
+
 result<std::optional<pin>> pin_of_holder(const records::record_store& records, const content_id& holder) {
   auto parts = records::decode_key<std::tuple<std::string, cid>>(holder.value.substr(pin_holder_prefix.size()));
-  return parts ? find_pin(records, owner_id{std::get<0>(*parts)}, std::get<1>(*parts)) : std::optional<pin>{};
+  return parts ? find_local_pin(records, owner_id{std::get<0>(*parts)}, std::get<1>(*parts)) : std::optional<pin>{};
 }
 
 std::string holder_text(const content_id& holder) {
@@ -208,7 +222,7 @@ status pin_set::hold_all(const content_id& holder, pin& p, const on_progress& go
 }
 
 result<pin> pin_set::add(const add_pin& wanted, std::int64_t now, const on_progress& go_on) {
-  WEIR_TRY(auto known, find_pin(*records_, wanted.owner, wanted.cid));
+  WEIR_TRY(auto known, find_local_pin(*records_, wanted.owner, wanted.cid));
   if (known && known->recursive && !wanted.recursive)
     return fail(errc::precondition, "The CID is already pinned recursively. Remove that pin first.", wanted.cid.text());
   pin p{wanted.owner, wanted.cid, wanted.recursive, wanted.name, known ? known->created : now};
@@ -232,7 +246,7 @@ result<pin> pin_set::add(const add_pin& wanted, std::int64_t now, const on_progr
 }
 
 result<pin> pin_set::take_over(pin made, const content_id& holder) {
-  WEIR_TRY(const auto known, find_pin(*records_, made.owner, made.cid));
+  WEIR_TRY(const auto known, find_local_pin(*records_, made.owner, made.cid));
   if (known && known->recursive && !made.recursive)
     return fail(errc::precondition, "The CID is already pinned recursively. Remove that pin first.", made.cid.text());
   if (known)
@@ -264,7 +278,7 @@ status pin_set::undo(const pin& made, const std::optional<pin>& before) {
 
 status pin_set::remove(const remove_pin& wanted) {
   for (const auto& name : names_of(wanted.cid)) { // the pin may have been made with the other version of the CID
-    WEIR_TRY(auto known, find_pin(*records_, wanted.owner, name));
+    WEIR_TRY(auto known, find_local_pin(*records_, wanted.owner, name));
     if (known)
       return take_away(wanted.owner, name);
   }
@@ -313,7 +327,7 @@ status pin_set::part(const records::reader& state, const on_progress& go_on) {
     return {};
   list_pins everybodys;
   everybodys.limit = -1;
-  WEIR_TRY(auto all, pins_in(*records_, everybodys));
+  WEIR_TRY(auto all, local_pins_in(*records_, everybodys));
   status failed; // of one: the others are parted all the same, and it is tried again at the next start
   for (auto& p : all)
     if (pins_as(p.owner) != p.owner)

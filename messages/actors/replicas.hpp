@@ -1,7 +1,7 @@
 #pragma once
 // How the pin tracker reaches the bytes of one kind of object, and how to wait for copies.
 #include "messages/actors/caf.hpp"
-#include "messages/types/replication.hpp"
+#include "messages/types/replicas.hpp"
 
 #include <atomic>
 #include <chrono>
@@ -19,7 +19,7 @@ struct fetch_replica {
   std::shared_ptr<std::atomic<std::uint64_t>> progress;
 };
 struct replica_size {
-  std::uint64_t bytes = 0; ///< 0: unknown
+  std::uint64_t bytes = 0, blocks = 0; ///< only used for pins
 };
 
 /// Deletes this member's copy, or what a failed fetch has left. It succeeds if there is nothing. The object's record

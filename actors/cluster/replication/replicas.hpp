@@ -6,6 +6,10 @@
 #include "actors/support/committer.hpp"
 #include "messages/actors/replicas.hpp"
 
+namespace weir {
+class dag_fetcher;
+}
+
 namespace weir::cluster {
 
 struct components;
@@ -15,6 +19,7 @@ struct replication_context {
   replica_holder_actor contents, pieces; ///< null: this member does nothing about that kind
   copy_waiter_actor waiter;
   std::function<unix_ms()> wall;
+  std::shared_ptr<dag_fetcher> network;
   std::shared_ptr<components> parts; ///< see components.hpp
 };
 
@@ -28,22 +33,22 @@ std::string name_of(const object_id& id);
 
 /// Starts to replicate an object, or changes its terms. The caller sets `id`, `owner`, `root`, `size` and `reason`.
 /// Copy counts of 0 mean --replication. With `held_here`, this member's copy is recorded too. Pieces go only to members
-/// with the role core. errc::disk_full if no member has room.
+/// with the role core. errc::disk_full if no member has room; errc::overloaded while this member releases its copy.
 status replicate(const cluster_context& cluster, const records::reader& state, replicated_object wanted, bool held_here,
                  transaction_builder& t);
 /// Every member then releases its copy. It does nothing for an object that is not replicated.
 status stop_replicating(const records::reader& state, const object_id& id, const std::string& reason,
                         transaction_builder& t);
 
-/// This member has a verified copy that the tracker did not fetch. Unless the member is allocated, the tracker soon asks
-/// the holder to release it.
+/// This member has a verified copy that the tracker did not fetch. Unless the member is allocated, the tracker soon
+/// asks the holder to release it.
 status report_gained(const cluster_context& cluster, const records::reader& state, const object_id& id,
                      const std::string& reason, transaction_builder& t);
 /// This member's copy is gone or damaged. The tracker fetches it again if the member is allocated.
 status report_lost(const cluster_context& cluster, const records::reader& state, const object_id& id, const error& why,
                    transaction_builder& t);
 
-/// The members with a verified copy, responsive ones first. Removed members are left out.
+/// The members with a verified copy, responsive ones first. Failed and removed members are left out.
 result<std::vector<member>> holders_of(const cluster_context& cluster, const records::reader& state,
                                        const object_id& id);
 /// The replica records of an object in any state.

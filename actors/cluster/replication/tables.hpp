@@ -1,6 +1,6 @@
 #pragma once
-// The shared tables of messages/types/replication.hpp.
-#include "messages/types/replication.hpp"
+// The shared tables of messages/types/replicas.hpp.
+#include "messages/types/replicas.hpp"
 #include "storage/records/codec.hpp"
 #include "storage/records/tables.hpp"
 
@@ -32,6 +32,14 @@ struct table_of<cluster::member_health> {
   using key_type = cluster::member_id;
   static key_type key(const cluster::member_health& r) { return r.member; }
   static std::string encoded_key(const cluster::member_health& r) { return r.member; }
+};
+
+template <>
+struct table_of<cluster::pin_expiry> {
+  static constexpr table_id id = table_id::pin_expiries;
+  using key_type = std::tuple<std::uint64_t, cluster::object_id>;
+  static key_type key(const cluster::pin_expiry& r) { return {r.time, r.object}; }
+  static std::string encoded_key(const cluster::pin_expiry& r) { return encode_key(key(r)); }
 };
 
 } // namespace weir::records

@@ -22,6 +22,9 @@ struct pin_options {
   std::vector<std::string> origins; ///< as in `dag_fetch`
   weir::cid update_of;              ///< the pin whose options and members this one took over
   bool by_operator = false;         ///< as in `dag_fetch`
+  bool is_public = false;           ///< it becomes a public root when a member has it
+  bool external = false;            ///< members with --cluster-ipfs keep it in their Kubo daemon
+  std::uint64_t blocks = 0;         ///< 0 until a member has read the whole DAG with the owner's rights
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -32,6 +35,9 @@ struct pin_options {
     v("origins", s.origins);
     v("updateOf", s.update_of);
     v("byOperator", s.by_operator);
+    v("public", s.is_public);
+    v("external", s.external);
+    v("blocks", s.blocks);
   }
 };
 
@@ -94,6 +100,19 @@ struct replica {
     v("attempts", s.attempts);
     v("changed", s.changed);
     v("retryAt", s.retry_at);
+  }
+};
+
+/// An entry of the index of pins by their expiry.
+struct pin_expiry {
+  static constexpr std::uint32_t version = 1;
+  std::uint64_t time = 0; ///< milliseconds since 1970
+  object_id object;
+
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("time", s.time);
+    v("object", s.object);
   }
 };
 

@@ -1,0 +1,97 @@
+#pragma once
+// The replication actors of one member, and what they share. Any thread may use it.
+#include "actors/cluster/replication/replicas.hpp"
+#include "actors/content/shared_pin_set.hpp"
+#include "actors/support/domain.hpp"
+#include "messages/actors/ipfs_backend.hpp"
+
+#include <array>
+#include <map>
+
+namespace weir::cluster {
+
+namespace metrics {
+inline constexpr const char* ping = "ping";
+inline constexpr const char* free_space = "freespace";
+inline constexpr const char* repo_size = "reposize";
+inline constexpr const char* tags = "tags";
+inline constexpr const char* bandwidth = "bandwidth";
+inline constexpr const char* queue = "pinqueue";
+inline constexpr const char* ipfs = "ipfs"; ///< the IPFS node's addresses, separated by spaces
+inline constexpr std::array informed{free_space, repo_size, tags, bandwidth, queue, ipfs};
+} // namespace metrics
+
+/// Peer methods of the pin tracker. The body is an object id; `recover` takes an empty one for all objects.
+inline constexpr const char* sync_method = "PinTracker.Sync";
+inline constexpr const char* recover_method = "PinTracker.Recover";
+
+/// What this member's peer monitor knows about a member.
+struct member_report {
+  bool responsive = false;
+  double phi = 0;
+  std::chrono::milliseconds silent{0};
+  unix_ms received;
+  std::vector<named_value> metrics;
+
+  std::uint64_t number(std::string_view name, std::uint64_t otherwise = 0) const;
+};
+using member_reports = std::map<member_id, member_report>;
+
+/// What only the node's runtime knows. The functions must not block for long.
+struct node_probes {
+  std::function<repo_usage()> usage;
+  std::function<std::uint64_t()> bytes_transferred;
+  std::function<std::vector<std::string>()> swarm_peers;
+  std::function<void(const std::string&)> connect;
+  std::map<std::string, std::string> settings;
+};
+
+struct components {
+  pin_tracker_actor tracker;
+  peer_monitor_actor monitor;
+  pin_allocator_actor allocator;
+  ipfs_connector_actor connector;
+  std::array<informer_actor, metrics::informed.size()> informers;
+
+  node_probes probes;
+  shared_pin_set pins;
+  std::shared_ptr<ipfs_backend> own_store;
+  std::shared_ptr<ipfs_backend> kubo; ///< null without --cluster-ipfs
+  std::atomic<std::uint64_t> queue_length{0};
+
+  ipfs_backend& ipfs() const { return kubo ? *kubo : *own_store; }
+
+  std::shared_ptr<const member_reports> reports() const {
+    const std::lock_guard lock{mutex_};
+    return reports_;
+  }
+  void publish(member_reports reports) {
+    auto next = std::make_shared<const member_reports>(std::move(reports));
+    const std::lock_guard lock{mutex_};
+    reports_ = std::move(next);
+  }
+
+private:
+  mutable std::mutex mutex_;
+  std::shared_ptr<const member_reports> reports_ = std::make_shared<member_reports>();
+};
+
+inline components& components_of(const cluster_context& cluster) {
+  return *cluster.replication->parts;
+}
+
+/// Follows the shared records, and fetches, checks and releases this member's copies. See tracker_state.hpp.
+pin_tracker_actor spawn_pin_tracker(caf::actor_system& system, domain d);
+/// Exchanges heartbeats and metrics with every member, and decides which members are responsive.
+peer_monitor_actor spawn_peer_monitor(caf::actor_system& system, domain d);
+/// Repairs and rebalances the objects whose master this member is. The leader's also records failures, reassigns the
+/// share of a master that has failed, and removes expired pins.
+pin_allocator_actor spawn_pin_allocator(caf::actor_system& system, domain d);
+ipfs_connector_actor spawn_ipfs_connector(caf::actor_system& system, domain d);
+/// `name` is one of `metrics::informed`.
+informer_actor spawn_informer(caf::actor_system& system, domain d, std::string name);
+
+std::shared_ptr<ipfs_backend> make_own_store(const domain& d, std::shared_ptr<block_ledger> ledger,
+                                             std::shared_ptr<dag_fetcher> network);
+
+} // namespace weir::cluster

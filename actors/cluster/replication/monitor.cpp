@@ -1,0 +1,224 @@
+// The peer monitor. Survives a restart: nothing.
+#include "actors/cluster/replication/components.hpp"
+#include "actors/cluster/replication/phi_detector.hpp"
+#include "actors/support/prepare.hpp"
+#include "actors/support/request.hpp"
+#include "actors/support/self.hpp"
+#include "messages/support/log.hpp"
+
+#include <set>
+
+#include <caf/send.hpp>
+
+namespace weir::cluster {
+
+namespace monitoring {
+
+using std::chrono::milliseconds;
+using monitor_impl = peer_monitor_actor::extend_with<peer_handler>;
+using time_point = caf::actor_clock::time_point;
+
+constexpr const char* heartbeat_method = "PeerMonitor.LogMetric";
+constexpr std::size_t max_alerts = 1000, max_metrics = 32;
+
+struct heartbeat {
+  static constexpr std::uint32_t version = 1;
+  std::string incarnation; ///< differs after each start
+  std::uint64_t interval_ms = 0;
+  bool regular = true; ///< false for an extra one, which is no sample for the detector
+  std::vector<named_value> metrics;
+
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("incarnation", s.incarnation);
+    v("intervalMs", s.interval_ms);
+    v("regular", s.regular);
+    v("metrics", s.metrics);
+  }
+};
+
+struct peer {
+  std::string incarnation; ///< empty until the first heartbeat
+  phi_detector detector;
+  time_point heard, sampled;
+  member_report report;
+};
+
+struct monitor_state {
+  explicit monitor_state(monitor_impl::pointer self) : self{self} {}
+
+  milliseconds interval() const { return milliseconds{d.cluster->settings.metric_interval_ms}; }
+
+  void add_peer(const member_id& id) {
+    const auto [entry, added] = peers.try_emplace(id);
+    if (!added)
+      return;
+    entry->second.heard = self->clock().now();
+    send_heartbeat(id, false);
+  }
+
+  void tick() {
+    const auto now = self->clock().now();
+    // After a pause of this process, the silence of the others proves nothing.
+    if (const auto late = now - std::exchange(ticked, now) - interval(); late > interval())
+      for (auto& [id, p] : peers)
+        p.heard = std::min(now, p.heard + late);
+    for (const auto& informer : components_of(*d.cluster).informers)
+      ask(informer);
+    for (const auto& [id, p] : peers)
+      send_heartbeat(id, true);
+    evaluate();
+    run_after(self, d.commits.timer, interval(), [this] { tick(); });
+  }
+
+  /// Heartbeats carry the last answers, so a slow informer never makes this member look dead.
+  void ask(const informer_actor& informer) {
+    const auto key = informer.id();
+    if (!asked.insert(key).second)
+      return;
+    auto answered = [this, key](const metric& m) {
+      asked.erase(key);
+      value_of(peers[d.cluster->self].report.metrics, m.name).empty() && !m.value.empty() ? publish(m)
+                                                                                          : log(d.cluster->self, m);
+    };
+    request_by(
+        self, informer, std::chrono::minutes{1}, answered, [this, key](const caf::error&) { asked.erase(key); },
+        atom::get_v);
+  }
+
+  void log(const member_id& from, const metric& m) {
+    const auto found = peers.find(from);
+    if (found == peers.end())
+      return;
+    auto& known = found->second.report.metrics;
+    if (const auto old = std::ranges::find(known, m.name, &named_value::name); old != known.end())
+      old->value = m.value;
+    else if (known.size() < max_metrics)
+      known.push_back({m.name, m.value});
+  }
+
+  void publish(const metric& m) {
+    log(d.cluster->self, m);
+    for (const auto& [id, p] : peers)
+      send_heartbeat(id, false);
+    evaluate();
+  }
+
+  void send_heartbeat(const member_id& to, bool regular) {
+    if (to == d.cluster->self)
+      return;
+    const heartbeat beat{incarnation, d.cluster->settings.metric_interval_ms, regular,
+                         peers[d.cluster->self].report.metrics};
+    request_by(
+        self, d.cluster->peers, std::chrono::seconds{10}, [](const peer_reply&) {}, [](const caf::error&) {},
+        peer_call{to, heartbeat_method, records::encode(beat), std::chrono::seconds{2}});
+  }
+
+  result<peer_reply> receive(const peer_request& request) {
+    WEIR_TRY(auto beat, records::decode<heartbeat>(request.body));
+    add_peer(request.from);
+    auto& p = peers[request.from];
+    const auto now = self->clock().now();
+    if (std::exchange(p.incarnation, beat.incarnation) != beat.incarnation) {
+      p.detector = phi_detector{milliseconds{beat.interval_ms}};
+      p.sampled = {};
+      send_heartbeat(request.from, false);
+    }
+    if (beat.regular)
+      p.detector.add(now - std::exchange(p.sampled, now));
+    p.heard = now;
+    p.report.received = d.world.wall();
+    beat.metrics.resize(std::min(beat.metrics.size(), max_metrics));
+    p.report.metrics = std::move(beat.metrics);
+    if (!p.report.responsive || !beat.regular)
+      evaluate();
+    return peer_reply{};
+  }
+
+  void evaluate() {
+    member_reports reports;
+    const auto now = self->clock().now();
+    for (auto& [id, p] : peers) {
+      auto& r = p.report;
+      if (id == d.cluster->self) {
+        r.responsive = true;
+        r.received = d.world.wall();
+      } else {
+        r.silent = std::chrono::duration_cast<milliseconds>(now - p.heard);
+        r.phi = p.detector.phi(r.silent);
+        const bool was_responsive = r.responsive;
+        r.responsive = !p.incarnation.empty() && r.phi < phi_detector::threshold;
+        if (was_responsive && !r.responsive)
+          alert(id, r);
+      }
+      reports.emplace(id, r);
+    }
+    auto& parts = components_of(*d.cluster);
+    parts.publish(std::move(reports));
+    caf::anon_send(caf::actor_cast<caf::actor>(parts.allocator), atom::wake_v);
+  }
+
+  void alert(const member_id& id, const member_report& report) {
+    spdlog::warn("member {} has not responded for {} ms", id, report.silent.count());
+    alerts.push_front({metrics::ping, id, std::to_string(report.received.value), d.world.wall(), false});
+    if (alerts.size() > max_alerts)
+      alerts.pop_back();
+  }
+
+  metric_list latest(const std::string& wanted) const {
+    metric_list found;
+    for (const auto& [id, p] : peers) {
+      auto all = p.report.metrics;
+      all.push_back({metrics::ping, std::to_string(p.report.received.value)});
+      for (const auto& m : all)
+        if (wanted.empty() || m.name == wanted)
+          found.items.push_back({m.name, id, m.value, p.report.received, p.report.responsive});
+    }
+    return found;
+  }
+
+  static constexpr const char* name = "peer_monitor";
+  monitor_impl::pointer self;
+  domain d;
+  std::string incarnation;
+  time_point ticked;
+  std::map<member_id, peer> peers; ///< including this member
+  std::set<caf::actor_id> asked;
+  std::deque<metric> alerts;
+};
+
+monitor_impl::behavior_type monitor(self_of<monitor_impl, monitor_state> self, domain d) {
+  prepare(self);
+  auto& state = self->state;
+  state.d = std::move(d);
+  state.incarnation = state.d.world.uuid();
+  state.ticked = self->clock().now();
+  caf::anon_send(state.d.cluster->peers,
+                 register_method{heartbeat_method, call_policy::members, caf::actor_cast<peer_handler>(self)});
+  state.add_peer(state.d.cluster->self);
+  for (const auto& m : state.d.look()->list<member>().value_or({}))
+    state.add_peer(m.value.id);
+  state.tick();
+  return {
+      [self](atom::create, const member_id& id) { self->state.add_peer(id); },
+      [self](atom::remove, const member_id& id) { self->state.peers.erase(id); },
+      [self](atom::log_metric, const metric& m) {
+        self->state.log(m.peer, m);
+        self->state.evaluate();
+      },
+      [self](atom::broadcast, const metric& m) { self->state.publish(m); },
+      [self](atom::list, const std::string& wanted) { return self->state.latest(wanted); },
+      [self](atom::alerts) {
+        return metric_list{{self->state.alerts.begin(), self->state.alerts.end()}};
+      },
+      [self](const peer_request& request) { return reply(self->state.receive(request)); },
+  };
+}
+
+} // namespace monitoring
+
+peer_monitor_actor spawn_peer_monitor(caf::actor_system& system, domain d) {
+  return system.spawn(monitoring::monitor, std::move(d));
+}
+
+} // namespace weir::cluster

@@ -1,0 +1,349 @@
+#include "node/operations/cluster/copy_status.hpp"
+
+#include "actors/cluster/replication/components.hpp"
+#include "actors/support/request.hpp"
+#include "node/operations/core/pages.hpp"
+#include "storage/hash/cid_names.hpp"
+
+#include <set>
+
+namespace weir::api {
+
+using cluster::object_id;
+using cluster::replicated_object;
+
+namespace cluster_status_ops {
+
+constexpr const char* object_states = "replicated replicating degraded failed";
+constexpr std::size_t max_owners = 1000, max_contents = 100;
+
+/// The objects that together make one copy: a pin, a content's blocks, or all of a content's pieces.
+using copy_parts = std::vector<object_id>;
+
+result<std::vector<owner_id>> pin_owners(const context& c, const records::reader& state) {
+  std::vector<owner_id> owners{c.who.owner};
+  for (std::string after; c.who.admin && owners.size() < max_owners;) {
+    std::string first;
+    WEIR_CHECK(state.scan_raw(table_id::replicated_objects, {"pin/", after},
+                              [&](std::string_view key, std::string_view, revision) { return (first = key).empty(); }));
+    if (first.empty())
+      break;
+    const auto owner = cluster::owner_of_pin(object_id{first});
+    if (owner != c.who.owner)
+      owners.push_back(owner);
+    after = cluster::pin_prefix(owner) + '\xff';
+  }
+  return owners;
+}
+
+result<std::vector<copy_parts>> parts_of_cid(const context& c, const records::reader& state, const cid& root) {
+  std::vector<copy_parts> found;
+  WEIR_TRY(const auto owners, pin_owners(c, state));
+  for (const auto& owner : owners)
+    found.push_back({cluster::pin_object(owner, root)});
+  if (c.who.admin)
+    found.push_back({cluster::piece_object(root)});
+  std::size_t contents = 0;
+  for (const auto& name : names_of(root)) {
+    WEIR_TRY(const auto keys, state.keys<records::cid_contents>(name));
+    for (const auto& [unused, id] : keys) {
+      WEIR_TRY(const auto record, state.get<content>(id));
+      if (!c.who.sees(record.value.owner) || ++contents > max_contents)
+        continue;
+      found.push_back({cluster::content_object(id)});
+      auto& pieces = found.emplace_back();
+      if (record.value.local && record.value.state != content_state::removed)
+        WEIR_CHECK(state.each<placement>(
+            [&](const stored<placement>& p) { pieces.push_back(cluster::piece_object(p.value.piece)); },
+            {records::encode_prefix(id), {}}));
+    }
+  }
+  return found;
+}
+
+std::string state_of(const object_view& view, const cluster::roster& members) {
+  bool pending = false, trying = false;
+  for (const auto& copy : view.copies) {
+    const auto* c = find_candidate(members, copy.member);
+    const bool lacks = copy.allocated && copy.state != "held" && c != nullptr && !c->failed;
+    pending = pending || lacks;
+    trying = trying || (lacks && copy.state != "failed");
+  }
+  if (view.holders.empty() && !trying)
+    return "failed";
+  const auto eligible = std::ranges::count_if(members, [&](const auto& c) { return is_eligible(c, view.id); });
+  if (pending)
+    return "replicating";
+  return std::ssize(view.holders) < std::min<std::int64_t>(view.min_copies, eligible) ? "degraded" : "replicated";
+}
+
+struct cid_request {
+  weir::cid cid;
+  void describe(schema::builder& f) { f("cid", cid, "The CID of a pin, a content or a piece.").required(); }
+};
+
+result<cid_status> read_status(const context& c, const cid& root) {
+  WEIR_TRY(auto found, status_of_cid(c, *c.newest(), root));
+  if (found.objects.empty())
+    return no_such("pin or local content in the cluster", root.text());
+  return found;
+}
+
+result<cid_status> get(const context& c, const cid_request& q) {
+  return read_status(c, q.cid);
+}
+
+struct list_request : page_request {
+  std::vector<std::string> states;
+  void describe(schema::builder& f) {
+    page_request::describe(f, false);
+    f("state", states, "Only objects in these states.").one_of(object_states).or_single();
+  }
+};
+
+result<page<object_view>> read_objects(const context& c, const list_request& q) {
+  WEIR_CHECK(require_replication(c));
+  WEIR_CHECK(q.check_present());
+  const auto state = c.newest();
+  WEIR_TRY(const auto members, read_roster(*c.node->cluster, *state));
+  page<object_view> found;
+  auto take = [&](const replicated_object& o) -> status {
+    if (!c.who.sees(o.owner))
+      return {};
+    WEIR_TRY(auto view, view_object(*state, members, o));
+    if (q.states.empty() || std::ranges::count(q.states, view.state) > 0)
+      found.items.push_back(std::move(view));
+    return {};
+  };
+  // A cursor names the last object examined, so a user's list must not pass over other owners' objects.
+  const records::scan_range range{c.who.admin ? "" : cluster::pin_prefix(c.who.owner), q.after};
+  WEIR_CHECK(
+      scan_page<replicated_object>(*state, range, q.limit, found, take, [](const auto& o) { return o.id.value; }));
+  return found;
+}
+
+status list(const context& c, const list_request& q, const reply<page<object_view>>& done) {
+  return read_page(c, q, done, true, read_objects);
+}
+
+status recover(const context& c, const cid_request& q, const reply<cid_status>& done) {
+  WEIR_TRY(const auto found, read_status(c, q.cid));
+  std::vector<object_id> ids;
+  for (const auto& object : found.objects)
+    if (c.who.sees(object.owner))
+      ids.push_back(object.id);
+  return recover_objects(c, ids, false,
+                         done.from<nothing>([c, root = q.cid](nothing) { return read_status(c, root); }));
+}
+
+status recover_all(const context& c, const no_request& /*unused*/, const reply<nothing>& done) {
+  WEIR_CHECK(require_replication(c));
+  return recover_objects(c, {object_id{}}, false, done);
+}
+
+struct member_view {
+  std::string id, name, state;
+  bool leader = false, api = false, core = false;
+  std::uint64_t silent_ms = 0, used = 0, free = 0, queue = 0, rate = 0, copies = 0, mastered = 0;
+  schema::map<std::string> tags, urls;
+
+  void describe(schema::builder& f) {
+    f.named("MemberHealth");
+    f("id", id);
+    f("name", name);
+    f("leader", leader);
+    f("api", api, "Whether it has the role api.");
+    f("core", core);
+    f("state", state, "A silent member has failed after --failure-grace.").one_of("healthy draining silent failed");
+    f("silentMs", silent_ms, "Since its last heartbeat.");
+    f("usedBytes", used);
+    f("freeBytes", free);
+    f("queue", queue, "Copies that it is fetching or has queued.");
+    f("bytesPerSecond", rate);
+    f("copies", copies, "Of the counted objects, those that it holds.");
+    f("master", mastered, "Of the counted objects, those whose master it is.");
+    f("tags", tags);
+    f("urls", urls, "Its listeners.");
+  }
+};
+
+struct health_view {
+  std::vector<member_view> members;
+  std::uint64_t replicated = 0, replicating = 0, degraded = 0, failed = 0;
+  bool complete = true;
+
+  void describe(schema::builder& f) {
+    f.named("ClusterHealth");
+    f("members", members);
+    f("replicated", replicated, "Pins, contents and pieces in each state.");
+    f("replicating", replicating);
+    f("degraded", degraded);
+    f("failed", failed);
+    f("complete", complete, "False if the cluster has more objects than the 20,000 that were counted.");
+  }
+};
+
+member_view view_member(const cluster::candidate& c, const cluster::member_report& report) {
+  const auto& m = c.member;
+  member_view view{m.id, m.name, c.failed ? "failed" : !c.responsive ? "silent" : m.draining ? "draining" : "healthy"};
+  view.api = m.api;
+  view.core = m.core;
+  view.silent_ms = static_cast<std::uint64_t>(report.silent.count());
+  view.used = report.number(cluster::metrics::repo_size);
+  view.free = report.number(cluster::metrics::free_space);
+  view.queue = c.queue_length;
+  view.rate = c.bytes_per_second;
+  for (const auto& tag : m.tags)
+    view.tags.emplace_back(tag.name, tag.value);
+  for (const auto& url : m.urls)
+    view.urls.emplace_back(url.name, url.value);
+  return view;
+}
+
+result<health_view> read_health(const context& c) {
+  const auto state = c.newest();
+  WEIR_TRY(const auto members, read_roster(*c.node->cluster, *state));
+  WEIR_TRY(const auto elected, state->find<cluster::leader>("leader"));
+  auto reports = *components_of(*c.node->cluster).reports();
+  health_view health;
+  for (const auto& m : members)
+    health.members.emplace_back(view_member(m, reports[m.member.id])).leader =
+        elected && elected->value.id == m.member.id;
+  std::size_t examined = 0;
+  auto count = [&](const stored<replicated_object>& o) {
+    health.complete = ++examined <= max_examined;
+    const auto view = view_object(*state, members, o.value);
+    if (!view || !health.complete)
+      return health.complete;
+    ++(view->state == "replicated"    ? health.replicated
+       : view->state == "replicating" ? health.replicating
+       : view->state == "degraded"    ? health.degraded
+                                      : health.failed);
+    for (auto& m : health.members) {
+      m.copies += static_cast<std::uint64_t>(std::ranges::count(view->holders, m.id));
+      m.mastered += view->master == m.id ? 1 : 0;
+    }
+    return true;
+  };
+  WEIR_CHECK(state->each<replicated_object>(count));
+  return health;
+}
+
+status health(const context& c, const no_request& /*unused*/, const reply<health_view>& done) {
+  WEIR_CHECK(require_replication(c));
+  return c.in_background(done, false, [c] { return read_health(c); });
+}
+
+operations table() {
+  return {
+      define<list>("cluster.status.list", "GET /cluster/status", allow::account_reader,
+                   "List the copies of your cluster pins. The operator sees all pins, contents and pieces."),
+      define<get>("cluster.status.get", "GET /cluster/status/{cid}", allow::account_reader,
+                  "Show which members hold a pin or a content."),
+      define<recover>("cluster.recover", "POST /cluster/status/{cid}/recover", pin_writer,
+                      "Make the members check their copies of a CID, and retry failed fetches now."),
+      define<recover_all>("cluster.recoverAll", "POST /cluster/recover", allow::admin,
+                          "Make the members check all their copies, and retry failed fetches now."),
+      define<health>("cluster.health", "GET /cluster/health", allow::admin,
+                     "Show the members' health and disks, and the progress of replication."),
+  };
+}
+
+} // namespace cluster_status_ops
+
+void copy_view::describe(schema::builder& f) {
+  f.named("Copy");
+  f("member", member);
+  f("name", name, "Of the member.");
+  f("state", state, "A queued copy may be on its way already.").one_of("queued held failed releasing");
+  f("allocated", allocated, "False for a copy that is deleted once enough others exist.");
+  f("responsive", responsive);
+  f("problem", problem, "Why the last fetch failed.");
+  f("attempts", attempts);
+  f("changed", changed);
+}
+
+void object_view::describe(schema::builder& f) {
+  f.named("ReplicatedObject");
+  f("id", id, "The subject of its events.");
+  f("kind", kind).one_of("pin content piece");
+  f("cid", root);
+  f("name", pin.name, "Of a pin.");
+  f("owner", owner);
+  f("bytes", size);
+  f("state", state, "Degraded: too few copies, and no member can take one. Failed: no member has a copy.")
+      .one_of(cluster_status_ops::object_states);
+  f("replicationMin", min, "-1 means every member.");
+  f("replicationMax", max);
+  f("holders", holders, "The members with a verified copy, without those that have failed.");
+  f("allocations", allocations, "The members that should hold a copy.");
+  f("master", master);
+  f("reason", reason, "Of the last change to its members or options.");
+  f("copies", copies);
+}
+
+void cid_status::describe(schema::builder& f) {
+  f.named("ClusterStatus");
+  f("cid", cid);
+  f("holders", holders, "The members with a verified copy, without those that have failed.");
+  f("objects", objects, "The pins and contents with this CID. A packed content is replicated as its pieces.");
+  f("revision", at);
+}
+
+result<object_view> view_object(const records::reader& state, const cluster::roster& members,
+                                const replicated_object& object) {
+  constexpr std::array kinds{"pin", "content", "piece"};
+  WEIR_TRY(const auto replicas, cluster::replicas_of(state, object.id));
+  object_view view{object,
+                   kinds.at(static_cast<std::size_t>(cluster::kind_of(object.id))),
+                   {},
+                   shown_copies(object.min_copies),
+                   shown_copies(object.max_copies),
+                   {},
+                   {}};
+  for (const auto& c : members) {
+    const auto& id = c.member.id;
+    const auto found = std::ranges::find(replicas, id, [](const auto& r) { return r.value.member; });
+    const auto info = describe_copy(object.id, id, &object, found == replicas.end() ? nullptr : &found->value);
+    if (info.state != "remote")
+      view.copies.push_back({info, c.member.name, std::ranges::count(object.allocations, id) > 0, c.responsive});
+    if (info.state == "held" && !c.failed)
+      view.holders.push_back(id);
+  }
+  view.state = cluster_status_ops::state_of(view, members);
+  return view;
+}
+
+result<std::vector<object_id>> objects_of_cid(const context& c, const records::reader& state, const cid& root) {
+  WEIR_TRY(const auto all, cluster_status_ops::parts_of_cid(c, state, root));
+  std::vector<object_id> ids;
+  for (const auto& parts : all)
+    ids.insert(ids.end(), parts.begin(), parts.end());
+  return ids;
+}
+
+result<cid_status> status_of_cid(const context& c, const records::reader& state, const cid& root) {
+  WEIR_CHECK(require_replication(c));
+  WEIR_TRY(const auto members, read_roster(*c.node->cluster, state));
+  WEIR_TRY(const auto all, cluster_status_ops::parts_of_cid(c, state, root));
+  cid_status found{root, {}, {}, state.at()};
+  std::set<cluster::member_id> holders;
+  for (const auto& parts : all) {
+    std::map<cluster::member_id, std::size_t> held;
+    for (const auto& id : parts) {
+      WEIR_TRY(const auto object, state.find<replicated_object>(id));
+      if (!object)
+        continue;
+      WEIR_TRY(auto view, view_object(state, members, object->value));
+      for (const auto& holder : view.holders)
+        if (++held[holder] == parts.size())
+          holders.insert(holder);
+      if (std::ranges::count(found.objects, id, &object_view::id) == 0)
+        found.objects.push_back(std::move(view));
+    }
+  }
+  found.holders.assign(holders.begin(), holders.end());
+  return found;
+}
+
+} // namespace weir::api
