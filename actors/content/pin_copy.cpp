@@ -78,10 +78,12 @@ status pin_copy::write(const pins& all) {
 }
 
 status pin_copy::put(std::string_view key, std::string_view value) {
-  return append(entry_of(key, value));
+  return file_.empty() ? status{} : append(entry_of(key, value));
 }
 
 status pin_copy::remove(std::string_view key) {
+  if (file_.empty())
+    return {};
   std::error_code wrong;
   if (std::filesystem::file_size(file_, wrong) > quickly_written && !wrong)
     return append("\n-" + to_hex(as_bytes(key)) + ".");

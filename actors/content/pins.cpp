@@ -189,6 +189,41 @@ status pin_again(records::record_store& records, block_ledger& ledger, pin_copy&
   return all == known ? status{} : copy.write(all);
 }
 
+status restore_member_pins(records::record_store& records, block_ledger& ledger, const std::filesystem::path& file,
+                           const std::string& member) {
+  WEIR_TRY(const auto mark, records.local_find(records::local_mark_table, records::local_mark));
+  const bool whole = mark && mark->empty();
+  const auto state = records.snapshot();
+  status restored;
+  auto restore = [&](const cluster::replica& copy) -> status {
+    WEIR_TRY(const auto object, state->find<cluster::replicated_object>(copy.object));
+    if (!object || (object->value.pin.external && !ledger.blocks().has(object->value.root)))
+      return {};
+    const auto& o = object->value;
+    const pin p{o.owner, o.root, copy.recursive, o.pin.name, o.created.value, o.pin.blocks, o.size};
+    WEIR_CHECK(hold_pinned(ledger, p)); // the tracker fetches the blocks that are missing
+    const local_mutation row{pins_table, pin_key(p.owner, p.cid), encode_pin(p)};
+    return records.local_write({&row, 1}, durability::lazy);
+  };
+  auto visit = [&](const stored<cluster::replica>& r) {
+    if (r.value.member == member && r.value.state == cluster::replica_state::held)
+      restored = restore(r.value);
+    return restored.ok();
+  };
+  if (!whole)
+    WEIR_CHECK(state->each<cluster::replica>(visit, {"pin/", {}}));
+  WEIR_CHECK(restored);
+  if (std::error_code failed; exists(file, failed)) {
+    pin_copy copy{file};
+    WEIR_CHECK(pin_again(records, ledger, copy));
+    std::filesystem::remove(file, failed);
+  } else if (mark && !whole) {
+    const local_mutation done{std::string{records::local_mark_table}, std::string{records::local_mark}, std::string{}};
+    return records.local_write({&done, 1}, durability::synced);
+  }
+  return {};
+}
+
 status pin_set::put(const pin& p) {
   WEIR_CHECK(copy_.put(pin_key(p.owner, p.cid), encode_pin(p)));
   local_mutation m{pins_table, pin_key(p.owner, p.cid), encode_pin(p)};

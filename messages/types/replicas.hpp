@@ -120,12 +120,14 @@ struct pin_expiry {
 struct member_health {
   static constexpr std::uint32_t version = 1;
   member_id member;
+  bool silent = false; ///< the failure detector suspects it
   bool failed = false; ///< silent for longer than --failure-grace
   revision first_seen; ///< objects that were allocated before this revision may move to the member
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
     v("member", s.member);
+    v("silent", s.silent);
     v("failed", s.failed);
     v("firstSeen", s.first_seen);
   }

@@ -105,16 +105,20 @@ struct allocator_state {
     for (const auto& m : members) {
       const auto& id = m.value.id;
       WEIR_TRY(const auto before, state.find<member_health>(id));
-      auto health = before ? before->value : member_health{id, false, state.at()};
-      if (const auto report = reports->find(id); report != reports->end() && report->second.responsive)
-        health.failed = false;
-      else if (report != reports->end() && report->second.phi >= phi_detector::threshold)
+      auto health = before ? before->value : member_health{.member = id, .first_seen = state.at()};
+      if (const auto report = reports->find(id); report != reports->end() && report->second.responsive) {
+        health.silent = health.failed = false;
+      } else if (report != reports->end() && report->second.phi >= phi_detector::threshold) {
+        health.silent = true;
         health.failed = health.failed || report->second.silent >= grace;
-      if (before && before->value.failed == health.failed)
+      }
+      if (before && before->value.silent == health.silent && before->value.failed == health.failed)
         continue;
       before ? t.update(*before, health) : t.create(health);
-      t.say(health.failed ? event_kind::member_failed : event_kind::member_seen, id, {},
-            {records::fact("name", m.value.name)});
+      t.say(health.failed   ? event_kind::member_failed
+            : health.silent ? event_kind::member_silent
+                            : event_kind::member_seen,
+            id, {}, {records::fact("name", m.value.name)});
     }
     return {};
   }

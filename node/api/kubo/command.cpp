@@ -121,9 +121,11 @@ void command::send(http::owned_bytes part, const http::headers& fields) const {
 
 void command::fail(const error& why, int status) const {
   if (status == 0)
-    status = kubo_status(why.code);
+    status = cluster_errors ? info(why.code).http : kubo_status(why.code);
   const int kind = status == 400 || status == 404 ? 1 : 0; // Kubo's ErrClient and ErrNormal
-  auto body = json_line(json::object({{"Message", error_text(why)}, {"Code", kind}, {"Type", "error"}}));
+  auto body =
+      json_line(cluster_errors ? json::object({{"code", status}, {"message", error_text(why)}})
+                               : json::object({{"Message", error_text(why)}, {"Code", kind}, {"Type", "error"}}));
   if (!http.x->begun()) {
     auto response = http::response::json(status, std::move(body));
     if (status == 401)
@@ -133,7 +135,7 @@ void command::fail(const error& why, int status) const {
     return http.respond(std::move(response));
   }
   // Kubo uses a trailer here, which ipfs-cluster ignores: it would take a failed pin for a finished one.
-  if (!sends_bytes)
+  if (!sends_bytes && !cluster_errors)
     http.x->write(std::move(body));
   http.x->on_drain([x = http.x] { x->abort(); });
 }

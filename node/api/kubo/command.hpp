@@ -21,6 +21,9 @@ struct command {
   bool sends_bytes = false;     ///< the response is not JSON
   bool may_fetch = false;       ///< missing blocks may be fetched from the network
   std::shared_ptr<void> slot{}; ///< counts this call as running
+  bool cluster_errors = false;  ///< errors have the form and the statuses of ipfs-cluster's API
+  /// Optional. Turns the lines that an import has produced into those of the response.
+  std::function<std::string(const std::string&)> rewrite{};
 
   std::optional<std::string> option(std::string_view name, std::string_view alias = {}) const;
   result<bool> flag(std::string_view name, bool absent = false, std::string_view alias = {}) const;
@@ -73,6 +76,12 @@ struct command_definition {
   bool sends_bytes = false;
 };
 using command_table = std::vector<command_definition>;
+
+/// Commands that replace the node's own, on one listener.
+struct command_overrides {
+  command_table commands;
+  std::optional<command_definition> others; ///< replaces every command that is not listed
+};
 
 inline constexpr std::size_t many_arguments = 10'000;
 

@@ -38,7 +38,8 @@ status import_files(const command& c, const std::shared_ptr<block_import>& block
   auto between_parts = [c, decoder, eager](const std::function<void()>& resume) {
     if (decoder->output.size() < (eager ? 1 : max_held_output))
       return resume();
-    c.send(std::exchange(decoder->output, {}));
+    auto lines = std::exchange(decoder->output, {});
+    c.send(c.rewrite ? c.rewrite(lines) : std::move(lines));
     c.http.x->on_drain(resume);
   };
   auto finished = [c, done](const status& outcome) {

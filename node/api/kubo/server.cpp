@@ -14,7 +14,12 @@ namespace kubo::server {
 
 using running_calls = std::multiset<owner_id>;
 
-const command_definition* find_command(std::string_view name) {
+const command_definition* find_command(const command_overrides& overrides, std::string_view name) {
+  if (const auto own = std::ranges::find(overrides.commands, name, &command_definition::name);
+      own != overrides.commands.end())
+    return &*own;
+  if (overrides.others)
+    return nullptr;
   static const auto all = [] {
     command_table found;
     for (const auto& group :
@@ -27,15 +32,16 @@ const command_definition* find_command(std::string_view name) {
 }
 
 /// As in Kubo, a last segment that names no subcommand is the first argument. Returns null for an unknown command.
-const command_definition* route(std::string_view path, std::vector<std::string>& arguments) {
+const command_definition* route(const command_overrides& overrides, std::string_view path,
+                                std::vector<std::string>& arguments) {
   constexpr std::string_view prefix = "/api/v0/";
   if (!path.starts_with(prefix))
     return nullptr;
   path = path.substr(prefix.size(), path.find_last_not_of('/') + 1 - prefix.size());
   const auto slash = path.rfind('/');
-  if (const auto* whole = find_command(path); whole != nullptr || slash == path.npos)
+  if (const auto* whole = find_command(overrides, path); whole != nullptr || slash == path.npos)
     return whole;
-  const auto* parent = find_command(path.substr(0, slash));
+  const auto* parent = find_command(overrides, path.substr(0, slash));
   arguments.emplace_back(path.substr(slash + 1));
   return parent != nullptr && parent->max_arguments > 0 && cid::parse(arguments.back()) ? parent : nullptr;
 }
@@ -99,13 +105,16 @@ status run_with_body(const command_definition& definition, command c, const resu
   return run_checked(definition, c);
 }
 
-status start(command& c, const access_rules& rules, const std::shared_ptr<running_calls>& running) {
+status start(command& c, const access_rules& rules, const command_overrides& overrides,
+             const std::shared_ptr<running_calls>& running) {
   constexpr std::size_t max_small_body = 1 << 20;
   const auto& request = c.http.x->request();
   http::guard_rules guard;
   guard.any_host = rules.need_token; // every request there has a token instead
   WEIR_CHECK(http::check_guard(guard, request));
-  const auto* definition = route(request.path, c.arguments);
+  const auto* definition = route(overrides, request.path, c.arguments);
+  if (definition == nullptr && overrides.others && request.path.starts_with("/api/v0/"))
+    definition = &*overrides.others;
   if (definition == nullptr) {
     c.fail(fail(errc::not_found, "Weir does not have this command of Kubo's RPC.", request.path), 404);
     return {};
@@ -136,9 +145,14 @@ status start(command& c, const access_rules& rules, const std::shared_ptr<runnin
 } // namespace kubo::server
 
 http::handler kubo_handler(services& node, const access_rules& rules) {
-  return [&node, rules, running = std::make_shared<kubo::server::running_calls>()](const http::exchange_ptr& x) {
+  return kubo_handler(node, rules, {});
+}
+
+http::handler kubo_handler(services& node, const access_rules& rules, kubo::command_overrides overrides) {
+  return [&node, rules, overrides = std::make_shared<const kubo::command_overrides>(std::move(overrides)),
+          running = std::make_shared<kubo::server::running_calls>()](const http::exchange_ptr& x) {
     kubo::command c{call{{{}, &node, node.self}, x}};
-    if (const auto started = kubo::server::start(c, rules, running); !started)
+    if (const auto started = kubo::server::start(c, rules, *overrides, running); !started)
       c.fail(started.error());
   };
 }

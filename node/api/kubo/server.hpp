@@ -5,6 +5,11 @@
 
 namespace weir::api {
 
+namespace kubo {
+struct command_overrides;
+}
+
 http::handler kubo_handler(services& node, const access_rules& rules);
+http::handler kubo_handler(services& node, const access_rules& rules, kubo::command_overrides overrides);
 
 } // namespace weir::api

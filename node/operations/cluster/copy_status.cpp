@@ -1,7 +1,6 @@
 #include "node/operations/cluster/copy_status.hpp"
 
 #include "actors/cluster/replication/components.hpp"
-#include "actors/support/request.hpp"
 #include "node/operations/core/pages.hpp"
 #include "storage/hash/cid_names.hpp"
 
@@ -167,13 +166,20 @@ struct member_view {
   }
 };
 
+struct health_request {
+  bool brief = false;
+  void describe(schema::builder& f) { f("brief", brief, "Do not count pins, contents and pieces."); }
+};
+
 struct health_view {
+  cluster::member_id self;
   std::vector<member_view> members;
   std::uint64_t replicated = 0, replicating = 0, degraded = 0, failed = 0;
   bool complete = true;
 
   void describe(schema::builder& f) {
     f.named("ClusterHealth");
+    f("member", self, "The member that answered.");
     f("members", members);
     f("replicated", replicated, "Pins, contents and pieces in each state.");
     f("replicating", replicating);
@@ -200,12 +206,13 @@ member_view view_member(const cluster::candidate& c, const cluster::member_repor
   return view;
 }
 
-result<health_view> read_health(const context& c) {
+result<health_view> read_health(const context& c, bool brief) {
   const auto state = c.newest();
   WEIR_TRY(const auto members, read_roster(*c.node->cluster, *state));
   WEIR_TRY(const auto elected, state->find<cluster::leader>("leader"));
   auto reports = *components_of(*c.node->cluster).reports();
   health_view health;
+  health.self = c.node->cluster->self;
   for (const auto& m : members)
     health.members.emplace_back(view_member(m, reports[m.member.id])).leader =
         elected && elected->value.id == m.member.id;
@@ -225,13 +232,17 @@ result<health_view> read_health(const context& c) {
     }
     return true;
   };
-  WEIR_CHECK(state->each<replicated_object>(count));
+  if (!brief)
+    WEIR_CHECK(state->each<replicated_object>(count));
   return health;
 }
 
-status health(const context& c, const no_request& /*unused*/, const reply<health_view>& done) {
+status health(const context& c, const health_request& q, const reply<health_view>& done) {
   WEIR_CHECK(require_replication(c));
-  return c.in_background(done, false, [c] { return read_health(c); });
+  if (!q.brief)
+    return c.in_background(done, false, [c] { return read_health(c, false); });
+  done(read_health(c, true));
+  return {};
 }
 
 operations table() {

@@ -1,0 +1,165 @@
+#include "adapters/cluster/load_balancer.hpp"
+
+#include "adapters/cluster/forward.hpp"
+#include "messages/support/log.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace weir::cluster {
+
+namespace {
+
+constexpr loop::milliseconds probe_interval{1000}, probe_timeout{3000};
+constexpr std::size_t max_remembered_uploads = 100'000, max_upload_response = 4096;
+constexpr std::string_view uploads_path = "/api/v1/uploads";
+
+result<json::value> health_in(const result<http::client_response>& answer) {
+  if (!answer)
+    return answer.error();
+  auto body = json::parse(answer->body);
+  if (answer->status == 200)
+    return body;
+  const auto problem = body.value_or({});
+  const auto code = errc_from_name(problem["code"].text);
+  return fail(problem.has("code") ? code : errc::protocol,
+              problem.has("detail") ? problem["detail"].text : "The server is not a member of a Weir cluster.");
+}
+
+} // namespace
+
+load_balancer::load_balancer(http::client& client, balancer_options options)
+    : client_{client}, options_{std::move(options)}, timer_{client.loop()} {
+  for (const auto& url : options_.seeds)
+    backends_[url].is_seed = true;
+}
+
+void load_balancer::start(std::function<void(const status&)> first_answer) {
+  first_answer_ = std::move(first_answer);
+  auto probe_all = [this] {
+    for (const auto& [url, b] : backends_)
+      probe(url);
+  };
+  timer_.start({}, probe_all, probe_interval);
+}
+
+void load_balancer::probe(const std::string& api_url) {
+  if (std::exchange(backends_.at(api_url).probing, true))
+    return;
+  http::client_request request;
+  request.url = api_url + "/api/v1/cluster/health?brief=1";
+  request.timeout = probe_timeout;
+  request.max_body = 4 << 20;
+  if (!options_.token.empty())
+    request.fields.add("Authorization", "Bearer " + options_.token);
+  client_.fetch(std::move(request), [this, api_url](const result<http::client_response>& answer) {
+    if (!backends_.contains(api_url) || (!answer && answer.error().code == errc::cancelled))
+      return;
+    backends_.at(api_url).probing = false;
+    const auto health = health_in(answer);
+    const auto learned = health ? learn(api_url, *health) : health.error();
+    auto& b = backends_.at(api_url);
+    if (std::exchange(b.reachable, learned.ok()) != learned.ok())
+      spdlog::info("{} is {}", api_url, learned ? "up" : "down: " + to_string(learned.error()));
+    if (first_answer_ && (learned || ++failed_probes_ >= backends_.size()))
+      std::exchange(first_answer_, nullptr)(learned);
+  });
+}
+
+status load_balancer::learn(const std::string& api_url, const json::value& health) {
+  const auto& members = health["members"].items;
+  const auto self = std::ranges::find(members, health["member"].text, [](const auto& m) { return m["id"].text; });
+  if (self == members.end())
+    return fail(errc::precondition, "The node was removed from its cluster.");
+  auto& b = backends_.at(api_url);
+  b.id = health["member"].text;
+  b.url = options_.listener == "api" ? api_url : (*self)["urls"][options_.listener].text;
+  const auto heard = std::ranges::count_if(
+      members, [](const auto& m) { return m["state"].text == "healthy" || m["state"].text == "draining"; });
+  const bool has_majority = 2 * heard > std::ssize(members);
+  b.preferred = has_majority && (*self)["api"].boolean() && (*self)["state"].text == "healthy";
+  if (has_majority) { // a minority's list may be old
+    std::set<std::string> urls, ids;
+    for (const auto& m : members) {
+      ids.insert(m["id"].text);
+      if (m["urls"].has("api"))
+        urls.insert(m["urls"]["api"].text);
+    }
+    std::erase_if(backends_, [&](const auto& entry) {
+      return !entry.second.is_seed && entry.first != api_url && entry.second.running == 0
+             && !urls.contains(entry.first);
+    });
+    for (auto& [url, other] : backends_)
+      other.preferred = other.preferred && ids.contains(other.id);
+    for (const auto& url : urls)
+      if (backends_.try_emplace(url).second)
+        probe(url);
+  }
+  return b.url.empty() ? fail(errc::not_found, "The member has no such listener.", options_.listener) : status{};
+}
+
+/// Without a preferred member, any that answers still serves what it holds and explains why it refuses writes.
+std::string load_balancer::choose(const std::vector<std::string>& tried) {
+  std::string best;
+  auto rank = [](const backend& b) { return std::tuple{!b.preferred, b.running, b.last_used}; };
+  for (const auto& [url, b] : backends_)
+    if (b.reachable && std::ranges::count(tried, url) == 0 && (best.empty() || rank(b) < rank(backends_.at(best))))
+      best = url;
+  return best;
+}
+
+void load_balancer::serve(const http::exchange_ptr& x) {
+  std::string_view path = x->request().path;
+  std::string only;
+  if (path.starts_with(uploads_path) && path.size() > uploads_path.size()) {
+    path.remove_prefix(uploads_path.size() + 1);
+    if (const auto found = uploads_.find(path.substr(0, path.find('/')));
+        found != uploads_.end() && backends_.contains(found->second))
+      only = found->second;
+  }
+  send(x, {}, only);
+}
+
+void load_balancer::send(const http::exchange_ptr& x, std::vector<std::string> tried, const std::string& only) {
+  const auto api_url = only.empty() ? choose(tried) : only;
+  if (api_url.empty())
+    return x->respond(http::response::problem(fail(errc::unreachable, "No member of the cluster answers."), 503));
+  tried.push_back(api_url);
+  auto& b = backends_.at(api_url);
+  ++b.running;
+  b.last_used = ++requests_;
+  const auto& request = x->request();
+  http::forward_options options{b.url, request.fields, {}, {}};
+  if (options_.remote_clients)
+    options.fields.add("X-Forwarded-For", request.peer.substr(0, request.peer.rfind(':')));
+  if (request.verb == http::method::post && request.path == uploads_path)
+    options.on_data = [this, api_url, text = std::string{}](bytes_view data) mutable {
+      if (text.size() < max_upload_response)
+        remember_upload(text += as_text(data), api_url);
+    };
+  options.done = [this, x, tried, only, api_url](const status& outcome, bool may_repeat) {
+    auto& used = backends_.at(api_url);
+    --used.running;
+    if (outcome || outcome.error().code == errc::cancelled)
+      return;
+    used.preferred = false; // until its next probe succeeds
+    if (may_repeat && only.empty())
+      send(x, tried, only);
+    else if (!x->begun())
+      x->respond(http::response::problem(outcome.error(), 502));
+  };
+  http::forward(client_, x, std::move(options));
+}
+
+void load_balancer::remember_upload(const std::string& response, const std::string& api_url) {
+  const auto id = json::parse(response).value_or({})["id"].text;
+  if (id.empty() || !uploads_.emplace(id, api_url).second)
+    return;
+  upload_order_.push_back(id);
+  if (upload_order_.size() > max_remembered_uploads) {
+    uploads_.erase(upload_order_.front());
+    upload_order_.pop_front();
+  }
+}
+
+} // namespace weir::cluster

@@ -1,0 +1,56 @@
+#pragma once
+// Spreads HTTP requests over the healthy members of a cluster. It learns the members from any one of them, and asks
+// each for its health once a second. Loop thread only.
+#include "adapters/http/client.hpp"
+#include "adapters/http/exchange.hpp"
+#include "adapters/json/value.hpp"
+
+#include <deque>
+#include <map>
+
+namespace weir::cluster {
+
+struct balancer_options {
+  std::vector<std::string> seeds; ///< API URLs of some members
+  std::string token;              ///< the operator's; used only to ask for members and health
+  std::string listener = "api";   ///< as named in addresses.json
+  bool remote_clients = false;    ///< members must not take a request without a token for the operator's
+};
+
+class load_balancer {
+public:
+  /// Stop `client` before destroying the balancer.
+  load_balancer(http::client& client, balancer_options options);
+
+  /// Calls `first_answer` once, when a member has answered or every seed has failed.
+  void start(std::function<void(const status&)> first_answer);
+  void serve(const http::exchange_ptr& x);
+
+private:
+  struct backend {
+    std::string id{}, url{}; ///< empty until it has answered; `url` is that of the balanced listener
+    bool is_seed = false, probing = false, reachable = false;
+    bool preferred = false; ///< it has the role api, is not draining and hears a majority
+    std::size_t running = 0;
+    std::uint64_t last_used = 0;
+  };
+
+  void probe(const std::string& api_url);
+  status learn(const std::string& api_url, const json::value& health);
+  std::string choose(const std::vector<std::string>& tried);
+  void send(const http::exchange_ptr& x, std::vector<std::string> tried, const std::string& only);
+  void remember_upload(const std::string& response, const std::string& api_url);
+
+  http::client& client_;
+  balancer_options options_;
+  loop::timer timer_;
+  std::function<void(const status&)> first_answer_;
+  std::size_t failed_probes_ = 0;
+  std::uint64_t requests_ = 0;
+  std::map<std::string, backend> backends_; ///< by the URL of their API
+  /// An open upload lives on one member.
+  std::map<std::string, std::string, std::less<>> uploads_;
+  std::deque<std::string> upload_order_;
+};
+
+} // namespace weir::cluster

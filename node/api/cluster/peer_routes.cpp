@@ -1,0 +1,216 @@
+// /id, /peers, /health, /monitor and /ipfs/gc.
+#include "actors/cluster/replication/components.hpp"
+#include "actors/support/request.hpp"
+#include "node/api/cluster/rest.hpp"
+#include "node/cli/options.hpp"
+#include "node/version.hpp"
+
+#include <set>
+
+namespace weir::api::cluster_rest {
+
+namespace peering {
+
+using cluster::candidate;
+
+/// Clients choose their behaviour by it, so it names the ipfs-cluster whose API this follows.
+constexpr const char* cluster_version = "1.1.6";
+
+template <class Answer, class Handle, class... Message>
+status ask(const command& c, const Handle& to, const std::function<status(const Answer&)>& next, Message... message) {
+  const auto done = c.then<Answer>(next);
+  request_by(
+      c.http.self, to, ask_time, [done](const Answer& answer) { done(answer); },
+      [done](const caf::error& e) { done(from_caf(e)); }, std::move(message)...);
+  return {};
+}
+
+cluster::components& components_of(const command& c) {
+  return cluster::components_of(*c.http.node->cluster);
+}
+
+result<cluster::roster> roster_of(const command& c) {
+  return read_roster(*c.http.node->cluster, *c.http.newest());
+}
+
+json::value id_object(const command& c, const candidate& of, const cluster::roster& members) {
+  std::vector<std::string> ids;
+  std::vector<cluster::member> others;
+  for (const auto& m : members) {
+    ids.push_back(m.member.id);
+    if (m.member.id != of.member.id)
+      others.push_back(m.member);
+  }
+  return json::object({{"id", of.member.id},
+                       {"peername", of.member.name},
+                       {"addresses", json::array_of(cluster::origins_of({of.member}))},
+                       {"cluster_peers", json::array_of(ids)},
+                       {"cluster_peers_addresses", json::array_of(cluster::origins_of(others))},
+                       {"version", cluster_version},
+                       {"commit", "weir/" + of.member.software},
+                       {"rpc_protocol_version", "/weir/cluster"},
+                       {"error", of.responsive ? "" : "The member does not respond."},
+                       {"ipfs", ipfs_of(c.http, of.member)}});
+}
+
+status id(const command& c) {
+  WEIR_TRY(const auto members, roster_of(c));
+  const auto* self = find_candidate(members, c.http.node->cluster->self);
+  if (self == nullptr)
+    return fail(errc::precondition, "This node was removed from its cluster.");
+  c.finish(id_object(c, *self, members));
+  return {};
+}
+
+status peers(const command& c) {
+  WEIR_TRY(const auto members, roster_of(c));
+  std::string lines;
+  for (const auto& m : members)
+    lines += kubo::json_line(id_object(c, m, members));
+  c.finish(std::move(lines));
+  return {};
+}
+
+status add_peer(const command& /*c*/) {
+  return fail(errc::unsupported, "A node joins with an invitation. Run `weir cluster invite`.");
+}
+
+status no_content(const command& c) {
+  c.http.respond(http::response::empty(204));
+  return {};
+}
+
+status remove_peer(const command& c) {
+  return c.invoke("cluster.members.remove",
+                  json::object({{"member", std::string{c.http.x->request().capture("peer")}}}),
+                  [c](const json::value&) { return no_content(c); });
+}
+
+status version(const command& c) {
+  c.finish(json::object({{"version", std::string{cluster_version} + "+weir." + std::string{weir::version()}}}));
+  return {};
+}
+
+json::value metric_object(const command& c, const cluster::metric& m) {
+  const auto lifetime = 3 * static_cast<std::int64_t>(c.http.node->cluster->settings.metric_interval_ms);
+  const cluster::member_report report{.metrics = {{m.name, m.value}}};
+  return json::object({{"name", m.name},
+                       {"peer", m.peer},
+                       {"value", m.value},
+                       {"expire", (m.received.value + lifetime) * 1'000'000},
+                       {"valid", m.valid},
+                       {"weight", m.name == cluster::metrics::free_space ? report.number(m.name) : 0},
+                       {"partitionable", m.name == cluster::metrics::tags},
+                       {"received_at", m.received.value * 1'000'000}});
+}
+
+status metrics(const command& c) {
+  const std::string name{c.http.x->request().capture("name")};
+  auto respond = [c, name](const cluster::metric_list& found) {
+    std::set<std::string> names;
+    auto list = json::array();
+    for (const auto& m : found.items) {
+      names.insert(m.name);
+      if (m.valid)
+        list.items.push_back(metric_object(c, m));
+    }
+    c.finish(name.empty() ? json::array_of(names) : list);
+    return status{};
+  };
+  return ask<cluster::metric_list>(c, components_of(c).monitor, respond, atom::list_v, name);
+}
+
+status alerts(const command& c) {
+  auto respond = [c](const cluster::metric_list& found) {
+    auto list = json::array();
+    for (const auto& m : found.items)
+      list.items.emplace_back(metric_object(c, m))
+          .members.emplace_back("triggered_at", json::scalar(time_text(m.received)));
+    c.finish(list);
+    return status{};
+  };
+  return ask<cluster::metric_list>(c, components_of(c).monitor, respond, atom::alerts_v);
+}
+
+/// Shows the links of this member and of its IPFS node.
+status graph(const command& c) {
+  return ask<cluster::text_list>(
+      c, components_of(c).connector,
+      [c](const cluster::text_list& swarm) -> status {
+        WEIR_TRY(const auto members, roster_of(c));
+        const auto& self = c.http.node->cluster->self;
+        std::map<std::string, json::value> names, trusted, daemons, links, ipfs_links;
+        links[self] = json::array();
+        for (const auto& m : members) {
+          const auto& id = m.member.id;
+          names[id] = json::scalar(m.member.name);
+          trusted[id] = json::scalar(true);
+          daemons[id] = ipfs_of(c.http, m.member)["id"];
+          links.try_emplace(id, json::array());
+          ipfs_links[daemons[id].text] = id == self ? json::array_of(swarm.items) : json::array();
+          if (m.responsive && id != self)
+            links[self].items.push_back(json::scalar(id));
+        }
+        c.finish(json::object({{"cluster_id", self},
+                               {"id_to_peername", json::object_of(names)},
+                               {"ipfs_links", json::object_of(ipfs_links)},
+                               {"cluster_links", json::object_of(links)},
+                               {"cluster_trust_links", json::object_of(trusted)},
+                               {"cluster_to_ipfs", json::object_of(daemons)}}));
+        return {};
+      },
+      atom::swarm_v);
+}
+
+status bandwidth(const command& c) {
+  return c.invoke("swarm.peers", json::object(), [c](const json::value& listed) {
+    std::uint64_t in = 0, out = 0;
+    for (const auto& peer : listed["items"].items) {
+      in += peer["bytesReceived"].u64().value_or(0);
+      out += peer["bytesSent"].u64().value_or(0);
+    }
+    c.finish(json::object({{"libp2p", json::object({{"total_in", in}, {"total_out", out}})}}));
+    return status{};
+  });
+}
+
+/// A member deletes a copy's blocks when it releases the copy, so only the blocks of imports are left to collect.
+status collect_garbage(const command& c) {
+  return c.invoke("store.gc", json::object(), [c](const json::value&) -> status {
+    WEIR_TRY(const auto self, c.http.newest()->get<cluster::member>(c.http.node->cluster->self));
+    auto peers = json::object();
+    peers.members.emplace_back(
+        self.value.id, json::object({{"peer", self.value.id}, {"peername", self.value.name}, {"keys", json::array()}}));
+    c.finish(json::object({{"peer_map", std::move(peers)}}));
+    return {};
+  });
+}
+
+} // namespace peering
+
+json::value ipfs_of(const context& c, const cluster::member& m) {
+  const auto reports = cluster::components_of(*c.node->cluster).reports();
+  const auto report = reports->find(m.id);
+  const auto addresses =
+      cli::split_at(report == reports->end() ? "" : value_of(report->second.metrics, cluster::metrics::ipfs), ' ');
+  const auto id = addresses.empty() ? m.id : addresses.front().substr(addresses.front().rfind('/') + 1);
+  return json::object({{"id", id}, {"addresses", json::array_of(addresses)}, {"error", ""}});
+}
+
+std::vector<route> peer_routes() {
+  using namespace peering;
+  return {{"GET", "/id", id, allow::admin},
+          {"GET", "/version", peering::version, {access::role::user}},
+          {"GET", "/peers", peers, allow::admin},
+          {"POST", "/peers", add_peer, allow::admin},
+          {"DELETE", "/peers/{peer}", remove_peer, allow::admin},
+          {"GET", "/health", no_content, allow::anyone},
+          {"GET", "/health/graph", graph, allow::admin},
+          {"GET", "/health/alerts", alerts, allow::admin},
+          {"GET", "/health/bandwidth", bandwidth, allow::admin},
+          {"GET", "/monitor/metrics", metrics, allow::admin},
+          {"GET", "/monitor/metrics/{name}", metrics, allow::admin},
+          {"POST", "/ipfs/gc", collect_garbage, allow::admin}};
+}
+
+} // namespace weir::api::cluster_rest

@@ -1,0 +1,37 @@
+#pragma once
+// What the routes of ipfs-cluster's REST API share. A request is a `kubo::command`, because both APIs have the same
+// options, paths and multipart bodies. HTTP thread only.
+#include "node/api/kubo/command.hpp"
+#include "node/operations/cluster/copy_status.hpp"
+
+namespace weir::api::cluster_rest {
+
+using kubo::command;
+
+/// A handler either returns an error, or returns success and ends the response.
+struct route {
+  std::string_view verb, pattern;
+  status (*run)(const command&);
+  access allowed;
+};
+std::vector<route> pin_routes();
+std::vector<route> peer_routes();
+
+/// RFC 3339. 0 is Go's zero time.
+std::string time_text(unix_ms time);
+/// The IPFS node of a member: {id, addresses}, from its latest metrics.
+json::value ipfs_of(const context& c, const cluster::member& m);
+
+/// Reads replication, name, mode, user-allocations, expiry, meta-*, origins and pin-update.
+result<cluster_pin_request> pin_options_of(const command& c);
+/// Imports the body's files, and pins each root in the cluster. `format` turns Kubo's lines into the response's.
+status add_and_pin(const command& c, bool pin, const std::function<std::string(const std::string&)>& format);
+/// POST /add.
+status add_files(const command& c);
+/// Sends what `format` returns for each page of the caller's pins, with one page in memory, and then `suffix`.
+status send_pins(const command& c,
+                 const std::function<result<std::string>(const records::reader&,
+                                                         const std::vector<cluster::replicated_object>&)>& format,
+                 const std::function<std::string()>& suffix = {});
+
+} // namespace weir::api::cluster_rest
