@@ -134,6 +134,8 @@ public:
     return repo_usage{used, limit - std::min(limit, used)};
   }
 
+  void stop() override { stopping_.request_stop(); }
+
 private:
   static constexpr std::size_t max_addresses = 16;
 
@@ -150,10 +152,11 @@ private:
   }
 
   /// Passes each JSON line of the response to `visit`, whose error ends the call.
-  static status stream(http::client_request request, const std::stop_token& stop,
-                       const hot::json_lines::visitor& visit) {
+  status stream(http::client_request request, const std::stop_token& stop,
+                const hot::json_lines::visitor& visit) const {
     http::blocking_client client;
-    const std::stop_callback cancel{stop, [&client] { client.cancel(); }};
+    const auto cancel = [&client] { client.cancel(); };
+    const std::stop_callback by_caller{stop, cancel}, by_shutdown{stopping_.get_token(), cancel};
     int code = 0;
     std::string refusal;
     status visited;
@@ -238,6 +241,7 @@ private:
   std::string url_;
   std::shared_ptr<block_source> local_;
   std::chrono::seconds progress_timeout_;
+  std::stop_source stopping_;
 };
 
 } // namespace kubo_connecting

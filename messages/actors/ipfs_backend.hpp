@@ -28,6 +28,9 @@ public:
   /// `path` is "Parent/Child". errc::not_found.
   virtual result<std::string> config_key(const std::string& path) = 0;
   virtual result<repo_usage> usage() = 0;
+
+  /// Ends the running calls and all later ones, because the node is stopping.
+  virtual void stop() {}
 };
 
 } // namespace weir::cluster

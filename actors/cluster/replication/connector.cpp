@@ -43,8 +43,7 @@ result<nothing> as_result(const status& outcome) {
   return outcome ? result<nothing>{nothing{}} : outcome.error();
 }
 
-ipfs_backend& backend_of(const domain& d, const replicated_object& object) {
-  const auto& parts = components_of(*d.cluster);
+ipfs_backend& backend_of(const components& parts, const replicated_object& object) {
   return object.pin.external ? parts.ipfs() : *parts.own_store;
 }
 
@@ -69,40 +68,46 @@ status unpin(const components& parts, const object_id& id) {
 
 ipfs_connector_actor::behavior_type connector(ipfs_connector_actor::pointer self, domain d) {
   prepare(self);
-  auto* ipfs = &components_of(*d.cluster).ipfs(); // each task keeps `d`, and with it the backend
-  auto usage = [self, d, ipfs](std::uint64_t repo_usage::*field) {
-    return in_thread<byte_count>(self, d, [d, ipfs, field]() -> result<byte_count> {
-      WEIR_TRY(const auto all, ipfs->usage());
+  const auto parts = d.cluster->replication->parts; // a task may outlive the actors
+  self->attach_functor([parts, stopping = d.stopping] {
+    if (stopping->load())
+      parts->ipfs().stop();
+  });
+  auto usage = [self, d, parts](std::uint64_t repo_usage::*field) {
+    return in_thread<byte_count>(self, d, [parts, field]() -> result<byte_count> {
+      WEIR_TRY(const auto all, parts->ipfs().usage());
       return byte_count{all.*field};
     });
   };
   return {
-      [self, d](const fetch_replica& request) {
+      [self, d, parts](const fetch_replica& request) {
+        auto peers = request.object.pin.external ? other_ipfs_nodes(*d.cluster) : std::vector<std::string>{};
         return in_thread<replica_size>(
-            self, d, [d, request] { return backend_of(d, request.object).pin(request, other_ipfs_nodes(*d.cluster)); });
+            self, d, [parts, request, peers] { return backend_of(*parts, request.object).pin(request, peers); });
       },
-      [self, d](const release_replica& request) {
-        return in_thread<nothing>(self, d,
-                                  [d, request] { return as_result(unpin(components_of(*d.cluster), request.id)); });
+      [self, d, parts](const release_replica& request) {
+        return in_thread<nothing>(self, d, [parts, request] { return as_result(unpin(*parts, request.id)); });
       },
-      [self, d](const check_replica& request) {
+      [self, d, parts](const check_replica& request) {
         return in_thread<nothing>(
-            self, d, [d, request] { return as_result(backend_of(d, request.object).check(request.object)); });
+            self, d, [parts, request] { return as_result(backend_of(*parts, request.object).check(request.object)); });
       },
-      [self, d, ipfs](atom::identify) {
-        return in_thread<ipfs_identity>(self, d, [d, ipfs] { return ipfs->identity(); });
+      [self, d, parts](atom::identify) {
+        return in_thread<ipfs_identity>(self, d, [parts] { return parts->ipfs().identity(); });
       },
-      [self, d, ipfs](const list_ipfs_pins& request) {
-        return in_thread<text_list>(self, d, [d, ipfs, request] { return ipfs->pins(request); });
+      [self, d, parts](const list_ipfs_pins& request) {
+        return in_thread<text_list>(self, d, [parts, request] { return parts->ipfs().pins(request); });
       },
-      [self, d, ipfs](atom::dial) {
-        return in_thread<nothing>(self, d,
-                                  [d, ipfs] { return as_result(ipfs->connect(other_ipfs_nodes(*d.cluster))); });
+      [self, d, parts](atom::dial) {
+        return in_thread<nothing>(
+            self, d, [parts, peers = other_ipfs_nodes(*d.cluster)] { return as_result(parts->ipfs().connect(peers)); });
       },
-      [self, d, ipfs](atom::swarm) { return in_thread<text_list>(self, d, [d, ipfs] { return ipfs->swarm_peers(); }); },
-      [self, d, ipfs](atom::config_key, const std::string& path) {
-        return in_thread<text_list>(self, d, [d, ipfs, path]() -> result<text_list> {
-          WEIR_TRY(auto value, ipfs->config_key(path));
+      [self, d, parts](atom::swarm) {
+        return in_thread<text_list>(self, d, [parts] { return parts->ipfs().swarm_peers(); });
+      },
+      [self, d, parts](atom::config_key, const std::string& path) {
+        return in_thread<text_list>(self, d, [parts, path]() -> result<text_list> {
+          WEIR_TRY(auto value, parts->ipfs().config_key(path));
           return text_list{{std::move(value)}};
         });
       },

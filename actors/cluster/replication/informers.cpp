@@ -20,9 +20,10 @@ result<repo_usage> usage_of(const components& parts) {
   return usage;
 }
 
-probe transfer_rate(const components& parts, caf::actor_clock& clock) {
-  return [&parts, &clock, bytes = std::uint64_t{0}, time = clock.now()]() mutable -> result<std::string> {
-    const auto total = parts.probes.bytes_transferred ? parts.probes.bytes_transferred() : 0;
+probe transfer_rate(const node_probes& probes, caf::actor_clock& clock) {
+  return [total_bytes = probes.bytes_transferred, &clock, bytes = std::uint64_t{0},
+          time = clock.now()]() mutable -> result<std::string> {
+    const auto total = total_bytes ? total_bytes() : 0;
     const auto now = clock.now();
     const std::chrono::duration<double> elapsed = now - std::exchange(time, now);
     const auto moved = static_cast<double>(total - std::min(total, std::exchange(bytes, total)));
@@ -30,8 +31,7 @@ probe transfer_rate(const components& parts, caf::actor_clock& clock) {
   };
 }
 
-result<std::string> measure(const cluster_context& cluster, const std::string& name) {
-  const auto& parts = components_of(cluster);
+result<std::string> measure(const cluster_context& cluster, const components& parts, const std::string& name) {
   std::string text;
   if (name == metrics::queue)
     return std::to_string(parts.queue_length.load());
@@ -52,8 +52,9 @@ result<std::string> measure(const cluster_context& cluster, const std::string& n
 
 informer_actor::behavior_type informer(informer_actor::pointer self, domain d, std::string name) {
   prepare(self);
-  const auto read = name == metrics::bandwidth ? transfer_rate(components_of(*d.cluster), self->clock())
-                                               : probe{[d, name] { return measure(*d.cluster, name); }};
+  const auto parts = d.cluster->replication->parts;
+  const auto read = name == metrics::bandwidth ? transfer_rate(parts->probes, self->clock())
+                                               : probe{[d, parts, name] { return measure(*d.cluster, *parts, name); }};
   return {
       [name](atom::identify) { return name; },
       [d, name, read](atom::get) -> caf::result<metric> {

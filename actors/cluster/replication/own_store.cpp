@@ -41,7 +41,7 @@ private:
 class own_store : public ipfs_backend {
 public:
   own_store(const domain& d, std::shared_ptr<block_ledger> ledger, std::shared_ptr<dag_fetcher> network)
-      : cluster_{*d.cluster}, parts_{components_of(cluster_)}, world_{d.world}, stopping_{d.stopping},
+      : self_{d.cluster->self}, parts_{components_of(*d.cluster)}, world_{d.world}, stopping_{d.stopping},
         worker_{d.commits.records, std::move(ledger), std::move(network)} {}
 
   result<replica_size> pin(const fetch_replica& request, const std::vector<std::string>& /*peers*/) override {
@@ -119,8 +119,8 @@ public:
   }
 
   result<ipfs_identity> identity() override {
-    WEIR_TRY(const auto self, worker_.store->snapshot()->get<member>(cluster_.self));
-    return ipfs_identity{cluster_.self, origins_of({self.value})};
+    WEIR_TRY(const auto self, worker_.store->snapshot()->get<member>(self_));
+    return ipfs_identity{self_, origins_of({self.value})};
   }
 
   status connect(const std::vector<std::string>& peers) override {
@@ -177,14 +177,15 @@ private:
   result<std::vector<member>> other_members() const {
     WEIR_TRY(auto all, worker_.store->snapshot()->list<member>());
     std::vector<member> found;
+    const auto reports = parts_.reports();
     for (auto& m : all)
-      if (m.value.id != cluster_.self && is_responsive(cluster_, m.value.id))
+      if (m.value.id != self_ && reports->contains(m.value.id) && reports->at(m.value.id).responsive)
         found.push_back(std::move(m.value));
     return found;
   }
 
-  const cluster_context& cluster_; ///< owns this backend
-  components& parts_;
+  member_id self_;
+  components& parts_; ///< owns this backend
   outside_world world_;
   std::shared_ptr<std::atomic<bool>> stopping_;
   fetch_worker worker_;

@@ -41,9 +41,9 @@ status add_and_pin(const command& given, bool pin, const std::function<std::stri
   if (!kind.empty() && kind != "unixfs" && kind != "car")
     return fail(errc::invalid_argument, "`format` must be unixfs or car.", kind);
   const auto blocks = std::make_shared<block_import>(c.http, import_mode::public_blocks);
-  WEIR_TRY(const auto decoder,
-           kind == "car" ? std::shared_ptr<kubo::file_decoder>{std::make_shared<car_parts>(blocks->sink())}
-                         : make_adder(c, blocks->sink(), true));
+  WEIR_TRY(const auto decoder, kind == "car"
+                                   ? std::shared_ptr<kubo::file_decoder>{std::make_shared<car_parts>(blocks->sink())}
+                                   : make_adder(c, blocks->sink(), true));
   // The import stays open until the copies exist, which protects its blocks from garbage collection.
   auto pin_root = [c, blocks, decoder, request](std::size_t index, const command::continuation& next) mutable {
     request.cid = decoder->roots[index];

@@ -18,12 +18,13 @@ using pin_step = std::function<status(const cid&, const reply<replicated_object>
 
 /// A bare CID is not looked up, because the cluster may not have its block yet.
 status with_roots(const command& c, const std::function<status(const cids&)>& next) {
-  WEIR_CHECK(require_replication(c.http));
   cids roots;
   for (const auto& argument : c.arguments)
     if (const auto root = cid::parse(argument.substr(argument.starts_with("/ipfs/") ? 6 : 0)))
       roots.push_back(*root);
-  return roots.size() == c.arguments.size() ? next(roots) : kubo::resolve_arguments(c, next);
+  return after_sync(c.http, c.then<nothing>([](nothing) { return status{}; }), [c, roots, next] {
+    return roots.size() == c.arguments.size() ? next(roots) : kubo::resolve_arguments(c, next);
+  });
 }
 
 status respond_with_pins(const command& c, const cids& roots) {

@@ -81,8 +81,7 @@ status no_content(const command& c) {
 }
 
 status remove_peer(const command& c) {
-  return c.invoke("cluster.members.remove",
-                  json::object({{"member", std::string{c.http.x->request().capture("peer")}}}),
+  return c.invoke("cluster.remove", json::object({{"member", std::string{c.http.x->request().capture("peer")}}}),
                   [c](const json::value&) { return no_content(c); });
 }
 

@@ -29,7 +29,10 @@ status start(command& c, const route& found, const access_rules& rules) {
   WEIR_TRY(c.http.who, admit(request, *c.http.node, rules, found.allowed));
   WEIR_CHECK(require_replication(c.http));
   c.http.cancelled = [x = c.http.x] { return !x->open(); };
-  return found.run(c);
+  if (request.verb == http::method::post
+      || !(request.path.starts_with("/pins") || request.path.starts_with("/allocations")))
+    return found.run(c);
+  return after_sync(c.http, c.then<nothing>([](nothing) { return status{}; }), [c, found] { return found.run(c); });
 }
 
 status unknown_route(const command& c) {

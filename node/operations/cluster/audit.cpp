@@ -187,8 +187,7 @@ result<audit_view> read_audit(const context& c, const audit_request& q) {
 }
 
 status audit(const context& c, const audit_request& q, const reply<audit_view>& done) {
-  WEIR_CHECK(require_replication(c));
-  return c.in_background(done, true, [c, q] { return read_audit(c, q); });
+  return after_sync(c, done, [c, q, done] { return c.in_background(done, true, [c, q] { return read_audit(c, q); }); });
 }
 
 operations table() {

@@ -88,8 +88,11 @@ result<cid_status> read_status(const context& c, const cid& root) {
   return found;
 }
 
-result<cid_status> get(const context& c, const cid_request& q) {
-  return read_status(c, q.cid);
+status get(const context& c, const cid_request& q, const reply<cid_status>& done) {
+  return after_sync(c, done, [c, q, done] {
+    done(read_status(c, q.cid));
+    return status{};
+  });
 }
 
 struct list_request : page_request {
@@ -101,7 +104,6 @@ struct list_request : page_request {
 };
 
 result<page<object_view>> read_objects(const context& c, const list_request& q) {
-  WEIR_CHECK(require_replication(c));
   WEIR_CHECK(q.check_present());
   const auto state = c.newest();
   WEIR_TRY(const auto members, read_roster(*c.node->cluster, *state));
@@ -122,7 +124,7 @@ result<page<object_view>> read_objects(const context& c, const list_request& q) 
 }
 
 status list(const context& c, const list_request& q, const reply<page<object_view>>& done) {
-  return read_page(c, q, done, true, read_objects);
+  return after_sync(c, done, [c, q, done] { return read_page(c, q, done, true, read_objects); });
 }
 
 status recover(const context& c, const cid_request& q, const reply<cid_status>& done) {

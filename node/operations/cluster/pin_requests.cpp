@@ -3,8 +3,7 @@
 #include "actors/cluster/replication/components.hpp"
 #include "actors/content/content.hpp"
 #include "actors/support/request.hpp"
-#include "messages/types/safe_text.hpp"
-#include "node/operations/core/pages.hpp"
+#include "node/operations/cluster/forwarding.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "node/operations/ipfs/pinning.hpp"
 #include "storage/blocks/block_store.hpp"
@@ -13,7 +12,7 @@ namespace weir::api {
 
 using cluster::replicated_object;
 
-namespace cluster_pin_ops {
+namespace pin_checks {
 
 constexpr std::size_t max_name = 1024, max_metadata_entries = 64, max_metadata_bytes = 16 << 10;
 constexpr std::size_t max_pins_per_user = 10'000;
@@ -147,98 +146,7 @@ status take_over(const replicated_object& before, replicated_object& object) {
   return {};
 }
 
-struct pin_view : replicated_object {
-  std::string mode;
-  std::int64_t min = 0, max = 0;
-  schema::map<std::string> metadata;
-
-  static pin_view of(const replicated_object& o) {
-    pin_view view{
-        o, o.pin.recursive ? "recursive" : "direct", shown_copies(o.min_copies), shown_copies(o.max_copies), {}};
-    for (const auto& entry : o.pin.metadata)
-      view.metadata.emplace_back(entry.name, entry.value);
-    return view;
-  }
-  void describe(schema::builder& f) {
-    f.named("ClusterPin");
-    f("cid", root);
-    f("name", pin.name);
-    f("mode", mode).one_of("recursive direct");
-    f("owner", owner);
-    f("replicationMin", min, "-1 means every member.");
-    f("replicationMax", max);
-    f("allocations", allocations, "The members that should hold a copy.");
-    f("master", master, "The member that repairs and rebalances the pin.");
-    f("members", preferred, "The preferred members.");
-    f("blocks", pin.blocks, "0 until a member has the DAG.");
-    f("bytes", size);
-    f("metadata", metadata);
-    f("origins", pin.origins);
-    f("from", pin.update_of, "The pin that this one updates.");
-    f("created", created);
-    f("expires", pin.expires, "0 means never.");
-  }
-};
-
-status add(const context& c, const cluster_pin_request& q, const reply<pin_view>& done) {
-  return add_cluster_pin(c, q, done.from<replicated_object>(pin_view::of));
-}
-
-struct pin_reference {
-  weir::cid cid;
-  owner_id owner;
-  void describe(schema::builder& f) {
-    f("cid", cid, "The pinned CID.").required();
-    f("owner", owner, "The pin belongs to this owner. Operator only.").in_query();
-  }
-};
-
-result<pin_view> get(const context& c, const pin_reference& q) {
-  WEIR_TRY(const auto found, find_cluster_pin(c, *c.newest(), q.owner, q.cid));
-  return pin_view::of(found.value);
-}
-
-status remove(const context& c, const pin_reference& q, const reply<pin_view>& done) {
-  return remove_cluster_pin(c, q.owner, q.cid, done.from<replicated_object>(pin_view::of));
-}
-
-result<page<pin_view>> read_pins(const context& c, const page_request& q) {
-  WEIR_CHECK(require_replication(c));
-  if (!q.after.empty() && !q.after.starts_with("pin/"))
-    return invalid_cursor(q.after);
-  WEIR_TRY(const auto state, c.view(q.at));
-  page<pin_view> found;
-  auto take = [&](const replicated_object& o) {
-    if (c.who.sees(o.owner))
-      found.items.push_back(pin_view::of(o));
-    return status{};
-  };
-  WEIR_CHECK(scan_page<replicated_object>(*state,
-                                          {cluster::pin_prefix(c.who.admin ? owner_id{} : c.who.owner), q.after},
-                                          q.limit, found, take, [](const auto& o) { return o.id.value; }));
-  return found;
-}
-
-status list(const context& c, const page_request& q, const reply<page<pin_view>>& done) {
-  return read_page(c, q, done, true, read_pins);
-}
-
-operations table() {
-  return {
-      define<add>("cluster.pins.add", "POST /cluster/pins", pin_writer,
-                  "Pin a CID on several members of the cluster, which fetch it if need be.",
-                  {.status = 201,
-                   .description = "The response comes when the pin is committed. GET /cluster/status/{cid} shows the "
-                                  "copies. Pinning a CID again replaces its options."}),
-      define<list>("cluster.pins.list", "GET /cluster/pins", allow::account_reader,
-                   "List your cluster pins. The operator sees all."),
-      define<get>("cluster.pins.get", "GET /cluster/pins/{cid}", allow::account_reader, "Show a cluster pin."),
-      define<remove>("cluster.pins.remove", "DELETE /cluster/pins/{cid}", pin_writer,
-                     "Remove a cluster pin. Every member then deletes its copy."),
-  };
-}
-
-} // namespace cluster_pin_ops
+} // namespace pin_checks
 
 void cluster_pin_request::describe(schema::builder& f) {
   f("cid", cid, "The root of the DAG.").required();
@@ -251,7 +159,7 @@ void cluster_pin_request::describe(schema::builder& f) {
   f("expires", expires, "Remove the pin at this time.").in(schema::unit::time_ms);
   f("expiresIn", expires_in, "Remove the pin after this time.").in(schema::unit::seconds);
   f("metadata", metadata, "Your own keys and values.");
-  f("members", members, "Names or ids of members that get a copy first.").at_most(cluster_pin_ops::max_copies);
+  f("members", members, "Names or ids of members that get a copy first.").at_most(pin_checks::max_copies);
   f("origins", origins, "Where to ask first: multiaddrs that end in /p2p/ID, or URLs of trustless gateways.")
       .at_most(max_origins);
   f("public", is_public, "Serve the DAG to every peer once it is complete.");
@@ -262,6 +170,19 @@ status require_replication(const context& c) {
   if (c.node->cluster && c.node->cluster->replication)
     return {};
   return fail(errc::precondition, "This node is not a member of a cluster. Start it with --cluster or --join.");
+}
+
+status after_sync(const context& c, const completion& done, const std::function<status()>& next) {
+  WEIR_CHECK(require_replication(c));
+  const auto reports = components_of(*c.node->cluster).reports();
+  const auto heard = std::ranges::count_if(*reports, [](const auto& entry) { return entry.second.responsive; });
+  if (c.node->cluster->leading || 2 * heard <= std::ssize(*reports))
+    return next();
+  await_revision(c, revision{UINT64_MAX}, [done, next] {
+    if (const auto started = next(); !started)
+      done(started.error());
+  });
+  return {};
 }
 
 result<stored<replicated_object>> find_cluster_pin(const context& c, const records::reader& state,
@@ -275,7 +196,7 @@ result<stored<replicated_object>> find_cluster_pin(const context& c, const recor
 }
 
 status add_cluster_pin(const context& c, const cluster_pin_request& request, const reply<replicated_object>& done) {
-  using namespace cluster_pin_ops;
+  using namespace pin_checks;
   WEIR_CHECK(require_replication(c));
   WEIR_TRY(auto wanted, object_of(c, request));
   auto build = [c, wanted = std::move(wanted), names = request.members](

@@ -11,6 +11,10 @@ inline constexpr access pin_writer{access::role::account, ffs::scope::store};
 /// errc::precondition on a node that is alone.
 status require_replication(const context& c);
 
+/// Runs `next` once this member has all that the cluster had committed, so that a pin made through one member is found
+/// through the next. Without a majority it runs at once. An error of `next` goes to `done`.
+status after_sync(const context& c, const completion& done, const std::function<status()>& next);
+
 struct cluster_pin_request {
   weir::cid cid;
   std::string name, mode;
