@@ -33,6 +33,12 @@ status add_and_pin(const command& given, bool pin, const std::function<std::stri
   c.rewrite = [formatter](const std::string& lines) { return (*formatter)(lines); };
   WEIR_TRY(auto request, pin_options_of(c));
   WEIR_TRY(const bool local, c.flag("local"));
+  if (c.cluster_errors) { // the adder would take the pin's mode for that of the files
+    auto& params = c.http.x->request().params;
+    for (const auto& [name, value] : std::exchange(params, {}))
+      if (name != "mode")
+        params.add(name, value);
+  }
   // A Kubo daemon and a user's fetch cannot ask members for blocks, so the first copy is made here.
   const auto& cluster = *c.http.node->cluster;
   if (local || !c.http.who.admin || !cluster.settings.ipfs_api.empty())

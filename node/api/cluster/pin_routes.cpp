@@ -18,7 +18,6 @@ using objects = std::vector<replicated_object>;
 namespace pinning {
 
 constexpr std::size_t page_size = 250, max_cids = 1000;
-constexpr int data_pin = 2; ///< ipfs-cluster's PinType; the others belong to sharding
 
 json::value metadata_of(const replicated_object& o) {
   auto metadata = json::object();
@@ -36,7 +35,7 @@ json::value origins_of(const replicated_object& o) {
 
 json::value pin_object(const replicated_object& o) {
   return json::object({{"cid", o.root.text()},
-                       {"type", data_pin},
+                       {"type", "pin"},
                        {"name", o.pin.name},
                        {"mode", o.pin.recursive ? "recursive" : "direct"},
                        {"max_depth", o.pin.recursive ? -1 : 0},
@@ -257,7 +256,7 @@ result<cluster_pin_request> pin_options_of(const command& c) {
   cluster_pin_request q;
   q.is_public = true; // as in IPFS
   q.name = text("name");
-  q.mode = text("mode");
+  q.mode = c.cluster_errors ? text("mode") : ""; // in Kubo's RPC it is a file's mode
   if (!q.mode.empty() && q.mode != "recursive" && q.mode != "direct")
     return fail(errc::invalid_argument, "`mode` must be recursive or direct.", q.mode);
   WEIR_TRY(q.replication, c.number("replication", 0));

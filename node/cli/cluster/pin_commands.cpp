@@ -194,15 +194,16 @@ void print_health(context& c, const json::value& health) {
 }
 
 std::vector<option> pin_options() {
-  return {{"replication", "N", "number of copies, or `all` (default: the node's --replication)", false, {}, not_sent},
-          {"replication-min", "N", "repair starts when there are fewer copies", false, {}, not_sent},
-          {"replication-max", "N", "number of copies to make", false, {}, not_sent},
-          {"expires-in", "DURATION", "remove the pin after this time", false, {}, not_sent},
-          {"meta", "KEY=VALUE", "store this with the pin", true, {}, not_sent},
-          {"member", "NAME", "give this member a copy first", true, {}, "members"},
-          {"origin", "ADDRESS", "ask this peer or gateway first", true, {}, "origins"},
-          {"wait", "", "wait until the members have their copies", false, {}, not_sent},
-          {"timeout", "DURATION", "stop waiting after this time; the pin stays", false, {}, not_sent}};
+  return {
+      {"replication", "COPIES", "number of copies, or `all` (default: the node's --replication)", false, {}, not_sent},
+      {"replication-min", "COPIES", "repair starts when there are fewer copies", false, {}, not_sent},
+      {"replication-max", "COPIES", "number of copies to make", false, {}, not_sent},
+      {"expires-in", "DURATION", "remove the pin after this time", false, {}, not_sent},
+      {"meta", "KEY=VALUE", "store this with the pin", true, {}, not_sent},
+      {"member", "NAME", "give this member a copy first", true, {}, "members"},
+      {"origin", "ADDRESS", "ask this peer or gateway first", true, {}, "origins"},
+      {"wait", "", "wait until the members have their copies", false, {}, not_sent},
+      {"timeout", "DURATION", "stop waiting after this time; the pin stays", false, {}, not_sent}};
 }
 
 } // namespace cluster_pinning

@@ -1,0 +1,114 @@
+#!/usr/bin/env python3
+"""Cluster pins: options, owners, ordinary pins in a cluster, and the audit."""
+import pathlib
+import random
+
+from accounts_test import As, refused
+from harness import check, run_tests, test_tree, weir, write_tree
+from pin_cluster import cluster, eventually, raw_cid
+from swarm import swarm_node
+
+
+def pins_are_copied_changed_and_removed(folder: pathlib.Path) -> None:
+    with cluster(folder, 3) as c, swarm_node(folder / "outside") as outside:
+        a, b, third = c.members
+        write_tree(folder / "tree", test_tree(1))
+        root = outside("add", folder / "tree", "--public")[-1]["cid"]
+        pin = b("cluster", "pin", "add", root, "--replication", 2, "--wait", "--origin", outside.address, "--name", "tree",
+                "--meta", "team=red", "--member", "c")[0]
+        check(len(pin["holders"]) == 2 and third.id in pin["holders"], f"the pin is {pin}")
+        check(pin["master"] == b.id and pin["metadata"] == {"team": "red"} and pin["bytes"] > 500_000, f"the pin is {pin}")
+        check(outside.process.stop() == 0, "the origin did not stop")
+        for holder in pin["holders"]:
+            check(c.by_id(holder).stored_blocks() == pin["blocks"], "a holder lacks blocks")
+        two = b.status(root)["revision"]
+
+        b("cluster", "pin", "add", root, "--replication", "all", "--wait")
+        check(len(b("cluster", "status", root)[0]["holders"]) == 3, "`all` did not reach every member")
+        b("cluster", "pin", "add", root, "--replication", 1, "--member", "a", "--name", "old", "--wait")
+        eventually("two members released their copies", lambda: b.held_blocks() == third.held_blocks() == 0)
+        check(b.holders(root) == {a.id}, f"the status is {b.status(root)}")
+
+        new = b.put(1)
+        updated = b("cluster", "pin", "update", root, new, "--unpin")[0]
+        check(updated["holders"] == [a.id] and updated["name"] == "old" and updated["from"] == root, f"it is {updated}")
+        check([p["cid"] for p in b("cluster", "pin", "ls")] == [new], "the old pin stays")
+        eventually("the old version is gone", lambda: a.api.get("/api/v1/store")["loose"]["blocks"] == 0)
+
+        audit = b("cluster", "audit", root, "--at", two)[0]
+        check(set(audit["holders"]) == set(pin["holders"]), f"the audit is {audit}")
+        reasons = [change["reason"] for change in audit["changes"]]
+        check(reasons[0] == "it was pinned" and "enough other members have a copy" in reasons, f"they are {reasons}")
+        now = b("cluster", "audit", root)[0]
+        check(now["holders"] == [] and "it was unpinned" in [x["reason"] for x in now["changes"]], f"it is {now}")
+        by_time = b("cluster", "audit", root, "--at", audit["time"])[0]
+        check(by_time["revision"] >= two and by_time["time"] == audit["time"], f"by time it is {by_time}")
+        check("HOLDERS" in weir(b.api, "cluster", "audit", root, json_lines=False), "there is no table")
+
+        b("cluster", "pin", "add", new, "--expires-in", "1s")
+        eventually("the pin expired", lambda: not b("cluster", "pin", "ls"))
+        for status, wrong in ((409, {"replication": 4}), (400, {"replicationMin": 3, "replicationMax": 2}),
+                              (400, {"replication": -2}), (400, {"expires": 1}), (404, {"members": ["nobody"]}),
+                              (413, {"metadata": {"k": "v" * 20_000}}), (404, {"from": root})):
+            refused(status, b.api, "POST", "/cluster/pins", {"cid": new, **wrong})
+        check(not b("cluster", "pin", "ls"), "a refused pin was stored")
+
+
+def pins_that_cannot_be_fetched_block_nothing(folder: pathlib.Path) -> None:
+    with cluster(folder, 2, "--fetch-timeout", "1h") as c:
+        a, b = c.members
+        missing = [raw_cid(random.Random(100 + i).randbytes(1000)) for i in range(40)]
+        for cid in missing:
+            a.api.post("/api/v1/cluster/pins", {"cid": cid})
+        check(len(a("cluster", "pin", "add", a.put(1), "--wait")[0]["holders"]) == 2, "the new pin has no copies")
+        failed = eventually("a fetch gave way", lambda: [o for o in a.objects() if o["state"] == "failed"])[0]
+        check(failed["holders"] == [] and failed["copies"][0]["problem"]["code"] == "timeout", f"it is {failed}")
+        b.put(100 + missing.index(failed["cid"]))
+        a("cluster", "recover", failed["cid"])
+        eventually("it was fetched after all", lambda: len(a.holders(failed["cid"])) == 2)
+
+
+def users_have_their_own_pins(folder: pathlib.Path) -> None:
+    with cluster(folder, 3, "--fetch-timeout", "1s") as c:
+        a, b, _ = c.members
+        alice, eve = (As(a.api, a.api.post("/api/v1/tokens", {"name": name, "owner": name})["token"]) for name in ("alice", "eve"))
+        root = alice.upload("secret", test_tree(2))["cid"]
+        alice.post("/api/v1/cluster/pins", {"cid": root})
+        eventually("alice's pin has copies", lambda: any(
+            o["state"] == "replicated" and o["kind"] == "pin" for o in alice.get(f"/api/v1/cluster/status/{root}")["objects"]))
+        for method, path in (("GET", "pins"), ("DELETE", "pins"), ("GET", "status"), ("GET", "audit")):
+            refused(404, eve, method, f"/cluster/{path}/{root}")
+        refused(404, eve, "DELETE", f"/cluster/pins/{root}?owner=alice")
+        refused(403, eve, "POST", "/cluster/pins", {"cid": root, "mode": "direct"})
+        check(eve.get("/api/v1/cluster/pins")["items"] == eve.get("/api/v1/cluster/status")["items"] == [], "eve sees it")
+
+        eve.post("/api/v1/cluster/pins", {"cid": root})
+        eventually("eve's pin failed", lambda: eve.get(f"/api/v1/cluster/status/{root}")["objects"][0]["state"] == "failed")
+        for member in (a, b):
+            refused(404, As(member.api, eve.token), "GET", f"/blocks/{root}")
+        eve.request("DELETE", f"/api/v1/cluster/pins/{root}")
+        check([p["owner"] for p in a("cluster", "pin", "ls")] == ["alice"], "the operator sees other pins")
+
+
+def ordinary_pins_are_replicated(folder: pathlib.Path) -> None:
+    with swarm_node(folder / "a") as alone:
+        old = raw_cid(b"old")
+        alone.api.request("POST", "/api/v1/blocks", b"old")
+        alone("pin", "add", old, "--name", "old")
+        alone("cluster", "pin", "add", old, expect=1)
+    with cluster(folder, 2) as c:
+        a, b = c.members
+        eventually("the old pin reached the new member", lambda: b("cluster", "pin", "ls") and len(b.holders(old)) == 2)
+        new = a.put(1)
+        a("pin", "add", new)
+        check(len(a.holders(new)) == 2, "the pin was acknowledged with one copy")
+        check({p["cid"] for p in b("pin", "ls")} == {old, new}, "the other member lists other pins")
+        b("pin", "rm", new)
+        eventually("the block is gone", lambda: b.held_blocks() == 1 and len(a("pin", "ls")) == 1)
+        a("pin", "add", new)  # at once, while this member may still be releasing it
+        check(len(a.holders(new)) == 2, "the second pin has too few copies")
+
+
+if __name__ == "__main__":
+    run_tests([pins_are_copied_changed_and_removed, pins_that_cannot_be_fetched_block_nothing, users_have_their_own_pins,
+               ordinary_pins_are_replicated])

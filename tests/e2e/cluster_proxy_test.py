@@ -1,0 +1,103 @@
+#!/usr/bin/env python3
+"""`weir proxy`, ipfs-cluster's REST API and its IPFS proxy."""
+import base64
+import contextlib
+import json
+import pathlib
+import random
+import re
+import subprocess
+import urllib.error
+import urllib.request
+from collections.abc import Iterator
+
+from harness import DEADLINE, WEIR, Api, Watch, check, run_tests, test_tree, weir, write_tree
+from pin_cluster import cluster, eventually, raw_cid
+
+
+@contextlib.contextmanager
+def proxy(*arguments: str) -> Iterator[tuple[Api, int]]:
+    with subprocess.Popen([WEIR, "proxy", "--listen", "127.0.0.1:0", "--json", *arguments], stdout=subprocess.PIPE,
+                          stderr=subprocess.DEVNULL, text=True) as child:
+        try:
+            yield Api(json.loads(child.stdout.readline())["proxy"]), child.pid
+            child.terminate()
+            check(child.wait(DEADLINE) == 0, "the proxy did not stop cleanly")
+        finally:
+            child.kill()
+
+
+def peak_memory(pid: int) -> int:
+    return int(re.search(r"VmHWM:\s*(\d+)", pathlib.Path(f"/proc/{pid}/status").read_text())[1]) << 10
+
+
+def the_proxy_follows_members_and_streams(folder: pathlib.Path) -> None:
+    with cluster(folder, 2, "--replication", 1) as c, proxy(c.members[0].api.base) as (api, pid):
+        def answering() -> set[str]:
+            return {api.get("/api/v1/cluster/health", brief=1)["member"] for _ in range(6)}
+
+        a, b, third = *c.members, c.add()
+        eventually("every member gets requests", lambda: answering() == {a.id, b.id, third.id})
+        watch = Watch()
+        watch.attach(api)
+        write_tree(folder / "tree", test_tree(1))
+        added = weir(api, "add", folder / "tree")[-1]  # its requests must all reach one member
+        watch.wait_for(lambda e: e["kind"] == "content.stored")
+        watch.close()
+        check(added["cid"] == weir(None, "cid", folder / "tree")[-1]["cid"], f"it added {added}")
+
+        before, data = peak_memory(pid), random.Random(1).randbytes(1 << 20) * 32
+        content = api.upload("large", {"": data})
+        weir(api, "cluster", "pin", "add", content["cid"], "--replication", "all", "--wait")
+        check(api.request("GET", f"/api/v1/contents/{content['id']}/data", raw=True) == data, "the download differs")
+        check(peak_memory(pid) - before < 12 << 20, f"the proxy grew by {peak_memory(pid) - before} bytes")
+
+        a.process.kill()  # the only member that the proxy was told of
+        check(a.id not in answering(), "a dead member answered")
+        a.start()
+        eventually("the member gets requests again", lambda: a.id in answering())
+    weir(None, "proxy", "--listen", "192.0.2.1:0", "127.0.0.1:1", expect=2)
+
+
+def call(base: str, method: str, path: str, token: str = "", body: bytes | None = None) -> tuple[int, list]:
+    headers = {"Authorization": "Basic " + base64.b64encode(f"any:{token}".encode()).decode()} if token else {}
+    if body is not None:
+        headers["Content-Type"] = "multipart/form-data; boundary=edge"
+        body = b'--edge\r\nContent-Disposition: form-data; name="file"; filename="f"\r\n\r\n' + body + b"\r\n--edge--\r\n"
+    try:
+        answer = urllib.request.urlopen(urllib.request.Request(base + path, body, headers, method=method), timeout=DEADLINE)
+    except urllib.error.HTTPError as error:
+        answer = error
+    with answer:
+        return answer.status, [json.loads(line) for line in answer.read().splitlines()]
+
+
+def the_rest_api_and_the_ipfs_proxy_have_the_access_rules_of_the_api(folder: pathlib.Path) -> None:
+    with cluster(folder, 2, "--cluster-api", "127.0.0.1:0", "--ipfs-proxy", "127.0.0.1:0") as c:
+        a, b = c.members
+        rest, ipfs = a.process.addresses["clusterApi"], a.process.addresses["ipfsProxy"]
+        alice = a.api.post("/api/v1/tokens", {"name": "alice", "owner": "alice"})["token"]
+        check(call(rest, "GET", "/health", "wrong")[0] == 204 and call(rest, "GET", "/pins", "wrong")[0] == 401, "no 401")
+        check(call(rest, "GET", "/peers", alice)[0] == 403 and len(call(rest, "GET", "/peers")[1]) == 2, "wrong peers")
+        status, (added,) = call(rest, "POST", "/add?raw-leaves=true&name=mine&stream-channels=false", alice, b"alice's")
+        check(status == 200 and added[0]["cid"] == raw_cid(b"alice's"), f"it added {added}")
+        (own,) = call(rest, "GET", "/pins?filter=pinned", alice)[1]
+        check([p["status"] for p in own["peer_map"].values()] == ["pinned"] * 2 and own["name"] == "mine", f"it is {own}")
+        status, (problem,) = call(rest, "DELETE", f"/pins/{own['cid']}")
+        check(status == problem["code"] == 404 and call(rest, "GET", "/allocations")[1] == [], "the operator has that pin")
+        for path in ("/pins/nonsense", f"/pins/{own['cid']}?replication=x", f"/pins/{own['cid']}?mode=some"):
+            check(call(rest, "POST", path)[0] == 400, f"{path} was accepted")
+
+        missing = [raw_cid(bytes([i % 256, i // 256])) for i in range(300)]
+        check(call(ipfs, "POST", "/api/v0/pin/add?arg=" + "&arg=".join(missing[:150]))[0] == 200, "pin add failed")
+        check(call(ipfs, "POST", "/api/v0/pin/add?arg=" + "&arg=".join(missing[150:]))[0] == 200, "pin add failed")
+        check(sorted(p["cid"] for p in call(rest, "GET", "/allocations")[1]) == sorted(missing), "the pages differ")
+        check(call(ipfs, "POST", f"/api/v0/pin/rm?arg={missing[0]}")[1] == [{"Pins": missing[:1]}], "pin rm failed")
+        check(set(call(ipfs, "POST", "/api/v0/pin/ls")[1][0]["Keys"]) == set(missing[1:]), "pin ls differs")
+        cid = call(ipfs, "POST", "/api/v0/add", body=b"through the proxy")[1][0]["Hash"]
+        check(a.holders(cid) == {a.id, b.id}, "the file was acknowledged with one copy")
+        check(call(ipfs, "POST", "/api/v0/id")[1][0]["ID"] == a.id, "other commands are not served")
+
+
+if __name__ == "__main__":
+    run_tests([the_proxy_follows_members_and_streams, the_rest_api_and_the_ipfs_proxy_have_the_access_rules_of_the_api])

@@ -1,0 +1,117 @@
+#!/usr/bin/env python3
+"""Repair and balance: failed, returning, new, draining, full and wiped members."""
+import pathlib
+import shutil
+
+from harness import check, run_tests
+from pin_cluster import Member, cluster, eventually
+
+QUICK = ("--replication", 2, "--metric-interval", "200ms")
+
+
+def pin_blocks(member: Member, count: int, size: int = 1000, first: int = 0) -> list[str]:
+    cids = [member.put(first + i, size) for i in range(count)]
+    for cid in cids:
+        member.api.post("/api/v1/cluster/pins", {"cid": cid})
+    settled(member)
+    member.api.request("DELETE", "/api/v1/blocks")  # only the pins keep the blocks now
+    return cids
+
+
+def settled(member: Member, without: str = "") -> list[dict]:
+    """Waits until every object has exactly its allocated copies, none of them on `without`."""
+    def look() -> list[dict]:
+        objects = member.objects()
+        done = all(o["state"] == "replicated" and without not in o["allocations"]
+                   and {c["member"] for c in o["copies"]} - {without} == set(o["allocations"]) for o in objects)
+        return objects if done else []
+    return eventually("the copies are where they belong", look)
+
+
+def a_failed_member_is_replaced_and_unpins_when_it_returns(folder: pathlib.Path) -> None:
+    with cluster(folder, 3, *QUICK, "--failure-grace", "2s") as c:
+        a, b, _ = c.members
+        cids = pin_blocks(a, 8)
+        before = a.status(cids[0])
+        check(a.stored_blocks() == 8 and before["objects"][0]["master"] == a.id, f"the status is {before}")
+        a.process.kill()
+        b.watch.wait_for(lambda e: e["kind"] == "member.failed" and e["subject"] == a.id)
+        for o in settled(b, without=a.id):
+            check(len(o["holders"]) == 2 and a.id not in (*o["holders"], o["master"]), f"after the repair it is {o}")
+        audit = b("cluster", "audit", cids[0], "--at", before["revision"])[0]
+        check(a.id in audit["holders"] and "member a failed" in [x["reason"] for x in audit["changes"]], f"it is {audit}")
+        a.start()
+        eventually("the member that returned has unpinned", lambda: a.held_blocks() == 0)
+        check(all(len(o["holders"]) == 2 for o in settled(b)), "a copy was lost")
+
+
+def a_short_outage_moves_nothing_and_a_wiped_store_is_refilled(folder: pathlib.Path) -> None:
+    with cluster(folder, 3, *QUICK) as c:
+        a, b, third = c.members
+        pin_blocks(b, 6)
+        before = {o["cid"]: set(o["allocations"]) for o in a.objects()}
+        check(b.process.stop() == 0, "the member did not stop")
+        a.watch.wait_for(lambda e: e["kind"] == "member.silent" and e["subject"] == b.id)
+        eventually("it is suspected here too", lambda: third.health()[b.id]["state"] == "silent")
+        late = third("cluster", "pin", "add", third.put(99), "--wait")[0]
+        check(set(late["holders"]) == {a.id, third.id}, f"a new pin went to the silent member: {late}")
+        shutil.rmtree(folder / "b" / "blocks")
+        b.start()
+        eventually("the wiped store is refilled", lambda: b.stored_blocks() == 6)
+        after = {o["cid"]: set(o["allocations"]) for o in settled(a) if o["cid"] in before}
+        check(after == before, "the outage moved pins")
+
+
+def a_new_member_takes_its_share_and_a_draining_one_gives_it_up(folder: pathlib.Path) -> None:
+    with cluster(folder, 2, *QUICK) as c:
+        a, b = c.members
+        pin_blocks(a, 30)
+        new = c.add()
+        eventually("the new member has a share", lambda: new.stored_blocks() >= 5)
+        check(all(len(o["holders"]) == 2 for o in settled(a)), "the others did not give that up")
+        a("cluster", "drain", b.id)
+        eventually("the draining member is empty", lambda: b.held_blocks() == 0)
+        check(all(set(o["holders"]) == {a.id, new.id} for o in settled(a)), "draining lost a copy")
+
+
+def full_members_get_nothing_and_the_last_copy_stays(folder: pathlib.Path) -> None:
+    with cluster(folder, 1, *QUICK) as c:
+        a, full = c.members[0], c.add("--disk-limit", "10KiB")
+        eventually("the limit is known", lambda: 0 < a.health()[full.id]["freeBytes"] <= 10 << 10)
+        cid = a.put(1, 200_000)
+        a("pin", "add", cid)
+        status = a.status(cid)["objects"][0]
+        check(status["state"] == "degraded" and status["allocations"] == [a.id], f"it is {status}")
+        a("cluster", "drain", a.id)
+        eventually("the master was reassigned", lambda: a.status(cid)["objects"][0]["master"] == full.id)
+        check(a.holders(cid) == {a.id} and full.stored_blocks() == 0, f"the status is {a.status(cid)}")
+        roomy = c.add()
+        eventually("the copy moved to the member with room", lambda: roomy.id in a.holders(cid))
+        check(a.id in a.holders(cid), "a copy was deleted below the minimum")
+
+
+def the_only_copy_survives_the_loss_of_the_local_tables(folder: pathlib.Path) -> None:
+    with cluster(folder, 1) as c:
+        a = c.members[0]
+        pin_blocks(a, 3)
+        check(a.process.stop() == 0, "the member did not stop")
+        shutil.rmtree(folder / "a" / "records" / "local")
+        a.start()
+        a("store", "gc")
+        a("cluster", "recover", a.objects()[0]["cid"])
+        check(a.stored_blocks() == 3 and all(o["holders"] == [a.id] for o in a.objects()), f"there is {a.objects()}")
+
+
+def copies_are_spread_over_regions(folder: pathlib.Path) -> None:
+    with cluster(folder, 0, *QUICK) as c:
+        a, _, far = (c.add("--member-tags", f"region={region}") for region in ("eu", "eu", "us"))
+        pin_blocks(a, 10)
+        check(far.stored_blocks() == 10, "both copies of a pin are in one region")
+
+
+if __name__ == "__main__":
+    run_tests([a_failed_member_is_replaced_and_unpins_when_it_returns,
+               a_short_outage_moves_nothing_and_a_wiped_store_is_refilled,
+               a_new_member_takes_its_share_and_a_draining_one_gives_it_up,
+               full_members_get_nothing_and_the_last_copy_stays,
+               the_only_copy_survives_the_loss_of_the_local_tables, copies_are_spread_over_regions])
