@@ -3,6 +3,7 @@
 #include "actors/support/types.hpp"
 #include "actors/tree.hpp"
 #include "messages/actors/attributes.hpp"
+#include "messages/actors/cluster_components.hpp"
 #include "messages/actors/consensus.hpp"
 #include "messages/actors/datasets.hpp"
 #include "messages/actors/deal_resolution.hpp"
@@ -41,6 +42,8 @@ void add_domain_types(caf::actor_system_config& config) {
   config.add_message_types<caf::id_block::weir_datasets>();
   config.add_message_types<caf::id_block::weir_consensus>();
   config.add_message_types<caf::id_block::weir_consensus_internal>();
+  config.add_message_types<caf::id_block::weir_replicas>();
+  config.add_message_types<caf::id_block::weir_components>();
   config.add_message_types<caf::id_block::weir_support>();
   config.add_message_types<caf::id_block::weir_internal>();
   config.add_message_types<caf::id_block::weir_record_writer>();

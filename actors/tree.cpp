@@ -2,6 +2,7 @@
 
 #include "actors/cluster/consensus/fence.hpp"
 #include "actors/cluster/context.hpp"
+#include "actors/cluster/replication/components.hpp"
 #include "actors/content/pins.hpp"
 #include "actors/support/supervisor.hpp"
 #include "messages/support/log.hpp"
@@ -29,9 +30,14 @@ public:
 
   tree start() {
     ledger->hold_again(*parts.records->snapshot());
-    if (auto pinned = pin_again(*parts.records, *ledger, pins); !pinned)
+    const auto pinned = clustered() ? restore_member_pins(*parts.records, *ledger, parts.pieces.parent_path() / "pins",
+                                                          parts.cluster->self)
+                                    : pin_again(*parts.records, *ledger, pins);
+    if (!pinned)
       spdlog::error("pins: cannot restore the lost pins: {}", to_string(pinned.error()));
     read_table();
+    if (clustered())
+      add_replication();
     auto made = spawn_supervisor(
         system, children_.size(), [this](const auto& relays) { return specs(relays); }, {}, leadership());
     if (clustered())
@@ -61,6 +67,31 @@ private:
 #include "actors/tree_table.hpp"
   }
 
+  /// The components that replicate pins, contents and pieces. Their handles are in the cluster's context.
+  void add_replication() {
+    using namespace cluster;
+    constexpr auto everywhere = actor_placement::every_node;
+    auto& replication = parts.cluster->replication;
+    if (!replication)
+      replication = std::make_shared<replication_context>();
+    if (!replication->parts)
+      replication->parts = std::make_shared<components>();
+    replication->wall = parts.world.wall;
+    replication->network = parts.ipfs_network;
+    auto& c = *replication->parts;
+    c.pins = shared_pin_set{pin_set{parts.records, ledger, pin_copy{{}}}};
+    if (const auto settled = options.api ? status{} : c.pins->settle(); !settled) // otherwise the keeper does it
+      spdlog::error("pins: cannot release the blocks of unfinished pins: {}", to_string(settled.error()));
+    c.own_store = make_own_store(env(), ledger, parts.ipfs_network);
+    add("ipfs_connector", everywhere, c.connector, [this] { return spawn_ipfs_connector(system, env()); });
+    for (std::size_t i = 0; i < c.informers.size(); ++i)
+      add(std::string{"informer "} + metrics::informed.at(i), everywhere, c.informers.at(i),
+          [this, i] { return spawn_informer(system, env(), metrics::informed.at(i)); });
+    add("peer_monitor", everywhere, c.monitor, [this] { return spawn_peer_monitor(system, env()); });
+    add("pin_allocator", everywhere, c.allocator, [this] { return spawn_pin_allocator(system, env()); });
+    add("pin_tracker", everywhere, c.tracker, [this] { return spawn_pin_tracker(system, env()); });
+  }
+
   template <class Handle, class Spawn>
   void add(std::string name, actor_placement placement, Handle& handle, Spawn spawn) {
     static_assert(std::is_same_v<decltype(spawn()), Handle>, "The row's spawn expression must return its interface.");
@@ -81,6 +112,8 @@ private:
       };
       list.push_back({actors.started[i].name, spawn, fenced});
     }
+    if (clustered())
+      parts.cluster->replication->waiter = cluster::components_of(*parts.cluster).tracker;
     forward_store_events();
     return list;
   }

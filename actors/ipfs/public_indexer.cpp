@@ -30,7 +30,7 @@ constexpr std::ptrdiff_t max_interleaved = 8;
 
 std::vector<event_kind> followed() {
   using enum event_kind;
-  return {public_added, public_removed, content_removed, content_restored, content_stored, fetch_done};
+  return {public_added, public_removed, content_removed, content_restored, content_stored, fetch_done, replica_stored};
 }
 
 result<public_root> record_for(const records::reader& state, const records::record_store& local,
@@ -101,6 +101,9 @@ struct indexer_state {
   }
 
   void on_event(const event& e) {
+    if (const auto root = cid_of(fact_of(e, "cid"));
+        e.kind == event_kind::replica_stored && is_wanted(root).value_or(false))
+      enqueue(root); // its blocks may have arrived after it became public
     if (e.kind == event_kind::public_added || e.kind == event_kind::public_removed)
       enqueue(cid_of(e.subject));
     else if (e.kind == event_kind::content_removed || e.kind == event_kind::content_restored)

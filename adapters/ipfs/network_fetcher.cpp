@@ -166,6 +166,8 @@ private:
   }
 
   void widen_search(const cid& block) {
+    if (request_.origins_only)
+      return;
     if (options_.host != nullptr)
       add_connected_peers();
     for (const auto& url : options_.gateways)

@@ -24,6 +24,7 @@ struct dag_request {
   bool by_operator = false;         ///< otherwise private addresses and cluster members are not used
   bool local_only = false;          ///< the DAG is private, so the network must not learn of it
   std::uint64_t max_bytes = UINT64_MAX;
+  bool origins_only = false; ///< no other peer, provider or gateway is asked
 
   std::shared_ptr<block_source> local; ///< its blocks are not requested
   std::shared_ptr<block_sink> sink;    ///< receives verified blocks of the DAG

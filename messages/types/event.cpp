@@ -132,6 +132,16 @@ constexpr std::array kinds{
     event_info{leader_elected, "leader.elected", "A member became the leader of the cluster."},
     event_info{payments_paused, "payments.paused", "The cluster was recovered or imported and pays for nothing."},
     event_info{payments_resumed, "payments.resumed", "The operator allowed payments again."},
+    event_info{allocation_changed, "allocation.changed",
+               "A pin, content or piece got its members, or its terms, members or master changed."},
+    event_info{allocation_removed, "allocation.removed",
+               "The cluster no longer wants copies of a pin, content or piece."},
+    event_info{replica_stored, "replica.stored", "A member has a verified copy."},
+    event_info{replica_failed, "replica.failed", "A member could not fetch a copy, or lost it."},
+    event_info{replica_released, "replica.released", "A member gave up its copy."},
+    event_info{member_seen, "member.seen", "The leader noticed a new member, or one that had been silent."},
+    event_info{member_silent, "member.silent", "The leader no longer hears a member."},
+    event_info{member_failed, "member.failed", "A member was silent for longer than `--failure-grace`."},
 };
 
 } // namespace listed
@@ -144,7 +154,7 @@ constexpr bool kinds_in_order() {
   return true;
 }
 static_assert(kinds_in_order(), "the kinds follow the order of the enumeration");
-static_assert(kinds.back().kind == event_kind::payments_resumed, "a kind without an entry");
+static_assert(kinds.back().kind == event_kind::member_failed, "a kind without an entry");
 
 } // namespace
 

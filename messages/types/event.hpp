@@ -133,6 +133,14 @@ enum class event_kind : std::uint16_t {
   leader_elected,
   payments_paused,
   payments_resumed,
+  allocation_changed,
+  allocation_removed,
+  replica_stored,
+  replica_failed,
+  replica_released,
+  member_seen,
+  member_silent,
+  member_failed,
 };
 
 struct event_info {

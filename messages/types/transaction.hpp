@@ -73,6 +73,10 @@ enum class table_id : std::uint8_t {
   cluster_state = 81,
   cluster_payments = 82,
   preparation_leases = 83,
+  replicated_objects = 40,
+  replicas = 41,
+  member_health = 42,
+  pin_expiries = 43,
 };
 
 /// Puts `value`, or deletes when there is none.

@@ -1,4 +1,5 @@
 #include "node/cli/datasets/commands.hpp"
+#include "node/cli/cluster/pin_commands.hpp"
 #include "node/cli/commands/cluster.hpp"
 #include "node/cli/commands/collections.hpp"
 #include "node/cli/commands/ipfs.hpp"
@@ -29,6 +30,8 @@ constexpr std::array command_groups{
     ipfs_commands,
     routing_commands,
     membership_commands,
+    cluster_pin_commands,
+    proxy_commands,
     ffs_commands,
     devnet_commands,
     cid_commands,

@@ -4,6 +4,7 @@
 #include "adapters/http/client.hpp"
 #include "adapters/loop/hosted.hpp"
 #include "messages/support/log.hpp"
+#include "node/api/cluster/server.hpp"
 #include "node/api/core/idempotency.hpp"
 #include "node/api/core/server.hpp"
 #include "node/api/gateway/doors.hpp"
@@ -50,23 +51,33 @@ status load_tally(api::tally& to, const records::record_store& from) {
 }
 
 struct http_listener {
-  const char* name;                   ///< in addresses.json
-  std::string node_options::*address; ///< an empty address turns the listener off
+  const char* name;                            ///< in addresses.json
+  std::string (*address)(const node_options&); ///< an empty address turns the listener off
   http::handler (*handler)(api::services&);
 };
 
 constexpr auto http_listeners = std::to_array<http_listener>({
-    {"api", &node_options::api, api::api_handler},
-    {"s3", &node_options::s3, api::s3_handler},
-    {"gateway", &node_options::gateway,
+    {"api", [](const node_options& o) { return o.api; }, api::api_handler},
+    {"s3", [](const node_options& o) { return o.s3; }, api::s3_handler},
+    {"gateway", [](const node_options& o) { return o.gateway; },
      [](api::services& node) {
        return api::gateway_handler(node, {needs_token(node.options, node.options.gateway), node.rules.cookie});
      }},
-    {"kuboApi", &node_options::kubo_api,
+    {"kuboApi", [](const node_options& o) { return o.kubo_api; },
      [](api::services& node) {
        return api::kubo_handler(node, {needs_token(node.options, node.options.kubo_api), node.rules.cookie});
      }},
-    {"pieces", &node_options::pieces,
+    {"clusterApi", [](const node_options& o) { return o.cluster.cluster_api; },
+     [](api::services& node) {
+       return api::cluster_api_handler(
+           node, {needs_token(node.options, node.options.cluster.cluster_api), node.rules.cookie});
+     }},
+    {"ipfsProxy", [](const node_options& o) { return o.cluster.ipfs_proxy; },
+     [](api::services& node) {
+       return api::ipfs_proxy_handler(node,
+                                      {needs_token(node.options, node.options.cluster.ipfs_proxy), node.rules.cookie});
+     }},
+    {"pieces", [](const node_options& o) { return o.pieces; },
      [](api::services& node) { return api::pieces_handler(node, node.actors.piece_host); }},
 });
 
@@ -109,7 +120,7 @@ result<std::unique_ptr<front>> front::bind(caf::actor_system& system, const node
   i.host = std::make_unique<loop::host>(system, i.loop);
   i.client = std::make_unique<http::client>(i.loop);
   for (const auto& listener : http_listeners)
-    if (const auto& address = options.*listener.address; !address.empty())
+    if (const auto& address = listener.address(options); !address.empty())
       WEIR_CHECK(i.doors[listener.name].bind(i.loop, listener.name, memory.place_of(listener.name, address)));
   i.furnish(options);
   return out;

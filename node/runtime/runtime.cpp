@@ -5,6 +5,7 @@
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "node/runtime/ask.hpp"
 #include "node/runtime/first_start.hpp"
+#include "node/runtime/replication.hpp"
 #include "node/runtime/runtime_parts.hpp"
 #include "node/runtime/tree_settings.hpp"
 #include "node/runtime/wall_clock.hpp"
@@ -114,6 +115,8 @@ void runtime::impl::grow() {
   world = {wall_clock, make_uuid, fill_random};
   auto rules = tree_settings(options, folder.network());
   config_limits = rules.ffs.limits;
+  if (member)
+    member->context()->replication = cluster::make_replication(options, folder.root(), folder.pieces(), ipfs);
   domain = spawn_tree(*system, parts_of_tree(), std::move(rules));
   layers->read_from(domain.retriever);
   if (!net->exists())

@@ -1,4 +1,4 @@
-## bench [NAME] [--json]: benchmarks, as ratios within one run; http: against nginx; node: a whole node; rpc: the remote API; ffs: jobs and watchers over it; kubo: against Kubo; ipfs: bitswap and the gateway; growth: cost at size n and 10 n
+## bench [NAME] [--json]: benchmarks, as ratios within one run; http: against nginx; node: a whole node; rpc: the remote API; ffs: jobs and watchers over it; kubo: against Kubo; ipfs: bitswap and the gateway; cluster: against ipfs-cluster; growth: cost at size n and 10 n
 dev_bench() {
   case "${1:-}" in
     http)
@@ -25,6 +25,11 @@ dev_bench() {
       install_missing nginx-light wrk
       [ -n "${WEIR_BINARY:-}" ] || dev_build weir
       python3 tests/bench/ipfs_bench.py "${@:2}"
+      ;;
+    cluster)
+      install_missing wrk
+      [ -n "${WEIR_BINARY:-}" ] || dev_build weir
+      python3 tests/bench/cluster_bench.py "${@:2}"
       ;;
     kubo)
       dev_build weir

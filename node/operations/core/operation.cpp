@@ -50,6 +50,9 @@ namespace weir::api {
   X(ffs_staging)                                                                                                       \
   X(ffs_wallet)                                                                                                        \
   X(ffs_webhook)                                                                                                       \
+  X(cluster_pin)                                                                                                       \
+  X(cluster_status)                                                                                                    \
+  X(cluster_audit)                                                                                                     \
   X(devnet)
 
 #define WEIR_DECLARE_GROUP_(group)                                                                                     \

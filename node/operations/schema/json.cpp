@@ -44,6 +44,17 @@ status read_json_value(const field& f, const type& of, void* into, const json::v
     for (const auto& item : from.items)
       WEIR_CHECK(read_json_value(f, *of.item, of.append(into), item, parent));
     return {};
+  case kind::map:
+    if (!from.is_object())
+      return wrong_json_type(f, parent, from, "an object");
+    of.clear(into);
+    for (const auto& [name, member] : from.members) {
+      auto* entry = of.append(into);
+      const auto &key = of.item->fields[0], &item = of.item->fields[1];
+      WEIR_CHECK(key.of->parse(key.member(entry), name));
+      WEIR_CHECK(read_json_value(f, *item.of, item.member(entry), member, parent));
+    }
+    return {};
   default:
     if (!from.is_string() && from.type != json::value::kind::number)
       return wrong_json_type(f, parent, from, of.is == kind::integer ? "a number" : "a string");

@@ -1,5 +1,6 @@
 // What any Weir ever wrote can be read for ever. tests/data/records.txt has a record of each version and each name that
 // a journal may have; lines are only added to it: this test prints those that are missing.
+#include "actors/cluster/replication/tables.hpp"
 #include "actors/ipfs/service_pins.hpp"
 #include "actors/ipfs/tables.hpp"
 #include "storage/records/codec.hpp"
@@ -65,6 +66,10 @@ TEST(lasting, records_of_every_version_are_read) {
   WEIR_EXPECT_(dag_fetch)
   WEIR_EXPECT_(service_pin)
   WEIR_EXPECT_(replaced_content)
+  WEIR_EXPECT_(cluster::replicated_object)
+  WEIR_EXPECT_(cluster::replica)
+  WEIR_EXPECT_(cluster::member_health)
+  WEIR_EXPECT_(cluster::pin_expiry)
 #undef WEIR_EXPECT_
 }
 

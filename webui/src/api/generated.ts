@@ -126,7 +126,68 @@ export type CidWithProposals = {
   unverified: boolean // The CID was imported by a deal's label, and the piece has not been read.
 }
 
-export type Code = 'none' | 'usage' | 'invalid-argument' | 'malformed' | 'invalid-cid' | 'invalid-path' | 'invalid-range' | 'too-large' | 'unauthenticated' | 'forbidden' | 'not-found' | 'already-exists' | 'unsupported' | 'precondition' | 'conflict' | 'not-leader' | 'outcome-unknown' | 'compacted' | 'disk-full' | 'io' | 'corrupt' | 'changed' | 'data-in-use' | 'data-too-new' | 'wrong-network' | 'overloaded' | 'timeout' | 'cancelled' | 'shutting-down' | 'unreachable' | 'protocol' | 'no-network' | 'chain-error' | 'out-of-sync' | 'deal-rejected' | 'no-providers' | 'insufficient-funds' | 'price-too-high' | 'signature' | 'internal' | 'needs-approval' | 'over-budget' | 'rate-limited'
+export type ClusterAudit = {
+  cid: string
+  holders: string[] // The members with a verified copy, without those that have failed.
+  objects: ReplicatedObject[] // The pins and contents with this CID. A packed content is replicated as its pieces.
+  revision: number
+  time: number // Of the revision.
+  changes: ReplicaChange[] // Before and after that revision, oldest first. At most the newest 200.
+}
+
+export type ClusterHealth = {
+  member: string // The member that answered.
+  members: MemberHealth[]
+  replicated: number // Pins, contents and pieces in each state.
+  replicating: number
+  degraded: number
+  failed: number
+  complete: boolean // False if the cluster has more objects than the 20,000 that were counted.
+}
+
+export type ClusterMember = {
+  id: string // Its libp2p peer id.
+  name: string
+  leader: boolean
+  alive: boolean // The member that answers has heard from it within the last two seconds.
+  voter: boolean // It counts towards the majority.
+  self: boolean // It is the member that answers.
+  role: string // api, core or both.
+  draining: boolean // Its data is moving to other members.
+  tags: Record<string, string>
+  addresses: string[] // Multiaddrs of its swarm.
+  urls: Record<string, string> // Of its listeners, named as in addresses.json.
+  version: string
+  joined: number
+}
+
+export type ClusterPin = {
+  cid: string
+  name: string
+  mode: 'recursive' | 'direct'
+  owner: string
+  replicationMin: number // -1 means every member.
+  replicationMax: number
+  allocations: string[] // The members that should hold a copy.
+  master: string // The member that repairs and rebalances the pin.
+  members: string[] // The preferred members.
+  blocks: number // 0 until a member has the DAG.
+  bytes: number
+  metadata: Record<string, string>
+  origins: string[]
+  from: string // The pin that this one updates.
+  created: number
+  expires: number // 0 means never.
+}
+
+export type ClusterStatus = {
+  cid: string
+  holders: string[] // The members with a verified copy, without those that have failed.
+  objects: ReplicatedObject[] // The pins and contents with this CID. A packed content is replicated as its pieces.
+  revision: number
+}
+
+export type Code = 'none' | 'usage' | 'invalid-argument' | 'malformed' | 'invalid-cid' | 'invalid-path' | 'invalid-range' | 'too-large' | 'unauthenticated' | 'forbidden' | 'not-found' | 'already-exists' | 'unsupported' | 'precondition' | 'conflict' | 'not-leader' | 'outcome-unknown' | 'compacted' | 'disk-full' | 'io' | 'corrupt' | 'changed' | 'data-in-use' | 'data-too-new' | 'wrong-network' | 'overloaded' | 'timeout' | 'cancelled' | 'shutting-down' | 'unreachable' | 'protocol' | 'no-network' | 'chain-error' | 'out-of-sync' | 'deal-rejected' | 'no-providers' | 'insufficient-funds' | 'price-too-high' | 'signature' | 'internal' | 'needs-approval' | 'over-budget' | 'rate-limited' | 'no-quorum'
 
 export type ColdConfig = {
   enabled: boolean
@@ -277,6 +338,17 @@ export type ContentWithPlacements = {
   deals: DealBrief[]
   pieces: string[]
   placements: Placement[]
+}
+
+export type Copy = {
+  member: string
+  name: string // Of the member.
+  state: 'queued' | 'held' | 'failed' | 'releasing' // A queued copy may be on its way already.
+  allocated: boolean // False for a copy that is deleted once enough others exist.
+  responsive: boolean
+  problem: Problem // Why the last fetch failed.
+  attempts: number
+  changed: number
 }
 
 export type CreatedApiKey = {
@@ -833,6 +905,24 @@ export type MadeWebhook = {
   signingSecret: string
 }
 
+export type MemberHealth = {
+  id: string
+  name: string
+  leader: boolean
+  api: boolean // Whether it has the role api.
+  core: boolean
+  state: 'healthy' | 'draining' | 'silent' | 'failed' // A silent member has failed after --failure-grace.
+  silentMs: number // Since its last heartbeat.
+  usedBytes: number
+  freeBytes: number
+  queue: number // Copies that it is fetching or has queued.
+  bytesPerSecond: number
+  copies: number // Of the counted objects, those that it holds.
+  master: number // Of the counted objects, those whose master it is.
+  tags: Record<string, string>
+  urls: Record<string, string> // Its listeners.
+}
+
 export type Message = {
   message: string // The CID of the chain message.
 }
@@ -1127,6 +1217,34 @@ export type Rejection = {
   reason: string
   value: string
   limit: string
+}
+
+export type ReplicaChange = {
+  revision: number
+  time: number
+  event: string
+  object: string
+  member: string // Whose copy changed; empty for a change of the allocations.
+  name: string // Of the member.
+  reason: string
+  holders: string[] // After the change.
+}
+
+export type ReplicatedObject = {
+  id: string // The subject of its events.
+  kind: 'pin' | 'content' | 'piece'
+  cid: string
+  name: string // Of a pin.
+  owner: string
+  bytes: number
+  state: 'replicated' | 'replicating' | 'degraded' | 'failed' // Degraded: too few copies, and no member can take one. Failed: no member has a copy.
+  replicationMin: number // -1 means every member.
+  replicationMax: number
+  holders: string[] // The members with a verified copy, without those that have failed.
+  allocations: string[] // The members that should hold a copy.
+  master: string
+  reason: string // Of the last change to its members or options.
+  copies: Copy[]
 }
 
 export type Retrieval = {

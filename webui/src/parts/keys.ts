@@ -13,6 +13,7 @@ export const places: [letter: string, path: string, name: string][] = [
   ['r', '/providers', 'Providers'],
   ['i', '/ffs', 'FFS'],
   ['s', '/peers', 'Peers'],
+  ['l', '/cluster', 'Cluster'],
   ['e', '/events', 'Events'],
   ['n', '/node', 'Node'],
 ]

@@ -35,6 +35,7 @@ const PiecesPage = lazy(async () => (await import('../pages/filecoin')).PiecesPa
 const ProviderPage = lazy(async () => (await import('../pages/filecoin')).ProviderPage)
 const ProvidersPage = lazy(async () => (await import('../pages/filecoin')).ProvidersPage)
 const PeersPage = lazy(async () => (await import('../pages/ipfs/peers')).PeersPage)
+const ClusterPage = lazy(async () => (await import('../pages/cluster/cluster')).ClusterPage)
 const ExplorerPage = lazy(async () => (await import('../pages/ipfs/explorer')).ExplorerPage)
 
 function Page() {
@@ -47,6 +48,7 @@ function Page() {
     case 'buckets': return id ? <BucketPage key={id} id={id} /> : <BucketsPage />
     case 'pins': return <PinsPage />
     case 'peers': return <PeersPage />
+    case 'cluster': return <ClusterPage />
     case 'dag': return <ExplorerPage trail={parts.slice(1)} />
     case 'pieces': return id ? <PiecePage key={id} cid={id} /> : <PiecesPage />
     case 'deals': return id ? <DealPage key={id} uuid={id} /> : <DealsPage />
