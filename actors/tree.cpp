@@ -2,6 +2,9 @@
 
 #include "actors/cluster/consensus/fence.hpp"
 #include "actors/cluster/context.hpp"
+#include "actors/cluster/data/data_server.hpp"
+#include "actors/cluster/data/holders.hpp"
+#include "actors/cluster/data/replica_registrar.hpp"
 #include "actors/cluster/replication/components.hpp"
 #include "actors/content/pins.hpp"
 #include "actors/support/supervisor.hpp"
@@ -89,7 +92,22 @@ private:
           [this, i] { return spawn_informer(system, env(), metrics::informed.at(i)); });
     add("peer_monitor", everywhere, c.monitor, [this] { return spawn_peer_monitor(system, env()); });
     add("pin_allocator", everywhere, c.allocator, [this] { return spawn_pin_allocator(system, env()); });
+    add_data_replication(*replication);
     add("pin_tracker", everywhere, c.tracker, [this] { return spawn_pin_tracker(system, env()); });
+  }
+
+  void add_data_replication(cluster::replication_context& replication) {
+    using namespace cluster;
+    constexpr auto everywhere = actor_placement::every_node;
+    add("data_server", everywhere, data_server_, [this] { return spawn_data_server(system, env(), shelf); });
+    add("content_holder", everywhere, replication.contents,
+        [this] { return spawn_content_holder(system, env(), ledger); });
+    add("piece_holder", everywhere, replication.pieces,
+        [this] { return spawn_piece_holder(system, env(), shelf, actors.restorer); });
+    add("replica_registrar", everywhere, registrars_[0],
+        [this] { return spawn_replica_registrar(system, env(), shelf, registrar_role::member); });
+    add("replica_registrar of the leader", actor_placement::leader_only, registrars_[1],
+        [this] { return spawn_replica_registrar(system, env(), shelf, registrar_role::leader); });
   }
 
   template <class Handle, class Spawn>
@@ -211,6 +229,8 @@ private:
   bool spawning_fenced_ = false; ///< `env` is called for a leader-only actor of a cluster
   revision fence_;
   std::shared_ptr<std::atomic<bool>> term_ended_ = std::make_shared<std::atomic<bool>>(true);
+  cluster::peer_handler data_server_;
+  std::array<cluster::registrar_actor, 2> registrars_;
 };
 
 } // namespace

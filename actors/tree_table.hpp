@@ -80,7 +80,7 @@ WEIR_ACTOR(piece_host,       piece_host_actor,       every_node,  options.core,
            spawn_piece_host(system, env(), parts.pieces, meter))
 WEIR_ACTOR(piece_prover,     piece_prover_actor,     every_node,  options.core,
            spawn_piece_prover(system, env(), parts.pieces))
-WEIR_ACTOR(restorer,         restorer_actor,         every_node,  parts.fetcher,
+WEIR_ACTOR(restorer,         restorer_actor,         every_node,  parts.fetcher || clustered(),
            spawn_restorer(system, env(), shelf, parts.fetcher))
 WEIR_ACTOR(evictor,          dropper_actor,          every_node,  true,
            spawn_dropper(system, env(), shelf, actors.restorer, options.deals))

@@ -1,5 +1,6 @@
 #include "actors/checks/transfer_monitor.hpp"
 
+#include "actors/cluster/data/transfer_claims.hpp"
 #include "actors/deals/deal_events.hpp"
 #include "actors/deals/deal_records.hpp"
 #include "actors/deals/rollup_rules.hpp"
@@ -81,6 +82,9 @@ struct transfer_monitor_state {
 
   void update(const deal& x, bool interrupted) {
     if (!awaits_download(x)) {
+      if (d.cluster && d.cluster->leading)
+        d.commits.commit(self, std::bind(cluster::delete_transfer_claim, std::placeholders::_1, x.uuid),
+                         [](const status&) {});
       if (open.erase(x.uuid) == 0 && interrupted)
         return; // one of the many finished deals that a start reads
       if (auto counts = meter->progress(x.uuid); counts && count_to_record(*counts) != x.bytes_served)
@@ -166,6 +170,9 @@ struct transfer_monitor_state {
     transaction_builder t;
     WEIR_TRY(auto before, state.get<deal>(id));
     WEIR_TRY(bool allowed, may_give_up(state, before.value));
+    if (allowed && d.cluster) {
+      WEIR_TRY(allowed, serves_alone(*d.cluster, state, id, t));
+    }
     const auto now = d.clock->now();
     if (!allowed || now >= before.value.start) // from its start epoch on, the tracker decides
       return t;

@@ -1,5 +1,7 @@
 #include "actors/collections/object_writer.hpp"
 
+#include "actors/cluster/data/dag_copy.hpp"
+#include "actors/cluster/data/data_replicas.hpp"
 #include "actors/collections/entries.hpp"
 #include "actors/collections/object_import.hpp"
 #include "actors/content/content.hpp"
@@ -116,10 +118,25 @@ struct object_writer_state {
     return services.multiparts->discard(upload);
   }
 
+  /// Holds the contents that are on other members, until this writer ends.
+  status copy_entries(const records::reader& state, const collection_id& collection) const {
+    cluster::temporary_blocks blocks{services.d, *services.ledger};
+    status copied;
+    auto visit = [&](const stored<collection_entry>& entry) {
+      const auto target = state.get<content>(entry.value.content);
+      return !target || (copied = blocks.borrow(target->value)).ok();
+    };
+    WEIR_CHECK(state.each<collection_entry>(visit, {records::encode_prefix(collection), {}}));
+    return copied ? blocks.give_to(id) : copied;
+  }
+
   result<collection_tree> tree_of(const collection_id& collection) const {
     if (!usable)
       return usable.error();
-    WEIR_TRY(auto root, write_tree(*services.d.look(), collection, *services.ledger, id));
+    const auto state = services.d.look();
+    if (services.d.cluster)
+      WEIR_CHECK(copy_entries(*state, collection));
+    WEIR_TRY(auto root, write_tree(*state, collection, *services.ledger, id));
     return collection_tree{std::move(root)};
   }
 
@@ -178,22 +195,27 @@ void object_services::commit(caf::scheduled_actor* self, const content_id& id, c
   entry->content = id;
   entry->modified = when.time;
   entry->owns_content = true;
-  auto build = [local = d.commits.records, made = content_of_object(id, dag, object, when), entry, when,
+  auto build = [d = d, made = content_of_object(id, dag, object, when), entry, when,
                 condition = object.condition](const records::reader& newest) -> result<transaction_builder> {
     records::transaction_batch batch{newest};
-    WEIR_CHECK(batch.add(create(batch, *local, made)));
-    if (batch.mutations() > 0) // otherwise a try with an unknown outcome has committed both
-      WEIR_CHECK(batch.add(put_entry(batch, *entry, condition, when)));
+    WEIR_CHECK(batch.add(create(batch, d.records(), made)));
+    if (batch.mutations() == 0) // a try with an unknown outcome has committed it
+      return transaction_builder{};
+    WEIR_CHECK(batch.add(put_entry(batch, *entry, condition, when)));
+    transaction_builder replication;
+    WEIR_CHECK(cluster::replicate_content(d, newest, made, replication));
+    batch.add(std::move(replication));
     return std::move(batch).take();
   };
-  auto committed = [this, id, entry, done](nothing) {
+  auto committed = [this, self, id, entry, done](nothing) {
     if (const auto finished = ledger->finish_upload(id); !finished)
       spdlog::warn("object {}: cleanup after the commit failed: {}", id.value, to_string(finished.error()));
-    done(*entry);
+    cluster::await_acknowledgement(
+        self, d, id, [entry, done](const status& copied) { copied ? done(*entry) : done(copied.error()); });
   };
   auto failed = [this, id, done](const caf::error& e) {
     // Without an answer from the editor the content may still be committed. The next start settles that.
-    if (e.category() == caf::atom("weir"))
+    if (e.category() == caf::atom("weir") && !cluster::may_commit_later(d, from_caf(e)))
       release(id);
     done(from_caf(e));
   };

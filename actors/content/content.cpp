@@ -1,5 +1,6 @@
 #include "actors/content/content.hpp"
 
+#include "actors/cluster/data/data_replicas.hpp"
 #include "actors/content/upload_actor.hpp"
 #include "actors/pieces/borrowed.hpp"
 #include "actors/support/prepare.hpp"
@@ -22,6 +23,8 @@ struct content_actor_state {
   explicit content_actor_state(content_actor::pointer self) : self{self} {}
 
   void start() {
+    if (d.cluster && !d.cluster->caught_up) // their records may yet arrive; a later start removes them
+      return;
     if (auto dropped = ledger->drop_leftovers(*d.look()); !dropped)
       spdlog::error("cannot remove the blocks of abandoned uploads: {}", to_string(dropped.error()));
   }

@@ -1,3 +1,4 @@
+#include "actors/cluster/data/data_replicas.hpp"
 #include "actors/content/content.hpp"
 #include "actors/content/dropper_state.hpp"
 #include "actors/content/holes.hpp"
@@ -146,15 +147,17 @@ dropper_actor::behavior_type dropper(self_of<dropper_actor, dropper_state> self,
   auto& state = self->state;
   state.d = std::move(d);
   state.shelf = std::move(shelf);
-  state.losses = std::make_unique<piece_losses>(state.d.commits.records, state.shelf);
+  state.losses = std::make_unique<piece_losses>(state.d.commits.records, state.shelf, state.d.cluster);
   state.restorer = std::move(restorer);
   state.policy = policy;
-  state.start();
+  cluster::when_caught_up(self, state.d, [self] { self->state.start(); });
   return {
       log_handler(self, state.d, dropper_state::kinds(), [self](const event& e) { self->state.hear(e); }),
       [self](atom::wake, const content_id& id) { self->state.drop_blocks(id); }, // at the start: all pieces follow
       [self](atom::flush) { self->state.compact(); },
       [self](atom::wake, const cid& id) {
+        if (const auto& cluster = self->state.d.cluster; cluster && !cluster->caught_up)
+          return; // the start looks at every piece
         self->state.shelve_piece(id);
         self->state.drop_piece(id);
       },

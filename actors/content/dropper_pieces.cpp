@@ -1,4 +1,5 @@
 // The files of pieces: they serve blocks as long as somebody needs them here, and are deleted then.
+#include "actors/cluster/data/data_replicas.hpp"
 #include "actors/content/dropper_state.hpp"
 #include "actors/datasets/dataset_contents.hpp"
 #include "actors/deals/maker/needs.hpp"
@@ -46,6 +47,21 @@ result<bool> may_drop_file(const records::reader& state, const cid& piece_id, co
   return !wanted;
 }
 
+bool should_have_file(const cluster::cluster_context& cluster, const records::reader& state, const cid& id) {
+  const auto members = state.list<cluster::member>(2);
+  return (members && members->size() == 1) || is_holder(cluster, state, cluster::piece_object(id)).value_or(false);
+}
+
+/// The leader fetches pieces that are allocated to other members in order to make deals.
+result<bool> may_drop_spare(const domain& d, const records::reader& state, const piece& p, const deal_policy& policy) {
+  WEIR_TRY(const bool spare, is_spare_piece(*d.cluster, state, p.cid));
+  if (!spare)
+    return false;
+  WEIR_TRY(const auto deals, deals_of_piece(state, p.cid));
+  WEIR_TRY(const bool wanted, wants_deals(state, p, policy, d.clock->now()));
+  return !wanted && std::ranges::none_of(deals, awaits_bytes);
+}
+
 } // namespace
 
 /// The record is there: the blocks are served out of the piece from now on.
@@ -55,7 +71,8 @@ void dropper_state::shelve_piece(const cid& id) {
   if (!p || !*p || !(*p)->value.local)
     return;
   if (!shelf->has_whole((*p)->value)) {
-    lose_piece(id);
+    if (!d.cluster || should_have_file(*d.cluster, *state, id))
+      lose_piece(id);
     return;
   }
   if (datasets::is_unindexed_piece(*state, id))
@@ -132,6 +149,8 @@ void dropper_state::delete_file(const cid& id) {
     auto state = d.look();
     auto p = state->find<piece>(id);
     retired = p && (!*p || (*p)->value.state == piece_state::retired);
+    if (d.cluster && p && *p && (*p)->value.local)
+      return shelf->has_file(id) && may_drop_spare(d, *state, (*p)->value, policy).value_or(false);
     if (!p || !*p || (*p)->value.local)
       return p && !*p;
     auto useless = may_drop_file(*state, id, policy, d.clock->now()); // what is left of a damaged one may be the last

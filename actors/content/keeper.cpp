@@ -1,5 +1,6 @@
 #include "actors/content/keeper.hpp"
 
+#include "actors/cluster/data/dag_copy.hpp"
 #include "actors/cluster/replication/components.hpp"
 #include "actors/cluster/replication/pins.hpp"
 #include "actors/content/pin_holders.hpp"
@@ -82,11 +83,18 @@ struct keeper_state {
   }
 
   caf::result<pin> add(const add_pin& wanted) {
-    return within_quota(wanted, [this, wanted] { return pins->add(wanted, d.world.wall().value, until_stopped(d)); });
+    return within_quota(wanted, [this, wanted]() -> result<pin> {
+      cluster::temporary_blocks from_members{d, *ledger};
+      WEIR_CHECK(from_members.borrow(wanted.cid, {}));
+      return pins->add(wanted, d.world.wall().value, until_stopped(d));
+    });
   }
 
   /// A direct pin is checked as a whole DAG too, because it lets its owner read below its root.
   caf::result<pin> add(const add_user_pin& m) {
+    cluster::temporary_blocks from_members{d, *ledger};
+    if (from_members.borrow(m.request.cid, m.user).value_or(false)) // the user's own content
+      return add(m.request);
     readable_blocks readable{d.commits.records, ledger->blocks(), m.user, false};
     if (auto allowed = readable.check_dag(m.request.cid, until_stopped(d)); !allowed)
       return to_caf(allowed.error());

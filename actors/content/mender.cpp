@@ -1,5 +1,6 @@
 #include "actors/content/mender.hpp"
 
+#include "actors/cluster/data/member_reads.hpp"
 #include "actors/content/holes.hpp"
 #include "actors/retrieval/sources.hpp"
 #include "actors/support/prepare.hpp"
@@ -110,6 +111,17 @@ struct mender_state {
       next();
       return;
     }
+    if (!d.cluster)
+      return ask_providers(block);
+    cluster::read_block_from_members(self, d, block, {}, [this, block](const result<bytes>& good, const std::string&) {
+      if (!good)
+        return ask_providers(block);
+      received(block, *good);
+      next();
+    });
+  }
+
+  void ask_providers(const cid& block) {
     auto ranges = ranges_of(*d.look(), *index, block);
     if (!fetcher || !ranges || ranges->empty()) {
       spdlog::warn("block {} cannot be repaired: no provider has it", block.text());

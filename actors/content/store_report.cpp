@@ -1,7 +1,10 @@
 #include "actors/content/store_report.hpp"
 
+#include "actors/cluster/data/data_replicas.hpp"
+#include "actors/content/holdings.hpp"
 #include "actors/pieces/examiner.hpp"
 #include "actors/pieces/losses.hpp"
+#include "actors/pieces/old_place.hpp"
 #include "storage/ipld/links.hpp"
 #include "storage/records/tables.hpp"
 
@@ -58,6 +61,17 @@ status compare_pieces(const block_store& blocks, const records::reader& state, c
   return {};
 }
 
+/// A member of a cluster has only some of the local contents.
+bool is_on_this_member(const block_store& blocks, const records::record_store& records, const content& c) {
+  const auto places = places_of(*records.snapshot(), c.id);
+  const auto packs = blocks.packs();
+  auto is_attached = [&packs](const placement& at) {
+    return std::ranges::any_of(packs, [&](const auto& pack) { return piece_named(pack.file) == at.piece; });
+  };
+  return holds_block(records, c.id, c.cid).value_or(true) || !places
+         || (!places->parts.empty() && std::ranges::all_of(places->parts, is_attached));
+}
+
 status find_lost(const records::record_store& records, store_report& out) {
   WEIR_TRY(auto lost, lost_copies(records));
   auto state = records.snapshot();
@@ -86,8 +100,10 @@ result<store_report> check_whole_store(block_store& blocks, const records::recor
     WEIR_CHECK(compare_pieces(blocks, *state.snapshot(), o, out));
   WEIR_CHECK(find_lost(state, out));
   status failed;
+  const bool clustered = cluster::has_members(*state.snapshot());
   auto read = state.snapshot()->each<content>([&](const records::stored<content>& c) {
-    if (failed && c.value.local && c.value.state != content_state::removed)
+    if (failed && c.value.local && c.value.state != content_state::removed
+        && (!clustered || is_on_this_member(blocks, state, c.value)))
       failed = find_missing(blocks, c.value, o, out);
   });
   if (!read && (read.error().code != errc::corrupt || out.records.empty()))

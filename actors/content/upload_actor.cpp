@@ -1,5 +1,6 @@
 #include "actors/content/upload_actor.hpp"
 
+#include "actors/cluster/data/data_replicas.hpp"
 #include "actors/content/content.hpp"
 #include "actors/deals/rollup_rules.hpp"
 #include "actors/support/prepare.hpp"
@@ -61,9 +62,18 @@ struct upload_state {
     committing = true;
     crash_point("content.before_commit");
     auto record = make_record(*dag);
-    auto build = [this, record](const records::reader& newest) { return create(newest, d.records(), record); };
+    auto build = [this, record](const records::reader& newest) -> result<transaction_builder> {
+      WEIR_TRY(auto t, create(newest, d.records(), record));
+      if (!t.empty())
+        WEIR_CHECK(cluster::replicate_content(d, newest, record, t));
+      return t;
+    };
     commit_options options;
-    options.patient = false; // the sender is told at once, and may send again
+    options.patient = false;                   // the sender is told at once, and may send again
+    options.blocked = [this](const error& e) { // the cluster has lost its majority; the commit stays pending
+      for (auto& waiting : std::exchange(asking, {}))
+        waiting.deliver(to_caf(e));
+    };
     d.commits.commit(
         self, build,
         [this, record](const status& s) {
@@ -74,9 +84,11 @@ struct upload_state {
           crash_point("content.after_commit");
           if (auto finished = ledger->finish_upload(order.id); !finished)
             spdlog::warn("upload {}: cleanup after the commit failed: {}", order.id.value, to_string(finished.error()));
-          for (auto& promise : asking)
-            promise.deliver(record);
-          self->quit();
+          cluster::await_acknowledgement(self, d, record.id, [this, record](const status& copied) {
+            for (auto& promise : asking)
+              copied ? promise.deliver(record) : promise.deliver(to_caf(copied.error()));
+            self->quit();
+          });
         },
         options);
     return promise;
@@ -88,6 +100,8 @@ struct upload_state {
       promise.deliver(to_caf(e));
     if (e.code == errc::precondition)
       return; // a file is still open: the sender can close it
+    if (cluster::may_commit_later(d, e))
+      return self->quit(); // the next start releases the blocks if there is no record
     if (auto dropped = drop(); !dropped)
       spdlog::warn("upload {}: cannot release its blocks; they are kept until the next start: {}", order.id.value,
                    to_string(dropped.error()));

@@ -6,6 +6,7 @@
 #include "storage/car/car_file.hpp"
 
 #include <algorithm>
+#include <shared_mutex>
 
 namespace weir {
 
@@ -19,6 +20,9 @@ constexpr std::size_t beginning = 10;        ///< bytes: what the hash is, and 6
 constexpr std::size_t most_listed = 100'000; ///< blocks; to look for more of them one by one takes as long as the table
 
 using place_key = std::tuple<std::string, cid>; ///< multihash, piece
+
+/// Held shared by `add` and exclusively by `list`, so that a half-written index is never given to another member.
+std::shared_mutex index_additions;
 
 std::string text_of(const cid& block) {
   return std::string{as_text(block.multihash())};
@@ -44,6 +48,7 @@ std::string beginnings(const cid& piece, const std::vector<block_index::entry>& 
 } // namespace
 
 status block_index::add(const cid& piece, const std::vector<entry>& entries) {
+  const std::shared_lock lock{index_additions};
   std::vector<records::local_mutation> rows{{indexed_table, records::encode_key(piece), beginnings(piece, entries)}};
   for (std::size_t i = 0; i < entries.size(); ++i) {
     std::string value;
@@ -100,6 +105,37 @@ status block_index::remove(const cid& piece) {
   WEIR_CHECK(failed);
   rows.push_back({indexed_table, std::move(mark), std::nullopt});
   return records_->local_write(rows, records::durability::lazy);
+}
+
+bool block_index::contains(const cid& piece) const {
+  const auto known = records_->local_find(indexed_table, records::encode_key(piece));
+  return known && *known;
+}
+
+result<std::vector<block_index::entry>> block_index::list(const cid& piece, const cid& after, std::size_t limit) const {
+  std::unique_lock lock{index_additions};
+  WEIR_TRY(const auto known, records_->local_find(indexed_table, records::encode_key(piece)));
+  lock.unlock();
+  if (!known)
+    return fail(errc::not_found, "The piece is not indexed.", piece.text());
+  std::vector<entry> found;
+  auto last = after.empty() ? std::string{} : key_of(after, piece);
+  auto visit = [&](std::string_view key, std::string_view value) {
+    const auto parts = records::decode_key<place_key>(key);
+    auto rest = as_bytes(value);
+    const auto offset = take_varint(rest), length = take_varint(rest);
+    if (parts && std::get<1>(*parts) == piece && offset && length)
+      found.push_back({cid::v1(codec::raw, as_bytes(std::get<0>(*parts))), *offset, *length});
+    return found.size() < limit;
+  };
+  if (known->empty())
+    WEIR_CHECK(records_->local_scan(table, {{}, last}, visit));
+  for (std::size_t at = 0; at < known->size() && found.size() < limit; at += beginning)
+    if (const auto prefix = known->substr(at, beginning); prefix >= last.substr(0, beginning)) {
+      WEIR_CHECK(records_->local_scan(table, {prefix, last.starts_with(prefix) ? last : std::string{}}, visit));
+      last = found.empty() ? last : key_of(found.back().block, piece);
+    }
+  return found;
 }
 
 result<std::vector<block_place>> block_index::find(const cid& block) const {

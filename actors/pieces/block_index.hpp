@@ -25,6 +25,13 @@ public:
   struct entry {
     cid block;
     std::uint64_t offset = 0, length = 0;
+
+    template <class Self, class V>
+    static void fields(Self& s, V& v) {
+      v("block", s.block);
+      v("offset", s.offset);
+      v("length", s.length);
+    }
   };
   /// Durable when it returns.
   status add(const cid& piece, const std::vector<entry>& entries);
@@ -35,6 +42,9 @@ public:
   /// through the whole table when the piece has very many, or was added by an
   /// older version. Again after a crash.
   status remove(const cid& piece);
+  bool contains(const cid& piece) const;
+  /// The piece's blocks after `after` in the order of their multihashes, named by raw CIDs. errc::not_found.
+  result<std::vector<entry>> list(const cid& piece, const cid& after, std::size_t limit) const;
   /// Every piece that has the block.
   result<std::vector<block_place>> find(const cid& block) const;
   /// One block of the piece, chosen by `random` and named by a raw CID. Nothing if the piece is not indexed, or if it

@@ -1,5 +1,6 @@
 #include "actors/pieces/builder.hpp"
 
+#include "actors/cluster/data/dag_copy.hpp"
 #include "actors/pieces/bucket_packing.hpp"
 #include "actors/pieces/by_copies.hpp"
 #include "actors/pieces/piece_sizes.hpp"
@@ -155,7 +156,9 @@ status piece_packer::pack_piece(const planned_piece& plan, const build_pieces& o
 
 result<built_pieces> piece_packer::pack(const build_pieces& order, const piece_options& options) {
   std::vector<content_blocks> contents;
+  cluster::temporary_blocks from_members{domain_, shelf_.ledger()};
   for (auto& c : order.contents) {
+    WEIR_CHECK(from_members.borrow(c));
     WEIR_TRY(auto blocks, list(c));
     contents.push_back(std::move(blocks));
   }

@@ -1,5 +1,6 @@
 #include "actors/pieces/host.hpp"
 
+#include "actors/cluster/data/transfer_claims.hpp"
 #include "actors/deals/deal_records.hpp"
 #include "actors/pieces/builder.hpp"
 #include "actors/support/prepare.hpp"
@@ -60,11 +61,18 @@ struct host_state {
   }
 
   caf::result<hosted_piece> open(const piece_access& wanted) {
-    auto shown = deal_of(wanted);
-    if (!shown || shown->state != deal_state::intended)
-      return reply(file_of(shown));
     auto promise = self->make_response_promise<hosted_piece>();
-    hear_answer(wanted, promise, {first_look});
+    auto serve = [this, wanted, promise](const status& claimed) {
+      auto shown = claimed ? deal_of(wanted) : result<deal>{claimed.error()};
+      if (!shown || shown->state != deal_state::intended)
+        return answer(promise, file_of(shown));
+      hear_answer(wanted, promise, {first_look});
+    };
+    auto claim = [this, wanted](const records::reader& newest) -> result<transaction_builder> {
+      WEIR_TRY(const auto shown, deal_of(wanted));
+      return claim_transfer(*d.cluster, newest, shown.uuid);
+    };
+    d.cluster ? d.commits.commit(self, claim, serve, {.patient = false}) : serve({});
     return promise;
   }
 

@@ -1,5 +1,6 @@
 #include "actors/pieces/losses.hpp"
 
+#include "actors/cluster/data/data_replicas.hpp"
 #include "actors/pieces/old_place.hpp"
 
 #include <algorithm>
@@ -38,7 +39,8 @@ result<std::vector<stored<content>>> piece_losses::losers(const records::reader&
     if (std::get<2>(key) == old_part || !seen.insert(std::get<1>(key)).second)
       continue;
     WEIR_TRY(auto c, state.find<content>(std::get<1>(key)));
-    if (c && c->value.local && c->value.state >= content_state::packed && !shelf_->ledger().holds_anything(c->value.id))
+    if (c && c->value.local && c->value.state >= content_state::packed && !shelf_->ledger().holds_anything(c->value.id)
+        && !cluster::is_replicated(state, cluster::content_object(c->value.id)))
       found.push_back(*std::move(c));
   }
   return found;
@@ -50,6 +52,15 @@ result<transaction_builder> piece_losses::lose(const records::reader& state, con
   if (!p || !p->value.local || shelf_->has_whole(p->value))
     return t;
   shelf_->note_good(id, std::nullopt); // another file may come
+  if (cluster_) {
+    const auto object = cluster::piece_object(id);
+    WEIR_TRY(const bool counted, is_holder(*cluster_, state, object));
+    if (counted)
+      WEIR_CHECK(report_lost(*cluster_, state, object, fail(errc::not_found, "The piece file is missing."), t));
+    WEIR_TRY(const auto holders, holders_of(*cluster_, state, object));
+    if (holders.size() > (counted ? 1 : 0))
+      return t;
+  }
   WEIR_TRY(auto lost, losers(state, id));
   std::string names;
   std::set<owner_id> owners;

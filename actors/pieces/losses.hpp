@@ -6,16 +6,19 @@
 // they have it again as soon as the file is back, wherever it comes from.
 #include "actors/pieces/shelf.hpp"
 #include "actors/support/committer.hpp"
+#include "actors/support/domain.hpp"
 
 namespace weir {
 
 class piece_losses {
 public:
-  piece_losses(std::shared_ptr<records::record_store> records, std::shared_ptr<piece_shelf> shelf)
-      : records_{std::move(records)}, shelf_{std::move(shelf)} {}
+  piece_losses(std::shared_ptr<records::record_store> records, std::shared_ptr<piece_shelf> shelf,
+               std::shared_ptr<cluster::cluster_context> cluster = {})
+      : records_{std::move(records)}, shelf_{std::move(shelf)}, cluster_{std::move(cluster)} {}
 
   /// Nothing when the file is whole, or was not said to be here; else
   /// store.damaged. The note is durable before the transaction can be.
+  /// In a cluster the piece stays local while another member has it.
   result<transaction_builder> lose(const records::reader& state, const cid& id) const;
   /// The file is here, whole: says so of the piece and of what had lost it.
   result<transaction_builder> regain(const records::reader& state, const cid& id) const;
@@ -31,6 +34,7 @@ private:
 
   std::shared_ptr<records::record_store> records_;
   std::shared_ptr<piece_shelf> shelf_;
+  std::shared_ptr<cluster::cluster_context> cluster_;
 };
 
 /// Contents that are not here because the file of this piece was lost.

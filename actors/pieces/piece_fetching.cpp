@@ -1,5 +1,7 @@
 #include "actors/pieces/piece_fetching.hpp"
 
+#include "actors/cluster/data/member_reads.hpp"
+#include "actors/cluster/replication/replicas.hpp"
 #include "actors/datasets/dataset_contents.hpp"
 #include "actors/pieces/block_index.hpp"
 #include "actors/pieces/old_place.hpp"
@@ -49,6 +51,10 @@ void piece_fetching::bring(const cid& id, done_fn done) {
   auto& x = downloads_[id];
   x.what = p->value;
   x.sources.assign(sources->begin(), sources->end());
+  if (const auto& in = domain_.cluster)
+    for (const auto& holder : holders_of(*in, *state, cluster::piece_object(id)).value_or({}))
+      if (holder.id != in->self)
+        x.members.push_back(holder.id);
   x.done.push_back(std::move(done));
   x.claims.push_back(shelf_->claim(id));
   if (auto old = old_pieces_in(*state, id); old)
@@ -59,7 +65,10 @@ void piece_fetching::bring(const cid& id, done_fn done) {
   }
   auto build = [this, id](const records::reader& newest) { return losses_.lose(newest, id); };
   domain_.commits.commit(self_, build, [this, id](const status&) {
-    downloads_[id].sources.empty() ? look_elsewhere(id) : next_source(id);
+    auto& missing = downloads_[id];
+    // A follower that cannot reach the holders leaves the decision to pack the contents again to the leader.
+    missing.may_salvage = missing.sources.empty() && (missing.members.empty() || domain_.cluster->leading);
+    next_source(id);
   });
 }
 
@@ -99,8 +108,43 @@ void piece_fetching::examine(const cid& id) {
           [this, id](const caf::error& e) { finish(id, from_caf(e)); });
 }
 
+void piece_fetching::next_member(const cid& id) {
+  auto& x = downloads_[id];
+  const auto from = x.members.front();
+  x.members.pop_front();
+  const auto into = shelf_->path_of(id).string() + ".fetch-member";
+  cluster::copy_piece_from_member(self_, domain_, from, x.what, into, [this, id, from, into](const status& copied) {
+    const auto kept = copied ? keep_if_piece(id, into) : result<bool>{copied.error()};
+    if (kept && *kept)
+      return here(id, true);
+    std::error_code ignored;
+    std::filesystem::remove(into, ignored);
+    if (!kept && (kept.error().code == errc::cancelled || kept.error().code == errc::disk_full))
+      return finish(id, kept.error());
+    downloads_[id].problems += " Member " + from + ": " + (kept ? "Its file is damaged." : kept.error().message);
+    next_source(id);
+  });
+}
+
+/// Gives the file the piece's name if its commitment is right.
+result<bool> piece_fetching::keep_if_piece(const cid& id, const std::filesystem::path& file) {
+  auto go_on = [this]() -> status {
+    return domain_.stopping->load() ? status{fail(errc::cancelled, "The node is stopping.")} : status{};
+  };
+  WEIR_TRY(const bool matches, is_piece(file, downloads_[id].what, go_on));
+  if (!matches)
+    return false;
+  WEIR_CHECK(name_piece_file(file, shelf_->path_of(id)));
+  shelf_->note_good(id, true);
+  return true;
+}
+
 void piece_fetching::next_source(const cid& id) {
   auto& x = downloads_[id];
+  if (!x.members.empty())
+    return next_member(id);
+  if (std::exchange(x.may_salvage, false))
+    return look_elsewhere(id);
   if (x.sources.empty()) {
     finish(id, fail(errc::unreachable, "The piece could not be retrieved from any provider." + x.problems, id.text()));
     return;

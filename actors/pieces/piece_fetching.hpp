@@ -17,7 +17,7 @@ public:
   piece_fetching(restorer_actor::pointer self, domain d, std::shared_ptr<piece_shelf> shelf, fetcher_actor fetcher,
                  examiner_actor examiner)
       : self_{self}, domain_{std::move(d)}, shelf_{std::move(shelf)}, fetcher_{std::move(fetcher)},
-        examiner_{std::move(examiner)}, losses_{domain_.commits.records, shelf_} {}
+        examiner_{std::move(examiner)}, losses_{domain_.commits.records, shelf_, domain_.cluster} {}
 
   /// The piece is a pack of the block store when `done` hears no error. errc::unreachable: no provider could give it.
   void bring(const cid& id, done_fn done);
@@ -28,6 +28,8 @@ private:
   struct download {
     piece what;
     std::deque<provider_endpoint> sources;
+    std::deque<std::string> members; ///< of the cluster, which have the file and are asked first
+    bool may_salvage = false;        ///< when the members fail
     std::string problems;
     std::vector<done_fn> done;
     std::vector<std::shared_ptr<const void>> claims; ///< the dropper leaves these files alone
@@ -36,7 +38,9 @@ private:
 
   void look_elsewhere(const cid& id);
   void examine(const cid& id);
+  void next_member(const cid& id);
   void next_source(const cid& id);
+  result<bool> keep_if_piece(const cid& id, const std::filesystem::path& file);
   void verify(const cid& id, const provider_endpoint& from, const std::filesystem::path& file);
   void failed(const cid& id, const provider_endpoint& from, const error& e);
   void count(const address& from, const cid& id, const error& e);

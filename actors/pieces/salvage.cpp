@@ -1,5 +1,6 @@
 #include "actors/pieces/salvage.hpp"
 
+#include "actors/cluster/data/data_replicas.hpp"
 #include "actors/datasets/dataset_contents.hpp"
 #include "actors/deals/deal_records.hpp"
 #include "actors/deals/rollup_rules.hpp"
@@ -65,7 +66,7 @@ result<std::set<content_id>> hold_whole(piece_shelf& shelf, const records::reade
     if (!can)
       continue;
     WEIR_TRY(bool is_whole, hold_blocks(shelf, c->value, go_on));
-    if (is_whole)
+    if (is_whole || cluster::is_replicated(state, cluster::content_object(id)))
       whole.insert(id);
   }
   return whole;

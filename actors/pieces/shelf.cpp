@@ -1,5 +1,6 @@
 #include "actors/pieces/shelf.hpp"
 
+#include "actors/cluster/data/data_replicas.hpp"
 #include "actors/pieces/old_place.hpp"
 #include "storage/support/crash_point.hpp"
 #include "storage/support/file.hpp"
@@ -158,6 +159,8 @@ result<bool> piece_shelf::take_down(const cid& piece, const std::function<bool()
 }
 
 status piece_shelf::release_packed(const records::reader& state, const content_id& id) {
+  if (cluster::has_members(state)) // the references are this member's copy until the pieces are replicated
+    return {};
   WEIR_TRY(auto found, state.find<content>(id));
   if (!found || !found->value.local || found->value.state < content_state::packed
       || found->value.state > content_state::degraded || !ledger_->holds_anything(id))

@@ -1,5 +1,6 @@
 // How the retriever gets a block that is not here: by range, from one provider
 // after the other, until the bytes are what the CID says.
+#include "actors/cluster/data/member_reads.hpp"
 #include "actors/retrieval/retriever_state.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/hash/block_cid.hpp"
@@ -17,13 +18,16 @@ bool names_a_file(const status& s, const cid& block) {
 
 } // namespace
 
+bool retriever_state::may_fetch(const open_one& r) const {
+  return d.cluster || (parts.fetcher && (r.from != read_from::local || r.source->damaged()));
+}
+
 void retriever_state::with_blocks(read_ptr r, attempt what, finish done) {
   r->touched = self->clock().now();
   r->source->reset();
   auto s = what();
   auto missing = r->source->missing();
-  bool may_fetch = !missing.empty() && parts.fetcher && (r->from != read_from::local || r->source->damaged());
-  if (s || !may_fetch) {
+  if (s || missing.empty() || !may_fetch(*r)) {
     done(s);
     return;
   }
@@ -44,6 +48,23 @@ void retriever_state::fetch(read_ptr r, const cid& block, bool damaged, finish d
     done({});
     return;
   }
+  if (!d.cluster || r->from == read_from::provider)
+    return fetch_from_providers(r, block, damaged, done);
+  auto answered = [this, r, block, damaged, done](const result<bytes>& data, const std::string& member) {
+    if (data) {
+      r->member = member;
+      r->cache.put(block, *data);
+      done({});
+    } else if (parts.fetcher && (r->from != read_from::local || damaged)) {
+      fetch_from_providers(r, block, damaged, done);
+    } else {
+      done(data.error());
+    }
+  };
+  cluster::read_block_from_members(self, d, block, r->member, answered);
+}
+
+void retriever_state::fetch_from_providers(const read_ptr& r, const cid& block, bool damaged, const finish& done) {
   auto ranges = ranges_of(*d.look(), *index, block, r->avoid);
   if (!ranges) {
     done(ranges.error());
@@ -51,7 +72,7 @@ void retriever_state::fetch(read_ptr r, const cid& block, bool damaged, finish d
   }
   // Whoever gave the last block gives the next one too.
   std::stable_partition(ranges->begin(), ranges->end(), [&](auto& x) { return r->used.contains(x.from.provider); });
-  next_source(r, block, damaged, std::make_shared<std::vector<fetch_range>>(*std::move(ranges)), {}, std::move(done));
+  next_source(r, block, damaged, std::make_shared<std::vector<fetch_range>>(*std::move(ranges)), {}, done);
 }
 
 void retriever_state::next_source(read_ptr r, const cid& block, bool damaged,

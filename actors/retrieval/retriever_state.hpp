@@ -83,6 +83,7 @@ struct retriever_state {
     std::unique_ptr<read_source> source;
     std::set<address> avoid; ///< lied or vanished during this read
     std::set<address> used;
+    std::string member;                        ///< of the cluster, which gave the last block
     std::unique_ptr<unixfs::file_reader> file; ///< stays where the last part ended
     std::unique_ptr<dag_reading> dag;          ///< once it was begun
     bool closed = false;                       ///< nobody waits for it any more
@@ -109,6 +110,9 @@ struct retriever_state {
   /// Does `what`; when a block is missing, fetches it and does it again.
   void with_blocks(read_ptr r, attempt what, finish done);
   void fetch(read_ptr r, const cid& block, bool damaged, finish done);
+  /// Whether a block that the read lacks may be fetched. The copies of other members count as local ones.
+  bool may_fetch(const open_one& r) const;
+  void fetch_from_providers(const read_ptr& r, const cid& block, bool damaged, const finish& done);
   void next_source(read_ptr r, const cid& block, bool damaged, std::shared_ptr<std::vector<fetch_range>> sources,
                    std::string problems, finish done);
   void fetched(read_ptr r, const cid& block, bool damaged, const fetch_range& from, bytes data);

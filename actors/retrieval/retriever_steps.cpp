@@ -33,7 +33,7 @@ void retriever_state::try_step(const std::shared_ptr<running_step>& running) {
   const auto outcome = running->step(*read->source);
   const auto block = read->source->missing();
   const bool damaged = read->source->damaged();
-  if (outcome || block.empty() || !parts.fetcher || (read->from == read_from::local && !damaged))
+  if (outcome || block.empty() || !may_fetch(*read))
     return running->finish(outcome);
   if (!running->retrieved.insert(block).second)
     return running->finish(fail(errc::too_large,

@@ -65,6 +65,7 @@ enum class table_id : std::uint8_t {
   generations = 50,
   dataset_contents = 51,
   skipped_paths = 52,
+  transfer_claims = 85,
   cluster_members = 36,
   cluster_leader = 37,
   cluster_identity = 38,

@@ -1,4 +1,4 @@
-## run [PATH] [--once]: build, then run `weir demo`: store PATH on a devnet, retrieve it and keep the dashboard open
+## run [PATH] [--once] [--cluster]: build, then run `weir demo`: store PATH on a devnet, retrieve it and keep the dashboard open
 dev_run() {
   dev_build weir
   cd "$dev_caller" # relative paths are the caller's

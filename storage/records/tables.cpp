@@ -78,6 +78,7 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::generations, "generations"},
     {table_id::dataset_contents, "dataset-contents"},
     {table_id::skipped_paths, "skipped-paths"},
+    {table_id::transfer_claims, "transfer-claims"},
     {table_id::cluster_members, "cluster-members"},
     {table_id::cluster_leader, "cluster-leader"},
     {table_id::cluster_identity, "cluster-identity"},

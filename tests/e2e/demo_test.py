@@ -37,6 +37,21 @@ def the_node_stays_until_it_is_interrupted(folder):
     check(not list((folder / "tmp").iterdir()), "the temporary folder is still there")
 
 
+def a_cluster_keeps_the_data_and_its_deals_when_the_leader_is_killed(folder):
+    write_tree(folder / "photos", test_tree(2))
+    with subprocess.Popen([WEIR, "demo", folder / "photos", "--cluster", "--json"], env=demo_environment(folder),
+                          stdout=subprocess.PIPE) as demo:
+        try:
+            api = Api(json.loads(demo.stdout.readline() or "{}")["api"])
+            states = [deal["state"] for deal in api.everything("/api/v1/deals")]
+            check(states == ["active"] * 6, f"deals: {states}")
+            demo.terminate()
+            check(demo.wait(DEADLINE) == -signal.SIGTERM, f"the demo exited with {demo.returncode}")
+        finally:
+            demo.kill()
+    check(not list((folder / "tmp").iterdir()), "the temporary folder is still there")
+
+
 def a_missing_path_is_named(folder):
     done = subprocess.run([WEIR, "demo", folder / "absent"], capture_output=True, text=True, timeout=DEADLINE,
                           check=False)
@@ -44,4 +59,5 @@ def a_missing_path_is_named(folder):
 
 
 if __name__ == "__main__":
-    run_tests([once_reports_the_cid_and_leaves_nothing, the_node_stays_until_it_is_interrupted, a_missing_path_is_named])
+    run_tests([once_reports_the_cid_and_leaves_nothing, the_node_stays_until_it_is_interrupted, a_missing_path_is_named,
+               a_cluster_keeps_the_data_and_its_deals_when_the_leader_is_killed])

@@ -1,7 +1,9 @@
 // weir demo: runs a temporary node with a devnet and takes one file or folder to six deals and back.
+// With --cluster there are three nodes, and the leader is killed on the way.
 // Every step is an ordinary command line, which is printed before it runs.
 #include "adapters/json/writer.hpp"
 #include "messages/support/log.hpp"
+#include "node/cli/child_process.hpp"
 #include "node/cli/commands/node_log.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/interrupt.hpp"
@@ -51,7 +53,7 @@ result<std::filesystem::path> demo_input(const parsed& given) {
   return path;
 }
 
-/// A devnet node in a temporary folder. `close` stops the node and removes the folder.
+/// A devnet node, or a cluster of three, in a temporary folder. `close` stops the nodes and removes the folder.
 class demo_node {
 public:
   demo_node() = default;
@@ -59,12 +61,14 @@ public:
   demo_node& operator=(const demo_node&) = delete;
   ~demo_node() { close(); }
 
-  status open() {
+  status open(bool clustered) {
     std::error_code failed;
     auto pattern = (std::filesystem::temp_directory_path(failed) / "weir-demo-XXXXXX").string();
     if (failed || ::mkdtemp(pattern.data()) == nullptr)
       return os_error(failed ? failed.value() : errno, "No temporary folder can be created (check TMPDIR)", pattern);
     folder_ = pattern;
+    if (clustered)
+      return start_cluster();
     node_options options;
     options.data = folder_ / "node";
     options.devnet = true;
@@ -74,8 +78,24 @@ public:
     return {};
   }
 
+  /// Returns the leader's name. `api` is that of a surviving member afterwards.
+  result<std::string> kill_leader() {
+    WEIR_TRY(const auto peers, client(api_, "").get("/cluster/peers"));
+    for (const auto& peer : peers["items"].items)
+      for (std::size_t i = 0; i < members_.size(); ++i)
+        if (peer["leader"].boolean() && peer["name"].text == member_name(i)) {
+          members_.at(i).kill();
+          api_ = member_apis_.at((i + 1) % members_.size());
+          return member_name(i);
+        }
+    return fail(errc::no_quorum, "The cluster has no leader.");
+  }
+
   void close() {
     node_.reset();
+    for (auto& member : members_)
+      member.kill();
+    devnet_.kill();
     std::error_code ignored;
     if (!folder_.empty())
       std::filesystem::remove_all(folder_, ignored);
@@ -85,6 +105,36 @@ public:
   const std::string& api() const { return api_; }
 
 private:
+  static std::string member_name(std::size_t i) { return {static_cast<char>('a' + i)}; }
+
+  status start_cluster() {
+    WEIR_TRY(const auto devnet, devnet_.start({"devnet", "--data", folder_ / "devnet"}, folder_ / "devnet.log"));
+    for (std::size_t i = 0; i < members_.size(); ++i) {
+      const auto data = folder_ / member_name(i);
+      std::vector<std::string> words{
+          "node", "--data", data, "--chain", devnet["rpc"].text, "--swarm", "/ip4/127.0.0.1/tcp/0"};
+      for (const auto* listener : {"--api", "--gateway", "--pieces"})
+        words.insert(words.end(), {listener, "127.0.0.1:0"});
+      if (i == 0) {
+        words.emplace_back("--cluster");
+      } else {
+        WEIR_TRY(const auto invitation, client(api_, "").send("POST", "/cluster/invitations", "{}"));
+        WEIR_CHECK(write_file_durably(folder_ / "token", as_bytes(invitation["token"].text), 0600));
+        words.insert(words.end(), {"--join-file", folder_ / "token"});
+      }
+      WEIR_TRY(const auto addresses, members_.at(i).start(words, data.string() + ".log"));
+      member_apis_.push_back(addresses["api"].text);
+      api_ = member_apis_.front();
+    }
+    WEIR_TRY(const auto wallet, client(api_, "").send("POST", "/wallets", R"({"name":"default"})"));
+    WEIR_CHECK(client(devnet["control"].text, "", "")
+                   .send("POST", "/devnet/fund", R"({"amount":"100FIL","address":")" + wallet["addr"].text + "\"}"));
+    return {};
+  }
+
+  child_process devnet_;
+  std::array<child_process, 3> members_;
+  std::vector<std::string> member_apis_;
   std::filesystem::path folder_;
   std::unique_ptr<runtime> node_;
   std::string api_;
@@ -102,8 +152,20 @@ status demo_step(context& c, const demo_node& node, std::vector<std::string> wor
   return {};
 }
 
+status survive_failover(context& c, demo_node& node, const std::filesystem::path& input, const std::string& id) {
+  WEIR_CHECK(demo_step(c, node, {"cluster", "peers"}));
+  WEIR_CHECK(demo_step(c, node, {"cluster", "status", id}));
+  WEIR_TRY(const auto killed, node.kill_leader());
+  c.note("The leader, member " + killed + ", was killed with SIGKILL. The next commands go to " + node.api() + ".");
+  const auto copy = node.folder() / "from-members";
+  WEIR_CHECK(demo_step(c, node, {"get", id, "-o", copy, "--from", "local"}));
+  WEIR_CHECK(compare_trees(input, copy));
+  WEIR_CHECK(demo_step(c, node, {"bucket", "create", "after-failover"}));
+  return demo_step(c, node, {"cluster", "peers"});
+}
+
 /// Returns the CID once the copy from a provider has been compared with the input.
-result<std::string> store_and_retrieve(context& c, const demo_node& node, const std::filesystem::path& input) {
+result<std::string> store_and_retrieve(context& c, demo_node& node, const std::filesystem::path& input) {
   WEIR_CHECK(demo_step(c, node, {"bucket", "create", "demo", "--count", "1"}));
   WEIR_CHECK(demo_step(c, node, {"add", input, "--bucket", "demo", "--wait", "active"}));
   WEIR_TRY(auto contents, client(node.api(), "").get("/contents"));
@@ -111,6 +173,8 @@ result<std::string> store_and_retrieve(context& c, const demo_node& node, const 
     return fail(errc::not_found, "The content was removed while the demo was running.");
   auto id = contents["items"].items.front()["cid"].text;
   const auto copy = node.folder() / "retrieved";
+  if (c.given().has("cluster"))
+    WEIR_CHECK(survive_failover(c, node, input, id));
   WEIR_CHECK(demo_step(c, node, {"offload", id}));
   WEIR_CHECK(demo_step(c, node, {"get", id, "-o", copy, "--from", "provider"}));
   WEIR_CHECK(compare_trees(input, copy));
@@ -125,9 +189,10 @@ result<int> run_demo(context& c) {
   allow_open_files();
   log_to_stderr("warn");
   demo_node node;
-  WEIR_CHECK(node.open());
+  WEIR_CHECK(node.open(c.given().has("cluster")));
   const when_interrupted cleanup{[&node] { node.close(); }};
-  c.note("A temporary node is running with a simulated chain and providers. Dashboard: " + node.api());
+  c.note(std::string{"A temporary "} + (c.given().has("cluster") ? "cluster" : "node")
+         + " is running with a simulated chain and providers. Dashboard: " + node.api());
   auto id = store_and_retrieve(c, node, input);
   if (!id)
     return c.fail(id.error());
@@ -158,7 +223,8 @@ std::vector<command> demo_commands() {
            "Store PATH (or sample files) with simulated providers, retrieve it and compare it.",
            "photos --once",
            run_demo,
-           {{"once", "", "exit when done instead of keeping the dashboard running"}}}};
+           {{"once", "", "exit when done instead of keeping the dashboard running"},
+            {"cluster", "", "run three nodes as a cluster, and kill the leader on the way"}}}};
 }
 
 } // namespace weir::cli

@@ -18,6 +18,7 @@ constexpr std::chrono::seconds forward_leader_wait{5};
 constexpr auto leader_operations = std::to_array<std::string_view>({
     "buckets.create",
     "buckets.close",
+    "contents.offload",
     "deals.resolve",
     "estimate",
     "wallets.list",

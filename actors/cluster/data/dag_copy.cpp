@@ -1,0 +1,121 @@
+#include "actors/cluster/data/dag_copy.hpp"
+
+#include "actors/cluster/data/data_replicas.hpp"
+#include "actors/content/holdings.hpp"
+#include "actors/pieces/old_place.hpp"
+#include "messages/actors/dag_fetcher.hpp"
+#include "messages/support/log.hpp"
+
+namespace weir::cluster {
+
+namespace {
+
+/// A local block that the fetch reads is held and written like a fetched one, so that a concurrent removal cannot take
+/// it.
+class copied_blocks : public block_source, public block_sink {
+public:
+  copied_blocks(block_ledger& ledger, const content_id& holder) : ledger_{ledger}, sink_{ledger, holder} {}
+
+  status flush() {
+    const std::lock_guard lock{mutex_};
+    return sink_.commit();
+  }
+
+private:
+  status write(const cid& id, bytes_view block) override {
+    const std::lock_guard lock{mutex_};
+    return sink_.put(id, block);
+  }
+  status read(const cid& id, bytes& out) override {
+    if (!ledger_.blocks().get(id, out)) // a damaged block is fetched too
+      return block_not_found(id);
+    return write(id, out);
+  }
+
+  block_ledger& ledger_;
+  std::mutex mutex_;
+  held_sink sink_;
+};
+
+/// The other members that have the content's blocks or one of its pieces. None if this member has all of it.
+result<std::vector<member>> sources_of_content(const cluster_context& cluster, const records::reader& state,
+                                               const content& c) {
+  WEIR_TRY(auto sources, holders_of(cluster, state, content_object(c.id)));
+  WEIR_TRY(const auto places, places_of(state, c.id));
+  const auto parts = places.readable();
+  bool has_pieces = !parts.empty();
+  for (const auto& part : parts) {
+    WEIR_TRY(const bool held, is_holder(cluster, state, piece_object(part.piece)));
+    has_pieces = has_pieces && held;
+    WEIR_TRY(const auto holders, holders_of(cluster, state, piece_object(part.piece)));
+    for (const auto& m : holders)
+      if (std::ranges::find(sources, m.id, &member::id) == sources.end())
+        sources.push_back(m);
+  }
+  WEIR_TRY(const bool has_blocks, is_holder(cluster, state, content_object(c.id)));
+  std::erase_if(sources, [&](const member& m) { return has_blocks || has_pieces || m.id == cluster.self; });
+  return sources;
+}
+
+} // namespace
+
+temporary_blocks::~temporary_blocks() {
+  if (!holder_.value.empty() && (!ledger_.release(holder_) || !ledger_.finish_upload(holder_)))
+    spdlog::warn("cannot release the blocks that were copied from other members; they are kept until the next start");
+}
+
+status temporary_blocks::copy(const cid& root, const std::vector<member>& sources, const std::stop_token& stop,
+                              const std::shared_ptr<std::atomic<std::uint64_t>>& progress) {
+  if (holder_.value.empty()) {
+    holder_ = content_id{d_.world.uuid()};
+    WEIR_CHECK(ledger_.start_upload(holder_));
+  }
+  const auto blocks = std::make_shared<copied_blocks>(ledger_, holder_);
+  dag_request request{.root = root,
+                      .origins = origins_of(sources),
+                      .by_operator = true,
+                      .local = blocks,
+                      .sink = blocks,
+                      .flush = [blocks] { return blocks->flush(); }};
+  request.origins_only = true;
+  if (progress)
+    request.on_progress = [progress](const dag_totals&) { ++*progress; };
+  const auto fetched = d_.cluster->replication->network->fetch(request, stop);
+  WEIR_CHECK(blocks->flush());
+  return fetched ? status{} : status{fetched.error()};
+}
+
+status temporary_blocks::borrow(const content& c) {
+  if (!d_.cluster)
+    return {};
+  WEIR_TRY(const auto sources, sources_of_content(*d_.cluster, *d_.look(), c));
+  auto copied = sources.empty() ? status{} : copy(c.cid, sources, {});
+  if (copied || (copied.error().code != errc::timeout && copied.error().code != errc::not_found))
+    return copied;
+  return fail(errc::unreachable,
+              "The members that hold content " + c.id.value + " do not deliver it. See `weir cluster peers`.");
+}
+
+result<bool> temporary_blocks::borrow(const cid& root, const owner_id& owner) {
+  if (!d_.cluster)
+    return false;
+  const auto state = d_.look();
+  WEIR_TRY(const auto keys, state->keys<records::cid_contents>(root));
+  for (const auto& key : keys) {
+    WEIR_TRY(const auto c, state->get<content>(std::get<1>(key)));
+    if (c.value.local && !c.value.unverified && (owner.value.empty() || c.value.owner == owner)) {
+      WEIR_CHECK(borrow(c.value));
+      return true;
+    }
+  }
+  return false;
+}
+
+status temporary_blocks::give_to(const content_id& id) {
+  if (holder_.value.empty())
+    return {};
+  WEIR_CHECK(move_holdings(d_.records(), holder_, id));
+  return ledger_.sync();
+}
+
+} // namespace weir::cluster
