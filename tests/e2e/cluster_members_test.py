@@ -99,6 +99,21 @@ def members_are_transferred_removed_and_replaced(folder):
         check_refused(c, "Raft log of this member is missing")
 
 
+def the_only_copy_is_drained_before_its_member_is_removed(folder):
+    with Cluster(folder, 2, "--replication", "1", "--metric-interval", "200ms", chain=False) as cluster:
+        a, b = cluster.members
+        cid = b.api.upload("data", {"file": b"only here" * 1000})["cid"]
+        [holder] = weir(a.api, "cluster", "status", cid)[0]["holders"]
+        leaving, staying = (a, b) if holder == a.id else (b, a)
+        refusal = problem_of(lambda: staying.api.request("DELETE", f"/api/v1/cluster/peers/{holder}"))
+        check("only copy" in refusal["detail"], f"{refusal}")
+        check(weir(staying.api, "cluster", "drain", holder, "--wait")[0]["remaining"] == 0, "it is not empty")
+        weir(staying.api, "cluster", "remove", holder)
+        leaving.kill()
+        check(weir(staying.api, "cat", f"{cid}/file", json_lines=False) == "only here" * 1000, "the content is lost")
+        write(staying, "alone")
+
+
 def a_survivor_is_recovered_and_exported(folder):
     with Cluster(folder, 3) as cluster:
         address = cluster.fund()
@@ -134,4 +149,5 @@ def a_survivor_is_recovered_and_exported(folder):
 
 
 run_tests([a_folder_becomes_a_cluster_that_survives_its_leader, joining_needs_a_fresh_invitation_and_a_new_folder,
-           members_are_transferred_removed_and_replaced, a_survivor_is_recovered_and_exported])
+           members_are_transferred_removed_and_replaced, the_only_copy_is_drained_before_its_member_is_removed,
+           a_survivor_is_recovered_and_exported])

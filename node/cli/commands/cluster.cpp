@@ -6,6 +6,8 @@
 #include "node/runtime/cluster/founding.hpp"
 #include "node/runtime/first_start.hpp"
 
+#include <thread>
+
 namespace weir::cli {
 
 namespace {
@@ -31,6 +33,20 @@ result<int> print_members(context& c, const api_request& request) {
   if (all["paymentsPaused"].boolean())
     c.note("Payments are paused. Run `weir cluster resume` when no other copy of this cluster is running.");
   return 0;
+}
+
+/// Repeating the request changes nothing, and counts the copies again.
+result<int> drain_member(context& c, const api_request& request) {
+  if (c.given().has("wait") && c.given().has("cancel"))
+    return fail(errc::usage, "--wait cannot be combined with --cancel.");
+  for (std::optional<std::uint64_t> reported;; std::this_thread::sleep_for(std::chrono::seconds{1})) {
+    WEIR_TRY(const auto answer, request.send(c));
+    const auto remaining = answer["remaining"].u64().value_or(0);
+    if (remaining == 0 || !c.given().has("wait"))
+      return c.print(answer, fill("{name}  draining: {draining:yesno}, copies: {remaining}", answer));
+    if (std::exchange(reported, remaining) != remaining)
+      c.note(fill("copies left: {remaining}", answer));
+  }
 }
 
 result<data_folder> open_stopped_member(const parsed& given, bool must_exist) {
@@ -93,7 +109,8 @@ std::vector<command> membership_commands() {
       api_command("cluster peers", "cluster.peers", "", print_members),
       api_command("cluster invite", "cluster.invite", "--expires 1h",
                   as_line("{token}", "The token admits one node, which receives the wallet keys. Keep it secret.")),
-      api_command("cluster drain MEMBER", "cluster.drain", "b", as_line("{name}  draining: {draining:yesno}")),
+      api_command("cluster drain MEMBER", "cluster.drain", "b", drain_member,
+                  {{"wait", "", "wait until the member has no copies", false, {}, not_sent}}),
       api_command("cluster remove MEMBER", "cluster.remove", "b",
                   as_line("{0}  removed", "The node still has the wallet keys. Delete its folder, or move the funds.")),
       api_command("cluster transfer [MEMBER]", "cluster.transfer", "b", as_line("{name} is the leader")),

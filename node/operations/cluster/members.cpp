@@ -1,6 +1,6 @@
 // The members of a cluster, its leader and its invitations.
 #include "actors/cluster/consensus/admission.hpp"
-#include "actors/cluster/context.hpp"
+#include "actors/cluster/replication/replicas.hpp"
 #include "node/operations/core/operation.hpp"
 
 namespace weir::api::member_ops {
@@ -151,10 +151,59 @@ struct member_request {
   void describe(schema::builder& f) { f("member", member, "The id or the name of the member."); }
 };
 
-status remove(const context& c, const member_request& q, const reply<nothing>& done) {
+struct holdings {
+  std::uint64_t copies = 0;      ///< of pins, contents and pieces, in any state
+  std::uint64_t only_copies = 0; ///< that no other member holds
+};
+
+/// Reads the whole table of replicas.
+result<holdings> holdings_of(const records::reader& r, const cluster::member_id& id) {
+  holdings found;
+  status failed;
+  auto count = [&](const cluster::replica& own) -> status {
+    ++found.copies;
+    WEIR_TRY(const auto wanted, r.find<cluster::replicated_object>(own.object));
+    WEIR_TRY(const auto all, cluster::replicas_of(r, own.object));
+    auto is_held_elsewhere = [&](const stored<cluster::replica>& other) {
+      return other.value.member != id && other.value.state == cluster::replica_state::held
+             && r.get<member>(other.value.member);
+    };
+    if (wanted && own.state == cluster::replica_state::held && std::ranges::none_of(all, is_held_elsewhere))
+      ++found.only_copies;
+    return {};
+  };
+  WEIR_CHECK(r.each<cluster::replica>([&](const stored<cluster::replica>& copy) {
+    failed = copy.value.member == id ? count(copy.value) : status{};
+    return failed.ok();
+  }));
+  WEIR_CHECK(failed);
+  return found;
+}
+
+struct remove_request : member_request {
+  bool force = false;
+  void describe(schema::builder& f) {
+    member_request::describe(f);
+    f("force", force, "Remove it although it has the only copy of some data.").in_query();
+  }
+};
+
+status remove(const context& c, const remove_request& q, const reply<nothing>& done) {
   WEIR_CHECK(require_membership(c));
   WEIR_TRY(const auto found, find_member(*c.newest(), q.member));
-  return c.ask(done, ask_time, c.node->cluster->consensus, cluster::remove_peer{found.value.id});
+  auto remove_member = [c, done, id = found.value.id](const holdings& held) -> status {
+    if (held.only_copies > 0)
+      return fail(
+          errc::precondition,
+          "The member has the only copy of " + std::to_string(held.only_copies)
+              + " pins, contents or pieces. Run `weir cluster drain --wait` first, or pass --force to lose them.",
+          id);
+    return c.ask(done, ask_time, c.node->cluster->consensus, cluster::remove_peer{id});
+  };
+  if (q.force)
+    return remove_member({});
+  return c.in_background(done.after<holdings>(remove_member), false,
+                         [c, id = found.value.id] { return holdings_of(*c.newest(), id); });
 }
 
 struct drain_request : member_request {
@@ -168,35 +217,45 @@ struct drain_request : member_request {
 struct drain_view {
   std::string id, name;
   bool draining = false;
+  holdings held;
   void describe(schema::builder& f) {
     f("id", id);
     f("name", name);
     f("draining", draining);
+    f("remaining", held.copies, "The copies that the member still has.");
   }
 };
 
 status drain(const context& c, const drain_request& q, const reply<drain_view>& done) {
   WEIR_CHECK(require_membership(c));
-  return c.commit(done, [q](const records::reader& newest, drain_view& view) -> result<transaction_builder> {
-    WEIR_TRY(const auto found, find_member(newest, q.member));
-    WEIR_TRY(const auto all, newest.list<member>());
-    auto changed = found.value;
-    changed.draining = !q.cancel;
-    view = {changed.id, changed.name, changed.draining};
-    transaction_builder t;
-    if (changed == found.value)
-      return t;
-    const auto target =
-        std::ranges::find_if(all, [&](const auto& m) { return m.value.id != changed.id && !m.value.draining; });
-    if (changed.draining && target == all.end())
-      return fail(errc::precondition, "No other member can take the data. Add one first.", q.member);
-    if (changed.draining)
-      t.must_be_unchanged(*target);
-    t.update(found, changed);
-    t.say(event_kind::member_changed, changed.id, {},
-          {records::fact("name", changed.name), records::fact("draining", changed.draining)});
-    return t;
-  });
+  auto count = [c, done](const drain_view& changed) {
+    return c.in_background(done, false, [c, changed]() -> result<drain_view> {
+      auto view = changed;
+      WEIR_TRY(view.held, holdings_of(*c.newest(), view.id));
+      return view;
+    });
+  };
+  return c.commit(done.after<drain_view>(count),
+                  [q](const records::reader& newest, drain_view& view) -> result<transaction_builder> {
+                    WEIR_TRY(const auto found, find_member(newest, q.member));
+                    WEIR_TRY(const auto all, newest.list<member>());
+                    auto changed = found.value;
+                    changed.draining = !q.cancel;
+                    view = {changed.id, changed.name, changed.draining, {}};
+                    transaction_builder t;
+                    if (changed == found.value)
+                      return t;
+                    const auto target = std::ranges::find_if(
+                        all, [&](const auto& m) { return m.value.id != changed.id && !m.value.draining; });
+                    if (changed.draining && target == all.end())
+                      return fail(errc::precondition, "No other member can take the data. Add one first.", q.member);
+                    if (changed.draining)
+                      t.must_be_unchanged(*target);
+                    t.update(found, changed);
+                    t.say(event_kind::member_changed, changed.id, {},
+                          {records::fact("name", changed.name), records::fact("draining", changed.draining)});
+                    return t;
+                  });
 }
 
 struct transfer_request {
