@@ -1,0 +1,150 @@
+// The kind folder: copies the new and changed files of a folder into a collection, one at a time.
+#include "actors/collections/entries.hpp"
+#include "actors/queue/job_run.hpp"
+#include "storage/hash/md5.hpp"
+#include "storage/support/file.hpp"
+
+#include <caf/send.hpp>
+
+#include <fcntl.h>
+#include <sys/stat.h>
+
+namespace weir::queue {
+
+namespace {
+
+/// A file is unchanged if its size and this header are. Whole seconds would miss a quick second write.
+constexpr std::string_view modified_header = "x-amz-meta-mtime";
+
+std::string modification_time(const struct stat& s) {
+  return std::to_string(s.st_mtim.tv_sec) + "." + std::to_string(1'000'000'000 + s.st_mtim.tv_nsec).substr(1);
+}
+
+class folder_import : public std::enable_shared_from_this<folder_import> {
+public:
+  folder_import(job_run& run, collection_id into) : run_{run}, into_{std::move(into)} {}
+
+  status start() {
+    at_ = {run_.job.settings.source, std::filesystem::directory_options::skip_permission_denied, walk_error_};
+    return next_file();
+  }
+
+private:
+  status next_file() {
+    while (!walk_error_ && at_ != end(at_) && !run_.is_stopping()) {
+      path_ = at_->path();
+      if (std::error_code ignored; at_->is_directory(ignored) && equivalent(path_, run_.services.data, ignored))
+        at_.disable_recursion_pending(); // storing it would change it again
+      at_.increment(walk_error_);
+      const auto opened = open_if_changed();
+      if (opened.value_or(false))
+        return send_file();
+      if (!opened)
+        skip(opened.error());
+    }
+    if (walk_error_)
+      return os_error(walk_error_.value(), "Cannot read the folder", run_.job.settings.source);
+    const auto summary = "Stored " + std::to_string(stored_) + " files.";
+    if (skipped_ > 0)
+      return fail(errc::io, summary + " " + std::to_string(skipped_) + " failed. " + problem_);
+    run_.finish(summary);
+    return {};
+  }
+
+  void skip(const error& why) {
+    ++skipped_;
+    problem_ = path_.string() + ": " + why.message;
+  }
+
+  result<bool> open_if_changed() {
+    if (::lstat(path_.c_str(), &facts_) != 0 || !S_ISREG(facts_.st_mode))
+      return false;
+    entry_ = {into_, path_.lexically_relative(run_.job.settings.source).string()};
+    entry_.headers = {{std::string{modified_header}, modification_time(facts_)}};
+    WEIR_CHECK(collections::check_path(entry_.path));
+    const auto known = collections::get_entry(*run_.d.look(), into_, entry_.path);
+    if (known && known->value.size == static_cast<std::uint64_t>(facts_.st_size)
+        && collections::header_of(known->value.headers, modified_header) == entry_.headers[0].value)
+      return false;
+    WEIR_TRY(file_, open_descriptor(path_, O_RDONLY | O_NOFOLLOW | O_NONBLOCK));
+    offset_ = 0;
+    md5_.emplace();
+    return true;
+  }
+
+  status send_file() {
+    auto begin = [me = shared_from_this()](const result<opened_object>& opened) -> status {
+      WEIR_CHECK(opened);
+      me->writer_ = opened->writer;
+      me->run_.on_exit = [writer = me->writer_] { caf::anon_send(writer, atom::abort_v); };
+      return me->send_chunk();
+    };
+    return run_.ask<opened_object>(run_.services.objects, begin, open_object{run_.job.owner});
+  }
+
+  status send_chunk() {
+    const auto size = static_cast<std::uint64_t>(facts_.st_size);
+    bytes data(std::min<std::uint64_t>(max_chunk, size - offset_));
+    const auto read = read_at(file_.get(), data, offset_, path_);
+    struct stat now {};
+    const bool steady = ::fstat(file_.get(), &now) == 0 && now.st_size == facts_.st_size
+                        && modification_time(now) == modification_time(facts_);
+    if (!read || *read != data.size() || !steady) {
+      caf::anon_send(writer_, atom::abort_v);
+      skip(read ? fail(errc::changed, "The file changed while it was read.") : read.error());
+      return next_file();
+    }
+    if (data.empty())
+      return finish_file();
+    offset_ += data.size();
+    md5_->update(data);
+    auto go_on = [me = shared_from_this()](const result<nothing>& written) {
+      return written ? me->send_chunk() : written.error();
+    };
+    return run_.ask<nothing>(writer_, go_on, chunk{std::make_shared<const bytes>(std::move(data))});
+  }
+
+  status finish_file() {
+    entry_.etag = to_hex(md5_->current());
+    auto count = [me = shared_from_this()](const result<collection_entry>& entry) -> status {
+      WEIR_CHECK(entry);
+      ++me->stored_;
+      return me->next_file();
+    };
+    return run_.ask<collection_entry>(writer_, count, finish_object{{run_.job.owner, entry_}});
+  }
+
+  job_run& run_;
+  collection_id into_;
+  std::filesystem::recursive_directory_iterator at_;
+  std::error_code walk_error_;
+  std::uint64_t stored_ = 0, skipped_ = 0;
+  std::string problem_;
+
+  // The current file.
+  std::filesystem::path path_;
+  struct stat facts_ {};
+  file_descriptor file_;
+  std::uint64_t offset_ = 0;
+  std::optional<md5_stream> md5_;
+  collection_entry entry_;
+  object_writer_actor writer_;
+};
+
+} // namespace
+
+status run_folder(job_run& run) {
+  collection made{collection_id{run.d.world.uuid()}, run.job.owner, run.job.settings.target};
+  made.created = run.d.world.wall();
+  auto create = [made](const records::reader& newest) -> result<transaction_builder> {
+    WEIR_TRY(const auto known, collections::find_by_name(newest, made.owner, made.name));
+    return known ? transaction_builder{} : collections::create_collection(newest, made, false);
+  };
+  run.commit(create, [&run, made]() -> status {
+    WEIR_TRY(const auto into, collections::find_by_name(*run.d.look(), made.owner, made.name));
+    return std::make_shared<folder_import>(run, into ? into->id : made.id)->start();
+  });
+  return {};
+}
+
+} // namespace weir::queue

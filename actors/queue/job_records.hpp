@@ -1,0 +1,65 @@
+#pragma once
+// The rules of the job queue, as functions that build transactions. Committing one is enough, because the queue's
+// actor follows their events.
+#include "actors/support/committer.hpp"
+#include "messages/types/queue.hpp"
+
+namespace weir::records {
+
+template <>
+struct table_of<queue::queue_job> {
+  static constexpr table_id id = table_id::queue_jobs;
+  using key_type = std::tuple<owner_id, std::string>;
+  static key_type key(const queue::queue_job& r) { return {r.owner, r.name}; }
+  static std::string encoded_key(const queue::queue_job& r) { return encode_key(key(r)); }
+};
+
+template <>
+struct table_of<queue::queue_run> {
+  static constexpr table_id id = table_id::queue_runs;
+  using key_type = std::tuple<owner_id, std::string, std::uint64_t>;
+  static key_type key(const queue::queue_run& r) { return {r.owner, r.job, ~r.number}; }
+  static std::string encoded_key(const queue::queue_run& r) { return encode_key(key(r)); }
+};
+
+} // namespace weir::records
+
+namespace weir::queue {
+
+using job_key = std::tuple<owner_id, std::string>;
+
+inline constexpr std::size_t max_jobs_per_owner = 100;
+inline constexpr std::uint64_t kept_runs = 100;
+/// Owns the built-in jobs and those of the configuration.
+inline const owner_id node_owner{"local"};
+
+/// errc::invalid_argument names the setting; errc::forbidden for a kind that only the operator may use.
+status check_job(const queue_job& job);
+
+/// The built-in jobs have no record until they are changed or run. errc::not_found.
+result<queue_job> find_job(const records::reader& state, const job_key& key);
+/// Of one owner or of all, with the built-in ones, ordered by owner and name.
+result<std::vector<queue_job>> list_jobs(const records::reader& state, const std::optional<owner_id>& owner);
+/// Newest first.
+result<std::vector<queue_run>> runs_of(const records::reader& state, const job_key& key, std::size_t limit = kept_runs);
+
+/// Creates the job, or gives an existing one these settings.
+result<transaction_builder> put_job(const records::reader& state, const queue_job& wanted, unix_ms now);
+result<transaction_builder> set_paused(const records::reader& state, const job_key& key, bool paused);
+/// Makes the job due now. A running job runs again afterwards.
+result<transaction_builder> request_run(const records::reader& state, const job_key& key, const std::string& trigger,
+                                        unix_ms now);
+/// The transaction is empty unless the job is due.
+result<transaction_builder> start_run(const records::reader& state, const job_key& key, unix_ms now);
+/// `outcome` is done, failed or cancelled. The transaction is empty unless run `number` is running.
+result<transaction_builder> finish_run(const records::reader& state, const job_key& key, std::uint64_t number,
+                                       const std::string& outcome, const std::string& message, unix_ms now);
+/// Deletes the job with its history. What it has stored stays.
+result<transaction_builder> remove_job(const records::reader& state, const job_key& key);
+/// Deletes one job of an owner who is being deleted. The transaction is empty when none is left.
+result<transaction_builder> remove_jobs_of(const records::reader& state, const owner_id& owner);
+/// Makes the jobs whose origin is the configuration equal to `configured`.
+result<transaction_builder> apply_configuration(const records::reader& state, const std::vector<queue_job>& configured,
+                                                unix_ms now);
+
+} // namespace weir::queue

@@ -1,0 +1,102 @@
+// The kind pin: keeps what an IPNS name or a DNSLink points to as a content.
+#include "actors/content/content.hpp"
+#include "actors/ipfs/fetches.hpp"
+#include "actors/queue/job_run.hpp"
+#include "storage/records/transaction_batch.hpp"
+
+namespace weir::queue {
+
+namespace {
+
+/// Removes the oldest versions beyond `keep`, and forgets those that were never fetched or that the owner removed.
+result<transaction_builder> prune_versions(const records::reader& state, const job_run& run) {
+  records::transaction_batch batch{state};
+  WEIR_TRY(const auto before, state.get<queue_job>({run.job.owner, run.job.name}));
+  auto job = before.value;
+  std::erase_if(job.versions, [&](const content_id& id) {
+    const auto found = state.get<content>(id);
+    return !found || found->value.state == content_state::removed;
+  });
+  for (; job.versions.size() > std::max(job.settings.keep, 1U); job.versions.erase(job.versions.begin())) {
+    content removed;
+    WEIR_CHECK(batch.add(
+        weir::remove(batch, {job.owner, job.versions.front()}, run.d.clock->now(), run.d.world.wall(), removed)));
+  }
+  transaction_builder t;
+  if (job.versions != before.value.versions)
+    t.update(before, job);
+  batch.add(std::move(t));
+  return std::move(batch).take();
+}
+
+status finish_pinning(job_run& run, const std::string& message) {
+  run.commit([&run](const records::reader& newest) { return prune_versions(newest, run); },
+             [&run, message] {
+               run.finish(message);
+               return status{};
+             });
+  return {};
+}
+
+void await_fetch(job_run& run, const std::string& id, const cid& root) {
+  run.on_fetch_event = [&run, id, root](const event& e) {
+    if (e.subject != id)
+      return;
+    const auto fetch = run.d.look()->get<dag_fetch>({run.job.owner, id});
+    if (e.kind == event_kind::fetch_done)
+      run.check(finish_pinning(run, "Pinned " + root.text()));
+    else
+      run.finish(
+          fail(errc::unreachable, fetch ? fetch->value.problem.message : "The fetch was cancelled.", root.text()));
+  };
+}
+
+status pin_resolved(job_run& run, const std::string& path) {
+  constexpr std::size_t start = std::string_view{"/ipfs/"}.size();
+  WEIR_TRY(const auto root, cid::parse(path.substr(start, path.find('/', start) - start)));
+  const auto state = run.d.look();
+  const auto last = run.job.versions.empty() ? content_id{} : run.job.versions.back();
+  if (const auto kept = state->get<content>(last);
+      kept && kept->value.cid == root && kept->value.state != content_state::removed)
+    return finish_pinning(run, "Unchanged: " + root.text());
+  const auto earlier = state->get<dag_fetch>({run.job.owner, last.value});
+  const bool unfinished = earlier && !earlier->value.is_finished(); // of a run that was interrupted or cancelled
+  if (unfinished && earlier->value.cid == root) {
+    await_fetch(run, last.value, root);
+    return {};
+  }
+  dag_fetch fetch{run.d.world.uuid(), run.job.owner, root, run.job.name};
+  fetch.by_operator = run.job.by_operator;
+  fetch.as_content = true;
+  fetch.created = run.d.world.wall();
+  await_fetch(run, fetch.id, root);
+  auto build = [fetch, last, name = run.job.name](const records::reader& newest) -> result<transaction_builder> {
+    transaction_builder t;
+    WEIR_TRY(const auto before, newest.get<queue_job>({fetch.owner, name}));
+    auto job = before.value;
+    if (std::ranges::count(job.versions, content_id{fetch.id}) > 0)
+      return t;
+    if (const auto outdated = newest.get<dag_fetch>({fetch.owner, last.value});
+        outdated && outdated->value.state != fetch_state::done) {
+      remove_fetch(*outdated, t);
+      std::erase(job.versions, last);
+    }
+    job.versions.emplace_back(fetch.id);
+    WEIR_CHECK(add_fetch(newest, fetch, t.update(before, job)));
+    return t;
+  };
+  run.commit(build, [] { return status{}; });
+  return {};
+}
+
+} // namespace
+
+status run_pin(job_run& run) {
+  auto pin = [&run](const result<routing::resolved_path>& resolved) {
+    return resolved ? pin_resolved(run, resolved->path) : resolved.error();
+  };
+  return run.ask<routing::resolved_path>(run.services.router, pin,
+                                         routing::resolve_path{run.job.settings.source, true, false});
+}
+
+} // namespace weir::queue

@@ -1,0 +1,97 @@
+#pragma once
+// The job queue: maintenance and auto-pinning that run on a schedule, on an event or on request.
+#include "messages/types/ids.hpp"
+
+#include <string>
+#include <vector>
+
+namespace weir::queue {
+
+/// What a job does, and when.
+struct job_settings {
+  std::string kind;                           ///< gc, check, backup, offload, pin or folder
+  std::uint64_t every = 0;                    ///< seconds between runs; 0 is no schedule
+  std::string on;                             ///< the name of an event that starts a run; may be empty
+  std::uint32_t retries = 3;                  ///< after a failed run
+  std::string source;                         ///< pin: an IPNS name or a DNSLink domain; folder: the folder to watch
+  std::string target;                         ///< backup: the folder for backups; folder: the name of a collection
+  std::uint32_t keep = 0;                     ///< backup: backups; pin: versions; 0 is the kind's default
+  std::uint64_t older_than = 0, min_size = 0; ///< offload: seconds and bytes
+  bool repair = false;                        ///< check
+
+  friend bool operator==(const job_settings&, const job_settings&) = default;
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("kind", s.kind);
+    v("every", s.every);
+    v("on", s.on);
+    v("retries", s.retries);
+    v("source", s.source);
+    v("target", s.target);
+    v("keep", s.keep);
+    v("olderThan", s.older_than);
+    v("minSize", s.min_size);
+    v("repair", s.repair);
+  }
+};
+
+/// Key: owner, name.
+struct queue_job {
+  static constexpr std::uint32_t version = 1;
+  owner_id owner;
+  std::string name;
+  std::string origin; ///< built-in, config or api
+  job_settings settings;
+  bool by_operator = false; ///< it works on every owner's data
+  bool paused = false;
+  unix_ms due;                ///< of the next run; 0 is none
+  std::string trigger;        ///< why that run is due: schedule, request, retry, folder, or an event's name
+  std::uint32_t failures = 0; ///< of consecutive runs
+  std::uint64_t runs = 0;     ///< the number of the last run
+  bool running = false;
+  revision seen;                    ///< events up to this revision need no further run
+  std::vector<content_id> versions; ///< pin: the contents that it has made, oldest first
+
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("owner", s.owner);
+    v("name", s.name);
+    v("origin", s.origin);
+    v("settings", s.settings);
+    v("byOperator", s.by_operator);
+    v("paused", s.paused);
+    v("due", s.due);
+    v("trigger", s.trigger);
+    v("failures", s.failures);
+    v("runs", s.runs);
+    v("running", s.running);
+    v("seen", s.seen);
+    v("versions", s.versions);
+  }
+};
+
+/// Key: owner, job, number with the newest first.
+struct queue_run {
+  static constexpr std::uint32_t version = 1;
+  owner_id owner;
+  std::string job;
+  std::uint64_t number = 0;
+  std::string trigger;
+  std::string state; ///< running, done, failed or cancelled
+  unix_ms started, finished;
+  std::string message; ///< what it did, or why it failed
+
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("owner", s.owner);
+    v("job", s.job);
+    v("number", s.number);
+    v("trigger", s.trigger);
+    v("state", s.state);
+    v("started", s.started);
+    v("finished", s.finished);
+    v("message", s.message);
+  }
+};
+
+} // namespace weir::queue
