@@ -1,10 +1,12 @@
 #include "actors/accounts/user_deleter.hpp"
 
 #include "actors/accounts/users.hpp"
+#include "actors/collections/entries.hpp"
 #include "actors/content/content.hpp"
 #include "actors/content/pins.hpp"
 #include "actors/ipfs/fetches.hpp"
 #include "actors/ipfs/service_pins.hpp"
+#include "actors/queue/job_records.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
@@ -61,12 +63,12 @@ struct user_deleter_state {
     WEIR_TRY(const auto account, state.get<user>(current));
     if (account.value.deleted)
       return t;
-    WEIR_TRY(t, remove_fetches_of(state, current));
-    if (!t.empty())
-      return t;
-    WEIR_TRY(t, remove_service_pins_of(state, current));
-    if (!t.empty())
-      return t;
+    for (const auto remove_some :
+         {queue::remove_jobs_of, remove_fetches_of, remove_service_pins_of, collections::remove_some_of}) {
+      WEIR_TRY(t, remove_some(state, current));
+      if (!t.empty())
+        return t;
+    }
     std::optional<stored<content>> found;
     std::size_t examined = 0;
     auto visit = [&](stored<content> c) {
@@ -84,6 +86,11 @@ struct user_deleter_state {
     WEIR_CHECK(state.each<bucket>([&](const stored<bucket>& b) {
       if (b.value.owner == current && b.value.ready == bucket_ready::open)
         t.remove(b).say(event_kind::bucket_collected, b.value.id.value, current);
+    }));
+    WEIR_CHECK(state.each<provider_profile>([&](const stored<provider_profile>& claimed) {
+      auto unclaimed = claimed.value;
+      if (std::exchange(unclaimed.owner, {}) == current)
+        t.update(claimed, unclaimed);
     }));
     t.update(account, user{.name = current, .disabled = true, .deleted = true});
     t.say(event_kind::user_deleted, current.value, current);

@@ -1,5 +1,6 @@
 // Collections themselves and their names.
 #include "actors/collections/entries.hpp"
+#include "actors/collections/tables.hpp"
 #include "actors/content/upload.hpp"
 #include "storage/records/transaction_batch.hpp"
 
@@ -104,6 +105,8 @@ result<transaction_builder> remove_some_of(const records::reader& state, const o
       keys.erase(key.value);
     return keys.look().mutations.size() < step;
   }));
+  WEIR_CHECK(state.each<share_link>([&](const stored<share_link>& link) { keys.erase(link.value); },
+                                    {records::encode_prefix(owner), {}}));
   if (!keys.empty())
     return keys;
   collection_id id;
