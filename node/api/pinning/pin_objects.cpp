@@ -1,7 +1,10 @@
 #include "node/api/pinning/pin_objects.hpp"
 
+#include "actors/collections/entries.hpp"
+#include "actors/collections/tables.hpp"
 #include "actors/content/upload.hpp"
 #include "adapters/json/build.hpp"
+#include "node/api/estuary/objects.hpp"
 #include "node/api/pinning/pin_filter.hpp"
 #include "node/cli/times.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
@@ -77,6 +80,15 @@ result<stored<service_pin>> find_pin_object(const records::reader& state, const 
   return *std::move(found);
 }
 
+result<std::optional<pending_entry>> entry_of(const context& c, const json::value& meta, const dag_fetch& fetch,
+                                              bool overwrite) {
+  const auto into = collections::get_collection(*c.newest(), collection_id{meta["collection"].text.substr(0, 100)});
+  if (!into || into->value.owner != fetch.owner)
+    return std::optional<pending_entry>{};
+  WEIR_TRY(auto path, estuary::entry_path(meta["dir"].text, fetch.name.empty() ? fetch.cid.text() : fetch.name));
+  return std::optional{pending_entry{fetch.owner, content_id{fetch.id}, into->value.id, std::move(path), overwrite}};
+}
+
 /// Gives requests of the same millisecond different keys, so that their commits do not conflict.
 unix_ms distinct_time(unix_ms now) {
   thread_local std::int64_t last = 0;
@@ -87,7 +99,7 @@ unix_ms distinct_time(unix_ms now) {
 } // namespace
 
 status add_pin_object(const context& c, const json::value& body, const std::string& replaces,
-                      const reply<json::value>& done) {
+                      const reply<json::value>& done, bool overwrite) {
   if (!c.node->actors.keeper)
     return not_in_this_role<keeper_actor>();
   if (!c.who.instance.value.empty())
@@ -100,8 +112,9 @@ status add_pin_object(const context& c, const json::value& body, const std::stri
   request.owner = fetch.owner;
   request.id = fetch.id;
   request.created = distinct_time(fetch.created);
-  auto build = [request, fetch, replaces, now = c.current_epoch()](const records::reader& newest,
-                                                                   service_pin& added) -> result<transaction_builder> {
+  WEIR_TRY(const auto entry, entry_of(c, body["meta"], fetch, overwrite));
+  auto build = [request, fetch, entry, replaces, now = c.current_epoch()](
+                   const records::reader& newest, service_pin& added) -> result<transaction_builder> {
     transaction_builder t;
     WEIR_TRY(const auto queued, newest.find<dag_fetch>({fetch.owner, fetch.id}));
     if (queued) // An earlier attempt whose outcome was unknown has been committed.
@@ -111,6 +124,8 @@ status add_pin_object(const context& c, const json::value& body, const std::stri
       WEIR_TRY(t, remove_service_pin(newest, old, content_id{request.id}, now, fetch.created));
     }
     WEIR_CHECK(add_service_pin(newest, added = request, fetch, t));
+    if (entry)
+      t.put(*entry);
     return t;
   };
   auto view = [delegates](const service_pin& added) {

@@ -7,9 +7,14 @@
 
 namespace weir::api::pinning {
 
-/// Takes a Pin and replies with its PinStatus. `replaces` is a request id, or empty.
+/// Takes a Pin and replies with its PinStatus. `replaces` is a request id, or empty. If `meta.collection` is
+/// the id of one of the caller's collections, the content is put there at `meta.dir`, as in Estuary.
 status add_pin_object(const context& c, const json::value& body, const std::string& replaces,
-                      const reply<json::value>& done);
+                      const reply<json::value>& done, bool overwrite = false);
+/// The id that the content of a pin object has.
+inline std::string content_of_request(const std::string& request_id) {
+  return request_id.substr(request_id.find('-') + 1);
+}
 result<json::value> get_pin_object(const context& c, const std::string& request_id);
 status remove_pin_object(const context& c, const std::string& request_id, const reply<nothing>& done);
 /// Replies with PinResults.

@@ -10,6 +10,11 @@ namespace weir::api::pinning {
 
 namespace {
 
+void respond_cross_origin(const call& c, http::response response) {
+  response.fields.add("Access-Control-Allow-Origin", "*");
+  c.respond(std::move(response));
+}
+
 /// The reason is the status in words, such as NOT_FOUND.
 void respond_failure(const call& c, const error& why) {
   const int own = info(why.code).http;
@@ -22,14 +27,14 @@ void respond_failure(const call& c, const error& why) {
       code, json::object({{"error", json::object({{"reason", reason}, {"details", details}})}}).dump());
   if (code == 401)
     response.fields.add("WWW-Authenticate", "Bearer realm=\"weir\"");
-  c.respond(std::move(response));
+  respond_cross_origin(c, std::move(response));
 }
 
 reply<json::value> json_reply(const call& c, int code) {
   return reply<json::value>{[c, code](const error* failure, const void* value) {
     if (failure != nullptr)
       return respond_failure(c, *failure);
-    c.respond(http::response::json(code, static_cast<const json::value*>(value)->dump()));
+    respond_cross_origin(c, http::response::json(code, static_cast<const json::value*>(value)->dump()));
   }};
 }
 
@@ -51,14 +56,14 @@ status serve_add(const call& c) {
   const auto done = json_reply(c, 202);
   c.x->read_all(max_body, done.after<std::string>([c, done](const std::string& text) -> status {
     WEIR_TRY(const auto body, json::parse(text));
-    return add_pin_object(c, body, captured_id(c), done);
+    return add_pin_object(c, body, captured_id(c), done, c.x->request().params.get("overwrite") == "true");
   }));
   return {};
 }
 
 status serve_remove(const call& c) {
   const reply<nothing> done{[c](const error* failure, const void*) {
-    failure != nullptr ? respond_failure(c, *failure) : c.respond(http::response::empty(202));
+    failure != nullptr ? respond_failure(c, *failure) : respond_cross_origin(c, http::response::empty(202));
   }};
   return remove_pin_object(c, captured_id(c), done);
 }

@@ -1,0 +1,174 @@
+// /deals, and the same routes as /deal, where the published description has them.
+#include "node/api/estuary/objects.hpp"
+#include "node/cli/units.hpp"
+#include "node/operations/accounts/serial_numbers.hpp"
+#include "storage/filecoin/address_text.hpp"
+
+namespace weir::api::estuary {
+
+namespace deal_api {
+
+result<deal_of_content> find_deal(const request& r, const records::reader& state,
+                                  const std::function<bool(const deal&)>& matches) {
+  WEIR_TRY(const auto found, all_deals(state, matches));
+  if (found.empty())
+    return no_such("deal", {});
+  const auto& newest = *std::ranges::max_element(found, {}, &deal::created);
+  WEIR_TRY(auto of, content_of_deal(r, state, newest));
+  return deal_of_content{newest, std::move(of)};
+}
+
+result<deal_of_content> by_proposal(const request& r, const records::reader& state) {
+  WEIR_TRY(const auto proposal, cid::parse(r.capture("cid")));
+  return find_deal(r, state, [&](const deal& d) { return d.proposal == proposal; });
+}
+
+/// POST /deals/make answers before its deal exists, so its number stands for a piece and a provider.
+std::string requested_deal_id(const std::string& piece, const std::string& provider) {
+  return piece + ":" + provider;
+}
+
+result<json::value> status_by_number(const request& r, const records::reader& state) {
+  WEIR_TRY(const auto id, id_of_number(state, "deal", r.capture("id")));
+  if (const auto known = state.get<deal>(deal_uuid{id})) {
+    WEIR_TRY(const auto of, content_of_deal(r, state, known->value));
+    return deal_status_json(known->value, of);
+  }
+  WEIR_TRY(const auto found, find_deal(r, state, [&](const deal& d) {
+             return requested_deal_id(d.piece.text(), filecoin::to_text(d.provider)) == id;
+           }));
+  return deal_status_json(found.deal, found.content);
+}
+
+result<json::value> status_by_proposal(const request& r, const records::reader& state) {
+  WEIR_TRY(const auto found, by_proposal(r, state));
+  return deal_status_json(found.deal, found.content);
+}
+
+/// A DealProposal as Lotus writes it. Both deals of the chain and Weir's own records have these members.
+template <class Deal>
+json::value proposal_json(const Deal& d) {
+  return json::object({{"PieceCID", link_json(d.piece)},
+                       {"PieceSize", d.padded_size},
+                       {"VerifiedDeal", d.verified},
+                       {"Client", filecoin::to_text(d.client)},
+                       {"Provider", filecoin::to_text(d.provider)},
+                       {"Label", d.label},
+                       {"StartEpoch", d.start.value},
+                       {"EndEpoch", d.end.value},
+                       {"StoragePricePerEpoch", d.price_per_epoch.decimal()},
+                       {"ProviderCollateral", d.provider_collateral.decimal()},
+                       {"ClientCollateral", d.client_collateral.decimal()}});
+}
+
+/// The signature is not stored.
+result<json::value> proposal(const request& r, const records::reader& state) {
+  WEIR_TRY(const auto found, by_proposal(r, state));
+  return json::object({{"Proposal", proposal_json(found.deal)}, {"ClientSignature", nullptr}});
+}
+
+/// The StorageDealStatus of go-fil-markets, in the order of `deal_state`.
+int market_state(deal_state state) {
+  constexpr int unknown = 0, rejected = 2, accepted = 3, sealing = 5, finalizing = 6, active = 7, expired = 8,
+                slashed = 9, failing = 11;
+  constexpr std::array states{unknown, accepted, sealing, finalizing, active, rejected, failing, slashed, expired};
+  return states.at(static_cast<std::size_t>(state));
+}
+
+result<json::value> provider_status(const request& r, const records::reader& state) {
+  WEIR_TRY(const auto miner, filecoin::parse_address(r.capture("miner")));
+  WEIR_TRY(const auto found, by_proposal(r, state));
+  const auto& d = found.deal;
+  if (d.provider != miner)
+    return no_such("deal", {});
+  return json::object({{"State", market_state(d.state)},
+                       {"Message", d.problem.message},
+                       {"Proposal", proposal_json(d)},
+                       {"ProposalCid", link_json(d.proposal)},
+                       {"AddFundsCid", nullptr},
+                       {"PublishCid", link_json(d.publish_message)},
+                       {"DealID", d.id.value},
+                       {"FastRetrieval", d.keep_unsealed}});
+}
+
+status chain_info(const request& r, const answer& done) {
+  WEIR_TRY(const auto id, cli::parse_number(r.capture("id")));
+  if (!r.node->chain)
+    return fail(errc::no_network, "The node has no chain. Start it with --chain or --devnet.");
+  auto convert = [](const chain_deal& d) {
+    return json::object({{"Proposal", proposal_json(d)},
+                         {"State", json::object({{"SectorStartEpoch", d.sector_start.value},
+                                                 {"LastUpdatedEpoch", d.last_updated.value},
+                                                 {"SlashEpoch", d.slashed.value}})}});
+  };
+  return r.ask(done.from<chain_deal>(convert), ask_time, r.node->chain, chain::get_deal{deal_id{id}});
+}
+
+status make(const request& r, const answer& done) {
+  const auto state = r.newest();
+  WEIR_TRY(const auto miner, filecoin::parse_address(r.capture("miner")));
+  WEIR_TRY(auto found, content_by_number(r, *state, r.body["content_id"].string()));
+  WEIR_TRY(const auto joined, deal_lookup{*state}.join(std::move(found)));
+  const auto id = requested_deal_id(joined.pieces.empty() ? "" : joined.pieces[0].text(), filecoin::to_text(miner));
+  return invoke(r, "contents.copy", json::object({{"id", joined.id.value}, {"provider", r.capture("miner")}}),
+                done.with<json::value>(json::object({{"deal", number("deal", id)}})));
+}
+
+/// The operation estimates for the node's duration of deals, and the cost is proportional to it.
+status estimate(const request& r, const answer& done) {
+  const auto duration = r.body.has("durationBlks") ? r.body["durationBlks"].u64() : 0U;
+  if (!duration || !r.body.has("size"))
+    return fail(errc::invalid_argument, "`size` is required, and `durationBlks` must be a number of epochs.");
+  auto convert = [r, duration = *duration](const json::value& found) -> result<json::value> {
+    WEIR_TRY(auto cost, token_amount::parse(found["cost"].text));
+    if (duration != 0)
+      cost =
+          (cost * token_amount{duration}).divided_by(std::max<std::uint64_t>(1, found["duration"].u64().value_or(1)));
+    auto asks = json::array();
+    for (const auto& share : found["providers"].items) {
+      WEIR_TRY(const auto id, filecoin::parse_address(share["id"].text));
+      WEIR_TRY(const auto known, r.newest()->get<provider>(id));
+      asks.items.push_back(ask_json(known.value));
+    }
+    return json::object({{"totalFil", cost.fil()}, {"totalAttoFil", cost.decimal()}, {"Asks", std::move(asks)}});
+  };
+  const auto copies = r.body["replication"].u64() == 0U ? json::value{} : r.body["replication"];
+  return invoke(r, "estimate", json::object({{"size", r.body["size"]}, {"copies", copies}}), done, convert);
+}
+
+result<json::value> failures(const request& r, const records::reader& state) {
+  WEIR_TRY(auto failed, all_deals(state, has_failed));
+  std::ranges::sort(failed, std::greater{}, &deal::created);
+  std::vector<deal_of_content> own;
+  for (const auto& d : failed)
+    if (auto of = content_of_deal(r, state, d))
+      own.push_back({d, *std::move(of)});
+  return failures_json(r, own);
+}
+
+status graphsync(const request&, const answer&) {
+  return not_implemented("Providers download pieces over HTTP; see `bytesServed` in GET /api/v1/deals.");
+}
+
+} // namespace deal_api
+
+routes deal_routes() {
+  using namespace deal_api;
+  return {
+      {"GET /deals/status/{id}", level::read, show<status_by_number>},
+      {"GET /deals/status-by-proposal/{cid} /deal/status-by-proposal/{cid}", level::read, show<status_by_proposal>},
+      {"GET /deals/status/{miner}/{cid} /deal/status/{miner}/{cid}", level::read, show<provider_status>},
+      {"POST /deals/make/{miner}", level::admin, make},
+      {"POST /deals/estimate /deal/estimate", level::read, estimate},
+      {"GET /deals/proposal/{cid} /deal/proposal/{cid}", level::read, show<proposal>},
+      {"GET /deals/info/{id} /deal/info/{id}", level::read, deal_api::chain_info},
+      {"GET /deals/failures", level::read, show<failures>},
+      {"GET /deals/transfer/status/{id} /deals/transfer/in-progress /deal/transfer/in-progress", level::read,
+       graphsync},
+      {"POST /deals/transfer/status /deal/transfer/status", level::read, graphsync},
+      {"GET /admin/miners/transfers/{miner}", level::admin, graphsync},
+      {"POST /admin/cm/transfer/restart/{id}", level::admin, graphsync},
+  };
+}
+
+} // namespace weir::api::estuary

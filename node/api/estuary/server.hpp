@@ -1,0 +1,11 @@
+#pragma once
+// The Estuary V1 API and the Pinning Service API, at their original paths of the API listener.
+#include "adapters/http/guard.hpp"
+#include "node/operations/core/services.hpp"
+
+namespace weir::api::estuary {
+
+/// Answers the paths of those APIs, and passes all others to `next`. `rules` are those of the listener.
+http::handler handler(services& node, const http::guard_rules& rules, http::handler next);
+
+} // namespace weir::api::estuary
