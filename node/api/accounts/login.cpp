@@ -58,6 +58,7 @@ status open_session(const context& c, const user& verified, const reply<created_
 }
 
 status login(const call& c, const login_request& q, const reply<created_key>& done) {
+  WEIR_CHECK(check_accounts_are_local(*c.node));
   const auto name = ascii_lower(q.name.substr(0, 100)), address = client_address(c);
   WEIR_CHECK(c.node->accounts->logins.begin(address, name, c.node->clock()));
   if (!check_password(q.password))
@@ -123,6 +124,7 @@ status add_invited_user(const context& c, const user& made, const std::string& c
 }
 
 status register_user(const call& c, const register_request& q, const reply<created_key>& done) {
+  WEIR_CHECK(check_accounts_are_local(*c.node));
   WEIR_TRY(const auto name, accounts::parse_user_name(q.name));
   WEIR_CHECK(check_password(q.password));
   const auto address = client_address(c);
@@ -139,6 +141,41 @@ status register_user(const call& c, const register_request& q, const reply<creat
                          [store = c.node->commits.records, name] { return check_no_such_owner(*store, name); });
 }
 
+struct checked_account {
+  bool admin = false;
+  std::uint64_t quota = 0;
+  void describe(schema::builder& f) {
+    f("admin", admin);
+    f("quota", quota);
+  }
+};
+
+struct checked_token {
+  owner_id owner;
+  std::string level;
+  unix_ms expires;
+  std::optional<checked_account> account;
+  void describe(schema::builder& f) {
+    f("owner", owner);
+    f("level", level).one_of("read upload user admin");
+    f("expires", expires, "0 is never.");
+    f("account", account, "Null for a token whose owner has no account.");
+  }
+};
+
+result<checked_token> check(const context& c, const no_request&) {
+  if (c.who.token_hash.empty())
+    return fail(errc::unauthenticated, "Send the token to check as `Authorization: Bearer TOKEN`.");
+  accounts::api_key key;
+  key.token.admin = c.who.admin;
+  key.token.scopes = c.who.scopes;
+  checked_token checked{c.who.owner, key_view::of(key).level, c.who.expires, {}};
+  WEIR_TRY(const auto account, c.newest()->find<user>(c.who.owner));
+  if (account)
+    checked.account = {account->value.admin, account->value.quota};
+  return checked;
+}
+
 } // namespace login_ops
 
 operations login_operations() {
@@ -148,6 +185,8 @@ operations login_operations() {
                     {.status = 201,
                      .secret = true,
                      .description = "The token is valid for 30 days. Repeated failures are answered with 429."}),
+      define<check>("users.check", "GET /auth/check", access{access::role::account},
+                    "Check a token. Nodes with --auth-url call this."),
       define<register_user>("users.register", "POST /register", allow::anyone,
                             "Create an account with an invitation, and log in.", {.status = 201, .secret = true}),
   };

@@ -3,16 +3,21 @@
 #include "actors/accounts/users.hpp"
 #include "node/operations/accounts/login_limiter.hpp"
 #include "node/operations/accounts/passwords.hpp"
+#include "node/operations/accounts/remote_auth.hpp"
 #include "node/operations/core/pages.hpp"
 
 namespace weir::api {
 
 /// HTTP thread only.
 struct account_services {
-  explicit account_services(loop::uv_loop& loop) : passwords{std::make_shared<password_hasher>(loop)} {}
+  account_services(loop::uv_loop& loop, services& node)
+      : passwords{std::make_shared<password_hasher>(loop)}, remote{node.options.auth_url.empty()
+                                                                       ? nullptr
+                                                                       : std::make_unique<remote_auth>(node)} {}
 
   std::shared_ptr<password_hasher> passwords;
   login_limiter logins;
+  std::unique_ptr<remote_auth> remote; ///< null without --auth-url
 };
 
 /// Names one user.

@@ -45,6 +45,7 @@ struct create_request {
 };
 
 status create(const context& c, const create_request& q, const reply<invitation_view>& done) {
+  WEIR_CHECK(check_accounts_are_local(*c.node));
   if (q.code.size() > max_code || !std::ranges::all_of(q.code, [](char x) { return x > ' ' && x < '\x7f'; }))
     return fail(errc::invalid_argument, "`code` must have at most 100 ASCII characters and no spaces.", {}, "100");
   const auto now = c.node->clock();

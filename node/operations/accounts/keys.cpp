@@ -81,6 +81,7 @@ struct create_request : user_request {
 };
 
 status create(const context& c, const create_request& q, const reply<created_key>& done) {
+  WEIR_CHECK(check_accounts_are_local(*c.node));
   if (q.label.size() > max_label || !is_utf8(q.label))
     return fail(errc::invalid_argument, "`label` must be UTF-8 text of at most 100 bytes.", {}, "100");
   WEIR_TRY(const auto account, find_account(c.who, *c.newest(), q.name));

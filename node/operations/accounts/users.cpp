@@ -109,6 +109,7 @@ struct created_user : user_view {
 };
 
 status create(const context& c, const create_request& q, const reply<created_user>& done) {
+  WEIR_CHECK(check_accounts_are_local(*c.node));
   WEIR_TRY(const auto name, accounts::parse_user_name(q.name));
   return with_password_hash(c, q.password, done, [c, q, name, done](const std::string& hash) {
     const user made{name, q.admin, hash, c.node->clock(), q.quota};
@@ -148,6 +149,8 @@ struct change_request : user_request {
 };
 
 status change(const context& c, const change_request& q, const reply<user_view>& done) {
+  if (q.password || q.admin || q.quota)
+    WEIR_CHECK(check_accounts_are_local(*c.node));
   WEIR_CHECK(find_to_change(c.who, *c.newest(), q.name));
   if (!c.who.admin && (q.admin || q.disabled || q.quota))
     return fail(errc::forbidden, "Only the operator may change `admin`, `disabled` or `quota`.");

@@ -1,0 +1,12 @@
+#pragma once
+// The two ends of decoupled authorization over HTTP.
+#include "node/api/core/call.hpp"
+
+namespace weir::api {
+
+/// Whether `weir auth-server` serves the operation.
+bool is_account_operation(const operation& op);
+/// Has the auth server check the request's token, if there is one, before `next` sees the request.
+http::handler with_token_check(services& node, http::handler next);
+
+} // namespace weir::api

@@ -1,0 +1,56 @@
+#!/usr/bin/env python3
+"""`weir auth-server`, and nodes that check their users' tokens there."""
+import time
+
+from accounts_test import PASSWORD, As, create, key_of, login, refused
+from estuary_client import Estuary
+from harness import DEADLINE, Api, Process, check, devnet_node, run_tests
+
+
+def nodes_follow_the_server_and_fail_closed(folder):
+    server = Process("auth", folder / "auth", ["auth-server", "--data", folder / "auth", "--api", "127.0.0.1:0"]).start()
+
+    def refusal(token):
+        """Repeats a request until the node's cache has expired."""
+        end = time.monotonic() + DEADLINE
+        while (status := Estuary(api.base, token).send("GET /api/v1/contents")[0]) == 200:
+            check(time.monotonic() < end, "the token is still accepted")
+            node.wait_exit(0.2)
+        return status
+
+    try:
+        check(server.wait_ready() and list(server.addresses) == ["api"], server.tail())
+        auth = Api(server.addresses["api"])
+        refused(404, auth, "GET", "/contents")
+        alice, boss = create(auth, "alice", quota=1000, password=PASSWORD), create(auth, "boss", admin=True)
+        reader, session = key_of(alice, level="read"), login(auth, "alice")
+        with devnet_node(folder, "--auth-url", auth.base) as (node, api, _):
+            here = As(api, session.token)
+            check(here.upload("note", {"": b"hello"})["owner"] == "alice", "the owner")
+            check(Estuary(api.base, alice.token)("GET /viewer")["username"] == "alice", "the Estuary API")
+            check(api.post("/api/v1/session", {"token": reader.token})["signedIn"], "the dashboard's session")
+            check(len(As(api, reader.token).get("/api/v1/contents")["items"]) == 1, "a read key")
+            refused(403, As(api, reader.token), "POST", "/uploads", {"name": "x"})
+            refused(403, here, "GET", "/wallets")
+            As(api, boss.token).get("/api/v1/wallets")
+            refused(401, As(api, "weir_unknown"), "GET", "/contents")
+            here.post("/api/v1/collections", {"name": "c"})
+            refused(507, here, "PUT", "/collections/c/data?path=large", bytes(2000))
+            for path, body in (("/users/me/keys", {}), ("/login", {"name": "alice", "password": PASSWORD})):
+                refused(409, here, "POST", path, body)
+            local = As(api, api.post("/api/v1/tokens", {"name": "local-admin", "admin": True})["token"])
+
+            auth.request("PATCH", "/api/v1/users/alice", {"disabled": True})
+            check(refusal(session.token) == 401, "a disabled user")
+            server.kill()
+            check(refusal(boss.token) == 503, "a token that cannot be checked")
+            local.get("/api/v1/wallets")
+            check(server.start().wait_ready() and server.addresses["api"] == auth.base, server.tail())
+            As(api, boss.token).get("/api/v1/wallets")
+        check(server.stop() == 0 and alice.token not in node.tail(1000), "the end")
+    finally:
+        server.kill()
+
+
+if __name__ == "__main__":
+    run_tests([nodes_follow_the_server_and_fail_closed])
