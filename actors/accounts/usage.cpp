@@ -4,6 +4,7 @@
 #include "messages/types/accounts.hpp"
 #include "storage/records/content_order.hpp"
 
+#include <algorithm>
 #include <limits>
 #include <map>
 
@@ -13,35 +14,50 @@ namespace {
 
 constexpr std::uint32_t share_count = 16;
 
-class usage_counter {
-public:
-  status count(const records::reader& state, const records::record_store& local, const owner_id& owner) {
-    WEIR_CHECK(each_content_of(state, owner, [this](const content& c) {
-      if (c.state != content_state::removed) {
-        ++total_.contents;
-        add(c.cid, c.dag_size);
-      }
+using order = records::content_order;
+
+status each_key_of(const records::reader& state, const owner_id& owner,
+                   const std::function<bool(order::key_type&)>& visit) {
+  return state.scan_raw(order::id, {records::encode_prefix(order::of_owner(owner)), {}},
+                        [&](std::string_view key, std::string_view, revision) {
+                          auto parts = records::decode_key<order::key_type>(key);
+                          return !parts || visit(*parts);
+                        });
+}
+
+/// `added` counts as one more pin. The index has equal CIDs together, so only the pins are kept in memory.
+result<usage> count_usage(const records::reader& state, const records::record_store& local, const owner_id& owner,
+                          const cid& added, std::uint64_t added_size) {
+  constexpr std::size_t size_bytes = 8;
+  usage total;
+  std::map<std::string, std::uint64_t, std::less<>> pinned{{std::string{as_text(added.data())}, added_size}};
+  WEIR_TRY(const auto pins, pins_in(local, {owner, {}, {}, std::numeric_limits<std::uint32_t>::max()}));
+  total.pins = pins.size();
+  for (const auto& p : pins) {
+    auto& size = pinned[std::string{as_text(p.cid.data())}];
+    size = std::max(size, p.bytes);
+  }
+  for (const auto& [root, size] : pinned)
+    total.bytes += size;
+  std::string last_root;
+  std::uint64_t counted = 0; // of that root
+  WEIR_CHECK(each_key_of(state, owner, [&](const order::key_type& key) {
+    const std::string_view place = std::get<1>(key);
+    if (place.size() < size_bytes)
       return true;
-    }));
-    WEIR_TRY(const auto pins, pins_in(local, {owner, {}, {}, std::numeric_limits<std::uint32_t>::max()}));
-    total_.pins = pins.size();
-    for (const auto& p : pins)
-      add(p.cid, p.bytes);
-    return {};
-  }
-
-  void add(const cid& root, std::uint64_t size) {
-    auto& counted = sizes_[root];
-    total_.bytes += size - std::min(size, counted);
+    const auto root = place.substr(0, place.size() - size_bytes);
+    const auto size = records::decode_key<std::uint64_t>(place.substr(root.size())).value_or(0);
+    if (total.contents++ == 0 || root != last_root) {
+      last_root = root;
+      const auto pin = pinned.find(root);
+      counted = pin == pinned.end() ? 0 : pin->second;
+    }
+    total.bytes += size - std::min(size, counted);
     counted = std::max(size, counted);
-  }
-
-  const usage& total() const { return total_; }
-
-private:
-  std::map<cid, std::uint64_t> sizes_;
-  usage total_;
-};
+    return true;
+  }));
+  return total;
+}
 
 status divide_quota(const records::reader& state, const owner_id& owner, std::uint64_t free, transaction_builder& t) {
   for (std::uint32_t number = 0; number < share_count; ++number) {
@@ -54,9 +70,34 @@ status divide_quota(const records::reader& state, const owner_id& owner, std::ui
 
 } // namespace
 
+result<std::optional<std::vector<content_id>>> content_ids_of(const records::reader& state, const owner_id& owner,
+                                                              std::size_t limit) {
+  std::vector<content_id> ids;
+  WEIR_CHECK(each_key_of(state, owner, [&](order::key_type& key) {
+    ids.push_back(std::move(std::get<3>(key)));
+    return ids.size() < limit;
+  }));
+  std::ranges::sort(ids);
+  return ids.size() < limit ? std::optional{std::move(ids)} : std::nullopt;
+}
+
 status each_content_of(const records::reader& state, const owner_id& owner,
                        const std::function<bool(content&)>& visit) {
-  using order = records::content_order;
+  // A few contents are sorted here. Many are found soon enough in the order of all contents.
+  constexpr std::size_t max_sorted = 2000;
+  WEIR_TRY(const auto few, content_ids_of(state, owner, max_sorted));
+  if (few) {
+    std::vector<content> contents;
+    for (const auto& id : *few) {
+      WEIR_TRY(auto found, state.get<content>(id));
+      contents.push_back(std::move(found.value));
+    }
+    std::ranges::stable_sort(contents, std::greater{}, &content::created);
+    for (auto& each : contents)
+      if (!visit(each))
+        break;
+    return {};
+  }
   status failed;
   auto visit_key = [&](std::string_view key, std::string_view, revision) {
     const auto entry = records::decode_key<order::key_type>(key);
@@ -72,9 +113,7 @@ status each_content_of(const records::reader& state, const owner_id& owner,
 }
 
 result<usage> usage_of(const records::reader& state, const records::record_store& local, const owner_id& owner) {
-  usage_counter counter;
-  WEIR_CHECK(counter.count(state, local, owner));
-  return counter.total();
+  return count_usage(state, local, owner, {}, 0);
 }
 
 result<std::optional<std::uint64_t>> bytes_left(const records::reader& state, const records::record_store& local,
@@ -103,10 +142,8 @@ status charge(const records::reader& state, const records::record_store& local, 
     t.update(*share, quota_share{owner, number, share->value.remaining - size});
     return {};
   }
-  usage_counter counter;
-  WEIR_CHECK(counter.count(state, local, owner));
-  counter.add(root, size);
-  const auto used = counter.total().bytes;
+  WEIR_TRY(const auto with_new, count_usage(state, local, owner, root, size));
+  const auto used = with_new.bytes;
   if (used > quota)
     return fail(errc::disk_full, "The user would exceed the storage quota. Remove some data or ask an admin for more.",
                 std::to_string(used), std::to_string(quota));

@@ -1,15 +1,18 @@
 #pragma once
 // What an owner stores, and the quota of a user.
 //
-// Usage is the sum over the owner's contents and pins, each CID once. Counting it reads all of them, so the free part
-// of a quota is divided among 16 `quota_share` records. New data is charged to one share, which lets parallel uploads
-// commit without conflicts. When that share is too small, the usage is counted and the shares are written again.
-// Removals need no bookkeeping, because the next count finds them.
+// Usage is the sum over the owner's contents and pins, each CID once. Counting it reads an index key of each, so the
+// free part of a quota is divided among 16 `quota_share` records. New data is charged to one share, which lets parallel
+// uploads commit without conflicts. When that share is too small, the usage is counted and the shares are written
+// again. Removals need no bookkeeping, because the next count finds them.
 #include "actors/support/committer.hpp"
 #include "messages/types/records.hpp"
 
 namespace weir::accounts {
 
+/// The sorted ids of the owner's contents, including removed ones; nothing when there are `limit` or more.
+result<std::optional<std::vector<content_id>>> content_ids_of(const records::reader& state, const owner_id& owner,
+                                                              std::size_t limit);
 /// Visits the owner's contents, newest first and including removed ones, until `visit` returns false.
 status each_content_of(const records::reader& state, const owner_id& owner, const std::function<bool(content&)>& visit);
 

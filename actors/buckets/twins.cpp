@@ -33,7 +33,8 @@ status lost_twins::move_out(const content& c) {
 }
 
 status lost_twins::follow(const content& c, const placement& at) {
-  if (c.terms.own)
+  // The first content of a CID takes all its lost twins, so the others need not read them again.
+  if (c.terms.own || first_of_cid_.try_emplace(c.cid, c.id).first->second != c.id)
     return {};
   WEIR_TRY(auto keys, state_.keys<records::cid_contents>(c.cid));
   for (auto& [root, id] : keys) {

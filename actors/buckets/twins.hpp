@@ -29,6 +29,7 @@ private:
   std::set<cid> built_;
   transaction_builder& made_;
   std::map<content_id, content_id> follows_; ///< whom; empty: it has lost nothing
+  std::map<cid, content_id> first_of_cid_;
   std::map<cid, std::set<content_id>> left_; ///< piece → who was in it
 };
 

@@ -49,26 +49,20 @@ void deal_counts::count_shared(const shared_piece& p, const owner_id& owner, std
     add(owners_[owner], deals_.at(uuid).state, sign);
 }
 
-void deal_counts::place(const std::string& key, const cid& piece, const owner_id& owner) {
-  remove_place(key);
-  places_[key] = {piece, owner};
+void deal_counts::count_places(const cid& piece, const owner_id& owner, std::int64_t change) {
   auto& shared = pieces_[piece];
-  if (++shared.owners[owner] == 1)
-    count_shared(shared, owner, 1);
+  const auto before = shared.owners[owner];
+  const auto after = static_cast<std::uint32_t>(std::max<std::int64_t>(before + change, 0));
+  if ((before == 0) != (after == 0))
+    count_shared(shared, owner, after == 0 ? -1 : 1);
+  after == 0 ? void(shared.owners.erase(owner)) : void(shared.owners[owner] = after);
+  drop_if_empty(piece);
 }
 
-void deal_counts::remove_place(const std::string& key) {
-  auto known = places_.find(key);
-  if (known == places_.end())
-    return;
-  auto [piece, owner] = std::move(known->second);
-  places_.erase(known);
-  auto& shared = pieces_[piece];
-  if (--shared.owners[owner] == 0) {
-    shared.owners.erase(owner);
-    count_shared(shared, owner, -1);
-  }
-  drop_if_empty(piece);
+void deal_counts::each_place_count(const std::function<void(const cid&, const owner_id&, std::uint32_t)>& visit) const {
+  for (const auto& [piece, shared] : pieces_)
+    for (const auto& [owner, count] : shared.owners)
+      visit(piece, owner, count);
 }
 
 void deal_counts::drop_if_empty(const cid& piece) {

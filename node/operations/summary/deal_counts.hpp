@@ -7,6 +7,7 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <unordered_map>
@@ -21,9 +22,9 @@ public:
   /// `made_for`: the owner of the content that it was made for, if that is known.
   void put(const deal& d, const owner_id& made_for);
   void forget(const std::string& uuid);
-  /// A content of `owner` lies in the piece. `key` is the placement's.
-  void place(const std::string& key, const cid& piece, const owner_id& owner);
-  void remove_place(const std::string& key);
+  /// Changes the number of placements that `owner` has in the piece.
+  void count_places(const cid& piece, const owner_id& owner, std::int64_t change);
+  void each_place_count(const std::function<void(const cid&, const owner_id&, std::uint32_t)>& visit) const;
 
   const by_state& all() const { return all_; }
   by_state of(const owner_id& owner) const;
@@ -39,10 +40,6 @@ private:
     std::map<owner_id, std::uint32_t> owners; ///< how many places each has
     std::vector<std::string> deals;           ///< that are shared
   };
-  struct placed {
-    cid piece;
-    owner_id owner;
-  };
 
   void count(const entry& d, std::int64_t sign);
   void count_shared(const shared_piece& p, const owner_id& owner, std::int64_t sign);
@@ -50,7 +47,6 @@ private:
 
   std::unordered_map<std::string, entry> deals_;
   std::map<cid, shared_piece> pieces_;
-  std::unordered_map<std::string, placed> places_;
   by_state all_{};
   std::map<owner_id, by_state> owners_;
 };

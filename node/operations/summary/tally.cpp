@@ -11,8 +11,7 @@ namespace weir::api {
 
 namespace {
 
-constexpr std::uint64_t flow_revisions = 5000;
-constexpr std::int64_t flow_kept_ms = 24 * 3600 * 1000;
+constexpr std::size_t max_recent = 20'000; ///< more than a bucket has
 
 std::size_t index(content_state s) {
   return static_cast<std::size_t>(s);
@@ -63,28 +62,6 @@ std::optional<R> decoded(const mutation& m) {
 
 } // namespace
 
-status tally::load(const records::reader& r) {
-  *this = {};
-  at_ = r.at();
-  WEIR_CHECK(r.each<content>([&](const stored<content>& c) { put(c.value, false); }));
-  WEIR_CHECK(r.each<placement>([&](const stored<placement>& p) { put(p.value); }));
-  WEIR_CHECK(r.each<deal>([&](const stored<deal>& d) { put(d.value); }));
-  WEIR_CHECK(r.each<bucket>([&](const stored<bucket>& b) { put(b.value); }));
-  WEIR_CHECK(r.each<ffs::cid_entry>([&](const stored<ffs::cid_entry>& e) { put(e.value); }));
-  WEIR_CHECK(load_running_jobs(r));
-  return r.each<piece>([&](const stored<piece>& p) { put(p.value); });
-}
-
-status tally::load_running_jobs(const records::reader& r) {
-  WEIR_TRY(auto open, r.keys<records::ffs_open_jobs>());
-  for (const auto& [scheduler, id, instance] : open) {
-    WEIR_TRY(auto job, r.find<ffs::job>({instance, id}));
-    if (job && job->value.state == ffs::job_state::in_progress)
-      running_jobs_.insert(id.value);
-  }
-  return {};
-}
-
 void tally::follow_job(const event& e) {
   if (e.kind == event_kind::job_started)
     running_jobs_.insert(e.subject);
@@ -92,37 +69,28 @@ void tally::follow_job(const event& e) {
     running_jobs_.erase(e.subject);
 }
 
-status tally::load_with_flow(const records::record_store& store, unix_ms now) {
-  auto head = store.head().value;
-  auto begins = std::max(store.oldest().value, head > flow_revisions ? head - flow_revisions : 0);
-  auto then = begins > 0 ? store.view_at(revision{begins}) : store.view_at(revision{0});
-  if (!then)
-    return load(*store.snapshot());
-  WEIR_CHECK(load(**then));
-  while (at_ < store.head()) {
-    WEIR_TRY(auto log, store.read_log(at_));
-    for (const auto& t : log)
-      apply(*t);
-    if (log.empty())
-      break;
-  }
-  auto oldest = now.value - flow_kept_ms;
-  std::erase_if(steps_, [oldest](const step& s) { return s.begins < oldest; });
-  event_counts_.clear(); // since the start
-  return {};
-}
-
 void tally::apply(const committed& t) {
   if (t.rev <= at_)
     return;
   at_ = t.rev;
   now_ = t.time;
+  // A placement belongs to the owner of its content, so it is counted while that content exists.
+  for (const auto& m : t.mutations)
+    if (m.table == table_id::piece_contents && !m.value)
+      count_placement(m);
   for (const auto& m : t.mutations)
     mutate(m);
+  for (const auto& m : t.mutations)
+    if (m.table == table_id::piece_contents && m.value)
+      count_placement(m);
+  before_.reset();
   for (const auto& e : t.events) {
     ++event_counts_[to_string(e.kind)];
     follow_job(e);
   }
+  ++changes_since_checkpoint_;
+  if (changes_since_checkpoint_ >= checkpoint_interval_ + contents_.size() + pieces_.size())
+    save_checkpoint();
 }
 
 void tally::mutate(const mutation& m) {
@@ -131,11 +99,7 @@ void tally::mutate(const mutation& m) {
   switch (m.table) {
   case table_id::contents:
     if (auto r = decoded<content>(m))
-      put(*r, true);
-    return;
-  case table_id::placements:
-    if (auto r = decoded<placement>(m))
-      put(*r);
+      put(*r, true, m.fresh);
     return;
   case table_id::deals:
     if (auto r = decoded<deal>(m))
@@ -189,23 +153,44 @@ void tally::count(const content_entry& e, std::int64_t sign) {
   local_blocks_ += static_cast<std::uint64_t>(sign) * e.local_blocks;
 }
 
-void tally::put(const content& c, bool live) {
-  auto [place, fresh] = contents_.try_emplace(c.id.value);
-  auto before = place->second;
-  if (!fresh)
+tally::counted_content tally::counted(const content& c) {
+  counted_content made{{c.owner, c.state, c.size, c.local ? c.blocks : 0, c.copies != 0, upkeep::standing::kept,
+                        is_lost(c), c.at_risk, c.use == content_use::stage},
+                       {}};
+  if (c.problem.any())
+    made.issue = {
+        "content",
+        c.id.value,
+        c.name,
+        c.owner,
+        c.problem,
+        advice(c),
+        weight_of(c.problem, c.state == content_state::failed || is_lost(c), c.state == content_state::degraded)};
+  return made;
+}
+
+std::optional<tally::counted_content> tally::find_counted(const std::string& id) {
+  for (const auto* kept : {&contents_, &recent_[0], &recent_[1]})
+    if (const auto found = kept->find(id); found != kept->end())
+      return counted_content{found->second, {}};
+  if (loading_ == nullptr && !before_ && store_ != nullptr)
+    before_ = store_->view_at(revision{at_.value - 1}).value_or(nullptr);
+  const auto* source = loading_ != nullptr ? loading_ : before_.get();
+  const auto record = source != nullptr ? source->find<content>(content_id{id}).value_or({}) : std::nullopt;
+  return record ? std::optional{counted(record->value)} : std::nullopt;
+}
+
+void tally::put(const content& c, bool live, bool fresh) {
+  const auto known = fresh ? std::nullopt : find_counted(c.id.value);
+  const auto now = counted(c);
+  const auto before = known ? known->entry : content_entry{};
+  fresh = !known;
+  if (known) {
     count(before, -1);
-  else
-    of_owner_[c.owner.value].insert(place->first);
-  place->second = {c.owner,
-                   c.state,
-                   c.size,
-                   c.local ? c.blocks : 0,
-                   c.copies != 0,
-                   upkeep::standing::kept,
-                   is_lost(c),
-                   c.at_risk,
-                   c.use == content_use::stage};
-  count(place->second, 1);
+    troubles_.remove_counted(known->issue);
+  }
+  count(now.entry, 1);
+  ++changes_since_checkpoint_;
   // Bytes of contents at each gate, so that what lies between two gates can be
   // read off; deals would count the same bytes once for each copy.
   auto passed = [&](content_state gate) {
@@ -219,11 +204,19 @@ void tally::put(const content& c, bool live) {
     flow(proposed, c);
   if (passed(content_state::active))
     flow(active, c);
-  troubles_.put("c" + c.id.value, {"content", c.id.value, c.name, c.owner, c.problem, advice(c),
-                                   weight_of(c.problem, c.state == content_state::failed || is_lost(c),
-                                             c.state == content_state::degraded)});
-  upkeep_.put(c);
-  look_after(c.id);
+  for (auto& cache : recent_)
+    cache.erase(c.id.value);
+  if (c.terms.own || !ffs::instance_of(c.owner).value.empty() || contents_.contains(c.id.value)) {
+    contents_[c.id.value] = now.entry;
+    troubles_.put("c" + c.id.value, now.issue);
+    upkeep_.put(c);
+    return look_after(c.id);
+  }
+  troubles_.add_counted(now.issue);
+  if (recent_[0].size() >= max_recent)
+    recent_[1] = std::exchange(recent_[0], {});
+  if (live && !c.problem.any())
+    recent_[0][c.id.value] = now.entry;
 }
 
 void tally::look_after(const content_id& id) {
@@ -248,9 +241,9 @@ void tally::reach(epoch now) {
     tell(id, *upkeep_.find(id), upkeep::standing::ending);
 }
 
-owner_id tally::owner_of(const content_id& id) const {
-  auto known = contents_.find(id.value);
-  return known == contents_.end() ? owner_id{} : known->second.owner;
+owner_id tally::owner_of(const content_id& id) {
+  const auto known = id.value.empty() ? std::nullopt : find_counted(id.value);
+  return known ? known->entry.owner : owner_id{};
 }
 
 void tally::put(const deal& d) {
@@ -269,8 +262,9 @@ void tally::put(const ffs::cid_entry& e) {
   look_after(e.cold.content);
 }
 
-void tally::put(const placement& p) {
-  deals_.place(records::encode_key(records::table_of<placement>::key(p)), p.piece, owner_of(p.content));
+void tally::count_placement(const mutation& index_entry) {
+  if (const auto key = records::decode_key<records::piece_contents::key_type>(index_entry.key))
+    deals_.count_places(std::get<0>(*key), owner_of(std::get<1>(*key)), index_entry.value ? 1 : -1);
 }
 
 void tally::put(const bucket& b) {
@@ -294,15 +288,13 @@ void tally::put(const piece& p) {
 }
 
 void tally::forget_content(const std::string& key) {
-  auto known = contents_.find(key);
-  if (known == contents_.end())
+  const auto known = find_counted(key);
+  if (!known)
     return;
-  count(known->second, -1);
-  auto& own = of_owner_[known->second.owner.value];
-  own.erase(known->first);
-  if (own.empty())
-    of_owner_.erase(known->second.owner.value);
-  contents_.erase(known);
+  count(known->entry, -1);
+  troubles_.remove_counted(known->issue);
+  for (auto* kept : {&contents_, &recent_[0], &recent_[1]})
+    kept->erase(key);
   troubles_.forget("c" + key);
   troubles_.forget("k" + key);
   upkeep_.forget(content_id{key});
@@ -331,19 +323,6 @@ void tally::forget(table_id table, const std::string& key) {
     deals_.forget(key);
     troubles_.forget("d" + key);
   }
-  if (table == table_id::placements)
-    deals_.remove_place(key);
-}
-
-std::optional<std::vector<content_id>> tally::contents_of(const owner_id& owner, std::size_t most) const {
-  std::vector<content_id> ids;
-  if (auto own = of_owner_.find(owner.value); own != of_owner_.end()) {
-    if (own->second.size() >= most)
-      return std::nullopt;
-    for (auto id : own->second)
-      ids.push_back(content_id{std::string{id}});
-  }
-  return ids;
 }
 
 void tally::flow(series which, const content& c) {

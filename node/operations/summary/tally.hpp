@@ -3,6 +3,9 @@
 // committed: nothing is counted anew for a request. One pass over the records
 // at the start; afterwards each transaction costs what it changes.
 //
+// Only the contents of FFS are kept in memory. When another content changes, what it was before comes from a bounded
+// cache or from the history of the records. A large store starts from a checkpoint instead of a pass over its contents.
+//
 // A content is *safe* when all its promised deals are active, *on its way*
 // while it is in a piece whose deals are being made or replaced, and *none*
 // before that, when it failed, when nothing is promised of it any more, or when
@@ -43,12 +46,15 @@ enum class content_health : std::uint8_t {
 
 class tally {
 public:
+  /// A checkpoint is written after this many changes, once the store has this many contents.
+  explicit tally(std::uint64_t checkpoint_interval = 20'000) : checkpoint_interval_{checkpoint_interval} {}
+
   /// Starts over with these records.
   status load(const records::reader& r);
   /// Starts over at the newest state, with the flow of the last day as far as
   /// the journal has it (bounded, so that a start stays quick).
-  status load_with_flow(const records::record_store& store, unix_ms now);
-  /// The next transaction; older ones than what was loaded are ignored.
+  status load_with_flow(records::record_store& store, unix_ms now);
+  /// Needs `load_with_flow`. The next transaction; older ones than what was loaded are ignored.
   void apply(const committed& t);
 
   /// What ends soon is told from this epoch on.
@@ -67,8 +73,6 @@ public:
   std::uint64_t running_jobs() const { return running_jobs_.size(); }
   /// Blocks of the contents that are held here (one that two contents share counts twice).
   std::uint64_t local_blocks() const { return local_blocks_; }
-  /// The contents of an owner, by their ids; nothing when they are `most` or more.
-  std::optional<std::vector<content_id>> contents_of(const owner_id& owner, std::size_t most) const;
   /// Bytes of the piece files that are held here.
   std::uint64_t local_piece_bytes() const { return local_piece_bytes_; }
 
@@ -104,9 +108,23 @@ private:
     std::map<owner_id, std::array<std::uint64_t, series_count>> bytes; ///< of who had any
   };
 
-  void put(const content& c, bool live);
+  struct checkpoint;
+  /// A content as the totals count it now.
+  struct counted_content {
+    content_entry entry;
+    trouble issue;
+  };
+
+  static counted_content counted(const content& c);
+  void reset(revision at);
+  status load_contents(const records::reader& r);
+  status load_others(const records::reader& r);
+  status load_checkpoint();
+  void save_checkpoint();
+  std::optional<counted_content> find_counted(const std::string& id);
+  void put(const content& c, bool live, bool fresh);
   void put(const deal& d);
-  void put(const placement& p);
+  void count_placement(const mutation& index_entry);
   void put(const bucket& b);
   void put(const piece& p);
   void put(const ffs::cid_entry& e);
@@ -120,12 +138,18 @@ private:
   void count(const content_entry& e, std::int64_t sign);
   void forget_piece(const std::string& key);
   void flow(series which, const content& c);
-  owner_id owner_of(const content_id& id) const;
+  owner_id owner_of(const content_id& id);
 
   revision at_;
   unix_ms now_; ///< of the transaction that is applied
-  std::unordered_map<std::string, content_entry> contents_;
-  std::unordered_map<std::string, std::set<std::string_view>> of_owner_; ///< keys of `contents_`
+  records::record_store* store_ = nullptr;
+  const records::reader* loading_ = nullptr;
+  std::shared_ptr<const records::reader> before_; ///< the records before that transaction, once they were needed
+  std::uint64_t checkpoint_interval_, changes_since_checkpoint_ = 0;
+  bool has_checkpoint_ = false;
+  std::unordered_map<std::string, content_entry> contents_; ///< of FFS
+  /// Recently changed contents without a problem. When the first is full it replaces the second.
+  std::array<std::unordered_map<std::string, content_entry>, 2> recent_;
   deal_counts deals_;
   std::unordered_map<std::string, bucket_entry> buckets_;
   std::unordered_map<std::string, std::uint64_t> pieces_; ///< bytes of the local file

@@ -9,6 +9,7 @@ namespace weir::api {
 namespace {
 
 constexpr std::size_t most_shown = 100;
+constexpr std::size_t max_examples = 100;
 
 /// A content and its piece say the same words; what a config keeps is looked at in its instance.
 std::string cause_of(const trouble& t) {
@@ -32,17 +33,56 @@ void troubles::forget(const std::string& key) {
   if (known == all_.end())
     return;
   auto of = causes_.find(cause_of(known->second));
-  auto& [keys, pieces] = of->second;
+  auto& [counted, keys, pieces] = of->second;
   pieces.erase(key);
   if (auto mine = keys.find(known->second.owner); mine != keys.end() && mine->second.erase(key) && mine->second.empty())
     keys.erase(mine);
-  if (keys.empty() && pieces.empty())
+  if (counted.empty() && keys.empty() && pieces.empty())
     causes_.erase(of);
   all_.erase(known);
 }
 
+void troubles::add_counted(const trouble& t, std::uint64_t count) {
+  if (!t.problem.any())
+    return;
+  auto& group = causes_[cause_of(t)].counted[t.owner];
+  group.count += count;
+  if (std::exchange(group.outdated, false))
+    group.examples.clear();
+  if (group.examples.size() < max_examples)
+    group.examples.insert_or_assign(t.subject, t);
+}
+
+void troubles::remove_counted(const trouble& t) {
+  const auto of = t.problem.any() ? causes_.find(cause_of(t)) : causes_.end();
+  if (of == causes_.end() || !of->second.counted.contains(t.owner))
+    return;
+  auto& [counted, keys, pieces] = of->second;
+  if (auto& group = counted[t.owner]; --group.count == 0)
+    counted.erase(t.owner);
+  else if (group.examples.size() > 1)
+    group.examples.erase(t.subject);
+  else
+    group.outdated = group.outdated || group.examples.contains(t.subject);
+  if (counted.empty() && keys.empty() && pieces.empty())
+    causes_.erase(of);
+}
+
+void troubles::each_counted(const std::function<void(const trouble&, std::uint64_t)>& visit) const {
+  for (const auto& [words, c] : causes_)
+    for (const auto& [owner, group] : c.counted)
+      visit(group.examples.begin()->second, group.count);
+}
+
 troubles::seen troubles::look(const cause& c, const caller& who) const {
   seen s;
+  for (const auto& [owner, group] : c.counted) {
+    if (!who.sees(owner))
+      continue;
+    s.count += group.count;
+    if (s.first == nullptr)
+      s.first = &group.examples.begin()->second;
+  }
   for (const auto& [owner, keys] : c.keys) {
     if (!who.sees(owner))
       continue;

@@ -30,12 +30,23 @@ public:
   /// Without a problem it is forgotten.
   void put(const std::string& key, trouble t);
   void forget(const std::string& key);
+  /// For contents, which can be millions: they are counted, and only some are kept as examples.
+  void add_counted(const trouble& t, std::uint64_t count = 1);
+  void remove_counted(const trouble& t);
+  /// Visits one example and the count of each cause and owner.
+  void each_counted(const std::function<void(const trouble&, std::uint64_t)>& visit) const;
 
   /// Sets `attention`, to at most a hundred causes, and `needs`, to how many there are.
   void report(summary_view& into, const caller& who) const;
 
 private:
+  struct counted_contents {
+    std::uint64_t count = 0;
+    std::map<std::string, trouble> examples; ///< by subject; never empty
+    bool outdated = false;                   ///< the only example no longer has the problem
+  };
   struct cause {
+    std::map<owner_id, counted_contents> counted;
     std::map<owner_id, std::set<std::string>> keys; ///< of contents, buckets, and what configs keep
     std::set<std::string> pieces;                   ///< nobody's but the operator's
   };

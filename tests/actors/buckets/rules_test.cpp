@@ -94,10 +94,10 @@ TEST_F(bucket_rules, more_contents_than_a_bucket_takes_are_refused) {
   auto make = [&](std::uint64_t count) {
     return ask<bucket>(domain_tree.bucket_creator, create_bucket{owner_id{"local"}, "large", 0, count, 0});
   };
-  auto refused = make(2'049);
+  auto refused = make(16'385);
   EXPECT_EQ(refused.error().code, errc::invalid_argument);
-  EXPECT_EQ(refused.error().limit, "2048");
-  EXPECT_EQ(make(2'048)->max_count, 2'048u);
+  EXPECT_EQ(refused.error().limit, "16384");
+  EXPECT_EQ(make(16'384)->max_count, 16'384u);
 }
 
 /// Counts the records that are read.

@@ -1,0 +1,226 @@
+// How the totals start: from a checkpoint and the journal, or from a pass over the records.
+#include "messages/support/log.hpp"
+#include "node/operations/summary/tally.hpp"
+
+#include <algorithm>
+
+namespace weir::api {
+
+namespace {
+
+constexpr std::uint64_t flow_revisions = 5000;
+constexpr std::int64_t flow_kept_ms = 24LL * 3600 * 1000;
+constexpr const char* checkpoint_table = "summary";
+constexpr const char* checkpoint_key = "checkpoint";
+
+struct checkpoint_row {
+  std::string name;
+  owner_id owner;
+  std::vector<std::uint64_t> numbers;
+
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("name", s.name);
+    v("owner", s.owner);
+    v("numbers", s.numbers);
+  }
+};
+
+template <class Sums>
+void save_sums(const char* name, const std::map<std::string, Sums>& by_owner, std::vector<checkpoint_row>& rows) {
+  for (const auto& [owner, sums] : by_owner) {
+    auto& row = rows.emplace_back(checkpoint_row{name, owner_id{owner}, {}});
+    for (const auto& sum : sums)
+      row.numbers.insert(row.numbers.end(), {sum.count, sum.bytes});
+  }
+}
+
+template <class Sums>
+void restore_sums(const checkpoint_row& row, std::map<std::string, Sums>& by_owner) {
+  auto& sums = by_owner[row.owner.value];
+  for (std::size_t i = 0; i < sums.size() && 2 * i + 1 < row.numbers.size(); ++i)
+    sums[i] = {row.numbers[2 * i], row.numbers[2 * i + 1]};
+}
+
+} // namespace
+
+/// What the contents and placements add to the totals. It is only a cache: one that does not fit the journal or this
+/// version is ignored.
+struct tally::checkpoint {
+  static constexpr std::uint32_t version = 1;
+  revision at;
+  unix_ms time; ///< of that revision
+  std::uint64_t local_blocks = 0;
+  std::vector<checkpoint_row> sums;
+  std::vector<checkpoint_row> places;   ///< named by the piece
+  std::vector<checkpoint_row> problems; ///< named by a content that has the problem
+  std::vector<problem> causes;          ///< one for each of those
+  std::vector<checkpoint_row> flow;
+  std::vector<content_id> of_ffs; ///< not part of the sums
+
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("at", s.at);
+    v("time", s.time);
+    v("localBlocks", s.local_blocks);
+    v("sums", s.sums);
+    v("places", s.places);
+    v("problems", s.problems);
+    v("causes", s.causes);
+    v("flow", s.flow);
+    v("ofFfs", s.of_ffs);
+  }
+};
+
+void tally::save_checkpoint() {
+  changes_since_checkpoint_ = 0;
+  std::uint64_t contents = 0;
+  for (const auto& [state, number] : contents_by_state())
+    contents += number;
+  has_checkpoint_ = has_checkpoint_ || contents - contents_.size() >= checkpoint_interval_;
+  if (!has_checkpoint_ || store_ == nullptr)
+    return;
+  checkpoint saved{at_, now_};
+  for (const auto& [id, entry] : contents_) {
+    saved.of_ffs.emplace_back(id);
+    count(entry, -1);
+  }
+  saved.local_blocks = local_blocks_;
+  save_sums("states", owners_, saved.sums);
+  save_sums("released", let_go_, saved.sums);
+  save_sums("health", health_, saved.sums);
+  for (const auto& [id, entry] : contents_)
+    count(entry, 1);
+  deals_.each_place_count([&](const cid& piece, const owner_id& owner, std::uint32_t number) {
+    saved.places.push_back({piece.text(), owner, {number}});
+  });
+  troubles_.each_counted([&](const trouble& example, std::uint64_t number) {
+    saved.problems.push_back({example.subject, example.owner, {number}});
+    saved.causes.push_back(example.problem);
+  });
+  for (const auto& each : steps_)
+    for (const auto& [owner, moved] : each.bytes)
+      saved.flow.push_back(
+          {{}, owner, {static_cast<std::uint64_t>(each.begins), moved[0], moved[1], moved[2], moved[3]}});
+  const records::local_mutation row{checkpoint_table, checkpoint_key, records::encode(saved)};
+  if (const auto written = store_->local_write({&row, 1}, records::durability::lazy); !written)
+    spdlog::warn("Cannot save the summary's checkpoint, so the next start is slower: {}", to_string(written.error()));
+}
+
+status tally::load_checkpoint() {
+  WEIR_TRY(const auto text, store_->local_find(checkpoint_table, checkpoint_key));
+  WEIR_TRY(const auto saved, text ? records::decode<checkpoint>(*text) : fail(errc::not_found));
+  WEIR_TRY(const auto entry, store_->read_log(revision{saved.at.value - 1}, {.count = 1}));
+  if (entry.empty() || entry[0]->time != saved.time)
+    return fail(errc::not_found);
+  WEIR_TRY(const auto then, store_->view_at(saved.at));
+  reset(saved.at);
+  local_blocks_ = saved.local_blocks;
+  for (const auto& row : saved.sums)
+    row.name == "health" ? restore_sums(row, health_) : restore_sums(row, row.name == "states" ? owners_ : let_go_);
+  for (const auto& row : saved.places) {
+    WEIR_TRY(const auto piece, cid::parse(row.name));
+    deals_.count_places(piece, row.owner, static_cast<std::int64_t>(row.numbers.at(0)));
+  }
+  for (std::size_t i = 0; i < saved.problems.size(); ++i) {
+    WEIR_TRY(auto example, then->get<content>(content_id{saved.problems[i].name}));
+    example.value.problem = saved.causes.at(i);
+    troubles_.add_counted(counted(example.value).issue, saved.problems[i].numbers.at(0));
+  }
+  for (const auto& row : saved.flow) {
+    if (const auto begins = static_cast<std::int64_t>(row.numbers.at(0));
+        steps_.empty() || steps_.back().begins != begins)
+      steps_.push_back({begins, {}});
+    steps_.back().bytes[row.owner] = {row.numbers.at(1), row.numbers.at(2), row.numbers.at(3), row.numbers.at(4)};
+  }
+  for (const auto& id : saved.of_ffs) {
+    WEIR_TRY(const auto kept, then->get<content>(id));
+    put(kept.value, false, true);
+  }
+  has_checkpoint_ = true;
+  changes_since_checkpoint_ = 0;
+  return load_others(*then);
+}
+
+void tally::reset(revision at) {
+  auto* store = store_;
+  *this = tally{checkpoint_interval_};
+  store_ = store;
+  at_ = at;
+}
+
+status tally::load(const records::reader& r) {
+  reset(r.at());
+  WEIR_CHECK(load_contents(r));
+  return load_others(r);
+}
+
+/// Contents and placements are both ordered by the content's id, so they are read together in slices.
+status tally::load_contents(const records::reader& r) {
+  constexpr std::size_t slice = 4096;
+  records::scan_range next_contents, next_places;
+  for (bool more = true; more;) {
+    std::map<content_id, owner_id> owners;
+    auto take_content = [&](const stored<content>& c) {
+      put(c.value, false, true);
+      owners.emplace_hint(owners.end(), c.value.id, c.value.owner);
+      return owners.size() < slice;
+    };
+    WEIR_CHECK(r.each<content>(take_content, next_contents));
+    more = owners.size() == slice;
+    next_contents.after = more ? owners.rbegin()->first.value : "";
+    auto take_place = [&](const stored<placement>& p) {
+      if (more && p.value.content.value > next_contents.after)
+        return false;
+      deals_.count_places(p.value.piece, owners[p.value.content], 1);
+      next_places.after = records::table_of<placement>::encoded_key(p.value);
+      return true;
+    };
+    WEIR_CHECK(r.each<placement>(take_place, records::scan_range{next_places}));
+  }
+  return {};
+}
+
+status tally::load_others(const records::reader& r) {
+  loading_ = &r;
+  const auto deals = r.each<deal>([&](const stored<deal>& d) { put(d.value); });
+  loading_ = nullptr;
+  WEIR_CHECK(deals);
+  WEIR_CHECK(r.each<bucket>([&](const stored<bucket>& b) { put(b.value); }));
+  WEIR_CHECK(r.each<ffs::cid_entry>([&](const stored<ffs::cid_entry>& e) { put(e.value); }));
+  WEIR_CHECK(load_running_jobs(r));
+  return r.each<piece>([&](const stored<piece>& p) { put(p.value); });
+}
+
+status tally::load_running_jobs(const records::reader& r) {
+  WEIR_TRY(auto open, r.keys<records::ffs_open_jobs>());
+  for (const auto& [scheduler, id, instance] : open) {
+    WEIR_TRY(auto job, r.find<ffs::job>({instance, id}));
+    if (job && job->value.state == ffs::job_state::in_progress)
+      running_jobs_.insert(id.value);
+  }
+  return {};
+}
+
+status tally::load_with_flow(records::record_store& store, unix_ms now) {
+  store_ = &store;
+  if (!load_checkpoint()) {
+    const auto head = store.head().value;
+    const auto then = store.view_at(revision{std::max(store.oldest().value, head - std::min(head, flow_revisions))});
+    if (!then)
+      return load(*store.snapshot());
+    WEIR_CHECK(load(**then));
+  }
+  while (at_ < store.head()) {
+    WEIR_TRY(const auto log, store.read_log(at_));
+    for (const auto& t : log)
+      apply(*t);
+    if (log.empty())
+      break;
+  }
+  std::erase_if(steps_, [oldest = now.value - flow_kept_ms](const step& s) { return s.begins < oldest; });
+  event_counts_.clear(); // since the start
+  return {};
+}
+
+} // namespace weir::api

@@ -1,0 +1,80 @@
+// The totals that follow transactions, or start from a checkpoint, equal those of a pass over the records.
+#include "node/operations/schema/json.hpp"
+#include "node/operations/summary/tally.hpp"
+#include "storage/hash/digest.hpp"
+#include "storage/records/transaction_builder.hpp"
+#include "tests/support/temp_dir.hpp"
+
+#include <random>
+
+#include <gtest/gtest.h>
+
+namespace weir::tally_changes {
+
+const std::array owners{owner_id{"alice"}, owner_id{"bob"}, owner_id{"ffs/team"}};
+
+cid piece_number(std::uint64_t number) {
+  return cid::v1(codec::raw, hash_code::sha2_256, sha2_256(as_bytes(std::to_string(number))));
+}
+
+/// Without the example of each cause, which depends on the order of the changes.
+std::string totals_of(const api::tally& totals) {
+  std::string text = std::to_string(totals.local_blocks());
+  for (const auto& who :
+       {api::local_operator, api::caller{owners[0]}, api::caller{owners[1]}, api::caller{owners[2]}}) {
+    auto summary = totals.summary(who);
+    std::map<std::string, std::uint64_t> causes;
+    for (const auto& cause : std::exchange(summary.attention, {}))
+      causes[cause.problem.message] = cause.count;
+    text += schema::to_json(summary);
+    for (const auto& [message, count] : causes)
+      text += message + std::to_string(count);
+  }
+  return text;
+}
+
+transaction random_change(const records::reader& state, std::mt19937_64& random) {
+  records::transaction_builder t;
+  const auto number = random() % 400;
+  content changed{content_id{std::to_string(number)}, owners.at(number % 3)};
+  changed.size = changed.blocks = number;
+  changed.state = static_cast<content_state>(random() % 9);
+  changed.local = random() % 2 == 0;
+  changed.problem = random() % 8 == 0 ? problem{} : problem{errc::no_providers, random() % 16 == 0 ? "rare" : "common"};
+  const auto before = *state.find<content>(changed.id);
+  const auto placed = *state.find<placement>({changed.id, 0});
+  if (before && random() % 8 == 0) {
+    if (placed)
+      t.remove(*placed);
+    return t.remove(*before).take();
+  }
+  if (random() % 8 == 0)
+    t.put(placement{changed.id, 0, 1, piece_number(random() % 40)}, placed ? &placed->value : nullptr);
+  return (before ? t.update(*before, changed) : t.create(changed)).take();
+}
+
+TEST(tally_changes, followed_and_restored_totals_equal_counted_ones) {
+  constexpr std::uint64_t checkpoint_interval = 100;
+  const test::temp_dir dir;
+  const auto store = *records::record_store::open(dir / "records");
+  records::transaction_builder deals;
+  for (std::uint64_t i = 0; i < 40; ++i)
+    deals.create(deal{deal_uuid{std::to_string(i)}, piece_number(i)});
+  ASSERT_TRUE(store->commit(deals.take(), unix_ms{1}));
+  api::tally followed{checkpoint_interval};
+  ASSERT_TRUE(followed.load_with_flow(*store, unix_ms{1}));
+  std::mt19937_64 random{29};
+  for (std::int64_t step = 1; step <= 1500; ++step) {
+    followed.apply(**store->commit(random_change(*store->snapshot(), random), unix_ms{step}));
+    if (step % 250 != 0)
+      continue;
+    api::tally counted, restored{checkpoint_interval};
+    ASSERT_TRUE(counted.load(*store->snapshot()));
+    ASSERT_TRUE(restored.load_with_flow(*store, unix_ms{step}));
+    ASSERT_EQ(totals_of(followed), totals_of(counted)) << step;
+    ASSERT_EQ(totals_of(restored), totals_of(counted)) << step;
+  }
+  EXPECT_TRUE(*store->local_find("summary", "checkpoint"));
+}
+
+} // namespace weir::tally_changes
