@@ -36,6 +36,11 @@ result<int> delete_collection(context& c, const api_request& request) {
                         {});
 }
 
+result<int> share_entry(context& c, const api_request& request) {
+  return with_printer([](context& out, const json::value& made) { out.line(out.node().base() + made["url"].text); })(
+      c, request);
+}
+
 std::string size_unless_folder(const json::value& entry) {
   return entry["type"].text == "folder" ? std::string{} : fill("{size:size}", entry);
 }
@@ -57,6 +62,11 @@ std::vector<command> collection_commands() {
                   as_table({{"PATH", "{path}"}, {"SIZE", size_unless_folder}, {"CID", "{cid}"}})),
       api_command("collection link COLLECTION CONTENT PATH", "entries.link", "photos bafy… 2026/beach.jpg",
                   link_content),
+      api_command("collection share COLLECTION PATH", "shares.create", "photos 2026/beach.jpg --expires 1d",
+                  share_entry, {{"expires", "DURATION", "how long the link works (default: 7d)"}}),
+      api_command("collection shares", "shares.list", "",
+                  as_table({{"ID", "{id}"}, {"EXPIRES", "{expires:time}"}, {"PATH", "{path}"}})),
+      api_command("collection unshare ID", "shares.revoke", "9b2e41c07a55d3f8", as_line("{0}  revoked the link")),
       api_command("collection cat COLLECTION PATH", "entries.download", "photos 2026/beach.jpg"),
       api_command("collection mv COLLECTION FROM TO", "entries.move", "photos 2026 archive/2026 --recursive",
                   as_line("entries moved: {entries}")),

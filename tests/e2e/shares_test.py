@@ -1,0 +1,64 @@
+#!/usr/bin/env python3
+"""Share links, and buckets of many small objects."""
+import concurrent.futures
+import time
+
+from accounts_test import create, refused
+from estuary_client import Estuary
+from harness import DEADLINE, check, devnet_node, run_tests, weir
+
+
+def a_link_serves_one_file_until_it_ends(folder):
+    with devnet_node(folder) as (node, api, _):
+        alice, bob, anyone = create(api, "alice"), create(api, "bob"), Estuary(api.base)
+        album = alice.post("/api/v1/collections", {"name": "album"})["id"]
+        entry = alice.request("PUT", "/api/v1/collections/album/data?path=a/page.html", b"<script>1</script>")
+
+        def share(**settings):
+            return alice.post("/api/v1/collections/album/shares", {"path": "a/page.html", **settings})
+
+        url = weir(api, "collection", "share", "album", "a/page.html", "--token", alice.token, json_lines=False).strip()
+        check(url.startswith(api.base), url)
+        first, brief, revoked = "GET " + url.removeprefix(api.base), share(expires=1), share()
+        check(anyone(first, headers={"Range": "bytes=1-6"}, status=206) == b"script", "a range")
+        check(entry["cid"] not in url + str(anyone.headers), "the CID is revealed")
+        check(anyone.headers["Content-Disposition"].startswith("attachment"), "a page is shown on the API's origin")
+        anyone(first + "x", status=404)
+        refused(404, bob, "POST", f"/collections/{album}/shares", {"path": "a/page.html"})
+        refused(404, bob, "DELETE", f"/shares/{revoked['id']}")
+        check(not bob.get("/api/v1/shares")["items"], "another user's links are listed")
+        weir(api, "collection", "unshare", revoked["id"], "--token", alice.token)
+        anyone("GET " + revoked["url"], status=404)
+        end = time.monotonic() + DEADLINE
+        while anyone.send("GET " + brief["url"])[0] != 404:
+            check(time.monotonic() < end, "the link does not expire")
+            node.wait_exit(0.1)
+        check(len(weir(api, "collection", "shares")) == 1, "the links that are left")
+        for disabled, status in ((True, 404), (False, 200)):
+            api.request("PATCH", "/api/v1/users/alice", {"disabled": disabled})
+            anyone(first, status=status)
+        alice.request("DELETE", "/api/v1/collections/album/entries?path=a/page.html")
+        check(entry["cid"] not in str(anyone(first, status=404)), "the error reveals the CID")
+
+
+def thousands_of_small_objects_share_one_piece(folder):
+    count = 2100
+    with devnet_node(folder) as (_, api, watch):
+        api.post("/api/v1/collections", {"name": "many"})
+        with concurrent.futures.ThreadPoolExecutor(16) as pool:
+            entries = list(pool.map(lambda i: Estuary(api.base)(f"PUT /api/v1/collections/many/data?path={i}",
+                                                                b"%d" % (i % 2000), status=201), range(count)))
+        watch.wait_for(lambda e: e["kind"] == "bucket.filled" and e["fields"]["count"] == str(count))
+        (bucket,) = api.get("/api/v1/buckets")["items"]
+        api.post(f"/api/v1/buckets/{bucket['id']}/close")
+        watch.wait_for(lambda e: e["kind"] == "piece.placed")
+        (piece,) = api.get("/api/v1/pieces")["items"]
+        check(piece["contents"] == count and len(piece["deals"]) == 6 and piece["segments"] < 10, piece)
+        active = set()
+        watch.wait_for(lambda e: e["kind"] == "content.active" and (active.add(e["subject"]) or len(active) == count))
+        data = api.request("GET", f"/api/v1/contents/{entries[2050]['content']}/data/?from=provider", raw=True)
+        check(data == b"50", "an object from a provider")
+
+
+if __name__ == "__main__":
+    run_tests([a_link_serves_one_file_until_it_ends, thousands_of_small_objects_share_one_piece])
