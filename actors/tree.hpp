@@ -49,6 +49,7 @@ struct tree_options {
   wallet_options wallet;
   ffs::ffs_options ffs;
   std::size_t prep_workers = 2;
+  queue::configured_jobs jobs;
 };
 
 /// What the node opened. `chain`, `carrier`, `fetcher` are null in a node

@@ -24,6 +24,7 @@
 #include "actors/checks/copy_checker.hpp"
 #include "actors/checks/transfer_monitor.hpp"
 #include "actors/collections/collection_editor.hpp"
+#include "actors/collections/entry_linker.hpp"
 #include "actors/collections/object_store.hpp"
 #include "actors/content/block_importer.hpp"
 #include "actors/content/content.hpp"
@@ -54,6 +55,7 @@
 #include "actors/pieces/prover.hpp"
 #include "actors/pieces/restorer.hpp"
 #include "actors/providers/selector.hpp"
+#include "actors/queue/job_queue.hpp"
 #include "actors/retrieval/retriever.hpp"
 #include "actors/support/ticker.hpp"
 #include "actors/support/timer.hpp"
@@ -131,6 +133,8 @@ WEIR_ACTOR(collection_editor, collection_editor_actor, every_node, true,
            spawn_collection_editor(system, env()))
 WEIR_ACTOR(object_store,     object_store_actor,     every_node,  options.api,
            spawn_object_store(system, env(), ledger, actors.collection_editor))
+WEIR_ACTOR(entry_linker,     entry_linker_actor,     leader_only, options.api && parts.ipfs_network,
+           spawn_entry_linker(system, env()))
 
 // IPFS
 WEIR_ACTOR(public_indexer,   public_indexer_actor,   every_node,  parts.ipfs_network,
@@ -147,6 +151,13 @@ WEIR_ACTOR(name_announcer,   routing::announcer_actor, leader_only, parts.routin
            routing::spawn_name_announcer(system, env(), parts.routing.router))
 WEIR_ACTOR(name_renewer,     routing::name_renewer_actor, every_node, parts.routing.sign,
            routing::spawn_name_renewer(system, env(), parts.routing.sign))
+
+// The job queue
+WEIR_ACTOR(job_queue,        queue::job_queue_actor, leader_only, options.core,
+           queue::spawn_job_queue(system, env(),
+                                  {actors.keeper, actors.content, actors.object_store, actors.collection_editor,
+                                   parts.routing.router, parts.pieces.parent_path()},
+                                  options.jobs))
 
 // Data sets
 WEIR_ACTOR(preparation,      preparation_actor,      leased,      options.core,

@@ -31,6 +31,7 @@ std::string_view cache_control(const asset& a);
 /// `blob:` is for images that the page itself fetched as attachments.
 inline constexpr std::string_view content_security_policy =
     "default-src 'none'; script-src 'self'; worker-src 'self'; style-src 'self'; img-src 'self' blob:; "
-    "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+    "media-src 'self'; frame-src blob:; object-src blob:; connect-src 'self'; "
+    "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
 } // namespace weir::webui

@@ -15,6 +15,9 @@ using records::fact;
 
 namespace {
 
+/// Keeps a transaction small even when every content has the longest name.
+constexpr std::size_t contents_per_step = 2048;
+
 result<bool> waits_in(const bucket_id& id, const records::reader& state, const content& c) {
   return c.bucket == id ? awaits_packing(state, c) : result<bool>{false};
 }
@@ -36,10 +39,10 @@ result<std::vector<content>> contents_of_bucket(const records::reader& state, co
 namespace {
 
 /// Contents that were packed and do not wait in the bucket come from pieces that wait for approval, unless those were
-/// approved meanwhile.
+/// approved meanwhile. Those in `needed` pieces were placed by an earlier step.
 status join_waiting_pieces(const records::reader& state, const std::set<content_id>& others,
                            piece_replacement& replacement, std::set<cid>& needed) {
-  std::set<cid> sources;
+  auto sources = needed;
   for (auto& id : others) {
     WEIR_TRY(auto at, state.find<placement>({id, 0}));
     if (!at || !sources.insert(at->value.piece).second)
@@ -62,7 +65,8 @@ result<transaction_builder> complete_bucket(const records::reader& state, const 
     return t;
   std::vector<std::pair<placement, stored<content>>> places;
   std::set<cid> needed;
-  std::set<content_id> others;
+  std::set<content_id> others, taken;
+  bool more = false;
   for (auto& p : built.placements) {
     WEIR_TRY(auto c, state.get<content>(p.content));
     WEIR_TRY(bool waits, waits_in(id, state, c.value));
@@ -70,12 +74,21 @@ result<transaction_builder> complete_bucket(const records::reader& state, const 
       others.insert(p.content);
       continue;
     }
-    needed.insert(p.piece);
+    if (taken.size() == contents_per_step && !taken.contains(p.content)) {
+      more = true;
+      continue;
+    }
+    taken.insert(p.content);
     places.emplace_back(p, std::move(c));
   }
+  auto complete = b.value;
+  for (const auto& p : built.pieces)
+    if (std::erase(complete.pieces, p.cid) > 0)
+      needed.insert(p.cid);
   piece_replacement replacement{state, built, t};
   WEIR_CHECK(join_waiting_pieces(state, others, replacement, needed));
-  auto complete = b.value;
+  for (const auto& [p, c] : places)
+    needed.insert(p.piece);
   for (auto& p : built.pieces) { // what has only contents that were removed meanwhile gets no record, and its file goes
     if (!needed.contains(p.cid))
       continue;
@@ -100,12 +113,18 @@ result<transaction_builder> complete_bucket(const records::reader& state, const 
     t.say(event_kind::content_packed, after.id.value, after.owner, {fact("piece", p.piece), fact("bucket", id)});
   }
   WEIR_CHECK(twins.leave());
+  if (more) { // the last step announces the pieces, so that no deal is planned for a part of their contents
+    auto step = t.update(b, complete).take();
+    std::erase_if(step.events, [](const event& e) { return e.kind == event_kind::piece_built; });
+    return transaction_builder{std::move(step)};
+  }
   complete.state = bucket_state::complete;
   complete.complete_at = now;
   complete.problem = {};
   t.update(b, complete);
   t.say(event_kind::bucket_complete, id.value, complete.owner,
-        {fact("pieces", complete.pieces.size()), fact("contents", placed.size())});
+        {fact("pieces", complete.pieces.size()),
+         fact("contents", b.value.pieces.empty() ? placed.size() : b.value.count)});
   return t;
 }
 

@@ -145,7 +145,7 @@ struct gc_state {
   using step = std::function<result<transaction_builder>(const records::reader&)>;
 
   void hear(const tick& t) {
-    if (t.now == no_epoch || (next_round != no_epoch && t.now < next_round) || !steps.empty())
+    if (t.now == no_epoch || (next_round != no_epoch && t.now < next_round) || !steps.empty() || cursor)
       return;
     next_round = t.now + epochs_per_day;
     round();
@@ -153,28 +153,48 @@ struct gc_state {
 
   void round() {
     auto now = d.clock->now();
-    auto time = d.world.wall();
     auto state = d.look();
     auto seen = state->each<bucket>([&](const stored<bucket>& b) {
       if (is_collectable(b.value, now, policy))
         steps.push_back([this, now, id = b.value.id](auto& s) { return collect_bucket(s, id, now, policy); });
     });
-    if (seen)
-      seen = state->each<content>([&](const stored<content>& c) {
-        if (is_hopeless(c.value, now, policy))
-          steps.push_back(
-              [this, now, time, id = c.value.id](auto& s) { return fail_content(s, id, now, time, policy); });
-        else if (c.value.state == content_state::failed)
-          steps.push_back([this, now, time, id = c.value.id](auto& s) { return revive_content(s, id, now, time); });
-        else if (c.value.state == content_state::removed)
-          steps.push_back([this, now, id = c.value.id](auto& s) { return forget_content(s, id, now, policy); });
-      });
     if (!seen)
-      spdlog::error("bucket_gc: cannot read the records: {}", to_string(seen.error()));
+      spdlog::error("bucket_gc: cannot read the buckets: {}", to_string(seen.error()));
+    cursor.emplace();
     next();
   }
 
+  /// Plans the steps for the next slice of the contents, so that memory does not grow with their number.
+  void examine_contents() {
+    constexpr std::size_t slice = 2000;
+    const auto now = d.clock->now();
+    const auto time = d.world.wall();
+    const records::scan_range range{{}, std::exchange(cursor, std::nullopt).value_or("")};
+    std::size_t examined = 0;
+    const auto seen = d.look()->each<content>(
+        [&](const stored<content>& c) {
+          if (is_hopeless(c.value, now, policy))
+            steps.push_back(
+                [this, now, time, id = c.value.id](auto& s) { return fail_content(s, id, now, time, policy); });
+          else if (c.value.state == content_state::failed)
+            steps.push_back([this, now, time, id = c.value.id](auto& s) { return revive_content(s, id, now, time); });
+          else if (c.value.state == content_state::removed)
+            steps.push_back([this, now, id = c.value.id](auto& s) { return forget_content(s, id, now, policy); });
+          if (++examined == slice)
+            cursor = c.value.id.value;
+          return examined < slice;
+        },
+        range);
+    if (!seen)
+      spdlog::error("bucket_gc: cannot read the contents: {}", to_string(seen.error()));
+  }
+
   void next() {
+    if (steps.empty() && cursor && !d.stopping->load()) {
+      examine_contents();
+      if (steps.empty() && cursor)
+        self->send(bucket_gc_actor{self}, atom::wake_v);
+    }
     if (steps.empty())
       return;
     d.commits.commit(self, steps.front(), [this](const status& s) {
@@ -190,6 +210,7 @@ struct gc_state {
   domain d;
   bucket_policy policy;
   std::deque<step> steps;
+  std::optional<std::string> cursor; ///< the last content that this round has examined; nothing between rounds
   epoch next_round = no_epoch;
 };
 

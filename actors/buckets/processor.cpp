@@ -93,12 +93,14 @@ struct processor_state {
     options.blocked = [this, id](const error& e) { show_problem(id, e); };
     d.commits.commit(
         self, build,
-        [this, id](const status& s) {
+        [this, id, built](const status& s) {
           if (!s) {
             fail_bucket(id, s.error());
             return;
           }
           crash_point("bucket.complete");
+          if (const auto b = d.look()->get<bucket>(id); b && b->value.state != bucket_state::complete)
+            return complete(id, built);
           crash_point("piece.after_record");
           waits.erase(id);
           finish(id);

@@ -23,7 +23,8 @@ bucket_processor_actor spawn_bucket_processor(caf::actor_system& system, domain 
 /// The contents that wait in the bucket.
 result<std::vector<content>> contents_of_bucket(const records::reader& state, const bucket_id& id);
 
-/// The transaction that completes a bucket. Contents that left it meanwhile are not placed.
+/// The transaction that completes a bucket. Contents that left it meanwhile are not placed. A large bucket takes
+/// several: call this again until the bucket is complete.
 result<transaction_builder> complete_bucket(const records::reader& state, const bucket_id& id,
                                             const built_pieces& built, epoch now, unix_ms time);
 

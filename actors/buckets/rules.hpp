@@ -9,8 +9,8 @@ namespace weir {
 struct bucket_policy {
   /// A global or dedicated bucket over this is ready. Leaves a 32 GiB piece well filled.
   std::uint64_t threshold = 16ull << 30;
-  /// Contents in one bucket, which limits the memory for packing it.
-  std::uint64_t max_count = 32'768;
+  /// Contents in one bucket, so that one transaction can repack or lose its piece.
+  std::uint64_t max_count = 16'384;
   epoch_delta max_age = bucket_max_age;
   epoch_delta collect_after = weir::collect_after;
   /// After a failed packing a content waits so long for the next bucket.

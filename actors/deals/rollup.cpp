@@ -71,21 +71,21 @@ struct rollup_state {
   void work() {
     if (std::exchange(in_work, true))
       return;
-    while (auto next = pieces.take())
+    while (auto next = d.stopping->load() ? std::nullopt : pieces.take())
       roll(*next);
     in_work = false;
   }
 
-  void roll(const cid& id) {
-    auto more = std::make_shared<bool>(false);
-    auto build = [this, id, more](const records::reader& newest) {
-      return roll_up(newest, id, d.clock->now(), d.world.wall(), contents_per_transaction, *more);
+  void roll(const cid& id, const content_id& after = {}) {
+    auto next = std::make_shared<content_id>();
+    auto build = [this, id, after, next](const records::reader& newest) {
+      return roll_up(newest, id, d.clock->now(), d.world.wall(), contents_per_transaction, *next = after);
     };
-    d.commits.commit(self, build, [this, id, more](const status& s) {
+    d.commits.commit(self, build, [this, id, next](const status& s) {
       if (!s && s.error().code != errc::shutting_down)
         spdlog::error("rollup: cannot update the state of piece {}: {}", id.text(), to_string(s.error()));
-      if (s && *more)
-        pieces.mark(id);
+      if (s && !next->value.empty())
+        return roll(id, *next);
       pieces.done(id);
       work();
     });

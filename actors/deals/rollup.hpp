@@ -14,9 +14,10 @@ namespace weir {
 using rollup_actor = caf::typed_actor<follows_log, caf::reacts_to<atom::wake, cid>>;
 
 /// One transaction for one piece and those of its contents that moved, at most
-/// `limit` of them; `more` tells that some are left. Plain logic.
+/// `limit` of them, beginning after the content `after`. It sets `after` to where the next call continues, or clears
+/// it; the piece itself moves in that last call. Plain logic.
 result<transaction_builder> roll_up(const records::reader& state, const cid& piece, epoch now, unix_ms time,
-                                    std::size_t limit, bool& more);
+                                    std::size_t limit, content_id& after);
 
 rollup_actor spawn_rollup(caf::actor_system& system, domain d);
 

@@ -34,20 +34,17 @@ struct rolling {
     return tallies[{piece_id, own}] = tally(deals_for(own, deals));
   }
 
-  result<std::vector<stored<content>>> contents_of(const cid& piece_id) {
-    std::vector<stored<content>> contents;
-    std::set<content_id> seen;
+  result<std::vector<content_id>> contents_of(const cid& piece_id) {
+    std::vector<content_id> ids;
     WEIR_TRY(auto keys, state.keys<records::piece_contents>(piece_id));
-    for (auto& key : keys) {
-      if (!seen.insert(std::get<1>(key)).second)
+    for (auto& [of, id, part] : keys) {
+      if (!ids.empty() && ids.back() == id)
         continue;
-      if (std::get<2>(key) == old_part)
-        leaving.insert(std::get<1>(key));
-      WEIR_TRY(auto found, state.find<content>(std::get<1>(key)));
-      if (found)
-        contents.push_back(*std::move(found));
+      if (part == old_part)
+        leaving.insert(id);
+      ids.push_back(std::move(id));
     }
-    return contents;
+    return ids;
   }
 
   /// Of what is packed anew the deals of the old piece count beside those of the new one.
@@ -195,28 +192,34 @@ struct rolling {
 } // namespace
 
 result<transaction_builder> roll_up(const records::reader& state, const cid& piece_id, epoch now, unix_ms time,
-                                    std::size_t limit, bool& more) {
-  more = false;
+                                    std::size_t limit, content_id& after) {
+  const auto from = std::exchange(after, {});
   rolling r{state, now, time, {}, {}, {}, {}};
   WEIR_TRY(auto p, state.find<piece>(piece_id));
   if (!p)
     return std::move(r.made);
-  WEIR_TRY(auto contents, r.contents_of(piece_id));
+  WEIR_TRY(auto ids, r.contents_of(piece_id));
+  // Those of earlier calls come last, and are only read.
+  const auto done = std::ranges::upper_bound(ids, from);
+  const auto to_move = static_cast<std::size_t>(ids.end() - done);
+  std::rotate(ids.begin(), done, ids.end());
   std::vector<content> values;
-  for (auto& c : contents)
-    values.push_back(c.value);
+  values.reserve(ids.size());
   WEIR_TRY(auto t, r.tally_of(piece_id, {}));
   std::size_t moved = 0;
-  for (std::size_t i = 0; i < contents.size(); ++i) {
-    auto& c = contents[i];
-    if (c.value.state < content_state::packed || c.value.state == content_state::removed
-        || c.value.state == content_state::failed)
-      continue;
-    if (moved == limit) {
-      more = true;
-      break;
+  for (std::size_t i = 0; i < ids.size(); ++i) {
+    if (moved == limit && i < to_move) {
+      after = ids[i - 1];
+      return std::move(r.made);
     }
-    WEIR_TRY(bool changed, r.move_content(c, p->value, values[i]));
+    WEIR_TRY(auto c, state.find<content>(ids[i]));
+    if (!c)
+      continue;
+    auto& value = values.emplace_back(c->value);
+    if (i >= to_move || value.state < content_state::packed || value.state == content_state::removed
+        || value.state == content_state::failed)
+      continue;
+    WEIR_TRY(bool changed, r.move_content(*c, p->value, value));
     moved += changed;
   }
   std::erase_if(values, [&](const content& c) { return r.leaving.contains(c.id); });

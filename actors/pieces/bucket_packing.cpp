@@ -11,7 +11,7 @@ namespace weir {
 namespace {
 
 /// Bounds the transaction that completes the bucket: twice the contents of a full one.
-constexpr std::size_t max_contents_with_joined = 4096;
+constexpr std::size_t max_contents_with_joined = 32'768;
 
 /// Adds the contents of waiting pieces, except for pieces that this order has already placed a content in.
 status add_waiting_contents(const packing_context& context, const bucket_id& id, const built_pieces& placed,

@@ -1,5 +1,6 @@
 #include "actors/providers/selector.hpp"
 
+#include "actors/accounts/provider_choices.hpp"
 #include "actors/providers/endpoint.hpp"
 #include "actors/providers/newcomers.hpp"
 #include "actors/providers/provider_record.hpp"
@@ -262,7 +263,7 @@ struct selector_state {
     std::erase_if(waiting, [&](waiting_selection& w) {
       if (!all || w.since + options.patience > now)
         return false;
-      auto found = choose(w.wanted, *all, options.limits, now);
+      auto found = accounts::choose_unsuspended(*d.look(), w.wanted, *all, options.limits, now);
       bool enough = found.chosen.size() >= w.wanted.wanted;
       if (enough)
         w.answer.deliver(std::move(found));
@@ -276,7 +277,7 @@ struct selector_state {
       w.answer.deliver(to_caf(all.error()));
       return;
     }
-    auto found = choose(w.wanted, *all, options.limits, d.clock->now());
+    auto found = accounts::choose_unsuspended(*d.look(), w.wanted, *all, options.limits, d.clock->now());
     if (found.chosen.size() < w.wanted.wanted && !w.looked_again && may_list_again())
       waiting.push_back({w.wanted, w.answer, true, w.since});
     else

@@ -74,7 +74,8 @@ private:
 
   status send_file() {
     auto begin = [me = shared_from_this()](const result<opened_object>& opened) -> status {
-      WEIR_CHECK(opened);
+      if (!opened)
+        return opened.error();
       me->writer_ = opened->writer;
       me->run_.on_exit = [writer = me->writer_] { caf::anon_send(writer, atom::abort_v); };
       return me->send_chunk();
@@ -107,7 +108,8 @@ private:
   status finish_file() {
     entry_.etag = to_hex(md5_->current());
     auto count = [me = shared_from_this()](const result<collection_entry>& entry) -> status {
-      WEIR_CHECK(entry);
+      if (!entry)
+        return entry.error();
       ++me->stored_;
       return me->next_file();
     };

@@ -73,7 +73,8 @@ std::string backup_time(unix_ms now) {
 
 status run_gc(job_run& run) {
   auto report = [&run](const result<garbage>& collected) -> status {
-    WEIR_CHECK(collected);
+    if (!collected)
+      return collected.error();
     run.finish("Deleted " + std::to_string(collected->blocks) + " blocks and freed "
                + std::to_string(collected->bytes + collected->pack_bytes) + " bytes.");
     return {};
@@ -83,7 +84,8 @@ status run_gc(job_run& run) {
 
 status run_check(job_run& run) {
   auto report = [&run](const result<store_report_ptr>& checked) -> status {
-    WEIR_CHECK(checked);
+    if (!checked)
+      return checked.error();
     if (!(*checked)->whole())
       return fail(errc::corrupt, "The store is damaged. Run `weir store check` for the details.");
     run.finish("Verified " + std::to_string((*checked)->blocks.blocks) + " blocks and all records.");
@@ -105,7 +107,8 @@ status run_backup(job_run& run) {
   const auto renamed = copied ? rename_file(partial, whole) : copied.error();
   const auto synced = renamed ? sync_folder(folder) : renamed;
   prune_backups(folder, prefix, !synced ? SIZE_MAX : settings.keep == 0 ? default_keep : settings.keep);
-  WEIR_CHECK(synced);
+  if (!synced)
+    return synced.error();
   run.finish("Copied the records at revision " + std::to_string(copied->value) + " to " + whole.string());
   return {};
 }

@@ -136,6 +136,16 @@ rpc_call call_of(const chain::get_nonce& r) {
   return made("MpoolGetNonce", json::array({to_text(r.of)}));
 }
 
+rpc_call call_of(const chain::get_account_key& r) {
+  return made("StateAccountKey", json::array({to_text(r.of), at_head}));
+}
+
+rpc_call call_of(const chain::verify& r) {
+  auto signature =
+      json::object({{"Type", int{r.signature.front()}}, {"Data", base64_encode(bytes_view{r.signature}.subspan(1))}});
+  return made("WalletVerify", json::array({to_text(r.by), base64_encode(r.data), signature}));
+}
+
 rpc_call call_of(const chain::sign& r) {
   return made("WalletSign", json::array({to_text(r.by), base64_encode(r.data)}));
 }

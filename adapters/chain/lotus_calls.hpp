@@ -31,6 +31,8 @@ rpc_call call_of(const chain::get_collateral& r);
 rpc_call call_of(const chain::get_datacap& r);
 rpc_call call_of(const chain::get_nonce& r);
 rpc_call call_of(const chain::sign& r);
+rpc_call call_of(const chain::get_account_key& r);
+rpc_call call_of(const chain::verify& r);
 rpc_call call_of(const chain::estimate_gas& r);
 rpc_call call_of(const chain::search_message& r);
 rpc_call call_of(const chain::get_market_events& r);

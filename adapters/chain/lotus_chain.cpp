@@ -44,7 +44,8 @@ struct info_walk {
   caf::typed_response_promise<chain_info> promise;
 };
 
-using lotus_chain_impl = chain_actor::extend_with<datacap_chain_actor, genesis_chain_actor, signing_chain_actor>;
+using lotus_chain_impl =
+    chain_actor::extend_with<datacap_chain_actor, genesis_chain_actor, signing_chain_actor, verifying_chain_actor>;
 
 struct chain_actor_state {
   static constexpr const char* name = "lotus_chain";
@@ -262,6 +263,8 @@ lotus_chain_impl::behavior_type lotus_chain(chain_actor_state::pointer self, loo
       [&s](const chain::get_datacap& r) { return s.datacap(r); },
       [&s](const chain::get_nonce& r) { return s.ask_surely<std::uint64_t>(call_of(r), read_uint); },
       [&s](const chain::sign& r) { return s.ask<bytes>(call_of(r), read_signature); },
+      [&s](const chain::get_account_key& r) { return s.ask<address>(call_of(r), read_address); },
+      [&s](const chain::verify& r) { return s.ask<bool>(call_of(r), read_bool); },
       [&s](const chain::estimate_gas& r) {
         return s.ask<chain_call>(call_of(r),
                                  [asked = r.call](const json::value& j) { return read_estimate(j, asked); });

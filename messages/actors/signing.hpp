@@ -10,10 +10,23 @@ struct sign {
   bytes data;
 };
 
+/// StateAccountKey: the key address behind the id of an account.
+struct get_account_key {
+  address of;
+};
+/// WalletVerify. `by` is a key address.
+struct verify {
+  address by;
+  bytes data;
+  bytes signature; ///< type byte and data, never empty
+};
+
 } // namespace weir::chain
 
 CAF_BEGIN_TYPE_ID_BLOCK(weir_signing, WEIR_TYPE_IDS(27))
 WEIR_OWN_MESSAGE(weir_signing, (weir::chain::sign))
+WEIR_OWN_MESSAGE(weir_signing, (weir::chain::get_account_key))
+WEIR_OWN_MESSAGE(weir_signing, (weir::chain::verify))
 CAF_END_TYPE_ID_BLOCK(weir_signing)
 
 namespace weir {
@@ -21,5 +34,7 @@ namespace weir {
 /// What a chain answers besides: type byte and signature. Errors: chain_error with the node's
 /// words (it has no such key, or the token may not sign).
 using signing_chain_actor = caf::typed_actor<caf::replies_to<chain::sign>::with<bytes>>;
+using verifying_chain_actor = caf::typed_actor<caf::replies_to<chain::get_account_key>::with<address>,
+                                               caf::replies_to<chain::verify>::with<bool>>;
 
 } // namespace weir

@@ -142,6 +142,14 @@ constexpr std::array kinds{
     event_info{member_seen, "member.seen", "The leader noticed a new member, or one that had been silent."},
     event_info{member_silent, "member.silent", "The leader no longer hears a member."},
     event_info{member_failed, "member.failed", "A member was silent for longer than `--failure-grace`."},
+    event_info{queue_changed, "queue.changed",
+               "A job of the queue was created, changed, paused, removed or told to run."},
+    event_info{queue_started, "queue.started", "A run of a job started."},
+    event_info{queue_done, "queue.done", "A run of a job succeeded."},
+    event_info{queue_failed, "queue.failed", "A run of a job failed."},
+    event_info{queue_cancelled, "queue.cancelled", "A run of a job was cancelled."},
+    event_info{share_created, "share.created", "A share link was created."},
+    event_info{share_revoked, "share.revoked", "A share link was revoked."},
 };
 
 } // namespace listed
@@ -154,7 +162,7 @@ constexpr bool kinds_in_order() {
   return true;
 }
 static_assert(kinds_in_order(), "the kinds follow the order of the enumeration");
-static_assert(kinds.back().kind == event_kind::member_failed, "a kind without an entry");
+static_assert(kinds.back().kind == event_kind::share_revoked, "a kind without an entry");
 
 } // namespace
 

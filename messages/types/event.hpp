@@ -141,6 +141,13 @@ enum class event_kind : std::uint16_t {
   member_seen,
   member_silent,
   member_failed,
+  queue_changed,
+  queue_started,
+  queue_done,
+  queue_failed,
+  queue_cancelled,
+  share_created,
+  share_revoked,
 };
 
 struct event_info {

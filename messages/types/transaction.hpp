@@ -78,6 +78,12 @@ enum class table_id : std::uint8_t {
   replicas = 41,
   member_health = 42,
   pin_expiries = 43,
+  share_links = 67,
+  queue_jobs = 68,
+  queue_runs = 69,
+  pending_entries = 71,
+  preferred_providers = 72,
+  retrieval_servers = 73,
 };
 
 /// Puts `value`, or deletes when there is none.

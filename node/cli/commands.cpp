@@ -3,6 +3,7 @@
 #include "node/cli/commands/cluster.hpp"
 #include "node/cli/commands/collections.hpp"
 #include "node/cli/commands/ipfs.hpp"
+#include "node/cli/commands/queue.hpp"
 #include "node/cli/commands/routing.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/tools/tools.hpp"
@@ -27,6 +28,7 @@ constexpr std::array command_groups{
     wallet_commands,
     pin_and_token_commands,
     user_commands,
+    queue_commands,
     ipfs_commands,
     routing_commands,
     membership_commands,

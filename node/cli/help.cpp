@@ -48,7 +48,7 @@ std::vector<std::pair<std::string, definitions>> commands_by_task() {
       {"Store and read files",
        {{"add, rm, bucket, pin", "Add, remove, group and pin files and folders"},
         {"ls, cat, get", "List, print or download them"},
-        {"collection, sync", "Keep them under paths, and upload what changed"},
+        {"collection, sync, queue", "Keep them under paths, upload changes, run jobs"},
         {"prep, search, retrieve", "Prepare a large data set, and read it by path"},
         {"dag, cid, car, offline", "Work with DAGs and CARs, mostly without a node"}}},
       {"Manage deals and funds",

@@ -1,6 +1,7 @@
 #include "node/config/options.hpp"
 
 #include "node/config/cluster_settings.hpp"
+#include "node/config/job_settings.hpp"
 
 #include <algorithm>
 #include <array>
@@ -52,6 +53,7 @@ status check_options(const node_options& o) {
   for (const auto& [name, layer] : o.hot_layers)
     layers.insert(name);
   WEIR_CHECK(check_schedulers(o.schedulers, layers));
+  WEIR_CHECK(jobs_of(o.jobs));
   return check_hot_layers(o.hot_layers);
 }
 

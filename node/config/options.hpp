@@ -84,6 +84,11 @@ struct node_options {
   bool private_origins = false;              ///< users' fetches may dial private addresses
 
   cluster::cluster_settings cluster;
+
+  std::string gateway_url;                 ///< of the gateway, as clients reach it
+  std::string auth_url;                    ///< of the server that checks users' tokens; empty: this node does
+  bool auth_server = false;                ///< the API listener serves only accounts
+  std::map<std::string, std::string> jobs; ///< the sections [jobs.NAME] of the configuration, by "NAME.KEY"
 };
 
 struct setting {

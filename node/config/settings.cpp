@@ -4,6 +4,8 @@
 #include "messages/types/text.hpp"
 #include "node/cli/units.hpp"
 #include "node/config/cluster_settings.hpp"
+#include "node/config/auth_settings.hpp"
+#include "node/config/job_settings.hpp"
 #include "node/config/options.hpp"
 #include "node/config/routing_settings.hpp"
 #include "node/config/swarm_settings.hpp"
@@ -56,6 +58,10 @@ constexpr auto all_settings = std::to_array<setting>({
      [](node_options& o, text t) { return into_address(o.api, t); }},
     {"gateway", "HOST:PORT", "listen address of the read-only IPFS gateway", "127.0.0.1:3005",
      [](node_options& o, text t) { return into_address(o.gateway, t); }},
+    {"gateway-url", "URL", "URL at which clients reach --gateway", "http:// and the address of --gateway",
+     [](node_options& o, text t) { return into_http_url(o.gateway_url, t.substr(0, t.find_last_not_of('/') + 1)); }},
+    {"auth-url", "URL", "check users' tokens at this `weir auth-server`", "none",
+     [](node_options& o, text t) { return into_auth_url(o.auth_url, t); }},
     {"kubo-api", "HOST:PORT", "listen address of Kubo's RPC API, for IPFS programs", "off",
      [](node_options& o, text t) { return into_address(o.kubo_api, t); }},
     {"s3", "HOST:PORT", "listen address of the S3 API", "off",
@@ -80,9 +86,7 @@ constexpr auto all_settings = std::to_array<setting>({
     {"swarm-announce", "MULTIADDR,…", "addresses at which peers reach --swarm", "its listen addresses",
      [](node_options& o, text t) { return into_multiaddrs(o.swarm_announce, t); }},
     {"swarm-security", "tls|noise|both", "security protocols of the swarm", "both",
-     [](node_options& o, text t) {
-       return into_choice(o.swarm_security, t, {"tls", "noise", "both"});
-     }},
+     [](node_options& o, text t) { return into_choice(o.swarm_security, t, {"tls", "noise", "both"}); }},
     {"swarm-connections", "NUMBER", "maximum connections to peers", "512",
      [](node_options& o, text t) { return into_number_between(o.swarm_connections, t, 1, 100'000); }},
     {"bootstrap", "MULTIADDR,…", "peers through which the node joins a network; `public` is the public IPFS network",
@@ -234,6 +238,8 @@ status apply_setting(node_options& into, std::string_view name, const std::strin
     return apply_hot_layer(into.hot_layers, name.substr(dot + 1), value);
   else if (dot != name.npos && name.substr(0, dot) == schedulers_section)
     return apply_scheduler(into.schedulers, name.substr(dot + 1), value);
+  else if (dot != name.npos && name.substr(0, dot) == "jobs")
+    return apply_job(into.jobs, name.substr(dot + 1), value);
   for (const auto& s : all_settings) {
     if (s.name == name) {
       auto done = s.apply(into, value);
@@ -253,6 +259,8 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
   auto size = [](std::uint64_t said, std::uint64_t standard) { return std::to_string(said == 0 ? standard : said); };
   auto out = hot_layers_in_force(o.hot_layers);
   out.merge(schedulers_in_force(o.schedulers));
+  for (const auto& [key, value] : o.jobs)
+    out.emplace("jobs." + key, value);
   out.merge(swarm_settings_in_force(o));
   out.merge(cluster_settings_in_force(o.cluster));
   out.merge(routing_settings_in_force(o));
@@ -260,6 +268,8 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
       {"data", o.data},
       {"api", o.api},
       {"gateway", o.gateway},
+      {"gateway-url", o.gateway_url},
+      {"auth-url", o.auth_url},
       {"kubo-api", o.kubo_api},
       {"pieces", o.pieces},
       {"s3", o.s3},

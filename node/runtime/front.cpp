@@ -5,6 +5,7 @@
 #include "adapters/loop/hosted.hpp"
 #include "messages/support/log.hpp"
 #include "node/api/cluster/server.hpp"
+#include "node/api/accounts/auth_server.hpp"
 #include "node/api/core/idempotency.hpp"
 #include "node/api/core/server.hpp"
 #include "node/api/gateway/doors.hpp"
@@ -36,7 +37,7 @@ caf::behavior gate(caf::event_based_actor* self) {
 }
 
 /// The flow is there to be looked at: a journal that cannot be read must not stop the node.
-status load_tally(api::tally& to, const records::record_store& from) {
+status load_tally(api::tally& to, records::record_store& from) {
   auto loaded = to.load_with_flow(from, wall_clock());
   if (loaded)
     return {};
@@ -54,11 +55,12 @@ struct http_listener {
   const char* name;                            ///< in addresses.json
   std::string (*address)(const node_options&); ///< an empty address turns the listener off
   http::handler (*handler)(api::services&);
+  bool takes_tokens = true;
 };
 
 constexpr auto http_listeners = std::to_array<http_listener>({
     {"api", [](const node_options& o) { return o.api; }, api::api_handler},
-    {"s3", [](const node_options& o) { return o.s3; }, api::s3_handler},
+    {"s3", [](const node_options& o) { return o.s3; }, api::s3_handler, false},
     {"gateway", [](const node_options& o) { return o.gateway; },
      [](api::services& node) {
        return api::gateway_handler(node, {needs_token(node.options, node.options.gateway), node.rules.cookie});
@@ -78,7 +80,7 @@ constexpr auto http_listeners = std::to_array<http_listener>({
                                       {needs_token(node.options, node.options.cluster.ipfs_proxy), node.rules.cookie});
      }},
     {"pieces", [](const node_options& o) { return o.pieces; },
-     [](api::services& node) { return api::pieces_handler(node, node.actors.piece_host); }},
+     [](api::services& node) { return api::pieces_handler(node, node.actors.piece_host); }, false},
 });
 
 } // namespace
@@ -129,8 +131,10 @@ result<std::unique_ptr<front>> front::bind(caf::actor_system& system, const node
 void front::impl::furnish(const node_options& options) {
   gate_handle = host->spawn(gate);
   node.options = options;
-  if (options.public_url.empty())
+  if (options.public_url.empty() && !options.pieces.empty())
     node.options.public_url = doors["pieces"].url();
+  if (options.gateway_url.empty() && !options.gateway.empty())
+    node.options.gateway_url = doors["gateway"].url();
   node.rules = {needs_token(options, options.api),
                 "weir_session_" + api::token_hash(parts.data.string()).substr(0, 16)};
   node.self = static_cast<caf::event_based_actor*>(caf::actor_cast<caf::abstract_actor*>(gate_handle));
@@ -144,7 +148,7 @@ void front::impl::furnish(const node_options& options) {
   node.figures = [this] { return figures(); };
   node.tally = std::make_shared<api::tally>();
   node.reads = std::make_shared<api::read_queue>(loop);
-  node.accounts = std::make_shared<api::account_services>(loop);
+  node.accounts = std::make_shared<api::account_services>(loop, node);
   node.summaries = std::make_shared<api::summary_cache>();
   node.instances = std::make_shared<api::instance_actors>();
   node.deal_feed =
@@ -199,7 +203,8 @@ status front::open_doors(const tree& domain, const outside_world& world, const f
   i.loop.run([&] { i.meet(domain, chain, control); });
   for (const auto& listener : http_listeners)
     if (const auto bound = i.doors.find(listener.name); bound != i.doors.end())
-      bound->second.let_in(i.loop, listener.handler(i.node));
+      bound->second.let_in(i.loop, listener.takes_tokens ? api::with_token_check(i.node, listener.handler(i.node))
+                                                         : listener.handler(i.node));
   return {};
 }
 

@@ -146,7 +146,7 @@ tree_parts runtime::impl::parts_of_tree() const {
 
 /// Who is asked for a token needs a first one.
 status runtime::impl::make_first_token() {
-  if (!needs_token(options, options.api) && !needs_token(options, options.gateway))
+  if (!needs_token(options, options.api) && (options.auth_server || !needs_token(options, options.gateway)))
     return {};
   WEIR_TRY(admin_token, make_admin_token(*system, store, *records, folder.root()));
   return {};
@@ -161,6 +161,10 @@ status runtime::impl::prepare_wallet() {
 
 status runtime::impl::open_remote() {
   listener_memory memory{folder.root()};
+  if (options.auth_server) {
+    memory.remember(doors->ports());
+    return {};
+  }
   WEIR_TRY(programs, remote::start(*system, doors->services(), memory, folder.root()));
   auto ports = doors->ports();
   ports["capnp"] = programs->port();
@@ -185,7 +189,8 @@ void runtime::impl::say(event_kind what) {
 
 std::map<std::string, std::string> runtime::impl::addresses() const {
   auto out = doors->urls();
-  out.merge(programs->addresses());
+  if (programs)
+    out.merge(programs->addresses());
   if (auto control = net->control_url(); !control.empty()) {
     out["devnet"] = control;
     out["rpc"] = net->rpc_url();

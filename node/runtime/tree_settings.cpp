@@ -1,5 +1,6 @@
 #include "node/runtime/tree_settings.hpp"
 
+#include "node/config/job_settings.hpp"
 #include "node/config/schedulers.hpp"
 
 namespace weir {
@@ -22,6 +23,7 @@ tree_options tree_settings(const node_options& o, std::string_view network) {
   t.pieces.approve_padding = t.pieces.follow_asks && !o.allow_padding;
   t.ffs.schedulers = schedulers_of(o.schedulers, o.hot_layer);
   t.ffs.history = o.history;
+  t.jobs = std::make_shared<const std::vector<queue::queue_job>>(jobs_of(o.jobs).value_or({}));
   if (o.devnet) // its providers answer at once, or not at all
     t.deals.patience = std::chrono::seconds{6};
   return t;

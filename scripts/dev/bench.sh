@@ -1,4 +1,4 @@
-## bench [NAME] [--json]: benchmarks, as ratios within one run; http: against nginx; node: a whole node; rpc: the remote API; ffs: jobs and watchers over it; kubo: against Kubo; ipfs: bitswap and the gateway; cluster: against ipfs-cluster; growth: cost at size n and 10 n
+## bench [NAME] [--json]: benchmarks, as ratios within one run; http: against nginx; node: a whole node; rpc: the remote API; ffs: jobs and watchers over it; kubo: against Kubo; ipfs: bitswap and the gateway; cluster: against ipfs-cluster; growth: cost at size n and 10 n; s3: against MinIO
 dev_bench() {
   case "${1:-}" in
     http)
@@ -30,6 +30,11 @@ dev_bench() {
       install_missing wrk
       [ -n "${WEIR_BINARY:-}" ] || dev_build weir
       python3 tests/bench/cluster_bench.py "${@:2}"
+      ;;
+    s3)
+      install_missing wrk
+      [ -n "${WEIR_BINARY:-}" ] || dev_build weir
+      python3 tests/bench/s3_bench.py "${@:2}"
       ;;
     kubo)
       dev_build weir

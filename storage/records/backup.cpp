@@ -36,7 +36,8 @@ result<revision> copy_newest(const record_store& from, const std::filesystem::pa
       return outcome.ok();
     }));
   }
-  WEIR_CHECK(outcome);
+  if (!outcome)
+    return outcome.error();
   engine::put_number(batch, "head", state->at().value);
   WEIR_CHECK(write());
   target->flush();

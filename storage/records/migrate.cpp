@@ -92,8 +92,9 @@ status order_one(const cursor& at, key_filter& keys, leveldb::WriteBatch& batch)
 /// What was stored before there was an order of the contents gets its place, once.
 status order_contents(const std::shared_ptr<engine>& target) {
   constexpr const char* mark = "contents-ordered";
+  constexpr std::uint64_t orders_version = 2; // which added the orders of owners
   WEIR_TRY(auto done, target->number(mark));
-  if (done != 0)
+  if (done >= orders_version)
     return {};
   leveldb::WriteBatch batch;
   std::size_t pending = 0;
@@ -105,7 +106,7 @@ status order_contents(const std::shared_ptr<engine>& target) {
   }
   if (!at.status().ok())
     return from_leveldb(at.status(), "content order index");
-  engine::put_number(batch, mark, 1);
+  engine::put_number(batch, mark, orders_version);
   WEIR_CHECK(write(*target, batch));
   if (pending > 0)
     target->flush(); // the journal does not have them

@@ -23,6 +23,11 @@ std::string alphabetical(std::string_view name) {
   return out;
 }
 
+std::string usage_place(const content& c) {
+  return c.state == content_state::removed ? std::string{}
+                                           : std::string{as_text(c.cid.data())} + encode_key(c.dag_size);
+}
+
 std::pair<table_id, std::string> place_in(std::string order, std::string place, const content& c) {
   return {content_order::id, encode_key(content_order::key_type{std::move(order), std::move(place), c.owner, c.id})};
 }
@@ -91,6 +96,12 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::replicas, "replicas"},
     {table_id::member_health, "member-health"},
     {table_id::pin_expiries, "pin-expiries"},
+    {table_id::share_links, "share-links"},
+    {table_id::queue_jobs, "queue-jobs"},
+    {table_id::queue_runs, "queue-runs"},
+    {table_id::pending_entries, "pending-entries"},
+    {table_id::preferred_providers, "preferred-providers"},
+    {table_id::retrieval_servers, "retrieval-servers"},
 });
 
 } // namespace
@@ -124,7 +135,8 @@ index_keys index_of(const content& c) {
           {bucket_contents::id, encode_key(bucket_contents::key_type{c.bucket, c.id})},
           place_in("created", falling(static_cast<std::uint64_t>(c.created.value)), c),
           place_in("size", falling(c.size), c),
-          place_in("name", alphabetical(c.name), c)};
+          place_in("name", alphabetical(c.name), c),
+          place_in(content_order::of_owner(c.owner), usage_place(c), c)};
 }
 
 index_keys index_of(const placement& p) {

@@ -110,7 +110,8 @@ def small_objects_per_second(s3: S3, method: str, bucket: str, count: int, folde
     (folder / "wrk.lua").write_text(WRK_SCRIPT)
     command = ["wrk", "-t1", "-c32", "-d2h", "--timeout", "5m", "-s", folder / "wrk.lua", f"http://{s3.host}", "--",
                method, str(count), folder / "urls"]
-    return count / seconds_of(lambda: check(subprocess.run(command, check=False).returncode == 42, f"a {method} failed"))
+    return count / seconds_of(lambda: check(subprocess.run(command, stdout=subprocess.DEVNULL, check=False).returncode == 42,
+                                            f"a {method} failed"))
 
 
 def large_mib_per_second(s3: S3, method: str, path: str, file: pathlib.Path) -> float:

@@ -1,6 +1,7 @@
 #include "node/api/core/call.hpp"
 
 #include "node/api/core/idempotency.hpp"
+#include "node/operations/accounts/remote_auth.hpp"
 
 namespace weir::api {
 
@@ -52,6 +53,11 @@ std::string bearer_of(const http::request& r) {
   return std::string{field}; // another scheme is refused as an unknown token
 }
 
+std::string token_of(const http::request& r, const access_rules& rules) {
+  const auto bearer = bearer_of(r);
+  return bearer.empty() ? cookie_value(r.header("cookie").value_or(""), rules.cookie) : bearer;
+}
+
 result<caller> identify(const http::request& r, const records::reader& records, const access_rules& rules,
                         unix_ms now) {
   auto token = bearer_of(r);
@@ -73,7 +79,9 @@ result<caller> identify(const http::request& r, const records::reader& records, 
 result<caller> admit(const http::request& r, const services& node, const access_rules& rules, access needed) {
   if (needed.needs == access::role::anyone)
     return caller{};
-  WEIR_TRY(auto who, identify(r, *node.newest(), rules, node.clock()));
+  const auto token = node.options.auth_url.empty() ? "" : token_of(r, rules);
+  WEIR_TRY(auto who, token.empty() ? identify(r, *node.newest(), rules, node.clock())
+                                   : local_or_remote_caller(node, token_hash(token)));
   WEIR_CHECK(authorize(who, needed));
   node.uses->note(who.token_hash, node.clock());
   return who;

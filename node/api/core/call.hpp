@@ -42,6 +42,8 @@ struct handler_traits<Handler> {
 
 /// The token of the Authorization header; empty when there is none.
 std::string bearer_of(const http::request& r);
+/// The same, or else that of the session cookie.
+std::string token_of(const http::request& r, const access_rules& rules);
 /// Finds the caller by the Authorization header or the session cookie. A request with neither is the operator's, unless
 /// the rules need a token or it came through a proxy. errc::unauthenticated.
 result<caller> identify(const http::request& r, const records::reader& records, const access_rules& rules, unix_ms now);

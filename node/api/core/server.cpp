@@ -1,8 +1,9 @@
 #include "node/api/core/server.hpp"
 
 #include "adapters/http/guard.hpp"
+#include "node/api/accounts/auth_server.hpp"
 #include "node/api/core/routes.hpp"
-#include "node/api/pinning/routes.hpp"
+#include "node/api/estuary/server.hpp"
 #include "webui/assets.hpp"
 
 namespace weir::api {
@@ -45,18 +46,18 @@ void dashboard(const http::exchange_ptr& x) {
 http::router api_routes(services& node) {
   http::router routes;
   for (const auto& op : all_operations())
-    if (op.listener == "api")
+    if (op.listener == "api" && (!node.options.auth_server || is_account_operation(op)))
       add_route(routes, node, op);
-  routes.fallback(dashboard);
+  if (!node.options.auth_server)
+    routes.fallback(dashboard);
   return routes;
 }
 
 http::handler api_handler(services& node) {
   http::guard_rules rules;
   rules.any_host = node.rules.need_token; // every request there has a token instead
-  auto routes = api_routes(node);
-  pinning::add_routes(routes, node);
-  return http::guarded(std::move(rules), routes.handler());
+  auto own = http::guarded(rules, api_routes(node).handler());
+  return node.options.auth_server ? own : estuary::handler(node, rules, own);
 }
 
 } // namespace weir::api

@@ -1,5 +1,6 @@
 // A browser's session: the token, once entered, in a cookie that scripts cannot read and other sites cannot send.
 #include "node/api/core/routes.hpp"
+#include "node/operations/accounts/remote_auth.hpp"
 #include "node/operations/schema/json.hpp"
 
 namespace weir::api {
@@ -24,7 +25,8 @@ struct session_view {
 result<session_view> session_of(const caller& who, const records::reader& r) {
   WEIR_TRY(const auto token, r.find<access_token>(who.token_hash));
   WEIR_TRY(const auto instance, r.find<ffs::instance>(who.instance));
-  return session_view{who, token.has_value(), token ? token->value.name : "", instance ? instance->value.name : ""};
+  return session_view{who, !who.token_hash.empty(), token ? token->value.name : "",
+                      instance ? instance->value.name : ""};
 }
 
 void respond_with_cookie(const call& c, http::response response, const std::string& token, const char* seconds) {
@@ -42,10 +44,13 @@ struct open_request {
   void describe(schema::builder& f) { f("token", token, "An access token."); }
 };
 
-status open(const call& c, const open_request& q, const reply<session_view>&) {
-  WEIR_TRY(const auto who, caller_of(q.token, *c.newest(), c.node->clock()));
-  WEIR_TRY(const auto view, session_of(who, *c.newest()));
-  respond_with_cookie(c, http::response::json(200, schema::to_json(view)), q.token, "2592000");
+status open(const call& c, const open_request& q, const reply<session_view>& done) {
+  check_token(*c.node, q.token, [c, token = q.token, done] {
+    const auto who =
+        token.empty() ? caller_of(token, *c.newest(), {}) : local_or_remote_caller(*c.node, token_hash(token));
+    const auto view = who ? session_of(*who, *c.newest()) : who.error();
+    view ? respond_with_cookie(c, http::response::json(200, schema::to_json(*view)), token, "2592000") : done(view);
+  });
   return {};
 }
 

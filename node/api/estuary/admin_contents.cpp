@@ -75,6 +75,7 @@ status deal_stats(const request& r, const answer& done) {
   };
   auto rename = [r, done](const json::value& by_id) {
     std::vector<accounts::serial_number> contents;
+    contents.reserve(by_id.members.size());
     for (const auto& member : by_id.members)
       contents.push_back({"content", member.first});
     return assign_numbers(r, std::move(contents), done.from<nothing>([r, by_id](nothing) -> result<json::value> {

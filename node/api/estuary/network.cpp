@@ -55,9 +55,10 @@ status for_each_peer(const request& r, const char* operation, const char* field,
   }
   const auto arguments = json::object({{field, values.back()}});
   values.pop_back();
-  return invoke(r, operation, arguments, done.after<json::value>([r, operation, field, values, message, done](const json::value&) {
-    return for_each_peer(r, operation, field, values, message, done);
-  }));
+  return invoke(r, operation, arguments,
+                done.after<json::value>([r, operation, field, values, message, done](const json::value&) {
+                  return for_each_peer(r, operation, field, values, message, done);
+                }));
 }
 
 status check_peer_list(const request& r) {

@@ -275,7 +275,8 @@ status link_contents(const request& r, const collection& into,
       const auto added = batch.add(collections::put_entry(batch, entry, {!overwrite}, when));
       if (!added && added.error().code == errc::already_exists)
         return refusal(errc::already_exists, "ERR_CONTENT_IN_COLLECTION", added.error().message);
-      WEIR_CHECK(added);
+      if (!added)
+        return added.error();
     }
     return std::move(batch).take();
   };

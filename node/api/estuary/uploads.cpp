@@ -293,7 +293,7 @@ routes upload_routes() {
       {"POST /content/add-ipfs", level::upload, add_ipfs, 202},
       {"POST /content/create", level::upload, create},
       {"POST /content/importdeal", level::upload,
-       [](auto&, auto&) { return not_implemented("Take over existing deals with `weir ffs import`."); }},
+       [](auto&, auto&) { return not_implemented("Take over existing deals with `weir ffs push --import-deal`."); }},
   };
 }
 

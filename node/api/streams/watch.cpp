@@ -3,6 +3,7 @@
 #include "messages/support/log.hpp"
 #include "node/api/core/routes.hpp"
 #include "node/cli/units.hpp"
+#include "node/operations/accounts/remote_auth.hpp"
 #include "node/operations/node/info.hpp"
 #include "node/operations/schema/json.hpp"
 #include "node/operations/summary/tally.hpp"
@@ -205,9 +206,8 @@ void watch_service::end_all() {
 }
 
 void watch_service::drop_revoked() {
-  auto now = node_.newest();
   for (const auto& [stream, w] : streams_)
-    if (!w.token_hash.empty() && !caller_of_hash(w.token_hash, *now, node_.clock()))
+    if (!w.token_hash.empty() && !local_or_remote_caller(node_, w.token_hash))
       end_watcher(w.who);
 }
 

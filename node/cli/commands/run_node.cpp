@@ -89,6 +89,24 @@ void tell(context& c, const std::map<std::string, std::string>& addresses, const
   c.out() << std::flush;
 }
 
+/// A node without contents, deals or any listener but the API.
+result<int> run_auth_server(context& c) {
+  node_options options{.api = "127.0.0.1:3007", .gateway = "", .pieces = "", .role = node_role::core};
+  options.auth_server = true;
+  for (const char* name : {"data", "api", "tls-in-front", "log-level"})
+    if (c.given().has(name))
+      WEIR_CHECK(apply_setting(options, name, c.given().get(name)));
+  hold_signals();
+  log_to_stderr(options.log_level);
+  WEIR_TRY(auto server, runtime::start(std::move(options)));
+  tell(c, server->addresses());
+  if (auto file = server->admin_token_file(); !file.empty())
+    c.note("The admin token is in " + file + ".");
+  wait_for_signal();
+  server->stop();
+  return 0;
+}
+
 result<int> run_node(context& c) {
   WEIR_TRY(auto options, options_of(c));
   WEIR_CHECK(check_options(options));
@@ -159,6 +177,14 @@ std::vector<command> process_commands() {
   options.push_back({"config", "FILE", "read settings from this TOML or JSON file; options override it"});
   return {
       {"node", "Run a node.", "--data ~/weir --devnet", run_node, options},
+      {"auth-server",
+       "Run the account service alone, for nodes that are started with --auth-url.",
+       "--data ~/weir-auth",
+       run_auth_server,
+       {{"data", "DIR", "folder for its accounts; required"},
+        {"api", "HOST:PORT", "listen address; port 0 selects a free port (default: 127.0.0.1:3007)"},
+        {"tls-in-front", "", "a TLS proxy is in front of it, so every request needs a token"},
+        {"log-level", "LEVEL", "trace, debug, info, warn, error or off (default: info)"}}},
       {"devnet",
        "Run a standalone devnet: a simulated chain with eight storage providers.",
        "--data ~/devnet",

@@ -1,6 +1,6 @@
 #include "node/operations/contents/content_list.hpp"
 
-#include "node/operations/summary/tally.hpp"
+#include "actors/accounts/usage.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/records/content_order.hpp"
 
@@ -159,13 +159,12 @@ private:
   page<content_with_deals> page_;
 };
 
-/// Spares a user with few contents a scan of everybody's. The totals know them once they have caught up.
+/// Spares a user with few contents a scan of everybody's.
 std::optional<owned_contents> owned_by_caller(const context& c, const content_list_request& q) {
-  if (c.who.admin || q.at || !c.on_http_thread())
+  if (c.who.admin || q.at || !q.ids.empty() || q.cid || !q.bucket.empty())
     return std::nullopt;
   auto newest = c.newest();
-  const auto& totals = *c.node->tally;
-  auto ids = totals.at() == newest->at() ? totals.contents_of(c.who.owner, max_examined) : std::nullopt;
+  auto ids = accounts::content_ids_of(*newest, c.who.owner, max_examined).value_or({});
   return ids ? std::optional{owned_contents{*std::move(ids), std::move(newest)}} : std::nullopt;
 }
 
@@ -183,8 +182,8 @@ void content_list_request::describe(schema::builder& f) {
 }
 
 status list_contents(const context& c, const content_list_request& q, const reply<page<content_with_deals>>& done) {
-  auto read = [owned = owned_by_caller(c, q)](const context& c,
-                                              const content_list_request& q) -> result<page<content_with_deals>> {
+  auto read = [](const context& c, const content_list_request& q) -> result<page<content_with_deals>> {
+    const auto owned = owned_by_caller(c, q);
     WEIR_TRY(const auto r, owned ? result<snapshot>{owned->records} : c.view(q.at));
     return content_lister{c.who, q, *r}.run(owned);
   };

@@ -18,12 +18,15 @@ namespace weir::api {
   X(entry)                                                                                                             \
   X(multipart)                                                                                                         \
   X(s3_key)                                                                                                            \
+  X(share)                                                                                                             \
   X(bucket)                                                                                                            \
   X(estimate)                                                                                                          \
   X(piece)                                                                                                             \
   X(deal)                                                                                                              \
   X(provider)                                                                                                          \
+  X(provider_profile)                                                                                                  \
   X(store)                                                                                                             \
+  X(queue)                                                                                                             \
   X(dag)                                                                                                               \
   X(pin)                                                                                                               \
   X(fetch)                                                                                                             \

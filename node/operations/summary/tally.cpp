@@ -72,7 +72,7 @@ void tally::follow_job(const event& e) {
 void tally::apply(const committed& t) {
   if (t.rev <= at_)
     return;
-  at_ = t.rev;
+  at_ = revision{t.rev.value - 1};
   now_ = t.time;
   // A placement belongs to the owner of its content, so it is counted while that content exists.
   for (const auto& m : t.mutations)
@@ -80,10 +80,12 @@ void tally::apply(const committed& t) {
       count_placement(m);
   for (const auto& m : t.mutations)
     mutate(m);
+  at_ = t.rev;
+  history_.reset();
   for (const auto& m : t.mutations)
     if (m.table == table_id::piece_contents && m.value)
       count_placement(m);
-  before_.reset();
+  history_.reset();
   for (const auto& e : t.events) {
     ++event_counts_[to_string(e.kind)];
     follow_job(e);
@@ -173,9 +175,9 @@ std::optional<tally::counted_content> tally::find_counted(const std::string& id)
   for (const auto* kept : {&contents_, &recent_[0], &recent_[1]})
     if (const auto found = kept->find(id); found != kept->end())
       return counted_content{found->second, {}};
-  if (loading_ == nullptr && !before_ && store_ != nullptr)
-    before_ = store_->view_at(revision{at_.value - 1}).value_or(nullptr);
-  const auto* source = loading_ != nullptr ? loading_ : before_.get();
+  if (loading_ == nullptr && !history_ && store_ != nullptr)
+    history_ = store_->view_at(at_).value_or(nullptr);
+  const auto* source = loading_ != nullptr ? loading_ : history_.get();
   const auto record = source != nullptr ? source->find<content>(content_id{id}).value_or({}) : std::nullopt;
   return record ? std::optional{counted(record->value)} : std::nullopt;
 }

@@ -144,7 +144,7 @@ private:
   unix_ms now_; ///< of the transaction that is applied
   records::record_store* store_ = nullptr;
   const records::reader* loading_ = nullptr;
-  std::shared_ptr<const records::reader> before_; ///< the records before that transaction, once they were needed
+  std::shared_ptr<const records::reader> history_; ///< the records at `at_`, once a transaction needed them
   std::uint64_t checkpoint_interval_, changes_since_checkpoint_ = 0;
   bool has_checkpoint_ = false;
   std::unordered_map<std::string, content_entry> contents_; ///< of FFS

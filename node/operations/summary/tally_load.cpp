@@ -185,7 +185,8 @@ status tally::load_others(const records::reader& r) {
   loading_ = &r;
   const auto deals = r.each<deal>([&](const stored<deal>& d) { put(d.value); });
   loading_ = nullptr;
-  WEIR_CHECK(deals);
+  if (!deals)
+    return deals.error();
   WEIR_CHECK(r.each<bucket>([&](const stored<bucket>& b) { put(b.value); }));
   WEIR_CHECK(r.each<ffs::cid_entry>([&](const stored<ffs::cid_entry>& e) { put(e.value); }));
   WEIR_CHECK(load_running_jobs(r));

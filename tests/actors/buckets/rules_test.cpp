@@ -82,7 +82,7 @@ TEST_F(bucket_rules, a_schedule_that_never_comes_leaves_the_age) {
   auto made = ask<bucket>(domain_tree.bucket_creator, create_bucket{owner_id{"local"}, "never", 0, 0, longest});
   ASSERT_TRUE(made);
   EXPECT_EQ(made->every, 3650 * epochs_per_day);
-  EXPECT_EQ(made->max_count, 2'048u) << "it says what holds";
+  EXPECT_EQ(made->max_count, 16'384u) << "it says what holds";
   auto c = upload("c", random_bytes(10), "never");
   pass(bucket_max_age - 1);
   EXPECT_EQ(bucket_of(c).ready, bucket_ready::open);

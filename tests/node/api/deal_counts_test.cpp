@@ -29,11 +29,11 @@ std::uint64_t count(const deal_counts::by_state& all, deal_state state) {
 
 TEST(deal_counts, who_shares_a_piece_shares_its_deals) {
   deal_counts c;
-  c.place("1", piece_named("both"), ann);
-  c.place("2", piece_named("both"), ann);
+  c.count_places(piece_named("both"), ann, 1);
+  c.count_places(piece_named("both"), ann, 1);
   c.put(made("a", "both", deal_state::active), {});
-  c.place("3", piece_named("both"), bob);
-  c.place("4", piece_named("his"), bob);
+  c.count_places(piece_named("both"), bob, 1);
+  c.count_places(piece_named("his"), bob, 1);
   c.put(made("b", "his", deal_state::active), {});
   EXPECT_EQ(count(c.all(), deal_state::active), 2u);
   EXPECT_EQ(count(c.of(ann), deal_state::active), 1u);
@@ -41,9 +41,9 @@ TEST(deal_counts, who_shares_a_piece_shares_its_deals) {
   c.put(made("a", "both", deal_state::slashed), {});
   EXPECT_EQ(count(c.of(ann), deal_state::active), 0u);
   EXPECT_EQ(count(c.of(ann), deal_state::slashed), 1u);
-  c.remove_place("1");
+  c.count_places(piece_named("both"), ann, -1);
   EXPECT_EQ(count(c.of(ann), deal_state::slashed), 1u) << "the other content is still there";
-  c.remove_place("2");
+  c.count_places(piece_named("both"), ann, -1);
   EXPECT_EQ(count(c.of(ann), deal_state::slashed), 0u);
   EXPECT_EQ(count(c.of(bob), deal_state::slashed), 1u);
   c.forget("a");
@@ -54,8 +54,8 @@ TEST(deal_counts, who_shares_a_piece_shares_its_deals) {
 
 TEST(deal_counts, a_deal_for_one_content_is_its_owners_alone) {
   deal_counts c;
-  c.place("1", piece_named("both"), ann);
-  c.place("2", piece_named("both"), bob);
+  c.count_places(piece_named("both"), ann, 1);
+  c.count_places(piece_named("both"), bob, 1);
   c.put(made("a", "both", deal_state::proposed, "anns"), ann);
   EXPECT_EQ(count(c.of(ann), deal_state::proposed), 1u);
   EXPECT_EQ(count(c.of(bob), deal_state::proposed), 0u);

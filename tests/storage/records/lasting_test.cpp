@@ -1,8 +1,11 @@
 // What any Weir ever wrote can be read for ever. tests/data/records.txt has a record of each version and each name that
 // a journal may have; lines are only added to it: this test prints those that are missing.
 #include "actors/cluster/replication/tables.hpp"
+#include "actors/accounts/tables.hpp"
+#include "actors/collections/tables.hpp"
 #include "actors/ipfs/service_pins.hpp"
 #include "actors/ipfs/tables.hpp"
+#include "actors/queue/job_records.hpp"
 #include "storage/records/codec.hpp"
 #include "storage/records/tables.hpp"
 #include "tests/storage/records/samples.hpp"
@@ -70,6 +73,12 @@ TEST(lasting, records_of_every_version_are_read) {
   WEIR_EXPECT_(cluster::replica)
   WEIR_EXPECT_(cluster::member_health)
   WEIR_EXPECT_(cluster::pin_expiry)
+  WEIR_EXPECT_(pending_entry)
+  WEIR_EXPECT_(share_link)
+  WEIR_EXPECT_(accounts::preferred_provider)
+  WEIR_EXPECT_(accounts::retrieval_server)
+  WEIR_EXPECT_(queue::queue_job)
+  WEIR_EXPECT_(queue::queue_run)
 #undef WEIR_EXPECT_
 }
 

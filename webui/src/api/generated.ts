@@ -363,6 +363,16 @@ export type CreatedApiKey = {
   token: string
 }
 
+export type CreatedShare = {
+  id: string
+  owner: string
+  collection: string
+  path: string
+  created: number
+  expires: number
+  url: string // The path of the link on this listener.
+}
+
 export type CreatedUser = {
   name: string
   admin: boolean
@@ -1165,6 +1175,15 @@ export type Provider = {
   operator: string // The lowest id among the providers that the same operator runs.
 }
 
+export type ProviderProfile = {
+  provider: string
+  owner: string
+  name: string
+  suspended: boolean
+  reason: string
+  byOperator: boolean
+}
+
 export type ProviderWithSelections = {
   id: string
   multiaddrs: string[]
@@ -1203,6 +1222,35 @@ export type PublicRoot = {
   content: string // The id of the content. Empty for a pin.
   recursive: boolean // False if only the root block is public.
   created: number
+}
+
+export type QueueJob = {
+  name: string
+  owner: string
+  origin: 'built-in' | 'config' | 'api'
+  kind: string
+  every: number
+  on: string
+  retries: number
+  source: string
+  target: string
+  keep: number
+  olderThan: number
+  minSize: number
+  repair: boolean
+  paused: boolean
+  running: boolean
+  due: number // When the next run starts; 0 if none is planned.
+  lastRun: QueueRun | null
+}
+
+export type QueueRun = {
+  number: number
+  trigger: string // Why it ran: schedule, request, retry, folder, or the name of an event.
+  state: 'running' | 'done' | 'failed' | 'cancelled'
+  started: number
+  finished: number
+  message: string // What the run did, or why it failed.
 }
 
 export type Quota = {
@@ -1314,6 +1362,15 @@ export type Session = {
   tokenName: string
   instance: string
   instanceName: string
+}
+
+export type Share = {
+  id: string
+  owner: string
+  collection: string
+  path: string
+  created: number
+  expires: number
 }
 
 export type StoreCheck = {

@@ -21,6 +21,14 @@ async function logIn(token: string): Promise<void> {
   if (route.peek().parts[0] === 'signin') history.replaceState(null, '', '#/')
 }
 
+/** Exchanges a user's name and password for a token. */
+async function tokenOf(name: string, password: string): Promise<string> {
+  const response = await fetch(`${base}/login`, { method: 'POST', body: JSON.stringify({ name, password }) })
+  if (response.status === 401) throw new Error('The user name or the password is wrong.')
+  if (!response.ok) throw await errorOf(response)
+  return (await response.json()).token
+}
+
 /// A session that no longer holds would stand in the way where no token is needed.
 async function forgetSession(): Promise<void> {
   await fetch(`${base}/session`, { method: 'DELETE', credentials: 'same-origin' }).catch(() => {})
@@ -29,6 +37,7 @@ async function forgetSession(): Promise<void> {
 
 export function LoginPage() {
   const [error, setError] = useState('')
+  const [byName, setByName] = useState(false)
   const [busy, setBusy] = useState(locked.value)
   const field = useRef<HTMLInputElement>(null)
   useEffect(() => {
@@ -37,10 +46,11 @@ export function LoginPage() {
   }, [])
   const submit = async (e: SubmitEvent) => {
     e.preventDefault()
-    const token = String(new FormData(e.currentTarget as HTMLFormElement).get('token') ?? '').trim()
+    const form = new FormData(e.currentTarget as HTMLFormElement)
+    const secret = String(form.get('token') ?? '')
     setBusy(true)
     try {
-      await logIn(token)
+      await logIn(byName ? await tokenOf(String(form.get('name')).trim(), secret) : secret.trim())
       await begin()
       go(location.hash, true)
     } catch (problem) {
@@ -53,8 +63,10 @@ export function LoginPage() {
       <h1>Sign in to Weir</h1>
       <p><b>Tenants:</b> enter a token of your FFS instance. The dashboard then shows only the data of that instance.</p>
       <p><b>Operators:</b> enter an admin token. A node that requires tokens writes the first one to the file <code>admin-token</code> in its data folder.</p>
+      <p><b>Users:</b> enter an API key, or <button type="button" class="as-link" onClick={() => setByName(true)}>use your password</button>.</p>
+      {byName && <label>User name <input type="text" name="name" autocomplete="username" required /></label>}
       <label>
-        Token
+        {byName ? 'Password' : 'Token'}
         <input ref={field} type="password" name="token" autocomplete="current-password" required />
       </label>
       {error && <p class="problem" role="alert">{error}</p>}

@@ -43,7 +43,7 @@ export function NewBucket() {
         <label>Size threshold
           <select onChange={(e) => setSize(Number(e.currentTarget.value))}>{sizes.map(([n, v]) => <option key={v} value={v}>{n}</option>)}</select>
         </label>
-        <label>Max contents <span class="quiet">0 uses the limit of 2,048</span>
+        <label>Max contents <span class="quiet">0 uses the limit of 16,384</span>
           <input type="number" min={0} value={limit} onInput={(e) => setLimit(Math.max(0, Number(e.currentTarget.value) || 0))} />
         </label>
         <label>Schedule

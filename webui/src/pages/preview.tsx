@@ -1,6 +1,6 @@
 // A look at a file without leaving the page. The node hands out what
 // strangers stored only as an attachment, so the page reads the bytes itself
-// and shows nothing but plain text and the pictures a browser decodes safely.
+// and shows nothing but plain text, and the pictures, videos and PDFs that a browser decodes safely.
 import { useEffect, useState } from 'preact/hooks'
 import { base, getBytes } from '../api/http'
 import { Dialog } from '../parts/dialog'
@@ -9,14 +9,20 @@ import { shown as asShown } from '../words/shown'
 
 const textLimit = 64 * 1024
 const pictureLimit = 16 * 1024 * 1024
+const pdfLimit = 64 * 1024 * 1024
 const pictures: Record<string, string> = {
   png: 'image/png', jpg: 'image/jpeg', jpeg: 'image/jpeg', gif: 'image/gif', webp: 'image/webp', avif: 'image/avif',
 }
 
-type Shown = { kind: 'text'; text: string } | { kind: 'picture'; url: string } | { kind: 'none'; why: string }
+type Shown = { kind: 'text'; text: string } | { kind: 'picture' | 'video' | 'pdf'; url: string } | { kind: 'none'; why: string }
 
 async function look(name: string, size: number, path: string): Promise<Shown> {
-  const mime = pictures[name.split('.').pop()?.toLowerCase() ?? '']
+  const extension = name.split('.').pop()?.toLowerCase() ?? ''
+  if (extension === 'mp4' || extension === 'webm') return { kind: 'video', url: base + path }
+  // The fixed type keeps a page that is named like a PDF from being shown as a page.
+  if (extension === 'pdf' && size <= pdfLimit)
+    return { kind: 'pdf', url: URL.createObjectURL(new Blob([await (await getBytes(path)).arrayBuffer()], { type: 'application/pdf' })) }
+  const mime = pictures[extension]
   if (mime && size <= pictureLimit) {
     const body = await (await getBytes(path)).arrayBuffer()
     return { kind: 'picture', url: URL.createObjectURL(new Blob([body], { type: mime })) }
@@ -33,7 +39,7 @@ export function Preview({ name, size, path }: { name: string; size: number; path
     let url = ''
     look(name, size, path)
       .then((s) => {
-        if (s.kind === 'picture') url = s.url
+        if (s.kind === 'picture' || s.kind === 'pdf') url = s.url
         setShown(s)
       })
       .catch((e) => setShown({ kind: 'none', why: (e as Error).message }))
@@ -47,6 +53,8 @@ export function Preview({ name, size, path }: { name: string; size: number; path
         {shown === null && <p class="waiting">Loading…</p>}
         {shown?.kind === 'text' && <pre tabIndex={0}>{shown.text}</pre>}
         {shown?.kind === 'picture' && <img src={shown.url} alt={name} />}
+        {shown?.kind === 'video' && <video src={shown.url} controls aria-label={name} />}
+        {shown?.kind === 'pdf' && <iframe src={shown.url} title={name} />}
         {shown?.kind === 'none' && <p>{shown.why}</p>}
       </div>
       <footer>

@@ -7,6 +7,7 @@ import { copy, say } from './toast'
 export const places: [letter: string, path: string, name: string][] = [
   ['o', '/', 'Overview'],
   ['f', '/files', 'Files'],
+  ['c', '/collections', 'Collections'],
   ['b', '/buckets', 'Buckets'],
   ['p', '/pieces', 'Pieces'],
   ['d', '/deals', 'Deals'],
@@ -14,6 +15,8 @@ export const places: [letter: string, path: string, name: string][] = [
   ['i', '/ffs', 'FFS'],
   ['s', '/peers', 'Peers'],
   ['l', '/cluster', 'Cluster'],
+  ['j', '/jobs', 'Jobs'],
+  ['a', '/access', 'Access'],
   ['e', '/events', 'Events'],
   ['n', '/node', 'Node'],
 ]

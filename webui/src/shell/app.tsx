@@ -37,6 +37,10 @@ const ProvidersPage = lazy(async () => (await import('../pages/filecoin')).Provi
 const PeersPage = lazy(async () => (await import('../pages/ipfs/peers')).PeersPage)
 const ClusterPage = lazy(async () => (await import('../pages/cluster/cluster')).ClusterPage)
 const ExplorerPage = lazy(async () => (await import('../pages/ipfs/explorer')).ExplorerPage)
+const CollectionsPage = lazy(async () => (await import('../pages/collections/collections')).CollectionsPage)
+const BrowserPage = lazy(async () => (await import('../pages/collections/browser')).BrowserPage)
+const JobsPage = lazy(async () => (await import('../pages/accounts/jobs')).JobsPage)
+const AccessPage = lazy(async () => (await import('../pages/accounts/access')).AccessPage)
 
 function Page() {
   const { parts } = route.value
@@ -46,6 +50,9 @@ function Page() {
     case 'files': return id ? <FolderPage key={id} id={id} path={rest} /> : <FilesPage />
     case 'contents': return id ? <ContentPage key={id} id={id} /> : <FilesPage />
     case 'buckets': return id ? <BucketPage key={id} id={id} /> : <BucketsPage />
+    case 'collections': return id ? <BrowserPage key={id} id={id} /> : <CollectionsPage />
+    case 'jobs': return <JobsPage />
+    case 'access': return <AccessPage tab={id ?? ''} />
     case 'pins': return <PinsPage />
     case 'peers': return <PeersPage />
     case 'cluster': return <ClusterPage />

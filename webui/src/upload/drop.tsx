@@ -8,7 +8,7 @@ import { say } from '../parts/toast'
 import { shown } from '../words/shown'
 import type { Target } from './deliver'
 import { busy, enqueue } from './jobs'
-import { parcelsOfDrop, parcelsOfFiles } from './walk'
+import { parcelsOfDrop, parcelsOfFiles, type Parcel } from './walk'
 
 const over = signal(false)
 let depth = 0
@@ -16,6 +16,8 @@ let depth = 0
 /// The bucket or instance that the shown page stands for, so that a drop on it lands there.
 const dropTarget = signal<Target>({})
 const targetName = signal('')
+/** Set while a folder of a collection is shown, which then takes the files. */
+export const dropFolder = signal<((parcels: Parcel[]) => void) | null>(null)
 
 /// For as long as the page is shown. A tenant's uploads are its own wherever they are dropped.
 export function useDropTarget(target: Target, name: string): void {
@@ -36,7 +38,9 @@ function onDrop(e: DragEvent): void {
   depth = 0
   over.value = false
   if (at.peek() !== null) return say('Files cannot be added while you are viewing a past revision.', true)
-  enqueue(parcelsOfDrop(e.dataTransfer!), dropTarget.peek())
+  const [parcels, folder] = [parcelsOfDrop(e.dataTransfer!), dropFolder.peek()]
+  if (folder) folder(parcels)
+  else enqueue(parcels, dropTarget.peek())
 }
 
 export function listenToDrops(): void {
@@ -59,7 +63,7 @@ export function DropVeil() {
   return (
     <div class="veil" aria-hidden="true">
       <p>{instance ? `Drop to stage for instance ${shown(targetName.value)}` : bucket ? `Drop to add to bucket ${shown(bucket)}` : 'Drop to add'}</p>
-      <p class="quiet">Each file or folder becomes one content.{(instance || tenant.value) && ' No deals are made until you push a storage config.'}</p>
+      <p class="quiet">{dropFolder.value ? 'The files go into this folder of the collection.' : 'Each file or folder becomes one content.'}{(instance || tenant.value) && ' No deals are made until you push a storage config.'}</p>
     </div>
   )
 }
@@ -69,7 +73,8 @@ export function choose(folder: boolean): void {
   field.type = 'file'
   field.multiple = true
   if (folder) field.webkitdirectory = true
-  field.addEventListener('change', () => enqueue(parcelsOfFiles([...(field.files ?? [])]), dropTarget.peek()))
+  const take = dropFolder.peek() ?? ((parcels: Parcel[]) => enqueue(parcels, dropTarget.peek()))
+  field.addEventListener('change', () => take(parcelsOfFiles([...(field.files ?? [])])))
   field.click()
 }
 

@@ -1,0 +1,127 @@
+// The file manager and the pages of users, keys and jobs, in Chromium against a real node. WEIR names the binary.
+import assert from 'node:assert/strict'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { after, before, test } from 'node:test'
+import { launch, open, shotPath } from './harness.mjs'
+import { deadline, RealNode } from './realnode.mjs'
+import { soon } from './soon.mjs'
+
+const node = new RealNode()
+const pdf = '%PDF-1.1\n1 0 obj<</Type/Catalog/Pages 2 0 R>>endobj\n2 0 obj<</Type/Pages/Kids[3 0 R]/Count 1>>endobj\n' +
+  '3 0 obj<</Type/Page/Parent 2 0 R/MediaBox[0 0 200 100]>>endobj\ntrailer<</Root 1 0 R>>'
+let browser
+
+before(async () => {
+  await node.start()
+  browser = await launch()
+})
+
+after(async () => {
+  await browser?.close()
+  await node.end()
+})
+
+async function visit(path) {
+  const opened = await open(browser, `${node.url}/#/${path}`)
+  const { page } = opened
+  const press = (name) => page.getByRole('button', { name, exact: true }).last().click()
+  const choose = async (row, action) => {
+    await press(`Actions for ${row}`)
+    await page.getByRole('menuitem', { name: action }).click()
+  }
+  const names = async () => (await page.locator('main td.name').allInnerTexts()).join(' ')
+  return { ...opened, press, choose, names }
+}
+
+test('files are uploaded, moved, renamed, found, previewed, shared and deleted', { timeout: 3 * deadline }, async () => {
+  const { page, context, faults, press, choose, names } = await visit('collections')
+  const folder = join(node.folder, 'survey')
+  mkdirSync(join(folder, 'plates'), { recursive: true })
+  for (const [name, data] of [['<b>notes.txt', 'Clear sky.'], ['plates/0001.fits', 'x'], ['report.pdf', pdf], ['clip.webm', 'x'], ['sky.png', await page.screenshot()]])
+    writeFileSync(join(folder, name), data)
+  node.cli('sync', folder, 'survey')
+  await page.getByRole('link', { name: 'survey' }).click()
+  await soon(names, 'plates <b>notes.txt clip.webm report.pdf sky.png')
+
+  for (const [name, shown] of [['sky.png', 'img'], ['report.pdf', 'iframe'], ['clip.webm', 'video']]) {
+    await press(name)
+    await page.waitForSelector(`.preview ${shown}`)
+    if (shown === 'iframe') { await page.waitForTimeout(4000); await page.screenshot({ path: shotPath('pdf') }) } // TEMP
+    await press('Close')
+  }
+  await page.getByLabel('Select <b>notes.txt').click()
+  await page.getByLabel('Select report.pdf').click({ modifiers: ['Shift'] })
+  await page.screenshot({ path: shotPath('collections-folder') })
+  await press('Move…')
+  await page.getByLabel('Folder').fill('docs')
+  await press('Move')
+  await soon(names, 'docs plates sky.png')
+  await choose('docs', 'Rename…')
+  await page.getByLabel('New name').fill('papers')
+  await press('Rename')
+  await page.getByRole('link', { name: 'papers' }).click()
+  await soon(names, '<b>notes.txt clip.webm report.pdf')
+  const [chooser] = await Promise.all([page.waitForEvent('filechooser'), press('Add files')])
+  await chooser.setFiles({ name: 'added.txt', mimeType: 'text/plain', buffer: Buffer.from('From the browser.') })
+  await press('New folder')
+  await page.getByLabel('Name', { exact: true }).fill('drafts')
+  await press('Create')
+  await soon(names, 'drafts <b>notes.txt added.txt clip.webm report.pdf')
+
+  await page.goto(`${node.url}/#/collections`)
+  await page.getByPlaceholder('Search all files').fill('ADDED')
+  await soon(names, 'survey/papers/added.txt')
+  await choose('added.txt', 'Share…')
+  await press('Create link')
+  const link = await page.locator('.secret').innerText()
+  assert.equal(await (await fetch(link)).text(), 'From the browser.')
+  await press('Done')
+  await choose('added.txt', 'Delete…')
+  await page.getByLabel('To confirm').fill('added.txt')
+  await press('Delete')
+  await page.waitForSelector('.empty:has-text("No path contains")')
+  assert.equal((await fetch(link)).status, 404)
+  assert.deepEqual(faults, [])
+  await context.close()
+})
+
+test('the operator runs a job and creates a user, who signs in and manages keys', { timeout: 3 * deadline }, async () => {
+  const { page, context, faults, press, choose } = await visit('jobs')
+  await press('New job')
+  await page.getByLabel('Name', { exact: true }).fill('nightly')
+  await page.getByLabel('Kind').selectOption('check')
+  await page.getByLabel('Run every').fill('1d')
+  await press('Save')
+  await choose('nightly', 'Run now')
+  await page.waitForSelector('tr:has-text("nightly"):has-text("Verified")')
+  await page.screenshot({ path: shotPath('jobs') })
+
+  await page.goto(`${node.url}/#/access`)
+  await press('New user')
+  await page.getByLabel('Name', { exact: true }).fill('alice')
+  await page.getByLabel('Password').fill('correct horse')
+  await page.getByLabel('Quota').fill('1GiB')
+  await press('Create')
+  await press('Done')
+  await page.waitForSelector('tr:has-text("alice"):has-text("1 GiB")')
+  await page.screenshot({ path: shotPath('users') })
+
+  await page.goto(`${node.url}/#/signin`)
+  await press('use your password')
+  await page.getByLabel('User name').fill('alice')
+  await page.getByLabel('Password').fill('correct horse')
+  await Promise.all([page.waitForEvent('load'), press('Sign in')])
+  await page.goto(`${node.url}/#/access`)
+  await page.waitForSelector('tr:has-text("first key")')
+  await page.getByRole('link', { name: 'S3 keys' }).click()
+  await press('New S3 key')
+  await press('Create')
+  assert.match(await page.locator('.secret').innerText(), /^AWS_ACCESS_KEY_ID=\w+/)
+  await press('Done')
+  await press('Revoke…')
+  await press('Revoke')
+  await page.waitForSelector('.empty:has-text("No S3 keys")')
+  assert.deepEqual(faults, [])
+  await context.close()
+})

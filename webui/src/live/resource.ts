@@ -1,0 +1,19 @@
+// A response that is loaded again after events of one group, such as `entry` or `queue`.
+import { useEffect, useRef } from 'preact/hooks'
+import type { Params } from '../api/http'
+import { onTransaction } from './feed'
+import { useRecord } from './record'
+import { throttle } from './throttle'
+
+export interface Items<T> { items: T[]; next?: string | null }
+
+export function useResource<T>(path: string, groups: string[], params: Params = {}) {
+  const loaded = useRecord<T>({ path, params, concerns: () => false })
+  const reload = useRef(loaded.reload)
+  reload.current = loaded.reload
+  useEffect(() => {
+    const soon = throttle(250, () => reload.current())
+    return onTransaction((t) => t.events.some((e) => groups.includes(e.kind.split('.')[0])) && soon())
+  }, [groups.join()])
+  return loaded
+}

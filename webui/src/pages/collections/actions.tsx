@@ -1,0 +1,87 @@
+// The dialogs that change entries of a collection.
+import type { Collection, CreatedShare } from '../../api/generated'
+import { address, base, getNow, send } from '../../api/http'
+import type { Items } from '../../live/resource'
+import { Confirm } from '../../parts/confirm'
+import { ask } from '../../parts/dialog'
+import { Field, FormDialog, Select } from '../../parts/formdialog'
+import { SecretShown } from '../../parts/secret'
+import { plural } from '../../words/amounts'
+import { weir } from '../../words/shell'
+import { shown } from '../../words/shown'
+import type { Located } from './entries'
+
+const withoutSlash = (e: Located) => (e.type === 'folder' ? e.path.slice(0, -1) : e.path)
+const folderOf = (e: Located) => withoutSlash(e).replace(/[^/]*$/, '')
+export const nameOf = (e: Located) => withoutSlash(e).slice(folderOf(e).length) || '/'
+const titleOf = (entries: Located[]) => (entries.length === 1 ? shown(nameOf(entries[0])) : plural(entries.length, 'item'))
+
+function move(e: Located, to: string, into = e.parent.id): Promise<unknown> {
+  return send('POST', `/collections/${e.parent.id}/move`, { from: e.path, to, into, recursive: e.type === 'folder' })
+}
+
+export function askRename(entry: Located): void {
+  ask(
+    <FormDialog title={`Rename ${titleOf([entry])}`} verb="Rename" run={async ({ name }) => void (await move(entry, folderOf(entry) + name))}>
+      <Field label="New name" name="name" value={nameOf(entry)} required />
+    </FormDialog>,
+  )
+}
+
+export async function askMove(entries: Located[]): Promise<void> {
+  const { parent } = entries[0]
+  const all = await getNow<Items<Collection>>('/collections', { owner: parent.owner, limit: 1000 }).catch(() => ({ items: [] }))
+  const targets = [parent, ...all.items.filter((c) => c.id !== parent.id)]
+  const moved = new Set<Located>() // a second try after an error continues with the others
+  const run = async ({ into, folder = '' }: Record<string, string>) => {
+    const prefix = folder.replace(/^\/+|\/+$/g, '')
+    for (const e of entries.filter((each) => !moved.has(each))) {
+      await move(e, (prefix && prefix + '/') + nameOf(e), into)
+      moved.add(e)
+    }
+  }
+  ask(
+    <FormDialog title={`Move ${titleOf(entries)}`} verb="Move" run={run}>
+      <Field label="Folder" name="folder" value={folderOf(entries[0])} hint="The top of the collection" />
+      <Select label="Collection" name="into" options={targets.map((c) => [c.id, c.name])} />
+      <p class="quiet">A folder that does not exist is created. Moving changes no CID and no deal.</p>
+    </FormDialog>,
+  )
+}
+
+export function askDelete(entries: Located[]): void {
+  const [first] = entries
+  const deleted = new Set<Located>()
+  const run = async () => {
+    for (const e of entries.filter((each) => !deleted.has(each))) {
+      await send('DELETE', address(`/collections/${e.parent.id}/entries`, { path: e.path, recursive: e.type === 'folder' }).slice(base.length))
+      deleted.add(e)
+    }
+  }
+  ask(
+    <Confirm
+      title={`Delete ${titleOf(entries)}?`}
+      lost={['The selected files, and all files in the selected folders. Their deals are not renewed.']}
+      kept={['Contents that were linked into the collection, and files that another path shares.', 'Copies with providers, until their deals end.']}
+      name={entries.length === 1 ? nameOf(first) : 'delete'}
+      verb="Delete"
+      command={weir('collection rm', [first.parent.name, first.path], { recursive: first.type === 'folder' })}
+      run={run}
+      done={`Deleted ${titleOf(entries)}.`}
+    />,
+  )
+}
+
+export function askShare(entry: Located): void {
+  const run = async ({ expires }: Record<string, string>) => {
+    const made = await send<CreatedShare>('POST', `/collections/${entry.parent.id}/shares`, { path: entry.path, expires })
+    const why = 'Anyone who has it can download this file until it expires. You can revoke it on the Access page.'
+    return () => ask(<SecretShown title={`Link to ${titleOf([entry])}`} what="link" text={location.origin + made.url} why={why} />)
+  }
+  ask(
+    <FormDialog title={`Share ${titleOf([entry])}`} verb="Create link" run={run}>
+      <Select label="The link expires after" name="expires" options={[['7d', '7 days'], ['1h', '1 hour'], ['1d', '1 day'], ['30d', '30 days'], ['365d', '1 year']]} />
+      <p class="quiet">The link does not reveal the file's CID, and the file stays private on IPFS.</p>
+    </FormDialog>,
+  )
+}

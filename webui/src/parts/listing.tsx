@@ -1,0 +1,42 @@
+// One page of a list as a plain table, with its loading, error and empty states.
+import type { ComponentChildren, VNode } from 'preact'
+import type { Loaded } from '../live/record'
+import type { Items } from '../live/resource'
+import { setQuery, route } from '../routes'
+import { Trouble, Waiting } from './trouble'
+
+/** The class `wide` hides a column on a narrow screen. */
+export type ListingColumn<T> = [head: ComponentChildren, cell: (item: T) => ComponentChildren, classes?: string]
+
+export interface ListingProps<T> {
+  label: string
+  loaded: Loaded<Items<T>>
+  columns: ListingColumn<T>[]
+  keyOf: (item: T) => string
+  empty: VNode
+}
+
+export function Listing<T>({ label, loaded, columns, keyOf, empty }: ListingProps<T>) {
+  if (loaded.error) return <Trouble error={loaded.error} />
+  if (!loaded.value) return <Waiting />
+  const { items, next } = loaded.value
+  const later = route.value.query.has('after')
+  return (
+    <>
+      {items.length === 0 ? empty : (
+        <table class="small listing" aria-label={label}>
+          <thead><tr>{columns.map(([head, , classes], i) => <th key={i} class={classes}>{head}</th>)}</tr></thead>
+          <tbody>
+            {items.map((item) => <tr key={keyOf(item)}>{columns.map(([, cell, classes], i) => <td key={i} class={classes}>{cell(item)}</td>)}</tr>)}
+          </tbody>
+        </table>
+      )}
+      {(next || later) && (
+        <p class="row pager">
+          {later && <button type="button" onClick={() => setQuery('after', '')}>First page</button>}
+          {next && <button type="button" onClick={() => setQuery('after', next)}>Next page</button>}
+        </p>
+      )}
+    </>
+  )
+}
