@@ -2,6 +2,7 @@
 
 #include "adapters/devnet/chain/miner_params.hpp"
 #include "adapters/devnet/chain/registry.hpp"
+#include "adapters/devnet/market_services.hpp"
 #include "adapters/http/guard.hpp"
 #include "messages/support/log.hpp"
 #include "storage/filecoin/address_text.hpp"
@@ -59,6 +60,7 @@ status core::listen() {
   rpc->add_routes(routes);
   add_control(routes);
   ipni.add_routes(routes);
+  add_market_services(*this, routes);
   auto port_file = opts.folder / "port";
   std::uint16_t remembered = 0;
   if (auto text = read_small_file(port_file); text && opts.port == 0)

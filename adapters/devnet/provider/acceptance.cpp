@@ -118,7 +118,7 @@ std::string refusal(const filecoin::mk12::deal_params& p, const chain_facts& fac
     return "failed validation: " + why;
   if (!b.refuse.empty())
     return b.refuse;
-  return wrong_transfer(p);
+  return p.offline && b.offline_deals ? std::string{} : wrong_transfer(p);
 }
 
 result<transfer_source> parse_transfer(bytes_view params) {

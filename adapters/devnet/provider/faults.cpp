@@ -25,6 +25,7 @@ const std::map<std::string, member, std::less<>>& keys() {
       {"short-retrieval", &behaviour::short_retrieval},
       {"retrieval", &behaviour::retrieval},
       {"offline", &behaviour::offline},
+      {"offline-deals", &behaviour::offline_deals},
       {"lose-answer", &behaviour::lose_answer},
       {"answer", &behaviour::answer},
       {"slash-at", &behaviour::slash_at},

@@ -39,6 +39,7 @@ struct behaviour {
   bool hide_reasons = false;        ///< refuses a price or size without saying why, as Curio does
   std::uint64_t download_tries = 0; ///< then it silently gives the piece up, as Curio does; 0: it never does
   bool boost = false;               ///< takes deals over libp2p only, as Boost does
+  bool offline_deals = false;       ///< accepts deals whose data is imported by hand
 };
 
 /// Sets one key, as listed by `behaviour_keys`. An empty value or "off" ends

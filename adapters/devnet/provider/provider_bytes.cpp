@@ -135,7 +135,9 @@ void provider::checked(const uuid& id, status s) {
   if (s && now().wrong_commp)
     s = fail(errc::corrupt, "commp mismatch: expected " + d->proposal().piece.text() + ", got a different commP");
   if (!s && s.error().code != errc::corrupt)
-    return; // the file went meanwhile: the next wake starts over
+    return;                  // the file went meanwhile: the next wake starts over
+  if (std::error_code ec; s) // the piece is served with its zeros, also if the data ended with the CAR
+    std::filesystem::resize_file(piece_path(d->proposal().piece), unpadded_size_of(d->proposal().padded_size), ec);
   if (s)
     move(*d, deal_step::verified);
   else

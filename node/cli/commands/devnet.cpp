@@ -49,7 +49,7 @@ std::vector<command> devnet_commands() {
       {"devnet set PROVIDER key=value…",
        "Change the settings of a devnet provider. Switches (on or off): boost, offline, hang, faulty, unsealed, "
        "never-publish, never-seal, wrong-commp, lose-answer, disconnect, hide-reasons, corrupt-retrieval, "
-       "short-retrieval. "
+       "short-retrieval, offline-deals. "
        "Numbers: price and verified-price (attoFIL per GiB and epoch), min-piece and max-piece (bytes), slash-at "
        "(epoch), slow (ms), download-tries. "
        "Text: refuse (a reason), operator (a name), answer and retrieval (normal, garbage or flood).",
@@ -63,6 +63,9 @@ std::vector<command> devnet_commands() {
                    {"peer", "ID", "the provider's peer id"},
                    control})
           .with_summary("Register an external provider with the devnet."),
+      api_command("devnet import PROVIDER CID PATH", "POST /devnet/providers/{id}/import piece path",
+                  "f01000 baga… /mnt/disk/bafy….car", as_line("{0} has the data of {1}"), {control})
+          .with_summary("Give a provider the CAR of an offline deal: its piece CID and its absolute path."),
       api_command("devnet fund ADDRESS AMOUNT", "POST /devnet/fund", "t1… 10FIL", as_line("{0} received {1}"),
                   {control})
           .with_summary("Send test FIL to an address."),
