@@ -1,6 +1,7 @@
 #include "actors/datasets/car_files.hpp"
 
 #include "storage/car/car_header.hpp"
+#include "storage/datasets/remote_source.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/pieces/piece_file.hpp"
 #include "storage/support/file.hpp"
@@ -21,6 +22,19 @@ std::filesystem::path pieces_folder(const piece_shelf& shelf) {
 
 } // namespace
 
+result<std::shared_ptr<remote_source>> open_remote_source(const dataset_backends* backends, const std::string& path) {
+  if (!is_remote_source(path))
+    return std::shared_ptr<remote_source>{};
+  if (backends == nullptr || !backends->open_source)
+    return fail(errc::precondition, "An S3 source needs `url` in [dataset_s3] of the node's configuration.", path);
+  return backends->open_source(path);
+}
+
+stored_car describe_car(const built_car& car, std::uint64_t min_piece) {
+  const auto size = std::max(car.commp.padded_size, min_piece);
+  return {car.root, piece_cid_v1(extended_to(car.commp, size).root), size, car.size, car.blocks};
+}
+
 std::filesystem::path unfinished_car_path(const piece_shelf& shelf) {
   return pieces_folder(shelf) / (std::string{unfinished_car_prefix} + make_uuid() + ".part");
 }
@@ -34,12 +48,11 @@ void remove_unfinished_cars(const piece_shelf& shelf) {
 
 result<stored_car> store_car(piece_shelf& shelf, const std::filesystem::path& file, const built_car& car,
                              std::uint64_t min_piece) {
-  const auto size = std::max(car.commp.padded_size, min_piece);
-  stored_car made{car.root, piece_cid_v1(extended_to(car.commp, size).root), size, car.size, car.blocks};
+  auto made = describe_car(car, min_piece);
   made.claim = shelf.claim(made.piece);
   const auto name = [&]() -> status {
     WEIR_TRY(const auto fd, open_descriptor(file, O_WRONLY));
-    WEIR_CHECK(cut_file(fd.get(), unpadded_size_of(size), file));
+    WEIR_CHECK(cut_file(fd.get(), unpadded_size_of(made.piece_size), file));
     WEIR_CHECK(sync_file(fd.get(), file));
     return name_piece_file(file, shelf.path_of(made.piece));
   };

@@ -2,17 +2,24 @@
 // Puts the CARs of data sets into the folder of pieces, where the piece host, eviction and repair find them.
 #include "actors/datasets/dataset_contents.hpp"
 #include "actors/pieces/shelf.hpp"
+#include "messages/actors/dataset_backends.hpp"
 #include "storage/import/car_builder.hpp"
 
 namespace weir::datasets {
+
+/// Null for a local folder. errc::precondition if the node has no S3 endpoint.
+result<std::shared_ptr<remote_source>> open_remote_source(const dataset_backends* backends, const std::string& path);
+
+/// The piece is the smallest that holds the CAR and has `min_piece` bytes.
+stored_car describe_car(const built_car& car, std::uint64_t min_piece);
 
 /// A new name to write a CAR under.
 std::filesystem::path unfinished_car_path(const piece_shelf& shelf);
 /// Deletes the CARs that an earlier process was writing.
 void remove_unfinished_cars(const piece_shelf& shelf);
 
-/// Extends the file with a hole to the size of its piece, and gives it the piece's name. The piece is the smallest that
-/// holds the CAR and has `min_piece` bytes. After an error the file is deleted.
+/// Extends the file with a hole to the size of its piece, and gives it the piece's name. After an error the file is
+/// deleted.
 result<stored_car> store_car(piece_shelf& shelf, const std::filesystem::path& file, const built_car& car,
                              std::uint64_t min_piece);
 

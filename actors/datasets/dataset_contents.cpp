@@ -2,6 +2,7 @@
 
 #include "actors/deals/rollup_rules.hpp"
 #include "actors/pieces/repacker.hpp"
+#include "actors/replication/replications.hpp"
 #include "storage/hash/digest.hpp"
 
 #include <algorithm>
@@ -65,10 +66,18 @@ status add_content(const records::reader& state, content made, const dataset_con
     p.payload_size = car.car_size;
     p.root = car.root;
     p.copies = 0;
+    p.local = made.local;
     p.segments = p.contents = 1;
     p.created_at = made.created_at;
     p.created = made.created;
-    WEIR_CHECK(record_piece(state, p, t));
+    WEIR_TRY(const auto known, state.find<piece>(p.cid));
+    WEIR_TRY(const auto in_use, piece_in_use(state, p.cid));
+    // The request for a single deal only claims what its piece is. A later CAR or claim replaces a wrong one.
+    if (known && !known->value.local && (!in_use || made.local) && known->value.copies == 0)
+      t.update(*known, p).say(event_kind::piece_built, p.cid.text(), {},
+                              {fact("bucket", p.bucket), fact("again", true)});
+    else
+      WEIR_CHECK(record_piece(state, p, t));
     WEIR_TRY(const auto placed, state.find<placement>({made.id, i}));
     t.put(placement{made.id, i, count, car.piece, 0, 0, car.car_size, car.root}, placed ? &placed->value : nullptr);
   }

@@ -1,5 +1,6 @@
 #include "actors/datasets/dataset_reader.hpp"
 
+#include "actors/datasets/car_supplier.hpp"
 #include "actors/pieces/shelf.hpp"
 #include "actors/retrieval/sources.hpp"
 #include "actors/support/prepare.hpp"
@@ -30,7 +31,7 @@ struct reader_state {
   void read(const read_ptr& r, chunk_promise answer) {
     if (r->local_failed || !r->only_provider.empty())
       return fetch(r, answer);
-    auto data = read_local(*r);
+    auto data = read_local(*r, piece_path(parts.pieces, r->piece));
     if (data)
       return deliver(r, *std::move(data), answer);
     r->local_failed = true;
@@ -48,8 +49,24 @@ struct reader_state {
     answer.deliver(chunk{std::make_shared<bytes>(std::move(data))});
   }
 
-  result<bytes> read_local(const part_read& r) {
-    const auto path = piece_path(parts.pieces, r.piece);
+  /// The supplier keeps the last two CARs, so the following ranges cost no second generation.
+  void read_supplied(const read_ptr& r, chunk_promise answer) {
+    self->request(parts.supplier, supply_timeout, supply_car{r->piece})
+        .then(
+            [this, r, answer](const supplied_car& car) mutable {
+              if (auto data = read_local(*r, car.path))
+                deliver(r, *std::move(data), answer);
+              else if (data.error().code == errc::not_found) // other CARs have displaced it
+                read_supplied(r, answer);
+              else
+                answer.deliver(to_caf(data.error()));
+            },
+            [answer](const caf::error& e) mutable {
+              answer.deliver(to_caf(fail(errc::unreachable, from_caf(e).message)));
+            });
+  }
+
+  result<bytes> read_local(const part_read& r, const std::filesystem::path& path) {
     const auto range = r.reader->wanted();
     WEIR_TRY(const auto file, open_descriptor(path, O_RDONLY));
     buffer.resize(range.length);
@@ -75,6 +92,8 @@ struct reader_state {
 
   void fetch(const read_ptr& r, chunk_promise answer) {
     const auto from = next_provider(*r);
+    if (!from && parts.supplier && r->only_provider.empty() && has_car_source(*d.look(), r->piece))
+      return read_supplied(r, answer);
     if (!from) {
       answer.deliver(to_caf(from.error()));
       return;

@@ -8,6 +8,7 @@
 #include "actors/support/domain.hpp"
 #include "messages/actors/datasets.hpp"
 #include "messages/actors/fetch.hpp"
+#include "messages/actors/replication.hpp"
 
 #include <filesystem>
 
@@ -15,7 +16,8 @@ namespace weir {
 
 struct dataset_reader_parts {
   std::filesystem::path pieces, lists;
-  fetcher_actor fetcher; ///< null in a node without a network
+  fetcher_actor fetcher;         ///< null in a node without a network
+  car_supplier_actor supplier{}; ///< for a CAR that is neither here nor with a provider; may be null
 };
 
 dataset_reader_actor spawn_dataset_reader(caf::actor_system& system, domain d, dataset_reader_parts parts);

@@ -247,9 +247,11 @@ service_actor::behavior_type run_service(self_of<service_actor, service_state> s
 } // namespace datasets::service
 
 preparation_actor spawn_preparation_service(caf::actor_system& system, domain d, std::shared_ptr<piece_shelf> shelf,
-                                            std::filesystem::path folder, std::size_t workers) {
-  return system.spawn(datasets::service::run_service,
-                      datasets::task_environment{std::move(d), std::move(shelf), std::move(folder)}, workers);
+                                            std::filesystem::path folder, std::size_t workers,
+                                            std::shared_ptr<const dataset_backends> backends) {
+  return system.spawn(
+      datasets::service::run_service,
+      datasets::task_environment{std::move(d), std::move(shelf), std::move(folder), std::move(backends)}, workers);
 }
 
 } // namespace weir

@@ -8,12 +8,14 @@
 // of a worker that dies, up to three times.
 #include "actors/pieces/shelf.hpp"
 #include "actors/support/domain.hpp"
+#include "messages/actors/dataset_backends.hpp"
 #include "messages/actors/datasets.hpp"
 
 namespace weir {
 
 /// `folder` is where the file lists are kept.
 preparation_actor spawn_preparation_service(caf::actor_system& system, domain d, std::shared_ptr<piece_shelf> shelf,
-                                            std::filesystem::path folder, std::size_t workers);
+                                            std::filesystem::path folder, std::size_t workers,
+                                            std::shared_ptr<const dataset_backends> backends);
 
 } // namespace weir

@@ -2,6 +2,7 @@
 
 #include "actors/datasets/car_files.hpp"
 #include "actors/datasets/dataset_records.hpp"
+#include "actors/replication/tables.hpp"
 #include "storage/datasets/car_generator.hpp"
 #include "storage/datasets/index_writer.hpp"
 #include "storage/support/crash_point.hpp"
@@ -94,8 +95,10 @@ status task_runner::open_scanner() {
   WEIR_CHECK(make_folder(env_.folder, 0700));
   WEIR_CHECK(make_folder(lists_, 0700));
   WEIR_TRY(auto earlier, generated_cars(set_.scan));
-  WEIR_TRY(open.scanner, scanner::open({set_.path, lists_, set_.min_size, set_.max_size, set_.skip_unreadable},
-                                       {set_.cursor_path, set_.cursor_offset, set_.cursor_ctime}, std::move(earlier)));
+  WEIR_TRY(auto remote, open_remote_source(env_.backends.get(), set_.path));
+  WEIR_TRY(open.scanner,
+           scanner::open({set_.path, lists_, set_.min_size, set_.max_size, set_.skip_unreadable, std::move(remote)},
+                         {set_.cursor_path, set_.cursor_offset, set_.cursor_ctime}, std::move(earlier)));
   return {};
 }
 
@@ -176,13 +179,21 @@ result<build_transaction> task_runner::generate() {
     return check();
   };
   const auto file = unfinished_car_path(*env_.shelf);
-  WEIR_TRY(auto output, generate_car(task_.planned.plan, file, {set_.path, lists_, set_.skip_unreadable, progress}));
-  WEIR_TRY(auto car, store_car(*env_.shelf, file, output.car, min_piece()));
+  WEIR_TRY(const auto publication, env_.d.look()->find<dataset_publication>(set_.id));
+  const bool keep = !publication || !publication->value.no_store;
+  WEIR_TRY(const auto remote, open_remote_source(env_.backends.get(), set_.path));
+  WEIR_TRY(auto output,
+           generate_car(task_.planned.plan, file, {set_.path, lists_, set_.skip_unreadable, progress, remote}));
+  if (!keep)
+    WEIR_CHECK(remove_file(file));
+  WEIR_TRY(auto car,
+           keep ? store_car(*env_.shelf, file, output.car, min_piece()) : describe_car(output.car, min_piece()));
   if (car.piece_size > set_.deal_size)
     return fail(errc::too_large, "A CAR exceeds the deal size. Prepare the data set with a smaller `maxSize`.");
   auto done = task_.planned;
   auto made = new_content(set_, car.piece, std::to_string(done.index) + ".car", env_.d);
   made.cid = done.root = car.root;
+  made.local = keep;
   made.size = done.bytes;
   made.files = done.files;
   made.dag_size = done.car_size = car.car_size;

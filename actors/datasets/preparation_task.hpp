@@ -3,6 +3,7 @@
 // them count. A step that is cancelled or killed before that transaction is committed is simply run again.
 #include "actors/pieces/shelf.hpp"
 #include "actors/support/domain.hpp"
+#include "messages/actors/dataset_backends.hpp"
 #include "messages/actors/datasets.hpp"
 #include "storage/datasets/scanner.hpp"
 
@@ -32,7 +33,8 @@ struct preparation_task {
 struct task_environment {
   domain d;
   std::shared_ptr<piece_shelf> shelf;
-  std::filesystem::path folder; ///< has one folder of file lists for each data set
+  std::filesystem::path folder;                       ///< has one folder of file lists for each data set
+  std::shared_ptr<const dataset_backends> backends{}; ///< may be null
 };
 
 /// Blocks until the step is done. errc::cancelled within milliseconds of `task.cancelled`.

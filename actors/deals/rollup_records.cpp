@@ -1,8 +1,10 @@
 // The transaction that moves a piece and its contents along their life lines.
+#include "actors/datasets/car_supplier.hpp"
 #include "actors/deals/deal_records.hpp"
 #include "actors/deals/rollup.hpp"
 #include "actors/deals/rollup_rules.hpp"
 #include "actors/pieces/old_place.hpp"
+#include "actors/replication/replications.hpp"
 #include "messages/types/ffs.hpp"
 
 namespace weir {
@@ -96,11 +98,17 @@ struct rolling {
     made.say(kind, after.cid.text(), {}, {fact("active", t.active), fact("copies", after.copies)});
   }
 
+  /// A replicated CAR that was never here is lost only if its deals have ended and it has no source.
+  bool is_elsewhere(const content& c, const cid& piece_id) const {
+    return !datasets::replication_of(c.terms.round).empty()
+           && (c.state != content_state::degraded || datasets::has_car_source(state, piece_id));
+  }
+
   /// Deals that its instance did not want renewed were the last copy: nobody else would say so.
   problem loss(const content& c, const piece& p, std::span<const deal_tally> parts) const {
     bool held = c.state != content_state::degraded || c.local || p.local
                 || std::all_of(parts.begin(), parts.end(), [](auto& t) { return t.published + t.written_off > 0; });
-    if (held)
+    if (held || is_elsewhere(c, p.cid))
       return {};
     auto entry = state.find<ffs::cid_entry>({ffs::instance_of(c.owner), c.cid});
     if (!entry || (*entry && (*entry)->value.hot.enabled))
@@ -124,7 +132,7 @@ struct rolling {
     bool missing = false;
     for (auto& at : places.readable()) {
       WEIR_TRY(bool held, has_copy(at.piece));
-      missing = missing || !held;
+      missing = missing || (!held && !is_elsewhere(c, at.piece));
     }
     if (missing && places.old) {
       WEIR_TRY(bool held, has_copy(places.old->piece));

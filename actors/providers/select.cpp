@@ -2,6 +2,7 @@
 
 #include "actors/deals/maker/plan.hpp"
 #include "actors/providers/provider_rules.hpp"
+#include "actors/replication/replications.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <algorithm>
@@ -73,6 +74,8 @@ struct screening {
   /// What the owner wishes, or the scheduler that works for it.
   rejection look_at_terms(const provider& p) const {
     auto& terms = wanted.terms;
+    if (!terms.only.empty() && !listed(terms.only, p.id) && !datasets::replication_of(terms.round).empty())
+      return no(p, errc::forbidden, "The provider does not meet the replication's criteria.");
     if (!terms.only.empty() && !listed(terms.only, p.id))
       return no(p, errc::forbidden,
                 terms.own ? "The provider is not on the scheduler's list of allowed providers."

@@ -58,7 +58,10 @@ result<bytes> encode_parcel(const proposal_parcel& parcel) {
   http_transfer from{parcel.transfer_url, {}};
   if (!parcel.transfer_token.empty())
     from.fields.emplace("Authorization", "Bearer " + parcel.transfer_token);
-  m.data = {parcel.transfer_size, "http", encode_http_transfer(from), {}};
+  if (!parcel.offline)
+    m.data = {parcel.transfer_size, "http", encode_http_transfer(from), {}};
+  m.offline = parcel.offline;
+  m.skip_announce = parcel.skip_announce;
   m.payload_root = parcel.payload_root;
   m.remove_unsealed = !parcel.record.keep_unsealed;
   return encode(m);

@@ -33,6 +33,8 @@ struct proposal_parcel {
   std::string transfer_url;        ///< of the piece host
   std::string transfer_token;      ///< sent by the provider as a bearer token
   std::uint64_t transfer_size = 0; ///< bytes that it downloads
+  bool offline = false;            ///< the provider gets the data in another way, and nothing is downloaded
+  bool skip_announce = false;      ///< the provider does not announce the blocks to IPNI
 };
 
 /// What the provider answered to a proposal that did arrive.

@@ -1,7 +1,10 @@
 #include "storage/datasets/car_generator.hpp"
 
+#include "messages/types/ids.hpp"
 #include "storage/datasets/car_layout.hpp"
 #include "storage/import/file_intake.hpp"
+
+#include <fcntl.h>
 
 namespace weir::datasets {
 
@@ -78,9 +81,30 @@ private:
     return {};
   }
 
+  /// Returns a file without a name that has only the entry's part.
+  result<file_descriptor> download(list_entry entry, struct stat& info) {
+    if (!staging_) {
+      const auto path = options_.lists / ("staging-" + make_uuid());
+      WEIR_TRY(staging_, open_descriptor(path, O_RDWR | O_CREAT | O_EXCL, 0600));
+      WEIR_CHECK(remove_file(path));
+    }
+    if (std::exchange(staged_, 0) > 0)
+      WEIR_CHECK(cut_file(staging_.get(), 0, options_.lists));
+    set_direct(staging_.get(), false); // the importer turns it on for large files
+    entry.ctime = options_.any_version ? 0 : entry.ctime;
+    WEIR_CHECK(options_.remote->read(entry, [this](bytes_view data) -> status {
+      WEIR_CHECK(write_all_at(staging_.get(), data, std::exchange(staged_, staged_ + data.size()), options_.lists));
+      return report_progress();
+    }));
+    file_descriptor copy{::fcntl(staging_.get(), F_DUPFD_CLOEXEC, 0)};
+    if (!copy || ::fstat(copy.get(), &info) < 0)
+      return os_error(errno, "The downloaded object could not be read", options_.lists);
+    return copy;
+  }
+
   status add_file(list_entry entry) {
     struct stat info {};
-    const auto file = source_.open_file(entry, info);
+    const auto file = options_.remote ? download(entry, info) : source_.open_file(entry, info, options_.any_version);
     if (!file && options_.skip_unreadable && is_skippable(file.error())) {
       skipped.add(entry.path, file.error());
       return {};
@@ -88,7 +112,7 @@ private:
     WEIR_CHECK(file ? move_to(entry.path) : file.error());
     if (in_progress_.empty())
       next_offset_ = car_.size();
-    const auto path = source_.root() + "/" + entry.path;
+    const auto path = options_.source + "/" + entry.path;
     const auto offset = entry.offset, length = entry.length;
     const source_file input{file->get(), path, info};
     in_progress_.push_back(std::move(entry));
@@ -126,6 +150,8 @@ private:
 
 const generation_options& options_;
 source_folder source_;
+file_descriptor staging_;
+std::uint64_t staged_ = 0;
 car_builder& car_;
 list_writer& manifest_;
 leaves_first_sink sink_;
@@ -143,7 +169,7 @@ std::uint64_t bytes_read_ = 0;
 result<generated_car> generate_car(const cid& plan, const std::filesystem::path& output,
                                    const generation_options& options) {
   WEIR_TRY(auto entries, list_reader::open(options.lists, plan));
-  WEIR_TRY(auto source, source_folder::open(options.source));
+  WEIR_TRY(auto source, options.remote ? source_folder{} : source_folder::open(options.source));
   WEIR_TRY(const auto manifest, list_writer::create(options.lists));
   WEIR_TRY(const auto car, car_builder::create(output, cid::v1(codec::dag_pb, hash_code::sha2_256, sha256_digest{})));
   car_generator generator{options, std::move(source), *car, *manifest};

@@ -12,6 +12,8 @@ struct generation_options {
   bool skip_unreadable = false; ///< leaves out files that are gone, unreadable or changed when they are opened
   /// Is called after every few MiB with the bytes read so far. Its error stops the generation.
   std::function<status(std::uint64_t bytes)> progress{};
+  std::shared_ptr<remote_source> remote{}; ///< is read instead of the folder `source`, through a temporary file
+  bool any_version = false;                ///< only the sizes of the files must be those of the plan
 };
 
 struct generated_car {

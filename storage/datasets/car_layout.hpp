@@ -27,4 +27,10 @@ inline std::uint64_t leaf_frames_size(std::uint64_t length) {
   return full * frame_size(leaf_size) + frame_size(length - full * leaf_size);
 }
 
+/// Providers refuse a download that would fit a smaller piece, so a CAR of at most half its piece is sent with zeros.
+inline std::uint64_t download_size(std::uint64_t car_size, std::uint64_t piece_size) {
+  const auto capacity = piece_size / 128 * 127;
+  return car_size > capacity / 2 ? car_size : capacity;
+}
+
 } // namespace weir::datasets

@@ -24,13 +24,17 @@ void skip_report::add(std::string_view path, const error& why) {
     named.push_back({printable_path(path).substr(0, 1024), why.message});
 }
 
-scanner::scanner(scan_options options, scan_cursor from, folder_walk walk, catalog known)
-    : options_{std::move(options)}, from_{std::move(from)}, walk_{std::move(walk)}, known_{std::move(known)} {}
+scanner::scanner(scan_options options, scan_cursor from, catalog known)
+    : options_{std::move(options)}, from_{std::move(from)}, known_{std::move(known)} {}
 
 result<scanner> scanner::open(scan_options options, scan_cursor from, std::vector<catalog_car> earlier) {
-  WEIR_TRY(auto walk, folder_walk::open(options.source, from.path));
   WEIR_TRY(auto known, catalog::open(options.lists, std::move(earlier)));
-  scanner made{std::move(options), std::move(from), std::move(walk), std::move(known)};
+  scanner made{std::move(options), std::move(from), std::move(known)};
+  if (made.options_.remote) {
+    made.remote_walk_.emplace(made.options_.remote, made.from_.path);
+  } else {
+    WEIR_TRY(made.walk_, folder_walk::open(made.options_.source, made.from_.path));
+  }
   WEIR_TRY(made.known_item_, made.known_.next());
   return made;
 }
@@ -63,9 +67,9 @@ void scanner::queue_missing(list_entry entry) {
 status scanner::find_pending(skip_report& skipped, const interruption& check) {
   while (pending_.empty()) {
     WEIR_CHECK(check());
-    auto found = walk_.next();
+    auto found = walk_ ? walk_->next() : remote_walk_->next(check);
     if (!found && options_.skip_unreadable && is_skippable(found.error())) {
-      skipped.add(walk_.path(), found.error());
+      skipped.add(walk_ ? walk_->path() : remote_walk_->path(), found.error());
       continue;
     }
     WEIR_TRY(auto entry, std::move(found));

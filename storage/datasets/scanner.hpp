@@ -2,6 +2,7 @@
 // Divides a source into the plans of CARs. It reads no file contents. The same source gives the same plans, also when
 // a scan is resumed from its cursor.
 #include "storage/datasets/catalog.hpp"
+#include "storage/datasets/remote_source.hpp"
 #include "storage/datasets/source_folder.hpp"
 
 #include <deque>
@@ -24,6 +25,7 @@ struct scan_options {
   std::filesystem::path lists; ///< the folder for plans and manifests
   std::uint64_t min_size = 0, max_size = 0;
   bool skip_unreadable = false;
+  std::shared_ptr<remote_source> remote{}; ///< is listed instead of the folder `source`
 };
 
 /// One call reports at most this many skipped entries by name.
@@ -54,14 +56,15 @@ public:
   result<planned_chunk> next(const interruption& check);
 
 private:
-  scanner(scan_options options, scan_cursor from, folder_walk walk, catalog known);
+  scanner(scan_options options, scan_cursor from, catalog known);
   /// Fills `pending_`, unless the source has no more new entries.
   status find_pending(skip_report& skipped, const interruption& check);
   void queue_missing(list_entry entry);
 
   scan_options options_;
   scan_cursor from_;
-  folder_walk walk_;
+  std::optional<folder_walk> walk_; ///< one of these two
+  std::optional<remote_walk> remote_walk_;
   catalog known_;
   std::optional<catalog_item> known_item_;
   std::deque<list_entry> pending_; ///< ranges of one entry

@@ -173,7 +173,7 @@ result<source_folder> source_folder::open(const std::string& root) {
   return source;
 }
 
-result<file_descriptor> source_folder::open_file(const list_entry& entry, struct stat& info) {
+result<file_descriptor> source_folder::open_file(const list_entry& entry, struct stat& info, bool any_version) {
   const auto shown = [&] { return root_ + "/" + printable_path(entry.path); };
   const auto failure = [&](int number) {
     const auto root = open_source_root(root_);
@@ -197,7 +197,7 @@ result<file_descriptor> source_folder::open_file(const list_entry& entry, struct
     return failure(errno);
   list_entry found;
   set_version(found, info);
-  if (!S_ISREG(info.st_mode) || !found.same_version(entry))
+  if (!S_ISREG(info.st_mode) || (any_version ? found.size != entry.size : !found.same_version(entry)))
     return changed_since_scan(shown());
   return file;
 }

@@ -53,8 +53,8 @@ class source_folder {
 public:
   static result<source_folder> open(const std::string& root);
 
-  /// errc::changed unless the file is the version that `entry` describes.
-  result<file_descriptor> open_file(const list_entry& entry, struct stat& info);
+  /// errc::changed unless the file is the version that `entry` describes, or with `any_version` has its size.
+  result<file_descriptor> open_file(const list_entry& entry, struct stat& info, bool any_version = false);
   const std::string& root() const { return root_; }
 
 private:

@@ -1,6 +1,7 @@
 // Deals that are about to be made: the transactions of a plan, and what keeps one from being made.
 #include "actors/deals/deal_events.hpp"
 #include "actors/deals/deal_records.hpp"
+#include "actors/replication/provider_limits.hpp"
 #include "actors/support/quota.hpp"
 #include "storage/records/belongings.hpp"
 
@@ -84,6 +85,7 @@ result<transaction_builder> intend_deals(const records::reader& state, const con
   if (!intents.empty() && !fresh)
     return t; // committed by an earlier try
   WEIR_CHECK(quotas::take_spend(state, own, funds_of_all(intents), t));
+  WEIR_CHECK(datasets::record_intents(state, intents, t));
   WEIR_TRY(auto s, selection_of(state, own, round));
   std::erase_if(s.made, [&](const selection& of) { return of.piece == chosen.piece; });
   s.made.push_back(chosen);

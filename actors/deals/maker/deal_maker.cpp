@@ -47,8 +47,8 @@ std::vector<promise_key> maker_state::promises_of(const records::reader& state, 
 
 std::vector<event_kind> maker_state::kinds() {
   using enum event_kind;
-  return {piece_built,      piece_approved, content_wanted, provider_seen,
-          provider_changed, chain_back,     message_landed, wallet_created};
+  return {piece_built,    piece_approved, content_wanted,      provider_seen,        provider_changed, chain_back,
+          message_landed, wallet_created, replication_changed, replication_progress, metrics_updated};
 }
 
 void maker_state::hear(const event& e) {
@@ -56,13 +56,15 @@ void maker_state::hear(const event& e) {
     mark(cid_of(e.subject));
   else if (e.kind == event_kind::content_wanted)
     mark_content(content_id{e.subject});
+  else if (to_string(e.kind).starts_with("replication.") || e.kind == event_kind::metrics_updated)
+    mark_replicas();
   else
     mark_waiting();
 }
 
 void maker_state::hear(const tick& t) {
   while (!renewals.empty() && renewals.begin()->first <= t.now) {
-    promises.mark({renewals.begin()->second, {}});
+    promises.mark(renewals.begin()->second);
     renewals.erase(renewals.begin());
   }
   for (auto& [key, at] : waiting)

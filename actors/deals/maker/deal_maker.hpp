@@ -16,6 +16,7 @@
 #include "actors/providers/select.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/deals.hpp"
+#include "messages/actors/replication.hpp"
 
 namespace weir {
 
@@ -30,6 +31,7 @@ struct deal_maker_parts {
   piece_options pieces{};                  ///< for repacking and padding approval
   selection_limits limits{};               ///< for repacking
   std::shared_ptr<transfer_meter> meter{}; ///< limits the transfers that are open at once
+  car_supplier_actor supplier{};           ///< generates the CARs that the node does not keep; may be null
 };
 
 deal_maker_actor spawn_deal_maker(caf::actor_system& system, domain d, deal_maker_parts parts, deal_policy policy = {});

@@ -43,18 +43,21 @@ void maker_state::nothing_wanted(plan_ptr p) {
 /// The queue does not wait for it: another plan may be under way when it fails.
 void maker_state::bring_back(plan_ptr p) {
   auto id = p->what.cid;
-  if (restoring.insert(id).second)
+  auto restore = [this, id, key = p->key](const error& from_source) {
     self->request(parts.restorer, restore_time, atom::start_v, id)
         .then(
             [this, id](nothing) {
               restoring.erase(id);
               mark(id);
             },
-            [this, id, key = p->key](const caf::error& e) {
+            [this, id, key, from_source](const caf::error& e) {
               restoring.erase(id);
               if (!d.stopping->load())
-                put_off(key, from_caf(e));
+                put_off(key, from_source.code != errc::none ? from_source : from_caf(e));
             });
+  };
+  if (restoring.insert(id).second)
+    supply_piece(p, restore);
   planned(p->key);
 }
 

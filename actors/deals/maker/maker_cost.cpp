@@ -17,7 +17,7 @@ constexpr epoch_delta replan_interval = 120;
 
 /// A piece with copies that count keeps its size: repacking would pay for those copies again.
 void maker_state::consider_repacking(const plan_ptr& p) {
-  if (p->answer.chosen.size() >= p->plan.wanted || p->plan.lasting > 0)
+  if (p->answer.chosen.size() >= p->plan.wanted || p->plan.lasting > 0 || p->replicated)
     return use_selection(p);
   self->request(repacker, repack_timeout, atom::start_v, p->key.piece, p->key.own.value)
       .then(

@@ -115,6 +115,7 @@ void maker_state::send(delivery_ptr x, const bytes& signature) {
                          r.padded_size / 128 * 127};
   if (auto root = cid::parse(r.label))
     parcel.payload_root = *root;
+  address_parcel(parcel);
   if (auto sig = filecoin::signature_from_bytes(signature))
     x->record.proposal = filecoin::signed_proposal_cid({proposal_of(r), *sig});
   self->request(parts.carrier, carrier_time, std::move(parcel))

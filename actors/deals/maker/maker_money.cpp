@@ -30,7 +30,11 @@ void maker_state::take_turn(plan_ptr p) {
   // What the same address paid for until now may be of the same piece.
   if (auto deals = deals_of_piece(*d.look(), p->key.piece))
     p->present = *std::move(deals);
-  ask_selector(p);
+  if (auto applied = apply_replication(*p); !applied)
+    return give_up(p->key, applied.error());
+  if (p->blocked.code != errc::none)
+    return wait_with(p->key, p->blocked);
+  p->plan.wanted == 0 ? nothing_wanted(p) : ask_selector(p);
 }
 
 void maker_state::planned(const promise_key& key) {

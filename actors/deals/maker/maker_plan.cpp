@@ -55,6 +55,7 @@ result<maker_state::plan_ptr> maker_state::plan_for(const promise_key& key) {
   in_hand->copies = c->value.copies;
   in_hand->terms = c->value.terms;
   in_hand->plan = plan_deals(c->value, counting, policy, d.clock->now());
+  WEIR_CHECK(apply_replication(*in_hand));
   return in_hand;
 }
 
@@ -63,6 +64,7 @@ void maker_state::look(const promise_key& key) {
   auto in_hand = plan_for(key);
   if (!in_hand || !*in_hand) {
     waiting.erase(key);
+    waiting_replicas.erase(key);
     in_hand ? planned(key) : give_up(key, in_hand.error());
     return;
   }
@@ -73,6 +75,8 @@ void maker_state::look(const promise_key& key) {
   }
   bool needed = p->plan.wanted > 0 || std::any_of(p->present.begin(), p->present.end(), awaits_bytes);
   bool ready = p->what.local && parts.shelf->has_whole(p->what) && parts.shelf->known_good(p->what.cid) == true;
+  if (plan_replica(p, ready))
+    return;
   if (needed && !ready)
     bring_back(p);
   else
@@ -96,7 +100,8 @@ void maker_state::ask_wallet(plan_ptr p) {
 
 void maker_state::ask_selector(plan_ptr p) {
   auto start_delay = policy_for(p->terms, policy).start_delay;
-  if (auto room = parts.meter->admit(p->what.unpadded_size() * p->plan.wanted, start_delay); !room)
+  if (auto room = parts.meter->admit(p->what.unpadded_size() * p->plan.wanted, start_delay);
+      !room && is_hosted_here(*p))
     return give_up(p->key, room.error());
   selection_request wanted{p->what.cid, p->what.padded_size, p->plan.wanted, p->plan.exclude, p->terms.verified,
                            p->terms,    p->plan.holders};
@@ -111,7 +116,9 @@ void maker_state::ask_selector(plan_ptr p) {
 }
 
 void maker_state::use_selection(const plan_ptr& p) {
-  if (p->answer.chosen.empty())
+  if (p->answer.chosen.empty() && p->replicated)
+    wait_with(p->key, lack_of_providers(p->answer, p->plan.wanted, p->copies));
+  else if (p->answer.chosen.empty())
     commit_plan(p, lack_of_providers(p->answer, p->plan.wanted, p->copies));
   else if (p->what.awaits_approval)
     await_approval(p);
@@ -145,6 +152,8 @@ void maker_state::ask_escrow(plan_ptr p) {
     intent.content = p->key.own;
     intent.round = p->terms.round;
     intent.keep_unsealed = p->key.own.value.empty() || p->terms.fast_retrieval;
+    if (!is_hosted_here(*p))
+      intent.transfer_token.clear();
     set_apart(intent, p->present);
     auto same = std::find_if(renew.begin(), renew.end(), [&](const deal& x) { return x.provider == to.id; });
     if (same == renew.end())
@@ -222,7 +231,7 @@ void maker_state::committed_plan(plan_ptr p, const error& why) {
     note_renewal(intent);
     deliver(intent, false);
   }
-  if (why.code == errc::over_budget || (why.code != errc::none && p->key.own.value.empty())) {
+  if (why.code == errc::over_budget || (why.code != errc::none && (p->key.own.value.empty() || p->replicated))) {
     auto at = d.clock->now() + retry_late;
     for (auto& r : p->answer.rejections)
       if (r.code == errc::deal_rejected)
@@ -239,7 +248,7 @@ void maker_state::committed_plan(plan_ptr p, const error& why) {
 void maker_state::put_off(const promise_key& key, const error& e) {
   spdlog::warn("piece {}: deal making is postponed: {}", key.piece.text(), to_string(e));
   try_again_at(key, d.clock->now() + retry_soon);
-  if (e.code == errc::shutting_down)
+  if (e.code == errc::shutting_down || (e.code == errc::cancelled && waiting_replicas.contains(key)))
     return;
   auto why = e;
   if (why.message.empty())
@@ -258,14 +267,15 @@ void maker_state::try_again_at(const promise_key& key, epoch at) {
   waiting[key] = at;
 }
 
-/// What has terms of its own is renewed by jobs.
+/// What has terms of its own is renewed by jobs, unless a replication keeps it.
 void maker_state::note_renewal(const deal& x) {
-  if (!is_good(x.state) || !x.content.value.empty())
+  if (!is_good(x.state) || (!x.content.value.empty() && datasets::replication_of(x.round).empty()))
     return;
   auto at = x.end - policy.renew_before;
   auto [from, to] = renewals.equal_range(at);
-  if (std::none_of(from, to, [&](auto& known) { return known.second == x.piece; }))
-    renewals.emplace(at, x.piece);
+  const promise_key key{x.piece, x.content};
+  if (std::none_of(from, to, [&](auto& known) { return known.second == key; }))
+    renewals.emplace(at, key);
 }
 
 } // namespace weir

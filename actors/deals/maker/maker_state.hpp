@@ -10,6 +10,7 @@
 #include "actors/deals/maker/payers.hpp"
 #include "actors/pieces/leftovers.hpp"
 #include "actors/pieces/repacker.hpp"
+#include "actors/replication/provider_limits.hpp"
 #include "actors/support/subscription.hpp"
 #include "actors/support/work_queue.hpp"
 
@@ -52,6 +53,8 @@ struct maker_state {
     std::vector<deal> intents;
     bool awaits_money = false;
     error over_budget{errc::none}; ///< why some of the chosen providers get no intent
+    std::optional<stored<replication>> replicated;
+    error blocked{errc::none}; ///< why its replication can ask no provider now
   };
   using plan_ptr = std::shared_ptr<plan_in_hand>;
   void look(const promise_key& key);
@@ -81,6 +84,16 @@ struct maker_state {
   void await_approval(const plan_ptr& p);
   status keep_to_budget(plan_in_hand& p);
   void wait_with(const promise_key& key, const error& why);
+
+  // the CARs of replications: maker_replication.cpp
+  status load_pool(const records::reader& state, const replication& r);
+  status apply_replication(plan_in_hand& p);
+  error why_blocked(const plan_in_hand& p, const selection_answer& without_limits) const;
+  bool plan_replica(const plan_ptr& p, bool ready);
+  static bool is_hosted_here(const plan_in_hand& p);
+  void mark_replicas();
+  void supply_piece(const plan_ptr& p, const std::function<void(const error&)>& then);
+  void address_parcel(proposal_parcel& parcel) const;
 
   // whose money it is: maker_money.cpp
   void take_turn(plan_ptr p);
@@ -129,8 +142,11 @@ struct maker_state {
   bool in_work = false;                         ///< what is done at once comes back here: no recursion
   std::map<promise_key, epoch> waiting;         ///< what lacks providers, money or the chain: next try
   std::map<promise_key, token_amount> reserved; ///< budget taken by plans whose intents are not committed yet
-  std::multimap<epoch, cid> renewals;
+  std::multimap<epoch, promise_key> renewals;
   std::set<cid> restoring;
+  std::set<promise_key> waiting_replicas; ///< lack deals, and are planned again when a replication changes
+  datasets::provider_pool pool;
+  std::tuple<std::string, revision, epoch> pool_key;
   std::set<deal_uuid> doubted; ///< whose providers found other bytes, and what follows from that is done
   std::map<deal_uuid, delivery_ptr> deliveries;
   std::deque<delivery_ptr> to_deliver;

@@ -1,12 +1,16 @@
 #include "node/api/streams/dataset_downloads.hpp"
 
+#include "actors/datasets/car_supplier.hpp"
 #include "actors/datasets/dataset_contents.hpp"
 #include "actors/pieces/shelf.hpp"
+#include "actors/replication/replications.hpp"
 #include "adapters/http/content.hpp"
 #include "adapters/http/ranges.hpp"
 #include "adapters/http/url.hpp"
 #include "node/api/core/routes.hpp"
 #include "node/api/streams/streamed_answer.hpp"
+#include "node/config/singularity.hpp"
+#include "node/operations/core/access.hpp"
 #include "node/operations/datasets/index_reads.hpp"
 #include "storage/datasets/part_reader.hpp"
 #include "storage/hash/digest.hpp"
@@ -20,6 +24,8 @@ namespace weir::api {
 namespace dataset_download_ops {
 
 constexpr std::string_view car_type = "application/vnd.ipld.car";
+constexpr std::string_view pad_help =
+    "With 1, a CAR of at most half its piece is followed by zeros, as providers require.";
 
 /// Sends a range of a file, part after part, with one read in flight.
 class file_sender : public std::enable_shared_from_this<file_sender> {
@@ -115,27 +121,48 @@ status data(const call& c, const data_request& q) {
       c, q, failed.after<resolved_path>([c, q](const resolved_path& at) { return send_file(c, q, at); }));
 }
 
-/// A piece file is the CAR and zeros.
-status send_car(const services& node, http::exchange& x, const placement& place, loop::file_observer observer) {
-  auto file = open_descriptor(piece_path(std::filesystem::path{node.options.data} / "pieces", place.piece), O_RDONLY);
-  if (!file)
+/// A piece file is the CAR and zeros. With `pad`, the zeros are sent where a provider requires them.
+status send_car_file(http::exchange& x, const std::string& path, const placement& place, bool pad,
+                     loop::file_observer observer) {
+  std::error_code code;
+  const auto capacity = std::filesystem::file_size(path, code);
+  auto file = open_descriptor(path, O_RDONLY);
+  if (!file || code)
     return fail(errc::not_found, "The CAR is not stored on this node.", place.root.text());
   http::content what;
   what.type = car_type;
-  what.etag = http::entity_tag(place.piece.text() + ".car");
+  what.size = pad ? datasets::download_size(place.length, capacity / 127 * 128) : place.length;
+  what.etag = http::entity_tag(place.piece.text() + (what.size == place.length ? ".car" : ""));
   what.fields.add("X-Content-Type-Options", "nosniff");
   what.file = loop::owned_fd{file->release()};
-  what.size = place.length;
   what.observer = std::move(observer);
   http::respond_content(x, std::move(what));
   return {};
 }
 
+/// A CAR that the node does not keep is generated first.
+void send_car(services& node, const http::exchange_ptr& x, const placement& place, bool pad,
+              const loop::file_observer& observer) {
+  const auto send = [x, place, pad, observer](const std::string& path) {
+    if (const auto sent = send_car_file(*x, path, place, pad, observer); !sent)
+      x->respond(http::response::problem(sent.error()));
+  };
+  const auto path = piece_path(std::filesystem::path{node.options.data} / "pieces", place.piece);
+  if (std::error_code code; std::filesystem::exists(path, code) || !node.actors.car_supplier
+                            || !datasets::has_car_source(*node.newest(), place.piece))
+    return send(path.string());
+  node.self->request(node.actors.car_supplier, supply_timeout, supply_car{place.piece})
+      .then([send](const supplied_car& car) { send(car.path); },
+            [x](const caf::error& e) { x->respond(http::response::problem(from_caf(e))); });
+}
+
 struct car_request : dataset_request {
   weir::cid cid;
+  bool pad = false;
   void describe(schema::builder& f) {
     dataset_request::describe(f);
     f("cid", cid, "The CAR's data CID or piece CID.");
+    f("pad", pad, pad_help);
   }
 };
 
@@ -143,10 +170,20 @@ status car(const call& c, const car_request& q) {
   const auto state = c.newest();
   WEIR_TRY(const auto set, visible_dataset(c.who, *state, q.id));
   WEIR_TRY(const auto place, datasets::find_car(*state, set.id, q.cid));
-  return send_car(*c.node, *c.x, place, {});
+  send_car(*c.node, c.x, place, q.pad, {});
+  return {};
+}
+
+/// Whether it is the token of a running auction of the piece. Hashes are compared, so the time tells nothing.
+bool is_auction_token(const records::reader& state, const placement& place, const std::string& token) {
+  const auto holder = state.get<content>(place.content);
+  const auto job =
+      state.get<auction_job>({holder ? datasets::replication_of(holder->value.terms.round) : "", place.piece});
+  return job && !job->value.finished && token_hash(job->value.token) == token_hash(token);
 }
 
 status serve_hosted_car(services& node, const piece_host_actor& host, const http::exchange_ptr& x) {
+  WEIR_CHECK(require_service(node.options, "http_hosting_service"));
   const auto name = x->request().capture("car");
   if (!name.ends_with(".car"))
     return fail(errc::not_found, "There is no such route. This listener serves /piece/CID and /CID.car.");
@@ -163,10 +200,13 @@ status serve_hosted_car(services& node, const piece_host_actor& host, const http
   auto refusal = fail(errc::unauthenticated, "Downloading a CAR requires the transfer token of a live deal.");
   if (cars.empty() || !host)
     return refusal; // the same as for a private CAR
-  const auto respond = [&node, x, place = cars.front().place](loop::file_observer observer) {
-    if (const auto sent = send_car(node, *x, place, std::move(observer)); !sent)
-      x->respond(http::response::problem(sent.error()));
+  const auto respond = [&node, x, place = cars.front().place](const loop::file_observer& observer) {
+    send_car(node, x, place, x->request().params.get("pad") == "1", observer);
   };
+  if (std::ranges::any_of(cars, [&](const auto& car) { return is_auction_token(*state, car.place, token); })) {
+    respond({});
+    return {};
+  }
   node.self->request(host, ask_time, piece_access{cars.front().place.piece, token})
       .then([respond](const hosted_piece& hosted) { respond(hosted.report); },
             [x, respond, is_public, refusal](const caf::error& e) {
@@ -179,9 +219,11 @@ status serve_hosted_car(services& node, const piece_host_actor& host, const http
 
 struct hosted_car_request {
   std::string car, token;
+  bool pad = false;
   void describe(schema::builder& f) {
     f("car", car, "The data CID or piece CID, followed by `.car`.");
     f("token", token, "A deal's transfer token, for clients that cannot send an Authorization header.");
+    f("pad", pad, pad_help);
   }
 };
 

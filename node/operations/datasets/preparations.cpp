@@ -3,12 +3,14 @@
 
 #include "actors/datasets/dataset_contents.hpp"
 #include "actors/datasets/dataset_records.hpp"
+#include "actors/replication/replications.hpp"
 #include "node/cli/options.hpp"
 #include "node/cli/units.hpp"
+#include "node/config/singularity.hpp"
 #include "node/operations/core/pages.hpp"
+#include "node/operations/datasets/sources.hpp"
 
 #include <algorithm>
-#include <filesystem>
 
 namespace weir::schema {
 
@@ -73,35 +75,29 @@ namespace weir::api {
 
 namespace dataset_ops {
 
-namespace fs = std::filesystem;
+struct index_car_view : datasets::replica {
+  void describe(schema::builder& f) {
+    f("dataCid", place.root);
+    f("pieceCid", place.piece);
+    f("pieceSize", piece_size);
+    f("carSize", place.length);
+  }
+};
 
-bool contains(const fs::path& folder, const fs::path& path) {
-  const auto inside = path.lexically_relative(folder);
-  return !inside.empty() && *inside.begin() != "..";
-}
+struct dataset_details : dataset {
+  dataset_publication publication;
+  std::vector<index_car_view> index_cars;
 
-/// Returns the path without links. A path outside of the roots gets the same error whether or not it exists.
-result<std::string> allowed_source(const node_options& options, const std::string& given) {
-  if (!given.starts_with('/') || given.find('\0') != std::string::npos)
-    return fail(errc::invalid_argument, "`path` must be an absolute path on the node's machine.", given);
-  std::error_code code;
-  const auto path = fs::weakly_canonical(given, code);
-  if (code || std::ranges::none_of(cli::split_at(options.reference_root, ':'), [&path](const std::string& root) {
-        return contains(root, path);
-      }))
-    return fail(errc::forbidden,
-                "The source must be under a --reference-root folder of the node. Start the node with that option.",
-                given);
-  const auto source = fs::canonical(path, code);
-  if (code)
-    return fail(errc::not_found, "The source folder does not exist on the node's machine.", given);
-  if (!fs::is_directory(source, code))
-    return fail(errc::invalid_argument, "The source must be a folder.", given);
-  if (const auto data = fs::canonical(options.data, code); contains(source, data) || contains(data, source))
-    return fail(errc::invalid_argument, "The source must neither contain the node's data folder nor be inside it.",
-                given);
-  return source.string();
-}
+  void describe(schema::builder& f) {
+    schema::describe(f, static_cast<dataset&>(*this));
+    f.named("DatasetDetails");
+    f("noStore", publication.no_store);
+    f("ipns", publication.ipns_name, "The IPNS name of a public data set's index.").omit_empty();
+    f("publicationProblem", publication.problem.message, "Why exporting a CAR or publishing the index fails.")
+        .omit_empty();
+    f("indexCars", index_cars);
+  }
+};
 
 struct list_request : page_request {
   void describe(schema::builder& f) { page_request::describe(f, false); }
@@ -119,8 +115,15 @@ result<page<dataset>> list(const context& c, const list_request& q) {
   return found;
 }
 
-result<dataset> get(const context& c, const dataset_request& q) {
-  return visible_dataset(c.who, *c.newest(), q.id);
+result<dataset_details> get(const context& c, const dataset_request& q) {
+  const auto state = c.newest();
+  WEIR_TRY(const auto set, visible_dataset(c.who, *state, q.id));
+  WEIR_TRY(const auto publication, state->find<dataset_publication>(set.id));
+  WEIR_TRY(const auto cars, datasets::index_replicas(*state, set));
+  dataset_details found{set, publication ? publication->value : dataset_publication{}, {}};
+  for (const auto& car : cars)
+    found.index_cars.push_back({car});
+  return found;
 }
 
 struct change_request : dataset_request {
@@ -143,7 +146,8 @@ status remove(const context& c, const dataset_request& q, const reply<nothing>& 
 
 status rescan(const context& c, const dataset_request& q, const reply<dataset>& done) {
   WEIR_TRY(const auto set, visible_dataset(c.who, *c.newest(), q.id));
-  WEIR_CHECK(allowed_source(c.node->options, set.path));
+  WEIR_CHECK(require_service(c.node->options, "deal_preparation_service"));
+  WEIR_CHECK(allowed_dataset_source(c.node->options, set.path));
   return c.commit(done, [id = set.id, scan = set.scan + 1, now = c.current_epoch(),
                          time = c.node->clock()](const records::reader& newest, dataset& after) {
     return datasets::begin_rescan(newest, id, scan, now, time, after);
@@ -298,17 +302,19 @@ status ask_workers(const context& c, const reply<worker_list>& done) {
 
 void new_dataset_request::describe(schema::builder& f) {
   f("name", wanted.name, "A unique name.").required();
-  f("path", wanted.path, "The source folder, under a --reference-root of the node.").required();
+  f("path", wanted.path, "A folder under a --reference-root of the node, or s3://BUCKET/PREFIX.").required();
   f("dealSize", wanted.deal_size, "The piece size, a power of two. The default is 32GiB.").in(schema::unit::bytes);
   f("minSize", wanted.min_size, "A CAR is closed at this size. The default is 60 % of the deal size.")
       .in(schema::unit::bytes);
   f("maxSize", wanted.max_size, "No CAR is larger. The default is 90 % of the deal size.").in(schema::unit::bytes);
   f("skipUnreadable", wanted.skip_unreadable, "Leave out paths that cannot be read, instead of stopping.");
-  f("public", wanted.is_public, "Let anyone download the CARs, and so the files and their names.");
+  f("public", wanted.is_public, "Announce the data set, and let anyone download its files and their names.");
+  f("noStore", no_store, "Keep no CARs. Generate each again from the source when it is needed.");
   f("owner", wanted.owner, "The user who gets the data set. The default is the caller.");
 }
 
 status create_dataset(const context& c, const new_dataset_request& q, const reply<dataset>& done) {
+  WEIR_CHECK(require_service(c.node->options, "deal_preparation_service"));
   auto wanted = q.wanted;
   wanted.id = c.node->world.uuid();
   wanted.created = c.node->clock();
@@ -317,10 +323,13 @@ status create_dataset(const context& c, const new_dataset_request& q, const repl
   if (wanted.deal_size == 0)
     wanted.deal_size = piece_options{}.max_piece;
   WEIR_CHECK(datasets::complete_request(wanted));
-  WEIR_TRY(wanted.path, dataset_ops::allowed_source(c.node->options, wanted.path));
-  return c.commit(done, [wanted](const records::reader& newest, dataset& made) {
+  WEIR_TRY(wanted.path, allowed_dataset_source(c.node->options, wanted.path));
+  return c.commit(done, [wanted, no_store = q.no_store](const records::reader& newest, dataset& made) {
     made = wanted;
-    return datasets::create_dataset(newest, wanted);
+    auto t = datasets::create_dataset(newest, wanted);
+    if (t && !t->empty() && no_store)
+      t->put(dataset_publication{wanted.id, true, {}, {}, {}, {}});
+    return t;
   });
 }
 

@@ -18,6 +18,7 @@ struct dataset_request {
 
 struct new_dataset_request {
   dataset wanted;
+  bool no_store = false;
   void describe(schema::builder& f);
 };
 status create_dataset(const context& c, const new_dataset_request& q, const reply<dataset>& done);

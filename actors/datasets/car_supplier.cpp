@@ -1,0 +1,182 @@
+#include "actors/datasets/car_supplier.hpp"
+
+#include "actors/datasets/car_files.hpp"
+#include "actors/datasets/dataset_records.hpp"
+#include "actors/replication/tables.hpp"
+#include "actors/support/prepare.hpp"
+#include "storage/car/car_parser.hpp"
+#include "storage/datasets/car_generator.hpp"
+#include "storage/pieces/piece_cid.hpp"
+#include "storage/pieces/piece_file.hpp"
+
+#include <deque>
+
+#include <fcntl.h>
+
+namespace weir {
+
+namespace datasets::supplying {
+
+namespace fs = std::filesystem;
+
+constexpr std::size_t cached_cars = 2;
+
+/// The marks of the contents that can produce the piece.
+result<std::vector<dataset_content>> sources_of_piece(const records::reader& state, const cid& piece_id) {
+  std::vector<dataset_content> found;
+  WEIR_TRY(const auto keys, state.keys<records::piece_contents>(piece_id));
+  for (const auto& key : keys) {
+    WEIR_TRY(const auto mark, managed_content(state, std::get<1>(key)));
+    if (!mark || mark->is_index)
+      continue;
+    WEIR_TRY(const auto publication, state.find<dataset_publication>(mark->dataset));
+    WEIR_TRY(const auto files, state.find<replication>(mark->dataset));
+    if ((publication && publication->value.no_store) || (files && !files->value.path.empty()))
+      found.push_back(*mark);
+  }
+  return found;
+}
+
+struct car_supplier {
+  domain d;
+  std::shared_ptr<piece_shelf> shelf;
+  fs::path lists;
+  std::shared_ptr<const dataset_backends> backends;
+  std::deque<fs::path> cache{};
+
+  fs::path cache_folder() const { return lists / "cache"; }
+  status check() const { return *d.stopping ? status{fail(errc::cancelled, "The node is stopping.")} : status{}; }
+
+  /// Follows no symbolic link, because the path was checked against --reference-root earlier.
+  result<commitment> read_car_file(const std::string& path, const std::function<status(bytes_view)>& sink) const {
+    std::error_code code;
+    WEIR_TRY(const auto file, open_descriptor(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK));
+    if (fs::canonical(path, code) != path || !fs::is_regular_file(path, code))
+      return fail(errc::invalid_path, "The CAR must be a regular file.", path);
+    commp_stream commp;
+    bytes buffer(4 << 20);
+    for (;;) {
+      WEIR_CHECK(check());
+      WEIR_TRY(const auto got, read_at(file.get(), buffer, commp.size(), path));
+      if (got == 0)
+        return commp.finish();
+      commp.update(bytes_view{buffer}.first(got));
+      WEIR_CHECK(sink(bytes_view{buffer}.first(got)));
+    }
+  }
+
+  result<inspected_car> inspect(const inspect_car& wanted) const {
+    car_parser parser{[](const cid&, bytes_view, const car_position&) { return status{}; }};
+    WEIR_TRY(const auto commp, read_car_file(wanted.path, [&parser](bytes_view data) { return parser.feed(data); }));
+    WEIR_CHECK(parser.finish());
+    const auto size = std::max(commp.padded_size, wanted.min_piece);
+    if (!valid_piece_size(size))
+      return fail(errc::too_large, "The CAR does not fit into a piece of 64 GiB.", wanted.path);
+    return inspected_car{parser.roots().value_or(std::vector<cid>{}), piece_cid_v1(extended_to(commp, size).root), size,
+                         commp.payload_size, parser.blocks()};
+  }
+
+  result<commitment> copy(const records::reader& state, const dataset_content& mark, const fs::path& to) const {
+    std::string path;
+    const auto find = [&](const stored<replication_car>& car) {
+      path = car.value.content == mark.content ? car.value.path : path;
+    };
+    WEIR_CHECK(state.each<replication_car>(find, {records::encode_prefix(mark.dataset), {}}));
+    WEIR_TRY(const auto out, open_descriptor(to, O_WRONLY | O_CREAT | O_TRUNC));
+    return read_car_file(path, [&](bytes_view data) { return write_all(out.get(), data, to); });
+  }
+
+  /// The manifest serves as the plan. Times are not compared, because the piece CID decides.
+  result<commitment> generate(const dataset& set, const dataset_content& mark, const fs::path& to) const {
+    WEIR_TRY(const auto generations, generations_of(*d.look(), set.id));
+    generation_options options{set.path, lists / set.id, false, [this](std::uint64_t) { return check(); }};
+    options.any_version = true;
+    WEIR_TRY(options.remote, open_remote_source(backends.get(), set.path));
+    for (const auto& [g, written] : generations)
+      if (g.content == mark.content) {
+        WEIR_TRY(const auto made, generate_car(g.manifest, to, options));
+        return made.car.commp;
+      }
+    return fail(errc::not_found, "The data set no longer has this CAR.", set.name);
+  }
+
+  status produce(const piece& p, const dataset_content& mark, const fs::path& to) const {
+    WEIR_TRY(const auto set, d.look()->find<dataset>(mark.dataset));
+    WEIR_TRY(const auto commp, set ? generate(set->value, mark, to) : copy(*d.look(), mark, to));
+    if (commp.padded_size > p.padded_size || piece_cid_v1(extended_to(commp, p.padded_size).root) != p.cid)
+      return fail(errc::changed, "The source has changed, and no longer gives this piece.", p.cid.text());
+    WEIR_TRY(const auto file, open_descriptor(to, O_WRONLY));
+    WEIR_CHECK(cut_file(file.get(), p.unpadded_size(), to));
+    return sync_file(file.get(), to);
+  }
+
+  result<fs::path> cached(const piece& p) {
+    const auto path = cache_folder() / p.cid.text();
+    if (std::error_code code; std::erase(cache, path) == 0 || !fs::exists(path, code)) {
+      WEIR_CHECK(make_folder(lists, 0700));
+      WEIR_CHECK(make_folder(cache_folder(), 0700));
+      for (; cache.size() >= cached_cars; cache.pop_front())
+        WEIR_CHECK(remove_file(cache.front()));
+      WEIR_CHECK(produce_from_any(p, path));
+    }
+    cache.push_back(path);
+    return path;
+  }
+
+  status produce_from_any(const piece& p, const fs::path& to) const {
+    WEIR_TRY(const auto marks, sources_of_piece(*d.look(), p.cid));
+    status made = fail(errc::not_found, "The CAR is not stored on this node.", p.cid.text());
+    for (std::size_t i = 0; i < marks.size() && !made; ++i)
+      made = produce(p, marks[i], to);
+    if (!made)
+      (void)remove_file(to);
+    return made;
+  }
+
+  result<supplied_car> supply(const supply_car& wanted) {
+    WEIR_TRY(const auto p, d.look()->get<piece>(wanted.piece));
+    const auto path = shelf->path_of(wanted.piece);
+    if (shelf->has_whole(p.value))
+      return supplied_car{path.string()};
+    if (!wanted.keep) {
+      WEIR_TRY(const auto file, cached(p.value));
+      return supplied_car{file.string()};
+    }
+    const auto claim = shelf->claim(wanted.piece);
+    const auto unfinished = unfinished_car_path(*shelf);
+    WEIR_CHECK(produce_from_any(p.value, unfinished));
+    WEIR_CHECK(name_piece_file(unfinished, path));
+    shelf->note_good(wanted.piece, true);
+    return supplied_car{path.string()};
+  }
+};
+
+car_supplier_actor::behavior_type run_supplier(car_supplier_actor::pointer self,
+                                               std::shared_ptr<car_supplier> supplier) {
+  prepare(self);
+  std::error_code ignored;
+  fs::remove_all(supplier->cache_folder(), ignored);
+  return {
+      [supplier](const supply_car& wanted) { return reply(supplier->supply(wanted)); },
+      [supplier](const inspect_car& wanted) { return reply(supplier->inspect(wanted)); },
+  };
+}
+
+} // namespace datasets::supplying
+
+bool datasets::has_car_source(const records::reader& state, const cid& piece_id) {
+  return !supplying::sources_of_piece(state, piece_id).value_or({}).empty();
+}
+
+car_supplier_actor spawn_car_supplier(caf::actor_system& system, domain d, std::shared_ptr<piece_shelf> shelf,
+                                      std::filesystem::path folder, std::shared_ptr<const dataset_backends> backends) {
+  using datasets::supplying::car_supplier;
+  const bool detach = d.detach;
+  auto supplier = std::make_shared<car_supplier>(
+      car_supplier{std::move(d), std::move(shelf), std::move(folder), std::move(backends)});
+  if (detach)
+    return system.spawn<caf::detached>(datasets::supplying::run_supplier, std::move(supplier));
+  return system.spawn(datasets::supplying::run_supplier, std::move(supplier));
+}
+
+} // namespace weir

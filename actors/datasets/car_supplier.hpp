@@ -1,0 +1,26 @@
+#pragma once
+// Produces the CARs that the node does not keep: those of data sets without stored CARs, and CAR files that are
+// replicated from where they are. A CAR is handed out only if it has the recorded piece CID. One request runs at a
+// time.
+//
+// in:  supply_car, inspect_car
+// out: files in the folder of pieces, or in a cache of two CARs
+// Survives a restart: nothing; the cache is emptied.
+
+#include "actors/pieces/shelf.hpp"
+#include "actors/support/domain.hpp"
+#include "messages/actors/dataset_backends.hpp"
+#include "messages/actors/replication.hpp"
+
+namespace weir {
+
+namespace datasets {
+/// Whether `supply_car` has a source for the piece.
+bool has_car_source(const records::reader& state, const cid& piece_id);
+} // namespace datasets
+
+/// `folder` is where the file lists are kept.
+car_supplier_actor spawn_car_supplier(caf::actor_system& system, domain d, std::shared_ptr<piece_shelf> shelf,
+                                      std::filesystem::path folder, std::shared_ptr<const dataset_backends> backends);
+
+} // namespace weir

@@ -1,0 +1,34 @@
+#pragma once
+// Which providers a replication may ask now: those that meet its criteria, are not backed off after a rejection, and
+// are below its limits on pending deals and on bytes per day. The deal maker calls these functions.
+
+#include "actors/deals/maker/plan.hpp"
+#include "actors/replication/replications.hpp"
+
+#include <map>
+
+namespace weir::datasets {
+
+struct provider_load {
+  std::uint32_t pending = 0;
+  std::uint64_t bytes_today = 0;
+  epoch retry_at = no_epoch;
+};
+
+struct provider_pool {
+  std::vector<provider> matching;
+  std::vector<address> unknown; ///< are named by the criteria, but the node has not asked them yet
+  std::map<address, provider_load> loads;
+
+  /// The providers that must not get a deal of this size now. The first deal of a day may exceed the daily limit.
+  std::vector<address> limited(const replication& r, std::uint64_t piece_size, epoch now) const;
+};
+
+result<provider_pool> load_provider_pool(const records::reader& state, const replication& r, const deal_policy& policy,
+                                         epoch now);
+
+/// Adds to the transaction that creates `intents`. errc::precondition if one of their providers got a live deal for
+/// the piece meanwhile, unless that deal is being renewed.
+status record_intents(const records::reader& state, const std::vector<deal>& intents, transaction_builder& t);
+
+} // namespace weir::datasets

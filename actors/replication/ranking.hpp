@@ -1,0 +1,28 @@
+#pragma once
+// The metrics of providers, and which providers meet criteria. The node's own metrics are derived from its provider
+// records. Those of other sources are named SOURCE.NAME.
+
+#include "actors/replication/tables.hpp"
+#include "storage/datasets/criteria.hpp"
+#include "storage/records/reader.hpp"
+
+#include <map>
+
+namespace weir::datasets {
+
+result<criteria> parse_criteria(std::string_view text);
+
+/// The results of this node's deals and retrievals. Empty for a provider that it has never used.
+std::vector<metric> own_results(const provider& p, epoch now);
+
+struct ranked_provider {
+  provider record; ///< only `id` is set unless it is `known`
+  bool known = false;
+  std::map<std::string, std::string> metrics;
+};
+
+/// Considers the providers that the node knows, those that a source lists, and those that the criteria name.
+/// The highest success rate comes first, and then the lowest id.
+result<std::vector<ranked_provider>> rank_providers(const records::reader& state, const criteria& wanted, epoch now);
+
+} // namespace weir::datasets

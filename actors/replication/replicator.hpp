@@ -1,0 +1,18 @@
+#pragma once
+// Keeps the deal terms of each CAR in step with its replication, and counts the progress. The deal maker does the rest.
+//
+// in:  events of replications, data sets and deals; reconcile_item, which for a single deal waits for the outcome
+// out: inspect_car; contents and their terms; replication.progress
+// Survives a restart: everything is in the records. A CAR file that was being read is read again.
+
+#include "actors/deals/maker/plan.hpp"
+#include "actors/support/domain.hpp"
+#include "messages/actors/dataset_backends.hpp"
+#include "messages/actors/replication.hpp"
+
+namespace weir {
+
+reconciler_actor spawn_replicator(caf::actor_system& system, domain d, car_supplier_actor supplier, deal_policy policy,
+                                  std::shared_ptr<const dataset_backends> backends);
+
+} // namespace weir

@@ -1,0 +1,60 @@
+#pragma once
+// The actors that replicate and publish data sets, and the one that produces CARs which the node does not keep.
+
+#include "messages/actors/caf.hpp"
+#include "messages/types/cid.hpp"
+
+#include <memory>
+
+namespace weir {
+
+/// Brings the item `key` up to date. The answer comes after a pass that began after this request.
+struct reconcile_item {
+  std::string key;
+};
+
+/// Generates the CAR of a piece again from its source, or copies it from its CAR file.
+struct supply_car {
+  cid piece;
+  bool keep = false; ///< as the piece's file, for deals; otherwise it goes to a cache of two CARs
+};
+
+struct supplied_car {
+  std::string path; ///< of a file that has the CAR and zeros. Open it at once: it can be deleted later.
+};
+
+/// Reads a CAR file once, verifying its blocks.
+struct inspect_car {
+  std::string path;
+  std::uint64_t min_piece = 0;
+};
+
+struct inspected_car {
+  std::vector<cid> roots;
+  cid piece;
+  std::uint64_t piece_size = 0, car_size = 0, blocks = 0;
+};
+
+} // namespace weir
+
+CAF_BEGIN_TYPE_ID_BLOCK(weir_replication, WEIR_TYPE_IDS(36))
+WEIR_OWN_MESSAGE(weir_replication, (weir::reconcile_item))
+WEIR_OWN_MESSAGE(weir_replication, (weir::supply_car))
+WEIR_OWN_MESSAGE(weir_replication, (weir::supplied_car))
+WEIR_OWN_MESSAGE(weir_replication, (weir::inspect_car))
+WEIR_OWN_MESSAGE(weir_replication, (weir::inspected_car))
+CAF_END_TYPE_ID_BLOCK(weir_replication)
+
+namespace weir {
+
+/// Requests are records, which these actors watch. See actors/replication/reconciler.hpp.
+using reconciler_actor = caf::typed_actor<caf::replies_to<reconcile_item>::with<nothing>>;
+
+/// errc::not_found if the piece has no source, errc::changed if the source no longer gives the same piece.
+using car_supplier_actor = caf::typed_actor<caf::replies_to<supply_car>::with<supplied_car>,
+                                            caf::replies_to<inspect_car>::with<inspected_car>>;
+
+/// Long enough for a CAR of 64 GiB behind others.
+inline constexpr std::chrono::minutes supply_timeout{24 * 60};
+
+} // namespace weir

@@ -1,0 +1,133 @@
+#include "node/runtime/dataset_backends.hpp"
+
+#include "adapters/datasets/car_targets.hpp"
+#include "adapters/datasets/market_services.hpp"
+#include "adapters/datasets/pando.hpp"
+#include "adapters/datasets/s3_store.hpp"
+#include "messages/support/log.hpp"
+#include "messages/types/text.hpp"
+#include "node/config/singularity.hpp"
+#include "storage/support/text_file.hpp"
+
+namespace weir {
+
+namespace {
+
+struct dataset_backend_builder {
+  const node_options& options;
+  const dataset_backend_parts& parts;
+  std::shared_ptr<datasets::web> net = std::make_shared<datasets::web>();
+  dataset_backends made{};
+
+  std::string get(const std::string& name) const { return singularity_setting(options, name); }
+
+  status add_publisher(const std::string& name) {
+    const auto section = std::string{feed_publishers_section} + name;
+    const auto url = get(section + ".url");
+    const auto peer = libp2p::peer_id::parse(get(section + ".peer"));
+    if (url.empty() || !peer)
+      return fail(errc::usage, "[" + section + "] needs both `url` and `peer`.");
+    made.metric_readers.push_back({name, [net = net, url, peer = *peer](const std::vector<cid>& known) {
+                                     return datasets::read_feed(*net, url, peer, known);
+                                   }});
+    return {};
+  }
+
+  status add_ranking() {
+    if (const auto url = get("ranking_service.filrep"); !url.empty())
+      made.metric_readers.push_back(
+          {"filrep", [net = net, url](const std::vector<cid>&) { return datasets::read_filrep(*net, url); }});
+    for (const auto& name : feed_publishers(options))
+      WEIR_CHECK(add_publisher(name));
+    if (get("ranking_service.publish") == "true") {
+      WEIR_TRY(auto key, libp2p::identity::load_or_create(parts.identity_file));
+      spdlog::info("provider metrics are published at /ranking/feed as peer {}", key.id().text());
+      made.sign_feed = std::bind_front(datasets::sign_feed_entry, std::move(key));
+    }
+    return {};
+  }
+
+  status add_market() {
+    if (const auto url = get("deal_tracking_service.explorer"); !url.empty() || !parts.devnet_url.empty())
+      made.list_deals = [net = net, url = url.empty() ? parts.devnet_url : url](const address& client, deal_id after) {
+        return datasets::list_explorer_deals(*net, url, client, after);
+      };
+    datasets::auctioneer_client auctioneer{net, get("replication_service.auctioneer"), {}};
+    if (auctioneer.url.empty())
+      auctioneer.url = parts.devnet_url;
+    if (const auto file = get("replication_service.auctioneer_token_file"); !file.empty()) {
+      WEIR_TRY(const auto text, read_secret_file(file, "token file"));
+      WEIR_TRY(auctioneer.token, parse_bearer_token(text));
+    }
+    if (!auctioneer.url.empty()) {
+      made.submit_auction = std::bind_front(&datasets::auctioneer_client::submit, auctioneer);
+      made.query_auction = std::bind_front(&datasets::auctioneer_client::query, auctioneer);
+    }
+    return {};
+  }
+
+  result<datasets::s3_endpoint> s3_endpoint() const {
+    datasets::s3_endpoint endpoint{get("dataset_s3.url"), get("dataset_s3.region"), {}};
+    if (endpoint.region.empty())
+      endpoint.region = "us-east-1";
+    if (const auto file = get("dataset_s3.credentials_file"); !file.empty()) {
+      WEIR_TRY(const auto text, read_secret_file(file, "credentials file"));
+      WEIR_TRY(const auto line, single_line(text, "A credentials file"));
+      WEIR_TRY(endpoint.who, hot::parse_credentials(line));
+    }
+    return endpoint;
+  }
+
+  status add_storage() {
+    WEIR_TRY(const auto endpoint, s3_endpoint());
+    const auto open = [net = net, endpoint](const std::string& path) -> result<std::shared_ptr<datasets::s3_store>> {
+      WEIR_TRY(auto location, datasets::s3_location::parse(path));
+      return std::make_shared<datasets::s3_store>(*net, endpoint, std::move(location));
+    };
+    if (!endpoint.url.empty())
+      made.open_source = [open](const std::string& path) -> result<std::shared_ptr<datasets::remote_source>> {
+        WEIR_TRY(const std::shared_ptr<datasets::remote_source> store, open(path));
+        return store;
+      };
+    const auto upload = get("http_hosting_service.upload"), folder = get("deal_preparation_worker.out_dir");
+    if (!upload.empty() && endpoint.url.empty())
+      return fail(errc::usage, "http_hosting_service.upload needs dataset_s3.url.");
+    if (!upload.empty() || !folder.empty())
+      made.export_car = [net = net, open, upload, folder](const std::string& name, const file_prefix& car) -> status {
+        if (!folder.empty())
+          WEIR_CHECK(datasets::copy_car(*net, car, std::filesystem::path{folder} / name));
+        if (upload.empty())
+          return {};
+        WEIR_TRY(const auto store, open(upload));
+        return store->upload(name, car);
+      };
+    if (const auto url = get("deal_preparation_service.ipfs_api"); !url.empty())
+      made.pin_index = [net = net, url](const std::vector<file_prefix>& cars, const cid& root, const cid& previous) {
+        return datasets::pin_at_ipfs(*net, url, cars, root, previous);
+      };
+    return {};
+  }
+};
+
+} // namespace
+
+result<std::shared_ptr<const dataset_backends>> open_dataset_backends(const node_options& options,
+                                                                      const dataset_backend_parts& parts) {
+  for (const auto& note : singularity_notes(options))
+    spdlog::warn("{}", note);
+  dataset_backend_builder builder{options, parts};
+  auto& made = builder.made;
+  made.ranking = is_service_enabled(options, "ranking_service");
+  made.tracking = is_service_enabled(options, "deal_tracking_service");
+  made.replication = is_service_enabled(options, "replication_service");
+  made.pieces_url = parts.pieces_url;
+  made.create_name = std::bind_front(&routing::keyring::create, parts.keys);
+  made.remove_name = std::bind_front(&routing::keyring::remove, parts.keys);
+  made.cancel = std::bind_front(&datasets::web::cancel, builder.net);
+  WEIR_CHECK(builder.add_ranking());
+  WEIR_CHECK(builder.add_market());
+  WEIR_CHECK(builder.add_storage());
+  return std::make_shared<const dataset_backends>(std::move(made));
+}
+
+} // namespace weir

@@ -1,0 +1,21 @@
+#pragma once
+// Connects data sets to the outside services that the configuration names.
+
+#include "adapters/routing/keyring.hpp"
+#include "messages/actors/dataset_backends.hpp"
+#include "node/config/options.hpp"
+
+namespace weir {
+
+struct dataset_backend_parts {
+  std::string pieces_url;
+  std::string devnet_url; ///< empty without an embedded devnet
+  std::filesystem::path identity_file;
+  std::shared_ptr<routing::keyring> keys;
+};
+
+/// Reads the files with tokens and credentials. errc::usage for settings that need another one.
+result<std::shared_ptr<const dataset_backends>> open_dataset_backends(const node_options& options,
+                                                                      const dataset_backend_parts& parts);
+
+} // namespace weir
