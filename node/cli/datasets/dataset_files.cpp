@@ -1,4 +1,6 @@
 #include "node/cli/datasets/dataset_files.hpp"
+#include "adapters/routing/paths.hpp"
+#include "node/cli/datasets/network_files.hpp"
 
 namespace weir::cli {
 
@@ -44,17 +46,47 @@ private:
 
 } // namespace
 
+std::vector<option> dataset_source_options() {
+  return {{"provider", "ID", "read only from this storage provider"},
+          {"ipni", "URL,…", "use no node: find the providers of a public data set here, as at https://cid.contact"},
+          {"chain", "URL", "use no node: Lotus JSON-RPC endpoint that has the address of --provider"},
+          {"config", "FILE", "use no node: take that endpoint from `full_node_api` of [connection] in this file"},
+          {"router", "URL", "without a node: delegated router that resolves an IPNS name"},
+          {"dns-server", "IPV4:PORT", "without a node: DNS server for a DNSLink domain (default: the system's)"},
+          {"private-providers", "", "without a node: allow providers at loopback and private addresses"}};
+}
+
 result<opened_dataset> open_dataset(context& c, std::string_view location) {
+  if (c.given().has("ipni") || c.given().has("chain") || c.given().has("config")) {
+    if (!c.given().has("ipni") && !c.given().has("provider"))
+      return fail(errc::usage, "Without a node, pass --ipni URL or --provider ID.");
+    return open_network_dataset(c, location);
+  }
+  const bool is_name = location.starts_with("/ipns/");
+  if (is_name)
+    location.remove_prefix(6);
   for (const std::string_view prefix : {"/ipfs/", "ipfs://"})
     if (location.starts_with(prefix))
       location.remove_prefix(prefix.size());
   const std::string name{location.substr(0, location.find('/'))};
   if (name.empty())
     return fail(errc::usage, "Name a data set and a path in it, as in survey/2024/a.fits.", std::string{location});
-  WEIR_TRY(const auto set, c.node().get("/datasets/" + coded(name)));
+  std::string path{location.substr(name.size())};
+  auto set = is_name ? fail(errc::not_found) : c.node().get("/datasets/" + coded(name));
+  if (!set && set.error().code == errc::not_found && (is_name || routing::is_domain(name))) {
+    WEIR_TRY(const auto resolved, c.node().get("/names/resolve" + query_text({{"path", name}})));
+    WEIR_TRY(const auto target, routing::content_path::parse(resolved["path"].text));
+    path = target.rest + path;
+    set = c.node().get("/datasets/" + coded(target.root));
+  }
+  if (!set) {
+    if (set.error().code == errc::not_found || set.error().code == errc::unreachable)
+      set.error().message += " To read a public data set without a node, pass its link and --ipni URL.";
+    return set.error();
+  }
   return opened_dataset{
-      std::make_unique<files_of_node>(c.node(), "/datasets/" + coded(set["id"].text), c.given().get("provider")),
-      set["name"].text, std::string{location.substr(name.size())}};
+      std::make_unique<files_of_node>(c.node(), "/datasets/" + coded((*set)["id"].text), c.given().get("provider")),
+      (*set)["name"].text, path};
 }
 
 } // namespace weir::cli

@@ -32,7 +32,9 @@ struct opened_dataset {
   std::string path; ///< what the location names inside it
 };
 
-/// `location` is a data set's name or id, or /ipfs/INDEX, followed by a path. Uses the option --provider.
+/// The options that `open_dataset` uses.
+std::vector<option> dataset_source_options();
+/// `location` is a data set's name or id, /ipfs/INDEX, /ipns/NAME or a DNSLink domain, followed by a path.
 result<opened_dataset> open_dataset(context& c, std::string_view location);
 
 } // namespace weir::cli

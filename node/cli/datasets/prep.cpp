@@ -5,6 +5,7 @@
 #include "node/cli/progress.hpp"
 #include "node/cli/tools/output.hpp"
 #include "node/cli/units.hpp"
+#include "storage/datasets/car_layout.hpp"
 
 #include <filesystem>
 
@@ -38,6 +39,10 @@ void print_status(context& c, const json::value& set) {
     c.line(fill("skipped  {skipped}; `weir prep skipped {name}` lists them", set));
   if (!set["index"].text.empty())
     c.line(fill("index    /ipfs/{index}", set));
+  if (set.has("ipns"))
+    c.line(fill("name     /ipns/{ipns}", set));
+  if (set.has("publicationProblem"))
+    c.line(fill("problem  {publicationProblem}", set));
 }
 
 /// The total grows during the scan, so the bar with the time left begins after it.
@@ -68,7 +73,7 @@ result<int> watch(context& c, const std::string& id) {
 /// Prints `accepted`, or the status if that is empty. With --watch, follows the preparation instead.
 api_output then_watch(std::string accepted) {
   return [accepted = std::move(accepted)](context& c, api_request request) -> result<int> {
-    if (std::error_code code; c.given().has("path") && !c.given().get("path").empty())
+    if (std::error_code code; !c.given().get("path").empty() && !c.given().get("path").starts_with("s3://"))
       member_at(request.body, "path") = json_string(std::filesystem::absolute(c.given().get("path"), code).string());
     WEIR_TRY(const auto set, request.send(c));
     if (!c.json() && !accepted.empty())
@@ -109,13 +114,20 @@ result<int> export_cars(context& c) {
       cars.push_back(g);
     return true;
   }));
+  const bool for_deals = c.given().has("for-deals");
+  if (for_deals) {
+    WEIR_TRY(const auto set, c.node().get(path));
+    cars.insert(cars.end(), set["indexCars"].items.begin(), set["indexCars"].items.end());
+  }
   for (const auto& g : cars) {
     WEIR_TRY(const auto root, cid::parse(g["dataCid"].text));
     const auto file = folder / (root.text() + ".car");
-    if (std::error_code code; std::filesystem::file_size(file, code) != g["carSize"].u64()) {
+    auto size = g["carSize"].u64().value_or(0);
+    size = for_deals ? datasets::download_size(size, g["pieceSize"].u64().value_or(0)) : size;
+    if (std::error_code code; std::filesystem::file_size(file, code) != size) {
       WEIR_TRY(const auto out, whole_output::inside(file, c.given().has("force")));
-      WEIR_CHECK(
-          c.node().download(path + "/cars/" + root.text(), [&out](bytes_view data) { return out->write(data); }));
+      WEIR_CHECK(c.node().download(path + "/cars/" + root.text() + (for_deals ? "?pad=1" : ""),
+                                   [&out](bytes_view data) { return out->write(data); }));
       WEIR_CHECK(out->finish());
     }
     c.print(g, file.string() + fill("  {pieceCid}  {pieceSize}", g));
@@ -129,48 +141,54 @@ std::vector<command> preparation_commands() {
   namespace prep = prep_commands;
   const option watch{"watch", "", "show progress until the preparation ends", false, {}, not_sent};
   const std::vector<column> entry_columns{{"TYPE", "{type}"}, {"SIZE", "{size:size}"}, {"PATH", "{path}"}};
-  return {
-      api_command("prep start", "datasets.create", "--name survey --path /data/survey --deal-size 32GiB",
-                  prep::then_watch("Accepted. dataset-id: {id}"), {watch}),
-      api_command("prep status DATASET", "datasets.get", "survey --watch", prep::then_watch(""), {watch}),
-      api_command("prep list", "datasets.list", "",
-                  as_table({{"ID", "{id}"},
-                            {"NAME", "{name}"},
-                            {"STATE", prep::step_of},
-                            {"CARS", prep::cars_of},
-                            {"FILES", "{files}"},
-                            {"SIZE", "{bytes:size}"}})),
-      api_command("prep pause DATASET", "datasets.change state skipUnreadable", "survey",
-                  prep::with_state("paused", as_line("{name}  is paused")))
-          .with_summary("Pause a preparation. The CARs that are being written start again when it is resumed."),
-      api_command("prep resume DATASET", "datasets.change state", "survey",
-                  prep::with_state("active", prep::then_watch("{name}  is resumed")), {watch})
-          .with_summary("Resume a preparation after a pause or a failure."),
-      api_command("prep rescan DATASET", "datasets.rescan", "survey", prep::then_watch("{name}  is being scanned"),
-                  {watch}),
-      {"prep remove DATASET",
-       "Remove a data set with its index and its local CARs. The source is not touched.",
-       "survey",
-       prep::remove,
-       {dry_run_option}},
-      api_command("prep cars DATASET", "datasets.generations", "survey",
-                  as_table({{"INDEX", "{index}"},
-                            {"STATE", "{state}"},
-                            {"FILES", "{files}"},
-                            {"SIZE", "{bytes:size}"},
-                            {"DATA CID", "{dataCid}"},
-                            {"PIECE CID", "{pieceCid}"}})),
-      api_command("prep files DATASET INDEX", "datasets.generations.files", "survey 0"),
-      api_command("prep skipped DATASET", "datasets.skipped", "survey"),
-      {"prep export DATASET",
-       "Copy the generated CARs to a folder as DATA_CID.car, for offline deals or another web server.",
-       "survey -o /mnt/disk",
-       prep::export_cars,
-       {{"output", "DIR", "the folder; CARs that it has already are not copied again; required"}, force_option}},
-      api_command("prep workers", "datasets.workers", ""),
-      api_command("search DATASET [PATTERN]", "datasets.files q recursive", "survey '*.fits'", as_table(entry_columns))
-          .with_summary("Search a data set by name or path. Without a pattern, list one of its folders."),
-  };
+  return with_configuration(
+      "deal_preparation_service",
+      {
+          api_command("prep start", "datasets.create", "--name survey --path /data/survey --deal-size 32GiB",
+                      prep::then_watch("Accepted. dataset-id: {id}"), {watch}),
+          api_command("prep status DATASET", "datasets.get", "survey --watch", prep::then_watch(""), {watch}),
+          api_command("prep list", "datasets.list", "",
+                      as_table({{"ID", "{id}"},
+                                {"NAME", "{name}"},
+                                {"STATE", prep::step_of},
+                                {"CARS", prep::cars_of},
+                                {"FILES", "{files}"},
+                                {"SIZE", "{bytes:size}"}})),
+          api_command("prep pause DATASET", "datasets.change state skipUnreadable", "survey",
+                      prep::with_state("paused", as_line("{name}  is paused")))
+              .with_summary("Pause a preparation. The CARs that are being written start again when it is resumed."),
+          api_command("prep resume DATASET", "datasets.change state", "survey",
+                      prep::with_state("active", prep::then_watch("{name}  is resumed")), {watch})
+              .with_summary("Resume a preparation after a pause or a failure."),
+          api_command("prep rescan DATASET", "datasets.rescan", "survey", prep::then_watch("{name}  is being scanned"),
+                      {watch}),
+          {"prep remove DATASET",
+           "Remove a data set with its index and its local CARs. The source is not touched.",
+           "survey",
+           prep::remove,
+           {dry_run_option}},
+          api_command("prep cars DATASET", "datasets.generations", "survey",
+                      as_table({{"INDEX", "{index}"},
+                                {"STATE", "{state}"},
+                                {"FILES", "{files}"},
+                                {"SIZE", "{bytes:size}"},
+                                {"DATA CID", "{dataCid}"},
+                                {"PIECE CID", "{pieceCid}"}})),
+          api_command("prep files DATASET INDEX", "datasets.generations.files", "survey 0"),
+          api_command("prep skipped DATASET", "datasets.skipped", "survey"),
+          {"prep export DATASET",
+           "Copy the generated CARs to a folder as DATA_CID.car, for offline deals or another web server.",
+           "survey -o /mnt/disk",
+           prep::export_cars,
+           {{"output", "DIR", "the folder; CARs that it has already are not copied again; required"},
+            {"for-deals", "",
+             "also copy the index, and add zeros to a CAR of at most half its piece, as providers require"},
+            force_option}},
+          api_command("prep workers", "datasets.workers", ""),
+          api_command("search DATASET [PATTERN]", "datasets.files q recursive", "survey '*.fits'",
+                      as_table(entry_columns))
+              .with_summary("Search a data set by name or path. Without a pattern, list one of its folders."),
+      });
 }
 
 } // namespace weir::cli

@@ -184,16 +184,17 @@ result<int> retrieve(context& c) {
 } // namespace retrieve_command
 
 std::vector<command> retrieve_commands() {
+  auto options = dataset_source_options();
+  options.insert(
+      options.begin(),
+      {{"output", "OUT", "an existing folder to write into, a new name, or - for standard output (default: .)"},
+       {"offset", "SIZE", "begin at this byte of the file"},
+       {"length", "SIZE", "write at most this many bytes of the file"},
+       force_option});
   return {{"retrieve DATASET[/PATH]",
            "Download a file or folder of a data set, from the local CARs or from providers, verifying every block. "
-           "DATASET is its name, its id or the /ipfs/ link of its index.",
-           "survey/2024/a.fits --output .",
-           retrieve_command::retrieve,
-           {{"output", "OUT", "an existing folder to write into, a new name, or - for standard output (default: .)"},
-            {"provider", "ID", "read only from this storage provider"},
-            {"offset", "SIZE", "begin at this byte of the file"},
-            {"length", "SIZE", "write at most this many bytes of the file"},
-            force_option}}};
+           "DATASET is its name or id, the /ipfs/ or /ipns/ link of its index, or a DNSLink domain.",
+           "survey/2024/a.fits --output .", retrieve_command::retrieve, std::move(options)}};
 }
 
 } // namespace weir::cli

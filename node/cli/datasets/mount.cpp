@@ -1,0 +1,182 @@
+// weir mount: a data set as a read-only FUSE file system.
+#include "node/cli/datasets/commands.hpp"
+#include "node/cli/datasets/dataset_files.hpp"
+#include "storage/datasets/file_list.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <list>
+
+#define FUSE_USE_VERSION 31
+#include <fcntl.h>
+#include <fuse3/fuse.h>
+#include <unistd.h>
+
+namespace weir::cli {
+
+namespace mount_command {
+
+/// The kernel asks for 128 KiB at a time, but a leaf of 1 MiB is the least that can be verified.
+constexpr std::uint64_t window_size = 4 << 20;
+constexpr std::size_t max_windows = 8;
+
+/// The loop has one thread, so nothing here needs a lock.
+class mounted_dataset {
+public:
+  mounted_dataset(context& c, opened_dataset set) : c_{c}, set_{std::move(set)} {}
+
+  static mounted_dataset& current() { return *static_cast<mounted_dataset*>(fuse_get_context()->private_data); }
+
+  int attributes(const char* path, struct stat* info) {
+    const auto entry = set_.files->find(set_.path + path);
+    if (entry)
+      *info = stat_of(*entry);
+    return entry ? 0 : error_number(entry.error());
+  }
+
+  int link_target(const char* path, char* out, std::size_t size) {
+    const auto entry = set_.files->find(set_.path + path);
+    if (entry)
+      out[entry->target.copy(out, size - 1)] = '\0';
+    return entry ? 0 : error_number(entry.error());
+  }
+
+  int list(const char* path, void* out, fuse_fill_dir_t fill) {
+    for (const char* name : {".", ".."})
+      fill(out, name, nullptr, 0, fuse_fill_dir_flags{});
+    const auto listed = set_.files->list(set_.path + path, false, [&](const dataset_file& entry) {
+      const auto info = stat_of(entry);
+      const bool full =
+          fill(out, std::string{datasets::name_of(entry.path)}.c_str(), &info, 0, FUSE_FILL_DIR_PLUS) != 0;
+      return full ? status{fail(errc::too_large, "The folder's listing does not fit into memory.")} : status{};
+    });
+    return listed ? 0 : error_number(listed.error());
+  }
+
+  /// The handle is the size of the file.
+  int open(const char* path, fuse_file_info* file) {
+    const auto entry = set_.files->find(set_.path + path);
+    file->fh = entry ? entry->size : 0;
+    file->keep_cache = 1;
+    return entry ? 0 : error_number(entry.error());
+  }
+
+  int read(const char* path, char* out, std::uint64_t size, std::uint64_t offset, std::uint64_t file_size) {
+    std::uint64_t done = 0;
+    while (done < size && offset + done < file_size) {
+      const auto at = offset + done;
+      if (const auto loaded = load(set_.path + path, at - at % window_size, file_size); !loaded)
+        return error_number(loaded.error());
+      done += windows_.front().data.copy(out + done, size - done, at % window_size);
+    }
+    return static_cast<int>(done);
+  }
+
+private:
+  struct window {
+    std::string path;
+    std::uint64_t offset = 0;
+    std::string data{};
+  };
+
+  /// Moves the window to the front.
+  status load(const std::string& path, std::uint64_t offset, std::uint64_t file_size) {
+    const auto found =
+        std::ranges::find_if(windows_, [&](const window& w) { return w.offset == offset && w.path == path; });
+    if (found != windows_.end()) {
+      windows_.splice(windows_.begin(), windows_, found);
+      return {};
+    }
+    window made{path, offset};
+    const auto length = std::min(window_size, file_size - offset);
+    WEIR_CHECK(set_.files->read(path, offset, length, [&made](bytes_view data) {
+      made.data += as_text(data);
+      return status{};
+    }));
+    if (made.data.size() != length)
+      return fail(errc::changed, "The file has changed since it was opened.", path);
+    windows_.push_front(std::move(made));
+    windows_.resize(std::min(windows_.size(), max_windows));
+    return {};
+  }
+
+  static struct stat stat_of(const dataset_file& entry) {
+    struct stat info {};
+    info.st_mode = entry.type == "dir" ? S_IFDIR | 0555 : entry.type == "symlink" ? S_IFLNK | 0777 : S_IFREG | 0444;
+    info.st_nlink = 1;
+    info.st_size = static_cast<off_t>(entry.type == "file" ? entry.size : entry.target.size());
+    info.st_blocks = (info.st_size + 511) / 512;
+    info.st_uid = ::getuid();
+    info.st_gid = ::getgid();
+    return info;
+  }
+
+  int error_number(const error& e) {
+    if (e.code == errc::not_found)
+      return -ENOENT;
+    c_.note(to_string(e));
+    return -EIO;
+  }
+
+  context& c_;
+  opened_dataset set_;
+  std::list<window> windows_;
+};
+
+fuse_operations operations() {
+  fuse_operations ops{};
+  ops.getattr = [](const char* path, struct stat* info, fuse_file_info*) {
+    return mounted_dataset::current().attributes(path, info);
+  };
+  ops.readlink = [](const char* path, char* out, std::size_t size) {
+    return mounted_dataset::current().link_target(path, out, size);
+  };
+  ops.readdir = [](const char* path, void* out, fuse_fill_dir_t fill, off_t, fuse_file_info*, fuse_readdir_flags) {
+    return mounted_dataset::current().list(path, out, fill);
+  };
+  ops.open = [](const char* path, fuse_file_info* file) { return mounted_dataset::current().open(path, file); };
+  ops.read = [](const char* path, char* out, std::size_t size, off_t offset, fuse_file_info* file) {
+    return mounted_dataset::current().read(path, out, size, static_cast<std::uint64_t>(offset), file->fh);
+  };
+  return ops;
+}
+
+result<int> mount(context& c) {
+  const auto& folder = c.argument(1);
+  if (std::error_code code; !std::filesystem::is_directory(folder, code) || !std::filesystem::is_empty(folder, code))
+    return fail(errc::invalid_argument, "The mount point must be an empty folder.", folder);
+  WEIR_TRY(auto set, open_dataset(c, c.argument(0)));
+  WEIR_TRY(const auto top, set.files->find(set.path));
+  if (top.type != "dir")
+    return fail(errc::invalid_path, "Only a folder can be mounted.", set.path);
+  mounted_dataset mounted{c, std::move(set)};
+
+  std::string program = "weir",
+              options = "-oro,default_permissions,fsname=weir,subtype=weir,entry_timeout=60,attr_timeout=60";
+  char* words[] = {program.data(), options.data()};
+  fuse_args arguments{2, words, 0};
+  const auto ops = operations();
+  const std::unique_ptr<fuse, void (*)(fuse*)> session{fuse_new(&arguments, &ops, sizeof ops, &mounted), fuse_destroy};
+  fuse_opt_free_args(&arguments);
+  if (!session || fuse_mount(session.get(), folder.c_str()) != 0)
+    return fail(errc::unsupported, "FUSE could not mount the folder. It needs /dev/fuse and the package fuse3.",
+                folder);
+  fuse_set_signal_handlers(fuse_get_session(session.get()));
+  json::value answer{.type = json::value::kind::object};
+  answer.members.emplace_back("mounted", json::value{json::value::kind::string, false, folder, {}});
+  c.print(answer, "Mounted at " + folder + ". Press Ctrl-C to unmount.");
+  c.out().flush();
+  const int outcome = fuse_loop(session.get());
+  fuse_remove_signal_handlers(fuse_get_session(session.get()));
+  fuse_unmount(session.get());
+  return outcome < 0 ? result<int>{fail(errc::io, "The FUSE session failed.", folder)} : 0;
+}
+
+} // namespace mount_command
+
+std::vector<command> mount_commands() {
+  return {{"mount DATASET[/PATH] DIR", "Show a data set as a read-only file system until you interrupt the command.",
+           "survey mnt/", mount_command::mount, dataset_source_options()}};
+}
+
+} // namespace weir::cli

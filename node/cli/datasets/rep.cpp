@@ -1,0 +1,214 @@
+// weir rep, and the commands for single deals, tracked clients and provider metrics.
+#include "node/cli/commands/api_command.hpp"
+#include "node/cli/datasets/commands.hpp"
+#include "storage/filecoin/provider_filter.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+namespace weir::cli {
+
+namespace rep_commands {
+
+void print_status(context& c, const json::value& r) {
+  if (c.json())
+    return c.object(r);
+  c.line(fill(r["path"].text.empty() ? "{id}  data set {datasetId}" : "{id}  {path}", r));
+  c.line(fill("state     {state}", r));
+  if (r["problem"]["code"].text != "none")
+    c.line(fill("problem   {problem.message}", r));
+  if (!r["criteria"].text.empty())
+    c.line("criteria  " + r["criteria"].text);
+  c.line(fill("CARs      {completed} of {total} have {minReplicas} replicas, {inProgress} in progress", r));
+  c.line(fill("deals     {activeDeals} active, {pendingDeals} pending", r));
+}
+
+result<int> watch(context& c, const std::string& id) {
+  std::string last;
+  const auto show = [&](const json::value& r) {
+    const auto line =
+        fill("{completed} of {total} CARs, {activeDeals} deals active, {pendingDeals} pending. {problem.message}", r);
+    if (std::exchange(last, line) != line && !c.json())
+      c.note(line);
+    return r["state"].text != "active";
+  };
+  WEIR_TRY(const auto r, follow_resource(c, "/replications/" + coded(id), {{"kind", "replication"}}, show));
+  print_status(c, r);
+  if (r["state"].text == "failed")
+    return fail(errc_from_name(r["problem"]["code"].text), r["problem"]["message"].text);
+  return r["state"].text == "completed" ? 0 : 1;
+}
+
+void make_absolute(context& c, api_request& request, const char* option, const char* field) {
+  if (std::error_code code; !c.given().get(option).empty())
+    member_at(request.body, field) = json_string(std::filesystem::absolute(c.given().get(option), code).string());
+}
+
+/// Prints `accepted`, or the status if that is empty. With --watch, follows the replication instead.
+api_output then_watch(std::string accepted, std::string state = {}) {
+  return [accepted = std::move(accepted), state = std::move(state)](context& c, api_request request) -> result<int> {
+    make_absolute(c, request, "path", "path");
+    if (!state.empty())
+      member_at(request.body, "state") = json_string(state);
+    WEIR_TRY(const auto r, request.send(c));
+    if (!c.json() && !accepted.empty())
+      c.line(fill(accepted, r));
+    if (c.given().has("watch"))
+      return watch(c, r["id"].text);
+    if (c.json() || accepted.empty())
+      print_status(c, r);
+    return 0;
+  };
+}
+
+result<int> remove(context& c) {
+  const auto path = "/replications/" + coded(c.argument(0));
+  WEIR_TRY(const auto r, c.node().get(path));
+  if (!c.given().has("dry-run"))
+    WEIR_CHECK(c.node().send("DELETE", path));
+  return report_removal(c, r["id"].text, "the replication", {"its CARs", "its deals, until they end"});
+}
+
+bool is_live(const json::value& deal) {
+  const auto& state = deal["state"].text;
+  return state != "rejected" && state != "failed" && state != "slashed" && state != "expired";
+}
+
+std::string live_deals(const json::value& car) {
+  std::vector<std::string> deals;
+  for (const auto& deal : car["deals"].items)
+    if (is_live(deal))
+      deals.push_back(fill("{provider}:{state}", deal));
+  return join_with(deals, " ");
+}
+
+/// No field can have a comma or a quote: they are ids, CIDs and numbers.
+result<int> csv(context& c) {
+  const auto provider = c.given().get("provider");
+  if (!c.json())
+    c.line("provider,deal_uuid,proposal_cid,client,filename,data_cid,piece_cid,piece_size,start_epoch,state");
+  WEIR_CHECK(c.node().each("/replications/" + coded(c.argument(0)) + "/cars", {}, [&](const json::value& car) {
+    for (const auto& deal : car["deals"].items)
+      if ((c.given().has("all") || deal["state"].text == "proposed")
+          && (provider.empty() || provider.substr(1) == deal["provider"].text.substr(1)))
+        c.print(deal,
+                fill("{provider},{uuid},{proposal},{client},{label}.car,{label},{piece},{paddedSize},{start},{state}",
+                     deal));
+    return true;
+  }));
+  return 0;
+}
+
+result<int> propose(context& c, api_request request) {
+  make_absolute(c, request, "key-path", "keyPath");
+  return as_line("{uuid}  {proposal}")(c, request);
+}
+
+result<int> lookup(context& c) {
+  auto criteria = c.given().get("criteria");
+  if (c.given().has("id")) {
+    WEIR_TRY(const auto ids, parse_providers(split_provider_list(c.given().get("id"))));
+    if (!criteria.empty()) // first alone, so that the position in an error is the user's
+      WEIR_CHECK(c.node().get("/provider-metrics" + query_text({{"criteria", criteria}, {"limit", "1"}})));
+    criteria = (criteria.empty() ? "" : "(" + criteria + ") && ") + "provider in (" + provider_list_text(ids) + ")";
+  }
+  WEIR_TRY(const auto found,
+           c.node().get("/provider-metrics" + query_text({{"criteria", criteria}, {"limit", c.given().get("limit")}})));
+  if (c.json()) {
+    for (const auto& p : found["providers"].items)
+      c.object(p);
+    return 0;
+  }
+  std::vector<std::string> names{"provider", "success_rate", "retrieval_rate", "price", "country"};
+  for (const auto& name : found["names"].items)
+    if (std::ranges::find(names, name.text) == names.end())
+      names.push_back(name.text);
+  std::vector<column> columns;
+  columns.reserve(names.size());
+  for (const auto& name : names)
+    columns.emplace_back(name, [name](const json::value& p) { return p["metrics"][name].string(); });
+  print_table(c, columns, found["providers"].items);
+  c.note(counted(found["total"].u64().value_or(0), "provider") + " matched.");
+  return 0;
+}
+
+result<int> refresh(context& c, const api_request& request) {
+  WEIR_CHECK(request.send(c));
+  return list_all(c, {{"/metric-sources", {}}},
+                  {{"SOURCE", "{name}"}, {"PROVIDERS", "{providers}"}, {"PROBLEM", "{problem.message}"}});
+}
+
+} // namespace rep_commands
+
+std::vector<command> replication_commands() {
+  namespace rep = rep_commands;
+  const option watch{"watch", "", "show progress until all replicas are active", false, {}, not_sent};
+  const option replicas{"minReplicas", "N", "the same as --min-replicas", false, {}, "minReplicas"};
+  const option min_replicas{"min-replicas", "N", "providers that must hold each CAR, 1 to 100 (default: 6)"};
+  const std::string only_state =
+      "replications.change state minReplicas criteria client verified duration startDelay maxPending maxBytesPerDay";
+  auto all = with_configuration(
+      "replication_service",
+      {
+          api_command("rep start", "replications.create",
+                      "--dataset-id survey --min-replicas 3 --criteria 'success_rate > 0.5'",
+                      rep::then_watch("Accepted. replication request-id: {id}"), {min_replicas, replicas, watch}),
+          api_command("rep status REPLICATION", "replications.get", "survey --watch", rep::then_watch(""), {watch}),
+          api_command("rep list", "replications.list", "",
+                      as_table({{"ID", "{id}"},
+                                {"OF", "{datasetId}{path}"},
+                                {"STATE", "{state}"},
+                                {"REPLICAS", "{minReplicas}"},
+                                {"CARS", "{completed} of {total}"},
+                                {"PENDING", "{pendingDeals}"}})),
+          api_command("rep update REPLICATION", "replications.change state", "survey --min-replicas 5",
+                      rep::then_watch(""), {min_replicas, replicas, watch})
+              .with_summary("Change a replication. Deals that exist stay as they are."),
+          api_command("rep pause REPLICATION", only_state, "survey", rep::then_watch("{id}  is paused", "paused"))
+              .with_summary("Make no new deals, also for repair and renewal. Deals that exist are still tracked."),
+          api_command("rep resume REPLICATION", only_state, "survey", rep::then_watch("{id}  is resumed", "active"),
+                      {watch})
+              .with_summary("Resume a replication after a pause or a failure."),
+          {"rep remove REPLICATION",
+           "Remove a replication. Its deals run until they end.",
+           "survey",
+           rep::remove,
+           {dry_run_option}},
+          api_command("rep cars REPLICATION", "replications.cars", "survey",
+                      as_table({{"INDEX", "{index}"},
+                                {"PIECE CID", "{pieceCid}"},
+                                {"SIZE", "{pieceSize:size}"},
+                                {"DEALS", rep::live_deals}})),
+          {"rep csv REPLICATION",
+           "Print the deals whose data a provider has yet to import, as CSV.",
+           "survey --provider f01234",
+           rep::csv,
+           {{"provider", "ID", "only the deals of this provider"}, {"all", "", "deals in every state"}}},
+          {"provider lookup",
+           "List the providers that meet criteria, with their metrics.",
+           "--criteria 'success_rate > 0.5'",
+           rep::lookup,
+           {{"criteria", "TEXT", "which providers to list (default: all)"},
+            {"id", "ID,…", "only these providers"},
+            limit_option}},
+      });
+  all.insert(
+      all.end(),
+      {
+          api_command("provider sources", "providers.sources", "",
+                      as_table({{"SOURCE", "{name}"},
+                                {"PROVIDERS", "{providers}"},
+                                {"UPDATED", "{updated:time}"},
+                                {"PROBLEM", "{problem.message}"}})),
+          api_command("provider refresh", "providers.refresh", "", rep::refresh),
+          api_command("deal propose", "deals.propose", "--provider f01234 --piece-cid baga… --offline", rep::propose),
+          api_command("deal track CLIENT", "clients.track", "f1…", as_line("{client}  is tracked. {problem.message}")),
+          api_command("deal untrack CLIENT", "clients.untrack", "f1…", as_line("{0}  is no longer tracked")),
+          api_command("deal clients", "clients.list", "",
+                      as_table({{"CLIENT", "{client}"}, {"HEIGHT", "{lastHeight}"}, {"PROBLEM", "{problem.message}"}})),
+          api_command("deal tracked CLIENT", "clients.deals", "f1…"),
+      });
+  return all;
+}
+
+} // namespace weir::cli
