@@ -1,0 +1,135 @@
+#!/usr/bin/env python3
+"""The speed and the memory of preparing data sets. Exit status 1: a floor was missed.
+
+KUBO_BINARY names a Kubo to use.
+"""
+import argparse
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+import time
+from collections.abc import Callable
+
+TESTS = pathlib.Path(__file__).resolve().parent.parent
+sys.path[:0] = [str(TESTS / "e2e"), str(TESTS / "interop")]
+from dataset_services import Answer, config, s3_listing, serving  # noqa: E402
+from datasets import running  # noqa: E402
+from gobuild import built, run  # noqa: E402
+from harness import WEIR, check, scratch  # noqa: E402
+from libp2p_test import kubo_binary  # noqa: E402
+from node_bench import MIB, peak_memory, processor_seconds  # noqa: E402
+
+FOLDER_SIZE = 1000
+
+
+def timed(work: Callable[[], object]) -> float:
+    os.sync()
+    begin = time.monotonic()
+    work()
+    return time.monotonic() - begin
+
+
+def prepare(folder: pathlib.Path, path: object, files: int, *options: object) -> dict[str, float]:
+    """Prepares `path` on a new node, up to and including the index."""
+    with running(folder, *options) as node:
+        command = [WEIR, "prep", "start", "--name", "bench", "--path", path, "--watch", "--api", node.api.base]
+        seconds = timed(lambda: run(*command))
+        made = node.weir("prep", "status", "bench")[0]
+        check(made["files"] == files, f"{made['files']} of {files} files were prepared")
+        pid = node.process.child.pid
+        figures = {"seconds": seconds, "cpu": processor_seconds(pid), "memory": peak_memory(pid) / MIB,
+                   "index": sum(car["carSize"] for car in made["indexCars"]),
+                   "lists": sum(file.stat().st_size for file in (node.data / "datasets").glob("*/*"))}
+    shutil.rmtree(node.data)
+    return figures
+
+
+def large_files(folder: pathlib.Path, mib: int, rounds: int) -> dict[str, float]:
+    """The best of the rounds for each program, with the source in the page cache."""
+    source, out, peers = folder / "sources/large", folder / "out", built("peers", ".", "peers")
+    source.mkdir(parents=True)
+    for number in range(4):
+        with (source / str(number)).open("wb") as file:
+            file.writelines(os.urandom(MIB // 4) for _ in range(mib))
+    environment = dict(os.environ, IPFS_PATH=str(out / "repo"), IPFS_TELEMETRY="off")
+
+    def with_kubo() -> None:
+        root = run(kubo_binary(), "add", "--offline", "-Q", "-r", source, env=environment).decode().strip()
+        with (out / "kubo.car").open("wb") as car:
+            subprocess.run([kubo_binary(), "dag", "export", "--offline", "--progress=false", root], env=environment, stdout=car, check=True)
+        run(peers, "commp", out / "kubo.car")
+
+    times: dict[str, list[float]] = {"node": [], "tool": [], "kubo": []}
+    for _ in range(rounds):
+        out.mkdir()
+        run(kubo_binary(), "init", "--profile", "unixfs-v1-2025", env=environment)
+        times["kubo"].append(timed(with_kubo))
+        shutil.rmtree(out)
+        times["tool"].append(timed(lambda: run(WEIR, "car", "create", source, "-o", f"{out}/")))
+        shutil.rmtree(out)
+        times["node"].append(prepare(folder, source, 4)["seconds"])
+    shutil.rmtree(source)
+    return {name: min(seconds) for name, seconds in times.items()}
+
+
+def small_files(folder: pathlib.Path, count: int) -> list[dict[str, float]]:
+    """A tenth of the files, and then all of them. Each has 64 bytes."""
+    source, figures = folder / "sources/small", []
+    for first, end in ((0, count // 10), (count // 10, count)):
+        for number in range(first, end):
+            if number % FOLDER_SIZE == 0:
+                (source / f"{number // FOLDER_SIZE:05}").mkdir(parents=True)
+            file = os.open(f"{source}/{number // FOLDER_SIZE:05}/{number:08}.dat", os.O_WRONLY | os.O_CREAT, 0o644)
+            os.write(file, b"%064d" % number)
+            os.close(file)
+        figures.append(prepare(folder, source, end))
+    return figures
+
+
+def generated_entries(folder: pathlib.Path, count: int) -> dict[str, float]:
+    """An S3 server invents the listing. Its objects are empty, so none is downloaded."""
+    template = s3_listing([], [(f"FOLDER{number:04}.dat", 0, "0") for number in range(FOLDER_SIZE)], "")[2]
+
+    def listing(_method: str, _path: str, query: dict[str, str], *_: object) -> Answer:
+        if query["prefix"]:
+            return 200, {}, template.replace(b"FOLDER", query["prefix"].encode())
+        return s3_listing([f"{number:05}/" for number in range(count // FOLDER_SIZE)], [], "")
+
+    with serving(listing) as server:
+        return prepare(folder, "s3://bucket", count, *config(folder, f'[dataset_s3]\nurl = "{server}"'))
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--mib", type=int, default=2048, help="size of the large files together")
+    parser.add_argument("--rounds", type=int, default=2)
+    parser.add_argument("--files", type=int, default=1_000_000, help="a multiple of 10,000")
+    parser.add_argument("--entries", type=int, default=10_000_000, help="a multiple of 1,000")
+    parser.add_argument("--json", action="store_true")
+    given = parser.parse_args()
+    results = []
+
+    def report(name: str, value: float, floor: float, target: float, **details: float) -> None:
+        results.append(value >= floor if target > floor else value <= floor)
+        print(json.dumps({"name": name, "value": value, "floor": floor, "target": target, **details}) if given.json else
+              f"{name}: {value:.2f} (floor {floor}, target {target}); " + ", ".join(f"{k} {v:,.2f}" for k, v in details.items()),
+              flush=True)
+
+    with scratch(keep_on_failure=False) as folder:
+        large = large_files(folder, given.mib, given.rounds)
+        report("speed against `weir car create`", large["tool"] / large["node"], 0.7, 0.95, mib_per_second=given.mib / large["node"])
+        report("speed against Kubo's add and export with the Go commP", large["kubo"] / large["node"], 3, 6, **large)
+        tenth, whole = small_files(folder, given.files)
+        report(f"MiB of memory for {given.files:,} small files", whole["memory"], 512, 256, files_per_second=given.files / whole["seconds"],
+               index_bytes_per_file=whole["index"] / given.files, list_bytes_per_file=whole["lists"] / given.files)
+        report(f"CPU time against {given.files // 10:,} files", whole["cpu"] / tenth["cpu"], 15, 10, cpu_seconds=whole["cpu"])
+        entries = generated_entries(folder, given.entries)
+        report(f"MiB of memory for {given.entries:,} generated entries", entries["memory"], 512, 256, seconds=entries["seconds"])
+    return int(not all(results))
+
+
+if __name__ == "__main__":
+    sys.exit(main())
