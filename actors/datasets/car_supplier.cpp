@@ -9,6 +9,8 @@
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/pieces/piece_file.hpp"
 
+#include <caf/typed_event_based_actor.hpp>
+
 #include <deque>
 
 #include <fcntl.h>

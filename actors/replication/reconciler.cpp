@@ -4,6 +4,7 @@
 #include "actors/support/subscription.hpp"
 #include "messages/support/log.hpp"
 
+#include <caf/typed_event_based_actor.hpp>
 #include <caf/typed_response_promise.hpp>
 
 namespace weir::datasets {

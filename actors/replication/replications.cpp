@@ -142,7 +142,8 @@ result<std::vector<replica>> replicas_of(const records::reader& state, const rep
     return added.ok();
   };
   WEIR_CHECK(state.each<replication_car>(add, {records::encode_prefix(r.id), {}}));
-  WEIR_CHECK(added);
+  if (!added)
+    return added.error();
   return found;
 }
 

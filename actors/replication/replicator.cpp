@@ -209,7 +209,8 @@ result<transaction_builder> record_car_file(const records::reader& state, const 
     return t;
   auto after = before->value;
   const auto add = [&]() -> status {
-    WEIR_CHECK(car);
+    if (!car)
+      return car.error();
     after.inspected = path.empty();
     if (after.inspected)
       return {};

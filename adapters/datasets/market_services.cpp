@@ -41,10 +41,10 @@ http::client_request auctioneer_request(const auctioneer_client& to, const std::
 
 result<metric_update> read_filrep(web& net, const std::string& url) {
   const auto client = net.client();
+  const auto pages = url + "/api/v1/miners?limit=" + std::to_string(filrep_page_size) + "&offset=";
   metric_update update;
   for (std::size_t offset = 0; offset < max_source_providers;) {
-    const auto query = "?limit=" + std::to_string(filrep_page_size) + "&offset=" + std::to_string(offset);
-    WEIR_TRY(const auto page, fetch_json(*client, "filrep", {.url = url + "/api/v1/miners" + query}));
+    WEIR_TRY(const auto page, fetch_json(*client, "filrep", {.url = pages + std::to_string(offset)}));
     if (!page["miners"].is_array())
       return fail(errc::protocol, "filrep's answer has no list `miners`.");
     for (const auto& miner : page["miners"].items)

@@ -179,7 +179,8 @@ result<metric_update> read_feed(web& net, const std::string& url, const libp2p::
                                   {.url = url + "/" + http::percent_encode(next), .max_body = pando::max_entry_size});
     if (!block && block.error().code == errc::not_found && !update.heads.empty())
       break; // the publisher has deleted its older entries
-    WEIR_CHECK(block);
+    if (!block)
+      return block.error();
     if (!pando::is_link_to(next, update.heads.emplace_back(pando::entry_cid(*block))))
       return fail(errc::corrupt, "An entry of the feed does not match its CID.");
     WEIR_TRY(const auto entry, pando::open_entry(*block, publisher));

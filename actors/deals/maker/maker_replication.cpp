@@ -3,6 +3,8 @@
 #include "actors/deals/maker/maker_state.hpp"
 #include "actors/providers/select.hpp"
 
+#include <caf/typed_event_based_actor.hpp>
+
 #include <algorithm>
 
 namespace weir {
