@@ -9,6 +9,7 @@
 #include "messages/actors/deal_resolution.hpp"
 #include "messages/actors/ipfs.hpp"
 #include "messages/actors/payments.hpp"
+#include "messages/actors/replication.hpp"
 #include "messages/actors/routing.hpp"
 #include "messages/actors/signing.hpp"
 
@@ -44,6 +45,7 @@ void add_domain_types(caf::actor_system_config& config) {
   config.add_message_types<caf::id_block::weir_consensus_internal>();
   config.add_message_types<caf::id_block::weir_replicas>();
   config.add_message_types<caf::id_block::weir_components>();
+  config.add_message_types<caf::id_block::weir_replication>();
   config.add_message_types<caf::id_block::weir_support>();
   config.add_message_types<caf::id_block::weir_internal>();
   config.add_message_types<caf::id_block::weir_record_writer>();

@@ -34,6 +34,7 @@
 namespace weir {
 
 class block_store;
+struct dataset_backends;
 
 /// What the operator sets; the defaults are those of a real network.
 struct tree_options {
@@ -74,6 +75,7 @@ struct tree_parts {
   std::shared_ptr<dag_fetcher> ipfs_network;
   routing::routing_parts routing;
   std::shared_ptr<cluster::cluster_context> cluster; ///< null on a node that is alone
+  std::shared_ptr<const dataset_backends> datasets; ///< null: data sets are only prepared and read
 };
 
 /// Where an actor runs in a cluster. A single node runs all three kinds.

@@ -31,6 +31,8 @@
 #include "actors/content/dropper.hpp"
 #include "actors/content/keeper.hpp"
 #include "actors/content/mender.hpp"
+#include "actors/datasets/car_supplier.hpp"
+#include "actors/datasets/dataset_publisher.hpp"
 #include "actors/datasets/dataset_reader.hpp"
 #include "actors/datasets/preparation_service.hpp"
 #include "actors/deals/maker/deal_maker.hpp"
@@ -56,6 +58,10 @@
 #include "actors/pieces/restorer.hpp"
 #include "actors/providers/selector.hpp"
 #include "actors/queue/job_queue.hpp"
+#include "actors/replication/auction_follower.hpp"
+#include "actors/replication/client_tracker.hpp"
+#include "actors/replication/metric_collector.hpp"
+#include "actors/replication/replicator.hpp"
 #include "actors/retrieval/retriever.hpp"
 #include "actors/support/ticker.hpp"
 #include "actors/support/timer.hpp"
@@ -86,6 +92,8 @@ WEIR_ACTOR(restorer,         restorer_actor,         every_node,  parts.fetcher 
            spawn_restorer(system, env(), shelf, parts.fetcher))
 WEIR_ACTOR(evictor,          dropper_actor,          every_node,  true,
            spawn_dropper(system, env(), shelf, actors.restorer, options.deals))
+WEIR_ACTOR(car_supplier,     car_supplier_actor,     every_node,  parts.datasets,
+           spawn_car_supplier(system, env(), shelf, parts.pieces.parent_path() / "datasets", parts.datasets))
 WEIR_ACTOR(block_repairer,   mender_actor,           every_node,  true,
            spawn_mender(system, env(), shelf, parts.fetcher))
 
@@ -99,7 +107,7 @@ WEIR_ACTOR(copy_checker,     copy_checker_actor,     leader_only, parts.chain &&
 WEIR_ACTOR(deal_maker,       deal_maker_actor,       leader_only, makes_deals(),
            spawn_deal_maker(system, env(),
                             {parts.chain, parts.carrier, actors.wallet, actors.miner_selector, actors.restorer,
-                             parts.piece_url, shelf, options.pieces, options.limits, meter},
+                             parts.piece_url, shelf, options.pieces, options.limits, meter, actors.car_supplier},
                             options.deals))
 WEIR_ACTOR(deal_tracker,     deal_tracker_actor,     leader_only, makes_deals(),
            spawn_deal_tracker(system, env(), {parts.chain, parts.carrier, actors.wallet}, options.deals))
@@ -162,9 +170,23 @@ WEIR_ACTOR(job_queue,        queue::job_queue_actor, leader_only, options.core,
 // Data sets
 WEIR_ACTOR(preparation,      preparation_actor,      leased,      options.core,
            spawn_preparation_service(system, env(), shelf, parts.pieces.parent_path() / "datasets",
-                                     options.prep_workers))
+                                     options.prep_workers, parts.datasets))
 WEIR_ACTOR(dataset_reader,   dataset_reader_actor,   every_node,  options.api,
-           spawn_dataset_reader(system, env(), {parts.pieces, parts.pieces.parent_path() / "datasets", parts.fetcher}))
+           spawn_dataset_reader(system, env(), {parts.pieces, parts.pieces.parent_path() / "datasets", parts.fetcher,
+                                                actors.car_supplier}))
+WEIR_ACTOR(dataset_publisher, reconciler_actor,      leader_only, options.core && parts.datasets,
+           spawn_dataset_publisher(system, env(), shelf, actors.car_supplier, parts.routing.sign, parts.datasets))
+WEIR_ACTOR(replicator,       reconciler_actor,       leader_only, makes_deals() && parts.datasets,
+           spawn_replicator(system, env(), actors.car_supplier, options.deals, parts.datasets))
+WEIR_ACTOR(auction_follower, reconciler_actor,       leader_only,
+           makes_deals() && parts.datasets && parts.datasets->submit_auction,
+           spawn_auction_follower(system, env(), parts.chain, options.deals, parts.datasets))
+WEIR_ACTOR(metric_collector, reconciler_actor,       leader_only,
+           options.core && parts.datasets && parts.datasets->ranking,
+           spawn_metric_collector(system, env(), parts.datasets))
+WEIR_ACTOR(client_tracker,   reconciler_actor,       leader_only,
+           makes_deals() && parts.datasets && parts.datasets->tracking,
+           spawn_client_tracker(system, env(), parts.chain, parts.datasets))
 
 // FFS
 WEIR_ACTOR(hot_store,        ffs::hot_layer_actor,   leader_only, runs_ffs(),

@@ -8,7 +8,8 @@ target_link_libraries(weir_node PUBLIC weir_actors weir_adapters weir_storage we
 target_link_libraries(weir_node PRIVATE PkgConfig::WEIR_ARGON2 tomlplusplus::tomlplusplus weir_wire CapnProto::kj-tls)
 find_package(pugixml CONFIG REQUIRED)
 find_package(ZLIB REQUIRED)
-target_link_libraries(weir_node PRIVATE pugixml::pugixml ZLIB::ZLIB)
+pkg_check_modules(WEIR_FUSE REQUIRED IMPORTED_TARGET fuse3)
+target_link_libraries(weir_node PRIVATE pugixml::pugixml ZLIB::ZLIB PkgConfig::WEIR_FUSE)
 weir_precompile(weir_node REUSE_FROM weir_messages)
 target_compile_definitions(weir_node PRIVATE WEIR_VERSION="${PROJECT_VERSION}")
 

@@ -22,7 +22,8 @@ constexpr epoch_delta outage_gap = 10;            ///< between two ticks: the no
 constexpr std::int64_t min_rate_interval_ms = 10'000;
 
 bool awaits_download(const deal& d) {
-  return d.state == deal_state::intended || d.state == deal_state::proposed;
+  // A deal without a token is offline, or is downloaded from another server.
+  return (d.state == deal_state::intended || d.state == deal_state::proposed) && !d.transfer_token.empty();
 }
 
 /// A recorded count that reaches the size means that the piece was delivered. Curio restarts a failed download from

@@ -150,6 +150,16 @@ constexpr std::array kinds{
     event_info{queue_cancelled, "queue.cancelled", "A run of a job was cancelled."},
     event_info{share_created, "share.created", "A share link was created."},
     event_info{share_revoked, "share.revoked", "A share link was revoked."},
+    event_info{dataset_published, "dataset.published",
+               "The index of a data set was published, a CAR was exported, or either failed."},
+    event_info{replication_created, "replication.created", "A replication was created."},
+    event_info{replication_changed, "replication.changed", "A replication was updated, paused or resumed."},
+    event_info{replication_progress, "replication.progress",
+               "The deals, the state or the problem of a replication changed."},
+    event_info{replication_removed, "replication.removed", "A replication was removed."},
+    event_info{metrics_updated, "metrics.updated", "A source of provider metrics was read, or failed."},
+    event_info{client_tracked, "client.tracked", "The tracking of a client address began or ended."},
+    event_info{client_changed, "client.changed", "Deals of a tracked client changed, or could not be read."},
 };
 
 } // namespace listed
@@ -162,7 +172,7 @@ constexpr bool kinds_in_order() {
   return true;
 }
 static_assert(kinds_in_order(), "the kinds follow the order of the enumeration");
-static_assert(kinds.back().kind == event_kind::share_revoked, "a kind without an entry");
+static_assert(kinds.back().kind == event_kind::client_changed, "a kind without an entry");
 
 } // namespace
 

@@ -148,6 +148,14 @@ enum class event_kind : std::uint16_t {
   queue_cancelled,
   share_created,
   share_revoked,
+  dataset_published,
+  replication_created,
+  replication_changed,
+  replication_progress,
+  replication_removed,
+  metrics_updated,
+  client_tracked,
+  client_changed,
 };
 
 struct event_info {

@@ -84,6 +84,17 @@ enum class table_id : std::uint8_t {
   pending_entries = 71,
   preferred_providers = 72,
   retrieval_servers = 73,
+  replications = 53,
+  replication_cars = 54,
+  provider_usage = 55,
+  provider_metrics = 90,
+  metric_sources = 91,
+  feed_entries = 92,
+  tracked_clients = 93,
+  tracked_deals = 94,
+  auction_jobs = 95,
+  dataset_publications = 96,
+  exported_cars = 97,
 };
 
 /// Puts `value`, or deletes when there is none.

@@ -23,6 +23,8 @@ constexpr std::array command_groups{
     collection_commands,
     preparation_commands,
     retrieve_commands,
+  mount_commands,
+  replication_commands,
     place_commands,
     watch_commands,
     wallet_commands,

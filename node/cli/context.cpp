@@ -130,6 +130,8 @@ int run_command(std::vector<std::string> words, std::ostream& out, std::ostream&
   }
   if (!words.empty() && (words[0] == "--version" || words[0] == "-V"))
     words[0] = "version";
+  if (!words.empty() && words[0] == "replication")
+    words[0] = "rep";
   if (!words.empty() && words[0] == "preparation")
     words[0] = "prep";
   const bool no_command = words.empty();

@@ -49,7 +49,7 @@ std::vector<std::pair<std::string, definitions>> commands_by_task() {
        {{"add, rm, bucket, pin", "Add, remove, group and pin files and folders"},
         {"ls, cat, get", "List, print or download them"},
         {"collection, sync, queue", "Keep them under paths, upload changes, run jobs"},
-        {"prep, search, retrieve", "Prepare a large data set, and read it by path"},
+        {"prep, rep, retrieve", "Prepare, replicate and read a large data set"},
         {"dag, cid, car, offline", "Work with DAGs and CARs, mostly without a node"}}},
       {"Manage deals and funds",
        {{"status, explain", "Show deals and what they are waiting for"},

@@ -3,6 +3,7 @@
 #include "node/cli/context.hpp"
 #include "node/cli/help.hpp"
 #include "node/config/options.hpp"
+#include "node/config/singularity.hpp"
 #include "node/config/values.hpp"
 #include "node/version.hpp"
 
@@ -107,6 +108,9 @@ void write_settings(manual_page& page) {
   page.heading("Schedulers");
   page.paragraph("Each section `[schedulers.NAME]` defines an FFS scheduler. The one named `default` always exists.");
   page.table("Key", scheduler_keys());
+  page.heading("Data sets");
+  page.paragraph("These sections follow Singularity's design. Every service is enabled by default.");
+  page.table("Section and key", singularity_keys());
 }
 
 } // namespace

@@ -89,6 +89,9 @@ struct node_options {
   std::string auth_url;                    ///< of the server that checks users' tokens; empty: this node does
   bool auth_server = false;                ///< the API listener serves only accounts
   std::map<std::string, std::string> jobs; ///< the sections [jobs.NAME] of the configuration, by "NAME.KEY"
+
+  std::map<std::string, std::string> singularity; ///< the sections of node/config/singularity.hpp, by "SECTION.KEY"
+  std::string preparation_api, replication_api;   ///< listeners that those sections turn on; empty: off
 };
 
 struct setting {

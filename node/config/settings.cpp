@@ -8,6 +8,7 @@
 #include "node/config/job_settings.hpp"
 #include "node/config/options.hpp"
 #include "node/config/routing_settings.hpp"
+#include "node/config/singularity.hpp"
 #include "node/config/swarm_settings.hpp"
 #include "node/config/values.hpp"
 #include "storage/filecoin/provider_filter.hpp"
@@ -234,6 +235,8 @@ std::string setting_help(const setting& s) {
 
 status apply_setting(node_options& into, std::string_view name, const std::string& value) {
   std::vector<std::string_view> names;
+  if (is_singularity_setting(name))
+    return apply_singularity_setting(into, name, value);
   if (auto dot = name.find('.'); dot != name.npos && name.substr(0, dot) == hot_layers_section)
     return apply_hot_layer(into.hot_layers, name.substr(dot + 1), value);
   else if (dot != name.npos && name.substr(0, dot) == schedulers_section)
@@ -264,6 +267,7 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
   out.merge(swarm_settings_in_force(o));
   out.merge(cluster_settings_in_force(o.cluster));
   out.merge(routing_settings_in_force(o));
+  out.merge(singularity_settings_in_force(o));
   out.merge(std::map<std::string, std::string>{
       {"data", o.data},
       {"api", o.api},

@@ -11,6 +11,7 @@
 #include "node/api/gateway/doors.hpp"
 #include "node/api/kubo/server.hpp"
 #include "node/api/s3/server.hpp"
+#include "node/api/singularity/listeners.hpp"
 #include "node/api/streams/watch.hpp"
 #include "node/operations/accounts/accounts.hpp"
 #include "node/operations/cluster/forwarding.hpp"
@@ -61,6 +62,8 @@ struct http_listener {
 constexpr auto http_listeners = std::to_array<http_listener>({
     {"api", [](const node_options& o) { return o.api; }, api::api_handler},
     {"s3", [](const node_options& o) { return o.s3; }, api::s3_handler, false},
+    {"preparation", [](const node_options& o) { return o.preparation_api; }, api::preparation_handler},
+    {"replication", [](const node_options& o) { return o.replication_api; }, api::replication_handler},
     {"gateway", [](const node_options& o) { return o.gateway; },
      [](api::services& node) {
        return api::gateway_handler(node, {needs_token(node.options, node.options.gateway), node.rules.cookie});

@@ -8,6 +8,7 @@
 #include "adapters/retrieval/fetcher.hpp"
 #include "adapters/webhooks/poster.hpp"
 #include "messages/actors/genesis.hpp"
+#include "node/config/singularity.hpp"
 #include "node/runtime/ask.hpp"
 #include "node/runtime/landmark.hpp"
 #include "node/runtime/new_devnet.hpp"
@@ -79,6 +80,7 @@ result<std::unique_ptr<network>> network::open(caf::actor_system& system, const 
     chain.url = p.net->rpc_url();
   } else {
     chain.url = options.chain;
+    chain.token = singularity_setting(options, "connection.full_node_token");
     if (!options.chain_token_file.empty()) {
       WEIR_TRY(chain.token, lotus::read_token_file(options.chain_token_file));
     }

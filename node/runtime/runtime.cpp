@@ -4,6 +4,7 @@
 #include "messages/support/log.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "node/runtime/ask.hpp"
+#include "node/runtime/dataset_backends.hpp"
 #include "node/runtime/first_start.hpp"
 #include "node/runtime/replication.hpp"
 #include "node/runtime/runtime_parts.hpp"
@@ -53,6 +54,8 @@ result<std::unique_ptr<runtime>> runtime::start(node_options options) {
            routing_runtime::start(*i.system, i.options, i.folder.root(), i.records, *i.ipfs, i.net->control_url()));
   i.doors->services().routing = i.routing->services;
   WEIR_TRY(i.layers, hot_layers::open(*i.system, i.options.hot_layers, i.records));
+  WEIR_TRY(i.datasets, open_dataset_backends(i.options, {i.doors->public_url(), i.net->control_url(),
+                                                         i.ipfs->identity_file, i.routing->services->keys}));
   i.grow();
   if (i.member)
     i.member->wait_for_leader_actors();
@@ -141,6 +144,7 @@ tree_parts runtime::impl::parts_of_tree() const {
   parts.ipfs_network = ipfs->fetcher;
   parts.routing = routing->services->parts;
   parts.cluster = member ? member->context() : nullptr;
+  parts.datasets = datasets;
   return parts;
 }
 
@@ -211,6 +215,7 @@ void runtime::stop() {
     i.doors->close_doors();
   if (i.domain.supervisor) {
     weir::stop(i.domain);
+    i.datasets->cancel();
     if (!end_and_wait(*i.system, i.domain.supervisor, domain_end))
       spdlog::warn("some actors did not stop in time; their work resumes at the next start");
   }

@@ -46,6 +46,7 @@ struct runtime::impl {
   std::unique_ptr<network> net;
   std::unique_ptr<hot_layers> layers;
   std::unique_ptr<routing_runtime> routing;
+  std::shared_ptr<const dataset_backends> datasets;
   std::unique_ptr<front> doors;
   std::unique_ptr<remote> programs; ///< the remote API
   std::unique_ptr<wall_ticks> ticks;

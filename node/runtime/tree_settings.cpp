@@ -1,7 +1,9 @@
 #include "node/runtime/tree_settings.hpp"
 
 #include "node/config/job_settings.hpp"
+#include "node/cli/units.hpp"
 #include "node/config/schedulers.hpp"
+#include "node/config/singularity.hpp"
 
 namespace weir {
 
@@ -24,6 +26,9 @@ tree_options tree_settings(const node_options& o, std::string_view network) {
   t.ffs.schedulers = schedulers_of(o.schedulers, o.hot_layer);
   t.ffs.history = o.history;
   t.jobs = std::make_shared<const std::vector<queue::queue_job>>(jobs_of(o.jobs).value_or({}));
+  t.prep_workers = cli::parse_number(singularity_setting(o, "deal_preparation_worker.parallelism")).value_or(2);
+  if (!is_service_enabled(o, "deal_preparation_worker"))
+    t.prep_workers = 0;
   if (o.devnet) // its providers answer at once, or not at all
     t.deals.patience = std::chrono::seconds{6};
   return t;

@@ -1,4 +1,4 @@
-## bench [NAME] [--json]: benchmarks, as ratios within one run; http: against nginx; node: a whole node; rpc: the remote API; ffs: jobs and watchers over it; kubo: against Kubo; ipfs: bitswap and the gateway; cluster: against ipfs-cluster; growth: cost at size n and 10 n; s3: against MinIO
+## bench [NAME] [--json]: benchmarks, as ratios within one run; http: against nginx; node: a whole node; rpc: the remote API; ffs: jobs and watchers over it; kubo: against Kubo; ipfs: bitswap and the gateway; cluster: against ipfs-cluster; growth: cost at size n and 10 n; s3: against MinIO; datasets: preparation
 dev_bench() {
   case "${1:-}" in
     http)
@@ -16,6 +16,10 @@ dev_bench() {
     ffs)
       dev_build weir rpc_bench ffs_bench
       WEIR_BINARY=$root/build/release/weir python3 tests/bench/ffs_bench.py "${@:2}"
+      ;;
+    datasets)
+      [ -n "${WEIR_BINARY:-}" ] || dev_build weir
+      python3 tests/bench/datasets_bench.py "${@:2}"
       ;;
     growth)
       [ -n "${WEIR_BINARY:-}" ] || dev_build weir

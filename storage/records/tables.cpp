@@ -102,6 +102,17 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::pending_entries, "pending-entries"},
     {table_id::preferred_providers, "preferred-providers"},
     {table_id::retrieval_servers, "retrieval-servers"},
+    {table_id::replications, "replications"},
+    {table_id::replication_cars, "replication-cars"},
+    {table_id::provider_usage, "provider-usage"},
+    {table_id::provider_metrics, "provider-metrics"},
+    {table_id::metric_sources, "metric-sources"},
+    {table_id::feed_entries, "feed-entries"},
+    {table_id::tracked_clients, "tracked-clients"},
+    {table_id::tracked_deals, "tracked-deals"},
+    {table_id::auction_jobs, "auction-jobs"},
+    {table_id::dataset_publications, "dataset-publications"},
+    {table_id::exported_cars, "exported-cars"},
 });
 
 } // namespace

@@ -17,6 +17,7 @@ operations upload_stream_operations();
 operations download_operations();
 operations dataset_download_operations();
 operations singularity_preparation_operations();
+operations singularity_replication_operations();
 operations watch_operations();
 operations ffs_watch_operations();
 operations other_listener_operations();

@@ -37,6 +37,9 @@ namespace weir::api {
   X(member)                                                                                                            \
   X(dataset)                                                                                                           \
   X(dataset_file)                                                                                                      \
+  X(replication)                                                                                                       \
+  X(single_deal)                                                                                                       \
+  X(ranking)                                                                                                           \
   X(wallet)                                                                                                            \
   X(seed)                                                                                                              \
   X(token)                                                                                                             \

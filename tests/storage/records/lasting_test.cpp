@@ -6,9 +6,11 @@
 #include "actors/ipfs/service_pins.hpp"
 #include "actors/ipfs/tables.hpp"
 #include "actors/queue/job_records.hpp"
+#include "actors/replication/tables.hpp"
 #include "storage/records/codec.hpp"
 #include "storage/records/tables.hpp"
 #include "tests/storage/records/samples.hpp"
+#include "actors/cluster/data/transfer_claims.hpp"
 
 #include <fstream>
 #include <set>
@@ -73,12 +75,24 @@ TEST(lasting, records_of_every_version_are_read) {
   WEIR_EXPECT_(cluster::replica)
   WEIR_EXPECT_(cluster::member_health)
   WEIR_EXPECT_(cluster::pin_expiry)
+  WEIR_EXPECT_(cluster::transfer_claim)
   WEIR_EXPECT_(pending_entry)
   WEIR_EXPECT_(share_link)
   WEIR_EXPECT_(accounts::preferred_provider)
   WEIR_EXPECT_(accounts::retrieval_server)
   WEIR_EXPECT_(queue::queue_job)
   WEIR_EXPECT_(queue::queue_run)
+  WEIR_EXPECT_(replication)
+  WEIR_EXPECT_(replication_car)
+  WEIR_EXPECT_(provider_usage)
+  WEIR_EXPECT_(provider_metrics)
+  WEIR_EXPECT_(metric_source)
+  WEIR_EXPECT_(feed_entry)
+  WEIR_EXPECT_(tracked_client)
+  WEIR_EXPECT_(tracked_deal)
+  WEIR_EXPECT_(auction_job)
+  WEIR_EXPECT_(dataset_publication)
+  WEIR_EXPECT_(exported_car)
 #undef WEIR_EXPECT_
 }
 

@@ -428,6 +428,39 @@ export type Dataset = {
   index: string // The root of the index; empty until the first preparation completes.
 }
 
+export type DatasetDetails = {
+  id: string
+  name: string
+  owner: string
+  path: string
+  dealSize: number
+  minSize: number
+  maxSize: number
+  skipUnreadable: boolean
+  public: boolean
+  created: number
+  state: 'active' | 'paused' | 'failed' | 'completed' | 'removed'
+  problem: Problem
+  scan: number // 1, and one more for each rescan.
+  scanned: boolean // Whether the scan is complete, so that the totals are final.
+  generations: number // CARs planned.
+  generated: number // CARs written.
+  files: number
+  bytes: number
+  bytesGenerated: number
+  skipped: number // Paths that the current scan left out.
+  index: string // The root of the index; empty until the first preparation completes.
+  noStore: boolean
+  ipns?: string // The IPNS name of a public data set's index.
+  publicationProblem?: string // Why exporting a CAR or publishing the index fails.
+  indexCars: {
+    dataCid: string
+    pieceCid: string
+    pieceSize: number
+    carSize: number
+  }[]
+}
+
 export type DatasetEntry = {
   path: string
   type: 'file' | 'dir' | 'symlink'
@@ -937,6 +970,13 @@ export type Message = {
   message: string // The CID of the chain message.
 }
 
+export type MetricSource = {
+  name: string
+  providers: number
+  updated: number // When it was last read successfully.
+  problem: Problem
+}
+
 export type MultipartUpload = {
   id: string
   path: string
@@ -1182,6 +1222,10 @@ export type ProviderProfile = {
   suspended: boolean
   reason: string
   byOperator: boolean
+export type ProviderLookup = {
+  names: string[] // The metrics that the criteria use.
+  providers: RankedProvider[] // The highest success rate comes first.
+  total: number // How many match, regardless of the limit.
 }
 
 export type ProviderWithSelections = {
@@ -1259,6 +1303,11 @@ export type Quota = {
   spend: string
 }
 
+export type RankedProvider = {
+  id: string
+  metrics: unknown // Numbers, booleans and strings by name.
+}
+
 export type Rejection = {
   provider: string
   code: Code
@@ -1293,6 +1342,41 @@ export type ReplicatedObject = {
   master: string
   reason: string // Of the last change to its members or options.
   copies: Copy[]
+export type ReplicatedCar = {
+  index: number
+  isIndex: boolean // Whether it holds a part of the data set's index.
+  dataCid: string
+  pieceCid: string
+  pieceSize: number
+  carSize: number
+  job?: string // The id of its latest auction.
+  deals: Deal[]
+}
+
+export type Replication = {
+  id: string
+  owner: string
+  created: number
+  datasetId: string // Empty for CAR files.
+  path: string // Of the CAR files.
+  minReplicas: number
+  criteria: string
+  client: string // Empty for the node's default address.
+  verified: boolean
+  duration: number // In epochs; 0 is the node's default.
+  startDelay: number // In epochs; 0 is the node's default.
+  maxPending: number
+  maxBytesPerDay: number
+  offline: boolean
+  auction: boolean
+  urlPrefix: string
+  state: 'active' | 'paused' | 'completed' | 'failed' | 'removed' // A completed replication is still repaired and renewed.
+  problem: Problem
+  total: number // CARs, with those that are only planned and those of the index.
+  completed: number // CARs that have all their replicas.
+  inProgress: number // CARs that have some deals, but too few active ones.
+  activeDeals: number
+  pendingDeals: number
 }
 
 export type Retrieval = {
@@ -1476,6 +1560,27 @@ export type Token = {
   instance: string
   scopes: number
   lastUse: number // To the minute; 0 is never.
+}
+
+export type TrackedClient = {
+  client: string
+  lastHeight: number // The market's events were read at least up to this epoch.
+  problem: Problem
+}
+
+export type TrackedDeal = {
+  dealId: number
+  provider: string
+  state: DealState // Published, active, failed (never activated), slashed or expired.
+  sectorId: number
+  activation: number
+  expiration: number
+  client: string
+  pieceCid: string
+  pieceSize: number
+  label: string
+  verified: boolean
+  datasetId?: string // The data set of this node that has the piece.
 }
 
 export type Transaction = {

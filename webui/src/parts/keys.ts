@@ -8,6 +8,7 @@ export const places: [letter: string, path: string, name: string][] = [
   ['o', '/', 'Overview'],
   ['f', '/files', 'Files'],
   ['c', '/collections', 'Collections'],
+  ['t', '/datasets', 'Data sets'],
   ['b', '/buckets', 'Buckets'],
   ['p', '/pieces', 'Pieces'],
   ['d', '/deals', 'Deals'],

@@ -41,6 +41,7 @@ const CollectionsPage = lazy(async () => (await import('../pages/collections/col
 const BrowserPage = lazy(async () => (await import('../pages/collections/browser')).BrowserPage)
 const JobsPage = lazy(async () => (await import('../pages/accounts/jobs')).JobsPage)
 const AccessPage = lazy(async () => (await import('../pages/accounts/access')).AccessPage)
+const DatasetsPage = lazy(async () => (await import('../pages/datasets/pages')).DatasetsPage)
 
 function Page() {
   const { parts } = route.value
@@ -54,6 +55,7 @@ function Page() {
     case 'jobs': return <JobsPage />
     case 'access': return <AccessPage tab={id ?? ''} />
     case 'pins': return <PinsPage />
+    case 'datasets': return <DatasetsPage id={id} />
     case 'peers': return <PeersPage />
     case 'cluster': return <ClusterPage />
     case 'dag': return <ExplorerPage trail={parts.slice(1)} />
