@@ -75,7 +75,7 @@ struct tree_parts {
   std::shared_ptr<dag_fetcher> ipfs_network;
   routing::routing_parts routing;
   std::shared_ptr<cluster::cluster_context> cluster; ///< null on a node that is alone
-  std::shared_ptr<const dataset_backends> datasets; ///< null: data sets are only prepared and read
+  std::shared_ptr<const dataset_backends> datasets;  ///< null: data sets are only prepared and read
 };
 
 /// Where an actor runs in a cluster. A single node runs all three kinds.

@@ -31,7 +31,8 @@ status check_options(const node_options& o) {
     return fail(errc::usage, "The data folder is required. Pass --data DIR.");
   if (o.devnet && !o.chain.empty())
     return fail(errc::usage, "--devnet cannot be combined with --chain: a data folder belongs to one network.");
-  for (const auto& where : {o.api, o.gateway, o.kubo_api, o.s3, o.cluster.cluster_api, o.cluster.ipfs_proxy, o.preparation_api, o.replication_api})
+  for (const auto& where : {o.api, o.gateway, o.kubo_api, o.s3, o.cluster.cluster_api, o.cluster.ipfs_proxy,
+                            o.preparation_api, o.replication_api})
     if (!where.empty() && !is_loopback(where) && !o.tls_in_front)
       return fail(
           errc::usage,

@@ -1,7 +1,7 @@
 #include "node/runtime/tree_settings.hpp"
 
-#include "node/config/job_settings.hpp"
 #include "node/cli/units.hpp"
+#include "node/config/job_settings.hpp"
 #include "node/config/schedulers.hpp"
 #include "node/config/singularity.hpp"
 

@@ -1,4 +1,5 @@
 #pragma once
+// over 400 lines: one row for each route and method
 // Who may do what, the whole of it: a row for every HTTP route and every method
 // of the remote API. authorization_test.cpp walks the routers' own lists and
 // the schema, and fails for what has no row here, or has one and is no more.

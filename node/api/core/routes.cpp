@@ -126,7 +126,8 @@ const operations& all_operations() {
          {upload_stream_operations(), object_stream_operations(), download_operations(), watch_operations(),
           ffs_watch_operations(), swarm_watch_operations(), session_operations(), login_operations(),
           monitoring_operations(), block_stream_operations(), dataset_download_operations(),
-          singularity_preparation_operations(), shared_file_operations(), singularity_replication_operations(), other_listener_operations()})
+          singularity_preparation_operations(), shared_file_operations(), singularity_replication_operations(),
+          other_listener_operations()})
       found.insert(found.end(), group.begin(), group.end());
     return found;
   }();

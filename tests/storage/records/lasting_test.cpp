@@ -1,7 +1,8 @@
 // What any Weir ever wrote can be read for ever. tests/data/records.txt has a record of each version and each name that
 // a journal may have; lines are only added to it: this test prints those that are missing.
-#include "actors/cluster/replication/tables.hpp"
 #include "actors/accounts/tables.hpp"
+#include "actors/cluster/data/transfer_claims.hpp"
+#include "actors/cluster/replication/tables.hpp"
 #include "actors/collections/tables.hpp"
 #include "actors/ipfs/service_pins.hpp"
 #include "actors/ipfs/tables.hpp"
@@ -10,7 +11,6 @@
 #include "storage/records/codec.hpp"
 #include "storage/records/tables.hpp"
 #include "tests/storage/records/samples.hpp"
-#include "actors/cluster/data/transfer_claims.hpp"
 
 #include <fstream>
 #include <set>
