@@ -8,6 +8,7 @@ import json
 import os
 import pathlib
 import shutil
+import statistics
 import subprocess
 import sys
 import time
@@ -48,7 +49,7 @@ def prepare(folder: pathlib.Path, path: object, files: int, *options: object) ->
 
 
 def large_files(folder: pathlib.Path, mib: int, rounds: int) -> dict[str, float]:
-    """The best of the rounds for each program, with the source in the page cache."""
+    """The median of the rounds for each program, with the source in the page cache."""
     source, out, peers = folder / "sources/large", folder / "out", built("peers", ".", "peers")
     source.mkdir(parents=True)
     for number in range(4):
@@ -72,7 +73,7 @@ def large_files(folder: pathlib.Path, mib: int, rounds: int) -> dict[str, float]
         shutil.rmtree(out)
         times["node"].append(prepare(folder, source, 4)["seconds"])
     shutil.rmtree(source)
-    return {name: min(seconds) for name, seconds in times.items()}
+    return {name: statistics.median(seconds) for name, seconds in times.items()}
 
 
 def small_files(folder: pathlib.Path, count: int) -> list[dict[str, float]]:
@@ -105,7 +106,7 @@ def generated_entries(folder: pathlib.Path, count: int) -> dict[str, float]:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--mib", type=int, default=2048, help="size of the large files together")
-    parser.add_argument("--rounds", type=int, default=2)
+    parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--files", type=int, default=1_000_000, help="a multiple of 10,000")
     parser.add_argument("--entries", type=int, default=10_000_000, help="a multiple of 1,000")
     parser.add_argument("--json", action="store_true")
