@@ -1,7 +1,10 @@
 #include "actors/datasets/car_supplier.hpp"
 
+#include "actors/cluster/data/member_reads.hpp"
+#include "actors/cluster/replication/replicas.hpp"
 #include "actors/datasets/car_files.hpp"
 #include "actors/datasets/dataset_records.hpp"
+#include "actors/datasets/list_exchange.hpp"
 #include "actors/replication/tables.hpp"
 #include "actors/support/prepare.hpp"
 #include "storage/car/car_parser.hpp"
@@ -96,6 +99,7 @@ struct car_supplier {
     WEIR_TRY(options.remote, open_remote_source(backends.get(), set.path));
     for (const auto& [g, written] : generations)
       if (g.content == mark.content) {
+        WEIR_CHECK(fetch_list(d, lists, set.id, g.manifest));
         WEIR_TRY(const auto made, generate_car(g.manifest, to, options));
         return made.car.commp;
       }
@@ -105,6 +109,26 @@ struct car_supplier {
   status produce(const piece& p, const dataset_content& mark, const fs::path& to) const {
     WEIR_TRY(const auto set, d.look()->find<dataset>(mark.dataset));
     WEIR_TRY(const auto commp, set ? generate(set->value, mark, to) : copy(*d.look(), mark, to));
+    return verify(p, commp, to);
+  }
+
+  status copy_from_member(const piece& p, const cluster::member_id& from, const fs::path& to) const {
+    WEIR_TRY(const auto out, open_descriptor(to, O_WRONLY | O_CREAT | O_TRUNC));
+    commp_stream commp;
+    while (commp.size() < p.payload_size) {
+      const cluster::data_request range{
+          p.cid, commp.size(), std::min(cluster::max_piece_range, p.payload_size - commp.size()), {}};
+      WEIR_TRY(const auto data, call_member(d, from, cluster::piece_method, records::encode(range)));
+      if (data.size() != range.length)
+        return fail(errc::corrupt, "A member's file of the CAR is incomplete.", from);
+      commp.update(as_bytes(data));
+      WEIR_CHECK(write_all(out.get(), as_bytes(data), to));
+    }
+    return verify(p, commp.finish(), to);
+  }
+
+  /// Also extends the file to the size of the piece.
+  static status verify(const piece& p, const commitment& commp, const fs::path& to) {
     if (commp.padded_size > p.padded_size || piece_cid_v1(extended_to(commp, p.padded_size).root) != p.cid)
       return fail(errc::changed, "The source has changed, and no longer gives this piece.", p.cid.text());
     WEIR_TRY(const auto file, open_descriptor(to, O_WRONLY));
@@ -128,6 +152,10 @@ struct car_supplier {
   status produce_from_any(const piece& p, const fs::path& to) const {
     WEIR_TRY(const auto marks, sources_of_piece(*d.look(), p.cid));
     status made = fail(errc::not_found, "The CAR is not stored on this node.", p.cid.text());
+    if (d.cluster)
+      for (const auto& holder : cluster::holders_of(*d.cluster, *d.look(), cluster::piece_object(p.cid)).value_or({}))
+        if (!made && holder.id != d.cluster->self)
+          made = copy_from_member(p, holder.id, to);
     for (std::size_t i = 0; i < marks.size() && !made; ++i)
       made = produce(p, marks[i], to);
     if (!made)

@@ -1,6 +1,9 @@
 #include "actors/datasets/dataset_reader.hpp"
 
+#include "actors/cluster/data/member_reads.hpp"
+#include "actors/cluster/replication/replicas.hpp"
 #include "actors/datasets/car_supplier.hpp"
+#include "actors/datasets/list_exchange.hpp"
 #include "actors/pieces/shelf.hpp"
 #include "actors/retrieval/sources.hpp"
 #include "actors/support/prepare.hpp"
@@ -29,8 +32,10 @@ struct reader_state {
   explicit reader_state(dataset_reader_actor::pointer self) : self{self} {}
 
   void read(const read_ptr& r, chunk_promise answer) {
-    if (r->local_failed || !r->only_provider.empty())
+    if (!r->only_provider.empty())
       return fetch(r, answer);
+    if (r->local_failed)
+      return read_from_members(r, answer, holders(r->piece));
     auto data = read_local(*r, piece_path(parts.pieces, r->piece));
     if (data)
       return deliver(r, *std::move(data), answer);
@@ -39,7 +44,37 @@ struct reader_state {
       spdlog::error("piece {}: its local file is damaged: {}", r->piece.text(), to_string(data.error()));
       r->problems += " The local CAR: " + data.error().message;
     }
-    fetch(r, answer);
+    read_from_members(r, answer, holders(r->piece));
+  }
+
+  /// The other members that are up and have the piece, in reverse order of preference.
+  std::vector<cluster::member> holders(const cid& piece_id) const {
+    if (!d.cluster)
+      return {};
+    auto all = cluster::holders_of(*d.cluster, *d.look(), cluster::piece_object(piece_id)).value_or({});
+    std::erase_if(all, [this](const cluster::member& m) {
+      return m.id == d.cluster->self || !cluster::is_responsive(*d.cluster, m.id);
+    });
+    std::ranges::reverse(all);
+    return all;
+  }
+
+  void read_from_members(const read_ptr& r, chunk_promise answer, std::vector<cluster::member> left) {
+    if (left.empty())
+      return fetch(r, answer);
+    const auto from = std::move(left.back().id);
+    left.pop_back();
+    const auto next = [this, r, answer, left] { read_from_members(r, answer, left); };
+    const auto range = r->reader->wanted();
+    const cluster::data_request request{r->piece, range.offset, range.length, {}};
+    self->request(d.cluster->peers, fetch_timeout,
+                  cluster::peer_call{from, cluster::piece_method, records::encode(request)})
+        .then(
+            [this, r, answer, next](const cluster::peer_reply& reply) {
+              auto data = r->reader->accept(as_bytes(reply.body));
+              data ? deliver(r, *std::move(data), answer) : next();
+            },
+            [next](const caf::error&) { next(); });
   }
 
   /// The range with a part's nodes yields no bytes.
@@ -128,6 +163,7 @@ struct reader_state {
   }
 
   result<generation_files> list(const list_generation& wanted) const {
+    WEIR_CHECK(fetch_list(d, parts.lists, wanted.dataset, wanted.list));
     WEIR_TRY(auto entries, list_reader::open(parts.lists / wanted.dataset, wanted.list));
     generation_files found;
     for (std::uint64_t seen = 0; !found.more;) {

@@ -1,6 +1,6 @@
 #pragma once
 // Scans data sets, generates their CARs and writes their indexes. Each step runs on a worker actor with its own thread.
-// Data sets take turns at the workers.
+// Data sets take turns at the workers. In a cluster each core member that can read a source leases steps of it.
 //
 // in:  dataset.created, dataset.changed, dataset.removed (log watch); list_workers
 // out: generations, contents and pieces; dataset.progress, dataset.completed, dataset.failed

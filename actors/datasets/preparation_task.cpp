@@ -2,6 +2,8 @@
 
 #include "actors/datasets/car_files.hpp"
 #include "actors/datasets/dataset_records.hpp"
+#include "actors/datasets/list_exchange.hpp"
+#include "actors/datasets/preparation_leases.hpp"
 #include "actors/replication/tables.hpp"
 #include "storage/datasets/car_generator.hpp"
 #include "storage/datasets/index_writer.hpp"
@@ -82,8 +84,10 @@ result<std::vector<catalog_car>> task_runner::generated_cars(std::uint32_t befor
   WEIR_TRY(const auto generations, generations_of(*env_.d.look(), set_.id));
   std::vector<catalog_car> cars;
   for (const auto& [g, written] : generations)
-    if (g.scan < before_scan)
+    if (g.scan < before_scan) {
+      WEIR_CHECK(fetch_list(env_.d, env_.folder, set_.id, g.manifest));
       cars.push_back({g.scan, g.manifest, g.root, g.piece, g.piece_size});
+    }
   return cars;
 }
 
@@ -150,6 +154,9 @@ result<build_transaction> task_runner::scan() {
     ++open.next_generation;
     chunks.push_back(*std::move(chunk));
   }
+  for (const auto& chunk : chunks)
+    if (!chunk.plan.empty())
+      WEIR_CHECK(share_list(env_.d, env_.folder, set_.id, chunk.plan));
   crash_point("dataset.planned");
   return build_transaction{[set = set_, chunks = std::move(chunks)](const records::reader& newest) {
     return record_plans(newest, set, chunks);
@@ -174,6 +181,9 @@ result<transaction_builder> record_car(const records::reader& state, const datas
 }
 
 result<build_transaction> task_runner::generate() {
+  if (task_.planned.done() && !is_car_missing(*env_.d.cluster, *env_.d.look(), *env_.shelf, task_.planned.piece))
+    return build_transaction{[](const records::reader&) { return transaction_builder{}; }}; // only its lease was left
+  WEIR_CHECK(fetch_list(env_.d, env_.folder, set_.id, task_.planned.plan));
   const auto progress = [this](std::uint64_t bytes) {
     task_.bytes = bytes;
     return check();
@@ -204,6 +214,7 @@ result<build_transaction> task_runner::generate() {
   done.content = made.id;
   done.worker = task_.worker;
   done.problem = {};
+  WEIR_CHECK(share_list(env_.d, env_.folder, set_.id, done.manifest));
   crash_point("dataset.generated");
   return build_transaction{
       [set = set_, done, made, car, skipped = std::move(output.skipped)](const records::reader& newest) {
@@ -309,7 +320,9 @@ const char* advice_for(const error& e) {
     return " Free space in the data folder and run `weir prep resume`.";
   if (is_skippable(e))
     return " Fix that and run `weir prep resume`, or add --skip-unreadable to leave such paths out.";
-  return e.code == errc::io || e.code == errc::internal ? " Run `weir prep resume` to try again." : "";
+  return e.code == errc::io || e.code == errc::internal || e.code == errc::unreachable
+             ? " Run `weir prep resume` to try again."
+             : "";
 }
 
 } // namespace preparation
@@ -336,7 +349,8 @@ result<transaction_builder> fail_task(const records::reader& state, const prepar
   auto set = before->value;
   set.state = dataset_state::failed;
   set.problem = {why.code, (why.value.empty() ? "" : why.value + ": ") + why.message + preparation::advice_for(why)};
-  if (task.step == preparation_step::generating) {
+  WEIR_TRY(const auto planned, state.find<generation>({set.id, task.planned.index}));
+  if (task.step == preparation_step::generating && planned && !planned->value.done()) { // another member may have it
     auto failed = task.planned;
     failed.problem = set.problem;
     t.put(failed);

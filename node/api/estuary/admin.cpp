@@ -11,6 +11,12 @@ namespace admin_api {
 
 /// Calls `next` with the node's default address.
 status with_wallet(const request& r, const answer& done, const std::function<status(const std::string&)>& next) {
+  if (r.node->cluster) { // only the leader runs the wallet
+    WEIR_TRY(const auto wallets, r.newest()->list<wallet_address>());
+    for (const auto& [wallet, written] : wallets)
+      if (wallet.is_default && wallet.instance.value.empty())
+        return next(filecoin::to_text(wallet.addr));
+  }
   return r.ask(done.after<address>([next](const address& own) { return next(filecoin::to_text(own)); }), ask_time,
                r.node->actors.wallet, atom::get_v);
 }

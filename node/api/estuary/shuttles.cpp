@@ -1,10 +1,33 @@
 #include "node/api/estuary/shuttles.hpp"
 
+#include "actors/cluster/replication/components.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
 
 namespace weir::api::estuary {
 
+namespace {
+
+result<std::vector<shuttle>> cluster_shuttles(const services& node) {
+  WEIR_TRY(const auto members, node.newest()->list<cluster::member>());
+  auto reports = *cluster::components_of(*node.cluster).reports();
+  std::vector<shuttle> all;
+  for (const auto& [m, written] : members) {
+    if (!m.core)
+      continue;
+    const auto& report = reports[m.id];
+    const auto url = cluster::value_of(m.urls, "api");
+    all.push_back({m.name, url.substr(url.rfind('/') + 1), m.id, m.addresses,
+                   cluster::is_responsive(*node.cluster, m.id), report.received,
+                   report.number(cluster::metrics::repo_size), report.number(cluster::metrics::free_space)});
+  }
+  return all;
+}
+
+} // namespace
+
 result<std::vector<shuttle>> core_members(const services& node) {
+  if (node.cluster)
+    return cluster_shuttles(node);
   if (node.options.role == node_role::api)
     return std::vector<shuttle>{};
   WEIR_TRY(const auto self, own_peer::of(node));

@@ -54,6 +54,7 @@ constexpr auto leader_operations = std::to_array<std::string_view>({
     "replications.create",
     "deals.propose",
     "clients.track",
+    "contents.copy",
 });
 /// Beginnings of the names of operations that are not GET and still need no majority.
 constexpr auto local_operations = std::to_array<std::string_view>(

@@ -1,5 +1,6 @@
 // What a cluster stores stays readable, and forwarded operations can be encoded.
 #include "actors/cluster/consensus/consensus_records.hpp"
+#include "actors/datasets/preparation_leases.hpp"
 #include "adapters/raft/raft_format.hpp"
 #include "node/operations/core/operation.hpp"
 #include "node/operations/schema/binary.hpp"
@@ -31,6 +32,7 @@ TEST(cluster_formats, stored_records_keep_their_encoding) {
   expect_format<entry_body>("019bd0acf30e02169b01ba01d9010206746578742039077465787420313017f4029303b20302077465787420"
                             "31360774657874203137");
   expect_format<raft_record>("013e5d06746578742034");
+  expect_format<datasets::preparation_lease>("01067465787420325d06746578742034");
   expect_format<raft_vote>("013e5d");
   expect_format<raft_checkpoint>("013e5d7c0208067465787420370109077465787420313001f402");
   expect_format<records::copy_page>(

@@ -1,0 +1,181 @@
+#include "actors/datasets/list_exchange.hpp"
+
+#include "actors/datasets/dataset_records.hpp"
+#include "actors/datasets/preparation_leases.hpp"
+#include "actors/support/prepare.hpp"
+#include "messages/support/log.hpp"
+#include "storage/datasets/file_list.hpp"
+
+#include <caf/scoped_actor.hpp>
+#include <caf/typed_event_based_actor.hpp>
+
+#include <fcntl.h>
+
+namespace weir::datasets {
+
+namespace exchange {
+
+namespace fs = std::filesystem;
+
+constexpr const char* get_method = "dataset.list.get";
+constexpr const char* put_method = "dataset.list.put";
+/// A shorter part is the last one.
+constexpr std::size_t part_size = 4U << 20U;
+
+struct list_part {
+  static constexpr std::uint32_t version = 1;
+  std::string dataset;
+  cid list;
+  std::uint64_t offset = 0;
+  std::string transfer{}; ///< a UUID that names the receiver's temporary folder
+  std::string data{};
+
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("dataset", s.dataset);
+    v("list", s.list);
+    v("offset", s.offset);
+    v("transfer", s.transfer);
+    v("data", s.data);
+  }
+};
+
+bool is_uuid_text(const std::string& text) {
+  return text.size() == 36 && text.find_first_not_of("0123456789abcdef-") == std::string::npos;
+}
+
+result<std::string> read_list_part(const fs::path& folder, const list_part& part) {
+  const auto path = list_path(folder / part.dataset, part.list);
+  WEIR_TRY(const auto file, open_descriptor(path, O_RDONLY));
+  WEIR_TRY(const auto size, [&]() -> result<std::uint64_t> {
+    std::error_code failed;
+    const auto whole = fs::file_size(path, failed);
+    return failed ? result<std::uint64_t>{os_error(failed.value(), "A file list cannot be read", path)} : whole;
+  }());
+  bytes data(std::min<std::uint64_t>(part_size, size - std::min(size, part.offset)));
+  WEIR_TRY(const auto got, read_at(file.get(), data, part.offset, path));
+  return std::string{as_text(data).substr(0, got)};
+}
+
+/// The last part verifies the list and gives it its name.
+status write_list_part(const fs::path& folder, const list_part& part) {
+  const auto incoming = folder / "incoming" / part.transfer;
+  for (const auto& needed : {folder, folder / part.dataset, incoming.parent_path(), incoming})
+    WEIR_CHECK(make_folder(needed, 0700));
+  const auto path = list_path(incoming, part.list);
+  WEIR_TRY(const auto file, open_descriptor(path, O_WRONLY | O_CREAT));
+  WEIR_CHECK(write_all_at(file.get(), as_bytes(part.data), part.offset, path));
+  if (part.data.size() == part_size)
+    return {};
+  const auto install = [&]() -> status {
+    WEIR_CHECK(sync_file(file.get(), path));
+    WEIR_CHECK(list_reader::open(incoming, part.list));
+    WEIR_CHECK(rename_file(path, list_path(folder / part.dataset, part.list)));
+    return sync_folder(folder / part.dataset);
+  };
+  auto installed = install();
+  std::error_code ignored;
+  fs::remove_all(incoming, ignored);
+  return installed;
+}
+
+status copy_list(const domain& d, const fs::path& folder, const cluster::member_id& peer, list_part part, bool send) {
+  part.transfer = d.world.uuid();
+  for (bool more = true; more; part.offset += part_size) {
+    part.data.clear();
+    WEIR_TRY(part.data, send ? read_list_part(folder, part) : call_member(d, peer, get_method, records::encode(part)));
+    more = part.data.size() == part_size;
+    if (send)
+      WEIR_CHECK(call_member(d, peer, put_method, records::encode(part)));
+    else
+      WEIR_CHECK(write_list_part(folder, part));
+  }
+  return {};
+}
+
+result<cluster::peer_reply> serve_list(const fs::path& folder, const cluster::peer_request& call) {
+  WEIR_TRY(const auto part, records::decode<list_part>(call.body));
+  if (!is_uuid_text(part.dataset) || !is_uuid_text(part.transfer) || part.list.empty())
+    return fail(errc::invalid_argument, "The request names no file list.");
+  cluster::peer_reply reply;
+  if (call.method == get_method) {
+    WEIR_TRY(reply.body, read_list_part(folder, part));
+  } else {
+    WEIR_CHECK(write_list_part(folder, part));
+  }
+  return reply;
+}
+
+cluster::peer_handler::behavior_type list_server(cluster::peer_handler::pointer self, const domain& d,
+                                                 const fs::path& folder) {
+  prepare(self);
+  for (const auto* method : {get_method, put_method})
+    self->send(d.cluster->peers,
+               cluster::register_method{method, cluster::call_policy::members, cluster::peer_handler{self}});
+  return {[folder](const cluster::peer_request& call) { return reply(serve_list(folder, call)); }};
+}
+
+} // namespace exchange
+
+result<std::string> call_member(const domain& d, const cluster::member_id& to, const char* method, std::string body) {
+  if (*d.stopping)
+    return fail(errc::cancelled);
+  result<std::string> answer = std::string{};
+  const caf::scoped_actor self{d.cluster->peers->home_system()};
+  self->request(d.cluster->peers, std::chrono::minutes{1},
+                cluster::peer_call{to, method, std::move(body), std::chrono::seconds{30}})
+      .receive([&](cluster::peer_reply& reply) { answer = std::move(reply.body); },
+               [&](const caf::error& e) { answer = from_caf(e); });
+  return answer;
+}
+
+status fetch_list(const domain& d, const std::filesystem::path& folder, const std::string& dataset_id,
+                  const cid& list) {
+  if (std::error_code ignored; !d.cluster || std::filesystem::exists(list_path(folder / dataset_id, list), ignored))
+    return {};
+  for (const auto& peer : other_core_members(*d.cluster, *d.look()))
+    if (const auto copied = exchange::copy_list(d, folder, peer, {dataset_id, list}, false);
+        copied || copied.error().code == errc::cancelled || copied.error().code == errc::disk_full)
+      return copied;
+  return fail(errc::unreachable, "No member that is up has this file list of the data set.", list.text());
+}
+
+status share_list(const domain& d, const std::filesystem::path& folder, const std::string& dataset_id,
+                  const cid& list) {
+  if (!d.cluster)
+    return {};
+  std::uint32_t copies = 1;
+  for (const auto& peer : other_core_members(*d.cluster, *d.look()))
+    copies += exchange::copy_list(d, folder, peer, {dataset_id, list}, true) ? 1 : 0;
+  if (copies < needed_copies(*d.cluster, *d.look()))
+    return fail(errc::unreachable, "No other member has stored a file list of the data set.", list.text());
+  return {};
+}
+
+void mirror_lists(const domain& d, const std::filesystem::path& folder) {
+  std::error_code code;
+  std::vector<std::filesystem::path> present; // listed first, so that the records are at least as new
+  for (std::filesystem::directory_iterator it{folder, code}, end; !code && it != end; it.increment(code))
+    if (exchange::is_uuid_text(it->path().filename().string()))
+      present.push_back(it->path());
+  const auto state = d.look();
+  for (const auto& path : present)
+    if (const auto set = find_dataset(*state, path.filename().string()); !set && set.error().code == errc::not_found)
+      std::filesystem::remove_all(path, code);
+  for (const auto& [set, written] : state->list<dataset>().value_or({}))
+    if (set.state == dataset_state::completed)
+      for (const auto& g : generations_of(*state, set.id).value_or({}))
+        if (const auto fetched = fetch_list(d, folder, set.id, g.value.manifest); !fetched) {
+          spdlog::debug("data set {}: {}", set.name, to_string(fetched.error()));
+          break;
+        }
+}
+
+cluster::peer_handler spawn_list_server(caf::actor_system& system, const domain& d,
+                                        const std::filesystem::path& folder) {
+  std::error_code ignored;
+  std::filesystem::remove_all(folder / "incoming", ignored);
+  return system.spawn<caf::detached>(exchange::list_server, d, folder);
+}
+
+} // namespace weir::datasets

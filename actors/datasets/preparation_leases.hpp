@@ -1,0 +1,63 @@
+#pragma once
+// Which member of a cluster runs which step of a preparation. A lease only prevents duplicate work: the transaction of
+// a step does nothing if it finds the step done. So any member may take the lease of one that is silent or removed.
+//
+// A generation stays leased until enough members have its CAR. The member that takes such a lease over generates the
+// CAR again if no member that is up has it.
+#include "actors/cluster/context.hpp"
+#include "actors/pieces/shelf.hpp"
+#include "actors/support/domain.hpp"
+#include "messages/types/datasets.hpp"
+
+namespace weir::datasets {
+
+/// 0 for scanning, indexing and removing; otherwise the index of a generation plus 1.
+using lease_key = std::tuple<std::string, std::uint32_t>;
+
+struct preparation_lease {
+  static constexpr std::uint32_t version = 1;
+  std::string dataset;
+  std::uint32_t step = 0;
+  cluster::member_id member;
+
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("dataset", s.dataset);
+    v("step", s.step);
+    v("member", s.member);
+  }
+};
+
+/// Whether there is no such lease, or it is this member's, or its holder is silent or removed.
+bool is_lease_available(const cluster::cluster_context& cluster, const records::reader& state, const lease_key& key);
+/// errc::cancelled unless it is available.
+result<transaction_builder> take_lease(const cluster::cluster_context& cluster, const records::reader& state,
+                                       const lease_key& key);
+/// Does nothing unless it is this member's. When the data set is completed or gone, all its leases go.
+/// `d` must live as long as the actor.
+void drop_lease(caf::scheduled_actor* self, const domain& d, const lease_key& key, const std::function<void()>& then);
+/// Drops the lease of a generation when enough members have its CAR.
+void release_when_copied(caf::scheduled_actor* self, const domain& d, piece_shelf& shelf, const lease_key& key,
+                         const std::function<void()>& then);
+/// Of all data sets if the id is empty.
+std::vector<preparation_lease> leases_of(const records::reader& state, const std::string& dataset_id);
+
+/// Those that are responsive.
+std::vector<cluster::member_id> other_core_members(const cluster::cluster_context& cluster,
+                                                   const records::reader& state);
+/// --ack-replicas, or fewer if fewer core members are up.
+std::uint32_t needed_copies(const cluster::cluster_context& cluster, const records::reader& state);
+
+/// Whether the cluster should have the CAR, and neither this member nor a responsive one has it.
+bool is_car_missing(const cluster::cluster_context& cluster, const records::reader& state, piece_shelf& shelf,
+                    const cid& piece_id);
+
+} // namespace weir::datasets
+
+template <>
+struct weir::records::table_of<weir::datasets::preparation_lease> {
+  static constexpr table_id id = table_id::preparation_leases;
+  using key_type = datasets::lease_key;
+  static key_type key(const datasets::preparation_lease& r) { return {r.dataset, r.step}; }
+  static std::string encoded_key(const datasets::preparation_lease& r) { return encode_key(key(r)); }
+};
