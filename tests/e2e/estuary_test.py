@@ -180,6 +180,7 @@ def deals(api, watch, alice, admin, big):
     made = admin(f"POST /deals/make/{wanted}", {"content_id": number})["deal"]
     watch.wait_for(lambda e: e["kind"] == "deal.active" and e["fields"]["provider"] == wanted)
     check(admin(f"GET /deals/status/{made}")["deal"]["miner"] == wanted, "the deal that was asked for")
+    watch.wait_for(lambda _: api.get(f"/api/v1/contents/{content}")["state"] == "active")
     return deal, refusing, content
 
 

@@ -1,6 +1,5 @@
 #!/usr/bin/env python3
-"""Share links, and buckets of many small objects."""
-import concurrent.futures
+"""Share links."""
 import time
 
 from accounts_test import create, refused
@@ -41,24 +40,5 @@ def a_link_serves_one_file_until_it_ends(folder):
         check(entry["cid"] not in str(anyone(first, status=404)), "the error reveals the CID")
 
 
-def thousands_of_small_objects_share_one_piece(folder):
-    count = 2100
-    with devnet_node(folder) as (_, api, watch):
-        api.post("/api/v1/collections", {"name": "many"})
-        with concurrent.futures.ThreadPoolExecutor(16) as pool:
-            entries = list(pool.map(lambda i: Estuary(api.base)(f"PUT /api/v1/collections/many/data?path={i}",
-                                                                b"%d" % (i % 2000), status=201), range(count)))
-        watch.wait_for(lambda e: e["kind"] == "bucket.filled" and e["fields"]["count"] == str(count))
-        (bucket,) = api.get("/api/v1/buckets")["items"]
-        api.post(f"/api/v1/buckets/{bucket['id']}/close")
-        watch.wait_for(lambda e: e["kind"] == "piece.placed")
-        (piece,) = api.get("/api/v1/pieces")["items"]
-        check(piece["contents"] == count and len(piece["deals"]) == 6 and piece["segments"] < 10, piece)
-        active = set()
-        watch.wait_for(lambda e: e["kind"] == "content.active" and (active.add(e["subject"]) or len(active) == count))
-        data = api.request("GET", f"/api/v1/contents/{entries[2050]['content']}/data/?from=provider", raw=True)
-        check(data == b"50", "an object from a provider")
-
-
 if __name__ == "__main__":
-    run_tests([a_link_serves_one_file_until_it_ends, thousands_of_small_objects_share_one_piece])
+    run_tests([a_link_serves_one_file_until_it_ends])

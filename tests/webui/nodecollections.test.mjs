@@ -47,7 +47,6 @@ test('files are uploaded, moved, renamed, found, previewed, shared and deleted',
   for (const [name, shown] of [['sky.png', 'img'], ['report.pdf', 'iframe'], ['clip.webm', 'video']]) {
     await press(name)
     await page.waitForSelector(`.preview ${shown}`)
-    if (shown === 'iframe') { await page.waitForTimeout(4000); await page.screenshot({ path: shotPath('pdf') }) } // TEMP
     await press('Close')
   }
   await page.getByLabel('Select <b>notes.txt').click()
