@@ -130,8 +130,9 @@ result<std::vector<committed_ptr>> replay_journal(record_store& target, const co
   }
   std::vector<committed_ptr> entries;
   for (auto& answer : target.write_group(*group)) {
-    WEIR_TRY(auto entry, std::move(answer));
-    entries.push_back(std::move(entry));
+    if (!answer)
+      return answer.error();
+    entries.push_back(*answer);
   }
   return entries;
 }
