@@ -13,6 +13,7 @@ import pathlib
 import random
 import re
 import secrets
+import socket
 import statistics
 import subprocess
 import sys
@@ -24,7 +25,6 @@ TESTS = pathlib.Path(__file__).resolve().parent.parent
 sys.path[:0] = [str(TESTS / "e2e"), str(TESTS / "interop")]
 from gobuild import built  # noqa: E402
 from harness import WEIR, Process, check, scratch  # noqa: E402
-from hot_test import free_port  # noqa: E402
 from libp2p_test import kubo  # noqa: E402
 from pin_cluster import Cluster, Member, cluster, eventually, raw_cid  # noqa: E402
 
@@ -45,6 +45,11 @@ def load(folder: pathlib.Path, url: str, request: str, seconds: int) -> tuple[in
     succeeded, refused, microseconds = map(int, re.search(r"result\s+(\d+)\s+(\d+)\s+(\d+)", output).groups())
     check(succeeded > 100 * refused, f"{refused} requests to {url} failed and {succeeded} succeeded")
     return succeeded, succeeded * 1e6 / microseconds
+
+
+def free_port() -> int:
+    with socket.create_server(("127.0.0.1", 0)) as probe:
+        return probe.getsockname()[1]
 
 
 def succeeds(url: str, method: str, timeout: float) -> bool:
