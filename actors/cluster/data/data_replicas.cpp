@@ -80,7 +80,7 @@ void await_acknowledgement(caf::scheduled_actor* self, const domain& d, const co
     const auto why = from_caf(e);
     if (why.code == errc::not_found) // its pieces have taken over, or it was removed
       return done({});
-    done(fail(errc::timeout,
+    done(fail(why.code == errc::disk_full ? why.code : errc::timeout,
               "The content is stored, but too few members have a copy yet. Copying goes on; see `weir cluster status`. "
                   + why.message,
               id.value));
