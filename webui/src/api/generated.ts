@@ -126,6 +126,67 @@ export type CidWithProposals = {
   unverified: boolean // The CID was imported by a deal's label, and the piece has not been read.
 }
 
+export type ClusterAudit = {
+  cid: string
+  holders: string[] // The members with a verified copy, without those that have failed.
+  objects: ReplicatedObject[] // The pins and contents with this CID. A packed content is replicated as its pieces.
+  revision: number
+  time: number // Of the revision.
+  changes: ReplicaChange[] // Before and after that revision, oldest first. At most the newest 200.
+}
+
+export type ClusterHealth = {
+  member: string // The member that answered.
+  members: MemberHealth[]
+  replicated: number // Pins, contents and pieces in each state.
+  replicating: number
+  degraded: number
+  failed: number
+  complete: boolean // False if the cluster has more objects than the 20,000 that were counted.
+}
+
+export type ClusterMember = {
+  id: string // Its libp2p peer id.
+  name: string
+  leader: boolean
+  alive: boolean // The member that answers has heard from it within the last two seconds.
+  voter: boolean // It counts towards the majority.
+  self: boolean // It is the member that answers.
+  role: string // api, core or both.
+  draining: boolean // Its data is moving to other members.
+  tags: Record<string, string>
+  addresses: string[] // Multiaddrs of its swarm.
+  urls: Record<string, string> // Of its listeners, named as in addresses.json.
+  version: string
+  joined: number
+}
+
+export type ClusterPin = {
+  cid: string
+  name: string
+  mode: 'recursive' | 'direct'
+  owner: string
+  replicationMin: number // -1 means every member.
+  replicationMax: number
+  allocations: string[] // The members that should hold a copy.
+  master: string // The member that repairs and rebalances the pin.
+  members: string[] // The preferred members.
+  blocks: number // 0 until a member has the DAG.
+  bytes: number
+  metadata: Record<string, string>
+  origins: string[]
+  from: string // The pin that this one updates.
+  created: number
+  expires: number // 0 means never.
+}
+
+export type ClusterStatus = {
+  cid: string
+  holders: string[] // The members with a verified copy, without those that have failed.
+  objects: ReplicatedObject[] // The pins and contents with this CID. A packed content is replicated as its pieces.
+  revision: number
+}
+
 export type Code = 'none' | 'usage' | 'invalid-argument' | 'malformed' | 'invalid-cid' | 'invalid-path' | 'invalid-range' | 'too-large' | 'unauthenticated' | 'forbidden' | 'not-found' | 'already-exists' | 'unsupported' | 'precondition' | 'conflict' | 'not-leader' | 'outcome-unknown' | 'compacted' | 'disk-full' | 'io' | 'corrupt' | 'changed' | 'data-in-use' | 'data-too-new' | 'wrong-network' | 'overloaded' | 'timeout' | 'cancelled' | 'shutting-down' | 'unreachable' | 'protocol' | 'no-network' | 'chain-error' | 'out-of-sync' | 'deal-rejected' | 'no-providers' | 'insufficient-funds' | 'price-too-high' | 'signature' | 'internal' | 'needs-approval' | 'over-budget' | 'rate-limited' | 'no-quorum'
 
 export type ColdConfig = {
@@ -279,6 +340,17 @@ export type ContentWithPlacements = {
   placements: Placement[]
 }
 
+export type Copy = {
+  member: string
+  name: string // Of the member.
+  state: 'queued' | 'held' | 'failed' | 'releasing' // A queued copy may be on its way already.
+  allocated: boolean // False for a copy that is deleted once enough others exist.
+  responsive: boolean
+  problem: Problem // Why the last fetch failed.
+  attempts: number
+  changed: number
+}
+
 export type CreatedApiKey = {
   id: string
   label: string
@@ -289,6 +361,16 @@ export type CreatedApiKey = {
   lastUse: number // To the minute; 0 is never.
   user: string
   token: string
+}
+
+export type CreatedShare = {
+  id: string
+  owner: string
+  collection: string
+  path: string
+  created: number
+  expires: number
+  url: string // The path of the link on this listener.
 }
 
 export type CreatedUser = {
@@ -344,6 +426,39 @@ export type Dataset = {
   bytesGenerated: number
   skipped: number // Paths that the current scan left out.
   index: string // The root of the index; empty until the first preparation completes.
+}
+
+export type DatasetDetails = {
+  id: string
+  name: string
+  owner: string
+  path: string
+  dealSize: number
+  minSize: number
+  maxSize: number
+  skipUnreadable: boolean
+  public: boolean
+  created: number
+  state: 'active' | 'paused' | 'failed' | 'completed' | 'removed'
+  problem: Problem
+  scan: number // 1, and one more for each rescan.
+  scanned: boolean // Whether the scan is complete, so that the totals are final.
+  generations: number // CARs planned.
+  generated: number // CARs written.
+  files: number
+  bytes: number
+  bytesGenerated: number
+  skipped: number // Paths that the current scan left out.
+  index: string // The root of the index; empty until the first preparation completes.
+  noStore: boolean
+  ipns?: string // The IPNS name of a public data set's index.
+  publicationProblem?: string // Why exporting a CAR or publishing the index fails.
+  indexCars: {
+    dataCid: string
+    pieceCid: string
+    pieceSize: number
+    carSize: number
+  }[]
 }
 
 export type DatasetEntry = {
@@ -833,8 +948,33 @@ export type MadeWebhook = {
   signingSecret: string
 }
 
+export type MemberHealth = {
+  id: string
+  name: string
+  leader: boolean
+  api: boolean // Whether it has the role api.
+  core: boolean
+  state: 'healthy' | 'draining' | 'silent' | 'failed' // A silent member has failed after --failure-grace.
+  silentMs: number // Since its last heartbeat.
+  usedBytes: number
+  freeBytes: number
+  queue: number // Copies that it is fetching or has queued.
+  bytesPerSecond: number
+  copies: number // Of the counted objects, those that it holds.
+  master: number // Of the counted objects, those whose master it is.
+  tags: Record<string, string>
+  urls: Record<string, string> // Its listeners.
+}
+
 export type Message = {
   message: string // The CID of the chain message.
+}
+
+export type MetricSource = {
+  name: string
+  providers: number
+  updated: number // When it was last read successfully.
+  problem: Problem
 }
 
 export type MultipartUpload = {
@@ -1075,6 +1215,21 @@ export type Provider = {
   operator: string // The lowest id among the providers that the same operator runs.
 }
 
+export type ProviderLookup = {
+  names: string[] // The metrics that the criteria use.
+  providers: RankedProvider[] // The highest success rate comes first.
+  total: number // How many match, regardless of the limit.
+}
+
+export type ProviderProfile = {
+  provider: string
+  owner: string
+  name: string
+  suspended: boolean
+  reason: string
+  byOperator: boolean
+}
+
 export type ProviderWithSelections = {
   id: string
   multiaddrs: string[]
@@ -1115,10 +1270,44 @@ export type PublicRoot = {
   created: number
 }
 
+export type QueueJob = {
+  name: string
+  owner: string
+  origin: 'built-in' | 'config' | 'api'
+  kind: string
+  every: number
+  on: string
+  retries: number
+  source: string
+  target: string
+  keep: number
+  olderThan: number
+  minSize: number
+  repair: boolean
+  paused: boolean
+  running: boolean
+  due: number // When the next run starts; 0 if none is planned.
+  lastRun: QueueRun | null
+}
+
+export type QueueRun = {
+  number: number
+  trigger: string // Why it ran: schedule, request, retry, folder, or the name of an event.
+  state: 'running' | 'done' | 'failed' | 'cancelled'
+  started: number
+  finished: number
+  message: string // What the run did, or why it failed.
+}
+
 export type Quota = {
   bytes: number
   jobs: number
   spend: string
+}
+
+export type RankedProvider = {
+  id: string
+  metrics: unknown // Numbers, booleans and strings by name.
 }
 
 export type Rejection = {
@@ -1127,6 +1316,71 @@ export type Rejection = {
   reason: string
   value: string
   limit: string
+}
+
+export type ReplicaChange = {
+  revision: number
+  time: number
+  event: string
+  object: string
+  member: string // Whose copy changed; empty for a change of the allocations.
+  name: string // Of the member.
+  reason: string
+  holders: string[] // After the change.
+}
+
+export type ReplicatedCar = {
+  index: number
+  isIndex: boolean // Whether it holds a part of the data set's index.
+  dataCid: string
+  pieceCid: string
+  pieceSize: number
+  carSize: number
+  job?: string // The id of its latest auction.
+  deals: Deal[]
+}
+
+export type ReplicatedObject = {
+  id: string // The subject of its events.
+  kind: 'pin' | 'content' | 'piece'
+  cid: string
+  name: string // Of a pin.
+  owner: string
+  bytes: number
+  state: 'replicated' | 'replicating' | 'degraded' | 'failed' // Degraded: too few copies, and no member can take one. Failed: no member has a copy.
+  replicationMin: number // -1 means every member.
+  replicationMax: number
+  holders: string[] // The members with a verified copy, without those that have failed.
+  allocations: string[] // The members that should hold a copy.
+  master: string
+  reason: string // Of the last change to its members or options.
+  copies: Copy[]
+}
+
+export type Replication = {
+  id: string
+  owner: string
+  created: number
+  datasetId: string // Empty for CAR files.
+  path: string // Of the CAR files.
+  minReplicas: number
+  criteria: string
+  client: string // Empty for the node's default address.
+  verified: boolean
+  duration: number // In epochs; 0 is the node's default.
+  startDelay: number // In epochs; 0 is the node's default.
+  maxPending: number
+  maxBytesPerDay: number
+  offline: boolean
+  auction: boolean
+  urlPrefix: string
+  state: 'active' | 'paused' | 'completed' | 'failed' | 'removed' // A completed replication is still repaired and renewed.
+  problem: Problem
+  total: number // CARs, with those that are only planned and those of the index.
+  completed: number // CARs that have all their replicas.
+  inProgress: number // CARs that have some deals, but too few active ones.
+  activeDeals: number
+  pendingDeals: number
 }
 
 export type Retrieval = {
@@ -1196,6 +1450,15 @@ export type Session = {
   tokenName: string
   instance: string
   instanceName: string
+}
+
+export type Share = {
+  id: string
+  owner: string
+  collection: string
+  path: string
+  created: number
+  expires: number
 }
 
 export type StoreCheck = {
@@ -1303,6 +1566,27 @@ export type Token = {
   lastUse: number // To the minute; 0 is never.
 }
 
+export type TrackedClient = {
+  client: string
+  lastHeight: number // The market's events were read at least up to this epoch.
+  problem: Problem
+}
+
+export type TrackedDeal = {
+  dealId: number
+  provider: string
+  state: DealState // Published, active, failed (never activated), slashed or expired.
+  sectorId: number
+  activation: number
+  expiration: number
+  client: string
+  pieceCid: string
+  pieceSize: number
+  label: string
+  verified: boolean
+  datasetId?: string // The data set of this node that has the piece.
+}
+
 export type Transaction = {
   revision: number
   previous?: number // In a stream: the revision that was sent before this one.
@@ -1376,288 +1660,4 @@ export type Webhook = {
   failingSince: number
   nextTry: number
   state: 'new' | 'delivering' | 'failing'
-}
-
-export type ClusterAudit = {
-  cid: string
-  holders: string[] // The members with a verified copy, without those that have failed.
-  objects: ReplicatedObject[] // The pins and contents with this CID. A packed content is replicated as its pieces.
-  revision: number
-  time: number // Of the revision.
-  changes: ReplicaChange[] // Before and after that revision, oldest first. At most the newest 200.
-}
-
-export type ClusterHealth = {
-  member: string // The member that answered.
-  members: MemberHealth[]
-  replicated: number // Pins, contents and pieces in each state.
-  replicating: number
-  degraded: number
-  failed: number
-  complete: boolean // False if the cluster has more objects than the 20,000 that were counted.
-}
-
-export type ClusterMember = {
-  id: string // Its libp2p peer id.
-  name: string
-  leader: boolean
-  alive: boolean // The member that answers has heard from it within the last two seconds.
-  voter: boolean // It counts towards the majority.
-  self: boolean // It is the member that answers.
-  role: string // api, core or both.
-  draining: boolean // Its data is moving to other members.
-  tags: Record<string, string>
-  addresses: string[] // Multiaddrs of its swarm.
-  urls: Record<string, string> // Of its listeners, named as in addresses.json.
-  version: string
-  joined: number
-}
-
-export type ClusterPin = {
-  cid: string
-  name: string
-  mode: 'recursive' | 'direct'
-  owner: string
-  replicationMin: number // -1 means every member.
-  replicationMax: number
-  allocations: string[] // The members that should hold a copy.
-  master: string // The member that repairs and rebalances the pin.
-  members: string[] // The preferred members.
-  blocks: number // 0 until a member has the DAG.
-  bytes: number
-  metadata: Record<string, string>
-  origins: string[]
-  from: string // The pin that this one updates.
-  created: number
-  expires: number // 0 means never.
-}
-
-export type ClusterStatus = {
-  cid: string
-  holders: string[] // The members with a verified copy, without those that have failed.
-  objects: ReplicatedObject[] // The pins and contents with this CID. A packed content is replicated as its pieces.
-  revision: number
-}
-
-export type Copy = {
-  member: string
-  name: string // Of the member.
-  state: 'queued' | 'held' | 'failed' | 'releasing' // A queued copy may be on its way already.
-  allocated: boolean // False for a copy that is deleted once enough others exist.
-  responsive: boolean
-  problem: Problem // Why the last fetch failed.
-  attempts: number
-  changed: number
-}
-
-export type MemberHealth = {
-  id: string
-  name: string
-  leader: boolean
-  api: boolean // Whether it has the role api.
-  core: boolean
-  state: 'healthy' | 'draining' | 'silent' | 'failed' // A silent member has failed after --failure-grace.
-  silentMs: number // Since its last heartbeat.
-  usedBytes: number
-  freeBytes: number
-  queue: number // Copies that it is fetching or has queued.
-  bytesPerSecond: number
-  copies: number // Of the counted objects, those that it holds.
-  master: number // Of the counted objects, those whose master it is.
-  tags: Record<string, string>
-  urls: Record<string, string> // Its listeners.
-}
-
-export type ReplicaChange = {
-  revision: number
-  time: number
-  event: string
-  object: string
-  member: string // Whose copy changed; empty for a change of the allocations.
-  name: string // Of the member.
-  reason: string
-  holders: string[] // After the change.
-}
-
-export type ReplicatedObject = {
-  id: string // The subject of its events.
-  kind: 'pin' | 'content' | 'piece'
-  cid: string
-  name: string // Of a pin.
-  owner: string
-  bytes: number
-  state: 'replicated' | 'replicating' | 'degraded' | 'failed' // Degraded: too few copies, and no member can take one. Failed: no member has a copy.
-  replicationMin: number // -1 means every member.
-  replicationMax: number
-  holders: string[] // The members with a verified copy, without those that have failed.
-  allocations: string[] // The members that should hold a copy.
-  master: string
-  reason: string // Of the last change to its members or options.
-  copies: Copy[]
-}
-
-export type CreatedShare = {
-  id: string
-  owner: string
-  collection: string
-  path: string
-  created: number
-  expires: number
-  url: string // The path of the link on this listener.
-}
-
-export type ProviderProfile = {
-  provider: string
-  owner: string
-  name: string
-  suspended: boolean
-  reason: string
-  byOperator: boolean
-}
-
-export type QueueJob = {
-  name: string
-  owner: string
-  origin: 'built-in' | 'config' | 'api'
-  kind: string
-  every: number
-  on: string
-  retries: number
-  source: string
-  target: string
-  keep: number
-  olderThan: number
-  minSize: number
-  repair: boolean
-  paused: boolean
-  running: boolean
-  due: number // When the next run starts; 0 if none is planned.
-  lastRun: QueueRun | null
-}
-
-export type QueueRun = {
-  number: number
-  trigger: string // Why it ran: schedule, request, retry, folder, or the name of an event.
-  state: 'running' | 'done' | 'failed' | 'cancelled'
-  started: number
-  finished: number
-  message: string // What the run did, or why it failed.
-}
-
-export type Share = {
-  id: string
-  owner: string
-  collection: string
-  path: string
-  created: number
-  expires: number
-}
-
-export type DatasetDetails = {
-  id: string
-  name: string
-  owner: string
-  path: string
-  dealSize: number
-  minSize: number
-  maxSize: number
-  skipUnreadable: boolean
-  public: boolean
-  created: number
-  state: 'active' | 'paused' | 'failed' | 'completed' | 'removed'
-  problem: Problem
-  scan: number // 1, and one more for each rescan.
-  scanned: boolean // Whether the scan is complete, so that the totals are final.
-  generations: number // CARs planned.
-  generated: number // CARs written.
-  files: number
-  bytes: number
-  bytesGenerated: number
-  skipped: number // Paths that the current scan left out.
-  index: string // The root of the index; empty until the first preparation completes.
-  noStore: boolean
-  ipns?: string // The IPNS name of a public data set's index.
-  publicationProblem?: string // Why exporting a CAR or publishing the index fails.
-  indexCars: {
-    dataCid: string
-    pieceCid: string
-    pieceSize: number
-    carSize: number
-  }[]
-}
-
-export type MetricSource = {
-  name: string
-  providers: number
-  updated: number // When it was last read successfully.
-  problem: Problem
-}
-
-export type ProviderLookup = {
-  names: string[] // The metrics that the criteria use.
-  providers: RankedProvider[] // The highest success rate comes first.
-  total: number // How many match, regardless of the limit.
-}
-
-export type RankedProvider = {
-  id: string
-  metrics: unknown // Numbers, booleans and strings by name.
-}
-
-export type ReplicatedCar = {
-  index: number
-  isIndex: boolean // Whether it holds a part of the data set's index.
-  dataCid: string
-  pieceCid: string
-  pieceSize: number
-  carSize: number
-  job?: string // The id of its latest auction.
-  deals: Deal[]
-}
-
-export type Replication = {
-  id: string
-  owner: string
-  created: number
-  datasetId: string // Empty for CAR files.
-  path: string // Of the CAR files.
-  minReplicas: number
-  criteria: string
-  client: string // Empty for the node's default address.
-  verified: boolean
-  duration: number // In epochs; 0 is the node's default.
-  startDelay: number // In epochs; 0 is the node's default.
-  maxPending: number
-  maxBytesPerDay: number
-  offline: boolean
-  auction: boolean
-  urlPrefix: string
-  state: 'active' | 'paused' | 'completed' | 'failed' | 'removed' // A completed replication is still repaired and renewed.
-  problem: Problem
-  total: number // CARs, with those that are only planned and those of the index.
-  completed: number // CARs that have all their replicas.
-  inProgress: number // CARs that have some deals, but too few active ones.
-  activeDeals: number
-  pendingDeals: number
-}
-
-export type TrackedClient = {
-  client: string
-  lastHeight: number // The market's events were read at least up to this epoch.
-  problem: Problem
-}
-
-export type TrackedDeal = {
-  dealId: number
-  provider: string
-  state: DealState // Published, active, failed (never activated), slashed or expired.
-  sectorId: number
-  activation: number
-  expiration: number
-  client: string
-  pieceCid: string
-  pieceSize: number
-  label: string
-  verified: boolean
-  datasetId?: string // The data set of this node that has the piece.
 }
