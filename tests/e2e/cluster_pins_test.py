@@ -3,7 +3,7 @@
 import pathlib
 import random
 
-from accounts_test import As, refused
+from accounts_test import As, create, refused
 from harness import check, run_tests, test_tree, weir, write_tree
 from pin_cluster import cluster, eventually, raw_cid
 from swarm import swarm_node
@@ -90,6 +90,22 @@ def users_have_their_own_pins(folder: pathlib.Path) -> None:
         check([p["owner"] for p in a("cluster", "pin", "ls")] == ["alice"], "the operator sees other pins")
 
 
+def pins_count_for_quotas_and_end_with_their_owner(folder: pathlib.Path) -> None:
+    with cluster(folder, 2) as c:
+        a, b = c.members
+        bob = create(a.api, "bob", quota=150_000)
+        first, second = (a.put(seed, 100_000) for seed in (1, 2))
+        for cid in (first, second):
+            a("cluster", "pin", "add", cid, "--public", "--replication", 1, "--member", "a", "--wait")
+        check(len(b.api.request("GET", f"/api/v1/blocks/{first}", raw=True)) == 100_000, "only a holder serves a pin")
+        as_bob = ("--token", bob.token, "cluster", "pin", "add", "--replication", 1, "--member", "b", "--wait")
+        check(a(*as_bob, first)[0]["holders"] == [b.id], "a public DAG was not copied from its holder")
+        a(*as_bob, second, expect=1)
+        eventually("the pin beyond the quota has no blocks", lambda: b.held_blocks() == 1)
+        a.api.request("DELETE", "/api/v1/users/bob")
+        eventually("the user's pins are gone", lambda: len(b("cluster", "pin", "ls")) == 2 and b.held_blocks() == 0)
+
+
 def ordinary_pins_are_replicated(folder: pathlib.Path) -> None:
     with swarm_node(folder / "a") as alone:
         old = raw_cid(b"old")
@@ -111,4 +127,4 @@ def ordinary_pins_are_replicated(folder: pathlib.Path) -> None:
 
 if __name__ == "__main__":
     run_tests([pins_are_copied_changed_and_removed, pins_that_cannot_be_fetched_block_nothing, users_have_their_own_pins,
-               ordinary_pins_are_replicated])
+               pins_count_for_quotas_and_end_with_their_owner, ordinary_pins_are_replicated])

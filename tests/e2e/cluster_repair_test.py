@@ -79,7 +79,7 @@ def full_members_get_nothing_and_the_last_copy_stays(folder: pathlib.Path) -> No
         a, full = c.members[0], c.add("--disk-limit", "10KiB")
         eventually("the limit is known", lambda: 0 < a.health()[full.id]["freeBytes"] <= 10 << 10)
         cid = a.put(1, 200_000)
-        a("pin", "add", cid)
+        a("pin", "add", cid, expect=1)  # it is kept, but not acknowledged with one copy
         status = a.status(cid)["objects"][0]
         check(status["state"] == "degraded" and status["allocations"] == [a.id], f"it is {status}")
         a("cluster", "drain", a.id)

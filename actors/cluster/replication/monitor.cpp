@@ -116,6 +116,8 @@ struct monitor_state {
 
   result<peer_reply> receive(const peer_request& request) {
     WEIR_TRY(auto beat, records::decode<heartbeat>(request.body));
+    if (!d.look()->get<member>(request.from)) // it was removed, or this member has not applied its joining yet
+      return peer_reply{};
     add_peer(request.from);
     auto& p = peers[request.from];
     const auto now = self->clock().now();

@@ -1,6 +1,7 @@
 // The node's own block store as the IPFS connector's backend. A replica is a local pin of the same owner.
 #include "actors/cluster/replication/components.hpp"
 #include "actors/ipfs/fetch_worker.hpp"
+#include "actors/ipfs/public_roots.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/ipld/links.hpp"
 
@@ -55,8 +56,8 @@ public:
     fetch.recursive = object.pin.recursive;
     fetch.origins = object.pin.origins;
     // Members give each other every block. So they are asked for a user's pin only when the user is known to have
-    // the whole DAG: a member has read it with the user's rights, or it is one of the user's contents.
-    WEIR_TRY(auto sources, object.pin.blocks > 0 ? request.sources : content_holders(object));
+    // the whole DAG: a member has read it with the user's rights, or it is public or one of the user's contents.
+    WEIR_TRY(auto sources, object.pin.blocks > 0 ? request.sources : rightful_sources(object));
     const bool members_only = !sources.empty() || (object.pin.blocks > 0 && !object.pin.by_operator);
     fetch.by_operator = object.pin.by_operator || members_only;
     if (!members_only && fetch.by_operator) {
@@ -158,9 +159,16 @@ private:
     return pinned || was_recursive ? status{} : pinned.error();
   }
 
-  /// The other members that hold one of the owner's contents with the pin's root.
-  result<std::vector<member>> content_holders(const replicated_object& object) const {
+  /// The other members, if the pin's root is a public root or that of one of the owner's contents.
+  result<std::vector<member>> rightful_sources(const replicated_object& object) const {
     const auto state = worker_.store->snapshot();
+    WEIR_TRY(const auto published, find_public_roots(*state, object.root));
+    // A public content may be offloaded, and then only the network has it.
+    if (std::ranges::any_of(published, [&](const auto& r) {
+          const auto kept = state->get<content>(r.value.content);
+          return r.value.recursive && (!kept || kept->value.local);
+        }))
+      return other_members();
     for (const auto& name : names_of(object.root)) {
       WEIR_TRY(const auto keys, state->keys<records::cid_contents>(name));
       for (const auto& key : keys) {

@@ -85,6 +85,11 @@ void tracker_state::on_event(const event& e) {
     recovered_all = e.kind == event_kind::member_seen ? d.world.wall() : recovered_all;
     for (auto& [waiting, time] : retries)
       time = std::min(time, e.kind == event_kind::member_seen ? recovered_all : time);
+    for (auto next = waiters.begin(); next != waiters.end();) {
+      const auto awaited = next->first;
+      next = waiters.upper_bound(awaited);
+      answer_waiters(awaited);
+    }
     return wake();
   }
   answer_waiters(id);
@@ -289,11 +294,26 @@ void tracker_state::answer_waiters(const object_id& id) {
   const auto state = d.look();
   const auto object = state->get<replicated_object>(id);
   const auto held = holders_of(*d.cluster, *state, id).value_or({}).size();
+  std::size_t eligible = 0, with_room = 0;
+  for (const auto& c : read_roster(*d.cluster, *state).value_or({})) {
+    if (!object || c.failed || !is_eligible(c, id))
+      continue;
+    ++eligible;
+    const bool allocated = std::ranges::count(object->value.allocations, c.member.id) > 0;
+    with_room += allocated || c.free_bytes > object->value.size ? 1 : 0;
+  }
   while (waiter != end) {
     auto& w = waiter->second;
-    const bool done = !object || held >= std::min<std::size_t>(w.copies, object->value.allocations.size());
-    if (done)
-      object ? w.promise.deliver(nothing{}) : w.promise.deliver(to_caf(object.error()));
+    const auto needed = object ? std::min<std::size_t>({w.copies, object->value.max_copies, eligible}) : 0;
+    const bool reached = held >= std::max<std::size_t>(needed, 1), done = !object || reached || with_room < needed;
+    if (!object)
+      w.promise.deliver(to_caf(object.error()));
+    else if (reached)
+      w.promise.deliver(nothing{});
+    else if (done)
+      w.promise.deliver(to_caf(fail(errc::disk_full,
+                                    "Too few members have room for a copy. It is kept, and copied when there is space.",
+                                    name_of(id), std::to_string(needed) + " copies")));
     waiter = done ? waiters.erase(waiter) : std::next(waiter);
   }
 }

@@ -190,7 +190,8 @@ status recover_one(const command& c) {
 
 status recover_all(const command& c) {
   WEIR_TRY(const bool local, c.flag("local"));
-  return recover_objects(c.http, {{}}, local, c.then<nothing>([c](nothing) { return status_all(c); }));
+  return recover_objects(c.http, {cluster::object_id{}}, local,
+                         c.then<nothing>([c](nothing) { return status_all(c); }));
 }
 
 status allocation(const command& c) {

@@ -40,8 +40,7 @@ struct pin_view : replicated_object {
 };
 
 status add(const context& c, const cluster_pin_request& q, const reply<pin_view>& done) {
-  auto next = [c, q, done] { return add_cluster_pin(c, q, done.from<replicated_object>(pin_view::of)); };
-  return q.from.empty() ? next() : after_sync(c, done, next);
+  return add_cluster_pin(c, q, done.from<replicated_object>(pin_view::of));
 }
 
 struct pin_reference {
@@ -62,9 +61,7 @@ status get(const context& c, const pin_reference& q, const reply<pin_view>& done
 }
 
 status remove(const context& c, const pin_reference& q, const reply<pin_view>& done) {
-  return after_sync(c, done, [c, q, done] {
-    return remove_cluster_pin(c, q.owner, q.cid, done.from<replicated_object>(pin_view::of));
-  });
+  return remove_cluster_pin(c, q.owner, q.cid, done.from<replicated_object>(pin_view::of));
 }
 
 result<page<pin_view>> read_pins(const context& c, const page_request& q) {
