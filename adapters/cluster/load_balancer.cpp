@@ -26,7 +26,26 @@ result<json::value> health_in(const result<http::client_response>& answer) {
               problem.has("detail") ? problem["detail"].text : "The server is not a member of a Weir cluster.");
 }
 
+bool is_loopback_host(const std::string& host) {
+  return host == "localhost" || host == "::1" || host.starts_with("127.");
+}
+
 } // namespace
+
+std::string reachable_url(const json::value& member, const std::string& listener, const std::string& asked_url) {
+  const auto& text = member["urls"][listener].text;
+  const auto url = http::parse_url(text), asked = http::parse_url(asked_url);
+  if (!url || !asked || !is_loopback_host(url->host) || is_loopback_host(asked->host))
+    return text;
+  for (const auto& address : member["addresses"].items) {
+    const auto start = address.text.find('/', 1) + 1; // /ip4/HOST/tcp/PORT
+    const auto host = address.text.substr(start, address.text.find('/', start) - start);
+    if (!is_loopback_host(host))
+      return "http://" + (host.find(':') == std::string::npos ? host : "[" + host + "]") + ":"
+             + std::to_string(url->port);
+  }
+  return {};
+}
 
 load_balancer::load_balancer(http::client& client, balancer_options options)
     : client_{client}, options_{std::move(options)}, timer_{client.loop()} {
@@ -73,7 +92,7 @@ status load_balancer::learn(const std::string& api_url, const json::value& healt
     return fail(errc::precondition, "The node was removed from its cluster.");
   auto& b = backends_.at(api_url);
   b.id = health["member"].text;
-  b.url = options_.listener == "api" ? api_url : (*self)["urls"][options_.listener].text;
+  b.url = options_.listener == "api" ? api_url : reachable_url(*self, options_.listener, api_url);
   const auto heard = std::ranges::count_if(
       members, [](const auto& m) { return m["state"].text == "healthy" || m["state"].text == "draining"; });
   const bool has_majority = 2 * heard > std::ssize(members);
@@ -82,8 +101,8 @@ status load_balancer::learn(const std::string& api_url, const json::value& healt
     std::set<std::string> urls, ids;
     for (const auto& m : members) {
       ids.insert(m["id"].text);
-      if (m["urls"].has("api"))
-        urls.insert(m["urls"]["api"].text);
+      if (auto url = reachable_url(m, "api", api_url); !url.empty())
+        urls.insert(std::move(url));
     }
     std::erase_if(backends_, [&](const auto& entry) {
       return !entry.second.is_seed && entry.first != api_url && entry.second.running == 0

@@ -17,6 +17,11 @@ struct balancer_options {
   bool remote_clients = false;    ///< members must not take a request without a token for the operator's
 };
 
+/// The URL of a member's listener, from an item of the health report that came from `asked_url`. A member that listens
+/// on every interface names its loopback address, so from another machine the host of its swarm is used. Empty if there
+/// is none.
+std::string reachable_url(const json::value& member, const std::string& listener, const std::string& asked_url);
+
 class load_balancer {
 public:
   /// Stop `client` before destroying the balancer.

@@ -146,7 +146,8 @@ struct member_view {
   std::string id, name, state;
   bool leader = false, api = false, core = false;
   std::uint64_t silent_ms = 0, used = 0, free = 0, queue = 0, rate = 0, copies = 0, mastered = 0;
-  schema::map<std::string> tags, urls;
+  schema::map<std::string> tags{}, urls{};
+  std::vector<std::string> addresses{};
 
   void describe(schema::builder& f) {
     f.named("MemberHealth");
@@ -165,6 +166,7 @@ struct member_view {
     f("master", mastered, "Of the counted objects, those whose master it is.");
     f("tags", tags);
     f("urls", urls, "Its listeners.");
+    f("addresses", addresses, "Of its swarm.");
   }
 };
 
@@ -194,6 +196,7 @@ struct health_view {
 member_view view_member(const cluster::candidate& c, const cluster::member_report& report) {
   const auto& m = c.member;
   member_view view{m.id, m.name, c.failed ? "failed" : !c.responsive ? "silent" : m.draining ? "draining" : "healthy"};
+  view.addresses = m.addresses;
   view.api = m.api;
   view.core = m.core;
   view.silent_ms = static_cast<std::uint64_t>(report.silent.count());
