@@ -4,8 +4,9 @@ import collections
 import signal
 
 from cluster_fixture import Cluster, eventually, problem_of
+from estuary_client import Estuary
 from ffs_tenant import HOT, Tenant
-from harness import Watch, check, run_tests, test_tree, weir
+from harness import Api, Watch, check, run_tests, test_tree, weir
 from webhook_receiver import Receiver
 
 
@@ -110,6 +111,21 @@ def a_deleted_instance_is_erased_on_every_member(folder):
         check(all(len(member.api.get("/api/v1/ffs/instances")["items"]) == 1 for member in cluster.members), "they differ")
 
 
+def a_follower_fetches_foreign_blocks_and_answers_estuary(folder):
+    with Cluster(folder, 2, "--kubo-api", "127.0.0.1:0") as cluster:
+        address, [follower] = cluster.fund(), cluster.followers()
+        outside = cluster.node("outside", "--share", "all").restart()
+        cid = outside.api.upload("file", {"": b"a foreign block"})["cid"]
+        weir(follower.api, "swarm", "connect", outside.addresses["swarm"][0])
+        block = Api(follower.addresses["kuboApi"]).request("POST", f"/api/v0/block/get?arg={cid}", raw=True)
+        check(b"a foreign block" in block, f"{block}")
+
+        admin = Estuary(follower.api.base, follower.api.post("/api/v1/users", {"name": "ada", "admin": True})["token"])
+        shuttles = {shuttle["handle"]: shuttle["addrInfo"]["ID"] for shuttle in admin("GET /admin/shuttle/list")}
+        check(shuttles == {member.name: member.id for member in cluster.members}, f"{shuttles}")
+        check(admin("GET /admin/fil-address") == address, "a follower does not know the default address")
+
+
 def an_api_member_does_not_lead(folder):
     with Cluster(folder, 0, chain=False) as cluster:
         api_only, both = cluster.add("--role", "api"), cluster.add()
@@ -120,4 +136,4 @@ def an_api_member_does_not_lead(folder):
 
 run_tests([payments_and_keys_continue_on_a_new_leader, deals_are_not_duplicated_by_a_paused_leader,
            jobs_and_webhooks_continue_on_a_new_leader, a_deleted_instance_is_erased_on_every_member,
-           an_api_member_does_not_lead])
+           a_follower_fetches_foreign_blocks_and_answers_estuary, an_api_member_does_not_lead])
