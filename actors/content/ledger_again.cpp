@@ -1,7 +1,7 @@
 // The rows of the ledger are in local tables, which no journal can give back.
 // What is in no piece yet lives by them alone: when they are lost, their lack
 // must not be taken for "nobody needs it".
-#include "actors/cluster/data/data_replicas.hpp"
+#include "actors/cluster/replication/pins.hpp"
 #include "actors/content/holes.hpp"
 #include "actors/pieces/old_place.hpp"
 #include "messages/support/log.hpp"
@@ -49,7 +49,7 @@ status block_ledger::hold_dag(const content& c) {
 void block_ledger::hold_again(const records::reader& state) {
   const auto marked = records_->local_find(records::local_mark_table, records::local_mark);
   const bool whole = marked && *marked;
-  const bool clustered = cluster::has_members(state);
+  const bool clustered = cluster::is_clustered(state).value_or(false);
   std::size_t count = 0;
   auto look = [&](const content& c) -> status {
     WEIR_TRY(bool needed, lives_by_rows(state, c));

@@ -1,6 +1,6 @@
 #include "actors/content/store_report.hpp"
 
-#include "actors/cluster/data/data_replicas.hpp"
+#include "actors/cluster/replication/pins.hpp"
 #include "actors/content/holdings.hpp"
 #include "actors/pieces/examiner.hpp"
 #include "actors/pieces/losses.hpp"
@@ -100,7 +100,7 @@ result<store_report> check_whole_store(block_store& blocks, const records::recor
     WEIR_CHECK(compare_pieces(blocks, *state.snapshot(), o, out));
   WEIR_CHECK(find_lost(state, out));
   status failed;
-  const bool clustered = cluster::has_members(*state.snapshot());
+  const bool clustered = cluster::is_clustered(*state.snapshot()).value_or(false);
   auto read = state.snapshot()->each<content>([&](const records::stored<content>& c) {
     if (failed && c.value.local && c.value.state != content_state::removed
         && (!clustered || is_on_this_member(blocks, state, c.value)))

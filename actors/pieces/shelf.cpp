@@ -1,6 +1,6 @@
 #include "actors/pieces/shelf.hpp"
 
-#include "actors/cluster/data/data_replicas.hpp"
+#include "actors/cluster/replication/pins.hpp"
 #include "actors/pieces/old_place.hpp"
 #include "storage/support/crash_point.hpp"
 #include "storage/support/file.hpp"
@@ -159,7 +159,7 @@ result<bool> piece_shelf::take_down(const cid& piece, const std::function<bool()
 }
 
 status piece_shelf::release_packed(const records::reader& state, const content_id& id) {
-  if (cluster::has_members(state)) // the references are this member's copy until the pieces are replicated
+  if (cluster::is_clustered(state).value_or(false)) // the references are this member's replica
     return {};
   WEIR_TRY(auto found, state.find<content>(id));
   if (!found || !found->value.local || found->value.state < content_state::packed

@@ -22,11 +22,6 @@ result<std::size_t> reachable_copies(const cluster_context& cluster, const recor
 
 } // namespace
 
-bool has_members(const records::reader& state) {
-  const auto first = state.list<member>(1);
-  return first && !first->empty();
-}
-
 bool is_replicated(const records::reader& state, const object_id& id) {
   const auto found = state.find<replicated_object>(id);
   return !found || *found;

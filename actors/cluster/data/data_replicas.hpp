@@ -7,8 +7,6 @@
 
 namespace weir::cluster {
 
-/// Whether the data folder belongs to a cluster. It works without a running node.
-bool has_members(const records::reader& state);
 bool is_replicated(const records::reader& state, const object_id& id);
 result<bool> is_holder(const cluster_context& cluster, const records::reader& state, const object_id& id);
 
