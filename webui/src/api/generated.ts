@@ -964,6 +964,7 @@ export type MemberHealth = {
   master: number // Of the counted objects, those whose master it is.
   tags: Record<string, string>
   urls: Record<string, string> // Its listeners.
+  addresses: string[] // Of its swarm.
 }
 
 export type Message = {
