@@ -113,7 +113,7 @@ http::handler handler(services& node, const http::guard_rules& rules, http::hand
   auto own = http::guarded({.any_host = rules.any_host, .same_origin = false}, table.handler());
   return [groups = std::move(groups), own = std::move(own), next = std::move(next)](const http::exchange_ptr& x) {
     auto& sent = x->request();
-    if (!groups.contains(first_segment(sent.path)))
+    if (!groups.contains(first_segment(sent.path)) || sent.path == "/deal") // that route is Singularity's
       return next(x);
     if (sent.verb == http::method::options)
       return allow_preflight(x);
