@@ -17,7 +17,7 @@ namespace weir {
 void dropper_state::start() {
   auto state = d.look();
   auto seen = state->each<content>([&](const stored<content>& c) {
-    if (!c.value.local)
+    if (!c.value.local && shelf->ledger().holds_anything(c.value.id))
       self->send(dropper_actor{self}, atom::wake_v, c.value.id);
   });
   if (seen)
