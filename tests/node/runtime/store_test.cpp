@@ -158,8 +158,8 @@ TEST_F(store_commands, a_damaged_journal_stops_no_node_and_is_named) {
 }
 
 TEST_F(store_commands, a_damaged_record_is_named_and_made_again) {
-  test::running_node{folder.path()}.add("the-name", {{"", "some bytes"}});
-  damage_records(".ldb", "the-name");
+  test::running_node{folder.path()}.add("THE-NAME", {{"", "some bytes"}});
+  damage_records(".ldb", "THE-NAME"); // keys have it in lower case, and one of them may be in the table's index
   auto started = runtime::start(options_of_node());
   ASSERT_FALSE(started);
   EXPECT_EQ(started.error().value.substr(0, 9), "contents/");
@@ -169,7 +169,7 @@ TEST_F(store_commands, a_damaged_record_is_named_and_made_again) {
   EXPECT_EQ(weir({"store", "check", "--data", folder.path(), "--repair"}), 0) << out.str();
   test::running_node node{folder.path()};
   ASSERT_TRUE(node.node);
-  EXPECT_EQ(node.get("/contents").json["items"].items[0]["name"].text, "the-name");
+  EXPECT_EQ(node.get("/contents").json["items"].items[0]["name"].text, "THE-NAME");
 }
 
 TEST_F(store_commands, damage_is_an_event) {
