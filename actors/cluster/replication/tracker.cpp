@@ -44,7 +44,7 @@ void tracker_state::start() {
       jobs[id].lane = check_lane;
       record_failure(id, fail(errc::shutting_down, "The member stopped during the fetch."));
     }
-    recovered_all = d.world.wall();
+    recovered_all = after_recovery();
     adopt_local_pins({.limit = scan_slice});
     ready = true;
     wake();
@@ -82,9 +82,9 @@ void tracker_state::on_event(const event& e) {
   const object_id id{e.subject};
   if (to_string(e.kind).starts_with("member.")) {
     lanes[release_lane].scan_wanted = true; // the number of copies that must exist elsewhere may have changed
-    recovered_all = e.kind == event_kind::member_seen ? d.world.wall() : recovered_all;
+    recovered_all = e.kind == event_kind::member_seen ? after_recovery() : recovered_all;
     for (auto& [waiting, time] : retries)
-      time = std::min(time, e.kind == event_kind::member_seen ? recovered_all : time);
+      time = std::min(time, e.kind == event_kind::member_seen ? d.world.wall() : time);
     for (auto next = waiters.begin(); next != waiters.end();) {
       const auto awaited = next->first;
       next = waiters.upper_bound(awaited);
@@ -329,7 +329,7 @@ result<pin_info_list> list_statuses(const tracker_state& tracker, const object_i
 }
 
 nothing sync_all(tracker_state& tracker, bool retry) {
-  tracker.recovered_all = retry ? tracker.d.world.wall() : tracker.recovered_all;
+  tracker.recovered_all = retry ? tracker.after_recovery() : tracker.recovered_all;
   for (std::size_t i = retry ? search_lane : check_lane; i < lane_count; ++i)
     tracker.lanes[i].scan_wanted = true;
   tracker.wake();

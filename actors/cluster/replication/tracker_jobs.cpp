@@ -104,9 +104,9 @@ void tracker_state::record_failure(const object_id& id, const error& why) {
     if (why.code == errc::cancelled)
       failed.problem = {errc::timeout, "No source delivered a block, so the fetch gave way to others."};
     failed.attempts = j.attempts + 1;
-    failed.changed = d.world.wall();
+    failed.changed = after_recovery();
     if (j.lane != check_lane)
-      failed.retry_at = unix_ms{failed.changed.value + backoff_ms(j.lane == search_lane, failed.attempts)};
+      failed.retry_at = unix_ms{d.world.wall().value + backoff_ms(j.lane == search_lane, failed.attempts)};
     write_replica(r.copy, failed, t);
     if (r.allocated && j.lane != check_lane)
       t.say(event_kind::replica_failed, id.value, r.object->value.owner,

@@ -103,6 +103,9 @@ struct tracker_state {
   void postpone(const object_id& id, const error& why);
   result<pin_info> status_of(const records::reader& state, const object_id& id) const;
   void mark_fetching(const object_id& id, bool fetching) const;
+  /// The time, but later than `recovered_all` even if the clock has stepped back. A new failure must not count as
+  /// recovered, or it would be retried without a pause.
+  unix_ms after_recovery() const { return std::max(d.world.wall(), unix_ms{recovered_all.value + 1}); }
 
   static constexpr const char* name = "pin_tracker";
   tracker_impl::pointer self;
