@@ -73,7 +73,8 @@ def ctl_manages_a_cluster(folder: pathlib.Path) -> None:
             ipfs("swarm", "connect", member.address)
         pinned = ctl(b, "pin", "add", "--wait", "--name=other", "--metadata=team=red", "--expire-in=1h", other)[-1]
         check(statuses(pinned) == ["pinned"] * 3 and pinned["metadata"] == {"team": "red"}, f"`pin add` gave {pinned}")
-        inner = ctl(holder, "pin", "add", "--wait", "--replication=1", f"--allocations={third.id}", f"/ipfs/{root}/folder0")[-1]
+        stranger = next(m for m in c.members if m.id not in a.holders(root))
+        inner = ctl(stranger, "pin", "add", "--wait", "--replication=1", f"--allocations={third.id}", f"/ipfs/{root}/folder0")[-1]
         check(inner["allocations"] == [third.id], f"a pin by path gave {inner}")
         listed = {p["name"]: p for p in ctl(third, "pin", "ls")}
         check(len(listed) == 3 and listed["tree"]["replication_factor_max"] == 2, f"`pin ls` gave {listed}")
@@ -90,6 +91,7 @@ def ctl_manages_a_cluster(folder: pathlib.Path) -> None:
         ctl_text(a, "ipfs", "gc")
         token = a.api.post("/api/v1/tokens", {"name": "alice", "owner": "alice"})["token"]
         check(ctl(a, "--force-http", f"--basic-auth=alice:{token}", "pin", "ls") == [], "a user sees the operator's pins")
+        ctl(a, "pin", "rm", inner["cid"])  # a member with the only copy of a pin cannot be removed
         third.process.kill()
         eventually("there is an alert", lambda: third.id in ctl_text(a, "health", "alerts"))
         ctl_text(a, "peers", "rm", third.id)
