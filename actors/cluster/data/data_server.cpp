@@ -45,6 +45,8 @@ peer_handler::behavior_type data_server(peer_handler::pointer self, const domain
 } // namespace
 
 peer_handler spawn_data_server(caf::actor_system& system, const domain& d, const std::shared_ptr<piece_shelf>& shelf) {
+  if (!d.detach)
+    return system.spawn(data_server, d, shelf);
   return system.spawn<caf::detached>(data_server, d, shelf);
 }
 

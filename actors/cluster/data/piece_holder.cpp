@@ -77,6 +77,8 @@ replica_holder_actor::behavior_type piece_holder(self_of<replica_holder_actor, p
 
 replica_holder_actor spawn_piece_holder(caf::actor_system& system, const domain& d,
                                         const std::shared_ptr<piece_shelf>& shelf, const restorer_actor& restorer) {
+  if (!d.detach)
+    return system.spawn(piece_holder, d, shelf, restorer);
   return system.spawn<caf::detached>(piece_holder, d, shelf, restorer);
 }
 

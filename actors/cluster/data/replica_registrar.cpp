@@ -205,6 +205,8 @@ registrar_actor::behavior_type replica_registrar(self_of<registrar_actor, regist
 
 registrar_actor spawn_replica_registrar(caf::actor_system& system, const domain& d,
                                         const std::shared_ptr<piece_shelf>& shelf, registrar_role role) {
+  if (!d.detach)
+    return system.spawn(replica_registrar, d, shelf, role);
   return system.spawn<caf::detached>(replica_registrar, d, shelf, role);
 }
 
