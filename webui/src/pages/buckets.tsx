@@ -19,7 +19,7 @@ import { bucketTitle, shortId } from '../words/names'
 import { NewBucket } from './newbucket'
 
 /// What every bucket takes says nothing of one.
-const mostInAny = 2048
+const mostInAny = 16384
 
 const columns = withOwner<Bucket>([
   {
