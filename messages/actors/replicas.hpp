@@ -35,7 +35,7 @@ struct check_replica {
 };
 
 /// Answers when `copies` members hold the object, or as many as are allocated if that is fewer.
-/// Errors: timeout, not_found (it is not replicated), overloaded.
+/// Errors: timeout, not_found (it is not replicated), disk_full (too few members have room), overloaded.
 struct await_copies {
   object_id id;
   std::uint32_t copies = 2;

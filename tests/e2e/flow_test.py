@@ -59,7 +59,7 @@ def size_count_and_hand_make_buckets_ready(folder):
                 weir(api, "bucket", "close", name)
             ready = watch.wait_for(event("bucket.ready", bucket))
             check(ready["fields"]["why"] == why, f"{name}: {ready}")
-        weir(api, "bucket", "create", "large", "--count", "2049", expect=1)
+        weir(api, "bucket", "create", "large", "--count", "16385", expect=1)
 
 
 def active_content(api, watch, name="tree", **files):

@@ -82,7 +82,8 @@ def the_sample_configuration_shows_the_real_defaults(folder):
         node = Process(name, folder / name, ["node", "--config", folder / f"{name}.toml", "--data", folder / name, *listeners])
         try:
             check(node.start().wait_ready(), f"the node refused the sample: {node.tail()}")
-            in_force[name] = {**Api(node.addresses["api"]).get("/api/v1/node")["config"], "data": "", "public-url": ""}
+            in_force[name] = {**Api(node.addresses["api"]).get("/api/v1/node")["config"], "data": "", "public-url": "",
+                              "gateway-url": ""}
         finally:
             node.kill()
     check(in_force["as-shipped"] == in_force["uncommented"], f"a default differs: {in_force}")
