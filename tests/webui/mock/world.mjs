@@ -75,7 +75,7 @@ export class World {
   openBucket(name) {
     for (const b of this.tables.buckets.values()) if (b.name === name && b.state === 'init' && b.ready === 'open') return b
     const b = {
-      id: make.uuid(), owner: name ? 'local' : '', name, state: 'init', ready: 'open', threshold: this.threshold, maxCount: 2048, every: 0, dueAt: this.epoch + 2 * day,
+      id: make.uuid(), owner: name ? 'local' : '', name, state: 'init', ready: 'open', threshold: this.threshold, maxCount: 16384, every: 0, dueAt: this.epoch + 2 * day,
       size: 0, count: 0, createdAt: this.epoch, created: this.clock, readyAt: -1, completeAt: -1, pieces: [], problem: noProblem(),
     }
     this.put('buckets', b, this.event('bucket.created', b.id, { name: name || 'global' }))
