@@ -170,10 +170,12 @@ private:
     };
     const auto ended =
         client.stream(std::move(request), {[&](const http::client_head& h) { code = h.status; }, on_data});
-    WEIR_CHECK(visited);
+    if (!visited)
+      return visited.error();
     if (code != 0 && code != 200)
       return hot::kubo_refusal(code, refusal);
-    WEIR_CHECK(ended);
+    if (!ended)
+      return ended.error();
     return lines.finish();
   }
 

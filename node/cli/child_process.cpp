@@ -1,5 +1,6 @@
 #include "node/cli/child_process.hpp"
 
+#include <algorithm>
 #include <array>
 #include <csignal>
 

@@ -71,7 +71,8 @@ public:
     // What an interrupted fetch has received stays for the next attempt, until `unpin`.
     if (kept || (kept.error().code != errc::cancelled && kept.error().code != errc::timeout))
       WEIR_CHECK(worker_.release(fetch.id));
-    WEIR_CHECK(kept);
+    if (!kept)
+      return kept.error();
     worker_.network->offer_new_blocks();
     return replica_size{made->dag_size, made->blocks};
   }

@@ -5,6 +5,7 @@
 #include "node/cli/patience.hpp"
 #include "node/cli/units.hpp"
 
+#include <algorithm>
 #include <thread>
 
 namespace weir::cli {

@@ -38,6 +38,7 @@ result<std::vector<owner_id>> pin_owners(const context& c, const records::reader
 result<std::vector<copy_parts>> parts_of_cid(const context& c, const records::reader& state, const cid& root) {
   std::vector<copy_parts> found;
   WEIR_TRY(const auto owners, pin_owners(c, state));
+  found.reserve(owners.size());
   for (const auto& owner : owners)
     found.push_back({cluster::pin_object(owner, root)});
   if (c.who.admin)

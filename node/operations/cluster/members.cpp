@@ -176,7 +176,8 @@ result<holdings> holdings_of(const records::reader& r, const cluster::member_id&
     failed = copy.value.member == id ? count(copy.value) : status{};
     return failed.ok();
   }));
-  WEIR_CHECK(failed);
+  if (!failed)
+    return failed.error();
   return found;
 }
 
