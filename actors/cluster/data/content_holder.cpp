@@ -3,6 +3,8 @@
 #include "actors/cluster/data/holders.hpp"
 #include "actors/support/prepare.hpp"
 
+#include <caf/typed_event_based_actor.hpp>
+
 namespace weir::cluster {
 
 namespace {

@@ -6,6 +6,8 @@
 
 #include <fcntl.h>
 
+#include <caf/typed_event_based_actor.hpp>
+
 namespace weir::cluster {
 
 namespace {
