@@ -231,14 +231,15 @@ test('nothing is wider than a narrow screen, and every control has a name', asyn
 test('no number is said before the node has answered', async () => {
   await show(scenes.done(), '/')
   const { get_providers, get_pieces } = mock
-  const held = []
-  const later = (handler) => async (request) => (await new Promise((go) => held.push(go)), handler.call(mock, request))
+  let gate, release // a request may reach the mock only after its release
+  const later = (handler) => async (request) => (await gate, handler.call(mock, request))
   Object.assign(mock, { get_providers: later(get_providers), get_pieces: later(get_pieces) })
   for (const [hash, before, after] of [['/providers', '… providers', '7 of 8 providers available'], ['/pieces', '… pieces', '3 pieces']]) {
+    gate = new Promise((go) => (release = go))
     await goTo(hash)
     await says('h1', before)
     await until(() => document.querySelector('.waiting'))
-    held.splice(0).forEach((go) => go())
+    release()
     await says('h1', after)
   }
 })
