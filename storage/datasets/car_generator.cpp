@@ -3,6 +3,7 @@
 #include "messages/types/ids.hpp"
 #include "storage/datasets/car_layout.hpp"
 #include "storage/import/file_intake.hpp"
+#include "storage/support/batch_reader.hpp"
 
 #include <fcntl.h>
 
@@ -50,6 +51,7 @@ public:
         break;
       WEIR_CHECK(add(std::move(*entry)));
     }
+    WEIR_CHECK(import_opened());
     WEIR_CHECK(files_.flush());
     WEIR_TRY(auto root, tree_.finish());
     return std::move(root.id);
@@ -58,10 +60,17 @@ public:
   skip_report skipped;
 
 private:
+  struct opened_file {
+    list_entry entry;
+    file_descriptor file;
+    struct stat info;
+  };
+
   status add(list_entry entry) {
     WEIR_CHECK(report_progress());
     if (entry.kind == entry_kind::file)
       return add_file(std::move(entry));
+    WEIR_CHECK(import_opened());
     WEIR_CHECK(move_to(entry.path));
     WEIR_CHECK(files_.flush());
     if (entry.kind == entry_kind::folder)
@@ -104,18 +113,43 @@ private:
 
   status add_file(list_entry entry) {
     struct stat info {};
-    const auto file = options_.remote ? download(entry, info) : source_.open_file(entry, info, options_.any_version);
+    auto file = options_.remote ? download(entry, info) : source_.open_file(entry, info, options_.any_version);
     if (!file && options_.skip_unreadable && is_skippable(file.error())) {
       skipped.add(entry.path, file.error());
       return {};
     }
-    WEIR_CHECK(file ? move_to(entry.path) : file.error());
+    if (!file)
+      return file.error();
+    opened_file opened{std::move(entry), *std::move(file), info};
+    if (options_.remote || opened.entry.length != opened.entry.size
+        || opened.entry.size > batch_reader::max_file_size) {
+      WEIR_CHECK(import_opened());
+      return import_file(opened, std::nullopt);
+    }
+    opened_.push_back(std::move(opened));
+    return opened_.size() < batch_reader::max_files ? status{} : import_opened();
+  }
+
+  status import_opened() {
+    std::vector<batch_reader::request> reads;
+    reads.reserve(opened_.size());
+    for (const auto& opened : opened_)
+      reads.push_back({opened.file.get(), opened.entry.size});
+    reader_.read(reads);
+    for (std::size_t i = 0; i < reads.size(); ++i)
+      WEIR_CHECK(import_file(opened_[i], reads[i].data));
+    opened_.clear();
+    return {};
+  }
+
+  status import_file(opened_file& opened, std::optional<bytes_view> data) {
+    WEIR_CHECK(move_to(opened.entry.path));
     if (in_progress_.empty())
       next_offset_ = car_.size();
-    const auto path = options_.source + "/" + entry.path;
-    const auto offset = entry.offset, length = entry.length;
-    const source_file input{file->get(), path, info};
-    in_progress_.push_back(std::move(entry));
+    const auto path = options_.source + "/" + opened.entry.path;
+    const auto offset = opened.entry.offset, length = opened.entry.length;
+    const source_file input{opened.file.get(), path, opened.info, data};
+    in_progress_.push_back(std::move(opened.entry));
     const auto added = length == input.size() ? files_.add(input) : files_.add_part(input, offset, length);
     return !added && added.error().code == errc::changed ? changed_since_scan(printable_path(path)) : added;
   }
@@ -140,31 +174,34 @@ private:
   status report_progress() const { return options_.progress ? options_.progress(bytes_read_) : status{}; }
 
   tree_import_options import_options() {
-    tree_import_options import;
-    import.places = &car_;
-    import.go_on = [this](const import_progress& done) { bytes_read_ = done.bytes;
-    return report_progress();
-  };
-  return import;
-}
+    tree_import_options made;
+    made.places = &car_;
+    made.go_on = [this](const import_progress& done) {
+      bytes_read_ = done.bytes;
+      return report_progress();
+    };
+    return made;
+  }
 
-const generation_options& options_;
-source_folder source_;
-file_descriptor staging_;
-std::uint64_t staged_ = 0;
-car_builder& car_;
-list_writer& manifest_;
-leaves_first_sink sink_;
-unixfs::directory_builder tree_;
-tree_import_options import_ = import_options();
-file_intake files_;
-std::string folder_;                 ///< the innermost folder that is open in `tree_`
-std::deque<list_entry> in_progress_; ///< small files wait to be hashed together
-std::uint64_t next_offset_ = 0;      ///< in the CAR, of the first of them
-std::uint64_t bytes_read_ = 0;
-}; // namespace
+  const generation_options& options_;
+  source_folder source_;
+  std::vector<opened_file> opened_; ///< small files wait to be read together
+  batch_reader reader_;
+  file_descriptor staging_;
+  std::uint64_t staged_ = 0;
+  car_builder& car_;
+  list_writer& manifest_;
+  leaves_first_sink sink_;
+  unixfs::directory_builder tree_;
+  tree_import_options import_ = import_options();
+  file_intake files_;
+  std::string folder_;                 ///< the innermost folder that is open in `tree_`
+  std::deque<list_entry> in_progress_; ///< small files wait to be hashed together
+  std::uint64_t next_offset_ = 0;      ///< in the CAR, of the first of them
+  std::uint64_t bytes_read_ = 0;
+};
 
-} // namespace weir::datasets
+} // namespace
 
 result<generated_car> generate_car(const cid& plan, const std::filesystem::path& output,
                                    const generation_options& options) {

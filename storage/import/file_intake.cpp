@@ -70,7 +70,9 @@ status file_intake::add_small(const source_file& file) {
 }
 
 status file_intake::read_small(const source_file& file, std::span<std::uint8_t> into) {
-  const auto cached = read_cached(file.fd, into, 0);
+  if (file.data)
+    std::ranges::copy(*file.data, into.begin());
+  const auto cached = file.data ? into.size() : read_cached(file.fd, into, 0);
   if (cached == into.size())
     return expect_unchanged(file, cached);
   missed_();

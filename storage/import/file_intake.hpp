@@ -12,6 +12,7 @@ struct source_file {
   int fd;
   const std::string& path;
   const struct stat& info;
+  std::optional<bytes_view> data{}; ///< all its bytes, if the caller has read them since `info` was taken
 
   std::uint64_t size() const { return static_cast<std::uint64_t>(info.st_size); }
 };

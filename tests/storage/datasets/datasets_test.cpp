@@ -7,6 +7,7 @@
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/dag_cbor.hpp"
 #include "storage/unixfs/tree_reader.hpp"
+#include "tests/support/cold_file_system.hpp"
 #include "tests/support/noise.hpp"
 #include "tests/support/temp_dir.hpp"
 
@@ -170,6 +171,32 @@ TEST_F(dataset_storage, a_file_that_changes_while_it_is_read_gives_no_car) {
       generate_car(scan(32 << 20, 32 << 20).at(0), lists / "x.car", {root(), lists.path(), false, change});
   EXPECT_EQ(made.error().code, errc::changed);
   EXPECT_FALSE(std::filesystem::exists(lists / "x.car"));
+}
+
+TEST_F(dataset_storage, small_files_outside_the_page_cache_give_the_same_car) {
+  for (std::size_t i = 0; i < 200; ++i)
+    put("d" + std::to_string(i / 90) + "/f" + std::to_string(i), i * i * 7 % 70'000);
+  const auto plan = scan(32 << 20, 32 << 20).at(0);
+  const auto size = generate(plan);
+  const auto cached = car_bytes(cars.back().root, {0, size});
+  test::cold_file_system disk;
+  const file_system_scope use{disk};
+  ASSERT_EQ(generate(plan), size);
+  EXPECT_EQ(car_bytes(cars.back().root, {0, size}), cached);
+}
+
+TEST_F(dataset_storage, a_small_file_that_changes_while_its_batch_fills_gives_no_car) {
+  put("a", 100);
+  put("b", 100);
+  int calls = 0;
+  const auto change = [&](std::uint64_t) {
+    if (++calls == 2) // "a" is open
+      std::filesystem::resize_file(source / "a", 200);
+    return status{};
+  };
+  const auto made =
+      generate_car(scan(32 << 20, 32 << 20).at(0), lists / "x.car", {root(), lists.path(), false, change});
+  EXPECT_EQ(made.error().code, errc::changed);
 }
 
 TEST_F(dataset_storage, a_folder_that_becomes_a_link_is_not_followed) {
