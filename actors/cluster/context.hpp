@@ -29,6 +29,8 @@ struct cluster_context {
   std::atomic<bool> caught_up{false};
   /// This member runs the leader-only actors. It is a hint: only the fence is safe.
   std::atomic<bool> leading{false};
+  /// No member or health record was written after this revision. The maximum means that this is unknown.
+  std::atomic<std::uint64_t> members_changed{UINT64_MAX};
 };
 
 } // namespace weir::cluster

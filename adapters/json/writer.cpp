@@ -63,9 +63,20 @@ void append_escaped(std::string& out, unsigned char c) {
   }
 }
 
+bool is_plain(char c) {
+  return c >= ' ' && c <= '~' && c != '"' && c != '\\';
+}
+
 void append_quoted(std::string& out, std::string_view text) {
   out += '"';
   while (!text.empty()) {
+    std::size_t plain = 0;
+    while (plain < text.size() && is_plain(text[plain]))
+      ++plain;
+    out.append(text.data(), plain);
+    text.remove_prefix(plain);
+    if (text.empty())
+      break;
     auto n = sequence_length(text);
     if (n == 0)
       out += "\xEF\xBF\xBD";

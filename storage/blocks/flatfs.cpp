@@ -82,18 +82,27 @@ status flatfs::prepare() {
   return read_usage();
 }
 
-fs::path flatfs::path_of(bytes_view multihash) const {
+std::string flatfs::path_text_of(bytes_view multihash) const {
   auto name = flatfs_file_name(multihash);
   auto key = std::string_view{name}.substr(0, name.size() - 5);
-  return root_ / sharding_.folder_of(key) / name;
+  auto path = root_.native();
+  path.reserve(path.size() + 2 * name.size());
+  path.append(path.ends_with('/') ? "" : "/").append(sharding_.folder_of(key)).append("/").append(name);
+  return path;
+}
+
+fs::path flatfs::path_of(bytes_view multihash) const {
+  return path_text_of(multihash);
 }
 
 result<std::uint64_t> flatfs::size_of(bytes_view multihash) const {
-  auto path = path_of(multihash);
+  auto path = path_text_of(multihash); // splitting it into an fs::path takes as long as the system call
   struct stat info;
-  if (::stat(path.c_str(), &info) < 0)
-    return os_error(errno, "The block file could not be accessed", path);
-  return static_cast<std::uint64_t>(info.st_size);
+  if (::stat(path.c_str(), &info) == 0)
+    return static_cast<std::uint64_t>(info.st_size);
+  if (errno == ENOENT)
+    return fail(errc::not_found, "The block file could not be accessed: No such file or directory.", std::move(path));
+  return os_error(errno, "The block file could not be accessed", path);
 }
 
 status flatfs::read(bytes_view multihash, bytes& out) const {

@@ -97,6 +97,7 @@ public:
 
 private:
   flatfs(std::filesystem::path root, flatfs_sharding sharding, file_descriptor root_fd);
+  std::string path_text_of(bytes_view multihash) const;
   status prepare();
   bool find_folders() const;
   status read_usage();

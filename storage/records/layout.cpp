@@ -174,7 +174,9 @@ event read_event(wire_reader& in) {
     in.fail();
   e.subject = in.string();
   e.owner.value = in.string();
-  for (auto left = in.number(); left > 0 && !in.failed(); --left) {
+  auto left = in.number();
+  e.fields.reserve(std::min<std::uint64_t>(left, 16));
+  for (; left > 0 && !in.failed(); --left) {
     std::string name{in.string()};
     e.fields.emplace_back(std::move(name), in.string());
   }
@@ -190,7 +192,9 @@ std::optional<committed> decode_committed(std::string_view data) {
   committed c;
   c.rev.value = in.number();
   c.time.value = in.signed_number();
-  for (auto left = in.number(); left > 0 && !in.failed(); --left)
+  auto mutations = in.number();
+  c.mutations.reserve(std::min<std::uint64_t>(mutations, 16) + 1); // a cluster adds the position in its log
+  for (; mutations > 0 && !in.failed(); --mutations)
     c.mutations.push_back(read_mutation(in));
   for (auto left = in.number(); left > 0 && !in.failed(); --left)
     c.events.push_back(read_event(in));

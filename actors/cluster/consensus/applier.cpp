@@ -18,12 +18,16 @@ constexpr unsigned max_open_announcements = 16;
 struct applier_state {
   explicit applier_state(applier_actor::pointer self) : self{self} {}
 
-  apply_report apply(const apply_job& job) {
+  /// The group is durable and visible once it is in the journal, so the report does not wait for LevelDB.
+  caf::result<apply_report> apply(const apply_job& job) {
+    auto answer = self->make_response_promise<apply_report>();
     const auto start = latency_histogram::clock::now();
     auto report = parts.machine->apply(job);
     if (!report.committed.empty())
       journal_latency().observe_since(start);
-    return publish(std::move(report));
+    answer.deliver(publish(std::move(report)));
+    parts.records->apply_journaled();
+    return answer;
   }
 
   caf::result<apply_report> copy(const copy_job& job) {

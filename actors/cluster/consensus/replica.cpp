@@ -7,6 +7,7 @@ namespace {
 
 constexpr std::uint64_t greeting_interval_ms = 200, alive_ms = 2'000;
 constexpr std::uint64_t apply_retry_ms = 500, copy_without_leader_ms = 1'000, transfer_interval_ms = 1'000;
+constexpr std::uint64_t busy_apply_interval_ms = 25, busy_apply_entries = 16;
 constexpr std::size_t max_apply_bytes = 1U << 20U;
 
 bool has_member(const std::vector<member>& members, const member_id& id) {
@@ -84,7 +85,14 @@ void raft_replica::advance() {
   append_accepted(log);
   log = log_->state();
   start_applying(log);
-  if (log.is_leader && log.commit == log.last && std::exchange(announced_commit_, log.commit) != log.commit)
+  announce_commit(log);
+}
+
+/// The next entry carries the commit index, so it needs no message of its own unless another member waits for it.
+void raft_replica::announce_commit(const log_status& log) {
+  const bool next_entry_follows = log.last == last_own_entry_ && !queue_.empty();
+  if (log.is_leader && log.commit == log.last && !next_entry_follows
+      && std::exchange(announced_commit_, log.commit) != log.commit)
     log_->announce_commit();
 }
 
@@ -94,7 +102,12 @@ void raft_replica::start_applying(const log_status& log) {
     return;
   const bool behind_snapshot = log.snapshot.index > applied_index_;
   if (behind_snapshot ? head_ >= log.snapshot.head : log.commit > applied_index_) {
+    // While more entries arrive and nothing here waits for them, several share one sync of the journal.
+    if (!log.is_leader && !flight_.exists && log.last > log.commit && now - apply_started_at_ < busy_apply_interval_ms
+        && log.commit - applied_index_ < busy_apply_entries)
+      return;
     applying_ = true;
+    apply_started_at_ = now;
     options_.apply({log.snapshot, log_->read(std::max(applied_index_, log.snapshot.index) + 1, max_apply_bytes)});
   } else if (behind_snapshot || now - leader_seen_at_ > copy_without_leader_ms) {
     // The second case is for a leader that joined while this member was down, and so is a stranger to it.

@@ -94,6 +94,7 @@ private:
 
   // replica.cpp
   void start_applying(const log_status& log);
+  void announce_commit(const log_status& log);
   void start_copying();
   void lead();
   void hand_over(const member_id& to);
@@ -111,7 +112,7 @@ private:
   std::optional<records::stored<leader>> fence_;
   std::optional<error> apply_problem_;
   bool applying_ = false, caught_up_ = false;
-  std::uint64_t apply_again_at_ = 0;
+  std::uint64_t apply_again_at_ = 0, apply_started_at_ = 0;
   std::size_t copies_ = 0;
 
   // This member's proposals.
@@ -123,6 +124,7 @@ private:
 
   // As the leader.
   std::uint64_t accepting_term_ = 0, announced_commit_ = 0;
+  std::uint64_t last_own_entry_ = 0;                ///< the last index that holds no proposal of another member
   std::map<std::uint64_t, std::uint64_t> accepted_; ///< the last sequence of each session in this term
   std::deque<proposal> to_append_;
 };

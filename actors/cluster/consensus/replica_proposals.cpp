@@ -190,6 +190,8 @@ void raft_replica::append_accepted(const log_status& log) {
   }
   if (!log_->append(records::encode(body))) // during a transfer, which may fail
     to_append_.insert(to_append_.begin(), body.proposals.begin(), body.proposals.end());
+  else if (body.proposals.size() == 1 && body.proposals.front().session == options_.session)
+    last_own_entry_ = log.last + 1;
 }
 
 /// As the first entry of the term, the fence precedes everything that a deposed leader may forward to this one.

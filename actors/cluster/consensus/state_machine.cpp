@@ -59,7 +59,7 @@ apply_report state_machine::apply(const apply_job& job) {
     ++next;
   }
   if (group)
-    settle(steps, store_->write_group(*group), report);
+    settle(steps, store_->journal_group(*group), report);
   finish(report);
   return report;
 }

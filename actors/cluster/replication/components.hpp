@@ -37,6 +37,13 @@ struct member_report {
 };
 using member_reports = std::map<member_id, member_report>;
 
+/// The result of `read_roster`, and what it was made from.
+struct cached_roster {
+  std::vector<candidate> members;
+  revision at;
+  std::shared_ptr<const member_reports> reports;
+};
+
 /// What only the node's runtime knows. The functions must not block for long.
 struct node_probes {
   std::function<repo_usage()> usage;
@@ -58,6 +65,7 @@ struct components {
   std::shared_ptr<ipfs_backend> own_store;
   std::shared_ptr<ipfs_backend> kubo; ///< null without --cluster-ipfs
   std::atomic<std::uint64_t> queue_length{0};
+  std::atomic<std::shared_ptr<const cached_roster>> roster;
 
   ipfs_backend& ipfs() const { return kubo ? *kubo : *own_store; }
 

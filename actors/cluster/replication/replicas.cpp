@@ -30,6 +30,20 @@ status record_own_copy(const cluster_context& cluster, const records::reader& st
   return {};
 }
 
+/// Every new object needs the roster, which changes only with the members' records and their reports.
+result<std::shared_ptr<const cached_roster>> current_roster(const cluster_context& cluster,
+                                                            const records::reader& newest) {
+  auto& parts = components_of(cluster);
+  auto reports = parts.reports();
+  auto cached = parts.roster.load();
+  if (cached && cached->reports == reports && cached->at.value >= cluster.members_changed)
+    return cached;
+  WEIR_TRY(auto members, read_roster(cluster, newest));
+  cached = std::make_shared<const cached_roster>(cached_roster{std::move(members), newest.at(), std::move(reports)});
+  parts.roster = cached;
+  return cached;
+}
+
 } // namespace
 
 std::uint64_t member_report::number(std::string_view name, std::uint64_t otherwise) const {
@@ -102,7 +116,8 @@ void write_replica(const std::optional<stored<replica>>& before, const replica& 
 status replicate(const cluster_context& cluster, const records::reader& state, replicated_object wanted, bool held_here,
                  transaction_builder& t) {
   WEIR_TRY(const auto before, state.find<replicated_object>(wanted.id));
-  WEIR_TRY(const auto members, read_roster(cluster, state));
+  WEIR_TRY(const auto cached, current_roster(cluster, state));
+  const auto& members = cached->members;
   const auto by_default = static_cast<std::uint32_t>(cluster.settings.replication);
   if (wanted.max_copies == 0)
     wanted.max_copies = std::max(wanted.min_copies, by_default);

@@ -141,10 +141,10 @@ void tracker_state::consider(const object_id& id, bool now) {
 
 void tracker_state::enqueue(lane_id to, const object_id& id) {
   auto& l = lanes[to];
-  if (l.queued.insert(id).second)
+  if (l.queued.insert(id.value).second)
     l.queue.push_back(id);
   if (l.queue.size() > max_queued) { // a scan finds the oldest again
-    l.queued.erase(l.queue.front());
+    l.queued.erase(l.queue.front().value);
     l.queue.pop_front();
     l.scan_wanted = true;
   }
@@ -202,7 +202,7 @@ void tracker_state::dispatch() {
       l.newest_next = !l.newest_next;
       const auto id = l.newest_next ? l.queue.back() : l.queue.front();
       l.newest_next ? l.queue.pop_back() : l.queue.pop_front();
-      l.queued.erase(id);
+      l.queued.erase(id.value);
       const auto r = read(*d.look(), id);
       if (!r || jobs.contains(id) || !holder_of(id))
         continue;

@@ -10,6 +10,7 @@
 
 #include <deque>
 #include <set>
+#include <unordered_set>
 
 #include <caf/typed_event_based_actor.hpp>
 #include <caf/typed_response_promise.hpp>
@@ -36,7 +37,7 @@ struct lane {
   const char* prefix = ""; ///< of the objects that it scans; empty for a lane that scans the replica records
   std::size_t running = 0;
   std::deque<object_id> queue{};
-  std::set<object_id> queued{};
+  std::unordered_set<std::string> queued{};
   bool newest_next = false; ///< it takes from both ends in turn, so a backlog does not hold up a new pin
   bool scanning = false, scan_wanted = true;
   std::string cursor{};

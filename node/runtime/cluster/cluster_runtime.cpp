@@ -75,6 +75,13 @@ struct cluster_runtime::state {
       change_file([members](member_file& file) { file.members = *members; });
   }
 
+  void on_applied(const committed& c) {
+    keys->install(c, context->leading);
+    for (const auto& m : c.mutations)
+      if (m.table == table_id::cluster_members || m.table == table_id::member_health)
+        context->members_changed = c.rev.value;
+  }
+
   void restart_for_copy() {
     spdlog::warn("cluster: the other members no longer have the revisions that this one lacks; stopping");
     if (std::exchange(restarting, true))
@@ -183,11 +190,11 @@ status cluster_runtime::start() {
   const auto session = random_session();
   const auto machine = std::make_shared<state_machine>(store, session);
   auto loaded = machine->load();
+  s.context->members_changed = loaded.head.value;
   s.transport = make_peer_network(*s.given.ipfs->host);
   s.context->peers = s.rpc = spawn_peer_rpc(s.system, s.context->self, s.transport);
   s.applier = spawn_applier(s.system, {store, machine, s.given.hub, s.rpc,
-                                       [&s](const committed& c) { s.keys->install(c, s.context->leading); },
-                                       [&s] { s.restart_for_copy(); }});
+                                       [&s](const committed& c) { s.on_applied(c); }, [&s] { s.restart_for_copy(); }});
   s.compactor = s.system.spawn<caf::detached>(record_writer, store);
   auto consensus = s.make_consensus_parts(session);
   consensus.loaded = std::move(loaded);
