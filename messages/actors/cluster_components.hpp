@@ -1,11 +1,20 @@
 #pragma once
 // The components of a cluster member besides Consensus (consensus.hpp). The comments give each method's name in
-// ipfs-cluster. Every component gets the handles of the others when it is spawned (SetClient), and stops on an exit
-// message (Shutdown). The API component has no other methods: it is the listeners in node/api.
+// ipfs-cluster. Every component but the API gets the handles of the others when it is spawned (SetClient), and stops on
+// an exit message (Shutdown).
 #include "messages/actors/consensus.hpp"
 #include "messages/actors/replicas.hpp"
 
+namespace weir {
+struct tree;
+}
+
 namespace weir::cluster {
+
+/// Gives the API the handles of the actors that serve its requests.
+struct set_client {
+  std::shared_ptr<const tree> actors;
+};
 
 struct ipfs_identity {
   std::string id;
@@ -88,6 +97,7 @@ WEIR_OWN_MESSAGE(weir_components, (weir::cluster::pin_info))
 WEIR_OWN_MESSAGE(weir_components, (weir::cluster::pin_info_list))
 WEIR_OWN_MESSAGE(weir_components, (weir::cluster::tracked))
 WEIR_OWN_MESSAGE(weir_components, (weir::cluster::allocation_request))
+WEIR_OWN_MESSAGE(weir_components, (weir::cluster::set_client))
 CAF_ADD_ATOM(weir_components, weir::atom, identify, "identify")
 CAF_ADD_ATOM(weir_components, weir::atom, dial, "dial")
 CAF_ADD_ATOM(weir_components, weir::atom, swarm, "swarm")
@@ -104,6 +114,10 @@ CAF_ADD_ATOM(weir_components, weir::atom, alerts, "alerts")
 CAF_END_TYPE_ID_BLOCK(weir_components)
 
 namespace weir::cluster {
+
+/// The HTTP listeners answer 503 until SetClient. Shutdown ends the open streams. A node that is alone has one too.
+using api_actor = caf::typed_actor<caf::replies_to<set_client>::with<nothing>,   // SetClient
+                                   caf::replies_to<atom::close>::with<nothing>>; // Shutdown
 
 /// Pin, Unpin and PinLsCid are the three methods of a holder.
 using ipfs_connector_actor =

@@ -3,9 +3,11 @@
 #include "actors/records/watch_hub.hpp"
 #include "adapters/http/client.hpp"
 #include "adapters/loop/hosted.hpp"
+#include "messages/actors/cluster_components.hpp"
 #include "messages/support/log.hpp"
 #include "node/api/accounts/auth_server.hpp"
 #include "node/api/cluster/server.hpp"
+#include "node/api/cluster/sync.hpp"
 #include "node/api/core/idempotency.hpp"
 #include "node/api/core/server.hpp"
 #include "node/api/gateway/doors.hpp"
@@ -20,6 +22,7 @@
 #include "node/operations/ffs/instance_actors.hpp"
 #include "node/operations/node/devnet.hpp"
 #include "node/operations/summary/tally.hpp"
+#include "node/runtime/ask.hpp"
 #include "node/runtime/chain_ear.hpp"
 #include "node/runtime/chain_question.hpp"
 #include "node/runtime/door.hpp"
@@ -35,6 +38,24 @@ namespace {
 caf::behavior gate(caf::event_based_actor* self) {
   self->set_default_handler(caf::drop);
   return {[](atom::wake) {}};
+}
+
+constexpr std::chrono::minutes api_component_timeout{10};
+
+cluster::api_actor::behavior_type api_component(cluster::api_actor::pointer self,
+                                                std::function<void(const tree&)> serve, api::services* node) {
+  return {
+      [serve = std::move(serve)](const cluster::set_client& client) {
+        serve(*client.actors);
+        return nothing{};
+      },
+      [self, node](atom::close) {
+        if (node->watches)
+          node->watches->end_all();
+        self->quit();
+        return nothing{};
+      },
+  };
 }
 
 /// The flow is there to be looked at: a journal that cannot be read must not stop the node.
@@ -61,7 +82,8 @@ struct http_listener {
 
 constexpr auto http_listeners = std::to_array<http_listener>({
     {"api", [](const node_options& o) { return o.api; }, api::api_handler},
-    {"s3", [](const node_options& o) { return o.s3; }, api::s3_handler, false},
+    {"s3", [](const node_options& o) { return o.s3; },
+     [](api::services& node) { return api::with_cluster_sync(node, api::s3_handler(node)); }, false},
     {"preparation", [](const node_options& o) { return o.preparation_api; }, api::preparation_handler},
     {"replication", [](const node_options& o) { return o.replication_api; }, api::replication_handler},
     {"gateway", [](const node_options& o) { return o.gateway; },
@@ -70,7 +92,8 @@ constexpr auto http_listeners = std::to_array<http_listener>({
      }},
     {"kuboApi", [](const node_options& o) { return o.kubo_api; },
      [](api::services& node) {
-       return api::kubo_handler(node, {needs_token(node.options, node.options.kubo_api), node.rules.cookie});
+       return api::with_cluster_sync(
+           node, api::kubo_handler(node, {needs_token(node.options, node.options.kubo_api), node.rules.cookie}));
      }},
     {"clusterApi", [](const node_options& o) { return o.cluster.cluster_api; },
      [](api::services& node) {
@@ -79,8 +102,9 @@ constexpr auto http_listeners = std::to_array<http_listener>({
      }},
     {"ipfsProxy", [](const node_options& o) { return o.cluster.ipfs_proxy; },
      [](api::services& node) {
-       return api::ipfs_proxy_handler(node,
-                                      {needs_token(node.options, node.options.cluster.ipfs_proxy), node.rules.cookie});
+       return api::with_cluster_sync(
+           node, api::ipfs_proxy_handler(
+                     node, {needs_token(node.options, node.options.cluster.ipfs_proxy), node.rules.cookie}));
      }},
     {"pieces", [](const node_options& o) { return o.pieces; },
      [](api::services& node) { return api::pieces_handler(node, node.actors.piece_host); }, false},
@@ -101,6 +125,7 @@ struct front::impl {
   std::map<std::string, door> doors;
   api::services node;
   caf::actor gate_handle;
+  cluster::api_actor component;
   std::shared_ptr<chain_ear> ear = std::make_shared<chain_ear>();
   std::int64_t genesis = mainnet_genesis;
   std::string network = "none";
@@ -195,6 +220,10 @@ void front::impl::meet(const tree& all, const chain_actor& chain, const std::str
   api::forget_old_answers(node);
   if (node.cluster)
     api::serve_forwarded_operations(*host, node);
+  for (const auto& listener : http_listeners)
+    if (const auto bound = doors.find(listener.name); bound != doors.end())
+      bound->second.let_in(loop, listener.takes_tokens ? api::with_token_check(node, listener.handler(node))
+                                                       : listener.handler(node));
 }
 
 status front::open_doors(const tree& domain, const outside_world& world, const ffs::config_limits& limits,
@@ -203,11 +232,10 @@ status front::open_doors(const tree& domain, const outside_world& world, const f
   WEIR_CHECK(load_tally(*i.node.tally, *i.parts.records));
   i.node.world = world;
   i.node.config_limits = limits;
-  i.loop.run([&] { i.meet(domain, chain, control); });
-  for (const auto& listener : http_listeners)
-    if (const auto bound = i.doors.find(listener.name); bound != i.doors.end())
-      bound->second.let_in(i.loop, listener.takes_tokens ? api::with_token_check(i.node, listener.handler(i.node))
-                                                         : listener.handler(i.node));
+  i.component = i.host->spawn(
+      api_component, [&i, chain, control](const tree& all) { i.meet(all, chain, control); }, &i.node);
+  WEIR_CHECK(ask_and_wait<nothing>(i.system, api_component_timeout, i.component,
+                                   cluster::set_client{std::make_shared<const tree>(domain)}));
   return {};
 }
 
@@ -237,10 +265,8 @@ void front::hourly(std::function<void()> what) {
 
 void front::close_doors() {
   auto& i = *impl_;
-  i.loop.run([&i] {
-    if (i.node.watches)
-      i.node.watches->end_all();
-  });
+  if (const auto component = std::exchange(i.component, {}))
+    (void)ask_and_wait<nothing>(i.system, api_component_timeout, component, atom::close_v);
   for (auto& [name, d] : i.doors)
     d.stop();
 }

@@ -1,5 +1,6 @@
 #include "node/api/estuary/server.hpp"
 
+#include "node/api/cluster/sync.hpp"
 #include "node/api/estuary/request.hpp"
 #include "node/api/pinning/routes.hpp"
 
@@ -110,7 +111,8 @@ http::handler handler(services& node, const http::guard_rules& rules, http::hand
   std::set<std::string> groups;
   for (const auto& [verb, path] : table.routes())
     groups.insert(first_segment(path));
-  auto own = http::guarded({.any_host = rules.any_host, .same_origin = false}, table.handler());
+  auto own =
+      http::guarded({.any_host = rules.any_host, .same_origin = false}, with_cluster_sync(node, table.handler()));
   return [groups = std::move(groups), own = std::move(own), next = std::move(next)](const http::exchange_ptr& x) {
     auto& sent = x->request();
     if (!groups.contains(first_segment(sent.path)) || sent.path == "/deal") // that route is Singularity's

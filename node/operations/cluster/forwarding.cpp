@@ -2,6 +2,7 @@
 
 #include "actors/support/request.hpp"
 #include "adapters/loop/hosted.hpp"
+#include "node/operations/ffs/cids.hpp"
 #include "node/operations/schema/binary.hpp"
 
 #include <caf/send.hpp>
@@ -140,17 +141,6 @@ void send_to_leader(const operation& op, const context& c, const std::string& ca
              answered, failed, cluster::peer_call{{}, forward_method, call, slow_ask_time});
 }
 
-status run_on_leader(const operation& op, const context& c, const void* request, const completion& done) {
-  if (!c.node->cluster || c.node->cluster->leading)
-    return op.run(c, request, done);
-  const forwarded_call call{std::string{op.name}, schema::to_binary(*op.request, request), c.who, c.instance,
-                            c.request_id,         c.node->commits.records->head()};
-  const std::chrono::milliseconds elections{5 * c.node->cluster->settings.election_timeout_ms};
-  send_to_leader(op, c, records::encode(call), done,
-                 std::chrono::steady_clock::now() + forward_leader_wait + elections);
-  return {};
-}
-
 /// An operation's handler is a plain function, so each wrapped one needs its own.
 template <std::size_t... Index>
 constexpr auto forwarding_handlers(std::index_sequence<Index...> /*unused*/) {
@@ -165,8 +155,9 @@ using forward_promise = caf::typed_response_promise<cluster::peer_reply>;
 void run_forwarded(const context& c, const forwarded_call& call, forward_promise answer) {
   if (!c.node->cluster->leading)
     return static_cast<void>(answer.deliver(to_caf(fail(errc::not_leader, "This member is not the leader."))));
-  const auto op = std::ranges::find(unforwarded, call.name, &operation::name);
-  const auto request = op == unforwarded.end() || op->run == nullptr
+  const auto listed = std::ranges::find(unforwarded, call.name, &operation::name);
+  const auto* op = listed != unforwarded.end() ? &*listed : &hot_import_operation();
+  const auto request = op->name != call.name || op->run == nullptr
                            ? fail(errc::unsupported, "The leader runs another version of Weir.", call.name)
                            : schema::from_binary(*op->request, call.request);
   const completion done{[op, node = c.node, answer](const error* failure, const void* response) {
@@ -195,6 +186,17 @@ cluster::peer_handler::behavior_type forwarding_server(cluster::peer_handler::po
 }
 
 } // namespace
+
+status run_on_leader(const operation& op, const context& c, const void* request, const completion& done) {
+  if (!c.node->cluster || c.node->cluster->leading)
+    return op.run(c, request, done);
+  const forwarded_call call{std::string{op.name}, schema::to_binary(*op.request, request), c.who, c.instance,
+                            c.request_id,         c.node->commits.records->head()};
+  const std::chrono::milliseconds elections{5 * c.node->cluster->settings.election_timeout_ms};
+  send_to_leader(op, c, records::encode(call), done,
+                 std::chrono::steady_clock::now() + forward_leader_wait + elections);
+  return {};
+}
 
 void forward_leader_operations(operations& all) {
   constexpr auto handlers = forwarding_handlers(std::make_index_sequence<leader_operations.size()>{});

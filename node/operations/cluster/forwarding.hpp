@@ -14,6 +14,8 @@ namespace weir::api {
 
 /// Wraps the handlers of those operations. Call it once.
 void forward_leader_operations(operations& all);
+/// Runs `op` here if this node leads or is alone, and otherwise on the leader. `op` outlives the call.
+status run_on_leader(const operation& op, const context& c, const void* request, const completion& done);
 /// Answers the other members' forwarded calls on the HTTP thread.
 void serve_forwarded_operations(loop::host& http_thread, services& node);
 

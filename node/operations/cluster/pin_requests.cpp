@@ -172,11 +172,15 @@ status require_replication(const context& c) {
   return fail(errc::precondition, "This node is not a member of a cluster. Start it with --cluster or --join.");
 }
 
+bool hears_majority(const cluster::cluster_context& cluster) {
+  const auto reports = components_of(cluster).reports();
+  const auto heard = std::ranges::count_if(*reports, [](const auto& entry) { return entry.second.responsive; });
+  return 2 * heard > std::ssize(*reports);
+}
+
 status after_sync(const context& c, const completion& done, const std::function<status()>& next) {
   WEIR_CHECK(require_replication(c));
-  const auto reports = components_of(*c.node->cluster).reports();
-  const auto heard = std::ranges::count_if(*reports, [](const auto& entry) { return entry.second.responsive; });
-  if (c.node->cluster->leading || 2 * heard <= std::ssize(*reports))
+  if (c.node->cluster->leading || !hears_majority(*c.node->cluster))
     return next();
   await_revision(c, revision{UINT64_MAX}, [done, next] {
     if (const auto started = next(); !started)

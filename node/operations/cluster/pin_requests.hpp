@@ -10,6 +10,8 @@ inline constexpr access pin_writer{access::role::account, ffs::scope::store};
 
 /// errc::precondition on a node that is alone.
 status require_replication(const context& c);
+/// Whether the failure detector trusts more than half of the members, this one included.
+bool hears_majority(const cluster::cluster_context& cluster);
 
 /// Runs `next` once this member has all that the cluster had committed, so that a pin made through one member is found
 /// through the next. Without a majority it runs at once. An error of `next` goes to `done`.

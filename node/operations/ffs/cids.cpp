@@ -3,6 +3,7 @@
 
 #include "actors/ffs/hot/disowned.hpp"
 #include "actors/ffs/instances/instances.hpp"
+#include "node/operations/cluster/forwarding.hpp"
 #include "node/operations/contents/views.hpp"
 #include "node/operations/ffs/configs.hpp"
 #include "node/operations/ffs/instance_actors.hpp"
@@ -25,12 +26,30 @@ result<open_read> hot_read(const records::reader& r, const instance_id& of, cons
   return open_read{ffs::owner_of(of), {}, {}, read_from::local, std::move(entry.cid)};
 }
 
+namespace {
+
+status import_hot(const context& c, const cid_request& q, const reply<nothing>& done) {
+  return c.node->instances->ask(c, done, ffs::bring_hot{c.instance, q.cid}, slow_ask_time);
+}
+
+} // namespace
+
+const operation& hot_import_operation() {
+  // GET, because it may be repeated.
+  static const auto made = define<import_hot>("ffs.cids.import-hot", "GET /", allow::tenant_reader, "");
+  return made;
+}
+
 status prepare_hot_read(const context& c, const instance_id& of, const cid& id, const reply<open_read>& done) {
   const auto r = c.newest();
   WEIR_TRY(const auto read, hot_read(*r, of, id));
   WEIR_TRY(const auto entry, find_cid(*r, of, id));
-  if (entry.hot.layer != ffs::own_layer)
-    return c.node->instances->ask(c, done.with<nothing>(read), ffs::bring_hot{of, read.root}, slow_ask_time);
+  if (entry.hot.layer != ffs::own_layer) {
+    auto as_instance = c;
+    as_instance.instance = of;
+    const cid_request wanted{read.root};
+    return run_on_leader(hot_import_operation(), as_instance, &wanted, done.with<nothing>(read));
+  }
   done(read);
   return {};
 }
