@@ -28,7 +28,8 @@ status check_watch(const session& s, Params p) {
 
 template <class Call>
 kj::Promise<void> subscribed(const session& s, Call c, kj::Promise<wire::Subscription::Client> opened) {
-  c.getResults().setRevision(s.world().commits.records->head().value);
+  const auto from = c.getParams().getFromRevision(); // this member may not have applied it yet
+  c.getResults().setRevision(std::max(s.world().commits.records->head().value, from == wire::FROM_NOW ? 0 : from));
   return opened.then([c](wire::Subscription::Client made) mutable { c.getResults().setSubscription(kj::mv(made)); });
 }
 

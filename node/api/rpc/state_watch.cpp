@@ -2,6 +2,7 @@
 
 #include "actors/ffs/instances/instances.hpp"
 #include "node/api/rpc/outlet.hpp"
+#include "node/api/rpc/watch.hpp"
 
 #include <capnp/message.h>
 #include <unordered_map>
@@ -168,7 +169,9 @@ kj::Promise<wire::Subscription::Client> open(session_ptr s, const instance_id& o
       std::make_shared<outlet>(std::move(s), of, std::move(wants), window, wish.after.has_value(), kj::mv(client));
   out->hosted_by(node.spawn_patient(listener<outlet>, out));
   wire::Subscription::Client made = kj::heap<subscription<outlet>>(out);
-  return ask<nothing>(node, node.node->hub, hub_time, atom::watch_v, std::move(wish), out->self())
+  return revision_applied(node, wish.after)
+      .then(
+          [&node, out, wish] { return ask<nothing>(node, node.node->hub, hub_time, atom::watch_v, wish, out->self()); })
       .then([made](nothing) mutable { return kj::mv(made); });
 }
 

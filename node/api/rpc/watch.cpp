@@ -1,6 +1,7 @@
 #include "node/api/rpc/watch.hpp"
 
 #include "node/api/rpc/outlet.hpp"
+#include "node/operations/cluster/forwarding.hpp"
 
 #include <algorithm>
 
@@ -129,13 +130,25 @@ log_listener::behavior_type watcher(log_listener::stateful_pointer<watcher_state
 
 } // namespace
 
+kj::Promise<void> revision_applied(core& node, std::optional<revision> wanted) {
+  if (!wanted || !node.node->cluster)
+    return kj::READY_NOW;
+  auto begin = [&](const std::shared_ptr<answer_slot<nothing>>& slot) {
+    api::await_revision({{}, node.node, node.gate}, *wanted, [slot] { slot->set(nothing{}); });
+  };
+  return answer_of<nothing>(node, begin).ignoreResult();
+}
+
 kj::Promise<wire::Subscription::Client> open_watch(session_ptr s, watch_wish wish, wire::Watcher::Client client) {
   auto& node = s->node();
   auto out = std::make_shared<outlet>(std::move(s), std::move(wish), kj::mv(client));
   out->hosted_by(node.spawn_patient(watcher, out));
   wire::Subscription::Client made = kj::heap<subscription<outlet>>(out);
-  return ask<nothing>(node, node.node->hub, hub_time, atom::watch_v,
-                      open_log_watch{out->wish().after, out->wish().filter.wanted}, out->self())
+  return revision_applied(node, out->wish().after)
+      .then([&node, out] {
+        return ask<nothing>(node, node.node->hub, hub_time, atom::watch_v,
+                            open_log_watch{out->wish().after, out->wish().filter.wanted}, out->self());
+      })
       .then([made](nothing) mutable { return kj::mv(made); });
 }
 

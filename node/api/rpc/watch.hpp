@@ -17,4 +17,7 @@ struct watch_wish {
 /// Begins it; the subscription ends it when it is dropped.
 kj::Promise<wire::Subscription::Client> open_watch(session_ptr s, watch_wish wish, wire::Watcher::Client watcher);
 
+/// Resolves when a member of a cluster has applied the revision, which a client may have seen on another member.
+kj::Promise<void> revision_applied(core& node, std::optional<revision> wanted);
+
 } // namespace weir::rpc

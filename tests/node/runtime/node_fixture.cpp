@@ -2,12 +2,17 @@
 
 namespace weir::test {
 
-running_node::running_node(const std::filesystem::path& data, bool devnet, std::string reference_root) {
-  options.reference_root = std::move(reference_root);
+running_node::running_node(const std::filesystem::path& data, bool devnet, std::string reference_root)
+    : running_node{data, std::function<void(node_options&)>{[&](node_options& o) {
+                     o.devnet = devnet;
+                     o.reference_root = std::move(reference_root);
+                   }}} {}
+
+running_node::running_node(const std::filesystem::path& data, const std::function<void(node_options&)>& configure) {
   options.data = data;
   options.api = options.gateway = options.pieces = "127.0.0.1:0";
-  options.devnet = devnet;
   options.log_level = "off";
+  configure(options);
   auto started = runtime::start(options);
   EXPECT_TRUE(started) << to_string(started.error());
   if (started)

@@ -19,6 +19,7 @@ struct answer {
 class running_node {
 public:
   explicit running_node(const std::filesystem::path& data, bool devnet = false, std::string reference_root = {});
+  running_node(const std::filesystem::path& data, const std::function<void(node_options&)>& configure);
 
   std::string url(const std::string& listener) const { return node->addresses().at(listener); }
 
