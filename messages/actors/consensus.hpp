@@ -38,6 +38,13 @@ struct log_pin {
 struct log_unpin {
   transaction change;
 };
+/// Commits each transaction by itself, in order. The answer comes when all have an outcome.
+struct commit_batch {
+  std::vector<transaction> items;
+};
+struct batch_outcomes {
+  std::vector<status> items;
+};
 /// AddPeer and RmPeer work on any member. errc::precondition for the last member, errc::not_found.
 struct add_peer {
   cluster::member member;
@@ -128,6 +135,8 @@ WEIR_OWN_MESSAGE(weir_consensus, (weir::cluster::peer_call))
 WEIR_OWN_MESSAGE(weir_consensus, (weir::cluster::peer_request))
 WEIR_OWN_MESSAGE(weir_consensus, (weir::cluster::peer_reply))
 WEIR_OWN_MESSAGE(weir_consensus, (weir::cluster::register_method))
+WEIR_OWN_MESSAGE(weir_consensus, (weir::cluster::commit_batch))
+WEIR_OWN_MESSAGE(weir_consensus, (weir::cluster::batch_outcomes))
 CAF_END_TYPE_ID_BLOCK(weir_consensus)
 
 namespace weir::cluster {
@@ -138,7 +147,8 @@ using consensus_actor =
                      caf::replies_to<remove_peer>::with<nothing>, caf::replies_to<get_state>::with<shared_state>,
                      caf::replies_to<get_leader>::with<leadership>, caf::replies_to<wait_for_sync>::with<nothing>,
                      caf::replies_to<clean_log>::with<nothing>, caf::replies_to<get_peers>::with<peer_set>,
-                     caf::replies_to<transfer_leadership>::with<nothing>, caf::reacts_to<watch_leadership>>;
+                     caf::replies_to<transfer_leadership>::with<nothing>, caf::reacts_to<watch_leadership>,
+                     caf::replies_to<commit_batch>::with<batch_outcomes>>;
 
 using peer_rpc_actor = caf::typed_actor<caf::replies_to<peer_call>::with<peer_reply>, caf::reacts_to<register_method>>;
 

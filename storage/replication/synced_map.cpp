@@ -15,7 +15,7 @@ public:
     leveldb::Options options;
     options.create_if_missing = true;
     options.paranoid_checks = true;
-    options.compression = leveldb::kNoCompression;
+    options.compression = leveldb::kSnappyCompression; // the transactions of an entry are much alike
     options.write_buffer_size = 8U << 20U;
     leveldb::DB* opened = nullptr;
     WEIR_CHECK(converted(leveldb::DB::Open(options, folder_.string(), &opened)));

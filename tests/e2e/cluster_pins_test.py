@@ -2,6 +2,7 @@
 """Cluster pins: options, owners, ordinary pins in a cluster, and the audit."""
 import pathlib
 import random
+from concurrent.futures import ThreadPoolExecutor
 
 from accounts_test import As, create, refused
 from harness import check, run_tests, test_tree, weir, write_tree
@@ -125,6 +126,25 @@ def ordinary_pins_are_replicated(folder: pathlib.Path) -> None:
         check(len(a.holders(new)) == 2, "the second pin has too few copies")
 
 
+def concurrent_pins_get_their_own_answers_and_avoid_a_draining_member(folder: pathlib.Path) -> None:
+    with cluster(folder, 3) as c:
+        a, _, third = c.members
+        roots = [raw_cid(bytes([number])) for number in range(40)]
+
+        def pin(number: int) -> dict:
+            return a.api.post("/api/v1/cluster/pins", {"cid": roots[number // 4], "name": str(number)})
+
+        with ThreadPoolExecutor(32) as clients:  # four requests conflict over each CID
+            made = list(clients.map(pin, range(4 * len(roots))))
+        check([(p["cid"], p["name"]) for p in made] == [(roots[n // 4], str(n)) for n in range(len(made))], f"{made}")
+        check(len(list(a.api.everything("/api/v1/cluster/pins"))) == len(roots), "pins are missing")
+
+        a("cluster", "drain", "c")
+        later = a.api.post("/api/v1/cluster/pins", {"cid": raw_cid(b"later")})
+        check(len(later["allocations"]) == 2 and third.id not in later["allocations"], f"the pin is {later}")
+
+
 if __name__ == "__main__":
     run_tests([pins_are_copied_changed_and_removed, pins_that_cannot_be_fetched_block_nothing, users_have_their_own_pins,
-               pins_count_for_quotas_and_end_with_their_owner, ordinary_pins_are_replicated])
+               pins_count_for_quotas_and_end_with_their_owner, ordinary_pins_are_replicated,
+               concurrent_pins_get_their_own_answers_and_avoid_a_draining_member])

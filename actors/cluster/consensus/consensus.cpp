@@ -100,6 +100,28 @@ public:
     return answer;
   }
 
+  caf::result<batch_outcomes> commit(commit_batch batch) {
+    struct progress {
+      caf::typed_response_promise<batch_outcomes> answer;
+      batch_outcomes outcomes;
+      std::size_t left;
+    };
+    const auto count = batch.items.size();
+    if (count == 0)
+      return batch_outcomes{};
+    const auto shared = std::make_shared<progress>(
+        progress{self_->make_response_promise<batch_outcomes>(), {std::vector<status>(count)}, count});
+    auto answer = shared->answer;
+    for (std::size_t i = 0; i < count; ++i)
+      submit(std::move(batch.items[i]), [shared, i](const result<committed_ptr>& outcome) {
+        if (!outcome)
+          shared->outcomes.items[i] = outcome.error();
+        if (--shared->left == 0)
+          shared->answer.deliver(std::move(shared->outcomes));
+      });
+    return answer;
+  }
+
   caf::result<nothing> sync() {
     auto answer = self_->make_response_promise<nothing>();
     core->sync([answer](const result<committed_ptr>& outcome) mutable {
@@ -281,6 +303,7 @@ consensus_service::behavior_type consensus(self_of<consensus_service, consensus_
   return {
       [state](const peer_frame& frame) { state->receive(frame); },
       [state](atom::commit, transaction& t) { return state->commit(std::move(t)); },
+      [state](commit_batch& batch) { return state->commit(std::move(batch)); },
       [state](const apply_report& report) { state->applied(report); },
       [state](atom::flush) { state->advance(); },
       [state](atom::wake) { state->tick(); },

@@ -141,8 +141,8 @@ void tracker_state::consider(const object_id& id, bool now) {
 
 void tracker_state::enqueue(lane_id to, const object_id& id) {
   auto& l = lanes[to];
-  if (l.queued.insert(id.value).second)
-    l.queue.push_back(id);
+  if (!l.queued.insert(l.queue.emplace_back(id).value).second)
+    l.queue.pop_back();
   if (l.queue.size() > max_queued) { // a scan finds the oldest again
     l.queued.erase(l.queue.front().value);
     l.queue.pop_front();
@@ -201,8 +201,8 @@ void tracker_state::dispatch() {
     while (l.running < l.max_running && !l.queue.empty()) {
       l.newest_next = !l.newest_next;
       const auto id = l.newest_next ? l.queue.back() : l.queue.front();
-      l.newest_next ? l.queue.pop_back() : l.queue.pop_front();
       l.queued.erase(id.value);
+      l.newest_next ? l.queue.pop_back() : l.queue.pop_front();
       const auto r = read(*d.look(), id);
       if (!r || jobs.contains(id) || !holder_of(id))
         continue;

@@ -37,7 +37,7 @@ struct lane {
   const char* prefix = ""; ///< of the objects that it scans; empty for a lane that scans the replica records
   std::size_t running = 0;
   std::deque<object_id> queue{};
-  std::unordered_set<std::string> queued{};
+  std::unordered_set<std::string_view> queued{}; ///< views of `queue`
   bool newest_next = false; ///< it takes from both ends in turn, so a backlog does not hold up a new pin
   bool scanning = false, scan_wanted = true;
   std::string cursor{};

@@ -1,32 +1,9 @@
 #include "node/operations/core/context.hpp"
 
-#include "actors/support/request.hpp"
+#include "node/operations/cluster/cluster_commit.hpp"
 #include "node/operations/core/read_queue.hpp"
 
 namespace weir::api {
-
-namespace {
-
-/// Unlike the committer, it reports a missing majority and an unknown outcome at once. A write that was built again
-/// after an unknown outcome could take effect twice, and undo another client's write in between.
-void commit_in_cluster(caf::scheduled_actor* self, const committer& commits, build_transaction build, commit_done done,
-                       unsigned tries) {
-  auto built = build(*commits.records->snapshot());
-  if (!built || built->empty())
-    return done(built ? status{} : status{built.error()});
-  auto failed = [self, &commits, build, done, tries](const caf::error& reason) {
-    const auto e = from_caf(reason);
-    if (e.code == errc::conflict && tries > 1)
-      commit_in_cluster(self, commits, build, done, tries - 1);
-    else
-      done(e);
-  };
-  request_by(
-      self, commits.store, caf::infinite, // infinite: consensus answers within its commit timeout
-      [done](const committed_ptr&) { done({}); }, failed, atom::commit_v, built->take());
-}
-
-} // namespace
 
 completion::completion(function f) : function_{std::make_shared<const function>(std::move(f))} {}
 
@@ -54,7 +31,7 @@ status context::run_commit(build_transaction build, std::shared_ptr<const void> 
                            commit_options options) const {
   auto finish = [value = std::move(value), done](const status& s) { s ? done.succeed(value.get()) : done(s.error()); };
   if (node->cluster)
-    commit_in_cluster(self, node->commits, std::move(build), std::move(finish), options.conflicts);
+    commit_in_cluster(self, *node, std::move(build), std::move(finish), options.conflicts);
   else
     node->commits.commit(self, std::move(build), std::move(finish), std::move(options));
   return {};
