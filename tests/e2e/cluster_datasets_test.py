@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""One preparation on several members."""
+"""Data sets on several members."""
 import random
 
 from cluster_fixture import Cluster, eventually
@@ -41,4 +41,22 @@ def a_member_dies_with_the_only_copy_of_a_car(folder):
     prepare_and_lose_a_member(folder, "dataset.committed:4")
 
 
-run_tests([a_member_dies_before_it_commits_a_car, a_member_dies_with_the_only_copy_of_a_car])
+def a_follower_replicates_a_data_set_that_the_leader_cannot_read(folder):
+    source = folder / "sources" / "survey"
+    write_tree(source, {"a.bin": random.Random(2).randbytes(400_000)})
+    with Cluster(folder, 1, "--metric-interval", "200ms") as cluster:
+        follower, wallet = cluster.add("--reference-root", source.parent), cluster.fund()
+        weir(follower.api, "prep", "start", "--name", "survey", "--path", source, "--deal-size", "256KiB", "--watch")
+        weir(follower.api, "provider", "refresh")
+        weir(follower.api, "deal", "track", wallet)
+        cars = weir(follower.api, "prep", "cars", "survey")
+        done = weir(follower.api, "rep", "start", "--dataset-id", "survey", "--min-replicas", 2, "--criteria",
+                    "provider in (f01000, f01001)", "--watch")[0]
+        check(done["state"] == "completed" and done["activeDeals"] >= 2 * len(cars), f"{done}")
+        weir(follower.api, "deal", "propose", "--provider", "f01002", "--piece-cid", cars[0]["pieceCid"])
+        eventually(lambda: [deal["state"] for deal in weir(follower.api, "deal", "tracked", wallet)]
+                   == ["active"] * (done["activeDeals"] + 1), "the tracked deals")
+
+
+run_tests([a_member_dies_before_it_commits_a_car, a_member_dies_with_the_only_copy_of_a_car,
+           a_follower_replicates_a_data_set_that_the_leader_cannot_read])

@@ -177,7 +177,7 @@ TEST_F(dataset_storage, small_files_outside_the_page_cache_give_the_same_car) {
   for (std::size_t i = 0; i < 200; ++i)
     put("d" + std::to_string(i / 90) + "/f" + std::to_string(i), i * i * 7 % 70'000);
   const auto plan = scan(32 << 20, 32 << 20).at(0);
-  const auto size = generate(plan);
+  const auto size = static_cast<std::uint32_t>(generate(plan));
   const auto cached = car_bytes(cars.back().root, {0, size});
   test::cold_file_system disk;
   const file_system_scope use{disk};
