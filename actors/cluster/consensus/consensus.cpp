@@ -56,6 +56,9 @@ public:
     if (!started_)
       return;
     core->advance();
+    if (const bool gathering = core->is_gathering(); !std::exchange(gathering_, gathering) && gathering)
+      self_->delayed_send(consensus_service{self_}, std::chrono::milliseconds{raft_replica::max_gather_ms},
+                          atom::flush_v);
     publish_leadership();
   }
 
@@ -283,7 +286,7 @@ private:
   }
 
   consensus_service::pointer self_;
-  bool started_ = false, advance_scheduled_ = false, members_published_ = false;
+  bool started_ = false, gathering_ = false, advance_scheduled_ = false, members_published_ = false;
   leadership published_;
   std::vector<member> reachable_;
   std::size_t member_count_ = 0;

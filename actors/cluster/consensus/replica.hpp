@@ -32,6 +32,8 @@ class raft_replica {
 public:
   using commit_handler = std::function<void(const result<committed_ptr>&)>;
 
+  static constexpr std::uint64_t max_gather_ms = 3;
+
   raft_replica(replica_options options, std::unique_ptr<replicated_log> log)
       : options_{std::move(options)}, log_{std::move(log)} {}
 
@@ -62,6 +64,8 @@ public:
   std::vector<peer_state> peers() const;
   bool is_in_log(const member_id& id) const;
   bool is_removed() const;
+  /// The next proposal waits for more requests. Call `advance` again after `max_gather_ms`.
+  bool is_gathering() const;
   std::size_t waiting() const { return queue_.size() + flight_.requests.size(); }
 
 private:
@@ -120,6 +124,8 @@ private:
   std::size_t queued_bytes_ = 0;
   proposal_in_flight flight_;
   std::uint64_t sequence_ = 0;
+  std::size_t gather_size_ = 0; ///< requests that the next proposal waits for
+  std::uint64_t gather_until_ = 0;
   std::optional<std::uint64_t> unsettled_since_; ///< an abandoned proposal may still be committed
 
   // As the leader.

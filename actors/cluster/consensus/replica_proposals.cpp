@@ -9,6 +9,7 @@ namespace {
 
 constexpr std::size_t max_queued_requests = 10'000, max_queued_bytes = 64U << 20U;
 constexpr std::size_t max_encoded_transaction = 24U << 20U, max_proposal_bytes = 1U << 20U;
+constexpr std::size_t min_writers_to_gather = 16;
 constexpr std::uint64_t resend_ms = 500, max_unapplied_on_leader = 64;
 
 error no_quorum_error() {
@@ -78,12 +79,16 @@ void raft_replica::enqueue(std::string encoded, commit_handler done) {
   queue_.push_back({std::move(encoded), std::move(done), options_.clock()});
 }
 
+bool raft_replica::is_gathering() const {
+  return !flight_.exists && queue_.size() < gather_size_ && options_.clock() < gather_until_;
+}
+
 void raft_replica::propose(const log_status& log) {
   if (log.leader.empty())
     return;
   const auto now = options_.clock();
   if (!flight_.exists) {
-    if (queue_.empty() && caught_up_ && !unsettled_since_)
+    if ((queue_.empty() && caught_up_ && !unsettled_since_) || is_gathering())
       return;
     flight_ = {true, {0, options_.session, ++sequence_, {}}, {}, {}, {}, now, 0};
     for (std::size_t size = 0; !queue_.empty() && size < max_proposal_bytes; queue_.pop_front()) {
@@ -119,6 +124,9 @@ void raft_replica::take_answers(const apply_report& report) {
       done(outcome);
   }
   if (report.finished == flight_.body.sequence) {
+    // Many writers that have just been answered will soon write again. A small proposal would make them wait.
+    gather_size_ = waiting() >= min_writers_to_gather ? waiting() / 2 : 0;
+    gather_until_ = options_.clock() + max_gather_ms;
     caught_up_ = true;
     unsettled_since_.reset();
     for (const auto& done : std::exchange(flight_, {}).syncs)
