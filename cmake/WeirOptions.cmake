@@ -25,6 +25,9 @@ endif()
 add_compile_options(
   $<$<COMPILE_LANGUAGE:CXX>:-Wall> $<$<COMPILE_LANGUAGE:CXX>:-Wextra> $<$<COMPILE_LANGUAGE:CXX>:-Werror>
   $<$<COMPILE_LANGUAGE:CXX>:-Wno-missing-field-initializers>)
+if(WEIR_FUZZ) # clang warns about GCC's own headers, and the GCC build already enforces the warnings
+  add_compile_options(-w)
+endif()
 add_link_options(-fuse-ld=lld)
 # A compile takes up to a GB: so the compiler looks for garbage among its templates seldom, which saves it a tenth of its time.
 add_compile_options($<$<COMPILE_LANG_AND_ID:CXX,GNU>:--param=ggc-min-heapsize=1000000>)

@@ -6,7 +6,7 @@ dev_fuzz() {
     return 2
   fi
   dev_setup
-  install_missing clang-14 libclang-rt-14-dev
+  install_missing clang-19 libclang-rt-19-dev
   configure fuzz
   cmake --build --preset fuzz --target "fuzz_$1"
   mkdir -p "build/fuzz/corpus/$1" "tests/fuzz/corpus/$1"
