@@ -6,6 +6,7 @@
 #include "storage/hash/block_cid.hpp"
 #include "storage/support/page_buffer.hpp"
 
+#include <set>
 #include <unordered_map>
 
 #include <fcntl.h>
@@ -210,6 +211,19 @@ car_file::~car_file() = default;
 
 result<std::unique_ptr<car_file>> car_file::open(const fs::path& path, const car_limits& limits) {
   WEIR_TRY(auto index, index_car(path, false, limits));
+  return open_indexed(path, index);
+}
+
+result<std::unique_ptr<car_file>> car_file::open(const fs::path& path, std::span<const car_payload> where,
+                                                 const car_limits& limits) {
+  car_index index;
+  std::set<cid> known;
+  for (const auto& car : where) {
+    WEIR_TRY(auto roots, scan_car(path, car, into(index.entries), limits));
+    for (auto& root : roots)
+      if (known.insert(root).second)
+        index.roots.push_back(std::move(root));
+  }
   return open_indexed(path, index);
 }
 

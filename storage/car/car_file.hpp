@@ -49,6 +49,9 @@ class car_file : public block_source {
 public:
   /// Indexes the file, without checking its blocks yet.
   static result<std::unique_ptr<car_file>> open(const std::filesystem::path& path, const car_limits& limits = {});
+  /// Indexes several CARv1 payloads of one file together, as pieces have them. Each root is listed once.
+  static result<std::unique_ptr<car_file>> open(const std::filesystem::path& path, std::span<const car_payload> where,
+                                                const car_limits& limits = {});
   /// Uses an index that the caller has made.
   static result<std::unique_ptr<car_file>> open_indexed(const std::filesystem::path& path, const car_index& index);
   ~car_file() override;

@@ -1,6 +1,31 @@
 #include "storage/car/car_set.hpp"
 
+#include "storage/ipld/links.hpp"
+
+#include <set>
+
 namespace weir {
+
+std::vector<cid> car_set::roots() {
+  std::set<cid> heads, seen;
+  for (const auto& car : cars_)
+    heads.insert(car->roots().begin(), car->roots().end());
+  std::vector<cid> waiting{heads.begin(), heads.end()}, links;
+  bytes block;
+  while (!waiting.empty()) {
+    auto id = std::move(waiting.back());
+    waiting.pop_back();
+    if (id.codec() == codec::raw || !seen.insert(id).second || !get(id, block))
+      continue;
+    links.clear();
+    (void)links_of(id, block, links);
+    for (auto& link : links) {
+      heads.erase(link);
+      waiting.push_back(std::move(link));
+    }
+  }
+  return {heads.begin(), heads.end()};
+}
 
 template <class F>
 auto car_set::ask(const cid& id, F get) {

@@ -10,6 +10,9 @@ class car_set : public block_source {
 public:
   explicit car_set(std::vector<std::unique_ptr<car_file>> cars) : cars_{std::move(cars)} {}
 
+  /// Returns the roots of the CARs that no block of the set links to. For the pieces of one tree, that is its root.
+  std::vector<cid> roots();
+
 private:
   status read(const cid& id, bytes& out) override;
   result<std::uint64_t> measure(const cid& id) override;
