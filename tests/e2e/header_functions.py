@@ -1,0 +1,105 @@
+#!/usr/bin/env python3
+"""Lists the public functions that a tree of installed headers declares, by Clang's syntax tree.
+
+usage: header_functions.py INCLUDE_FOLDER > tests/data/released/NAME/functions.txt
+
+A line has a function's name, its result, its parameters and its qualifiers, separated by tabs. A parameter that has a
+default value ends in "=".
+"""
+import json
+import pathlib
+import re
+import subprocess
+import sys
+from collections.abc import Iterator
+from typing import Any, NamedTuple
+
+CLANG = "clang++-19"
+# Cap'n Proto 0.9 relies on a reversed operator== that GCC 12 finds and Clang 19 does not.
+PRELUDE = "#include <kj/string.h>\nnamespace kj { bool operator==(const char*, const StringPtr&); }\n"
+FUNCTIONS = ("FunctionDecl", "CXXMethodDecl", "CXXConstructorDecl", "CXXConversionDecl")
+WRAPPERS = ("FunctionTemplateDecl", "ClassTemplateDecl", "FriendDecl")
+# The generated code of the schema has a test of its own.
+SKIPPED_SCOPES = ("weir::wire",)
+
+
+class Function(NamedTuple):
+    name: str
+    result: str
+    parameters: tuple[str, ...]
+    qualifiers: str
+
+    @staticmethod
+    def parse(line: str) -> "Function":
+        name, result, parameters, qualifiers = line.split("\t")
+        return Function(name, result, tuple(parameters.split("; ")) if parameters else (), qualifiers.strip("[]"))
+
+    def line(self) -> str:
+        return "\t".join([self.name, self.result, "; ".join(self.parameters), f"[{self.qualifiers}]"])
+
+    def serves_callers_of(self, old: "Function") -> bool:
+        """A function may gain parameters with defaults, defaults, and `const`."""
+        kept, added = self.parameters[:len(old.parameters)], self.parameters[len(old.parameters):]
+        return (self.result == old.result and len(kept) == len(old.parameters)
+                and all(new in (was, was + "=") for new, was in zip(kept, old.parameters, strict=True))
+                and all(new.endswith("=") for new in added)
+                and (self.qualifiers == old.qualifiers or not old.qualifiers))
+
+
+def plain_type(text: str) -> str:
+    """Leaves out what does not matter to a caller: our namespace, and passing by value or by constant reference."""
+    text = re.sub(r"\bweir::", "", text).strip()
+    return re.sub(r"^const ([^*]*) &$", r"\1", text)
+
+
+def function_of(node: dict[str, Any], scope: str) -> Function:
+    signature = node["type"]["qualType"]
+    parameters = tuple(plain_type(inner["type"]["qualType"]) + ("=" if "init" in inner else "")
+                       for inner in node.get("inner", ()) if inner["kind"] == "ParmVarDecl")
+    is_const = re.search(r"\) const( &+)?( noexcept)?( -> .*)?$", signature)
+    qualifiers = "static" if node.get("storageClass") == "static" else "const" if is_const else ""
+    return Function(f"{scope}::{node['name']}", plain_type(signature.partition("(")[0]), parameters, qualifiers)
+
+
+def declared_in(node: dict[str, Any], scope: str) -> Iterator[Function]:
+    kind, name = node.get("kind"), node.get("name", "")
+    if node.get("isImplicit") or scope in SKIPPED_SCOPES:
+        return
+    if kind in FUNCTIONS and not node.get("explicitlyDeleted") and "parentDeclContextId" not in node:
+        yield function_of(node, scope)
+    elif kind in WRAPPERS:  # the declarations after the first one are instantiations
+        first = next((inner for inner in node.get("inner", ()) if inner["kind"] in (*FUNCTIONS, "CXXRecordDecl")), {})
+        yield from declared_in(first, scope)
+    elif kind in ("NamespaceDecl", "CXXRecordDecl") and name not in ("", "detail"):
+        is_private = node.get("tagUsed") == "class"
+        for inner in node.get("inner", ()):
+            if inner["kind"] == "AccessSpecDecl":
+                is_private = inner["access"] == "private"
+            elif not is_private:
+                yield from declared_in(inner, f"{scope}::{name}".removeprefix("::"))
+
+
+def functions_of(include: pathlib.Path) -> set[Function]:
+    source = PRELUDE + "".join(f'#include "{path.relative_to(include)}"\n' for path in sorted(include.rglob("*.hpp")))
+    done = subprocess.run([CLANG, "-std=c++20", "-w", "-fsyntax-only", "-I.", "-Xclang", "-ast-dump=json",
+                           "-Xclang", "-ast-dump-filter=weir", "-x", "c++", "-"],
+                          input=source, cwd=include, capture_output=True, text=True, check=False)
+    if done.returncode != 0:
+        raise OSError(f"the headers do not compile: {done.stderr[:3000]}")
+    found: set[Function] = set()
+    for start in re.finditer(r"^\{", done.stdout, re.MULTILINE):
+        node = json.JSONDecoder().raw_decode(done.stdout, start.start())[0]
+        if node.get("name") == "weir":
+            found.update(declared_in(node, ""))
+    return found
+
+
+def lost_functions(released: list[Function], current: set[Function]) -> list[str]:
+    by_name: dict[str, list[Function]] = {}
+    for function in current:
+        by_name.setdefault(function.name, []).append(function)
+    return [old.line() for old in released if not any(new.serves_callers_of(old) for new in by_name.get(old.name, ()))]
+
+
+if __name__ == "__main__":
+    print(*sorted(function.line() for function in functions_of(pathlib.Path(sys.argv[1]))), sep="\n")
