@@ -55,6 +55,9 @@ class Member(Process):
         self.arguments = lasting + self.first_start
         self.start(**environment)
         self.arguments = lasting
+        return self.await_start()
+
+    def await_start(self):
         if not self.wait_ready():
             return False
         self.first_start = []
@@ -86,7 +89,7 @@ class Cluster:
         self.others = []
         self.devnet = self.control = None
         if chain:
-            (folder / "devnet").mkdir()
+            (folder / "devnet").mkdir(exist_ok=True)
             self.devnet = Process("devnet", folder / "devnet", ["devnet", "--data", folder / "devnet"])
 
     def __enter__(self):

@@ -4,7 +4,8 @@
 usage: WEIR_BINARY=PATH released.py NAME
 
 Writes tests/data/released/NAME/: surface.json (commands, flags, routes and their schemas), node.tar.gz (a data
-folder) and node.json (what is in that folder, and what the release answered about it). A recording is never edited.
+folder), node.json (what is in that folder, and what the release answered about it) and cluster.tar.gz (the folders of
+three members and their devnet). header_functions.py writes functions.txt. A recording is never edited.
 The keys and tokens in it belong to its own devnet only.
 """
 import json
@@ -14,19 +15,23 @@ import re
 import sys
 import tarfile
 
+import released_features
 from faults import event, run_weir
 from ffs_tenant import BOTH, HOT, Tenant
 from harness import ROOT, check, devnet_node, scratch, test_tree, weir
+from released_cluster import fill_cluster
 
 RELEASES = ROOT / "tests/data/released"
 PASSPHRASE = "the passphrase of a test fixture"
 # Nothing may expire, however old the recording is when it is opened.
 NODE_OPTIONS = ("--private-webhooks", "--journal", "0d", "--keep-jobs-for", "0d")
 UNVERSIONED_ROUTES = ("/", "/health", "/ready", "/metrics")
+RUNTIME_FILES = ("reserve", "addresses.json", "addresses.spare", "LOG", "LOG.old")
 
 
 def open_node(folder):
-    return devnet_node(folder, *NODE_OPTIONS, WEIR_WALLET_PASSPHRASE=PASSPHRASE)
+    return devnet_node(folder, *NODE_OPTIONS, *released_features.options(folder), "--swarm", "/ip4/127.0.0.1/tcp/0",
+                       WEIR_WALLET_PASSPHRASE=PASSPHRASE)
 
 
 def files_of(name):
@@ -107,6 +112,12 @@ def queries(api, known):
                 f"deal show {deal['uuid']}", f"piece show {piece}"]
     commands += [f"ffs {words} --instance {instance}" for words in (
         "show", "cids", "jobs", "deals", "wallet ls", "webhook ls", f"cid {both}", f"job {known['job']}")]
+    if "features" in known:
+        routes += ["users", "users/alice", "users/alice/keys", "invitations", "collections", "datasets", "datasets/survey",
+                   "datasets/survey/generations", "datasets/survey/files", "replications", "replications/survey/cars",
+                   "queue/jobs", "names", "name-keys", "public-roots", "swarm", "provider-metrics", "doctor"]
+        commands += ["user ls", "prep list", "rep list", "queue ls", "name ls", "prep cars survey"]
+        commands.remove("store check")  # 4f9c1f47 reports the CARs of a healthy data set as missing
     return [f"/api/v1/{route}" for route in routes] + commands
 
 
@@ -139,20 +150,22 @@ def write_json(path, sections):
     path.write_text("{\n" + ",\n".join(f'"{name}": {{\n{section(entries)}\n}}' for name, entries in sections.items()) + "\n}\n")
 
 
-def archive(data, path):
+def archive(folder, names, path):
     def portable(member):
         member.uid = member.gid = 0
         member.uname = member.gname = ""
-        return None if os.path.basename(member.name) in ("reserve", "addresses.json", "LOG", "LOG.old") else member
+        return None if os.path.basename(member.name) in RUNTIME_FILES else member
     with tarfile.open(path, "w:gz") as tar:
-        tar.add(data, "node", filter=portable)
+        for name in names:
+            tar.add(folder / name, name, filter=portable)
 
 
 def record(target):
     target.mkdir(parents=True)
     with scratch() as folder:
-        with open_node(folder) as (_, api, watch):
-            known = fill(api, watch)
+        with open_node(folder) as (node, api, watch):
+            features = released_features.fill_features(folder, node.addresses, api)
+            known = {**fill(api, watch), "features": features}
             write_json(target / "surface.json", record_surface(api))
         # The last run is killed, so that the newest content is only in the journal.
         with open_node(folder) as (node, api, watch):
@@ -162,7 +175,9 @@ def record(target):
             fields = {query: sorted(fields_of(answer_to(api, query))) for query in queries(api, known)}
             write_json(target / "node.json", {"known": known, "records": stored_records(api), "fields": fields})
             node.kill()
-        archive(folder / "node", target / "node.tar.gz")
+        archive(folder, ["node"], target / "node.tar.gz")
+    with scratch() as folder:
+        archive(folder, fill_cluster(folder), target / "cluster.tar.gz")
 
 
 if __name__ == "__main__":

@@ -2,11 +2,15 @@
 """Compatibility with every release that released.py has recorded: its data opens, and nothing that it offered is gone."""
 import json
 import re
+import subprocess
+import sys
 import tarfile
 
+import released_cluster
+import released_features
 from faults import event, run_weir, six_with_six
 from ffs_tenant import HOT, Tenant
-from harness import check, devnet_node, run_tests, weir
+from harness import Skipped, check, devnet_node, run_tests, weir
 from released import (RELEASES, UNVERSIONED_ROUTES, answer_to, fields_of, files_of, flags_of, metric_names, open_node,
                       stored_records, tenant_bytes)
 from webhook_receiver import Receiver, is_signed
@@ -52,7 +56,7 @@ def a_released_data_folder_opens_and_makes_deals(folder):
         place, recorded = unpack(release, folder)
         known = recorded["known"]
         contents = known["contents"]
-        with open_node(place) as (_, api, watch):
+        with open_node(place) as (node, api, watch):
             for table, now in stored_records(api).items():
                 check(now == recorded["records"][table], f"{table} are {now}, and were {recorded['records'][table]}")
             check_contents(api, contents)
@@ -62,6 +66,9 @@ def a_released_data_folder_opens_and_makes_deals(folder):
             for route, secret in ((f"{known['wallet']}/export", known["key"]), ("seed/show", known["seed"])):
                 check(secret.items() <= api.post(f"/api/v1/wallets/{route}", {"yes": True}).items(), f"{route} differs")
             check_tenant(api, known)
+            if "features" in known:
+                released_features.check_features(node.addresses, api, known["features"])
+                released_features.check_credentials(api, known["features"])
             # The third content closes the bucket that the release left open.
             contents["new"] = api.upload("new", files_of("new"), bucket="open")
             for name in ("large", "last", "new"):
@@ -70,6 +77,18 @@ def a_released_data_folder_opens_and_makes_deals(folder):
             check_contents(api, contents, "provider")
             watch.check_gapless(api)
         check(weir(None, "store", "check", "--data", place / "node")[0]["whole"], "store check finds damage")
+
+
+def a_released_cluster_opens_and_makes_deals(folder):
+    isolated = ["unshare", "--map-root-user", "--net"]
+    if subprocess.run([*isolated, "true"], capture_output=True).returncode != 0:
+        raise Skipped("this user may not create a network namespace")
+    archives = sorted(RELEASES.glob("*/cluster.tar.gz"))
+    check(archives, "no release has a recorded cluster")
+    for archive in archives:
+        done = subprocess.run([*isolated, sys.executable, released_cluster.__file__, archive, folder / archive.parent.name],
+                              capture_output=True, text=True)
+        check(done.returncode == 0, f"the cluster of {archive.parent.name}: {done.stderr[-3000:]}")
 
 
 def released_answers_keep_their_fields(folder):
@@ -167,5 +186,5 @@ def released_commands_and_routes_are_still_offered(folder):
         check(any(item.endswith(loss) for item in noticed), f"the loss of '{loss}' is not among {noticed}")
 
 
-run_tests([a_released_data_folder_opens_and_makes_deals, released_answers_keep_their_fields,
-           released_commands_and_routes_are_still_offered])
+run_tests([a_released_data_folder_opens_and_makes_deals, a_released_cluster_opens_and_makes_deals,
+           released_answers_keep_their_fields, released_commands_and_routes_are_still_offered])
