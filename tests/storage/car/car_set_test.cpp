@@ -35,7 +35,7 @@ protected:
     payloads.push_back(payload);
   }
 
-  temp_dir folder;
+  test::temp_dir folder;
   std::filesystem::path path = folder / "cars";
   cid leaf = *cid_of({}, as_bytes("leaf"));
   cid parent;
