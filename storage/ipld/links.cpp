@@ -1,9 +1,8 @@
 #include "storage/ipld/links.hpp"
 
 #include "storage/hash/digest.hpp"
-#include "storage/ipld/dag_cbor.hpp"
-#include "storage/ipld/dag_json.hpp"
 #include "storage/ipld/dag_pb.hpp"
+#include "storage/ipld/node_value.hpp"
 #include "storage/ipld/plain_codecs.hpp"
 
 #include <cstring>
@@ -12,12 +11,9 @@
 namespace weir {
 
 status links_of(const cid& id, bytes_view block, std::vector<cid>& out) {
-  switch (id.codec()) {
-  case codec::raw:
-  case codec::cbor:
-  case codec::json:
+  if (codec::is_leaf(id.codec()))
     return {};
-  case codec::dag_pb: {
+  if (id.codec() == codec::dag_pb) { // the decoder that `decode_node` uses, without the conversion to a value
     auto node = decode_dag_pb(block);
     if (!node) {
       node.error().value = id.text();
@@ -27,16 +23,14 @@ status links_of(const cid& id, bytes_view block, std::vector<cid>& out) {
       out.push_back(std::move(link.hash));
     return {};
   }
-  case codec::dag_cbor:
-  case codec::dag_json: {
-    auto take = [&](const cid& link) { out.push_back(link); };
-    auto read = id.codec() == codec::dag_cbor ? ipld::dag_cbor_links(block, take) : ipld::dag_json_links(block, take);
-    return read ? read : fail(errc::malformed, read.error().message, id.text());
-  }
-  default:
+  const auto node = ipld::decode_node(id, block);
+  if (!node && node.error().code == errc::unsupported)
     return fail(errc::unsupported, "Links cannot be read from this block, because its codec is not supported.",
                 id.text());
-  }
+  if (!node)
+    return fail(errc::malformed, node.error().message, id.text());
+  ipld::for_each_link(*node, [&out](const cid& link) { out.push_back(link); });
+  return {};
 }
 
 namespace {

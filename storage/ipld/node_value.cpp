@@ -18,9 +18,22 @@ value value_of(const pb_link& link) {
   return {std::move(out)};
 }
 
-} // namespace
+/// Replaces each link with the byte string that its CBOR tag encloses.
+void links_to_bytes(value& v) {
+  if (const auto* link = std::get_if<cid>(&v.is)) {
+    auto tagged = to_bytes(link->data());
+    tagged.insert(tagged.begin(), 0);
+    v = value{std::move(tagged)};
+  } else if (auto* items = std::get_if<list>(&v.is)) {
+    for (auto& item : *items)
+      links_to_bytes(item);
+  } else if (auto* members = std::get_if<map>(&v.is)) {
+    for (auto& member : *members)
+      links_to_bytes(member.second);
+  }
+}
 
-result<value> decode_node(const cid& id, bytes_view block) {
+result<value> decode_by_codec(const cid& id, bytes_view block) {
   switch (id.codec()) {
   case codec::raw:
     return value{to_bytes(block)};
@@ -45,6 +58,15 @@ result<value> decode_node(const cid& id, bytes_view block) {
   default:
     return fail(errc::unsupported, "The codec of the block is not supported.", id.text());
   }
+}
+
+} // namespace
+
+result<value> decode_node(const cid& id, bytes_view block) {
+  auto node = decode_by_codec(id, block);
+  if (node && codec::is_leaf(id.codec()))
+    links_to_bytes(*node);
+  return node;
 }
 
 } // namespace weir::ipld

@@ -7,6 +7,7 @@
 
 namespace weir::ipld {
 
+/// The value has exactly the links that `links_of` reports: in plain CBOR, tag 42 is only a byte string.
 /// errc::malformed; errc::unsupported for other codecs.
 result<value> decode_node(const cid& id, bytes_view block);
 
