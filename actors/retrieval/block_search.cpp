@@ -24,7 +24,8 @@ status block_search::run(block_source& blocks) {
 result<std::optional<content>> block_search::content_in_scope(const records::reader& state,
                                                               const content_id& id) const {
   WEIR_TRY(auto found, state.find<content>(id));
-  if (!found || found->value.state == content_state::removed || (!scope_.all && found->value.owner != scope_.owner))
+  if (!found || found->value.state == content_state::removed
+      || (found->value.owner != scope_.owner && !scope_.includes_other(found->value.owner)))
     return std::optional<content>{};
   return std::optional{std::move(found->value)};
 }
@@ -34,7 +35,7 @@ result<std::optional<block_holder>> block_search::holder_in_scope(const records:
   const std::optional<block_holder> none;
   // An unpinned block may link to other owners' data, so only the operator may read everything below it.
   if (const auto owner = owner_of_unpinned(holder); !owner.value.empty())
-    return scope_.all ? std::optional{block_holder{owner, true}} : none;
+    return scope_.includes_other(owner) ? std::optional{block_holder{owner, true}} : none;
   if (!is_pin(holder)) {
     WEIR_TRY(const auto found, content_in_scope(state, holder));
     return found ? std::optional{block_holder{found->owner, found->local, found->cid}} : none;
@@ -42,7 +43,7 @@ result<std::optional<block_holder>> block_search::holder_in_scope(const records:
   WEIR_TRY(const auto found, pin_of_holder(*records_, holder));
   if (!found)
     return none;
-  bool counts = scope_.all || found->owner == pins_as(scope_.owner);
+  bool counts = found->owner == pins_as(scope_.owner) || scope_.includes_other(found->owner);
   if (!counts && !scope_.instance.value.empty() && found->owner == ffs::owner_of(scope_.instance)) {
     WEIR_TRY(const auto entry, state.find<ffs::cid_entry>({scope_.instance, found->cid}));
     counts = entry && entry->value.hot.enabled;

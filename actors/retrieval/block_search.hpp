@@ -18,9 +18,12 @@ namespace weir {
 /// Whose contents and pins count.
 struct search_scope {
   owner_id owner;
-  instance_id instance; ///< the FFS instance whose hot CIDs count; may be empty
-  bool all = false;     ///< those of every owner
-  bool by_link = false; ///< only a DAG that links to the block under the same codec counts
+  instance_id instance;                        ///< the FFS instance whose hot CIDs count; may be empty
+  bool all = false;                            ///< those of every owner
+  bool by_link = false;                        ///< only a DAG that links to the block under the same codec counts
+  std::function<bool(const owner_id&)> also{}; ///< if set, selects more owners, whose unpinned blocks count too
+
+  bool includes_other(const owner_id& other) const { return all || (also && also(other)); }
 };
 
 struct block_holder {
