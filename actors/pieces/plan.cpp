@@ -142,8 +142,9 @@ std::vector<unpackable> too_large_of(const std::vector<content_blocks>& contents
 result<std::vector<planned_piece>> plan_pieces(std::vector<content_blocks> contents, const piece_options& options) {
   same_roots same{contents};
   std::vector<planned_segment> segments;
-  sharing shared;
+  std::map<owner_id, sharing> by_owner; // a proof shows the bytes beside a block
   for (auto& c : contents) {
+    auto& shared = by_owner[c.owner];
     if (auto why = look_at_sizes(c, room_in(options.max_piece)))
       return *std::move(why);
     auto parts = cut(std::move(c), room_in(options.max_piece));
@@ -152,7 +153,8 @@ result<std::vector<planned_piece>> plan_pieces(std::vector<content_blocks> conte
     else
       std::move(parts.begin(), parts.end(), std::back_inserter(segments));
   }
-  shared.flush(segments);
+  for (auto& [owner, shared] : by_owner)
+    shared.flush(segments);
   for (auto& s : segments) {
     same.join(s);
     if (segments.size() > 1)

@@ -4,7 +4,7 @@
 // sizes; all sizes in bytes, pieces in padded bytes.
 //
 //   content ≥ 128 KiB          a segment of its own
-//   smaller contents           share segments (the index has one entry per 128 KiB)
+//   smaller contents           share segments with those of their owner (the index has one entry per 128 KiB)
 //   contents of the same root  are in it once, whatever their size
 //   content over the largest   split in the order of its blocks over several
 //   piece                      pieces, each part a CAR of its own
@@ -27,6 +27,7 @@ struct content_blocks {
   content_id content;
   cid root;
   std::vector<planned_block> blocks;
+  owner_id owner{};
 };
 
 struct planned_part {
