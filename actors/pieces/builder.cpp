@@ -3,6 +3,7 @@
 #include "actors/cluster/data/dag_copy.hpp"
 #include "actors/pieces/bucket_packing.hpp"
 #include "actors/pieces/by_copies.hpp"
+#include "actors/pieces/piece_privacy.hpp"
 #include "actors/pieces/piece_sizes.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
@@ -12,6 +13,8 @@
 #include "storage/ipld/links.hpp"
 #include "storage/pieces/piece_file.hpp"
 #include "storage/support/crash_point.hpp"
+
+#include <set>
 
 namespace weir {
 
@@ -42,7 +45,6 @@ piece make_piece(const planned_piece& plan, const written_piece& written, const 
   p.cid = written.id;
   p.padded_size = written.padded_size;
   p.payload_size = written.payload_size;
-  p.root = plan[0].contents[0].root;
   p.bucket = order.bucket;
   p.segments = static_cast<std::uint32_t>(plan.size());
   p.created_at = d.clock->now();
@@ -50,6 +52,7 @@ piece make_piece(const planned_piece& plan, const written_piece& written, const 
   p.copies = 0;
   for (auto& s : plan)
     p.contents += static_cast<std::uint32_t>(s.contents.size());
+  std::set<owner_id> owners;
   for (auto& s : plan)
     for (auto& part : s.contents)
       for (auto& c : order.contents)
@@ -57,7 +60,9 @@ piece make_piece(const planned_piece& plan, const written_piece& written, const 
           p.copies = std::max(p.copies, c.terms.own ? 0 : c.copies);
           p.providers = c.providers;
           p.awaits_approval &= !c.allow_padding;
+          owners.insert(c.owner);
         }
+  p.root = owners.size() > 1 ? neutral_root() : plan[0].contents[0].root;
   return p;
 }
 
@@ -87,7 +92,7 @@ status piece_packer::go_on() const {
 
 /// Of leaves only their sizes: they are read once, when they are written.
 result<content_blocks> piece_packer::list(const content& c) {
-  content_blocks found{c.id, c.cid, {}};
+  content_blocks found{c.id, c.cid, {}, c.owner};
   auto open = [&](const cid& id, std::vector<cid>& links) -> status {
     WEIR_CHECK(go_on());
     if (id.codec() == codec::raw) {

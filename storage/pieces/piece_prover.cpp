@@ -30,8 +30,11 @@ public:
     car_parser parser{note, {.verify = false}};
     WEIR_CHECK(parser.feed(car));
     WEIR_CHECK(parser.finish());
+    out.roots = parser.roots().value_or(std::vector<cid>{});
     return out;
   }
+
+  std::vector<cid> roots;
 
   /// Where the bytes are; under the CID by which they are linked.
   std::optional<placed_block> find(const cid& id) const {
@@ -80,10 +83,12 @@ result<std::vector<placed_block>> blocks_to_show(car_bytes& car, const cid& root
   return all;
 }
 
-result<place_proof> prove_in_car(bytes_view car, std::uint64_t padded_size, const cid& root) {
+status prove_in_car(bytes_view car, content_proof& out) {
   WEIR_TRY(auto blocks, car_bytes::read(car));
-  WEIR_TRY(auto shown, blocks_to_show(blocks, root));
-  return prove_places(car, padded_size, std::move(shown));
+  WEIR_TRY(auto shown, blocks_to_show(blocks, out.root));
+  WEIR_TRY(out.place, prove_places(car, out.segment.size, std::move(shown)));
+  out.segment_roots = std::move(blocks.roots);
+  return {};
 }
 
 } // namespace
@@ -140,7 +145,7 @@ result<content_proof> piece_prover::prove(std::uint64_t offset, std::uint64_t le
   WEIR_TRY(auto got, read_at(fd.get(), car, offset, file_));
   if (got != length)
     return fail(errc::corrupt, "The piece file is truncated.", piece_.text());
-  WEIR_TRY(out.place, prove_in_car(car, out.segment.size, root));
+  WEIR_CHECK(prove_in_car(car, out));
   return out;
 }
 

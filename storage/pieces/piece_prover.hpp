@@ -11,7 +11,7 @@
 
 namespace weir {
 
-/// For one content, or one part of it. All of it is checked by `verify`.
+/// For one content, or one part of it. `verify` checks it.
 struct content_proof {
   cid piece; ///< version 1
   std::uint64_t piece_size = 0;
@@ -22,6 +22,8 @@ struct content_proof {
   cid root; ///< of the content's DAG, or of its part
   /// Nothing when the segment is too large to be read for one proof.
   std::optional<place_proof> place;
+  /// The roots of the segment's CAR, whose bytes `place` may include. Set by the prover; not a part of the proof.
+  std::vector<cid> segment_roots{};
 };
 
 /// Of all parts of a content.

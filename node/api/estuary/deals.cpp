@@ -13,9 +13,10 @@ result<deal_of_content> find_deal(const request& r, const records::reader& state
   WEIR_TRY(const auto found, all_deals(state, matches));
   if (found.empty())
     return no_such("deal", {});
-  const auto& newest = *std::ranges::max_element(found, {}, &deal::created);
+  auto newest = *std::ranges::max_element(found, {}, &deal::created);
   WEIR_TRY(auto of, content_of_deal(r, state, newest));
-  return deal_of_content{newest, std::move(of)};
+  WEIR_CHECK(hide_foreign_label(r.who, state, newest));
+  return deal_of_content{std::move(newest), std::move(of)};
 }
 
 result<deal_of_content> by_proposal(const request& r, const records::reader& state) {
@@ -91,11 +92,27 @@ result<json::value> provider_status(const request& r, const records::reader& sta
                        {"FastRetrieval", d.keep_unsealed}});
 }
 
+/// The label that a user may see of a deal on chain. errc::forbidden unless the deal holds a content of the user.
+result<std::string> label_for_user(const request& r, const cid& piece, deal_id id) {
+  const auto state = r.newest();
+  deal_lookup lookup{*state, r.who};
+  WEIR_TRY(const auto* visible, lookup.of_piece(piece));
+  const auto found = std::ranges::find(*visible, id, &deal::id);
+  if (found == visible->end())
+    return fail(errc::forbidden, "The deal holds no content of yours.");
+  deal shown = *found;
+  WEIR_CHECK(hide_foreign_label(r.who, *state, shown));
+  return shown.label;
+}
+
 status chain_info(const request& r, const answer& done) {
   WEIR_TRY(const auto id, cli::parse_number(r.capture("id")));
   if (!r.node->chain)
     return fail(errc::no_network, "The node has no chain. Start it with --chain or --devnet.");
-  auto convert = [](const chain_deal& d) {
+  auto convert = [r, id](chain_deal d) -> result<json::value> {
+    if (!r.who.admin) {
+      WEIR_TRY(d.label, label_for_user(r, d.piece, deal_id{id}));
+    }
     return json::object({{"Proposal", proposal_json(d)},
                          {"State", json::object({{"SectorStartEpoch", d.sector_start.value},
                                                  {"LastUpdatedEpoch", d.last_updated.value},

@@ -1,6 +1,7 @@
 // Evidence of how a content is stored: an explanation for people and inclusion proofs for programs.
 #include "actors/content/explain.hpp"
 #include "actors/pieces/old_place.hpp"
+#include "actors/pieces/piece_privacy.hpp"
 #include "node/cli/times.hpp"
 #include "node/operations/contents/proof.hpp"
 #include "node/operations/contents/views.hpp"
@@ -105,13 +106,16 @@ status prove(const context& c, const content_request& q, const reply<content_pro
   const auto r = c.newest();
   WEIR_TRY(const auto found, find_content(c.who, *r, q.id));
   WEIR_TRY(const auto known, places_of(*r, found.id));
-  auto convert = [found, places = known.readable()](const proof_list_ptr& proved) -> result<content_proofs> {
+  auto convert = [c, found, places = known.readable()](const proof_list_ptr& proved) -> result<content_proofs> {
     if (proved->parts.size() != places.size())
       return fail(errc::conflict, "The content was repacked during the request. Try again.", found.id.value);
     content_proofs all{found.id};
-    for (std::size_t i = 0; i < places.size(); ++i)
-      all.proofs.push_back(
-          {view_of(proved->parts[i]), found.id, found.name, found.cid, places[i].part, places[i].parts});
+    for (std::size_t i = 0; i < places.size(); ++i) {
+      auto proof = proved->parts[i];
+      if (!c.who.admin)
+        WEIR_CHECK(hide_other_owners(*c.newest(), c.who.owner, proof));
+      all.proofs.push_back({view_of(proof), found.id, found.name, found.cid, places[i].part, places[i].parts});
+    }
     return all;
   };
   return c.ask(done.from<proof_list_ptr>(convert), slow_ask_time, c.node->actors.piece_prover, prove_content{found.id});

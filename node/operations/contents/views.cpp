@@ -1,5 +1,7 @@
 #include "node/operations/contents/views.hpp"
 
+#include "actors/pieces/piece_privacy.hpp"
+
 #include <algorithm>
 
 namespace weir::api {
@@ -43,6 +45,23 @@ result<content> find_content(const caller& who, const records::reader& r, const 
   return std::move(found->value);
 }
 
+status hide_foreign_root(const caller& who, const records::reader& r, piece& p) {
+  if (!who.admin) {
+    WEIR_TRY(p.root, root_shown_to(r, who.owner, p.cid, p.root));
+  }
+  return {};
+}
+
+status hide_foreign_label(const caller& who, const records::reader& r, deal& d) {
+  const auto root = cid::parse(d.label);
+  if (who.admin || !root)
+    return {};
+  WEIR_TRY(const auto shown, root_shown_to(r, who.owner, d.piece, *root));
+  if (shown != *root)
+    d.label = shown.text();
+  return {};
+}
+
 deal_lookup::deal_lookup(const records::reader& r, const caller& who) : records_{r} {
   if (!who.admin)
     owned_.emplace(r, who.owner);
@@ -78,6 +97,17 @@ result<content_with_deals> deal_lookup::join(content c) {
     WEIR_TRY(const auto* deals, of_piece(piece));
     std::ranges::copy_if(*deals, std::back_inserter(joined.deals),
                          [&](const deal& d) { return d.content == made_for; });
+  }
+  const auto own_label = joined.cid.text();
+  for (auto& d : joined.deals) {
+    if (d.label == own_label || joined.owner == operator_owner)
+      continue;
+    auto [shown, is_new] = labels_.try_emplace({joined.owner, d.label});
+    if (is_new) {
+      WEIR_CHECK(hide_foreign_label(caller{joined.owner}, records_, d));
+      shown->second = d.label;
+    }
+    d.label = shown->second;
   }
   return joined;
 }

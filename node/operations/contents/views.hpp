@@ -28,6 +28,10 @@ struct content_request {
 /// errc::not_found also for another owner's content.
 result<content> find_content(const caller& who, const records::reader& r, const std::string& id);
 
+/// Replace a root or a label that names another owner's data with the neutral one. The operator sees all of them.
+status hide_foreign_root(const caller& who, const records::reader& r, piece& p);
+status hide_foreign_label(const caller& who, const records::reader& r, deal& d);
+
 /// Looks up the deals and pieces of one response. Contents that share a piece share the lookup.
 class deal_lookup {
 public:
@@ -40,9 +44,10 @@ public:
   /// The number of records that `visible` has read.
   std::size_t examined() const { return owned_ ? owned_->looked() : 0; }
 
-  /// The visible deals of a piece, oldest first. The list lives as long as this object.
+  /// The visible deals of a piece, oldest first, with their real labels. The list lives as long as this object.
   result<const std::vector<deal_brief>*> of_piece(const cid& piece);
   /// The content with the deals that count for it: its own if it has its own terms, else those of its pieces.
+  /// Their labels are those that the content's owner may see.
   result<content_with_deals> join(content c);
   /// Empty when there is no such content.
   result<std::vector<deal_brief>> of_content(const content_id& id);
@@ -51,6 +56,7 @@ private:
   const records::reader& records_;
   std::optional<records::belongings> owned_;
   std::map<cid, std::vector<deal_brief>> deals_;
+  std::map<std::pair<owner_id, std::string>, std::string> labels_; ///< what each owner is shown for a label
 };
 
 } // namespace weir::api
