@@ -23,9 +23,7 @@ result<page<deal>> read(const context& c, const list_request& q) {
   auto take = [&](const deal& d) -> status {
     const bool matches = (!q.state || d.state == *q.state) && (!q.provider || d.provider == *q.provider);
     WEIR_TRY(const bool visible, matches ? lookup.visible(d) : false);
-    if (visible)
-      found.items.push_back(d);
-    return {};
+    return visible ? hide_foreign_label(c.who, *r, found.items.emplace_back(d)) : status{};
   };
   if (q.piece) {
     WEIR_TRY(const auto* deals, lookup.of_piece(*q.piece));
@@ -58,6 +56,7 @@ result<deal> get(const context& c, const get_request& q) {
   WEIR_TRY(const bool visible, found ? deal_lookup(*r, c.who).visible(found->value) : false);
   if (!visible)
     return no_such("deal", q.uuid.value);
+  WEIR_CHECK(hide_foreign_label(c.who, *r, found->value));
   return std::move(found->value);
 }
 

@@ -12,6 +12,11 @@ struct piece_with_deals : piece {
     f.record<piece>(*this);
     f("deals", deals);
   }
+  status hide_other_owners(const caller& who, const records::reader& r) {
+    for (auto& d : deals)
+      WEIR_CHECK(hide_foreign_label(who, r, d));
+    return hide_foreign_root(who, r, *this);
+  }
 };
 
 struct list_request : page_request {
@@ -38,9 +43,10 @@ result<page<piece_with_deals>> read(const context& c, const list_request& q) {
       return {};
     WEIR_TRY(const bool visible, lookup.visible(p.cid));
     WEIR_TRY(const auto* deals, visible && !q.brief ? lookup.of_piece(p.cid) : nullptr);
-    if (visible)
-      found.items.push_back({std::move(p), deals ? *deals : std::vector<deal_brief>{}});
-    return {};
+    if (!visible)
+      return {};
+    found.items.push_back({std::move(p), deals ? *deals : std::vector<deal_brief>{}});
+    return found.items.back().hide_other_owners(c.who, *r);
   };
   WEIR_CHECK(scan_page<piece>(
       *r, range, q.limit, found, take, [](const piece& p) { return p.cid.text(); }, [&] { return lookup.examined(); }));
@@ -97,6 +103,7 @@ result<piece_with_contents> get(const context& c, const get_request& q) {
     return no_such("piece", q.cid.text());
   WEIR_TRY(const auto* deals, lookup.of_piece(id));
   piece_with_contents view{{std::move(found->value), *deals}};
+  WEIR_CHECK(view.hide_other_owners(c.who, *r));
   WEIR_TRY(const auto keys, r->keys<records::piece_contents>(id));
   for (const auto& [same, content_key, part] : keys) {
     WEIR_TRY(const auto inside, r->find<content>(content_key));
