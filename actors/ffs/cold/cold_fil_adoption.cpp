@@ -3,6 +3,7 @@
 #include "actors/content/content.hpp"
 #include "actors/deals/rollup_rules.hpp"
 #include "actors/ffs/cold/cold_fil_state.hpp"
+#include "actors/ffs/instances/tenant_access.hpp"
 #include "actors/ffs/patience.hpp"
 #include "actors/support/types.hpp"
 #include "messages/support/log.hpp"
@@ -20,13 +21,16 @@ status let_go_of(block_ledger& ledger, const content_id& id) {
 }
 
 /// Holds and verifies a whole DAG, or lets go of it: long, so on a thread of its own.
-adopter_actor::behavior_type adopter(adopter_actor::pointer self, std::shared_ptr<block_ledger> ledger,
-                                     std::shared_ptr<std::atomic<bool>> stopping) {
-  return {[self, ledger, stopping](atom::start, const content_id& id, const cid& root) -> caf::result<content> {
+adopter_actor::behavior_type adopter(adopter_actor::pointer self, std::shared_ptr<block_ledger> ledger, const domain& d,
+                                     const instance_id& tenant) {
+  return {[self, ledger, d, tenant](atom::start, const content_id& id, const cid& root) -> caf::result<content> {
             self->quit();
-            return reply(adopt(*ledger, id, root, [stopping]() -> status {
-              return stopping->load() ? status{fail(errc::shutting_down, "The node is stopping.")} : status{};
-            }));
+            auto go_on = [&d]() -> status {
+              return d.stopping->load() ? status{fail(errc::shutting_down, "The node is stopping.")} : status{};
+            };
+            if (auto allowed = check_tenant_dag(d.commits.records, ledger->blocks(), tenant, root, go_on); !allowed)
+              return to_caf(allowed.error());
+            return reply(adopt(*ledger, id, root, go_on));
           },
           [self, ledger](atom::abort, const content_id& id) -> caf::result<nothing> {
             self->quit();
@@ -34,9 +38,9 @@ adopter_actor::behavior_type adopter(adopter_actor::pointer self, std::shared_pt
           }};
 }
 
-adopter_actor start_adopter(cold_fil_state& of) {
-  return of.d.detach ? of.self->spawn<caf::detached>(adopter, of.parts.ledger, of.d.stopping)
-                     : of.self->spawn(adopter, of.parts.ledger, of.d.stopping);
+adopter_actor start_adopter(cold_fil_state& of, const instance_id& tenant = {}) {
+  return of.d.detach ? of.self->spawn<caf::detached>(adopter, of.parts.ledger, of.d, tenant)
+                     : of.self->spawn(adopter, of.parts.ledger, of.d, tenant);
 }
 
 } // namespace
@@ -44,7 +48,7 @@ adopter_actor start_adopter(cold_fil_state& of) {
 /// Hot but never stored by a content, or staged long ago: what is here becomes one.
 void cold_fil_state::adopt_blocks(waiter_ptr w) {
   content_id id{d.world.uuid()};
-  self->request(start_adopter(*this), walk_time, atom::start_v, id, w->wish.cid)
+  self->request(start_adopter(*this, w->wish.instance), walk_time, atom::start_v, id, w->wish.cid)
       .then([this, w](content made) { commit_adopted(w, std::move(made)); },
             [this, w](const caf::error& e) { finish(w, from_caf(e)); });
 }

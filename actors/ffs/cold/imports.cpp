@@ -4,6 +4,7 @@
 #include "actors/deals/rollup_rules.hpp"
 #include "actors/ffs/cold/cold_rules.hpp"
 #include "actors/ffs/hot/disowned.hpp"
+#include "actors/pieces/piece_privacy.hpp"
 #include "actors/support/quota.hpp"
 
 #include <algorithm>
@@ -204,6 +205,8 @@ result<transaction_builder> import_deals(const records::reader& state, const rec
       continue;
     taken.push_back(found.what.id);
     auto x = new_deal(id, found, at, finalized);
+    if (x.label != order.cid.text()) // it may be the CID of another owner's content in the same piece
+      x.label = neutral_root().text();
     t.create(x);
     t.say(event_of(x.state), x.uuid.value, owner_of(order.instance),
           {fact("piece", x.piece), fact("dealId", x.id.value), fact("imported", true)});

@@ -1,6 +1,7 @@
 #include "actors/ffs/hot/hot_store.hpp"
 
 #include "actors/ffs/instances/instances.hpp"
+#include "actors/ffs/instances/tenant_access.hpp"
 #include "actors/ffs/patience.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
@@ -26,6 +27,17 @@ checker_actor::behavior_type checker(checker_actor::pointer self, std::shared_pt
   }};
 }
 
+/// Checks that the instance may have every block; on a thread of its own.
+checker_actor::behavior_type access_checker(checker_actor::pointer self, const domain& d,
+                                            const std::shared_ptr<block_ledger>& ledger, const instance_id& tenant) {
+  return {[self, d, ledger, tenant](atom::start, const cid& root) -> caf::result<nothing> {
+    self->quit();
+    return reply(check_tenant_dag(d.commits.records, ledger->blocks(), tenant, root, [&d]() -> status {
+      return d.stopping->load() ? status{fail(errc::shutting_down, "The node is stopping.")} : status{};
+    }));
+  }};
+}
+
 error not_here() {
   return fail(errc::unsupported,
               "This hot layer is the node's own block store, which does not support this operation.");
@@ -44,9 +56,19 @@ struct hot_store_state {
     return answer;
   }
 
-  /// Its instance may have been deleted while it was pinned: nobody would look for that pin any more.
   template <class Refused>
   void add(const instance_id& of, const cid& id, answer_promise answer, Refused refused) {
+    if (is_open_to_tenant(d.commits.records, of, id).value_or(false))
+      return add_checked(of, id, answer, refused);
+    auto helper = d.detach ? self->spawn<caf::detached>(access_checker, d, ledger, of)
+                           : self->spawn(access_checker, d, ledger, of);
+    self->request(helper, walk_time, atom::start_v, id)
+        .then([this, of, id, answer, refused](nothing) { add_checked(of, id, answer, refused); }, refused);
+  }
+
+  /// Its instance may have been deleted while it was pinned: nobody would look for that pin any more.
+  template <class Refused>
+  void add_checked(const instance_id& of, const cid& id, answer_promise answer, Refused refused) {
     auto added = [this, of, id, answer, refused](const pin& p) mutable {
       auto lives = find(*d.look(), of);
       if (lives) {

@@ -1,5 +1,6 @@
 // A push that names deals somebody made: they are looked up on the chain and become the instance's, then it is pushed.
 #include "actors/ffs/instances/powergate_state.hpp"
+#include "actors/ffs/instances/tenant_access.hpp"
 
 namespace weir::ffs {
 
@@ -56,8 +57,10 @@ void powergate_state::look_up(std::shared_ptr<import_order> order, std::vector<d
 }
 
 void powergate_state::adopt_deals(std::shared_ptr<import_order> order, enqueue wish, push_promise answer) {
-  auto build = [this, order](const records::reader& newest) {
-    return import_deals(newest, d.records(), *order, {d.clock->now(), d.world.wall()}, d.clock->finalized());
+  auto build = [this, order](const records::reader& newest) -> result<transaction_builder> {
+    WEIR_TRY(auto t, import_deals(newest, d.records(), *order, {d.clock->now(), d.world.wall()}, d.clock->finalized()));
+    WEIR_CHECK(check_tenant_import(d.commits.records, of, order->cid));
+    return t;
   };
   d.commits.commit(self, build, [this, wish, answer](const status& s) mutable {
     auto to = s ? wired() : result<wiring>{s.error()};
