@@ -10,12 +10,15 @@ namespace {
 constexpr std::uint64_t light_body = 256 * 1024; ///< read and thrown away to keep a connection
 constexpr std::size_t copied_chunk = 4096;       ///< smaller ones leave as one buffer with their frame
 
+/// Leaves out a field with an invalid name. A control character in a value becomes a space, because the field may be
+/// a protection such as `Content-Disposition: attachment`.
 void append_field(std::string& out, std::string_view name, std::string_view value) {
+  if (!is_field_name(name))
+    return;
   out += name;
   out += ": ";
-  // A line break from a value must never become a field of its own.
   for (char c : value)
-    out += c == '\r' || c == '\n' || c == '\0' ? ' ' : c;
+    out += is_field_control(c) ? ' ' : c;
   out += "\r\n";
 }
 

@@ -86,7 +86,7 @@ void curl_call::apply_fields() {
     auto line = field.name + ": " + field.value;
     if (field.value.empty())
       line = field.name + ";"; // libcurl's way to send an empty field
-    if (line.find_first_of("\r\n") == std::string::npos)
+    if (is_valid_field(field.name, field.value))
       fields_ = curl_slist_append(fields_, line.c_str());
   }
   // libcurl asks before every body; a small one is sooner sent than asked for.

@@ -34,6 +34,21 @@ bool has_token(std::string_view list, std::string_view token) {
   return false;
 }
 
+bool is_field_name(std::string_view name) {
+  return !name.empty() && std::ranges::all_of(name, [](char c) {
+    return (lower(c) >= 'a' && lower(c) <= 'z') || (c >= '0' && c <= '9')
+           || std::string_view{"!#$%&'*+-.^_`|~"}.find(c) != std::string_view::npos;
+  });
+}
+
+bool is_field_control(char c) {
+  return (static_cast<unsigned char>(c) < ' ' && c != '\t') || c == '\x7f';
+}
+
+bool is_valid_field(std::string_view name, std::string_view value) {
+  return is_field_name(name) && std::ranges::none_of(value, is_field_control);
+}
+
 void headers::set(std::string_view name, std::string value) {
   remove(name);
   add(std::string{name}, std::move(value));

@@ -14,6 +14,12 @@ bool same_name(std::string_view a, std::string_view b);
 std::string_view trimmed(std::string_view text);
 /// True if the comma-separated list holds the token (case does not count).
 bool has_token(std::string_view list, std::string_view token);
+/// Whether the text is a token of RFC 9110, section 5.6.2.
+bool is_field_name(std::string_view name);
+/// Whether a field value must not have this byte: a control character other than a tab.
+bool is_field_control(char c);
+/// Whether the field can be sent as it is.
+bool is_valid_field(std::string_view name, std::string_view value);
 
 class headers {
 public:

@@ -15,7 +15,7 @@ std::string handshake_text(const url& where, const headers& fields, const std::s
                       "Sec-WebSocket-Key: "
                     + key + "\r\n";
   for (const auto& field : fields)
-    if ((field.name + field.value).find_first_of("\r\n") == std::string::npos)
+    if (is_valid_field(field.name, field.value))
       out += field.name + ": " + field.value + "\r\n";
   return out + "\r\n";
 }

@@ -252,6 +252,20 @@ TEST_F(http_limits, a_field_value_cannot_start_a_new_field) {
   EXPECT_EQ(talk(get("/split")).find("\r\nSet-Cookie"), std::string::npos);
 }
 
+TEST_F(http_limits, no_control_character_reaches_a_field) {
+  routes.add("GET", "/odd", [](const exchange_ptr& x) {
+    auto answer = response::text(200, "body");
+    answer.fields.add("X-A: 1\r\nSet-Cookie", "evil=1");
+    answer.fields.add("X-B", "a\x1b[2J\x7f.");
+    x->respond(std::move(answer));
+  });
+  serve();
+  const auto text = talk(get("/odd"));
+  EXPECT_EQ(text.find("Set-Cookie"), std::string::npos);
+  EXPECT_NE(text.find("X-B: a [2J .\r\n"), std::string::npos);
+  EXPECT_EQ(body_of(text), "body");
+}
+
 TEST_F(http_limits, stopping_lets_the_running_answer_end) {
   exchange_ptr held;
   routes.add("GET", "/slow", [&](const exchange_ptr& x) { held = x; });
