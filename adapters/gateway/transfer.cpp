@@ -1,5 +1,7 @@
 #include "adapters/gateway/transfer.hpp"
 
+#include "messages/types/user_error.hpp"
+
 #include <atomic>
 #include <utility>
 
@@ -15,7 +17,7 @@ void add_fields(http::headers& to, const http::headers& more) {
 } // namespace
 
 void respond_error(http::exchange& x, const error& why, const http::headers& fields, int status) {
-  auto response = http::response::problem(why, status);
+  auto response = http::response::problem(without_server_path(why), status);
   response.fields.add("Cache-Control", "no-store");
   add_fields(response.fields, fields);
   x.respond(std::move(response));
