@@ -8,6 +8,7 @@
 #include "messages/types/ffs_config.hpp"
 #include "messages/types/ffs_states.hpp"
 #include "messages/types/ids.hpp"
+#include "messages/types/user_error.hpp"
 
 #include <algorithm>
 #include <string>
@@ -34,7 +35,8 @@ struct err_cause {
 };
 
 inline err_cause cause_of(const error& e) {
-  return {e.code, e.message.empty() ? std::string{info(e.code).title} : e.message, e.value, e.limit};
+  return {e.code, e.message.empty() ? std::string{info(e.code).title} : e.message, without_server_path(e).value,
+          e.limit};
 }
 
 /// A deal of a job that came to nothing; the job may have succeeded all the same.

@@ -12,6 +12,9 @@ namespace weir::records {
 
 error from_leveldb(const leveldb::Status& s, std::string what) {
   auto text = s.ToString();
+  // Users see the message, so it keeps only the name of the file and not its folder.
+  if (const auto first = text.find(" /"); first != text.npos)
+    text.erase(first + 1, text.rfind('/', text.find(": ", first)) - first);
   if (s.IsCorruption())
     return fail(errc::corrupt, "The record store is damaged: " + text + ".", std::move(what));
   // LevelDB keeps of the system's error only the text.

@@ -1,5 +1,6 @@
 #include "node/api/core/call.hpp"
 
+#include "messages/types/user_error.hpp"
 #include "node/api/core/idempotency.hpp"
 #include "node/operations/accounts/remote_auth.hpp"
 
@@ -29,7 +30,7 @@ void call::fail(const error& e) const {
   auto c = *this;
   if (info(e.code).retry)
     forget_write(c);
-  auto response = http::response::problem(e);
+  auto response = http::response::problem(who.admin ? e : without_server_path(e));
   if (e.code == errc::unauthenticated)
     response.fields.add("WWW-Authenticate", "Bearer realm=\"weir\"");
   if (e.code == errc::rate_limited)

@@ -1,6 +1,7 @@
 #include "node/api/kubo/command.hpp"
 
 #include "messages/types/text.hpp"
+#include "messages/types/user_error.hpp"
 #include "node/operations/schema/json.hpp"
 
 #include <charconv>
@@ -69,7 +70,8 @@ json::value json_link(const std::string& id) {
   return json::object({{"/", id}});
 }
 
-std::string error_text(const error& why) {
+std::string error_text(const error& failure) {
+  const auto why = without_server_path(failure);
   auto text = why.message.empty() ? std::string{info(why.code).title} : why.message;
   if (!why.value.empty())
     text += " (" + why.value + ")";

@@ -1,6 +1,7 @@
 #include "node/api/pinning/routes.hpp"
 
 #include "adapters/json/build.hpp"
+#include "messages/types/user_error.hpp"
 #include "node/api/core/call.hpp"
 #include "node/api/pinning/pin_objects.hpp"
 
@@ -16,7 +17,8 @@ void respond_cross_origin(const call& c, http::response response) {
 }
 
 /// The reason is the status in words, such as NOT_FOUND.
-void respond_failure(const call& c, const error& why) {
+void respond_failure(const call& c, const error& failure) {
+  const auto why = without_server_path(failure);
   const int own = info(why.code).http;
   const int code = own == 413 || own == 422 ? 400 : own;
   std::string reason{http::reason_of(code)};

@@ -5,6 +5,7 @@
 #include "adapters/rpc/errors.hpp"
 #include "messages/actors/roles.hpp"
 #include "messages/rpc/weir.capnp.h"
+#include "messages/types/user_error.hpp"
 #include "node/api/rpc/methods.hpp"
 
 #include <caf/event_based_actor.hpp>
@@ -101,7 +102,7 @@ public:
     if (fulfiller_.get() == nullptr)
       return;
     auto go = kj::mv(fulfiller_);
-    r ? go->fulfill(*std::move(r)) : go->reject(to_exception(r.error()));
+    r ? go->fulfill(*std::move(r)) : go->reject(to_exception(without_server_path(r.error())));
   }
   bool waiting() { return fulfiller_.get() != nullptr && fulfiller_->isWaiting(); }
   void give_up(const error& why) override {
