@@ -29,6 +29,12 @@ result<collections::list_query> list_query_of(const s3_call& c, list_version ver
   auto after = c.parameter(version == list_version::v1   ? "marker"
                            : version == list_version::v2 ? "start-after"
                                                          : "key-marker");
+  // A marker is a key as the previous page showed it. Its encoded form sorts elsewhere, which would skip keys.
+  if (const auto key = restore_from_xml(after); key != after && !c.request().params.has("encoding-type")) {
+    WEIR_TRY(const auto listed, c.find_bucket());
+    if (!collections::get_entry(*c.newest(), listed.id, after))
+      after = key;
+  }
   if (const auto token = c.parameter("continuation-token"); !token.empty()) {
     const auto decoded = base64_decode(token);
     if (!decoded)

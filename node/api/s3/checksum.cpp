@@ -1,6 +1,7 @@
 #include "node/api/s3/checksum.hpp"
 
 #include "storage/hash/digest.hpp"
+#include "storage/hash/md5.hpp"
 #include "storage/hash/sha1.hpp"
 #include "storage/support/checksum.hpp"
 
@@ -14,6 +15,8 @@ namespace weir::api::s3 {
 
 namespace {
 
+constexpr std::uint64_t nvme_polynomial = 0x9a6c9329ac4bc9b5;
+
 /// CRC-64/NVME, eight bytes at a time. No library of Debian 12 has this polynomial.
 std::uint64_t crc64_nvme(bytes_view data, std::uint64_t before) {
   static const auto tables = [] {
@@ -22,7 +25,7 @@ std::uint64_t crc64_nvme(bytes_view data, std::uint64_t before) {
       std::uint64_t crc = byte;
       for (auto& table : made) {
         for (int bit = 0; bit < 8; ++bit)
-          crc = (crc >> 1) ^ ((crc & 1) * 0x9a6c9329ac4bc9b5);
+          crc = (crc >> 1) ^ ((crc & 1) * nvme_polynomial);
         table[byte] = crc;
       }
     }
@@ -74,8 +77,33 @@ running_checksum start_checksum(std::string_view header) {
     return start_crc(crc64_nvme);
   if (header.ends_with("sha1"))
     return start_hash(sha1_stream{}, [](sha1_stream& hash) { return to_bytes(hash.finish()); });
-  return start_hash(*hash_stream::create(hash_code::sha2_256),
+  if (header.ends_with("md5"))
+    return start_hash(md5_stream{}, [](md5_stream& hash) { return to_bytes(hash.current()); });
+  return start_hash(*hash_stream::create(header.ends_with("sha512") ? hash_code::sha2_512 : hash_code::sha2_256),
                     [](hash_stream& hash) { return to_bytes(hash.finish().view()); });
+}
+
+/// Appending n bytes multiplies a CRC by x^(8n) modulo its polynomial. The bits are reflected: the highest one is x^0.
+bytes combine_crcs(std::string_view header, bytes_view first, bytes_view second, std::uint64_t second_size) {
+  const bool is_wide = header.ends_with("crc64nvme");
+  const std::uint64_t polynomial = is_wide ? nvme_polynomial : header.ends_with("crc32c") ? 0x82f63b78 : 0xedb88320;
+  const std::uint64_t one = std::uint64_t{1} << (is_wide ? 63 : 31);
+  const auto multiply = [&](std::uint64_t a, std::uint64_t b) {
+    std::uint64_t product = 0;
+    for (auto bit = one; bit != 0; bit >>= 1, b = (b >> 1) ^ ((b & 1) * polynomial))
+      product ^= (a & bit) != 0 ? b : 0;
+    return product;
+  };
+  std::uint64_t crc = 0;
+  for (const auto byte : first)
+    crc = crc << 8 | byte;
+  for (auto power = one >> 8; second_size != 0; second_size >>= 1, power = multiply(power, power))
+    if ((second_size & 1) != 0)
+      crc = multiply(crc, power);
+  auto out = to_bytes(second);
+  for (auto byte = out.rbegin(); byte != out.rend(); ++byte, crc >>= 8)
+    *byte ^= static_cast<std::uint8_t>(crc);
+  return out;
 }
 
 } // namespace weir::api::s3

@@ -18,6 +18,8 @@ inline constexpr auto checksum_kinds = std::to_array<checksum_kind>({
     {"x-amz-checksum-crc64nvme", "ChecksumCRC64NVME"},
     {"x-amz-checksum-sha1", "ChecksumSHA1"},
     {"x-amz-checksum-sha256", "ChecksumSHA256"},
+    {"x-amz-checksum-sha512", "ChecksumSHA512"},
+    {"x-amz-checksum-md5", "ChecksumMD5"},
 });
 
 struct running_checksum {
@@ -27,5 +29,8 @@ struct running_checksum {
 
 /// `header` is one of `checksum_kinds`.
 running_checksum start_checksum(std::string_view header);
+
+/// The CRC of two byte strings one after the other, from their CRCs. `header` names one of the CRCs.
+bytes combine_crcs(std::string_view header, bytes_view first, bytes_view second, std::uint64_t second_size);
 
 } // namespace weir::api::s3

@@ -42,8 +42,9 @@ status read_single_block(const s3_call& c, const cid& id, const std::shared_ptr<
                              read_from::local_or_provider, std::make_shared<read_session>()});
 }
 
-status read_file_blocks(const s3_call& c, const content_id& id, const std::shared_ptr<range_read>& read) {
-  const open_read wanted{c.who.owner, id, {}, read_from::local_or_provider, {}};
+status read_file_blocks(const s3_call& c, const collection_entry& entry, const std::shared_ptr<range_read>& read) {
+  const auto root = entry.content.value.empty() ? entry.cid : cid{};
+  const open_read wanted{c.who.owner, entry.content, {}, read_from::local_or_provider, root};
   const reply<read_ticket> opened{[c, wanted, read](const error* failure, const void* value) {
     if (failure != nullptr)
       return read->consumer.fail(*failure);
@@ -84,11 +85,13 @@ http::headers object_headers(const s3_call& c, const collection_entry& entry, bo
                        {"Accept-Ranges", "bytes"},
                        {"X-Content-Type-Options", "nosniff"},
                        {"Content-Security-Policy", "sandbox"},
-                       {"x-amz-meta-cid", entry.cid.text()}};
+                       {"Weir-Cid", entry.cid.text()}};
   const bool with_checksum = whole && c.request().header("x-amz-checksum-mode") == "ENABLED";
   for (const auto& header : entry.headers)
     if (with_checksum || !header.name.starts_with("x-amz-checksum-"))
       fields.add(header.name, header.value);
+  if (!fields.has("x-amz-meta-cid"))
+    fields.add("x-amz-meta-cid", entry.cid.text());
   for (const auto& [name, value] : c.request().params)
     if (name.starts_with("response-")
         && http::has_token("cache-control,content-disposition,content-encoding,content-language,content-type,expires",
@@ -129,13 +132,16 @@ range_consumer response_consumer(const s3_call& c, const collection_entry& entry
 void read_object_range(const s3_call& c, const collection_entry& entry, std::uint64_t offset, std::uint64_t length,
                        range_consumer consumer) {
   const auto read = std::make_shared<range_read>(range_read{std::move(consumer), offset, offset + length});
-  const auto started = entry.cid.codec() == codec::raw ? read_single_block(c, entry.cid, read)
-                                                       : read_file_blocks(c, entry.content, read);
+  const auto started =
+      entry.cid.codec() == codec::raw ? read_single_block(c, entry.cid, read) : read_file_blocks(c, entry, read);
   if (!started)
     read->consumer.fail(started.error());
 }
 
 status get_object(const s3_call& c) {
+  for (const auto& [name, value] : c.request().params)
+    if (name.starts_with("response-") && !http::is_valid_field(name, value))
+      return s3_error("InvalidArgument", "A response- parameter must not contain control characters.");
   const auto r = c.newest();
   WEIR_TRY(const auto parent, c.find_bucket(*r, c.bucket));
   WEIR_TRY(const auto found, collections::get_entry(*r, parent.id, c.key));

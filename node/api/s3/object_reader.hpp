@@ -10,7 +10,7 @@ struct range_consumer {
   std::function<void(const error&)> fail;
 };
 
-/// `length` is not 0, and the range lies inside the object.
+/// `length` is not 0, and the range lies inside the object. An entry without a content is read by its CID.
 void read_object_range(const s3_call& c, const collection_entry& entry, std::uint64_t offset, std::uint64_t length,
                        range_consumer consumer);
 

@@ -29,6 +29,9 @@ result<std::shared_ptr<payload_reader>> payload_reader::create(const http::reque
     if (reader->expected_md5_.size() != 16)
       return s3_error("InvalidDigest", "Content-MD5 must be 16 bytes in base64.");
   }
+  for (const auto* name : {"x-amz-checksum-xxhash64", "x-amz-checksum-xxhash3", "x-amz-checksum-xxhash128"})
+    if (r.fields.has(name))
+      return s3_error("NotImplemented", "XXHash checksums are not supported. Use a CRC or a SHA checksum.");
   if (with_checksum)
     WEIR_CHECK(reader->choose_checksum(r));
   return reader;

@@ -111,7 +111,7 @@ result<std::vector<entry_header>> stored_headers(const s3_call& c) {
   std::vector<entry_header> headers;
   for (const auto& field : c.request().fields) {
     auto name = ascii_lower(field.name);
-    const bool is_metadata = name.starts_with("x-amz-meta-") && name != "x-amz-meta-cid";
+    const bool is_metadata = name.starts_with("x-amz-meta-");
     if (!is_metadata && !http::has_token(kept_headers, name))
       continue;
     auto value =
@@ -153,7 +153,7 @@ result<collection_entry> copy_source(const s3_call& c) {
   const auto version = std::min(named.find("?versionId="), named.size());
   if (version < named.size() && named.substr(version) != "?versionId=null")
     return s3_error("NotImplemented", "Objects have no versions.");
-  WEIR_TRY(const auto path, http::percent_decode(named.substr(0, version)));
+  WEIR_TRY(const auto path, http::percent_decode(named.substr(0, version), true)); // "+" is a space, as in a query
   const auto slash = path.find('/');
   if (slash == std::string::npos)
     return s3_error("InvalidArgument", "x-amz-copy-source must be BUCKET/KEY.");

@@ -218,9 +218,13 @@ result<claimed_signature> parse_signature(http::request& r) {
     return s3_error("InvalidArgument", "A request must not have both an Authorization header and a presigned URL.");
   if (v4_url || v2_url) {
     // Some SDKs put the checksum of an empty body into every URL that they presign.
-    for (const auto& [name, value] : r.params)
-      if (name.starts_with("x-amz-") && (v2_url || name.find("checksum") == std::string::npos))
-        r.fields.set(name, value);
+    for (const auto& [name, value] : r.params) {
+      if (!name.starts_with("x-amz-") || (!v2_url && name.find("checksum") != std::string::npos))
+        continue;
+      if (!http::is_valid_field(name, value))
+        return s3_error("InvalidArgument", "An x-amz- parameter must be a valid header without control characters.");
+      r.fields.set(name, value);
+    }
     return v4_url ? parse_v4_query(r) : parse_v2(r, {});
   }
   if (authorization.starts_with(std::string{v4_algorithm} + " "))

@@ -8,6 +8,12 @@
 
 namespace weir::api::s3 {
 
+/// Percent-encodes the bytes that XML 1.0 cannot hold even as a reference: control characters other than tab, line
+/// feed and carriage return, U+FFFE, U+FFFF, and invalid UTF-8.
+std::string representable_in_xml(std::string_view text);
+/// Reverses `representable_in_xml` for valid UTF-8. Other percent signs stay as they are.
+std::string restore_from_xml(std::string_view text);
+
 /// Element names must outlive the writer.
 class xml_writer {
 public:
@@ -27,7 +33,7 @@ public:
   }
   xml_writer& text(std::string_view name, std::string_view value) {
     open(name);
-    for (const unsigned char c : value)
+    for (const unsigned char c : representable_in_xml(value))
       if (c < ' ' || c == '<' || c == '>' || c == '&')
         out_.append("&#").append(std::to_string(c)).append(";");
       else
