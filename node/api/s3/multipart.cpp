@@ -1,6 +1,7 @@
 // Multipart uploads.
 #include "actors/collections/multipart_store.hpp"
 #include "adapters/http/ranges.hpp"
+#include "node/api/s3/multipart_checksum.hpp"
 #include "node/api/s3/object_reader.hpp"
 #include "node/api/s3/receive.hpp"
 
@@ -146,9 +147,13 @@ status complete_upload(const s3_call& c) {
           return {};
         }
         WEIR_TRY(const auto stored_parts, collections::parts_of(*c.node->commits.records, found->upload.id));
+        auto listed = parts;
         WEIR_CHECK(match_parts(stored_parts, parts));
-        return complete_multipart_upload(c, *found, std::move(parts), condition,
-                                         c.then<collection_entry>(respond_completed));
+        auto complete = [c, target = *found, parts, condition](const std::vector<entry_header>& checksum) mutable {
+          target.upload.headers.insert(target.upload.headers.end(), checksum.begin(), checksum.end());
+          return complete_multipart_upload(c, target, parts, condition, c.then<collection_entry>(respond_completed));
+        };
+        return verify_multipart(c, std::move(listed), parts, complete);
       });
 }
 
