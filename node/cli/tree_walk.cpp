@@ -90,7 +90,8 @@ status visit_one(const std::string& disk, const std::string& inside, std::size_t
 
 status visit_folder(const std::string& disk, const std::string& inside, std::size_t depth, const visitors& who) {
   if (depth > max_depth)
-    return fail(errc::too_large, "The folders are nested too deeply.", printable(disk), std::to_string(max_depth));
+    return told(who.flaw, fail(errc::too_large, "The folders are nested too deeply.", printable(disk),
+                               std::to_string(max_depth)));
   auto names = names_in(disk, inside, who);
   if (!names)
     return told(who.flaw, names.error());

@@ -3,12 +3,12 @@
 #include "adapters/json/writer.hpp"
 #include "node/cli/commands/add_preserved.hpp"
 #include "node/cli/commands/file_sender.hpp"
+#include "node/cli/commands/path_filter.hpp"
 #include "node/cli/commands/placement.hpp"
 #include "node/cli/commands/upload.hpp"
 #include "node/cli/tools/input.hpp"
 #include "node/cli/tree_walk.hpp"
 #include "storage/import/named_source.hpp"
-#include "storage/support/text_file.hpp"
 
 #include <filesystem>
 #include <unistd.h>
@@ -22,42 +22,12 @@ struct totals {
   std::uint64_t things = 0;
 };
 
-/// Collects paths for one note, of which it names the first few.
-struct noted_paths {
-  std::vector<std::string> first;
-  std::uint64_t count = 0;
-
-  void add(const std::string& path) {
-    if (++count <= 10)
-      first.push_back(path);
-  }
-  std::string text() const {
-    return join_with(first, ", ")
-           + (count > first.size() ? " and " + std::to_string(count - first.size()) + " more" : "");
-  }
-};
-
-bool may_hold_secrets(const std::string& path, bool is_folder) {
-  static const auto rules = [] {
-    ignore_rules made;
-    for (const char* pattern : {".git", ".env", ".env.*", ".ssh/", ".gnupg/", ".aws/", ".netrc", "id_rsa", "id_dsa",
-                                "id_ecdsa", "id_ed25519", "*.pem", "*.key", "*.p12", "*.pfx", "*.kdbx"})
-      made.add(pattern);
-    return made;
-  }();
-  return rules.excludes(path.substr(path.rfind('/') + 1), is_folder);
-}
-
 class adding {
 public:
   adding(context& c, progress& bar) : c_{c}, bar_{bar}, upload_{c.node()} {}
 
   result<json::value> run(const std::string& path) {
-    for (const auto& file : c_.given().all("ignore-file"))
-      WEIR_CHECK(each_text_line(file, 4096,
-                                [this](std::string_view line, std::size_t) { return excluded_.add(line), status{}; }));
-    for (const auto& pattern : c_.given().all("exclude"))
-      excluded_.add(pattern);
+    WEIR_TRY(excluded_, exclude_rules(c_));
     if (path == "-")
       return run_input(path, "import");
     WEIR_TRY(auto name, content_name(path));
@@ -84,14 +54,11 @@ private:
       ++all.things;
       return {};
     };
-    noted_paths excluded, secret, hidden;
-    if (may_hold_secrets(path, false))
-      secret.add(path);
+    path_filter filter{excluded_, path};
+    noted_paths hidden;
     auto skip = [&](const std::string& inside, bool is_folder) {
-      if (is_excluded(inside, is_folder))
-        return excluded.add(inside + (is_folder ? "/" : "")), true;
-      if (may_hold_secrets(inside, is_folder))
-        secret.add(inside);
+      if (filter.skip(inside, is_folder))
+        return true;
       if (("/" + inside).find("/.") == inside.rfind('/') + 1) // not below another hidden name
         hidden.add(inside);
       return false;
@@ -105,11 +72,7 @@ private:
       tell(e);
     };
     WEIR_CHECK(walk_tree(path, count, on_flaw, skip));
-    if (excluded.count > 0 && !c_.given().has("quiet"))
-      c_.note("Excluded " + counted(excluded.count, "path") + ": " + excluded.text());
-    if (secret.count > 0)
-      c_.note("warning: deals are public and cannot be withdrawn, and these paths may hold secrets: " + secret.text()
-              + ". Leave them out with --exclude, or run `weir rm` before the bucket is packed.");
+    filter.report(c_);
     if (hidden.count > 0 && !c_.given().has("quiet"))
       c_.note("Hidden files are included (" + hidden.text()
               + "), so the CID differs from that of `weir cid` without --hidden. --exclude '.*' leaves them out.");

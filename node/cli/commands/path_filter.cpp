@@ -1,0 +1,68 @@
+#include "node/cli/commands/path_filter.hpp"
+
+#include "node/cli/commands/shared.hpp"
+#include "storage/support/text_file.hpp"
+
+namespace weir::cli {
+
+namespace {
+
+bool may_hold_secrets(const std::string& path, bool is_folder) {
+  static const auto rules = [] {
+    ignore_rules made;
+    for (const char* pattern : {".git", ".env", ".env.*", ".ssh/", ".gnupg/", ".aws/", ".netrc", "id_rsa", "id_dsa",
+                                "id_ecdsa", "id_ed25519", "*.pem", "*.key", "*.p12", "*.pfx", "*.kdbx"})
+      made.add(pattern);
+    return made;
+  }();
+  return rules.excludes(path.substr(path.rfind('/') + 1), is_folder);
+}
+
+} // namespace
+
+void noted_paths::add(const std::string& path) {
+  if (++count <= 10)
+    first.push_back(path);
+}
+
+std::string noted_paths::text() const {
+  return join_with(first, ", ")
+         + (count > first.size() ? " and " + std::to_string(count - first.size()) + " more" : "");
+}
+
+result<ignore_rules> exclude_rules(const context& c) {
+  ignore_rules rules;
+  for (const auto& file : c.given().all("ignore-file"))
+    WEIR_CHECK(each_text_line(file, 4096, [&rules](std::string_view line, std::size_t) {
+      rules.add(line);
+      return status{};
+    }));
+  for (const auto& pattern : c.given().all("exclude"))
+    rules.add(pattern);
+  return rules;
+}
+
+path_filter::path_filter(const ignore_rules& rules, const std::string& root) : rules_{rules} {
+  const auto name = root.substr(0, root.find_last_not_of('/') + 1);
+  if (may_hold_secrets(name, true))
+    secret_.add(root);
+}
+
+bool path_filter::skip(const std::string& inside, bool is_folder) {
+  const bool excluded = !rules_.empty() && rules_.excludes(inside, is_folder);
+  if (excluded)
+    excluded_.add(inside + (is_folder ? "/" : ""));
+  else if (may_hold_secrets(inside, is_folder))
+    secret_.add(inside);
+  return excluded;
+}
+
+void path_filter::report(context& c) const {
+  if (excluded_.count > 0 && !c.given().has("quiet"))
+    c.note("Excluded " + counted(excluded_.count, "path") + ": " + excluded_.text());
+  if (secret_.count > 0)
+    c.note("warning: deals are public and cannot be withdrawn, and these paths may hold secrets: " + secret_.text()
+           + ". Leave them out with --exclude, or run `weir rm` before the bucket is packed.");
+}
+
+} // namespace weir::cli

@@ -1,0 +1,36 @@
+#pragma once
+// --exclude and --ignore-file, and the warning about secrets, for the commands that upload a folder.
+#include "node/cli/context.hpp"
+#include "storage/import/ignore_rules.hpp"
+
+namespace weir::cli {
+
+/// Collects paths for one note, of which it names the first few.
+struct noted_paths {
+  std::vector<std::string> first;
+  std::uint64_t count = 0;
+
+  void add(const std::string& path);
+  std::string text() const;
+};
+
+/// The patterns of --ignore-file, followed by those of --exclude.
+result<ignore_rules> exclude_rules(const context& c);
+
+/// Filters the paths of one walk, and remembers those that the user must be told about.
+class path_filter {
+public:
+  /// `root` is the path that the user named. `rules` outlives the filter.
+  path_filter(const ignore_rules& rules, const std::string& root);
+
+  /// Returns true if the path is excluded.
+  bool skip(const std::string& inside, bool is_folder);
+  /// Notes what was excluded, and warns about the remaining paths that may hold secrets.
+  void report(context& c) const;
+
+private:
+  const ignore_rules& rules_;
+  noted_paths excluded_, secret_;
+};
+
+} // namespace weir::cli
