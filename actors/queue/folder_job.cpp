@@ -1,5 +1,6 @@
 // The kind folder: copies the new and changed files of a folder into a collection, one at a time.
 #include "actors/collections/entries.hpp"
+#include "actors/queue/folder_watcher.hpp"
 #include "actors/queue/job_run.hpp"
 #include "storage/hash/md5.hpp"
 #include "storage/support/file.hpp"
@@ -8,6 +9,7 @@
 
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 namespace weir::queue {
 
@@ -44,7 +46,9 @@ private:
     }
     if (walk_error_)
       return os_error(walk_error_.value(), "Cannot read the folder", run_.job.settings.source);
-    const auto summary = "Stored " + std::to_string(stored_) + " files.";
+    auto summary = "Stored " + std::to_string(stored_) + " files.";
+    if (unfinished_ > 0)
+      summary += " " + std::to_string(unfinished_) + " are still being written, such as " + last_unfinished_ + ".";
     if (skipped_ > 0)
       return fail(errc::io, summary + " " + std::to_string(skipped_) + " failed. " + problem_);
     run_.finish(summary);
@@ -57,7 +61,12 @@ private:
   }
 
   result<bool> open_if_changed() {
-    if (::lstat(path_.c_str(), &facts_) != 0 || !S_ISREG(facts_.st_mode))
+    if (::lstat(path_.c_str(), &facts_) != 0)
+      return false;
+    if (S_ISDIR(facts_.st_mode) && path_.filename() != "lost+found"
+        && ::faccessat(AT_FDCWD, path_.c_str(), R_OK | X_OK, AT_EACCESS) != 0 && errno == EACCES)
+      return os_error(EACCES, "The folder cannot be read", path_);
+    if (!S_ISREG(facts_.st_mode))
       return false;
     entry_ = {into_, path_.lexically_relative(run_.job.settings.source).string()};
     entry_.headers = {{std::string{modified_header}, modification_time(facts_)}};
@@ -66,6 +75,11 @@ private:
     if (known && known->value.size == static_cast<std::uint64_t>(facts_.st_size)
         && collections::header_of(known->value.headers, modified_header) == entry_.headers[0].value)
       return false;
+    if (time_to_settle(path_).count() > 0) { // the watcher starts another run when it is closed or has settled
+      ++unfinished_;
+      last_unfinished_ = entry_.path;
+      return false;
+    }
     WEIR_TRY(file_, open_descriptor(path_, O_RDONLY | O_NOFOLLOW | O_NONBLOCK));
     offset_ = 0;
     md5_.emplace();
@@ -120,8 +134,8 @@ private:
   collection_id into_;
   std::filesystem::recursive_directory_iterator at_;
   std::error_code walk_error_;
-  std::uint64_t stored_ = 0, skipped_ = 0;
-  std::string problem_;
+  std::uint64_t stored_ = 0, skipped_ = 0, unfinished_ = 0;
+  std::string problem_, last_unfinished_;
 
   // The current file.
   std::filesystem::path path_;

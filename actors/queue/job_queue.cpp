@@ -88,7 +88,7 @@ struct queue_state {
       each.events =
           caf::actor_cast<caf::actor>(self->system().spawn(event_watcher, d, job, waker(job, each, job.settings.on)));
     if (job.settings.kind == "folder")
-      each.folder = std::make_unique<folder_watcher>(job.settings.source, waker(job, each, "folder"));
+      each.folder = std::make_unique<folder_watcher>(job.settings.source, services.data, waker(job, each, "folder"));
   }
 
   void on_trigger(const std::string& named, const std::string& trigger) {
