@@ -8,6 +8,7 @@ import { say } from '../parts/toast'
 import { shown } from '../words/shown'
 import type { Target } from './deliver'
 import { busy, enqueue } from './jobs'
+import { dealsArePublic } from './secrets'
 import { parcelsOfDrop, parcelsOfFiles, type Parcel } from './walk'
 
 const over = signal(false)
@@ -64,6 +65,7 @@ export function DropVeil() {
     <div class="veil" aria-hidden="true">
       <p>{instance ? `Drop to stage for instance ${shown(targetName.value)}` : bucket ? `Drop to add to bucket ${shown(bucket)}` : 'Drop to add'}</p>
       <p class="quiet">{dropFolder.value ? 'The files go into this folder of the collection.' : 'Each file or folder becomes one content.'}{(instance || tenant.value) && ' No deals are made until you push a storage config.'}</p>
+      <p class="quiet">{dealsArePublic}</p>
     </div>
   )
 }
@@ -81,7 +83,7 @@ export function choose(folder: boolean): void {
 export function AddButtons() {
   if (at.value !== null) return null
   return (
-    <span class="add">
+    <span class="add" title={dealsArePublic}>
       <button type="button" class="primary" onClick={() => choose(false)}>Add files</button>
       <button type="button" onClick={() => choose(true)}>Add folder</button>
     </span>

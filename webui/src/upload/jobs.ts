@@ -3,6 +3,7 @@
 import { signal } from '@preact/signals'
 import { wordsOf } from '../api/http'
 import { deliver, type Target } from './deliver'
+import { noteSecrets } from './secrets'
 import type { Parcel } from './walk'
 
 export interface Job {
@@ -61,6 +62,8 @@ async function run(key: number): Promise<void> {
 }
 
 function queue(key: number): void {
+  const control = controls.get(key)
+  if (control) noteSecrets(control.parcel)
   tail = tail.then(() => run(key))
 }
 

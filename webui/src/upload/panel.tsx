@@ -6,6 +6,7 @@ import { bytes, count, plural, rate } from '../words/amounts'
 import { shown } from '../words/shown'
 import { duration, now } from '../words/time'
 import { again, canCancel, cancel, canTryAgain, clearEnded, isUnderWay, jobs, type Job } from './jobs'
+import { SecretWarning, secretPaths } from './secrets'
 
 function heading(all: Job[]): string {
   const number = (state: string) => all.filter((j) => j.state === state).length
@@ -82,7 +83,7 @@ function close(failed: Job[]): void {
 
 export function UploadPanel() {
   const all = jobs.value
-  if (all.length === 0) return null
+  if (all.length === 0) return secretPaths.value.length > 0 ? <section class="uploads" aria-label="Uploads"><SecretWarning /></section> : null
   const failed = all.filter(canTryAgain)
   const running = all.filter(canCancel)
   return (
@@ -95,6 +96,7 @@ export function UploadPanel() {
           {!all.some(isUnderWay) && <button type="button" class="text" onClick={() => close(failed)}>Close</button>}
         </p>
       </header>
+      <SecretWarning />
       <Rows all={all} />
     </section>
   )

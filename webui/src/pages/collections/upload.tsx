@@ -2,6 +2,7 @@
 import { signal } from '@preact/signals'
 import { address, ApiError, wordsOf } from '../../api/http'
 import { put } from '../../upload/put'
+import { noteSecrets } from '../../upload/secrets'
 import type { Parcel } from '../../upload/walk'
 import { bytes, plural } from '../../words/amounts'
 import { shown } from '../../words/shown'
@@ -15,6 +16,7 @@ addEventListener('beforeunload', (e) => progress.peek() && e.preventDefault())
 async function sendAll(id: string, folder: string, parcels: Parcel[]): Promise<void> {
   const abort = new AbortController()
   for (const parcel of parcels) await parcel.read?.(() => {})
+  parcels.forEach(noteSecrets)
   const files = parcels.flatMap(({ name, files, folders }) => [
     ...files.map(({ path, file }) => ({ path: path ? `${name}/${path}` : name, file })),
     ...folders.map((path) => ({ path: `${name}/${path}/`, file: new File([], path) })),

@@ -23,7 +23,7 @@ function PeerTable({ before, now }: { before?: SwarmSample; now: SwarmSample }) 
       <tbody>
         {[...now.items].sort((a, b) => a.id.localeCompare(b.id)).map((p) => (
           <tr key={p.id}>
-            <td class="first"><Cid cid={p.id} head={12} /><div class="quiet">{shown(p.agent)}{p.allowed && ' · may read private data'}</div></td>
+            <td class="first"><Cid cid={p.id} head={12} /><div class="quiet">{shown(p.agent)}{p.allowed && ' · may read all blocks'}</div></td>
             <td class="value">{p.address}<div class="quiet">{p.direction}, {p.security}</div></td>
             {(['bytesReceived', 'bytesSent'] as const).map((counter) => (
               <td key={counter} class="right" data-label={counter === 'bytesSent' ? 'Sent' : 'Received'}>
