@@ -1,0 +1,123 @@
+#!/usr/bin/env python3
+"""What owners learn about each other from shared pieces, from FFS and from errors."""
+import base64
+import json
+import random
+
+from accounts_test import As, create, failure
+from faults import small_disk
+from ffs_tenant import COLD, HOT, Tenant, refused
+from harness import check, devnet_node, run_tests, weir
+
+NEUTRAL = "bafkqaaa"
+
+
+def store_in_deals(api, watch, contents):
+    """Closes the bucket of the contents, and waits for their deals."""
+    assigned = [watch.wait_for(lambda e, c=c: e["kind"] == "content.assigned" and e["subject"] == c["id"]) for c in contents]
+    api.post(f"/api/v1/buckets/{assigned[0]['fields']['bucket']}/close")
+    for content in contents:
+        watch.wait_for(lambda e, content=content: e["kind"] == "content.active" and e["subject"] == content["id"])
+
+
+def everything_shown(user, content):
+    """All that the user is told about the content's piece and deals, and the bytes in its proof."""
+    piece = user.get(f"/api/v1/contents/{content['id']}")["pieces"][0]
+    deal = user.get("/api/v1/deals", piece=piece)["items"][0]
+    paths = ["/api/v1/pieces", f"/api/v1/pieces/{piece}", "/api/v1/deals", f"/api/v1/deals/{deal['uuid']}", "/api/v1/events",
+             "/api/v1/summary", "/api/v1/buckets", f"/api/v1/contents/{content['id']}/explain",
+             f"/deals/info/{deal['id']}", f"/deals/proposal/{deal['proposal']}",
+             f"/deals/status/{deal['provider']}/{deal['proposal']}"]
+    proof = user.get(f"/api/v1/contents/{content['id']}/proof")["proofs"][0]
+    shown = [base64.b64decode(part["data"][1:] + "==") for part in proof.get("place", {}).get("shown", [])]
+    return b"".join([*(user.request("GET", path, raw=True) for path in paths), *shown]), proof
+
+
+def check_hidden(told, contents, secrets):
+    for content in contents:
+        binary = base64.b32decode(content["cid"][1:].upper() + "======")
+        check(content["cid"].encode() not in told and binary not in told, "another owner's CID is shown")
+    check(not any(secret in told for secret in secrets), "another owner's bytes are shown")
+
+
+def a_shared_piece_has_a_neutral_label_and_separate_segments(folder):
+    with devnet_node(folder) as (_, api, watch):
+        alice, bob = create(api, "alice"), create(api, "bob")
+        secrets, hers, his = [b"secret of alice %d" % i for i in range(3)], [], []
+        for i, secret in enumerate(secrets):
+            hers.append(alice.upload("a", {"": secret}, copies=1))
+            his.append(bob.upload("b", {"": b"bob %d" % i}, copies=1))
+        store_in_deals(api, watch, hers + his)
+        check([p["root"] for p in api.everything("/api/v1/pieces")] == [NEUTRAL], "the root names a content")
+        check({d["label"] for d in api.everything("/api/v1/deals")} == {NEUTRAL}, "a label names a content")
+        told, proof = everything_shown(bob, his[1])
+        check_hidden(told, hers, secrets)
+        check(b"bob 1" in told, "the proof lacks the owner's own bytes")
+        (folder / "proof.json").write_text(json.dumps(proof))
+        weir(None, "piece", "verify", folder / "proof.json")
+
+
+def a_content_that_joins_another_owners_segment_shows_nothing_of_it(folder):
+    with devnet_node(folder) as (_, api, watch):
+        alice, bob, carol = create(api, "alice"), create(api, "bob"), create(api, "carol")
+        files = [b"secret %d" % i for i in range(3)]
+        hers = [alice.upload("a", {"": data}, copies=1) for data in files]
+        store_in_deals(api, watch, hers)
+        deal = alice.get("/api/v1/deals")["items"][0]
+        common = next(i for i, content in enumerate(hers) if content["cid"] != deal["label"])
+        check(deal["label"] in [c["cid"] for c in hers], "the only owner does not see her label")
+        check("place" in everything_shown(alice, hers[common])[1], "the only owner gets no full proof")
+        twin = bob.upload("b", {"": files.pop(common)}, copies=1)
+        del hers[common]
+        store_in_deals(api, watch, [twin])
+        check([p["cid"] for p in bob.everything("/api/v1/pieces")] == [deal["piece"]], "the content did not join the piece")
+        told, proof = everything_shown(bob, twin)
+        check_hidden(told, hers, files)
+        (folder / "proof.json").write_text(json.dumps(proof))
+        weir(None, "piece", "verify", folder / "proof.json")
+        check("place" in api.get(f"/api/v1/contents/{twin['id']}/proof")["proofs"][0], "the operator gets no full proof")
+        check(failure(carol.request, "GET", f"/deals/info/{deal['id']}", None, None, True)[0] == 403, "a stranger reads the deal")
+
+
+def a_tenant_takes_only_what_no_account_keeps_private(folder):
+    with devnet_node(folder) as (_, api, watch):
+        alice, tenant, other = create(api, "alice"), Tenant(api, "a"), Tenant(api, "b")
+        private = alice.upload("tree", {"a": b"private a", "b": b"private b"}, copies=1)
+        of_operator = api.upload("tree", {"a": b"shared a", "b": b"shared b"}, copies=1)
+        store_in_deals(api, watch, [private, of_operator])
+        inner, shared = (api.get(f"/api/v1/contents/{c['id']}/files")["entries"][0]["cid"] for c in (private, of_operator))
+        deal = api.get("/api/v1/deals")["items"][0]
+        refused("forbidden", tenant.push, private["cid"], HOT, importDeals=[deal["id"]])
+        refused("forbidden", tenant.push, NEUTRAL, HOT, importDeals=[deal["id"]])
+        for cid in (private["cid"], inner):
+            for config in (HOT, COLD):
+                tenant.failed(tenant.push(cid, config, override=True), "not-found")
+        for cid, data in ((shared, b"shared a"), (other.stage(b"staged"), b"staged")):
+            tenant.done(tenant.push(cid, HOT))
+            check(tenant.data(cid) == data, "the data of an owner without an account")
+        alice.request("DELETE", f"/api/v1/contents/{private['id']}")
+        tenant.failed(tenant.push(private["cid"], HOT, override=True), "not-found")
+
+
+def a_full_disk_shows_its_path_only_to_the_operator(folder):
+    with small_disk(folder, 32) as disk, devnet_node(disk) as (_, api, _):
+        alice, large = create(api, "alice"), random.Random(1).randbytes(1 << 20)
+        operator = As(api, api.post("/api/v1/tokens", {"name": "root", "admin": True})["token"])
+        uploads = [who.post("/api/v1/uploads", {"name": "large"})["id"] for who in (alice, operator)]
+        with open(disk / "ballast", "wb", buffering=0) as ballast:
+            ballast.write(bytes(32 << 20))
+
+        def finish(who, upload):
+            who.request("PUT", f"/api/v1/uploads/{upload}/files/", large)
+            who.post(f"/api/v1/uploads/{upload}/commit")
+
+        told = [failure(finish, who, upload)[1] for who, upload in zip((alice, operator), uploads, strict=True)]
+        (disk / "ballast").unlink()
+        check(told[0]["code"] == "disk-full" and str(disk) not in str(told[0]), f"the user is told {told[0]}")
+        check(str(disk) in str(told[1]), f"the operator is told {told[1]}")
+
+
+if __name__ == "__main__":
+    run_tests([a_shared_piece_has_a_neutral_label_and_separate_segments,
+               a_content_that_joins_another_owners_segment_shows_nothing_of_it,
+               a_tenant_takes_only_what_no_account_keeps_private, a_full_disk_shows_its_path_only_to_the_operator])
