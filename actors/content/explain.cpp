@@ -17,6 +17,11 @@ std::string count_of(std::uint64_t n, std::string_view thing) {
   return std::to_string(n) + " " + std::string{thing} + (n == 1 ? "" : "s");
 }
 
+/// Whether every required copy is active. The content can still be at risk.
+bool has_all_copies(const content& c) {
+  return c.state == content_state::active && c.copies != 0;
+}
+
 /// None is not told.
 std::string some(std::uint64_t n, std::string_view how) {
   return n == 0 ? std::string{} : ", " + std::to_string(n) + " " + std::string{how};
@@ -213,7 +218,7 @@ status explain_old_place(const records::reader& state, explanation& e, const pla
                         + " of that piece will keep it until its new deals are active.");
   const bool packed = !e.pieces.empty();
   e.pieces.push_back(std::move(p));
-  if (packed && !e.safe)
+  if (packed && !has_all_copies(e.content))
     return {};
   e.next = packed ? "Deals will be made for the content's new piece." : "The content will be put in a bucket.";
   return packed ? status{} : explain_bucket(state, e, now);
@@ -233,7 +238,7 @@ status explain_pieces(const records::reader& state, explanation& e, const conten
 /// Its deals are its own: so is what holds them up.
 status explain_own_terms(const records::reader& state, explanation& e) {
   WEIR_TRY(auto last, state.find<content_selection>(e.content.id));
-  if (last && last->value.problem.any() && last->value.round == e.content.terms.round && !e.safe)
+  if (last && last->value.problem.any() && last->value.round == e.content.terms.round && !has_all_copies(e.content))
     e.sentences.push_back(last->value.problem.message);
   return {};
 }
@@ -241,7 +246,7 @@ status explain_own_terms(const records::reader& state, explanation& e) {
 /// Whether deals of an FFS instance get successors is for the config of its CID to say.
 status explain_config(const records::reader& state, explanation& e) {
   bool over = e.content.copies == 0; // of a shared piece, too: nobody renews deals for it
-  if (!over && (!e.content.terms.own || (!e.safe && e.content.state != content_state::degraded)))
+  if (!over && (!e.content.terms.own || (!has_all_copies(e.content) && e.content.state != content_state::degraded)))
     return {};
   WEIR_TRY(auto entry, state.find<ffs::cid_entry>({ffs::instance_of(e.content.owner), e.content.cid}));
   if (!entry || entry->value.cold.content != e.content.id)
@@ -285,7 +290,9 @@ result<explanation> explain(const records::reader& state, const content_id& id, 
   explanation e;
   WEIR_TRY(auto found, state.get<content>(id));
   e.content = std::move(found.value);
-  e.safe = e.content.state == content_state::active && e.content.copies != 0;
+  WEIR_TRY(const auto assessed, assess(state, e.content));
+  e.verdict = assessed.verdict;
+  e.safe = e.verdict == data_verdict::safe;
   if (e.content.problem.any())
     e.sentences.push_back(e.content.problem.message);
   if (e.content.copies == 0)
@@ -294,13 +301,10 @@ result<explanation> explain(const records::reader& state, const content_id& id, 
     WEIR_CHECK(explain_own_terms(state, e));
   if (e.content.state == content_state::stored) {
     explain_stored(e);
+  } else if (has_holes(e.content)) {
+    e.next = "The content cannot be packed, because blocks are missing or damaged. Add it again if you still have it.";
   } else if (e.content.state == content_state::in_bucket) {
     WEIR_CHECK(explain_bucket(state, e, now));
-    if (has_holes(e.content)) {
-      e.next =
-          "The content cannot be packed, because blocks are missing or damaged. Add it again if you still have it.";
-      e.next_at = no_epoch;
-    }
   } else if (e.content.state == content_state::removed) {
     e.sentences.push_back("The content was removed by its owner.");
   }
@@ -312,9 +316,9 @@ result<explanation> explain(const records::reader& state, const content_id& id, 
                  : "";
     e.next_at = no_epoch;
   }
-  if (e.safe) {
+  if (has_all_copies(e.content) && e.verdict != data_verdict::lost) {
     e.sentences.insert(e.sentences.begin(),
-                       e.content.at_risk
+                       !e.safe
                            ? "All required copies are active and final, but not all are independent and retrievable."
                            : "All required copies are active and final.");
     e.next = "The deals are monitored, and renewed before they expire.";
@@ -327,6 +331,9 @@ result<explanation> explain(const records::reader& state, const content_id& id, 
     e.next = "The content will be put in a bucket.";
     WEIR_CHECK(explain_bucket(state, e, now));
   }
+  if (assessed.problem.any() && e.verdict != data_verdict::lost
+      && std::ranges::find(e.sentences, assessed.problem.message) == e.sentences.end())
+    e.sentences.push_back(assessed.problem.message);
   WEIR_CHECK(explain_config(state, e));
   if (!core && !e.next.empty() && e.content.state != content_state::failed) {
     e.next =

@@ -2,8 +2,7 @@
 // Why is a content not yet safe, what happens next and when: in sentences,
 // from one state of the records. A pure function of a reader; the HTTP API
 // and `weir explain` show what it gives.
-#include "messages/types/records.hpp"
-#include "storage/records/reader.hpp"
+#include "actors/content/verdict.hpp"
 
 #include <string>
 #include <vector>
@@ -18,7 +17,8 @@ struct piece_explanation {
 
 struct explanation {
   weir::content content;
-  bool safe = false;                  ///< every promised copy is active and final
+  data_verdict verdict = data_verdict::in_progress;
+  bool safe = false;                  ///< whether the verdict is `safe`
   std::vector<std::string> sentences; ///< how it stands
   std::string next;                   ///< what happens next
   epoch next_at = no_epoch;           ///< at the latest, if that is known

@@ -25,10 +25,20 @@ result<std::vector<std::string>> bucket_ids(client& node, const std::string& nam
 
 /// The state, with a note if the data is lost or at risk.
 std::string state_text(const json::value& content) {
-  const auto& state = content["state"].text;
-  if (content["lost"].boolean() && !content["local"].boolean() && state != "removed")
-    return state + " (lost)";
-  return content["atRisk"].boolean() && state == "active" ? state + " (at risk)" : state;
+  const auto& verdict = content["verdict"].text;
+  return content["state"].text + (verdict == "lost" ? " (lost)" : verdict == "at-risk" ? " (at risk)" : "");
+}
+
+/// Completes the sentence "NAME is ...".
+std::string verdict_phrase(const json::value& explanation, const json::value& content) {
+  const auto& verdict = explanation["verdict"].text;
+  if (verdict == "lost" || verdict == "at-risk")
+    return verdict == "lost" ? "lost." : "at risk.";
+  if (explanation["safe"].boolean())
+    return "safe.";
+  if (verdict == "unprotected")
+    return content["copies"].u64() == 0 ? "no longer protected by deals." : "not protected by deals.";
+  return "not yet safe.";
 }
 
 result<int> ls_folder(context& c) {
@@ -95,6 +105,7 @@ void show_deals(context& c, const json::value& content) {
 
 void show_status(context& c, const json::value& content) {
   c.line(content["cid"].text + "  " + content["name"].text);
+  c.line("  verdict  " + content["verdict"].text);
   c.line("  state    " + state_text(content) + ", " + copies_text(content));
   c.line(fill("  size     {size:size}, ", content) + (content["local"].boolean() ? "stored locally" : "offloaded"));
   if (!content["bucket"].text.empty())
@@ -169,13 +180,7 @@ result<int> explain(context& c) {
       c.object(e);
       continue;
     }
-    bool safe = e["safe"].boolean(), let_go = content["copies"].u64() == 0;
-    c.line(content["name"].text + " (" + content["cid"].text + ") is "
-           + (content["lost"].boolean() && !content["local"].boolean() && !let_go ? "lost."
-              : safe && content["atRisk"].boolean()                               ? "at risk."
-              : safe                                                              ? "safe."
-              : let_go                                                            ? "no longer protected by deals."
-                                                                                  : "not yet safe."));
+    c.line(content["name"].text + " (" + content["cid"].text + ") is " + verdict_phrase(e, content));
     for (const auto& sentence : e["sentences"].items)
       c.line("  " + sentence.text);
     for (const auto& r : e["rejections"].items)

@@ -34,6 +34,7 @@ void content_with_deals::describe(schema::builder& f) {
   f.record<content>(*this);
   f("deals", deals);
   f("pieces", pieces);
+  schema::describe_verdict(f, verdict);
 }
 
 result<content> find_content(const caller& who, const records::reader& r, const std::string& id) {
@@ -67,7 +68,10 @@ result<const std::vector<deal_brief>*> deal_lookup::of_piece(const cid& piece) {
 }
 
 result<content_with_deals> deal_lookup::join(content c) {
+  WEIR_TRY(auto assessed, assess(records_, c));
   content_with_deals joined{std::move(c)};
+  joined.verdict = assessed.verdict;
+  joined.problem = std::move(assessed.problem);
   auto add_piece = [&](const stored<placement>& p) {
     if (std::ranges::find(joined.pieces, p.value.piece) == joined.pieces.end())
       joined.pieces.push_back(p.value.piece);

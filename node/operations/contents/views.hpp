@@ -1,6 +1,7 @@
 #pragma once
 // Contents together with their pieces and deals, as far as the caller may see them.
 #include "node/operations/core/pages.hpp"
+#include "node/operations/summary/verdict_fields.hpp"
 #include "storage/records/belongings.hpp"
 
 #include <map>
@@ -16,6 +17,7 @@ struct deal_brief : deal {
 struct content_with_deals : content {
   std::vector<deal_brief> deals;
   std::vector<weir::cid> pieces;
+  data_verdict verdict = data_verdict::in_progress;
   void describe(schema::builder& f);
 };
 

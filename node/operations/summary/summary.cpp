@@ -27,7 +27,8 @@ void attention_item::describe(schema::builder& f) {
 void summary_view::describe(schema::builder& f) {
   f.named("Summary");
   f("contents", contents);
-  f("safe", safe, "Contents whose deals are all active.");
+  schema::describe_verdict(f, verdict);
+  f("safe", safe, "Contents whose deals are all active and sound.");
   f("onTheirWay", in_progress, "Contents whose deals are being made or replaced.");
   f("none", unprotected, "All other contents.");
   f.group("health", [&](schema::builder& g) {

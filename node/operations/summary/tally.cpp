@@ -1,6 +1,5 @@
 #include "node/operations/summary/tally.hpp"
 
-#include "actors/content/holes.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/records/codec.hpp"
 #include "storage/records/tables.hpp"
@@ -17,9 +16,8 @@ std::size_t index(content_state s) {
   return static_cast<std::size_t>(s);
 }
 
-/// The rollup flags packed contents. Before packing, and after a failure, the record itself says so.
 bool is_lost(const content& c) {
-  return has_holes(c) || (!c.local && (c.lost || c.state == content_state::failed));
+  return verdict_of(c) == data_verdict::lost;
 }
 
 /// What a person would do about it.
@@ -127,13 +125,11 @@ void tally::mutate(const mutation& m) {
 }
 
 content_health tally::content_entry::health() const {
-  if (lost)
-    return content_health::lost;
-  if (!promised || staged || state == content_state::failed || stands == upkeep::standing::unmade)
-    return content_health::unprotected;
-  if (state == content_state::degraded || at_risk || stands == upkeep::standing::fewer)
-    return content_health::under_replicated;
-  return state == content_state::active ? content_health::replicated : content_health::in_progress;
+  using enum content_health;
+  constexpr std::array by_verdict{replicated, in_progress, unprotected, under_replicated, lost};
+  const bool has_copies = stands == upkeep::standing::fewer;
+  const bool stopped = has_copies || stands == upkeep::standing::unmade;
+  return by_verdict.at(static_cast<std::size_t>(stopped ? when_stopped(verdict, has_copies) : verdict));
 }
 
 void tally::count(const content_entry& e, std::int64_t sign) {
@@ -148,7 +144,8 @@ void tally::count(const content_entry& e, std::int64_t sign) {
     total.count += static_cast<std::uint64_t>(sign);
     total.bytes += static_cast<std::uint64_t>(sign) * e.size;
   }
-  if (!e.promised || e.lost || e.stands == upkeep::standing::none || e.stands == upkeep::standing::unmade)
+  if (!e.promised || e.verdict == data_verdict::lost || e.stands == upkeep::standing::none
+      || e.stands == upkeep::standing::unmade)
     add(let_go_);
   if (e.stands != upkeep::standing::kept && e.state == content_state::degraded)
     unrepaired_[e.owner.value] += static_cast<std::uint64_t>(sign);
@@ -156,9 +153,8 @@ void tally::count(const content_entry& e, std::int64_t sign) {
 }
 
 tally::counted_content tally::counted(const content& c) {
-  counted_content made{{c.owner, c.state, c.size, c.local ? c.blocks : 0, c.copies != 0, upkeep::standing::kept,
-                        is_lost(c), c.at_risk, c.use == content_use::stage},
-                       {}};
+  counted_content made{
+      {c.owner, c.state, c.size, c.local ? c.blocks : 0, c.copies != 0, upkeep::standing::kept, verdict_of(c)}, {}};
   if (c.problem.any())
     made.issue = {
         "content",

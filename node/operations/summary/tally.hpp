@@ -6,11 +6,10 @@
 // Only the contents of FFS are kept in memory. When another content changes, what it was before comes from a bounded
 // cache or from the history of the records. A large store starts from a checkpoint instead of a pass over its contents.
 //
-// A content is *safe* when all its promised deals are active, *on its way*
-// while it is in a piece whose deals are being made or replaced, and *none*
-// before that, when it failed, when nothing is promised of it any more, or when
-// no copy is there and nobody makes one, or when it is lost. `health` divides the
-// same contents more finely (content_health).
+// `health` counts the contents by their verdict (actors/content/verdict.hpp). The older totals divide the same
+// contents: *safe* has those whose verdict is safe, *on their way* those in a piece whose deals are being made or
+// replaced, and *none* all others.
+#include "actors/content/verdict.hpp"
 #include "messages/types/records.hpp"
 #include "messages/types/transaction.hpp"
 #include "node/operations/core/access.hpp"
@@ -89,9 +88,7 @@ private:
     std::uint64_t local_blocks = 0;
     bool promised = true;
     upkeep::standing stands = upkeep::standing::kept;
-    bool lost = false;
-    bool at_risk = false;
-    bool staged = false;
+    data_verdict verdict = data_verdict::in_progress; ///< of the record alone
 
     content_health health() const;
   };

@@ -35,6 +35,15 @@ summary_view tally::summary(const caller& who) const {
     view.unprotected.add(released[i]);
     view.contents.add(all[i]);
   }
+  const auto of = [&view](content_health part) { return view.health.at(static_cast<std::size_t>(part)); };
+  const auto sound = of(content_health::replicated); // the other active contents are at risk
+  view.in_progress.add({view.safe.count - sound.count, view.safe.bytes - sound.bytes});
+  view.safe = sound;
+  view.verdict = of(content_health::lost).count > 0               ? data_verdict::lost
+                 : of(content_health::under_replicated).count > 0 ? data_verdict::at_risk
+                 : of(content_health::unprotected).count > 0      ? data_verdict::unprotected
+                 : of(content_health::in_progress).count > 0      ? data_verdict::in_progress
+                                                                  : data_verdict::safe;
   troubles_.report(view, who);
   for (const auto& [owner, count] : unrepaired_)
     view.unrepaired += who.sees(owner_id{owner}) ? count : 0;

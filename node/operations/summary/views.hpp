@@ -1,7 +1,7 @@
 #pragma once
 // The responses of GET /summary and GET /flow.
-#include "node/operations/schema/records.hpp"
 #include "node/operations/summary/troubles.hpp"
+#include "node/operations/summary/verdict_fields.hpp"
 
 #include <array>
 #include <deque>
@@ -32,6 +32,7 @@ struct summary_view {
   std::uint64_t open_buckets = 0, ready_buckets = 0, complete_buckets = 0;
   schema::map<std::uint64_t> deals;
   revision at;
+  data_verdict verdict = data_verdict::safe; ///< the worst of all contents
   void describe(schema::builder& f);
 };
 

@@ -1,0 +1,185 @@
+#include "actors/content/verdict.hpp"
+
+#include "actors/content/holes.hpp"
+#include "actors/deals/deal_records.hpp"
+#include "actors/deals/rollup_rules.hpp"
+#include "actors/pieces/old_place.hpp"
+#include "actors/replication/replications.hpp"
+
+#include <array>
+
+namespace weir {
+
+namespace {
+
+bool has_pending_job(const ffs::cid_entry& entry) {
+  return !entry.queued.value.empty() || !entry.running.value.empty();
+}
+
+/// Returns the reason why the last selection of providers for a content with its own terms fell short.
+result<problem> selection_problem(const records::reader& state, const content& c) {
+  WEIR_TRY(const auto last, state.find<content_selection>(c.id));
+  const bool applies = last && last->value.round == c.terms.round && last->value.problem.code != errc::overloaded;
+  return applies ? last->value.problem : problem{};
+}
+
+/// Detects a content of an FFS instance that lacks deals which no job will make.
+status detect_stopped_config(const records::reader& state, const content& c, assessment& found) {
+  WEIR_TRY(const auto entry, state.find<ffs::cid_entry>({ffs::instance_of(c.owner), c.cid}));
+  if (!entry || entry->value.cold.content != c.id || has_pending_job(entry->value) || entry->value.due() != no_epoch
+      || c.terms.open || c.state < content_state::packed || c.state == content_state::active)
+    return {};
+  WEIR_TRY(const auto places, places_of(state, c.id));
+  bool has_copies = true;
+  for (const auto& part : places.readable()) {
+    WEIR_TRY(const auto deals, deals_of_piece(state, part.piece));
+    const auto counted = tally(deals_for(c.id, deals));
+    if (counted.good > counted.activated)
+      return {};
+    has_copies = has_copies && counted.activated > 0;
+  }
+  found.verdict = when_stopped(found.verdict, has_copies);
+  if (!found.problem.any())
+    found.problem = {errc::precondition, "Copies are missing, and no job is making them. Push the config again."};
+  return {};
+}
+
+/// Adds the contents of the CARs. With `replicating`, a CAR that has no deal terms yet is about to get them.
+status assess_cars(const records::reader& state, const std::vector<datasets::replica>& cars, bool replicating,
+                   assessment& found) {
+  for (const auto& car : cars) {
+    WEIR_TRY(const auto c, state.get<content>(car.place.content));
+    WEIR_TRY(const auto part, assess(state, c.value));
+    const bool is_new = replicating && c.value.copies == 0 && c.value.state != content_state::removed;
+    found.add(is_new ? assessment{data_verdict::in_progress} : part);
+  }
+  return {};
+}
+
+/// Adds the files that are in no CAR yet, and the index that is still to be written.
+assessment assess_preparation(const dataset& set, bool has_copies) {
+  if (set.state == dataset_state::completed)
+    return {};
+  if (set.state == dataset_state::active)
+    return {data_verdict::in_progress, set.problem};
+  const problem paused{errc::precondition, "The preparation is paused. Resume it with `weir prep resume`."};
+  return {when_stopped(data_verdict::in_progress, has_copies), set.problem.any() ? set.problem : paused};
+}
+
+} // namespace
+
+const char* to_string(data_verdict verdict) {
+  constexpr std::array names{"safe", "in-progress", "unprotected", "at-risk", "lost"};
+  return names.at(static_cast<std::size_t>(verdict));
+}
+
+data_verdict verdict_of(const content& c) {
+  using enum content_state;
+  if (c.state == removed)
+    return data_verdict::unprotected;
+  // The rollup flags packed contents. Before packing, and after a failure, the other fields show the loss.
+  if (has_holes(c) || (!c.local && (c.lost || c.state == failed)))
+    return data_verdict::lost;
+  if (c.copies == 0 || c.use == content_use::stage || c.state == failed)
+    return data_verdict::unprotected;
+  if (c.state == degraded || c.at_risk)
+    return data_verdict::at_risk;
+  return c.state == active ? data_verdict::safe : data_verdict::in_progress;
+}
+
+data_verdict when_stopped(data_verdict verdict, bool has_copies) {
+  if (verdict != data_verdict::in_progress)
+    return verdict;
+  return has_copies ? data_verdict::at_risk : data_verdict::unprotected;
+}
+
+void assessment::add(const assessment& part) {
+  if (part.problem.any() && (!problem.any() || part.verdict > verdict))
+    problem = part.problem;
+  verdict = std::max(verdict, part.verdict);
+}
+
+result<assessment> assess(const records::reader& state, const content& c) {
+  assessment found{verdict_of(c), c.problem};
+  if (found.verdict == data_verdict::lost && !found.problem.any())
+    found.problem = {errc::not_found, "Neither this node nor a provider has a copy. Add the content again."};
+  const bool lacks_copies = found.verdict == data_verdict::in_progress || found.verdict == data_verdict::at_risk;
+  if (!c.terms.own || !lacks_copies || c.state == content_state::active)
+    return found;
+  if (!found.problem.any()) {
+    WEIR_TRY(found.problem, selection_problem(state, c));
+  }
+  WEIR_CHECK(detect_stopped_config(state, c, found));
+  return found;
+}
+
+result<assessment> assess(const records::reader& state, const collection& c) {
+  assessment found;
+  status outcome;
+  const auto add = [&](const content_id& id) -> status {
+    WEIR_TRY(const auto record, state.get<content>(id));
+    WEIR_TRY(const auto part, assess(state, record.value));
+    found.add(part);
+    return {};
+  };
+  const auto visit = [&](const records::stored<collection_entry>& entry) {
+    outcome = add(entry.value.content);
+    return outcome.ok() && found.verdict != data_verdict::lost;
+  };
+  WEIR_CHECK(state.each<collection_entry>(visit, {records::encode_prefix(c.id), {}}));
+  if (!outcome)
+    return outcome.error();
+  return found;
+}
+
+result<assessment> assess(const records::reader& state, const dataset& set) {
+  const auto replicated = datasets::find_replication(state, set.id);
+  if (replicated)
+    return assess(state, replicated->value);
+  if (replicated.error().code != errc::not_found)
+    return replicated.error();
+  assessment found{data_verdict::unprotected, set.problem};
+  WEIR_TRY(const auto cars, datasets::dataset_replicas(state, set));
+  WEIR_CHECK(assess_cars(state, cars, false, found));
+  return found;
+}
+
+result<assessment> assess(const records::reader& state, const replication& r) {
+  const bool running = r.state == replication_state::active || r.state == replication_state::completed;
+  const bool has_copies = r.active_deals > 0;
+  assessment found{r.state == replication_state::completed ? data_verdict::safe : data_verdict::in_progress, r.problem};
+  WEIR_TRY(const auto cars, datasets::replicas_of(state, r));
+  WEIR_CHECK(assess_cars(state, cars, running, found));
+  WEIR_TRY(const auto set, state.find<dataset>(r.dataset));
+  if (set)
+    found.add(assess_preparation(set->value, has_copies));
+  if (running)
+    return found;
+  // A paused replication whose CARs all have their copies lacks nothing.
+  if (r.state == replication_state::paused && r.total > 0 && r.completed == r.total) {
+    auto finished = r;
+    finished.state = replication_state::completed;
+    return assess(state, finished);
+  }
+  found.verdict = when_stopped(found.verdict, has_copies);
+  if (!found.problem.any() && r.state == replication_state::paused)
+    found.problem = {errc::precondition, "The replication is paused. Resume it with `weir rep resume`."};
+  return found;
+}
+
+result<assessment> assess(const records::reader& state, const ffs::cid_entry& entry) {
+  assessment found{data_verdict::unprotected};
+  WEIR_TRY(const auto cold, state.find<content>(entry.cold.content));
+  if (cold) {
+    WEIR_TRY(found, assess(state, cold->value));
+  }
+  if (found.verdict != data_verdict::unprotected || !entry.config.cold.enabled)
+    return found;
+  if (has_pending_job(entry))
+    return assessment{data_verdict::in_progress};
+  if (!found.problem.any())
+    found.problem = {errc::precondition, "No provider has a copy, and no job is making one. Push the config again."};
+  return found;
+}
+
+} // namespace weir
