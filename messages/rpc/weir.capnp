@@ -189,11 +189,12 @@ interface ByteSink {
 }
 
 struct Explanation {
-  safe @0 :Bool;                  # every promised copy is active and final
+  safe @0 :Bool;                  # every promised copy is active, final and sound
   sentences @1 :List(Text);
   next @2 :Text;
   nextAt @3 :Int64;               # epoch at the latest; -1: not known
   rejections @4 :List(Rejection);
+  verdict @5 :Text;               # as in Content
 }
 
 # ------------------------------------------------------------------- watching
@@ -942,6 +943,7 @@ struct Content {
   providers @22 :List(Text); # only these may store it; empty: any provider
   excludeProviders @23 :List(Text);
   allowPadding @24 :Bool;
+  verdict @25 :Text; # safe, in-progress, unprotected, at-risk or lost
 }
 
 enum BucketState {

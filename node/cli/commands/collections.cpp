@@ -54,6 +54,7 @@ std::vector<command> collection_commands() {
                   as_table({{"NAME", "{name}"},
                             {"FILES", "{entries}"},
                             {"SIZE", "{size:size}"},
+                            {"VERDICT", "{verdict}"},
                             {"ID", "{id}"},
                             {"COMMITTED", "{cid}"}})),
       api_command("collection show COLLECTION", "collections.get", "photos"),

@@ -45,6 +45,7 @@ void print_cid_summary(context& c, const json::value& e) {
   const auto &wanted = e["config"], &cold = wanted["cold"];
   auto desired = [&](const char* part) { return wanted[part]["enabled"].boolean() ? "" : " (disabled in the config)"; };
   c.line(e["cid"].text);
+  c.line(fill("  verdict  {verdict}", e));
   c.line("  hot      " + fill(e["hot"]["enabled"].boolean() ? "{size:size} in layer {layer}" : "not stored", e["hot"])
          + desired("hot"));
   c.line("  cold     " + counted(active_deals(e), "active deal")
@@ -144,10 +145,12 @@ std::vector<command> ffs_cid_commands() {
         exclude_option,
         ignore_file_option}},
       api_command("ffs stage-cid CID", "ffs.cids.stage", "CID --timeout 60", as_line("{cid}")),
-      api_command(
-          "ffs cids", "ffs.cids.list prefix=q", "",
-          as_table(
-              {{"CID", "{cid}"}, {"HOT", "{hot.enabled:yesno}"}, {"COLD", "{cold.enabled:yesno}"}, {"JOB", open_job}})),
+      api_command("ffs cids", "ffs.cids.list prefix=q", "",
+                  as_table({{"CID", "{cid}"},
+                            {"HOT", "{hot.enabled:yesno}"},
+                            {"COLD", "{cold.enabled:yesno}"},
+                            {"VERDICT", "{verdict}"},
+                            {"JOB", open_job}})),
       api_command("ffs cid CID", "ffs.cids.get", "photos", with_printer(print_cid_summary),
                   {{"verbose", "", "show every field of the record", false, {}, not_sent}}),
       {"ffs get CID[/PATH] [FILE]",

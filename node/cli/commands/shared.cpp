@@ -106,8 +106,8 @@ std::string copies_text(const json::value& content) {
 result<std::string> status_object(client& node, const json::value& content) {
   json::writer w;
   w.begin_object();
-  for (auto name :
-       {"id", "cid", "name", "size", "state", "copies", "local", "bucket", "problem", "created", "lost", "atRisk"})
+  for (auto name : {"id", "cid", "name", "size", "state", "copies", "local", "bucket", "problem", "created", "lost",
+                    "atRisk", "verdict"})
     w.key(name).raw(content[name].dump());
   const auto& pieces = content["pieces"].items;
   w.member("piece", pieces.empty() ? std::string{} : pieces[0].text);

@@ -31,6 +31,8 @@ void print_status(context& c, const json::value& set) {
   c.line(fill("{name}  {id}", set));
   c.line(fill("source   {path}", set));
   c.line("state    " + step_of(set));
+  if (set.has("verdict"))
+    c.line(fill("verdict  {verdict}", set));
   if (set["problem"]["code"].text != "none")
     c.line(fill("problem  {problem.message}", set));
   c.line(fill("files    {files}, {bytes:size}", set));
@@ -151,6 +153,7 @@ std::vector<command> preparation_commands() {
                       as_table({{"ID", "{id}"},
                                 {"NAME", "{name}"},
                                 {"STATE", prep::step_of},
+                                {"VERDICT", "{verdict}"},
                                 {"CARS", prep::cars_of},
                                 {"FILES", "{files}"},
                                 {"SIZE", "{bytes:size}"}})),

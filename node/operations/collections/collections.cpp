@@ -3,6 +3,7 @@
 
 #include "actors/content/pins.hpp"
 #include "node/operations/collections/objects.hpp"
+#include "node/operations/summary/assessed_collections.hpp"
 
 namespace weir::api {
 
@@ -68,11 +69,6 @@ result<page<collection_view>> list(const context& c, const list_request& q) {
   WEIR_CHECK(scan_page<collection_name>(*r, range, q.limit, found, take,
                                         [](const collection_name& row) { return row.suffix + "/" + row.name; }));
   return found;
-}
-
-result<collection_view> get(const context& c, const collection_request& q) {
-  WEIR_TRY(auto found, find_collection(c.who, *c.newest(), q.id));
-  return collection_view{std::move(found)};
 }
 
 struct change_request : collection_request {
@@ -178,8 +174,9 @@ status commit(const context& c, const collection_request& q, const reply<collect
 operations table() {
   return {
       define<create>("collections.create", "POST /collections", allow::writer, "Create a collection.", {.status = 201}),
-      define<list>("collections.list", "GET /collections", allow::reader, "List your collections."),
-      define<get>("collections.get", "GET /collections/{id}", allow::reader, "Show a collection."),
+      define<list_assessed_collections>("collections.list", "GET /collections", allow::reader,
+                                        "List your collections."),
+      define<get_assessed_collection>("collections.get", "GET /collections/{id}", allow::reader, "Show a collection."),
       define<change>("collections.change", "PATCH /collections/{id}", allow::writer,
                      "Rename a collection or change its description."),
       define<remove>("collections.remove", "DELETE /collections/{id}", allow::writer, "Remove a collection."),

@@ -28,6 +28,7 @@ struct collection_view : collection {
 struct collection_entry_view : collection_entry {
   std::string type;                  ///< "file", or "folder" for a group of paths in a listing
   schema::map<std::string> metadata; ///< `headers`, as JSON has them
+  std::string verdict{};             ///< set when files are listed or shown
 
   static collection_entry_view of(const collection_entry& entry);
   void describe(schema::builder& f);

@@ -1,5 +1,6 @@
 // The entries of a collection: list, link, move, copy and remove.
 #include "node/operations/collections/collections.hpp"
+#include "node/operations/summary/assessed_collections.hpp"
 #include "storage/records/transaction_batch.hpp"
 
 #include <algorithm>
@@ -24,6 +25,7 @@ void collection_entry_view::describe(schema::builder& f) {
   f("modified", modified);
   f("ownsContent", owns_content, "Removing the entry removes the content, unless another entry has it.");
   f("metadata", metadata);
+  f("verdict", verdict, "The verdict of the file's content.").omit_empty();
 }
 
 void entry_request::describe(schema::builder& f) {
@@ -109,7 +111,9 @@ result<page<collection_entry_view>> read_entries(const context& c, const list_re
   WEIR_TRY(const auto found,
            collections::list(*r, parent.id, {as_folder(q.path), q.recursive ? "" : "/", q.after, q.limit, q.search}));
   page<collection_entry_view> out{{}, found.next, r->at()};
-  std::ranges::transform(found.entries, std::back_inserter(out.items), collection_entry_view::of);
+  for (const auto& entry : found.entries) {
+    WEIR_TRY(out.items.emplace_back(), assessed_entry(*r, entry));
+  }
   for (const auto& folder : found.folders) {
     auto& item = out.items.emplace_back();
     item.path = folder;
@@ -127,7 +131,7 @@ result<collection_entry_view> get(const context& c, const entry_request& q) {
   const auto r = c.newest();
   WEIR_TRY(const auto parent, find_collection(c.who, *r, q.id));
   WEIR_TRY(const auto entry, collections::get_entry(*r, parent.id, q.path));
-  return collection_entry_view::of(entry.value);
+  return assessed_entry(*r, entry.value);
 }
 
 struct link_request : entry_request {

@@ -35,7 +35,8 @@ struct explanation_view : explanation {
     f.named("Explanation");
     f("id", content.id);
     f("state", content.state);
-    f("safe", safe, "Every copy is active and final.");
+    f("safe", safe, "Every copy is active, final and sound.");
+    schema::describe_verdict(f, verdict);
     f("sentences", sentences);
     f("next", step);
     f("rejections", rejections, "Why providers were not selected.");

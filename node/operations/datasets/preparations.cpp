@@ -9,6 +9,7 @@
 #include "node/config/singularity.hpp"
 #include "node/operations/core/pages.hpp"
 #include "node/operations/datasets/sources.hpp"
+#include "node/operations/summary/assessed_datasets.hpp"
 
 #include <algorithm>
 
@@ -84,12 +85,12 @@ struct index_car_view : datasets::replica {
   }
 };
 
-struct dataset_details : dataset {
+struct dataset_details : assessed_dataset {
   dataset_publication publication;
   std::vector<index_car_view> index_cars;
 
   void describe(schema::builder& f) {
-    schema::describe(f, static_cast<dataset&>(*this));
+    assessed_dataset::describe(f);
     f.named("DatasetDetails");
     f("noStore", publication.no_store);
     f("ipns", publication.ipns_name, "The IPNS name of a public data set's index.").omit_empty();
@@ -103,11 +104,12 @@ struct list_request : page_request {
   void describe(schema::builder& f) { page_request::describe(f, false); }
 };
 
-result<page<dataset>> list(const context& c, const list_request& q) {
-  page<dataset> found;
-  const auto take = [&](const dataset& set) {
-    if (c.who.sees(set.owner) && set.state != dataset_state::removed)
-      found.items.push_back(set);
+result<page<assessed_dataset>> list(const context& c, const list_request& q) {
+  page<assessed_dataset> found;
+  const auto take = [&](const dataset& set) -> status {
+    if (c.who.sees(set.owner) && set.state != dataset_state::removed) {
+      WEIR_TRY(found.items.emplace_back(), assessed_dataset::of(*c.newest(), set.id));
+    }
     return status{};
   };
   WEIR_CHECK(scan_page<dataset>(*c.newest(), range_after(q.after), q.limit, found, take,
@@ -120,7 +122,8 @@ result<dataset_details> get(const context& c, const dataset_request& q) {
   WEIR_TRY(const auto set, visible_dataset(c.who, *state, q.id));
   WEIR_TRY(const auto publication, state->find<dataset_publication>(set.id));
   WEIR_TRY(const auto cars, datasets::index_replicas(*state, set));
-  dataset_details found{set, publication ? publication->value : dataset_publication{}, {}};
+  WEIR_TRY(const auto assessed, assessed_dataset::of(*state, set.id));
+  dataset_details found{assessed, publication ? publication->value : dataset_publication{}, {}};
   for (const auto& car : cars)
     found.index_cars.push_back({car});
   return found;

@@ -66,10 +66,12 @@ struct list_request : page_request {
 
 struct cid_with_deals : ffs::cid_entry {
   std::vector<deal_brief> deals;
+  assessment safety{};
   void describe(schema::builder& f) {
     f.named("CidWithDeals");
     f.record<ffs::cid_entry>(*this);
     f("deals", deals);
+    schema::describe_assessment(f, safety);
   }
 };
 
@@ -86,7 +88,8 @@ result<page<cid_with_deals>> list(const context& c, const list_request& q) {
     if (ffs::is_disowned(e) || (!q.prefix.empty() && !e.cid.text().starts_with(q.prefix)))
       return {};
     WEIR_TRY(auto deals, q.brief ? std::vector<deal_brief>{} : lookup.of_content(e.cold.content));
-    found.items.push_back({std::move(e), std::move(deals)});
+    WEIR_TRY(auto safety, assess(*r, e));
+    found.items.push_back({std::move(e), std::move(deals), std::move(safety)});
     return {};
   };
   WEIR_CHECK(scan_page<ffs::cid_entry>(*r, range, q.limit, found, take, [](auto& e) { return e.cid.text(); }));
@@ -97,12 +100,14 @@ struct cid_with_proposals : ffs::cid_entry {
   std::vector<deal> proposals;
   std::vector<selection> selections;
   bool unverified = false;
+  assessment safety{};
   void describe(schema::builder& f) {
     f.named("CidWithProposals");
     f.record<ffs::cid_entry>(*this);
     f("proposals", proposals);
     f("selections", selections, "Which providers were selected, and why the others were not.");
     f("unverified", unverified, "The CID was imported by a deal's label, and the piece has not been read.");
+    schema::describe_assessment(f, safety);
   }
 };
 
@@ -112,10 +117,12 @@ result<cid_with_proposals> get(const context& c, const cid_request& q) {
   WEIR_TRY(const auto deals, deal_lookup{*r}.of_content(entry.cold.content));
   WEIR_TRY(auto selected, r->find<content_selection>(entry.cold.content));
   WEIR_TRY(const auto cold, r->find<content>(entry.cold.content));
+  WEIR_TRY(auto safety, assess(*r, entry));
   return cid_with_proposals{std::move(entry),
                             {deals.begin(), deals.end()},
                             selected ? std::move(selected->value.made) : std::vector<selection>{},
-                            cold && cold->value.unverified};
+                            cold && cold->value.unverified,
+                            std::move(safety)};
 }
 
 struct job_reference : ffs::push_answer {

@@ -1,5 +1,6 @@
 #include "node/operations/schema/records.hpp"
 
+#include "node/operations/summary/verdict_fields.hpp"
 #include "storage/records/codec.hpp"
 
 namespace weir::schema {
@@ -29,7 +30,10 @@ type record_type(std::string_view name) {
   type made{.is = type::kind::object, .name = name};
   made.create = []() -> std::shared_ptr<void> { return std::make_shared<Record>(); };
   Record example{};
-  builder{made, &example}.record(example);
+  builder fields{made, &example};
+  fields.record(example);
+  if constexpr (std::is_same_v<Record, content>)
+    describe_verdict(fields, example);
   for (auto& f : made.fields)
     f.in(unit_of<Record>(f));
   return made;

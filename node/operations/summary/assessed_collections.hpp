@@ -1,0 +1,20 @@
+#pragma once
+// Collections with their verdicts. A verdict reads every entry of its collection, so these run in the background.
+#include "node/operations/collections/collections.hpp"
+#include "node/operations/summary/verdict_fields.hpp"
+
+namespace weir::api {
+
+struct assessed_collection : collection_view {
+  assessment safety{};
+  void describe(schema::builder& f);
+};
+
+status get_assessed_collection(const context& c, const collection_request& q, const reply<assessed_collection>& done);
+status list_assessed_collections(const context& c, const collection_ops::list_request& q,
+                                 const reply<page<assessed_collection>>& done);
+
+/// Returns the view of a file with the verdict of its content.
+result<collection_entry_view> assessed_entry(const records::reader& state, const collection_entry& entry);
+
+} // namespace weir::api
