@@ -95,6 +95,9 @@ enum class table_id : std::uint8_t {
   auction_jobs = 95,
   dataset_publications = 96,
   exported_cars = 97,
+  user_budgets = 125,
+  deal_charges = 126,
+  replication_limits = 127,
 };
 
 /// Puts `value`, or deletes when there is none.

@@ -113,6 +113,9 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::auction_jobs, "auction-jobs"},
     {table_id::dataset_publications, "dataset-publications"},
     {table_id::exported_cars, "exported-cars"},
+    {table_id::user_budgets, "user-budgets"},
+    {table_id::deal_charges, "deal-charges"},
+    {table_id::replication_limits, "replication-limits"},
 });
 
 } // namespace
