@@ -48,7 +48,8 @@ std::vector<promise_key> maker_state::promises_of(const records::reader& state, 
 std::vector<event_kind> maker_state::kinds() {
   using enum event_kind;
   return {piece_built,    piece_approved, content_wanted,      provider_seen,        provider_changed, chain_back,
-          message_landed, wallet_created, replication_changed, replication_progress, metrics_updated};
+          message_landed, wallet_created, replication_changed, replication_progress, metrics_updated,  user_changed,
+          deal_published, deal_rejected,  deal_failed,         deal_slashed,         deal_unhealthy};
 }
 
 void maker_state::hear(const event& e) {
@@ -56,6 +57,8 @@ void maker_state::hear(const event& e) {
     mark(cid_of(e.subject));
   else if (e.kind == event_kind::content_wanted)
     mark_content(content_id{e.subject});
+  else if (to_string(e.kind).starts_with("deal.") || e.kind == event_kind::user_changed)
+    note_budget_event(e);
   else if (to_string(e.kind).starts_with("replication.") || e.kind == event_kind::metrics_updated)
     mark_replicas();
   else
@@ -122,6 +125,9 @@ deal_maker_impl::behavior_type deal_maker(self_of<deal_maker_impl, maker_state> 
   self->link_to(state.leaver);
   state.repacker = spawn_repacker(self->system(), state.d, state.parts.shelf, state.parts.pieces, state.parts.limits);
   self->link_to(state.repacker);
+  state.splitter =
+      budgets::spawn_piece_splitter(self->system(), state.d, state.parts.shelf, state.parts.pieces, state.parts.limits);
+  self->link_to(state.splitter);
   state.start();
   return {
       log_handler(self, state.d, maker_state::kinds(), [self](const event& e) { self->state.hear(e); }),

@@ -1,5 +1,6 @@
 #include "actors/deals/maker/estimate.hpp"
 
+#include "actors/accounts/provider_choices.hpp"
 #include "actors/pieces/by_copies.hpp"
 #include "actors/pieces/piece_room.hpp"
 
@@ -59,6 +60,7 @@ std::vector<piece_batch> batches_for(const std::vector<content_blocks>& contents
 }
 
 struct estimator {
+  const records::reader& state;
   const estimate_settings& settings;
   std::vector<provider> known;
   cost_estimate sum;
@@ -71,7 +73,8 @@ struct estimator {
     sum.padding += batch.count * (unpadded - batch.payload);
     sum.needs_approval |=
         settings.pieces.approve_padding && !padding_allowed && is_mostly_padding(batch.payload, batch.padded_size);
-    auto answer = choose({{}, batch.padded_size, copies, {}, false, terms}, known, settings.limits, settings.now);
+    auto answer = accounts::choose_unsuspended(state, {{}, batch.padded_size, copies, {}, false, terms}, known,
+                                               settings.limits, settings.now);
     const token_amount epochs{static_cast<std::uint64_t>(settings.policy.duration)};
     for (const auto& p : answer.chosen) {
       auto cost = price_per_epoch(p.price, batch.padded_size) * epochs * token_amount{batch.count};
@@ -113,7 +116,7 @@ struct estimator {
 
 result<cost_estimate> estimate_cost(const records::reader& state, const std::vector<content>& contents,
                                     const estimate_settings& settings) {
-  estimator e{settings, {}, {}};
+  estimator e{state, settings, {}, {}};
   WEIR_CHECK(state.each<provider>([&](const stored<provider>& p) { e.known.push_back(p.value); }));
   WEIR_TRY(auto sizer, piece_sizer::load(state, settings.pieces, settings.limits, settings.now));
   for (const auto& group : group_by_providers(contents))

@@ -1,6 +1,5 @@
-// The deal maker's limits on what a piece may cost: its size, the approval of padding, and the budget.
+// The deal maker's limits on what a piece may cost: its size and the approval of padding.
 #include "actors/deals/maker/approval.hpp"
-#include "actors/deals/maker/budget.hpp"
 #include "actors/deals/maker/maker_state.hpp"
 #include "messages/support/log.hpp"
 
@@ -44,33 +43,6 @@ void maker_state::await_approval(const plan_ptr& p) {
     per_epoch = per_epoch + price_per_epoch(p->terms.verified ? to.verified_price : to.price, p->what.padded_size);
   auto duration = static_cast<std::uint64_t>(policy_for(p->terms, policy).duration);
   wait_with(p->key, approval_needed(p->what, p->answer.chosen.size(), per_epoch * token_amount{duration}));
-}
-
-/// Drops the intents that the budget does not cover, the least preferred first, and reserves the price of the others.
-status maker_state::keep_to_budget(plan_in_hand& p) {
-  if (policy.budget.period == 0)
-    return {};
-  WEIR_TRY(auto spent, budget_spent(*d.look(), policy.budget, d.clock->now()));
-  for (const auto& [key, amount] : reserved)
-    spent = spent + amount;
-  token_amount kept, dropped;
-  for (const auto& intent : p.intents)
-    kept = kept + funds_of(intent);
-  while (!p.intents.empty() && !kept.zero() && spent + kept > policy.budget.limit) {
-    kept = kept - funds_of(p.intents.back());
-    dropped = dropped + funds_of(p.intents.back());
-    p.intents.pop_back();
-    p.answer.rejections.push_back({p.answer.chosen.back().id,
-                                   errc::over_budget,
-                                   "A deal with this provider would exceed the node's budget.",
-                                   {},
-                                   {}});
-    p.answer.chosen.pop_back();
-  }
-  if (!dropped.zero())
-    p.over_budget = budget_exceeded(policy.budget, spent + kept, dropped);
-  reserved[p.key] = kept;
-  return {};
 }
 
 /// The plan ends only after the problem is committed, so that it cannot overwrite the outcome of a later plan.

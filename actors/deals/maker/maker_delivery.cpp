@@ -197,6 +197,7 @@ void maker_state::ended(delivery_ptr x, deal_state how, errc code, const std::st
 void maker_state::finished(delivery_ptr x) {
   crash_point("deal.committed");
   deliveries.erase(x->record.uuid);
+  totals.mark_inexact(); // the next plan can come before the event of a rejection
   leave_slot();
   promises.mark({x->record.piece, x->record.content});
   work();

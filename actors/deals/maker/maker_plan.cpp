@@ -116,6 +116,8 @@ void maker_state::ask_selector(plan_ptr p) {
 }
 
 void maker_state::use_selection(const plan_ptr& p) {
+  if (p->answer.chosen.empty())
+    stalled_upkeep.insert(p->key);
   if (p->answer.chosen.empty() && p->replicated)
     wait_with(p->key, lack_of_providers(p->answer, p->plan.wanted, p->copies));
   else if (p->answer.chosen.empty())
@@ -138,8 +140,6 @@ void maker_state::ask_collateral(plan_ptr p) {
 
 /// The intents in full, then the money for all of them at once.
 void maker_state::ask_escrow(plan_ptr p) {
-  token_amount funds;
-  std::vector<deal_uuid> ids;
   auto renew = p->plan.renew;
   for (auto& to : p->answer.chosen) {
     proposal_facts facts{deal_uuid{d.world.uuid()},
@@ -164,10 +164,12 @@ void maker_state::ask_escrow(plan_ptr p) {
     }
     p->intents.push_back(std::move(intent));
   }
-  if (auto kept = keep_to_budget(*p); !kept)
-    return give_up(p->key, kept.error());
-  if (p->intents.empty())
-    return wait_with(p->key, p->over_budget);
+  keep_to_budgets(p);
+}
+
+void maker_state::fund_intents(plan_ptr p) {
+  token_amount funds;
+  std::vector<deal_uuid> ids;
   for (auto& intent : p->intents) {
     funds = funds + funds_of(intent);
     ids.push_back(intent.uuid);
@@ -209,12 +211,17 @@ void maker_state::commit_plan(plan_ptr p, const error& why) {
   for (auto& to : p->answer.chosen)
     chosen.chosen.push_back(to.id);
   auto build = [p, chosen, why](const records::reader& newest) {
-    if (p->key.own.value.empty())
-      return intend_deals(newest, p->what, chosen, p->intents, problem{why.code, why.message});
-    return intend_deals(newest, p->key.own, p->terms.round, chosen, p->intents, why);
+    auto t = p->key.own.value.empty() ? intend_deals(newest, p->what, chosen, p->intents, {why.code, why.message})
+                                      : intend_deals(newest, p->key.own, p->terms.round, chosen, p->intents, why);
+    if (t && !t->empty())
+      for (const auto& charge : p->charges)
+        t->put(charge);
+    return t;
   };
-  d.commits.commit(self, build,
-                   [this, p, why](const status& s) { s ? committed_plan(p, why) : give_up(p->key, s.error()); });
+  d.commits.commit(self, build, [this, p, why](const status& s) {
+    count_spending(*p);
+    s ? committed_plan(p, why) : give_up(p->key, s.error());
+  });
 }
 
 /// Terms of its own are asked for by a job, which says when to look again. Money can take an hour to come: a plan that

@@ -90,6 +90,7 @@ bool maker_state::plan_replica(const plan_ptr& p, bool ready) {
   else
     waiting_replicas.erase(p->key);
   if (p->blocked.code != errc::none) {
+    stalled_upkeep.insert(p->key);
     wait_with(p->key, p->blocked);
     return true;
   }

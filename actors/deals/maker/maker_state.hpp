@@ -5,6 +5,11 @@
 // its deals, chooses providers, checks the money and commits its intents, so
 // that two pieces never count on the same escrow. Deliveries run beside it, a
 // bounded number.
+#include "actors/deals/budget/piece_shares.hpp"
+#include "actors/deals/budget/piece_splitter.hpp"
+#include "actors/deals/budget/running_totals.hpp"
+#include "actors/deals/budget/tables.hpp"
+#include "actors/deals/budget/upkeep.hpp"
 #include "actors/deals/deal_records.hpp"
 #include "actors/deals/maker/deal_maker.hpp"
 #include "actors/deals/maker/payers.hpp"
@@ -53,6 +58,9 @@ struct maker_state {
     std::vector<deal> intents;
     bool awaits_money = false;
     error over_budget{errc::none}; ///< why some of the chosen providers get no intent
+    std::uint32_t upkeep = 0;      ///< how many of the wanted deals are repairs or renewals
+    std::vector<budgets::deal_charge> charges;
+    bool split_tried = false;
     std::optional<stored<replication>> replicated;
     error blocked{errc::none}; ///< why its replication can ask no provider now
   };
@@ -64,6 +72,7 @@ struct maker_state {
   void use_selection(const plan_ptr& p);
   void ask_collateral(plan_ptr p);
   void ask_escrow(plan_ptr p);
+  void fund_intents(plan_ptr p);
   void ask_datacap(plan_ptr p, const token_amount& funds, const std::vector<deal_uuid>& ids);
   void fill_escrow(plan_ptr p, const token_amount& funds, const std::vector<deal_uuid>& ids);
   void commit_plan(plan_ptr p, const error& why);
@@ -82,8 +91,17 @@ struct maker_state {
   // limits on what a piece may cost: maker_cost.cpp
   void consider_repacking(const plan_ptr& p);
   void await_approval(const plan_ptr& p);
-  status keep_to_budget(plan_in_hand& p);
   void wait_with(const promise_key& key, const error& why);
+
+  // budgets: maker_budget.cpp
+  void keep_to_budgets(const plan_ptr& p);
+  status keep_to_node_budget(plan_in_hand& p);
+  result<budgets::owner_set> keep_to_user_budgets(plan_in_hand& p);
+  result<token_amount> upkeep_reserve(const promise_key& except);
+  token_amount reserved_for(const owner_id& account) const;
+  void split_piece(const plan_ptr& p, const budgets::owner_set& exhausted);
+  void count_spending(const plan_in_hand& p);
+  void note_budget_event(const event& e);
 
   // the CARs of replications: maker_replication.cpp
   status load_pool(const records::reader& state, const replication& r);
@@ -135,13 +153,19 @@ struct maker_state {
   deal_maker_parts parts;
   leaver_actor leaver; ///< ends with this one
   repacker_actor repacker;
+  budgets::piece_splitter_actor splitter;
   deal_policy policy;
 
   work_queue<promise_key> promises{256}; ///< so many addresses may wait for their money
   payer_lines<promise_key> payers;
-  bool in_work = false;                         ///< what is done at once comes back here: no recursion
-  std::map<promise_key, epoch> waiting;         ///< what lacks providers, money or the chain: next try
-  std::map<promise_key, token_amount> reserved; ///< budget taken by plans whose intents are not committed yet
+  bool in_work = false;                 ///< what is done at once comes back here: no recursion
+  std::map<promise_key, epoch> waiting; ///< what lacks providers, money or the chain: next try
+  /// The budgets taken by plans whose intents are not committed yet.
+  std::map<promise_key, budgets::owner_amounts> reserved;
+  budgets::running_totals totals;
+  budgets::upkeep_costs upkeep;
+  epoch upkeep_read_at = no_epoch;
+  std::set<promise_key> stalled_upkeep; ///< wait for providers or for a user's budget
   std::multimap<epoch, promise_key> renewals;
   std::set<cid> restoring;
   std::set<promise_key> waiting_replicas; ///< lack deals, and are planned again when a replication changes

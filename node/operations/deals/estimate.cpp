@@ -6,6 +6,7 @@
 #include "actors/pieces/repacker.hpp"
 #include "node/operations/contents/uploads.hpp"
 #include "node/operations/deals/buckets.hpp"
+#include "node/operations/deals/budgets.hpp"
 #include "node/runtime/tree_settings.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
@@ -31,17 +32,6 @@ struct estimate_request {
   }
 };
 
-struct budget_view {
-  token_amount limit, spent, remaining;
-  epoch_delta period = 0;
-  void describe(schema::builder& f) {
-    f("limit", limit);
-    f("period", period);
-    f("spent", spent);
-    f("remaining", remaining);
-  }
-};
-
 struct provider_cost : cost_estimate::share {
   address id;
   void describe(schema::builder& f) {
@@ -61,7 +51,7 @@ struct estimate_view : cost_estimate {
     f.named("Estimate");
     f("size", size);
     f("duration", duration, "Of the deals, in epochs.");
-    f("budget", budget);
+    f("budget", budget, "The node's or the caller's, whichever has less left.");
     f("copies", copies);
     f("pieces", pieces);
     f("paddedSize", padded_size);
@@ -136,10 +126,17 @@ result<estimate_view> compute(const context& c, const estimate_request& q, const
     view.obstacle = view.problem;
   if (const auto& budget = settings.policy.budget; budget.period != 0) {
     WEIR_TRY(const auto spent, budget_spent(*state, budget, settings.now));
-    view.budget = {budget.limit, spent, std::max(budget.limit - spent, token_amount{}), budget.period};
+    view.budget = budget_view::of(budget.limit, budget.period, spent);
     if (!view.obstacle && view.cost > view.budget->remaining)
       view.obstacle = {errc::over_budget, budget_exceeded(budget, spent, view.cost).message};
   }
+  WEIR_TRY(const auto own, user_budget_view(*state, c.who.owner, settings.now));
+  if (own && (!view.budget || own->remaining < view.budget->remaining))
+    view.budget = own;
+  if (own && !view.obstacle && view.cost > own->remaining)
+    view.obstacle = {
+        errc::over_budget,
+        budgets::user_budget_exceeded({c.who.owner, own->limit, own->period}, own->spent, view.cost).message};
   return view;
 }
 

@@ -1,0 +1,217 @@
+// How the deal maker keeps to the node's budget and to those of users.
+#include "actors/deals/budget/user_budgets.hpp"
+#include "actors/deals/maker/budget.hpp"
+#include "actors/deals/maker/maker_state.hpp"
+#include "messages/support/log.hpp"
+
+#include <caf/typed_event_based_actor.hpp>
+
+#include <algorithm>
+
+namespace weir {
+
+namespace {
+
+constexpr std::chrono::minutes split_timeout{24 * 60};
+constexpr epoch_delta upkeep_lifetime = 120;
+
+/// The name of the node's own sum among those of users.
+const owner_id node_account{};
+
+/// Drops the least preferred intents, so that `count` are left. Returns their price.
+token_amount keep_first_intents(maker_state::plan_in_hand& p, std::size_t count, const char* whose) {
+  token_amount dropped;
+  for (; p.intents.size() > count; p.intents.pop_back(), p.answer.chosen.pop_back()) {
+    dropped = dropped + funds_of(p.intents.back());
+    p.answer.rejections.push_back({p.answer.chosen.back().id,
+                                   errc::over_budget,
+                                   std::string{"A deal with this provider would exceed "} + whose + " budget.",
+                                   {},
+                                   {}});
+  }
+  return dropped;
+}
+
+token_amount price_of_intents(const maker_state::plan_in_hand& p) {
+  token_amount sum;
+  for (const auto& intent : p.intents)
+    sum = sum + funds_of(intent);
+  return sum;
+}
+
+} // namespace
+
+token_amount maker_state::reserved_for(const owner_id& account) const {
+  token_amount sum;
+  for (const auto& [key, amounts] : reserved)
+    if (const auto found = amounts.find(account); found != amounts.end())
+      sum = sum + found->second;
+  return sum;
+}
+
+/// What new data must leave free. Copies that wait for something other than the node's budget hold nothing back.
+result<token_amount> maker_state::upkeep_reserve(const promise_key& except) {
+  const auto now = d.clock->now();
+  if (upkeep_read_at == no_epoch || now - upkeep_read_at >= upkeep_lifetime) {
+    WEIR_TRY(upkeep, budgets::expected_upkeep(*d.look(), policy, now));
+    upkeep_read_at = now;
+  }
+  token_amount sum;
+  for (const auto& [of, cost] : upkeep)
+    if (const promise_key key{of.first, of.second}; key != except && !stalled_upkeep.contains(key))
+      sum = sum + cost;
+  return sum;
+}
+
+status maker_state::keep_to_node_budget(plan_in_hand& p) {
+  if (policy.budget.period == 0)
+    return {};
+  const auto state = d.look();
+  const auto now = d.clock->now();
+  if (p.upkeep == 0) {
+    WEIR_TRY(const bool continues, budgets::continues_old_piece(*state, p.key.piece));
+    p.upkeep = continues ? p.plan.wanted : 0;
+  }
+  WEIR_TRY(const auto kept_free, p.upkeep < p.intents.size() ? upkeep_reserve(p.key) : token_amount{});
+  const auto pending = reserved_for(node_account);
+  WEIR_TRY(auto spent, totals.get(node_account.value, policy.budget.limit - pending - kept_free - price_of_intents(p),
+                                  now, [&] { return budget_spent(*state, policy.budget, now); }));
+  spent = spent + pending;
+  for (std::size_t i = 0; i < p.intents.size(); ++i) {
+    const auto price = funds_of(p.intents[i]);
+    const auto others = i < p.upkeep ? token_amount{} : kept_free;
+    if (!price.zero() && spent + others + price > policy.budget.limit) {
+      p.over_budget = budget_exceeded(policy.budget, spent, keep_first_intents(p, i, "the node's"), others);
+      break;
+    }
+    spent = spent + price;
+  }
+  if (p.upkeep > p.intents.size())
+    upkeep_read_at = no_epoch;
+  return {};
+}
+
+/// Sets `p.charges`. Returns the owners who must be set apart so that the others of the piece get their deals.
+result<budgets::owner_set> maker_state::keep_to_user_budgets(plan_in_hand& p) {
+  const auto state = d.look();
+  const auto now = d.clock->now();
+  p.charges.clear();
+  WEIR_TRY(const auto limits, budgets::all_user_budgets(*state));
+  if (limits.empty() || p.intents.empty())
+    return budgets::owner_set{};
+  WEIR_TRY(const auto shares,
+           budgets::piece_shares::load(*state, p.key.piece, p.key.own, p.what.state == piece_state::built));
+  const auto payers = shares.divide(price_of_intents(p), 1);
+  budgets::owner_amounts spent;
+  for (const auto& [owner, share] : payers) {
+    const auto limit = limits.find(owner);
+    if (limit == limits.end())
+      continue;
+    const auto pending = reserved_for(owner);
+    WEIR_TRY(const auto sum, totals.get(owner.value, limit->second.limit - pending - price_of_intents(p), now,
+                                        [&] { return budgets::user_spent(*state, limit->second, now); }));
+    spent[owner] = sum + pending;
+  }
+  const auto over_budget = [&](const budgets::owner_amounts& charges) {
+    budgets::owner_set found;
+    for (const auto& [owner, amount] : charges)
+      if (spent.contains(owner) && !amount.zero() && spent[owner] + amount > limits.at(owner).limit)
+        found.insert(owner);
+    return found;
+  };
+  for (std::uint32_t i = 0; i < p.intents.size(); ++i) {
+    const auto& intent = p.intents[i];
+    const auto copy = p.plan.lasting + i + 1;
+    auto exhausted = over_budget(shares.divide(funds_of(intent), copy));
+    const auto charges = shares.divide(funds_of(intent), copy, exhausted);
+    if (auto blocking = over_budget(charges); !blocking.empty()) {
+      exhausted.insert(blocking.begin(), blocking.end());
+      const bool shared = shares.is_needed_by_others(exhausted, copy);
+      const bool is_repair = i < p.upkeep && p.plan.lasting > 0 && p.plan.renew.empty();
+      if (shared && !is_repair && !p.split_tried) // a repair is cheaper than all copies of a new piece
+        return exhausted;
+      if (!shared || i >= p.upkeep) { // the copies of other owners are kept up in any case
+        const auto needed = keep_first_intents(p, i, "a user's");
+        const auto& owner = *blocking.begin();
+        p.over_budget = payers.size() == 1
+                            ? budgets::user_budget_exceeded(limits.at(owner), spent[owner], needed)
+                            : fail(errc::over_budget, "The budget of a user who has data in this piece is spent. The "
+                                                      "operator can raise it with `weir user set NAME --budget`.");
+        stalled_upkeep.insert(p.key);
+        break;
+      }
+    }
+    for (const auto& [owner, amount] : charges)
+      if (spent.contains(owner) && !amount.zero()) {
+        spent[owner] = spent[owner] + amount;
+        p.charges.push_back({owner, intent.created_at, intent.uuid, amount});
+      }
+  }
+  return budgets::owner_set{};
+}
+
+/// Drops the intents that a budget does not cover, and reserves the price of the others.
+void maker_state::keep_to_budgets(const plan_ptr& p) {
+  stalled_upkeep.erase(p->key);
+  p->upkeep = budgets::upkeep_deals(p->plan, deals_for(p->key.own, p->present));
+  if (auto kept = keep_to_node_budget(*p); !kept)
+    return give_up(p->key, kept.error());
+  const auto exhausted = keep_to_user_budgets(*p);
+  if (!exhausted)
+    return give_up(p->key, exhausted.error());
+  if (!exhausted->empty())
+    return split_piece(p, *exhausted);
+  if (p->intents.empty())
+    return wait_with(p->key, p->over_budget);
+  auto& amounts = reserved[p->key] = {{node_account, price_of_intents(*p)}};
+  for (const auto& charge : p->charges)
+    amounts[charge.owner] = amounts[charge.owner] + charge.amount;
+  fund_intents(p);
+}
+
+void maker_state::split_piece(const plan_ptr& p, const budgets::owner_set& exhausted) {
+  std::set<std::string> names;
+  for (const auto& owner : exhausted)
+    names.insert(owner.value);
+  p->split_tried = true;
+  self->request(splitter, split_timeout, atom::start_v, p->key.piece, std::move(names))
+      .then(
+          [this, p](bool moved) {
+            if (!moved)
+              return keep_to_budgets(p);
+            promises.mark(p->key); // contents may have stayed
+            planned(p->key);
+          },
+          [this, p](const caf::error& e) {
+            spdlog::warn("piece {} cannot be split by owners: {}", p->key.piece.text(), to_string(from_caf(e)));
+            keep_to_budgets(p);
+          });
+}
+
+/// Moves the plan's reservation into the running totals, whether or not its commit is known to have succeeded.
+void maker_state::count_spending(const plan_in_hand& p) {
+  if (const auto amounts = reserved.extract(p.key))
+    for (const auto& [account, amount] : amounts.mapped())
+      totals.add(account.value, amount);
+  if (p.upkeep > 0)
+    upkeep_read_at = no_epoch;
+}
+
+void maker_state::note_budget_event(const event& e) {
+  if (e.kind == event_kind::deal_published) {
+    const auto published = d.look()->get<deal>(deal_uuid{e.subject});
+    const auto ended = [](const moment& m) { return !is_good(static_cast<deal_state>(m.state)); };
+    if (!published || std::ranges::any_of(published->value.life, ended)) // it was given up, and counts again
+      totals.clear();
+    return;
+  }
+  if (e.kind == event_kind::user_changed) {
+    totals.clear();
+    return mark_waiting();
+  }
+  totals.mark_inexact();
+  if (e.kind != event_kind::deal_rejected)
+    upkeep_read_at = no_epoch;
+}
+
+} // namespace weir

@@ -1,0 +1,81 @@
+#include "node/operations/deals/budgets.hpp"
+
+#include "node/cli/units.hpp"
+#include "node/operations/schema/records.hpp"
+
+#include <algorithm>
+
+namespace weir::api {
+
+namespace {
+
+result<budgets::user_budget> parse_user_budget(const owner_id& owner, const std::string& text) {
+  if (text == "none")
+    return budgets::user_budget{owner, {}, 0};
+  const auto slash = text.find('/');
+  const auto amount = token_amount::parse_fil(text.substr(0, slash));
+  const auto period = cli::parse_duration(slash == std::string::npos ? "" : text.substr(slash + 1));
+  if (!amount || amount->negative() || amount->decimal().size() > 40 || !period || *period <= 0)
+    return fail(errc::invalid_argument, "`budget` must be AMOUNT/DURATION, such as 10FIL/30d, or none.",
+                text.substr(0, 100));
+  return budgets::user_budget{owner, *amount, *period};
+}
+
+/// The sum of the charges in `t`, which are not committed yet, minus the charges that they replace.
+result<token_amount> charges_added_by(const transaction_builder& t, const records::reader& state) {
+  using table = records::table_of<budgets::deal_charge>;
+  token_amount sum;
+  for (const auto& m : t.look().mutations) {
+    if (m.table != table::id || !m.value)
+      continue;
+    WEIR_TRY(const auto charge, records::decode<budgets::deal_charge>(*m.value));
+    WEIR_TRY(const auto before, state.find<budgets::deal_charge>(table::key(charge)));
+    sum = sum + charge.amount - (before ? before->value.amount : token_amount{});
+  }
+  return sum;
+}
+
+} // namespace
+
+budget_view budget_view::of(const token_amount& limit, epoch_delta period, const token_amount& spent) {
+  return {limit, spent, std::max(limit - spent, token_amount{}), period};
+}
+
+void budget_view::describe(schema::builder& f) {
+  f("limit", limit);
+  f("period", period);
+  f("spent", spent);
+  f("remaining", remaining);
+}
+
+result<std::optional<budget_view>> user_budget_view(const records::reader& state, const owner_id& owner, epoch now) {
+  WEIR_TRY(const auto budget, state.find<budgets::user_budget>(owner));
+  if (!budget)
+    return std::optional<budget_view>{};
+  WEIR_TRY(const auto spent, budgets::user_spent(state, budget->value, now));
+  return std::optional{budget_view::of(budget->value.limit, budget->value.period, spent)};
+}
+
+status check_may_set_budget(const context& c) {
+  if (!c.who.admin)
+    return fail(errc::forbidden, "Only the operator may change `budget`.");
+  if (c.node->options.auth_server)
+    return fail(errc::precondition, "An auth server makes no deals. Set `budget` on each node that pays.");
+  return {};
+}
+
+result<std::optional<budget_view>> change_user_budget(const records::reader& state, const owner_id& owner,
+                                                      const std::optional<std::string>& text, epoch now,
+                                                      transaction_builder& t) {
+  if (!text)
+    return user_budget_view(state, owner, now);
+  WEIR_TRY(const auto wanted, parse_user_budget(owner, *text));
+  WEIR_CHECK(budgets::set_user_budget(state, wanted, now, t));
+  if (wanted.period == 0)
+    return std::optional<budget_view>{};
+  WEIR_TRY(const auto spent, budgets::user_spent(state, wanted, now));
+  WEIR_TRY(const auto earlier, charges_added_by(t, state));
+  return std::optional{budget_view::of(wanted.limit, wanted.period, spent + earlier)};
+}
+
+} // namespace weir::api

@@ -1,0 +1,26 @@
+#pragma once
+// How the API reads and shows budgets.
+#include "actors/deals/budget/user_budgets.hpp"
+#include "node/operations/core/operation.hpp"
+
+namespace weir::api {
+
+struct budget_view {
+  token_amount limit, spent, remaining;
+  epoch_delta period = 0;
+
+  static budget_view of(const token_amount& limit, epoch_delta period, const token_amount& spent);
+  void describe(schema::builder& f);
+};
+
+/// Nothing for an owner without a budget.
+result<std::optional<budget_view>> user_budget_view(const records::reader& state, const owner_id& owner, epoch now);
+
+status check_may_set_budget(const context& c);
+
+/// Adds the change to `t`, unless `text` is absent. It is AMOUNT/DURATION or `none`. Returns the budget as it will be.
+result<std::optional<budget_view>> change_user_budget(const records::reader& state, const owner_id& owner,
+                                                      const std::optional<std::string>& text, epoch now,
+                                                      transaction_builder& t);
+
+} // namespace weir::api
