@@ -87,7 +87,7 @@ std::vector<command> user_commands() {
       api_command("user show NAME", "users.get", "me"),
       api_command("user set NAME", "users.change admin disabled", "alice --quota 1TiB", with_password(as_fields),
                   {password_file_option})
-          .with_summary("Change a user's password, address or quota."),
+          .with_summary("Change a user's password, address, quota or budget."),
       set_flag_command("user disable NAME", "Refuse a user's keys and logins. Operator only.", "disabled", true),
       set_flag_command("user enable NAME", "Accept a disabled user again. Operator only.", "disabled", false),
       set_flag_command("user promote NAME", "Make a user an admin. Operator only.", "admin", true),

@@ -3,6 +3,7 @@
 #include "messages/types/text.hpp"
 #include "node/operations/accounts/accounts.hpp"
 #include "node/operations/contents/views.hpp"
+#include "node/operations/deals/budgets.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 namespace weir::api {
@@ -23,6 +24,7 @@ using accounts::user;
 struct user_view {
   user record;
   bool has_password = false;
+  std::optional<budget_view> budget{};
 
   static user_view of(const user& u) { return {u, !u.password_hash.empty()}; }
   void describe(schema::builder& f) {
@@ -35,6 +37,7 @@ struct user_view {
     f("deleting", record.deleting, "The user's data is being removed.");
     f("hasPassword", has_password);
     f("address", record.address);
+    f("budget", budget, "What the node may pay for the user's data, if that is limited.");
   }
 };
 
@@ -51,7 +54,9 @@ struct user_with_usage : user_view {
 
 result<user_with_usage> with_usage(const context& c, const records::reader& r, const user& u) {
   WEIR_TRY(const auto used, accounts::usage_of(r, *c.node->commits.records, u.name));
-  return user_with_usage{user_view::of(u), used};
+  auto view = user_view::of(u);
+  WEIR_TRY(view.budget, user_budget_view(r, u.name, c.current_epoch()));
+  return user_with_usage{std::move(view), used};
 }
 
 struct list_request : page_request {
@@ -135,7 +140,7 @@ result<stored<user>> find_to_change(const caller& who, const records::reader& r,
 }
 
 struct change_request : user_request {
-  std::optional<std::string> password, address;
+  std::optional<std::string> password, address, budget;
   std::optional<bool> admin, disabled;
   std::optional<std::uint64_t> quota;
   void describe(schema::builder& f) {
@@ -145,6 +150,7 @@ struct change_request : user_request {
     f("admin", admin, "Grant or withdraw the operator's rights. Operator only.");
     f("disabled", disabled, "Refuse or accept the user's keys and logins. Operator only.");
     f("quota", quota, "How much the user may store; 0 is no limit. Operator only.").in(schema::unit::bytes);
+    f("budget", budget, "What the node may pay for the user's data, as in 10FIL/30d, or none. Operator only.");
   }
 };
 
@@ -154,10 +160,12 @@ status change(const context& c, const change_request& q, const reply<user_view>&
   WEIR_CHECK(find_to_change(c.who, *c.newest(), q.name));
   if (!c.who.admin && (q.admin || q.disabled || q.quota))
     return fail(errc::forbidden, "Only the operator may change `admin`, `disabled` or `quota`.");
+  if (q.budget)
+    WEIR_CHECK(check_may_set_budget(c));
   WEIR_TRY(const auto own_address, q.address && !q.address->empty() ? filecoin::parse_address(*q.address) : address{});
   return with_password_hash(c, q.password, done, [c, q, own_address, done](const std::string& hash) {
-    auto build = [who = c.who, q, own_address, hash](const records::reader& newest,
-                                                     user_view& view) -> result<transaction_builder> {
+    auto build = [who = c.who, q, own_address, hash, now = c.current_epoch()](
+                     const records::reader& newest, user_view& view) -> result<transaction_builder> {
       WEIR_TRY(const auto before, find_to_change(who, newest, q.name));
       auto after = before.value;
       after.password_hash = q.password ? hash : after.password_hash;
@@ -168,6 +176,7 @@ status change(const context& c, const change_request& q, const reply<user_view>&
       view = user_view::of(after);
       transaction_builder t;
       WEIR_CHECK(accounts::change_user(newest, before, after, who.token_hash, t));
+      WEIR_TRY(view.budget, change_user_budget(newest, after.name, q.budget, now, t));
       return t;
     };
     return c.commit(done, build, {.patient = false});
@@ -231,7 +240,7 @@ operations table() {
                       .description = "If tokens or contents already have this owner, they become the user's."}),
       define<get>("users.get", "GET /users/{name}", allow::account_reader, "Show a user's account and storage use."),
       define<change>("users.change", "PATCH /users/{name}", allow::account_admin,
-                     "Change a user's password, address, rights or quota.", {.secret = true}),
+                     "Change a user's password, address, rights, quota or budget.", {.secret = true}),
       define<remove>("users.delete", "DELETE /users/{name}", allow::account_admin,
                      "Delete a user and all of the user's data.",
                      {.status = 202,
