@@ -1,0 +1,75 @@
+#!/usr/bin/env python3
+"""Budgets of users, through the command line and the API."""
+import pathlib
+import random
+
+from dataset_services import advance_until, control
+from datasets import Node, running, until
+from harness import Api, check, run_tests, weir
+
+
+def add(node: Node, token: str, seed: int, size: int = 100_000) -> dict:
+    path = node.sources / str(seed)
+    path.write_bytes(random.Random(seed).randbytes(size))
+    added = node.weir("add", path, "--copies", 2, "--token", token)[0]
+    until("the bucket", lambda: current(node, added)["bucket"], node)
+    return added
+
+
+def current(node: Node, content: dict) -> dict:
+    return node.api.get(f"/api/v1/contents/{content['id']}")
+
+
+def close_until(node: Node, content: dict, outcome: str) -> dict:
+    node.weir("bucket", "close", "global")
+    advance_until(outcome, lambda: outcome in (current(node, content)["state"], current(node, content)["problem"]["code"]),
+                  control(node))
+    return current(node, content)
+
+
+def paid(api: Api) -> int:
+    return sum(int(d["pricePerEpoch"]) * (d["end"] - d["start"]) for d in api.everything("/api/v1/deals"))
+
+
+def removing_data_does_not_refill_a_budget(folder: pathlib.Path) -> None:
+    with running(folder, "--devnet") as node:
+        token = node.weir("user", "create", "alice")[0]["token"]
+        first = close_until(node, add(node, token, 1), "active")
+        price = paid(node.api)
+        node.weir("rm", first["id"], "--token", token)
+        budget = node.weir("user", "set", "alice", "--budget", f"{2 * price}attoFIL/30d")[0]["budget"]
+        check(int(budget["spent"]) == price, f"earlier deals do not count: {budget}")
+        second = close_until(node, add(node, token, 2), "active")
+        node.weir("rm", second["id"], "--token", token)
+
+        check(node.start(), node.process.tail())
+        third = close_until(node, add(node, token, 3), "over-budget")
+        check("weir user set alice --budget" in third["problem"]["message"], third)
+        check(paid(node.api) == 2 * price, "the node paid more than the budget")
+        check(node.weir("user", "show", "me", "--token", token)[0]["budget"]["remaining"] == "0", "the user's view")
+        check(node.weir("estimate", "--size", "1MiB", "--token", token)[0]["problem"]["code"] == "over-budget", "estimate")
+
+        weir(node.api, "user", "set", "me", "--budget", "none", "--token", token, expect=1, json_lines=False)
+        for wrong in ("1FIL", "-1FIL/30d", "1FIL/0d"):
+            weir(node.api, "user", "set", "alice", f"--budget={wrong}", expect=1, json_lines=False)
+        node.weir("user", "set", "alice", "--budget", "none")
+        advance_until("the deals", lambda: current(node, third)["state"] == "active", control(node))
+
+
+def a_spent_budget_does_not_hold_up_others_of_the_piece(folder: pathlib.Path) -> None:
+    with running(folder, "--devnet") as node:
+        alice, bob = (node.weir("user", "create", name)[0]["token"] for name in ("alice", "bob"))
+        node.weir("user", "set", "alice", "--budget", "0FIL/30d")
+        node.weir("user", "set", "bob", "--budget", "1FIL/30d")
+        large, small = add(node, alice, 1, 900_000), add(node, bob, 2, 50_000)
+        close_until(node, small, "active")
+        until("the problem", lambda: current(node, large)["problem"]["code"] == "over-budget", node)
+        check(all(d["paddedSize"] < 900_000 for d in node.api.everything("/api/v1/deals")), "a deal for alice's data")
+        check(int(node.weir("user", "show", "bob")[0]["budget"]["spent"]) == paid(node.api), "bob pays for his piece")
+        for content, seed in ((large, 1), (small, 2)):
+            node.weir("get", content["cid"], "-o", folder / f"out-{seed}")
+            check((folder / f"out-{seed}").read_bytes() == (node.sources / str(seed)).read_bytes(), "the bytes differ")
+
+
+if __name__ == "__main__":
+    run_tests([removing_data_does_not_refill_a_budget, a_spent_budget_does_not_hold_up_others_of_the_piece])
