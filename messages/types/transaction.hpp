@@ -95,6 +95,7 @@ enum class table_id : std::uint8_t {
   auction_jobs = 95,
   dataset_publications = 96,
   exported_cars = 97,
+  dataset_options = 120,
 };
 
 /// Puts `value`, or deletes when there is none.

@@ -113,6 +113,7 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::auction_jobs, "auction-jobs"},
     {table_id::dataset_publications, "dataset-publications"},
     {table_id::exported_cars, "exported-cars"},
+    {table_id::dataset_options, "dataset-options"},
 });
 
 } // namespace

@@ -4,6 +4,7 @@
 #include "actors/cluster/data/transfer_claims.hpp"
 #include "actors/cluster/replication/tables.hpp"
 #include "actors/collections/tables.hpp"
+#include "actors/datasets/dataset_options.hpp"
 #include "actors/ipfs/service_pins.hpp"
 #include "actors/ipfs/tables.hpp"
 #include "actors/queue/job_records.hpp"
@@ -93,6 +94,7 @@ TEST(lasting, records_of_every_version_are_read) {
   WEIR_EXPECT_(auction_job)
   WEIR_EXPECT_(dataset_publication)
   WEIR_EXPECT_(exported_car)
+  WEIR_EXPECT_(dataset_options)
 #undef WEIR_EXPECT_
 }
 

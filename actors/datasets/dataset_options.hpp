@@ -1,0 +1,43 @@
+#pragma once
+// The optional settings of a data set. A data set with the defaults has no such record.
+#include "messages/types/datasets.hpp"
+#include "storage/records/reader.hpp"
+#include "storage/records/tables.hpp"
+
+namespace weir {
+
+/// Key: dataset.
+struct dataset_options {
+  static constexpr std::uint32_t version = 1;
+  std::string dataset;
+  bool preserve_mode = false, preserve_mtime = false;
+  std::uint64_t piece_size = 0; ///< smaller pieces are padded to it; 0 for no padding
+
+  bool is_default() const { return !preserve_mode && !preserve_mtime && piece_size == 0; }
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("dataset", s.dataset);
+    v("preserveMode", s.preserve_mode);
+    v("preserveMtime", s.preserve_mtime);
+    v("pieceSize", s.piece_size);
+  }
+};
+
+template <>
+struct records::table_of<dataset_options> {
+  static constexpr table_id id = table_id::dataset_options;
+  using key_type = std::string;
+  static key_type key(const dataset_options& r) { return r.dataset; }
+  static std::string encoded_key(const dataset_options& r) { return encode_key(key(r)); }
+};
+
+namespace datasets {
+
+inline result<dataset_options> options_of(const records::reader& state, const std::string& dataset_id) {
+  WEIR_TRY(const auto found, state.find<dataset_options>(dataset_id));
+  return found ? found->value : dataset_options{dataset_id};
+}
+
+} // namespace datasets
+
+} // namespace weir
