@@ -71,6 +71,10 @@ result<std::unique_ptr<block_store>> block_store::open(const std::filesystem::pa
   return open(folder, options{});
 }
 
+const std::filesystem::path& block_store::folder() const {
+  return state_->files->root();
+}
+
 void block_store::on_damage(damage_listener listener) {
   std::lock_guard lock{state_->listener_mutex};
   state_->listener = std::move(listener);

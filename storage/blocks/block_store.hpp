@@ -163,6 +163,8 @@ public:
   /// only the old one knows. Not while the store is open.
   static status discard_index(const std::filesystem::path& folder);
 
+  /// The folder that `open` was given.
+  const std::filesystem::path& folder() const;
   /// Counts the loose blocks by listing them.
   result<store_stat> stat() const;
   /// Reads every copy of every block.

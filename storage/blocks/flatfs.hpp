@@ -61,6 +61,7 @@ public:
 
   const flatfs_sharding& sharding() const { return sharding_; }
   std::filesystem::path path_of(bytes_view multihash) const;
+  const std::filesystem::path& root() const { return root_; }
 
   /// errc::not_found, errc::io.
   result<std::uint64_t> size_of(bytes_view multihash) const;
