@@ -1,5 +1,6 @@
 #include "adapters/datasets/s3_store.hpp"
 
+#include "adapters/datasets/s3_redirect.hpp"
 #include "adapters/hot/s3_xml.hpp"
 #include "adapters/http/url.hpp"
 #include "storage/datasets/source_folder.hpp"
@@ -8,6 +9,8 @@
 #include <algorithm>
 #include <charconv>
 #include <ctime>
+#include <random>
+#include <thread>
 
 #include <fcntl.h>
 
@@ -17,7 +20,15 @@ namespace s3 {
 
 /// 64 GiB are 4,096 parts, and S3 allows 10,000.
 constexpr std::uint64_t part_size = 16 << 20;
-constexpr int attempts = 3;
+/// The waits double from 0.2 to 20 seconds, and last 43 to 85 seconds together. An endpoint that has never answered is
+/// probably misconfigured, and gets at most 3 seconds.
+constexpr int max_retries = 10, max_retries_unanswered = 4, max_redirects = 3;
+constexpr std::chrono::milliseconds first_wait{200}, max_wait{20'000}, cancel_interval{50};
+
+bool is_temporary(const http::client_response& answer) {
+  return (answer.status >= 500 && answer.status != 501) || answer.status == 429 || answer.status == 408
+         || hot::xml_text(answer.body, "Code") == "RequestTimeout";
+}
 
 /// The first 8 bytes of the ETag's hash. Listings and responses may differ in its quotes.
 std::int64_t version_of(std::string etag) {
@@ -47,7 +58,8 @@ error refusal(const http::client_response& answer, const std::string& path) {
                                                                              : errc::io;
   return fail(kind,
               "S3 answered " + std::to_string(answer.status) + " " + hot::words(code, 64) + ": "
-                  + hot::words(hot::xml_text(answer.body, "Message")),
+                  + hot::words(hot::xml_text(answer.body, "Message"))
+                  + (answer.status / 100 == 3 ? " Set `url` and `region` in [dataset_s3] to those of the bucket." : ""),
               path);
 }
 
@@ -78,11 +90,14 @@ http::client_request s3_store::request(const std::string& verb, const std::optio
   hot::signed_request what{verb, "/" + location_.bucket, std::move(parameters), {}, to_hex(sha2_256(body.view))};
   if (name)
     what.path += "/" + http::percent_encode(location_.prefix + *name, true);
-  if (endpoint_.who.any()) {
-    const hot::signing how{endpoint_.who, endpoint_.region, "s3", hot::amz_time(std::time(nullptr))};
+  if (const auto& who = endpoint_.who; !who.access_key.empty()) {
+    const hot::signing how{
+        {who.access_key, who.secret_key, {}}, endpoint_.region, "s3", hot::amz_time(std::time(nullptr))};
     what.fields.set("Host", http::parse_url(endpoint_.url).value_or({}).authority);
     what.fields.set("x-amz-date", how.time);
     what.fields.set("x-amz-content-sha256", what.payload_hash);
+    if (!who.session_token.empty())
+      what.fields.set("x-amz-security-token", who.session_token);
     what.fields.set("Authorization", hot::sign(what, how));
   }
   return {.verb = verb,
@@ -95,23 +110,50 @@ result<http::client_response> s3_store::send(const std::string& verb, const std:
                                              const query& parameters, const http::owned_bytes& body,
                                              std::optional<http::byte_range> range) {
   const auto path = "s3://" + location_.bucket + "/" + printable_path(location_.prefix + name.value_or(""));
-  for (int attempt = 1;; ++attempt) {
+  for (int retries = 0, redirects = 0;;) {
     auto what = request(verb, name, parameters, body);
     what.range = range;
     auto answer = client_->fetch(std::move(what));
+    has_answered_ = has_answered_ || answer.ok();
     if (answer && answer->status / 100 == 2)
       return answer;
     if (!answer && answer.error().code == errc::cancelled)
       return answer.error();
-    if (answer && (answer->status < 500 || attempt == s3::attempts))
-      return s3::refusal(*answer, path);
-    if (attempt == s3::attempts)
-      return fail(errc::io, "S3 did not answer: " + answer.error().message, path);
+    if (answer && !s3::is_temporary(*answer)) {
+      if (redirects++ == s3::max_redirects)
+        return s3::refusal(*answer, path);
+      if (auto moved = redirected_endpoint(endpoint_, location_.bucket, *answer))
+        endpoint_ = *std::move(moved);
+      else if ((answer->status != 400 && answer->status != 403) || !reload_credentials())
+        return s3::refusal(*answer, path);
+    } else if (retries < (has_answered_ ? s3::max_retries : s3::max_retries_unanswered)) {
+      WEIR_CHECK(back_off(retries++));
+    } else {
+      return answer ? s3::refusal(*answer, path) : fail(errc::io, "S3 did not answer: " + answer.error().message, path);
+    }
   }
 }
 
+bool s3_store::reload_credentials() {
+  const auto now = endpoint_.reload ? endpoint_.reload() : endpoint_.who;
+  return now && std::exchange(endpoint_.who, *now) != *now;
+}
+
+status s3_store::back_off(int retry) {
+  const auto longest = std::min(s3::first_wait * (1 << retry), s3::max_wait);
+  // The jitter keeps the workers from retrying at the same moment.
+  const auto end = std::chrono::steady_clock::now() + longest / 2 + longest * (std::random_device{}() % 500) / 1000;
+  while (std::chrono::steady_clock::now() < end) {
+    if (net_.cancelled())
+      return fail(errc::cancelled);
+    WEIR_CHECK(check_cancelled ? check_cancelled() : status{});
+    std::this_thread::sleep_for(s3::cancel_interval);
+  }
+  return {};
+}
+
 status s3_store::list(const std::string& folder, const std::function<status(remote_item)>& visit) {
-  const auto prefix = location_.prefix + folder + (folder.empty() ? "" : "/");
+  const auto prefix = location_.prefix + unescape_name(folder) + (folder.empty() ? "" : "/");
   std::string token;
   do {
     query parameters{{"list-type", "2"}, {"delimiter", "/"}, {"encoding-type", "url"}, {"prefix", prefix}};
@@ -124,7 +166,7 @@ status s3_store::list(const std::string& folder, const std::function<status(remo
       WEIR_TRY(const auto key, encoded ? http::percent_decode(text, true) : text);
       if (!key.starts_with(prefix))
         return fail(errc::protocol, "S3 listed a key outside of the prefix.", printable_path(key));
-      return key.substr(prefix.size());
+      return escape_name(std::string_view{key}.substr(prefix.size()));
     };
     for (const auto element : hot::xml_elements(page.body, "CommonPrefixes")) {
       WEIR_TRY(const auto name, name_in(element, "Prefix"));
@@ -153,7 +195,7 @@ status s3_store::list(const std::string& folder, const std::function<status(remo
 status s3_store::read(const list_entry& entry, const std::function<status(bytes_view)>& sink) {
   for (std::uint64_t done = 0; done < entry.length;) {
     const http::byte_range range{entry.offset + done, std::min(s3::part_size, entry.length - done)};
-    WEIR_TRY(const auto part, send("GET", entry.path, {}, {}, range));
+    WEIR_TRY(const auto part, send("GET", unescape_name(entry.path), {}, {}, range));
     if (part.body.size() != range.length
         || (entry.ctime != 0 && s3::version_of(std::string{part.fields.get("ETag").value_or("")}) != entry.ctime))
       return changed_since_scan("s3://" + location_.bucket + "/" + printable_path(location_.prefix + entry.path));

@@ -58,6 +58,8 @@ std::string encode_entry(const list_entry& entry) {
   out.signed_number(entry.ctime);
   for (const auto number : {entry.size, entry.offset, entry.length, entry.car_offset, entry.car_length})
     out.number(number);
+  if (entry.mode != 0)
+    out.number(entry.mode);
   return out.take();
 }
 
@@ -74,6 +76,7 @@ result<list_entry> decode_entry(std::string_view data) {
   entry.ctime = in.signed_number();
   for (auto* number : {&entry.size, &entry.offset, &entry.length, &entry.car_offset, &entry.car_length})
     *number = in.number();
+  entry.mode = in.at_end() ? 0 : static_cast<std::uint32_t>(in.number());
   if (!in.complete() || kind > static_cast<std::uint64_t>(entry_kind::symlink) || entry.path.empty()
       || entry.node.empty() != node.empty() || entry.offset > entry.size || entry.length > entry.size - entry.offset)
     return fail(errc::corrupt, "An entry of a file list cannot be decoded.");

@@ -17,20 +17,26 @@ inline constexpr std::size_t max_path_depth = 255;
 
 enum class entry_kind : std::uint8_t { file, folder, symlink };
 
+/// The attributes that a data set keeps in its index.
+struct preserved_attributes {
+  bool mode = false, mtime = false;
+};
+
 struct list_entry {
   entry_kind kind = entry_kind::file;
-  std::string path;                     ///< below the source, with "/" between names
+  std::string path;                     ///< below the source, with "/" between names; see name_escape.hpp
   std::uint64_t size = 0;               ///< of the whole file
-  std::int64_t mtime = 0, ctime = 0;    ///< nanoseconds; with `size` they identify the version of a file
+  std::int64_t mtime = 0, ctime = 0;    ///< nanoseconds; the `ctime` of a remote object is a hash of its ETag
   std::uint64_t offset = 0, length = 0; ///< the part of the file that this CAR holds
   std::string target{};                 ///< of a symbolic link
 
   cid node{};                                   ///< root of the part's DAG; only in a manifest
   std::uint64_t car_offset = 0, car_length = 0; ///< the frames of that DAG
 
-  bool same_version(const list_entry& other) const {
-    return size == other.size && mtime == other.mtime && ctime == other.ctime;
-  }
+  std::uint32_t mode = 0; ///< `st_mode` if the data set preserves modes, else 0
+
+  /// Ignores `ctime`, which also changes with the permissions, the owner and the number of links.
+  bool same_version(const list_entry& other) const { return size == other.size && mtime == other.mtime; }
   friend bool operator==(const list_entry&, const list_entry&) = default;
 };
 

@@ -27,6 +27,9 @@ public:
   /// Passes on the part that `entry` names. errc::changed unless the object has the version `entry.ctime`; 0 accepts
   /// any.
   virtual status read(const list_entry& entry, const std::function<status(bytes_view)>& sink) = 0;
+
+  /// Is called while a request waits to be retried. Its error ends the request. May be null.
+  std::function<status()> check_cancelled;
 };
 
 /// Lists a remote source as `folder_walk` lists a folder. Memory: the items of the folders on the current path.

@@ -46,14 +46,16 @@ result<file_descriptor> open_source_root(const std::string& root) {
   return folder;
 }
 
+/// Wraps for dates after 2262, which still tells versions apart.
+std::int64_t nanoseconds_of(const timespec& t) {
+  return static_cast<std::int64_t>(static_cast<std::uint64_t>(t.tv_sec) * 1'000'000'000
+                                   + static_cast<std::uint64_t>(t.tv_nsec));
+}
+
 void set_version(list_entry& entry, const struct stat& info) {
-  const auto nanoseconds = [](const timespec& t) { // wraps for dates after 2262, which still tells versions apart
-    return static_cast<std::int64_t>(static_cast<std::uint64_t>(t.tv_sec) * 1'000'000'000
-                                     + static_cast<std::uint64_t>(t.tv_nsec));
-  };
   entry.size = static_cast<std::uint64_t>(info.st_size);
-  entry.mtime = nanoseconds(info.st_mtim);
-  entry.ctime = nanoseconds(info.st_ctim);
+  entry.mtime = nanoseconds_of(info.st_mtim);
+  entry.ctime = nanoseconds_of(info.st_ctim);
 }
 
 } // namespace
@@ -102,7 +104,7 @@ status folder_walk::enter(int parent, const char* name) {
   for (errno = 0; const auto* entry = ::readdir(listing.get()); errno = 0)
     if (const std::string_view found{entry->d_name}; found != "." && found != "..") {
       here.starts.push_back(here.names.size());
-      here.names.append(found).push_back('\0');
+      here.names.append(escape_name(found)).push_back('\0');
     }
   if (errno != 0)
     return entry_error(errno, full_path());
@@ -113,16 +115,16 @@ status folder_walk::enter(int parent, const char* name) {
 }
 
 result<list_entry> folder_walk::examine(int folder, const char* name) {
-  if (!ipld::valid_utf8(name))
-    return fail(errc::invalid_path, "The name is not valid UTF-8.", full_path());
   if (path_.size() > max_path_size || levels_.size() > max_path_depth)
     return fail(errc::invalid_path, "The path is longer than 4096 bytes or deeper than 255 folders.", full_path());
   struct stat info {};
   if (::fstatat(folder, name, &info, AT_SYMLINK_NOFOLLOW) < 0)
     return entry_error(errno, full_path());
   list_entry entry{.path = path_};
+  entry.mode = preserved_.mode && !S_ISLNK(info.st_mode) ? info.st_mode : 0;
   if (S_ISDIR(info.st_mode)) {
     entry.kind = entry_kind::folder;
+    entry.mtime = preserved_.mtime ? nanoseconds_of(info.st_mtim) : 0;
     WEIR_CHECK(enter(folder, name));
   } else if (S_ISLNK(info.st_mode)) {
     entry.kind = entry_kind::symlink;
@@ -130,9 +132,9 @@ result<list_entry> folder_walk::examine(int folder, const char* name) {
     const auto size = ::readlinkat(folder, name, entry.target.data(), entry.target.size());
     if (size < 0)
       return entry_error(errno, full_path());
-    entry.target.resize(static_cast<std::size_t>(size));
-    if (entry.target.empty() || !ipld::valid_utf8(entry.target))
-      return fail(errc::invalid_path, "The target of the symbolic link is empty or not valid UTF-8.", full_path());
+    entry.target = escape_name({entry.target.data(), static_cast<std::size_t>(size)});
+    if (entry.target.empty() || entry.target.size() > max_path_size)
+      return fail(errc::invalid_path, "The target of the symbolic link is empty or too long.", full_path());
   } else if (S_ISREG(info.st_mode)) {
     if (::faccessat(folder, name, R_OK, AT_EACCESS) < 0)
       return entry_error(errno, full_path());
@@ -157,7 +159,7 @@ result<std::optional<list_entry>> folder_walk::next() {
     const bool passed = !from_.empty() && compare_paths(path_, from_) < 0;
     if (passed && !is_below(from_, path_))
       continue;
-    WEIR_TRY(auto entry, examine(here.folder.get(), name.c_str()));
+    WEIR_TRY(auto entry, examine(here.folder.get(), unescape_name(name).c_str()));
     if (passed)
       continue;
     from_.clear();
@@ -174,12 +176,13 @@ result<source_folder> source_folder::open(const std::string& root) {
 }
 
 result<file_descriptor> source_folder::open_file(const list_entry& entry, struct stat& info, bool any_version) {
-  const auto shown = [&] { return root_ + "/" + printable_path(entry.path); };
+  const auto path = unescape_name(entry.path);
+  const auto shown = [&] { return root_ + "/" + printable_path(path); };
   const auto failure = [&](int number) {
     const auto root = open_source_root(root_);
     return root ? entry_error(number, shown()) : root.error();
   };
-  if (const auto parent = parent_of(entry.path); !parent_ || parent != parent_path_) {
+  if (const auto parent = parent_of(path); !parent_ || parent != parent_path_) {
     parent_.close();
     parent_path_ = parent;
     parent_ = open_folder_below(top_.get(), parent);
@@ -188,7 +191,7 @@ result<file_descriptor> source_folder::open_file(const list_entry& entry, struct
   }
   // O_NOATIME avoids an inode write for each file, but only the file's owner may use it.
   constexpr int flags = O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC;
-  const char* name = name_of(entry.path).data();
+  const char* name = name_of(path).data();
   int fd = ::openat(parent_.get(), name, flags | O_NOATIME);
   if (fd < 0 && errno == EPERM)
     fd = ::openat(parent_.get(), name, flags);

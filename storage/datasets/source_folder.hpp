@@ -2,6 +2,7 @@
 // Reads the folder that a data set is made from. No symbolic link is followed at any level, so a link that replaces a
 // folder cannot lead the node out of the source.
 #include "storage/datasets/file_list.hpp"
+#include "storage/datasets/name_escape.hpp"
 
 #include <vector>
 
@@ -25,6 +26,8 @@ class folder_walk {
 public:
   /// Begins at the path `from`, or at the first one after it. `root` is absolute and contains no links.
   static result<folder_walk> open(const std::string& root, std::string from);
+  /// Also reports these attributes of files and folders. A file always has its mtime.
+  void preserve(preserved_attributes attributes) { preserved_ = attributes; }
 
   /// Nothing after the last entry. After a skippable error, the next call continues with the following entry.
   result<std::optional<list_entry>> next();
@@ -35,17 +38,18 @@ private:
   struct level {
     file_descriptor folder;
     std::size_t path_size = 0;
-    std::string names;               ///< each ends with NUL
+    std::string names;               ///< escaped; each ends with NUL
     std::vector<std::size_t> starts; ///< in `names`, sorted by name
     std::size_t next = 0;
   };
 
   status enter(int parent, const char* name);
   result<list_entry> examine(int folder, const char* name);
-  std::string full_path() const { return root_ + "/" + printable_path(path_); }
+  std::string full_path() const { return root_ + "/" + printable_path(unescape_name(path_)); }
 
   std::string root_, from_, path_;
   std::vector<level> levels_;
+  preserved_attributes preserved_;
 };
 
 /// Opens the files of a plan.
