@@ -63,7 +63,8 @@ constexpr auto keys = std::to_array<key>({
   {"http_hosting_service.upload", kind::s3, "s3://BUCKET/PREFIX to which each CAR is uploaded as DATA_CID.car"},
   {"dataset_s3.url", kind::url, "S3 endpoint of sources and uploads, such as https://s3.us-east-1.amazonaws.com"},
   {"dataset_s3.region", kind::text, "its region (default: us-east-1)"},
-  {"dataset_s3.credentials_file", kind::path, "file with ACCESS-KEY:SECRET-KEY; without it, requests are anonymous"},
+  {"dataset_s3.credentials_file", kind::path, "file like ~/.aws/credentials, or with ACCESS-KEY:SECRET-KEY; without it, requests are anonymous"},
+  {"dataset_s3.profile", kind::text, "the profile in that file (default: default)"},
 });
 // clang-format on
 

@@ -71,9 +71,13 @@ struct dataset_backend_builder {
     if (endpoint.region.empty())
       endpoint.region = "us-east-1";
     if (const auto file = get("dataset_s3.credentials_file"); !file.empty()) {
-      WEIR_TRY(const auto text, read_secret_file(file, "credentials file"));
-      WEIR_TRY(const auto line, single_line(text, "A credentials file"));
-      WEIR_TRY(endpoint.who, hot::parse_credentials(line));
+      const auto read = [file, profile = get("dataset_s3.profile")]() -> result<datasets::aws_credentials> {
+        WEIR_TRY(const auto text, read_secret_file(file, "credentials file"));
+        return datasets::parse_aws_credentials(text, profile);
+      };
+      WEIR_TRY(endpoint.who, read());
+      if (std::error_code code; std::filesystem::is_regular_file(file, code)) // a pipe can be read only once
+        endpoint.reload = read;
     }
     return endpoint;
   }
@@ -82,7 +86,9 @@ struct dataset_backend_builder {
     WEIR_TRY(const auto endpoint, s3_endpoint());
     const auto open = [net = net, endpoint](const std::string& path) -> result<std::shared_ptr<datasets::s3_store>> {
       WEIR_TRY(auto location, datasets::s3_location::parse(path));
-      return std::make_shared<datasets::s3_store>(*net, endpoint, std::move(location));
+      auto current = endpoint;
+      current.who = endpoint.reload ? endpoint.reload().value_or(endpoint.who) : endpoint.who;
+      return std::make_shared<datasets::s3_store>(*net, std::move(current), std::move(location));
     };
     if (!endpoint.url.empty())
       made.open_source = [open](const std::string& path) -> result<std::shared_ptr<datasets::remote_source>> {
