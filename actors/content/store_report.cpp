@@ -2,6 +2,8 @@
 
 #include "actors/cluster/replication/pins.hpp"
 #include "actors/content/holdings.hpp"
+#include "actors/datasets/car_check.hpp"
+#include "actors/datasets/dataset_contents.hpp"
 #include "actors/pieces/examiner.hpp"
 #include "actors/pieces/losses.hpp"
 #include "actors/pieces/old_place.hpp"
@@ -72,6 +74,12 @@ bool is_on_this_member(const block_store& blocks, const records::record_store& r
          || (!places->parts.empty() && std::ranges::all_of(places->parts, is_attached));
 }
 
+/// The blocks of a data set's files are not in the block store.
+bool is_dataset_car(const records::reader& state, const content& c) {
+  const auto mark = datasets::managed_content(state, c.id).value_or({});
+  return mark && !mark->is_index;
+}
+
 status find_lost(const records::record_store& records, store_report& out) {
   WEIR_TRY(auto lost, lost_copies(records));
   auto state = records.snapshot();
@@ -99,11 +107,14 @@ result<store_report> check_whole_store(block_store& blocks, const records::recor
   if (o.repair)
     WEIR_CHECK(compare_pieces(blocks, *state.snapshot(), o, out));
   WEIR_CHECK(find_lost(state, out));
+  if (const auto cars = datasets::check_cars(blocks.folder().parent_path(), state, o, out);
+      !cars && (cars.error().code == errc::cancelled || out.records.empty()))
+    return cars.error();
   status failed;
   const bool clustered = cluster::is_clustered(*state.snapshot()).value_or(false);
   auto read = state.snapshot()->each<content>([&](const records::stored<content>& c) {
     if (failed && c.value.local && c.value.state != content_state::removed
-        && (!clustered || is_on_this_member(blocks, state, c.value)))
+        && !is_dataset_car(*state.snapshot(), c.value) && (!clustered || is_on_this_member(blocks, state, c.value)))
       failed = find_missing(blocks, c.value, o, out);
   });
   if (!read && (read.error().code != errc::corrupt || out.records.empty()))

@@ -1,5 +1,6 @@
 #include "actors/datasets/car_files.hpp"
 
+#include "actors/datasets/car_states.hpp"
 #include "storage/car/car_header.hpp"
 #include "storage/datasets/remote_source.hpp"
 #include "storage/pieces/piece_cid.hpp"
@@ -36,7 +37,11 @@ stored_car describe_car(const built_car& car, std::uint64_t min_piece) {
 }
 
 std::filesystem::path unfinished_car_path(const piece_shelf& shelf) {
-  return pieces_folder(shelf) / (std::string{unfinished_car_prefix} + make_uuid() + ".part");
+  return unfinished_car_path(pieces_folder(shelf));
+}
+
+std::filesystem::path unfinished_car_path(const std::filesystem::path& pieces) {
+  return pieces / (std::string{unfinished_car_prefix} + make_uuid() + ".part");
 }
 
 void remove_unfinished_cars(const piece_shelf& shelf) {
@@ -46,20 +51,26 @@ void remove_unfinished_cars(const piece_shelf& shelf) {
       (void)remove_file(it->path());
 }
 
+status install_car(const std::filesystem::path& file, std::uint64_t piece_size, const std::filesystem::path& target) {
+  const auto name = [&]() -> status {
+    WEIR_TRY(const auto fd, open_descriptor(file, O_WRONLY));
+    WEIR_CHECK(cut_file(fd.get(), unpadded_size_of(piece_size), file));
+    WEIR_CHECK(sync_file(fd.get(), file));
+    return name_piece_file(file, target);
+  };
+  auto named = name();
+  if (named)
+    note_car_state(target, true);
+  else
+    (void)remove_file(file);
+  return named;
+}
+
 result<stored_car> store_car(piece_shelf& shelf, const std::filesystem::path& file, const built_car& car,
                              std::uint64_t min_piece) {
   auto made = describe_car(car, min_piece);
   made.claim = shelf.claim(made.piece);
-  const auto name = [&]() -> status {
-    WEIR_TRY(const auto fd, open_descriptor(file, O_WRONLY));
-    WEIR_CHECK(cut_file(fd.get(), unpadded_size_of(made.piece_size), file));
-    WEIR_CHECK(sync_file(fd.get(), file));
-    return name_piece_file(file, shelf.path_of(made.piece));
-  };
-  if (const auto named = name(); !named) {
-    (void)remove_file(file);
-    return named.error();
-  }
+  WEIR_CHECK(install_car(file, made.piece_size, shelf.path_of(made.piece)));
   shelf.note_good(made.piece, true);
   return made;
 }

@@ -15,6 +15,7 @@ stored_car describe_car(const built_car& car, std::uint64_t min_piece);
 
 /// A new name to write a CAR under.
 std::filesystem::path unfinished_car_path(const piece_shelf& shelf);
+std::filesystem::path unfinished_car_path(const std::filesystem::path& pieces);
 /// Deletes the CARs that an earlier process was writing.
 void remove_unfinished_cars(const piece_shelf& shelf);
 
@@ -22,6 +23,9 @@ void remove_unfinished_cars(const piece_shelf& shelf);
 /// deleted.
 result<stored_car> store_car(piece_shelf& shelf, const std::filesystem::path& file, const built_car& car,
                              std::uint64_t min_piece);
+
+/// The same without a shelf, for the file that `target` names.
+status install_car(const std::filesystem::path& file, std::uint64_t piece_size, const std::filesystem::path& target);
 
 /// Writes blocks to as many CARs of at most `max_size` bytes as they need, and stores these.
 class car_series : public block_sink {

@@ -2,6 +2,7 @@
 
 #include "actors/cluster/data/member_reads.hpp"
 #include "actors/cluster/replication/replicas.hpp"
+#include "actors/datasets/car_states.hpp"
 #include "actors/datasets/car_supplier.hpp"
 #include "actors/datasets/list_exchange.hpp"
 #include "actors/pieces/shelf.hpp"
@@ -42,7 +43,9 @@ struct reader_state {
     r->local_failed = true;
     if (data.error().code != errc::not_found) {
       spdlog::error("piece {}: its local file is damaged: {}", r->piece.text(), to_string(data.error()));
-      r->problems += " The local CAR: " + data.error().message;
+      if (data.error().code == errc::corrupt)
+        note_car_state(piece_path(parts.pieces, r->piece), false);
+      r->problems += " The local CAR: " + data.error().message + " Run `weir store check --repair`.";
     }
     read_from_members(r, answer, holders(r->piece));
   }

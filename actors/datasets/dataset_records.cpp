@@ -1,11 +1,13 @@
 #include "actors/datasets/dataset_records.hpp"
 
-#include "actors/datasets/dataset_contents.hpp"
+#include "actors/cluster/replication/pins.hpp"
+#include "actors/datasets/car_states.hpp"
+#include "actors/datasets/dataset_cleanup.hpp"
 #include "actors/pieces/salvage.hpp"
+#include "storage/datasets/remote_source.hpp"
 #include "storage/pieces/piece_tree.hpp"
 
 #include <algorithm>
-#include <set>
 
 namespace weir::datasets {
 
@@ -26,11 +28,6 @@ status check_dataset_name(const std::string& name) {
                 "hyphen, and not be a UUID.",
                 name);
   return {};
-}
-
-result<bool> is_lost_car(const records::reader& state, const generation& g) {
-  WEIR_TRY(const auto p, state.get<piece>(g.piece));
-  return p.value.local ? result<bool>{false} : is_with_nobody(state, g.piece);
 }
 
 } // namespace
@@ -75,6 +72,15 @@ status complete_request(dataset& wanted) {
   return {};
 }
 
+status check_options(const dataset& wanted, const dataset_options& options) {
+  if (options.piece_size != 0 && (!valid_piece_size(options.piece_size) || options.piece_size > wanted.deal_size))
+    return fail(errc::invalid_argument, "`pieceSize` must be a power of two and must not exceed `dealSize`.",
+                std::to_string(options.piece_size), std::to_string(wanted.deal_size));
+  if (options.preserve_mode && is_remote_source(wanted.path))
+    return fail(errc::invalid_argument, "S3 objects have no permissions to preserve. Leave out `preserveMode`.");
+  return {};
+}
+
 result<transaction_builder> create_dataset(const records::reader& state, const dataset& wanted) {
   transaction_builder t;
   WEIR_TRY(const auto named, state.find<dataset_name>(wanted.name));
@@ -95,7 +101,7 @@ void update_dataset(const stored<dataset>& before, const dataset& after, event_k
   if (kind == event_kind::dataset_failed)
     facts.push_back(fact("message", after.problem.message));
   if (kind == event_kind::dataset_completed)
-    facts.push_back(fact("index", after.index));
+    facts.insert(facts.end(), {fact("index", after.index), fact("skipped", after.skipped)});
   t.say(kind, after.id, after.owner, std::move(facts));
 }
 
@@ -120,38 +126,33 @@ result<transaction_builder> change_state(const records::reader& state, const std
   return t;
 }
 
-result<transaction_builder> begin_rescan(const records::reader& state, const std::string& id, std::uint32_t scan,
-                                         epoch now, unix_ms time, dataset& after) {
+result<bool> has_no_copy(const records::reader& state, const cid& piece_id) {
+  WEIR_TRY(const auto p, state.get<piece>(piece_id));
+  return p.value.local ? result<bool>{false} : is_with_nobody(state, piece_id);
+}
+
+result<transaction_builder> begin_rescan(const records::reader& state, const rescan_request& request, epoch now,
+                                         unix_ms time, dataset& after) {
   transaction_builder t;
-  WEIR_TRY(const auto before, find_dataset(state, id));
+  WEIR_TRY(const auto before, find_dataset(state, request.id));
   after = before.value;
-  if (after.scan >= scan)
+  if (after.scan >= request.scan)
     return t;
   if (after.state == dataset_state::active)
     return fail(errc::precondition, "The preparation is still running. Wait for it, or pause it first.", after.name);
-  WEIR_TRY(const auto generations, generations_of(state, id));
-  after.generated = 0;
-  after.files = after.bytes = 0;
-  std::set<content_id> lost;
-  for (const auto& [g, written] : generations) {
-    WEIR_TRY(const bool forget, g.done() ? is_lost_car(state, g) : result<bool>{true});
-    if (forget) {
-      t.erase(g);
-      if (g.done() && lost.insert(g.content).second)
-        WEIR_CHECK(drop_content(state, g.content, now, time, t));
-      continue;
-    }
-    ++after.generated;
-    after.files += g.files;
-    after.bytes += g.bytes;
-  }
+  const bool clustered = cluster::is_clustered(state).value_or(true); // another member's file may be intact
+  const auto forget = [&](const generation& g) -> result<bool> {
+    if (!g.done() || !request.forget_lost)
+      return !g.done();
+    const bool damaged = !clustered && known_car_state(piece_path(request.pieces, g.piece)) == false;
+    return damaged ? is_with_nobody(state, g.piece) : has_no_copy(state, g.piece);
+  };
+  WEIR_CHECK(forget_generations(state, after, forget, now, time, t));
   WEIR_CHECK(state.each<skipped_path>([&t](const stored<skipped_path>& s) { t.erase(s.value); },
-                                      {records::encode_prefix(id), {}}));
-  after.generations = after.generated;
-  after.bytes_generated = after.bytes;
+                                      {records::encode_prefix(after.id), {}}));
   after.state = dataset_state::active;
   after.problem = {};
-  after.scan = scan;
+  after.scan = request.scan;
   after.scanned = false;
   after.cursor_path.clear();
   after.skipped = 0;

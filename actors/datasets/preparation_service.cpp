@@ -5,6 +5,7 @@
 #include "actors/datasets/list_exchange.hpp"
 #include "actors/datasets/preparation_leases.hpp"
 #include "actors/datasets/preparation_task.hpp"
+#include "actors/datasets/stall_reporter.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "actors/support/subscription.hpp"
@@ -82,18 +83,23 @@ struct service_state {
     return (own ? own->value.name + "/" : "") + "worker-" + std::to_string(slot + 1);
   }
 
+  void load_work(const records::reader& state) {
+    if (const auto seen = state.each<dataset>([this](const stored<dataset>& s) { work[s.value.id]; }); !seen)
+      spdlog::error("preparation: cannot read the data sets: {}", to_string(seen.error()));
+  }
+
   void start() {
     if (env.d.cluster)
       join_cluster();
     const auto state = env.d.look();
-    if (const auto seen = state->each<dataset>([this](const stored<dataset>& s) { work[s.value.id]; }); !seen)
-      spdlog::error("preparation: cannot read the data sets: {}", to_string(seen.error()));
+    load_work(*state);
     follow_log(self, env.d, state->at(), kinds());
     dispatch();
   }
 
   void on_event(const event& e) {
     if (to_string(e.kind).starts_with("member.")) { // its leases are free now
+      load_work(*env.d.look());
       for (auto& [id, w] : work)
         w.started_until.clear();
     } else if (e.kind == event_kind::dataset_progress || e.kind == event_kind::dataset_completed) {
@@ -119,8 +125,8 @@ struct service_state {
   }
 
   bool may_work_on(const dataset& set) const {
-    return !env.d.cluster
-           || (!slots.empty() && (set.state == dataset_state::removed || env.d.cluster->can_read_source(set.path)));
+    return !slots.empty()
+           && (!env.d.cluster || set.state == dataset_state::removed || env.d.cluster->can_read_source(set.path));
   }
   bool is_available(const records::reader& state, const lease_key& key) const {
     return !env.d.cluster || (!awaiting_copies.contains(key) && is_lease_available(*env.d.cluster, state, key));
@@ -203,6 +209,8 @@ struct service_state {
     std::vector<dataset> ready;
     std::erase_if(work, [&](const auto& item) {
       const auto set = state.get<dataset>(item.first);
+      if (set && !may_work_on(set->value))
+        stalls.cannot_work_on(item.first);
       if (!set || !may_start(set->value) || !may_work_on(set->value))
         return tasks_of(item.first).empty();
       ready.push_back(set->value);
@@ -229,6 +237,7 @@ struct service_state {
         continue;
       w.last_turn = ++turns;
       slot->task = task;
+      stalls.working_on(task->set);
       env.d.cluster ? lease_and_run(*slot) : run(*slot);
       return true;
     }
@@ -310,15 +319,16 @@ struct service_state {
     });
   }
 
-  /// A file that changed while it was read is skipped by the next attempt, if the data set allows that.
+  /// A file that changed while it was read is tried again: only its ctime may have changed, or it can be skipped.
   void on_failure(worker_slot& slot, const error& why) {
     const auto task = slot.task;
     auto& w = work[task->set.id];
     w.started_until.clear();
     w.scan = std::make_shared<open_scan>();
-    const bool retry = why.code == errc::internal || (why.code == errc::changed && task->set.skip_unreadable);
+    const bool retry = why.code == errc::internal || why.code == errc::changed;
     if (env.d.cluster && why.code == errc::unreachable && !is_remote_source(task->set.path)) { // a member is down
       spdlog::warn("data set {}: will retry: {}", task->set.name, to_string(why));
+      stalls.report(task->set.id, {why.code, why.message});
       return run_after(self, env.d.commits.timer, std::chrono::seconds{3}, [this, &slot] {
         work[slot.task->set.id].started_until.clear();
         release(slot);
@@ -353,6 +363,7 @@ struct service_state {
   std::vector<worker_slot> slots; ///< never resized after the start
   std::map<std::string, dataset_work> work;
   std::uint64_t turns = 0;
+  stall_reporter stalls{self, env.d};
   // In a cluster:
   std::set<lease_key> awaiting_copies;
   cluster::peer_handler list_server;

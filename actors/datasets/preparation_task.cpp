@@ -1,12 +1,13 @@
 #include "actors/datasets/preparation_task.hpp"
 
 #include "actors/datasets/car_files.hpp"
+#include "actors/datasets/car_regeneration.hpp"
+#include "actors/datasets/car_states.hpp"
+#include "actors/datasets/dataset_cleanup.hpp"
 #include "actors/datasets/dataset_records.hpp"
 #include "actors/datasets/list_exchange.hpp"
 #include "actors/datasets/preparation_leases.hpp"
-#include "actors/replication/tables.hpp"
-#include "storage/datasets/car_generator.hpp"
-#include "storage/datasets/index_writer.hpp"
+#include "actors/replication/replications.hpp"
 #include "storage/support/crash_point.hpp"
 
 #include <algorithm>
@@ -20,7 +21,6 @@ namespace fs = std::filesystem;
 
 /// One step of a scan ends at either of these.
 constexpr std::size_t chunks_per_step = 32, entries_per_step = 20'000;
-constexpr std::size_t removals_per_step = 500;
 /// Curio takes no smaller piece.
 constexpr std::uint64_t smallest_useful_piece = 1 << 20;
 
@@ -30,6 +30,13 @@ result<std::optional<stored<dataset>>> current_record(const records::reader& sta
   if (found && (found->value.scan != at_start.scan || found->value.state == dataset_state::removed))
     found.reset();
   return found;
+}
+
+/// Returns the record to update after a step has succeeded. An active data set has a problem only while it is stalled.
+dataset after_progress(dataset set) {
+  if (set.state == dataset_state::active)
+    set.problem = {};
+  return set;
 }
 
 void add_skipped(const skip_report& report, dataset& set, transaction_builder& t) {
@@ -51,8 +58,8 @@ content new_content(const dataset& set, const cid& named_by, const std::string& 
 
 class task_runner {
 public:
-  task_runner(preparation_task& task, const task_environment& env)
-      : task_{task}, set_{task.set}, env_{env}, lists_{env.folder / task.set.id} {}
+  task_runner(preparation_task& task, const task_environment& env, dataset_options options)
+      : task_{task}, set_{task.set}, options_{std::move(options)}, env_{env}, lists_{env.folder / task.set.id} {}
 
   result<build_transaction> scan();
   result<build_transaction> generate();
@@ -68,27 +75,27 @@ private:
       task_.updated = env_.d.world.wall().value;
     return {};
   }
-  std::uint64_t min_piece() const { return std::min(set_.deal_size, smallest_useful_piece); }
-  result<std::vector<catalog_car>> generated_cars(std::uint32_t before_scan) const;
+  std::uint64_t min_piece() const {
+    return std::max(std::min(set_.deal_size, smallest_useful_piece), options_.piece_size);
+  }
+  result<std::shared_ptr<remote_source>> open_source();
+  bool has_damaged_index();
   status open_scanner();
   void remove_other_lists(const std::vector<catalog_car>& cars) const;
 
   preparation_task& task_;
   const dataset& set_;
+  dataset_options options_;
   const task_environment& env_;
   fs::path lists_;
   std::uint64_t checks_ = 0;
 };
 
-result<std::vector<catalog_car>> task_runner::generated_cars(std::uint32_t before_scan) const {
-  WEIR_TRY(const auto generations, generations_of(*env_.d.look(), set_.id));
-  std::vector<catalog_car> cars;
-  for (const auto& [g, written] : generations)
-    if (g.scan < before_scan) {
-      WEIR_CHECK(fetch_list(env_.d, env_.folder, set_.id, g.manifest));
-      cars.push_back({g.scan, g.manifest, g.root, g.piece, g.piece_size});
-    }
-  return cars;
+result<std::shared_ptr<remote_source>> task_runner::open_source() {
+  WEIR_TRY(auto remote, open_remote_source(env_.backends.get(), set_.path));
+  if (remote)
+    remote->check_cancelled = [this] { return check(); };
+  return remote;
 }
 
 status task_runner::open_scanner() {
@@ -98,11 +105,17 @@ status task_runner::open_scanner() {
   open = {std::nullopt, set_.scan, set_.next_generation};
   WEIR_CHECK(make_folder(env_.folder, 0700));
   WEIR_CHECK(make_folder(lists_, 0700));
-  WEIR_TRY(auto earlier, generated_cars(set_.scan));
-  WEIR_TRY(auto remote, open_remote_source(env_.backends.get(), set_.path));
+  WEIR_TRY(open.remote, open_source());
+  const scan_options source{set_.path,
+                            lists_,
+                            set_.min_size,
+                            set_.max_size,
+                            set_.skip_unreadable,
+                            open.remote,
+                            {options_.preserve_mode, options_.preserve_mtime}};
+  WEIR_TRY(auto earlier, review_earlier_cars(env_, set_, source, [this] { return check(); }));
   WEIR_TRY(open.scanner,
-           scanner::open({set_.path, lists_, set_.min_size, set_.max_size, set_.skip_unreadable, std::move(remote)},
-                         {set_.cursor_path, set_.cursor_offset, set_.cursor_ctime}, std::move(earlier)));
+           scanner::open(source, {set_.cursor_path, set_.cursor_offset, set_.cursor_ctime}, std::move(earlier)));
   return {};
 }
 
@@ -112,7 +125,7 @@ result<transaction_builder> record_plans(const records::reader& state, const dat
   WEIR_TRY(const auto before, current_record(state, at_start));
   if (!before || before->value.scanned || before->value.next_generation != at_start.next_generation)
     return t;
-  auto set = before->value;
+  auto set = after_progress(before->value);
   for (const auto& chunk : chunks) {
     add_skipped(chunk.skipped, set, t);
     if (chunk.plan.empty())
@@ -141,6 +154,8 @@ result<transaction_builder> record_plans(const records::reader& state, const dat
 result<build_transaction> task_runner::scan() {
   WEIR_CHECK(open_scanner());
   auto& open = *task_.scan;
+  if (open.remote) // the scanner outlives the step that opened it
+    open.remote->check_cancelled = [this] { return check(); };
   std::vector<planned_chunk> chunks;
   for (std::uint64_t entries = 0; open.scanner && chunks.size() < chunks_per_step && entries < entries_per_step;) {
     auto chunk = open.scanner->next([this] { return check(); });
@@ -163,19 +178,39 @@ result<build_transaction> task_runner::scan() {
   }};
 }
 
+/// A file that spans several CARs is reported by each of them, and counts once.
+result<skip_report> without_known_skips(const records::reader& state, const std::string& id, skip_report report) {
+  std::set<std::string> known;
+  if (report.count > 0)
+    WEIR_CHECK(state.each<skipped_path>([&known](const stored<skipped_path>& s) { known.insert(s.value.path); },
+                                        {records::encode_prefix(id), {}}));
+  report.count -= std::erase_if(report.named, [&known](const skipped_entry& e) { return known.contains(e.path); });
+  return report;
+}
+
+/// Without `car`, every file of the plan was skipped, and the generation is erased.
 result<transaction_builder> record_car(const records::reader& state, const dataset& at_start, const generation& done,
-                                       const content& made, const stored_car& car, const skip_report& skipped) {
+                                       const content& made, const std::optional<stored_car>& car,
+                                       const skip_report& skipped) {
   transaction_builder t;
   WEIR_TRY(const auto before, current_record(state, at_start));
   WEIR_TRY(const auto planned, state.find<generation>({done.dataset, done.index}));
   if (!before || !planned || planned->value.done())
     return t;
-  auto set = before->value;
-  ++set.generated;
+  auto set = after_progress(before->value);
+  set.files -= planned->value.files - done.files;
+  set.bytes -= planned->value.bytes - done.bytes;
   set.bytes_generated += done.bytes;
-  add_skipped(skipped, set, t);
-  t.update(*planned, done);
-  WEIR_CHECK(add_content(state, made, {made.id, set.id, false}, {&car, 1}, t));
+  WEIR_TRY(const auto newly_skipped, without_known_skips(state, set.id, skipped));
+  add_skipped(newly_skipped, set, t);
+  if (car) {
+    ++set.generated;
+    t.update(*planned, done);
+    WEIR_CHECK(add_content(state, made, {made.id, set.id, false}, {&*car, 1}, t));
+  } else {
+    --set.generations;
+    t.remove(*planned);
+  }
   update_dataset(*before, set, event_kind::dataset_progress, t);
   return t;
 }
@@ -190,10 +225,10 @@ result<build_transaction> task_runner::generate() {
   };
   const auto file = unfinished_car_path(*env_.shelf);
   WEIR_TRY(const auto publication, env_.d.look()->find<dataset_publication>(set_.id));
-  const bool keep = !publication || !publication->value.no_store;
-  WEIR_TRY(const auto remote, open_remote_source(env_.backends.get(), set_.path));
+  WEIR_TRY(const auto remote, open_source());
   WEIR_TRY(auto output,
            generate_car(task_.planned.plan, file, {set_.path, lists_, set_.skip_unreadable, progress, remote}));
+  const bool keep = !output.is_empty && (!publication || !publication->value.no_store);
   if (!keep)
     WEIR_CHECK(remove_file(file));
   WEIR_TRY(auto car,
@@ -201,6 +236,8 @@ result<build_transaction> task_runner::generate() {
   if (car.piece_size > set_.deal_size)
     return fail(errc::too_large, "A CAR exceeds the deal size. Prepare the data set with a smaller `maxSize`.");
   auto done = task_.planned;
+  done.files -= std::min(done.files, output.skipped_files);
+  done.bytes -= output.skipped_bytes;
   auto made = new_content(set_, car.piece, std::to_string(done.index) + ".car", env_.d);
   made.cid = done.root = car.root;
   made.local = keep;
@@ -216,22 +253,30 @@ result<build_transaction> task_runner::generate() {
   done.problem = {};
   WEIR_CHECK(share_list(env_.d, env_.folder, set_.id, done.manifest));
   crash_point("dataset.generated");
-  return build_transaction{
-      [set = set_, done, made, car, skipped = std::move(output.skipped)](const records::reader& newest) {
-        return record_car(newest, set, done, made, car, skipped);
-      }};
+  return build_transaction{[set = set_, done, made, car = output.is_empty ? std::nullopt : std::optional{car},
+                            skipped = std::move(output.skipped)](const records::reader& newest) {
+    return record_car(newest, set, done, made, car, skipped);
+  }};
 }
 
 result<transaction_builder> record_index(const records::reader& state, const dataset& at_start,
                                          const written_index& index, const content& made,
-                                         const std::vector<stored_car>& cars) {
+                                         const std::vector<stored_car>& cars, const std::set<cid>& unused_manifests) {
   transaction_builder t;
   WEIR_TRY(const auto before, current_record(state, at_start));
   if (!before || before->value.state != dataset_state::active)
     return t;
-  auto set = before->value;
+  auto set = after_progress(before->value);
   if (!set.index.empty() && set.index_content != made.id)
-    WEIR_CHECK(drop_content(state, set.index_content, made.created_at, made.created, t));
+    WEIR_CHECK(retire_index(state, set.index_content, t));
+  // A CAR without a copy would wait for its deals for ever. It is given up once newer CARs have all its paths.
+  const auto is_superseded = [&](const generation& g) -> result<bool> {
+    if (!unused_manifests.contains(g.manifest) || g.scan == set.scan)
+      return false;
+    WEIR_TRY(const auto exported, state.find<exported_car>({set.id, g.piece}));
+    return exported ? result<bool>{false} : has_no_copy(state, g.piece);
+  };
+  WEIR_CHECK(forget_generations(state, set, is_superseded, made.created_at, made.created, t));
   WEIR_CHECK(add_content(state, made, {made.id, set.id, true}, cars, t));
   set.index = index.root;
   set.index_content = made.id;
@@ -253,54 +298,39 @@ void task_runner::remove_other_lists(const std::vector<catalog_car>& cars) const
       (void)remove_file(it->path());
 }
 
+bool task_runner::has_damaged_index() {
+  const auto state = env_.d.look();
+  return std::ranges::any_of(index_replicas(*state, set_).value_or({}), [&](const replica& car) {
+    const auto p = state->get<piece>(car.place.piece);
+    return !p
+           || !verify_car_once(env_.shelf->path_of(p->value.cid), p->value, [this] { return check(); }).value_or(false);
+  });
+}
+
 result<build_transaction> task_runner::index() {
-  WEIR_TRY(auto generated, generated_cars(set_.scan + 1));
+  WEIR_TRY(const auto generated, generated_cars(env_, set_.id, set_.scan + 1));
   if (generated.empty())
     return fail(errc::precondition, "The source has nothing to store. Add files and run `weir prep rescan`.",
                 set_.path);
   remove_other_lists(generated);
-  WEIR_TRY(auto entries, catalog::open(lists_, std::move(generated)));
+  const bool replaces_damaged = has_damaged_index();
   car_series series{*env_.shelf, set_.max_size, min_piece()};
-  const auto block_target = std::min<std::uint64_t>(index_block_target, set_.max_size / 4);
-  WEIR_TRY(const auto index, write_index(entries, series, block_target, [this] { return check(); }));
+  WEIR_TRY(const auto index, write_dataset_index(env_, set_, generated, series, [this] { return check(); }));
+  std::set<cid> unused;
+  for (std::size_t i = 0; i < generated.size(); ++i)
+    if (!index.cars.contains(i))
+      unused.insert(generated[i].manifest);
   WEIR_TRY(const auto cars, series.finish());
   for (const auto& car : cars)
-    WEIR_CHECK(env_.shelf->put_up(car.piece)); // the index is readable as soon as it is committed
+    WEIR_CHECK(env_.shelf->put_up(car.piece, replaces_damaged)); // the index is readable as soon as it is committed
   auto made = new_content(set_, index.root, "index", env_.d);
   made.cid = index.root;
   made.size = made.dag_size = index.dag_size;
   made.blocks = index.blocks;
   crash_point("dataset.indexed");
-  return build_transaction{[set = set_, index, made, cars](const records::reader& newest) {
-    return record_index(newest, set, index, made, cars);
+  return build_transaction{[set = set_, index, made, cars, unused](const records::reader& newest) {
+    return record_index(newest, set, index, made, cars, unused);
   }};
-}
-
-/// Removes some generations, or the data set's record when none is left.
-result<transaction_builder> remove_records(const records::reader& state, const std::string& id, epoch now,
-                                           unix_ms time) {
-  transaction_builder t;
-  WEIR_TRY(const auto set, state.find<dataset>(id));
-  if (!set)
-    return t;
-  const records::scan_range own{records::encode_prefix(id), {}};
-  std::set<content_id> contents;
-  std::size_t count = 0;
-  const auto erase = [&](const stored<generation>& g) {
-    t.erase(g.value);
-    contents.insert(g.value.content);
-    return ++count < removals_per_step;
-  };
-  WEIR_CHECK(state.each<generation>(erase, own));
-  if (count < removals_per_step) {
-    contents.insert(set->value.index_content);
-    WEIR_CHECK(state.each<skipped_path>([&t](const stored<skipped_path>& s) { t.erase(s.value); }, own));
-    t.remove(*set);
-  }
-  contents.erase(content_id{});
-  for (const auto& content : contents)
-    WEIR_CHECK(drop_content(state, content, now, time, t));
-  return t;
 }
 
 result<build_transaction> task_runner::remove() {
@@ -328,7 +358,8 @@ const char* advice_for(const error& e) {
 } // namespace preparation
 
 result<build_transaction> run_task(preparation_task& task, const task_environment& env) {
-  preparation::task_runner runner{task, env};
+  WEIR_TRY(auto options, options_of(*env.d.look(), task.set.id));
+  preparation::task_runner runner{task, env, std::move(options)};
   switch (task.step) {
   case preparation_step::scanning:
     return runner.scan();

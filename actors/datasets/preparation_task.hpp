@@ -15,6 +15,7 @@ namespace weir::datasets {
 struct open_scan {
   std::optional<datasets::scanner> scanner;
   std::uint32_t scan = 0, next_generation = 0; ///< what the record says if the last step was committed
+  std::shared_ptr<remote_source> remote{};     ///< the source that the scanner lists, unless that is a folder
 };
 
 /// Shared by the service and one worker. Only the atomic members change.

@@ -38,26 +38,34 @@ private:
   std::vector<std::pair<cid, bytes>> nodes_; ///< at most 3.3 MB, for 64 GiB
 };
 
+/// A name of 255 bytes that are all escaped has 1,530.
+constexpr std::size_t max_escaped_name = 2048;
+
 class car_generator {
 public:
   car_generator(const generation_options& options, source_folder source, car_builder& car, list_writer& manifest)
-      : options_{options}, source_{std::move(source)}, car_{car}, manifest_{manifest}, sink_{car}, tree_{car},
+      : options_{options}, source_{std::move(source)}, car_{car}, manifest_{manifest}, sink_{car},
+        tree_{car, unixfs::unixfs_v1_2025(), {.name_size = max_escaped_name}},
         files_{sink_, import_, [this](const std::string&, const auto& made) { return file_done(made); }, [] {}} {}
 
   result<cid> run(list_reader& plan) {
+    std::string previous_folder; // an empty folder is content too
     for (;;) {
       WEIR_TRY(auto entry, plan.next());
       if (!entry)
         break;
+      has_content_ = has_content_ || entry->kind == entry_kind::symlink || !is_below(entry->path, previous_folder);
+      previous_folder = entry->kind == entry_kind::folder ? entry->path : "";
       WEIR_CHECK(add(std::move(*entry)));
     }
+    outcome.is_empty = outcome.skipped.count > 0 && !has_content_ && previous_folder.empty();
     WEIR_CHECK(import_opened());
     WEIR_CHECK(files_.flush());
     WEIR_TRY(auto root, tree_.finish());
     return std::move(root.id);
   }
 
-  skip_report skipped;
+  generated_car outcome;
 
 private:
   struct opened_file {
@@ -115,11 +123,14 @@ private:
     struct stat info {};
     auto file = options_.remote ? download(entry, info) : source_.open_file(entry, info, options_.any_version);
     if (!file && options_.skip_unreadable && is_skippable(file.error())) {
-      skipped.add(entry.path, file.error());
+      outcome.skipped.add(entry.path, file.error());
+      outcome.skipped_files += entry.offset + entry.length == entry.size ? 1 : 0;
+      outcome.skipped_bytes += entry.length;
       return {};
     }
     if (!file)
       return file.error();
+    has_content_ = true;
     opened_file opened{std::move(entry), *std::move(file), info};
     if (options_.remote || opened.entry.length != opened.entry.size
         || opened.entry.size > batch_reader::max_file_size) {
@@ -199,6 +210,7 @@ private:
   std::deque<list_entry> in_progress_; ///< small files wait to be hashed together
   std::uint64_t next_offset_ = 0;      ///< in the CAR, of the first of them
   std::uint64_t bytes_read_ = 0;
+  bool has_content_ = false;
 };
 
 } // namespace
@@ -211,9 +223,9 @@ result<generated_car> generate_car(const cid& plan, const std::filesystem::path&
   WEIR_TRY(const auto car, car_builder::create(output, cid::v1(codec::dag_pb, hash_code::sha2_256, sha256_digest{})));
   car_generator generator{options, std::move(source), *car, *manifest};
   WEIR_TRY(const auto root, generator.run(entries));
-  WEIR_TRY(auto manifest_id, manifest->finish());
-  WEIR_TRY(auto built, car->finish(root));
-  return generated_car{std::move(built), std::move(manifest_id), std::move(generator.skipped)};
+  WEIR_TRY(generator.outcome.manifest, manifest->finish());
+  WEIR_TRY(generator.outcome.car, car->finish(root));
+  return std::move(generator.outcome);
 }
 
 } // namespace weir::datasets

@@ -20,6 +20,9 @@ struct generated_car {
   built_car car;
   cid manifest;
   skip_report skipped;
+  std::uint64_t skipped_files = 0; ///< that would have ended in this CAR
+  std::uint64_t skipped_bytes = 0;
+  bool is_empty = false; ///< it has nothing but the folders above skipped files
 };
 
 /// Writes the CAR to `output`, which is deleted after an error. errc::changed if a file differs from the plan or

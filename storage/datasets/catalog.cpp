@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <set>
 
 namespace weir::datasets {
 
@@ -16,15 +17,18 @@ std::vector<catalog_part> covering_parts(const std::vector<catalog_part>& all, c
     if (part.kind == entry_kind::file && part.same_version(newest))
       same.push_back(&part);
   std::ranges::stable_sort(same, {}, [](const catalog_part* part) { return part->offset; });
+  // Scans can split one version at different offsets, so a part is usable only if others continue it to the end.
+  std::set<std::uint64_t> reaches_end{newest.size};
+  for (auto part = same.rbegin(); part != same.rend(); ++part)
+    if (reaches_end.contains((*part)->offset + (*part)->length))
+      reaches_end.insert((*part)->offset);
   std::vector<catalog_part> chain;
   std::uint64_t covered = 0;
   for (const auto* part : same)
-    if (part->offset == covered) {
+    if (part->offset == covered && reaches_end.contains(covered + part->length)) {
       chain.push_back(*part);
       covered += part->length;
     }
-  if (covered != newest.size)
-    chain.clear();
   return chain;
 }
 
@@ -77,7 +81,7 @@ result<std::optional<catalog_item>> catalog::next() {
       item.all.push_back(std::move(streams_[stream].head));
       WEIR_CHECK(advance(stream));
     }
-    if (!last_leaf_.empty() && is_below(item.path, last_leaf_))
+    if (!include_replaced_ && !last_leaf_.empty() && is_below(item.path, last_leaf_))
       continue;
     std::ranges::reverse(item.all);
     for (std::size_t i = 0; i < item.all.size() && item.current.empty(); ++i)

@@ -14,6 +14,8 @@ struct catalog_car {
   cid root;
   cid piece{};
   std::uint64_t piece_size = 0;
+  bool lost = false;     ///< the node can neither read nor generate it, so a scan plans its files again
+  bool exported = false; ///< it was copied to `out_dir` or uploaded
 };
 
 struct catalog_part : list_entry {
@@ -34,6 +36,8 @@ public:
 
   /// Nothing after the last path. Paths below a folder that became a file or a link are left out.
   result<std::optional<catalog_item>> next();
+  /// Makes `next` return those paths too. A scan needs them to know which CARs depend on files that are gone.
+  void include_replaced() { include_replaced_ = true; }
   const std::vector<catalog_car>& cars() const { return cars_; }
 
 private:
@@ -52,6 +56,7 @@ private:
   std::vector<scan_stream> streams_;
   std::vector<std::size_t> heap_; ///< the streams that have a head
   std::string last_leaf_;         ///< the last path that is not a folder
+  bool include_replaced_ = false;
 };
 
 } // namespace weir::datasets

@@ -57,6 +57,31 @@ ipld::value to_value(const index_source& source) {
   return {std::move(members)};
 }
 
+void add_attributes(ipld::value& source, const unixfs::attributes& attributes) {
+  auto& members = std::get<ipld::map>(source.is);
+  if (attributes.mode)
+    members.emplace_back("mode", ipld::from_unsigned(*attributes.mode));
+  if (const auto& time = attributes.mtime) {
+    const bool negative = time->seconds < 0;
+    const ipld::integer seconds{negative, static_cast<std::uint64_t>(negative ? -1 - time->seconds : time->seconds)};
+    members.emplace_back("mtime", ipld::value{seconds});
+    members.emplace_back("mtimeNanos", ipld::from_unsigned(time->nanoseconds));
+  }
+}
+
+unixfs::attributes attributes_from(const ipld::value& source) {
+  unixfs::attributes found;
+  if (const auto mode = number_of(source, "mode"); mode && *mode <= 07777)
+    found.mode = static_cast<std::uint32_t>(*mode);
+  const auto* seconds = member_of<ipld::integer>(source, "mtime");
+  const auto nanoseconds = number_of(source, "mtimeNanos").value_or(0);
+  if (seconds != nullptr && seconds->magnitude >> 62 == 0 && nanoseconds < 1'000'000'000) {
+    const auto magnitude = static_cast<std::int64_t>(seconds->magnitude);
+    found.mtime = {seconds->negative ? -1 - magnitude : magnitude, static_cast<std::uint32_t>(nanoseconds)};
+  }
+  return found;
+}
+
 result<index_source> source_from(const ipld::value& value) {
   const auto cid_member = [&value](std::string_view key) {
     const auto* text = member_of<std::string>(value, key);

@@ -2,6 +2,7 @@
 // The index of a data set, a DAG-CBOR tree that maps paths to ranges of CARs. docs/datasets.md specifies the format.
 #include "messages/types/cid.hpp"
 #include "storage/ipld/value.hpp"
+#include "storage/unixfs/data.hpp"
 
 #include <optional>
 
@@ -38,6 +39,12 @@ struct index_source {
 ipld::value to_value(const index_source& source);
 /// errc::malformed.
 result<index_source> source_from(const ipld::value& value);
+
+/// Adds preserved attributes to the first source of an entry. A folder has no other place for them, because its
+/// further keys are names.
+void add_attributes(ipld::value& source, const unixfs::attributes& attributes);
+/// Ignores values that are out of range.
+unixfs::attributes attributes_from(const ipld::value& source);
 
 /// The member `key`, if `map` has one of this type.
 template <class T>

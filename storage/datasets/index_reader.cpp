@@ -50,7 +50,20 @@ result<index_entry> index_reader::entry_from(std::string path, index_node value)
   if (path.size() > max_path_size || static_cast<std::size_t>(std::ranges::count(path, '/')) >= max_path_depth)
     return malformed_index("a path is too long");
   const auto kind = *type == "file" ? entry_kind::file : *type == "dir" ? entry_kind::folder : entry_kind::symlink;
-  return index_entry{std::move(path), kind, *size, kind == entry_kind::symlink ? *target : "", value};
+  WEIR_TRY(const auto attributes, attributes_of(value));
+  return index_entry{std::move(path), kind, *size, kind == entry_kind::symlink ? *target : "", value, attributes};
+}
+
+result<unixfs::attributes> index_reader::attributes_of(index_node entry) {
+  const auto* sources = member_of<ipld::list>(*entry, index_key::source);
+  for (std::size_t depth = 0; sources != nullptr && !sources->empty() && depth <= max_index_nesting; ++depth) {
+    const auto* link = std::get_if<cid>(&sources->front().is);
+    if (link == nullptr)
+      return attributes_from(sources->front());
+    WEIR_TRY(entry, cache_.load(blocks_, *link));
+    sources = std::get_if<ipld::list>(&entry->is);
+  }
+  return unixfs::attributes{};
 }
 
 result<bool> index_reader::each_child(const index_node& folder, std::string_view first, std::size_t depth,

@@ -30,6 +30,7 @@ struct index_entry {
   std::uint64_t size = 0; ///< of a folder: all files below it
   std::string target;     ///< of a symbolic link
   index_node node;
+  unixfs::attributes attributes{}; ///< those that the data set preserves
 };
 
 class index_reader {
@@ -55,6 +56,7 @@ private:
   /// Visits the children from the name `first` on.
   result<bool> each_child(const index_node& folder, std::string_view first, std::size_t depth,
                           const child_visitor& visit);
+  result<unixfs::attributes> attributes_of(index_node entry);
   status collect_sources(const ipld::value& list, std::size_t depth, std::vector<index_source>& found);
 
   block_source& blocks_;

@@ -5,6 +5,7 @@
 #include "storage/ipld/dag_cbor.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 
 namespace weir::datasets {
@@ -12,7 +13,7 @@ namespace weir::datasets {
 namespace {
 
 // Upper bounds of encoded sizes, without the names and paths in them.
-constexpr std::size_t encoded_link = 44, encoded_source = 240, encoded_entry = 64;
+constexpr std::size_t encoded_link = 44, encoded_source = 240, encoded_entry = 64, encoded_attributes = 40;
 
 /// Values with a bound of their encoded size.
 template <class Items>
@@ -24,6 +25,7 @@ struct sized_items {
 
 struct open_index_folder {
   std::string path;
+  unixfs::attributes attributes{};
   std::uint64_t bytes = 0;
   std::map<std::size_t, std::uint64_t> bytes_by_car{};
   sized_items<ipld::map> entries{};
@@ -32,8 +34,8 @@ struct open_index_folder {
 
 class index_writer {
 public:
-  index_writer(const std::vector<catalog_car>& cars, block_sink& sink, std::size_t target)
-      : cars_{cars}, sink_{sink}, target_{target} {}
+  index_writer(const std::vector<catalog_car>& cars, block_sink& sink, std::size_t target, mtime_precision mtimes)
+      : cars_{cars}, sink_{sink}, target_{target}, mtimes_{mtimes} {}
 
   status add(const std::vector<catalog_part>& parts) {
     const auto& entry = parts.front();
@@ -42,7 +44,7 @@ public:
     for (auto end = next_slash(entry.path); end != std::string::npos; end = next_slash(entry.path))
       open_.push_back({entry.path.substr(0, end)});
     if (entry.kind == entry_kind::folder)
-      open_.push_back({entry.path});
+      open_.push_back({entry.path, attributes_of(entry)});
     auto& folder = open_.back();
     folder.bytes += entry.size;
     for (const auto& part : parts)
@@ -54,12 +56,28 @@ public:
     while (open_.size() > 1)
       WEIR_CHECK(close_folder());
     written_.bytes = open_.back().bytes;
+    for (const auto& [car, length] : open_.back().bytes_by_car)
+      written_.cars.insert(car);
     WEIR_TRY(written_.root, write_folder(open_.back()));
     return written_;
   }
 
 private:
   std::size_t next_slash(const std::string& path) const { return path.find('/', open_.back().path.size() + 1); }
+
+  unixfs::attributes attributes_of(const list_entry& entry) const {
+    unixfs::attributes kept;
+    if (entry.mode != 0)
+      kept.mode = entry.mode & 07777U;
+    if (mtimes_ != mtime_precision::omitted && (entry.kind == entry_kind::file || entry.mtime != 0)) {
+      const std::chrono::nanoseconds time{entry.mtime};
+      const auto seconds = std::chrono::floor<std::chrono::seconds>(time);
+      const auto rest = (time % std::chrono::seconds{1} + std::chrono::seconds{1}) % std::chrono::seconds{1};
+      kept.mtime = {seconds.count(),
+                    mtimes_ == mtime_precision::seconds ? 0 : static_cast<std::uint32_t>(rest.count())};
+    }
+    return kept;
+  }
 
   result<cid> put(const ipld::value& value) {
     WEIR_TRY(const auto block, ipld::encode_dag_cbor(value));
@@ -72,7 +90,9 @@ private:
 
   /// Makes a node without entries. A long list of sources becomes a list of links to shorter ones.
   result<sized_items<ipld::map>> make_node(const char* type, std::uint64_t size, ipld::list sources,
-                                           std::size_t path_size) {
+                                           std::size_t path_size, const unixfs::attributes& attributes) {
+    if (!sources.empty())
+      add_attributes(sources.front(), attributes);
     auto item_size = encoded_source + path_size;
     for (; sources.size() > 1 && sources.size() * item_size > target_ / 2; item_size = encoded_link) {
       ipld::list links, group;
@@ -85,7 +105,8 @@ private:
       }
       sources = std::move(links);
     }
-    sized_items<ipld::map> node{.size = encoded_entry + sources.size() * item_size};
+    sized_items<ipld::map> node{.size = encoded_entry + (attributes.empty() ? 0 : encoded_attributes)
+                                        + sources.size() * item_size};
     node.items.reserve(3);
     node.items.emplace_back(index_key::type, ipld::value{std::string{type}});
     node.items.emplace_back(index_key::size, ipld::from_unsigned(size));
@@ -99,7 +120,8 @@ private:
     ipld::list sources;
     for (const auto& p : parts)
       sources.push_back(to_value({cars_[p.car].root, p.path, p.offset, p.length, p.node, p.car_offset, p.car_length}));
-    WEIR_TRY(auto node, make_node(is_file ? "file" : "symlink", entry.size, std::move(sources), entry.path.size()));
+    WEIR_TRY(auto node, make_node(is_file ? "file" : "symlink", entry.size, std::move(sources), entry.path.size(),
+                                  attributes_of(entry)));
     if (is_file)
       ++written_.files;
     else
@@ -157,7 +179,7 @@ private:
                                   .length = length,
                                   .piece = folder.path.empty() ? cars_[car].piece : cid{},
                                   .piece_size = cars_[car].piece_size}));
-    WEIR_TRY(auto node, make_node("dir", folder.bytes, std::move(sources), folder.path.size()));
+    WEIR_TRY(auto node, make_node("dir", folder.bytes, std::move(sources), folder.path.size(), folder.attributes));
     if (folder.shard_levels.empty()) {
       std::ranges::move(folder.entries.items, std::back_inserter(node.items));
     } else {
@@ -182,6 +204,7 @@ private:
   const std::vector<catalog_car>& cars_;
   block_sink& sink_;
   std::size_t target_;
+  mtime_precision mtimes_;
   std::vector<open_index_folder> open_ = std::vector<open_index_folder>(1);
   written_index written_;
 };
@@ -190,7 +213,12 @@ private:
 
 result<written_index> write_index(catalog& entries, block_sink& sink, std::size_t block_target,
                                   const interruption& check) {
-  index_writer writer{entries.cars(), sink, block_target};
+  return write_index(entries, sink, block_target, check, mtime_precision::omitted);
+}
+
+result<written_index> write_index(catalog& entries, block_sink& sink, std::size_t block_target,
+                                  const interruption& check, mtime_precision mtimes) {
+  index_writer writer{entries.cars(), sink, block_target, mtimes};
   for (;;) {
     WEIR_CHECK(check());
     WEIR_TRY(const auto item, entries.next());

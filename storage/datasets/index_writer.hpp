@@ -13,10 +13,16 @@ struct written_index {
   cid root;
   std::uint64_t files = 0, bytes = 0;     ///< of the data set
   std::uint64_t blocks = 0, dag_size = 0; ///< of the index
+  std::set<std::size_t> cars{};           ///< the positions of the CARs that it refers to
 };
 
 /// `block_target` is at least 8 KiB. A file whose parts are not all in `entries` is left out.
 result<written_index> write_index(catalog& entries, block_sink& sink, std::size_t block_target,
                                   const interruption& check);
+
+enum class mtime_precision : std::uint8_t { omitted, seconds, nanoseconds };
+/// The same with the modification times of files and folders. Modes are written wherever an entry has one.
+result<written_index> write_index(catalog& entries, block_sink& sink, std::size_t block_target,
+                                  const interruption& check, mtime_precision mtimes);
 
 } // namespace weir::datasets

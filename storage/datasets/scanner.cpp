@@ -13,15 +13,38 @@ bool is_stored(const list_entry& entry, const catalog_item& known) {
   if (known.current.empty())
     return false;
   const auto& stored = known.current.front();
-  return stored.kind == entry.kind && stored.size == entry.size && stored.mtime == entry.mtime
-         && stored.target == entry.target;
+  return stored.kind == entry.kind && stored.same_version(entry) && stored.target == entry.target;
+}
+
+std::int64_t cursor_version(const list_entry& entry) {
+  return static_cast<std::int64_t>(static_cast<std::uint64_t>(entry.mtime) + entry.size);
+}
+
+/// Returns the ranges of the file from `at` on that `parts` (start to end) leave open. Overlapping parts cannot be
+/// joined, so a part that begins inside another is ignored.
+std::deque<list_entry> gaps_between(const std::map<std::uint64_t, std::uint64_t>& parts, list_entry entry,
+                                    std::uint64_t at) {
+  std::deque<list_entry> gaps;
+  const auto add_gap = [&](std::uint64_t end) {
+    entry.offset = at;
+    entry.length = end - at;
+    if (end > at)
+      gaps.push_back(entry);
+  };
+  for (const auto& [start, end] : parts)
+    if (start >= at) {
+      add_gap(start);
+      at = end;
+    }
+  add_gap(entry.size);
+  return gaps;
 }
 
 } // namespace
 
 void skip_report::add(std::string_view path, const error& why) {
   if (count++ < max_named_skips)
-    named.push_back({printable_path(path).substr(0, 1024), why.message});
+    named.push_back({printable_path(unescape_name(path)).substr(0, 1024), why.message});
 }
 
 scanner::scanner(scan_options options, scan_cursor from, catalog known)
@@ -29,11 +52,13 @@ scanner::scanner(scan_options options, scan_cursor from, catalog known)
 
 result<scanner> scanner::open(scan_options options, scan_cursor from, std::vector<catalog_car> earlier) {
   WEIR_TRY(auto known, catalog::open(options.lists, std::move(earlier)));
+  known.include_replaced();
   scanner made{std::move(options), std::move(from), std::move(known)};
   if (made.options_.remote) {
     made.remote_walk_.emplace(made.options_.remote, made.from_.path);
   } else {
     WEIR_TRY(made.walk_, folder_walk::open(made.options_.source, made.from_.path));
+    made.walk_->preserve(made.options_.preserved);
   }
   WEIR_TRY(made.known_item_, made.known_.next());
   return made;
@@ -42,29 +67,45 @@ result<scanner> scanner::open(scan_options options, scan_cursor from, std::vecto
 void scanner::queue_missing(list_entry entry) {
   std::map<std::uint64_t, std::uint64_t> covered; // start to end
   if (known_item_ && known_item_->path == entry.path) {
-    if (is_stored(entry, *known_item_))
+    if (is_stored(entry, *known_item_)
+        && std::ranges::none_of(known_item_->current, std::bind_front(&scanner::is_lost, this)))
       return;
     for (const auto& part : known_item_->all)
-      if (part.length < part.size && part.same_version(entry))
+      if (part.length < part.size && part.same_version(entry) && !is_lost(part))
         covered[part.offset] = part.offset + part.length;
   }
   if (entry.size == 0) {
     pending_.push_back(std::move(entry));
     return;
   }
-  auto at = entry.path == from_.path && entry.ctime == from_.ctime ? from_.offset : 0;
-  covered[entry.size] = entry.size;
-  for (const auto& [start, end] : covered) {
-    if (start > at) {
-      entry.offset = at;
-      entry.length = start - at;
-      pending_.push_back(entry);
-    }
-    at = std::max(at, end);
+  if (gaps_between(covered, entry, 0).empty()) // an earlier version is back, and must become the newest
+    covered.clear();
+  const bool resumed = entry.path == from_.path && (from_.ctime == cursor_version(entry) || from_.ctime == entry.ctime);
+  pending_ = gaps_between(covered, std::move(entry), resumed ? from_.offset : 0);
+}
+
+status scanner::pass_known(const std::optional<list_entry>& entry, const interruption& check,
+                           const std::function<void(const catalog_item&)>& visit) {
+  while (known_item_ && (!entry || compare_paths(known_item_->path, entry->path) < 0)) {
+    WEIR_CHECK(check());
+    if (!known_item_found_)
+      visit(*known_item_);
+    WEIR_TRY(known_item_, known_.next());
+    known_item_found_ = false;
   }
+  known_item_found_ = known_item_ && known_item_->path == entry->path;
+  return {};
 }
 
 status scanner::find_pending(skip_report& skipped, const interruption& check) {
+  const std::function report_if_lost = [&](const catalog_item& item) {
+    const auto has_no_copy = [this](const catalog_part& part) {
+      return part.kind == entry_kind::file && is_lost(part) && !known_.cars()[part.car].exported;
+    };
+    if (std::ranges::any_of(item.current, has_no_copy) && compare_paths(item.path, from_.path) >= 0)
+      skipped.add(item.path, fail(errc::not_found, "The file is missing from the source, and its CAR is neither "
+                                                   "intact on this node nor with a provider. It stays in the index."));
+  };
   while (pending_.empty()) {
     WEIR_CHECK(check());
     auto found = walk_ ? walk_->next() : remote_walk_->next(check);
@@ -73,15 +114,34 @@ status scanner::find_pending(skip_report& skipped, const interruption& check) {
       continue;
     }
     WEIR_TRY(auto entry, std::move(found));
+    if (entry || std::ranges::any_of(known_.cars(), &catalog_car::lost))
+      WEIR_CHECK(pass_known(entry, check, report_if_lost));
     if (!entry)
       break;
-    while (known_item_ && compare_paths(known_item_->path, entry->path) < 0) {
-      WEIR_CHECK(check());
-      WEIR_TRY(known_item_, known_.next());
-    }
     queue_missing(std::move(*entry));
   }
   return {};
+}
+
+result<std::set<std::size_t>> scanner::outdated_cars(const interruption& check) {
+  std::set<std::size_t> outdated;
+  const auto compare = [&outdated](const catalog_item& item, const list_entry* now) {
+    for (const auto& part : item.all)
+      if (part.kind == entry_kind::file && (now == nullptr || now->kind != part.kind || !now->same_version(part)))
+        outdated.insert(part.car);
+  };
+  while (known_item_) {
+    WEIR_CHECK(check());
+    const auto found = walk_ ? walk_->next() : remote_walk_->next(check);
+    if (!found && is_skippable(found.error()))
+      continue;
+    if (!found)
+      return found.error();
+    WEIR_CHECK(pass_known(*found, check, [&compare](const catalog_item& item) { compare(item, nullptr); }));
+    if (known_item_found_)
+      compare(*known_item_, &**found);
+  }
+  return outdated;
 }
 
 result<planned_chunk> scanner::next(const interruption& check) {
@@ -115,7 +175,7 @@ result<planned_chunk> scanner::next(const interruption& check) {
     return fail(errc::too_large, "The folders above this path do not fit into one CAR. Use a larger deal size.",
                 printable_path(pending_.front().path));
   if (!pending_.empty())
-    chunk.next = {pending_.front().path, pending_.front().offset, pending_.front().ctime};
+    chunk.next = {pending_.front().path, pending_.front().offset, cursor_version(pending_.front())};
   WEIR_TRY(chunk.plan, plan->finish());
   return chunk;
 }

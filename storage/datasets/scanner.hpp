@@ -7,6 +7,7 @@
 
 #include <deque>
 #include <functional>
+#include <set>
 
 namespace weir::datasets {
 
@@ -17,7 +18,7 @@ using interruption = std::function<status()>;
 struct scan_cursor {
   std::string path; ///< empty at the start
   std::uint64_t offset = 0;
-  std::int64_t ctime = 0; ///< a file that has changed since is planned again from its start
+  std::int64_t ctime = 0; ///< identifies the file's version; a changed file is planned again from its start
 };
 
 struct scan_options {
@@ -26,6 +27,7 @@ struct scan_options {
   std::uint64_t min_size = 0, max_size = 0;
   bool skip_unreadable = false;
   std::shared_ptr<remote_source> remote{}; ///< is listed instead of the folder `source`
+  preserved_attributes preserved{};
 };
 
 /// One call reports at most this many skipped entries by name.
@@ -49,17 +51,25 @@ struct planned_chunk {
 
 class scanner {
 public:
-  /// What the CARs of `earlier` scans hold is left out. A file counts as unchanged if its size and mtime are.
+  /// What the CARs of `earlier` scans hold is left out. A file counts as unchanged if its size and mtime are. The files
+  /// of a lost CAR are planned again, or reported as skipped if the source no longer has them.
   static result<scanner> open(scan_options options, scan_cursor from, std::vector<catalog_car> earlier);
 
   /// The plan is durable when this returns. After an error the scanner must be opened again.
   result<planned_chunk> next(const interruption& check);
+  /// Instead of planning, walks the whole source. Returns the positions of the earlier CARs that cannot be generated
+  /// again, because one of their files has changed or is gone.
+  result<std::set<std::size_t>> outdated_cars(const interruption& check);
 
 private:
   scanner(scan_options options, scan_cursor from, catalog known);
   /// Fills `pending_`, unless the source has no more new entries.
   status find_pending(skip_report& skipped, const interruption& check);
   void queue_missing(list_entry entry);
+  /// Calls `visit` with the known items before `entry`, which the source lacks. Without an entry, with all the rest.
+  status pass_known(const std::optional<list_entry>& entry, const interruption& check,
+                    const std::function<void(const catalog_item&)>& visit);
+  bool is_lost(const catalog_part& part) const { return known_.cars()[part.car].lost; }
 
   scan_options options_;
   scan_cursor from_;
@@ -67,6 +77,7 @@ private:
   std::optional<remote_walk> remote_walk_;
   catalog known_;
   std::optional<catalog_item> known_item_;
+  bool known_item_found_ = false;  ///< the source has its path
   std::deque<list_entry> pending_; ///< ranges of one entry
 };
 

@@ -69,6 +69,7 @@ struct summary {
     f("status", status, "Of the whole preparation.").one_of("active paused completed error");
     f("errorMessage", set.problem.message).omit_empty();
     f("indexCid", set.index).omit_empty();
+    f("skipped", set.skipped, "Paths that the current scan left out.");
   }
 };
 

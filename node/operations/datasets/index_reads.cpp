@@ -32,10 +32,18 @@ struct entry_view {
   std::string path, type;
   std::uint64_t size = 0;
   std::string target;
+  std::optional<std::uint32_t> mode{};
+  std::optional<std::int64_t> mtime{};
+  std::optional<std::uint32_t> mtime_nanos{};
 
   static entry_view of(const datasets::index_entry& e) {
     constexpr const char* types[] = {"file", "dir", "symlink"};
-    return {e.path, types[static_cast<std::size_t>(e.kind)], e.size, e.target};
+    entry_view view{e.path, types[static_cast<std::size_t>(e.kind)], e.size, e.target, e.attributes.mode};
+    if (const auto& time = e.attributes.mtime) {
+      view.mtime = time->seconds;
+      view.mtime_nanos = time->nanoseconds;
+    }
+    return view;
   }
   void describe(schema::builder& f) {
     f.named("DatasetEntry");
@@ -43,6 +51,9 @@ struct entry_view {
     f("type", type).one_of("file dir symlink");
     f("size", size, "Of a folder: all files below it.");
     f("target", target, "Of a symbolic link.").omit_empty();
+    f("mode", mode, "The permission bits, if the data set preserves them.").omit_empty();
+    f("mtime", mtime, "The modification time in Unix seconds, if the data set preserves it.").omit_empty();
+    f("mtimeNanos", mtime_nanos).omit_empty();
   }
 };
 

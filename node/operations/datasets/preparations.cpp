@@ -8,7 +8,9 @@
 #include "node/cli/units.hpp"
 #include "node/config/singularity.hpp"
 #include "node/operations/core/pages.hpp"
+#include "node/operations/datasets/dataset_details.hpp"
 #include "node/operations/datasets/sources.hpp"
+#include "storage/pieces/piece_tree.hpp"
 
 #include <algorithm>
 
@@ -75,30 +77,6 @@ namespace weir::api {
 
 namespace dataset_ops {
 
-struct index_car_view : datasets::replica {
-  void describe(schema::builder& f) {
-    f("dataCid", place.root);
-    f("pieceCid", place.piece);
-    f("pieceSize", piece_size);
-    f("carSize", place.length);
-  }
-};
-
-struct dataset_details : dataset {
-  dataset_publication publication;
-  std::vector<index_car_view> index_cars;
-
-  void describe(schema::builder& f) {
-    schema::describe(f, static_cast<dataset&>(*this));
-    f.named("DatasetDetails");
-    f("noStore", publication.no_store);
-    f("ipns", publication.ipns_name, "The IPNS name of a public data set's index.").omit_empty();
-    f("publicationProblem", publication.problem.message, "Why exporting a CAR or publishing the index fails.")
-        .omit_empty();
-    f("indexCars", index_cars);
-  }
-};
-
 struct list_request : page_request {
   void describe(schema::builder& f) { page_request::describe(f, false); }
 };
@@ -112,17 +90,6 @@ result<page<dataset>> list(const context& c, const list_request& q) {
   };
   WEIR_CHECK(scan_page<dataset>(*c.newest(), range_after(q.after), q.limit, found, take,
                                 [](const dataset& set) { return set.id; }));
-  return found;
-}
-
-result<dataset_details> get(const context& c, const dataset_request& q) {
-  const auto state = c.newest();
-  WEIR_TRY(const auto set, visible_dataset(c.who, *state, q.id));
-  WEIR_TRY(const auto publication, state->find<dataset_publication>(set.id));
-  WEIR_TRY(const auto cars, datasets::index_replicas(*state, set));
-  dataset_details found{set, publication ? publication->value : dataset_publication{}, {}};
-  for (const auto& car : cars)
-    found.index_cars.push_back({car});
   return found;
 }
 
@@ -144,14 +111,26 @@ status remove(const context& c, const dataset_request& q, const reply<nothing>& 
   return change_dataset(c, q.id, "removed", false, done.with<dataset>({}));
 }
 
-status rescan(const context& c, const dataset_request& q, const reply<dataset>& done) {
+struct rescan_request : dataset_request {
+  bool forget_lost = false;
+  void describe(schema::builder& f) {
+    dataset_request::describe(f);
+    f("forgetLost", forget_lost,
+      "Give up the CARs that are neither intact on the node nor with a provider. Their files leave the index unless "
+      "the source still has them.");
+  }
+};
+
+status rescan(const context& c, const rescan_request& q, const reply<dataset>& done) {
   WEIR_TRY(const auto set, visible_dataset(c.who, *c.newest(), q.id));
   WEIR_CHECK(require_service(c.node->options, "deal_preparation_service"));
   WEIR_CHECK(allowed_dataset_source(c.node->options, set.path));
-  return c.commit(done, [id = set.id, scan = set.scan + 1, now = c.current_epoch(),
-                         time = c.node->clock()](const records::reader& newest, dataset& after) {
-    return datasets::begin_rescan(newest, id, scan, now, time, after);
-  });
+  const datasets::rescan_request request{set.id, set.scan + 1, q.forget_lost,
+                                         std::filesystem::path{c.node->options.data} / "pieces"};
+  return c.commit(
+      done, [request, now = c.current_epoch(), time = c.node->clock()](const records::reader& newest, dataset& after) {
+        return datasets::begin_rescan(newest, request, now, time, after);
+      });
 }
 
 struct rows_request : dataset_request {
@@ -257,7 +236,7 @@ operations table() {
       define<create_dataset>("datasets.create", "POST /datasets", allow::admin,
                              "Prepare a folder of the node's machine as CARs with an index.", {.status = 201}),
       define<list>("datasets.list", "GET /datasets", allow::reader, "List your data sets. The operator sees all."),
-      define<get>("datasets.get", "GET /datasets/{id}", allow::reader, "Show a data set and its progress."),
+      define<get_dataset>("datasets.get", "GET /datasets/{id}", allow::reader, "Show a data set and its progress."),
       define<change>("datasets.change", "PATCH /datasets/{id}", allow::writer, "Pause or resume a preparation."),
       define<remove>("datasets.remove", "DELETE /datasets/{id}", allow::writer,
                      "Remove a data set with its CARs and its index.",
@@ -281,10 +260,21 @@ result<dataset> visible_dataset(const caller& who, const records::reader& state,
   auto found = datasets::find_dataset(state, id);
   if (const auto index = cid::parse(id); !found && index) {
     WEIR_TRY(const auto cars, datasets::cars_named(state, *index));
-    for (const auto& car : cars)
-      if (auto set = datasets::find_dataset(state, car.dataset);
-          set && set->value.index == *index && who.sees(set->value.owner))
+    std::optional<dataset> earlier;
+    for (const auto& car : cars) {
+      auto set = datasets::find_dataset(state, car.dataset);
+      WEIR_TRY(const auto mark, datasets::managed_content(state, car.place.content));
+      if (!set || !who.sees(set->value.owner) || !mark || !mark->is_index || car.place.root != *index
+          || car.place.part + 1 != car.place.parts)
+        continue;
+      if (set->value.index == *index)
         return std::move(set->value);
+      earlier = std::move(set->value);
+      earlier->index = *index;
+      earlier->index_content = car.place.content;
+    }
+    if (earlier)
+      return *std::move(earlier);
   }
   if (!found)
     return found.error();
@@ -303,13 +293,18 @@ status ask_workers(const context& c, const reply<worker_list>& done) {
 void new_dataset_request::describe(schema::builder& f) {
   f("name", wanted.name, "A unique name.").required();
   f("path", wanted.path, "A folder under a --reference-root of the node, or s3://BUCKET/PREFIX.").required();
-  f("dealSize", wanted.deal_size, "The piece size, a power of two. The default is 32GiB.").in(schema::unit::bytes);
+  f("dealSize", wanted.deal_size, "The largest piece, a power of two. The default is `pieceSize`, or 32GiB.")
+      .in(schema::unit::bytes);
   f("minSize", wanted.min_size, "A CAR is closed at this size. The default is 60 % of the deal size.")
       .in(schema::unit::bytes);
   f("maxSize", wanted.max_size, "No CAR is larger. The default is 90 % of the deal size.").in(schema::unit::bytes);
   f("skipUnreadable", wanted.skip_unreadable, "Leave out paths that cannot be read, instead of stopping.");
   f("public", wanted.is_public, "Announce the data set, and let anyone download its files and their names.");
   f("noStore", no_store, "Keep no CARs. Generate each again from the source when it is needed.");
+  f("preserveMode", options.preserve_mode, "Keep the permissions of files and folders in the index.");
+  f("preserveMtime", options.preserve_mtime, "Keep their modification times in the index.");
+  f("pieceSize", options.piece_size, "Pad smaller pieces to this size, a power of two up to the deal size.")
+      .in(schema::unit::bytes);
   f("owner", wanted.owner, "The user who gets the data set. The default is the caller.");
 }
 
@@ -320,15 +315,20 @@ status create_dataset(const context& c, const new_dataset_request& q, const repl
   wanted.created = c.node->clock();
   if (wanted.owner.value.empty())
     wanted.owner = c.who.owner;
+  auto options = q.options;
+  options.dataset = wanted.id;
   if (wanted.deal_size == 0)
-    wanted.deal_size = piece_options{}.max_piece;
+    wanted.deal_size = valid_piece_size(options.piece_size) ? options.piece_size : piece_options{}.max_piece;
   WEIR_CHECK(datasets::complete_request(wanted));
+  WEIR_CHECK(datasets::check_options(wanted, options));
   WEIR_TRY(wanted.path, allowed_dataset_source(c.node->options, wanted.path));
-  return c.commit(done, [wanted, no_store = q.no_store](const records::reader& newest, dataset& made) {
+  return c.commit(done, [wanted, options, no_store = q.no_store](const records::reader& newest, dataset& made) {
     made = wanted;
     auto t = datasets::create_dataset(newest, wanted);
     if (t && !t->empty() && no_store)
       t->put(dataset_publication{wanted.id, true, {}, {}, {}, {}});
+    if (t && !t->empty() && !options.is_default())
+      t->put(options);
     return t;
   });
 }

@@ -1,11 +1,13 @@
 #pragma once
 // The operations on preparations that Singularity's routes share with the API's own.
+#include "actors/datasets/dataset_options.hpp"
 #include "messages/actors/datasets.hpp"
 #include "node/operations/core/operation.hpp"
 
 namespace weir::api {
 
-/// By id, name or the CID of its index. errc::not_found, also for another owner's.
+/// By id, name or the CID of one of its indexes. errc::not_found, also for another owner's. For the CID of an earlier
+/// index, `index` and `index_content` of the result are that one's.
 result<dataset> visible_dataset(const caller& who, const records::reader& state, const std::string& id);
 
 /// The workers that this node runs; none if its role has no preparation service.
@@ -19,6 +21,7 @@ struct dataset_request {
 struct new_dataset_request {
   dataset wanted;
   bool no_store = false;
+  dataset_options options;
   void describe(schema::builder& f);
 };
 status create_dataset(const context& c, const new_dataset_request& q, const reply<dataset>& done);

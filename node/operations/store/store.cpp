@@ -1,4 +1,5 @@
 // The block store: statistics, the check, garbage collection.
+#include "actors/datasets/car_check.hpp"
 #include "node/operations/core/operation.hpp"
 #include "node/operations/schema/json.hpp"
 #include "node/operations/store/report.hpp"
@@ -73,14 +74,25 @@ status stat(const context& c, const no_request&, const reply<store_stat>& done) 
                c.node->actors.keeper, atom::status_v);
 }
 
+/// A check reads every CAR of every data set, which can take days.
+constexpr std::chrono::hours check_timeout{30 * 24};
+
 struct check_request {
   bool repair = false;
   void describe(schema::builder& f) { f("repair", repair, "Repair damaged blocks from other copies."); }
 };
 
 status check(const context& c, const check_request& q, const reply<check_view>& done) {
-  return c.ask(done.from<store_report_ptr>([](const store_report_ptr& r) { return check_view::of(*r); }), slow_ask_time,
-               c.node->actors.keeper, check_store{q.repair});
+  const auto checked = done.after<store_report_ptr>([c, q, done](const store_report_ptr& found) {
+    const auto answer = [done](const store_report& r) { done(check_view::of(r)); };
+    if (q.repair)
+      datasets::repair_cars(c.self, {c.node->actors.restorer, c.node->actors.car_supplier}, *c.newest(), *found,
+                            answer);
+    else
+      answer(*found);
+    return status{};
+  });
+  return c.ask(checked, check_timeout, c.node->actors.keeper, check_store{q.repair});
 }
 
 status collect(const context& c, const no_request&, const reply<garbage>& done) {

@@ -1,0 +1,28 @@
+#pragma once
+// One data set with its settings, its publication and its indexes.
+#include "actors/replication/replications.hpp"
+#include "node/operations/datasets/preparations.hpp"
+
+namespace weir::schema {
+void describe(builder& f, dataset& d);
+} // namespace weir::schema
+
+namespace weir::api {
+
+struct index_car_view : datasets::replica {
+  void describe(schema::builder& f);
+};
+
+struct dataset_details : dataset {
+  dataset_publication publication;
+  dataset_options options;
+  std::vector<index_car_view> index_cars{};
+  std::vector<cid> earlier_indexes{};
+  bool source_missing = false;
+
+  void describe(schema::builder& f);
+};
+
+result<dataset_details> get_dataset(const context& c, const dataset_request& q);
+
+} // namespace weir::api
