@@ -3,6 +3,7 @@
 #include "actors/cluster/data/member_reads.hpp"
 #include "actors/cluster/replication/replicas.hpp"
 #include "actors/datasets/car_files.hpp"
+#include "actors/datasets/car_regeneration.hpp"
 #include "actors/datasets/dataset_records.hpp"
 #include "actors/datasets/list_exchange.hpp"
 #include "actors/replication/tables.hpp"
@@ -166,7 +167,8 @@ struct car_supplier {
   result<supplied_car> supply(const supply_car& wanted) {
     WEIR_TRY(const auto p, d.look()->get<piece>(wanted.piece));
     const auto path = shelf->path_of(wanted.piece);
-    if (shelf->has_whole(p.value))
+    WEIR_TRY(const bool is_stored, ensure_stored_car({d, shelf, lists, backends}, p.value, wanted.keep));
+    if (is_stored)
       return supplied_car{path.string()};
     if (!wanted.keep) {
       WEIR_TRY(const auto file, cached(p.value));

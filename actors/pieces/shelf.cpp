@@ -1,6 +1,7 @@
 #include "actors/pieces/shelf.hpp"
 
 #include "actors/cluster/replication/pins.hpp"
+#include "actors/datasets/car_states.hpp"
 #include "actors/pieces/old_place.hpp"
 #include "storage/support/crash_point.hpp"
 #include "storage/support/file.hpp"
@@ -42,12 +43,16 @@ bool piece_shelf::has_whole(const piece& p) const {
 }
 
 std::optional<bool> piece_shelf::known_good(const cid& piece) const {
+  if (datasets::is_tracked_car(path_of(piece)))
+    return datasets::known_car_state(path_of(piece));
   std::lock_guard lock{good_mutex_};
   auto found = good_.find(piece);
   return found == good_.end() ? std::nullopt : std::optional{found->second};
 }
 
 void piece_shelf::note_good(const cid& piece, std::optional<bool> good) {
+  if (datasets::is_tracked_car(path_of(piece)))
+    datasets::note_car_state(path_of(piece), good);
   std::lock_guard lock{good_mutex_};
   if (good)
     good_[piece] = *good;

@@ -1,5 +1,6 @@
 #include "node/api/streams/dataset_downloads.hpp"
 
+#include "actors/datasets/car_states.hpp"
 #include "actors/datasets/car_supplier.hpp"
 #include "actors/datasets/dataset_contents.hpp"
 #include "actors/pieces/shelf.hpp"
@@ -140,7 +141,7 @@ status send_car_file(http::exchange& x, const std::string& path, const placement
   return {};
 }
 
-/// A CAR that the node does not keep is generated first.
+/// The supplier first verifies a CAR that is not known to be intact, and generates one that the node does not keep.
 void send_car(services& node, const http::exchange_ptr& x, const placement& place, bool pad,
               const loop::file_observer& observer) {
   const auto send = [x, place, pad, observer](const std::string& path) {
@@ -148,8 +149,9 @@ void send_car(services& node, const http::exchange_ptr& x, const placement& plac
       x->respond(http::response::problem(sent.error()));
   };
   const auto path = piece_path(std::filesystem::path{node.options.data} / "pieces", place.piece);
-  if (std::error_code code; std::filesystem::exists(path, code) || !node.actors.car_supplier
-                            || !datasets::has_car_source(*node.newest(), place.piece))
+  if (std::error_code code;
+      datasets::known_car_state(path) == true || !node.actors.car_supplier
+      || (!std::filesystem::exists(path, code) && !datasets::has_car_source(*node.newest(), place.piece)))
     return send(path.string());
   node.self->request(node.actors.car_supplier, supply_timeout, supply_car{place.piece})
       .then([send](const supplied_car& car) { send(car.path); },
