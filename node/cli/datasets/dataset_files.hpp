@@ -1,14 +1,18 @@
 #pragma once
 // Where the command line reads the files of a data set from. Everything that is returned has been verified.
 #include "node/cli/context.hpp"
+#include "storage/unixfs/data.hpp"
+
+#include <filesystem>
 
 namespace weir::cli {
 
 struct dataset_file {
-  std::string path; ///< inside the data set
+  std::string path; ///< inside the data set, with escaped names
   std::string type; ///< file, dir or symlink
   std::uint64_t size = 0;
-  std::string target; ///< of a symbolic link
+  std::string target; ///< of a symbolic link, escaped too
+  unixfs::attributes attributes{};
 };
 
 /// For one thread at a time.
@@ -32,6 +36,14 @@ struct opened_dataset {
   std::string path; ///< what the location names inside it
 };
 
+struct written_dataset {
+  std::uint64_t files = 0, bytes = 0;
+};
+/// Writes the whole data set to the folder `out`. errc::unreachable if some files are missing; the others are written.
+status write_dataset(context& c, dataset_files& files, const std::filesystem::path& out, written_dataset& written);
+
+/// The values of --provider, which may be repeated or separated by commas.
+std::vector<std::string> chosen_providers(const context& c);
 /// The options that `open_dataset` uses.
 std::vector<option> dataset_source_options();
 /// `location` is a data set's name or id, /ipfs/INDEX, /ipns/NAME or a DNSLink domain, followed by a path.

@@ -2,6 +2,7 @@
 #include "node/cli/datasets/commands.hpp"
 #include "node/cli/datasets/dataset_files.hpp"
 #include "storage/datasets/file_list.hpp"
+#include "storage/datasets/name_escape.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -28,26 +29,26 @@ public:
   static mounted_dataset& current() { return *static_cast<mounted_dataset*>(fuse_get_context()->private_data); }
 
   int attributes(const char* path, struct stat* info) {
-    const auto entry = set_.files->find(set_.path + path);
+    const auto entry = set_.files->find(path_of(path));
     if (entry)
       *info = stat_of(*entry);
     return entry ? 0 : error_number(entry.error());
   }
 
   int link_target(const char* path, char* out, std::size_t size) {
-    const auto entry = set_.files->find(set_.path + path);
+    const auto entry = set_.files->find(path_of(path));
     if (entry)
-      out[entry->target.copy(out, size - 1)] = '\0';
+      out[datasets::unescape_name(entry->target).copy(out, size - 1)] = '\0';
     return entry ? 0 : error_number(entry.error());
   }
 
   int list(const char* path, void* out, fuse_fill_dir_t fill) {
     for (const char* name : {".", ".."})
       fill(out, name, nullptr, 0, fuse_fill_dir_flags{});
-    const auto listed = set_.files->list(set_.path + path, false, [&](const dataset_file& entry) {
+    const auto listed = set_.files->list(path_of(path), false, [&](const dataset_file& entry) {
       const auto info = stat_of(entry);
       const bool full =
-          fill(out, std::string{datasets::name_of(entry.path)}.c_str(), &info, 0, FUSE_FILL_DIR_PLUS) != 0;
+          fill(out, datasets::unescape_name(datasets::name_of(entry.path)).c_str(), &info, 0, FUSE_FILL_DIR_PLUS) != 0;
       return full ? status{fail(errc::too_large, "The folder's listing does not fit into memory.")} : status{};
     });
     return listed ? 0 : error_number(listed.error());
@@ -55,7 +56,7 @@ public:
 
   /// The handle is the size of the file.
   int open(const char* path, fuse_file_info* file) {
-    const auto entry = set_.files->find(set_.path + path);
+    const auto entry = set_.files->find(path_of(path));
     file->fh = entry ? entry->size : 0;
     file->keep_cache = 1;
     return entry ? 0 : error_number(entry.error());
@@ -65,7 +66,7 @@ public:
     std::uint64_t done = 0;
     while (done < size && offset + done < file_size) {
       const auto at = offset + done;
-      if (const auto loaded = load(set_.path + path, at - at % window_size, file_size); !loaded)
+      if (const auto loaded = load(path_of(path), at - at % window_size, file_size); !loaded)
         return error_number(loaded.error());
       done += windows_.front().data.copy(out + done, size - done, at % window_size);
     }
@@ -78,6 +79,8 @@ private:
     std::uint64_t offset = 0;
     std::string data{};
   };
+
+  std::string path_of(const char* mounted) const { return set_.path + datasets::escape_name(mounted); }
 
   /// Moves the window to the front.
   status load(const std::string& path, std::uint64_t offset, std::uint64_t file_size) {
@@ -103,8 +106,12 @@ private:
   static struct stat stat_of(const dataset_file& entry) {
     struct stat info {};
     info.st_mode = entry.type == "dir" ? S_IFDIR | 0555 : entry.type == "symlink" ? S_IFLNK | 0777 : S_IFREG | 0444;
+    if (entry.attributes.mode)
+      info.st_mode = (info.st_mode & S_IFMT) | (*entry.attributes.mode & 0777);
+    if (const auto& time = entry.attributes.mtime)
+      info.st_mtim = {time->seconds, time->nanoseconds};
     info.st_nlink = 1;
-    info.st_size = static_cast<off_t>(entry.type == "file" ? entry.size : entry.target.size());
+    info.st_size = static_cast<off_t>(entry.type == "file" ? entry.size : datasets::unescape_name(entry.target).size());
     info.st_blocks = (info.st_size + 511) / 512;
     info.st_uid = ::getuid();
     info.st_gid = ::getgid();

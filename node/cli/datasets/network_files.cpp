@@ -1,16 +1,12 @@
 #include "node/cli/datasets/network_files.hpp"
 
 #include "adapters/datasets/web.hpp"
-#include "adapters/json/build.hpp"
 #include "adapters/libp2p/routing/dns_txt.hpp"
 #include "adapters/routing/keyring.hpp"
 #include "adapters/routing/paths.hpp"
-#include "messages/types/base64.hpp"
-#include "node/cli/datasets/commands.hpp"
-#include "node/config/singularity.hpp"
-#include "storage/datasets/index_reader.hpp"
+#include "node/cli/datasets/indexed_files.hpp"
+#include "node/cli/datasets/provider_urls.hpp"
 #include "storage/datasets/part_reader.hpp"
-#include "storage/filecoin/address_text.hpp"
 #include "storage/filecoin/multiaddr.hpp"
 #include "storage/hash/block_cid.hpp"
 
@@ -37,7 +33,7 @@ struct network {
   std::map<cid, urls> holders; ///< by the root of a CAR or of the index; the one that answered last comes first
 };
 
-class network_files : public dataset_files, public block_source {
+class network_files : public indexed_files, public block_source {
 public:
   /// Anyone can announce any address to IPNI, so private ones are refused unless the user allows them.
   explicit network_files(std::shared_ptr<network> shared)
@@ -47,31 +43,14 @@ public:
   std::unique_ptr<dataset_files> clone() const override { return std::make_unique<network_files>(shared_); }
 
   status load_pieces() {
-    WEIR_TRY(const auto root, index().find(""));
-    WEIR_TRY(const auto sources, index().sources(root));
+    WEIR_TRY(const auto sources, sources_of(""));
     for (const auto& source : sources)
       shared_->pieces[source.car] = source.piece;
     return {};
   }
 
-  result<dataset_file> find(const std::string& path) override {
-    WEIR_TRY(const auto entry, index().find(path));
-    return file_from(entry);
-  }
-
-  status list(const std::string& folder, bool recursive, const visitor& visit) override {
-    WEIR_TRY(const auto top, index().find(folder));
-    status visited;
-    WEIR_CHECK(index().list(top, {}, recursive, [&](const datasets::index_entry& entry) {
-      visited = visit(file_from(entry));
-      return visited.ok();
-    }));
-    return visited;
-  }
-
   status read(const std::string& path, std::uint64_t offset, std::uint64_t length, const byte_sink& sink) override {
-    WEIR_TRY(const auto entry, index().find(path));
-    WEIR_TRY(const auto sources, index().sources(entry));
+    WEIR_TRY(const auto sources, sources_of(path));
     for (const auto& source : sources) {
       WEIR_TRY(auto part, datasets::part_reader::open(source));
       const auto piece = shared_->pieces.find(source.car);
@@ -88,12 +67,7 @@ public:
   }
 
 private:
-  static dataset_file file_from(const datasets::index_entry& entry) {
-    constexpr const char* types[] = {"file", "dir", "symlink"};
-    return {entry.path, types[static_cast<std::size_t>(entry.kind)], entry.size, entry.target};
-  }
-
-  datasets::index_reader index() { return {*this, shared_->cache, shared_->index}; }
+  datasets::index_reader index() override { return {*this, shared_->cache, shared_->index}; }
 
   /// The providers of the index's root usually have all of it. If not, IPNI is asked for the block itself.
   status read(const cid& id, bytes& out) override {
@@ -105,7 +79,8 @@ private:
                                        .fields = {{"Accept", "application/vnd.ipld.raw"}},
                                        .max_body = max_block_size};
     auto block = from_holders(shared_->index, request, verify);
-    WEIR_TRY(out, block || id == shared_->index ? std::move(block) : from_holders(id, request, verify));
+    WEIR_TRY(out, block || id == shared_->index || !shared_->only.empty() ? std::move(block)
+                                                                          : from_holders(id, request, verify));
     return {};
   }
 
@@ -122,10 +97,10 @@ private:
   }
 
   result<urls> holders_of(const cid& id) {
-    if (!shared_->only.empty())
-      return shared_->only;
     if (const std::lock_guard lock{shared_->mutex}; shared_->holders.contains(id))
       return shared_->holders[id];
+    if (!shared_->only.empty())
+      return shared_->only;
     urls found;
     std::string problems;
     for (std::size_t i = 0; i < shared_->indexers.size() && found.empty(); ++i)
@@ -192,37 +167,6 @@ result<routing::content_path> resolve_name(context& c, const routing::content_pa
   return routing::content_path::parse(record.value);
 }
 
-/// Asks the chain for the HTTP addresses of --provider.
-result<urls> provider_urls(context& c) {
-  WEIR_TRY(const auto id, filecoin::parse_address(c.given().get("provider")));
-  WEIR_TRY(const auto values, read_configuration(c));
-  node_options options;
-  for (const auto& [name, value] : values)
-    WEIR_CHECK(apply_setting(options, name, value));
-  const auto chain = c.given().get("chain", options.chain);
-  if (chain.empty())
-    return fail(errc::usage,
-                "Without a node, --provider needs --chain URL, or `full_node_api` in [connection] of --config.");
-  http::client_request request{.verb = "POST", .url = chain, .fields = {{"Content-Type", "application/json"}}};
-  request.body = json::object({{"jsonrpc", "2.0"},
-                               {"id", 1},
-                               {"method", "Filecoin.StateMinerInfo"},
-                               {"params", json::array({filecoin::to_text(id), nullptr})}})
-                     .dump();
-  if (const auto token = singularity_setting(options, "connection.full_node_token");
-      !token.empty() && chain == options.chain)
-    request.fields.add("Authorization", "Bearer " + token);
-  http::blocking_client client;
-  WEIR_TRY(const auto answer, datasets::fetch_json(client, "The chain node", std::move(request)));
-  if (answer.has("error"))
-    return fail(errc::chain_error, "The chain node answered: " + answer["error"]["message"].text.substr(0, 300));
-  urls addresses;
-  for (const auto& encoded : answer["result"]["Multiaddrs"].items)
-    if (const auto address = filecoin::multiaddr::from_bytes(base64_decode(encoded.text).value_or({})))
-      addresses.push_back(address->text());
-  return filecoin::base_urls(addresses);
-}
-
 } // namespace network_reading
 
 result<opened_dataset> open_network_dataset(context& c, std::string_view location) {
@@ -242,8 +186,8 @@ result<opened_dataset> open_network_dataset(context& c, std::string_view locatio
   WEIR_TRY(shared->index, cid::parse(path.root));
   WEIR_TRY(shared->indexers, routing::parse_router_urls(c.given().get("ipni")));
   shared->private_providers = c.given().has("private-providers");
-  if (c.given().has("provider")) {
-    WEIR_TRY(shared->only, reading::provider_urls(c));
+  if (const auto providers = chosen_providers(c); !providers.empty()) {
+    WEIR_TRY(shared->only, provider_urls(c, providers));
   }
   auto files = std::make_unique<reading::network_files>(shared);
   WEIR_CHECK(files->load_pieces());

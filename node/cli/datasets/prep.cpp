@@ -6,6 +6,8 @@
 #include "node/cli/tools/output.hpp"
 #include "node/cli/units.hpp"
 #include "storage/datasets/car_layout.hpp"
+#include "storage/pieces/piece_cid.hpp"
+#include "storage/pieces/piece_file.hpp"
 
 #include <filesystem>
 
@@ -16,9 +18,15 @@ namespace prep_commands {
 std::string step_of(const json::value& set) {
   if (set["state"].text != "active")
     return set["state"].text;
+  if (set["problem"]["code"].text != "none")
+    return "stalled";
   return !set["scanned"].boolean()                          ? "scanning"
          : set["generated"].text == set["generations"].text ? "indexing"
                                                             : "generating";
+}
+
+std::string state_of(const json::value& set) {
+  return step_of(set) + (set["skipped"].text == "0" ? "" : fill(", {skipped} skipped", set));
 }
 
 std::string cars_of(const json::value& set) {
@@ -29,8 +37,8 @@ void print_status(context& c, const json::value& set) {
   if (c.json())
     return c.object(set);
   c.line(fill("{name}  {id}", set));
-  c.line(fill("source   {path}", set));
-  c.line("state    " + step_of(set));
+  c.line(fill("source   {path}", set) + (set["sourceMissing"].boolean() ? " (gone or empty)" : ""));
+  c.line("state    " + state_of(set));
   if (set["problem"]["code"].text != "none")
     c.line(fill("problem  {problem.message}", set));
   c.line(fill("files    {files}, {bytes:size}", set));
@@ -39,6 +47,8 @@ void print_status(context& c, const json::value& set) {
     c.line(fill("skipped  {skipped}; `weir prep skipped {name}` lists them", set));
   if (!set["index"].text.empty())
     c.line(fill("index    /ipfs/{index}", set));
+  for (const auto& index : set["earlierIndexes"].items)
+    c.line("earlier  /ipfs/" + index.text);
   if (set.has("ipns"))
     c.line(fill("name     /ipns/{ipns}", set));
   if (set.has("publicationProblem"))
@@ -56,6 +66,8 @@ result<int> watch(context& c, const std::string& id) {
     const auto done = set["bytesGenerated"].u64().value_or(0);
     if (step != step_of(set)) {
       step = step_of(set);
+      if (step == "stalled")
+        c.note(set["problem"]["message"].text);
       done_before = done;
       bar->start(step, step == "generating" ? set["bytes"].u64().value_or(done) - done : 0);
     }
@@ -96,10 +108,49 @@ api_output with_state(std::string state, api_output output) {
 result<int> remove(context& c) {
   const auto path = "/datasets/" + coded(c.argument(0));
   WEIR_TRY(const auto set, c.node().get(path));
+  const bool only_copy = set["sourceMissing"].boolean() && set["generated"].text != "0";
+  if (only_copy && !c.given().has("yes") && !c.given().has("dry-run"))
+    return fail(
+        errc::usage,
+        "The source is gone or empty, so the data set may have the only copy of its files. Pass --yes to remove "
+        "it anyway.",
+        set["path"].text);
   if (!c.given().has("dry-run"))
     WEIR_CHECK(c.node().send("DELETE", path));
-  return report_removal(c, set["id"].text, "the data set, its index and its local CARs",
-                        {"the source " + set["path"].text, "any deals, until they end"});
+  std::vector<std::string> left{"any deals, until they end"};
+  if (!set["sourceMissing"].boolean())
+    left.insert(left.begin(), "the source " + set["path"].text);
+  return report_removal(c, set["id"].text, "the data set, its indexes and its local CARs", left);
+}
+
+bool is_piece_of(const commitment& commp, const json::value& car) {
+  const auto size = car["pieceSize"].u64().value_or(0);
+  return valid_piece_size(size) && commp.padded_size <= size
+         && piece_cid_v1(extended_to(commp, size).root).text() == car["pieceCid"].text;
+}
+
+/// The file gets its name only if it has the CAR's piece CID. A file that is there is verified instead of copied.
+status export_car(context& c, const std::string& route, const json::value& car, const std::filesystem::path& file,
+                  std::uint64_t size) {
+  const bool force = c.given().has("force");
+  if (std::error_code code; std::filesystem::file_size(file, code) == size) {
+    WEIR_TRY(const auto commp, commp_of_file(file));
+    if (is_piece_of(commp, car))
+      return {};
+    if (!force)
+      return fail(errc::corrupt, "The folder has a damaged copy of this CAR. Pass --force to replace it.",
+                  file.string());
+  }
+  WEIR_TRY(const auto out, whole_output::inside(file, force));
+  commp_stream commp;
+  WEIR_CHECK(c.node().download(route, [&](bytes_view data) {
+    commp.update(data);
+    return out->write(data);
+  }));
+  if (!is_piece_of(commp.finish(), car))
+    return fail(errc::corrupt, "The node's file of this CAR is damaged. Run `weir store check --repair`.",
+                car["pieceCid"].text);
+  return out->finish();
 }
 
 result<int> export_cars(context& c) {
@@ -115,23 +166,19 @@ result<int> export_cars(context& c) {
     return true;
   }));
   const bool for_deals = c.given().has("for-deals");
-  if (for_deals) {
-    WEIR_TRY(const auto set, c.node().get(path));
+  WEIR_TRY(const auto set, c.node().get(path));
+  if (for_deals)
     cars.insert(cars.end(), set["indexCars"].items.begin(), set["indexCars"].items.end());
-  }
   for (const auto& g : cars) {
     WEIR_TRY(const auto root, cid::parse(g["dataCid"].text));
     const auto file = folder / (root.text() + ".car");
     auto size = g["carSize"].u64().value_or(0);
     size = for_deals ? datasets::download_size(size, g["pieceSize"].u64().value_or(0)) : size;
-    if (std::error_code code; std::filesystem::file_size(file, code) != size) {
-      WEIR_TRY(const auto out, whole_output::inside(file, c.given().has("force")));
-      WEIR_CHECK(c.node().download(path + "/cars/" + root.text() + (for_deals ? "?pad=1" : ""),
-                                   [&out](bytes_view data) { return out->write(data); }));
-      WEIR_CHECK(out->finish());
-    }
+    WEIR_CHECK(export_car(c, path + "/cars/" + root.text() + (for_deals ? "?pad=1" : ""), g, file, size));
     c.print(g, file.string() + fill("  {pieceCid}  {pieceSize}", g));
   }
+  if (set["skipped"].text != "0")
+    c.note(fill("The CARs lack {skipped} skipped paths; `weir prep skipped {name}` lists them.", set));
   return 0;
 }
 
@@ -150,7 +197,7 @@ std::vector<command> preparation_commands() {
           api_command("prep list", "datasets.list", "",
                       as_table({{"ID", "{id}"},
                                 {"NAME", "{name}"},
-                                {"STATE", prep::step_of},
+                                {"STATE", prep::state_of},
                                 {"CARS", prep::cars_of},
                                 {"FILES", "{files}"},
                                 {"SIZE", "{bytes:size}"}})),
@@ -166,7 +213,7 @@ std::vector<command> preparation_commands() {
            "Remove a data set with its index and its local CARs. The source is not touched.",
            "survey",
            prep::remove,
-           {dry_run_option}},
+           {{"yes", "", "confirm the removal of a data set whose source is gone"}, dry_run_option}},
           api_command("prep cars DATASET", "datasets.generations", "survey",
                       as_table({{"INDEX", "{index}"},
                                 {"STATE", "{state}"},
@@ -180,7 +227,7 @@ std::vector<command> preparation_commands() {
            "Copy the generated CARs to a folder as DATA_CID.car, for offline deals or another web server.",
            "survey -o /mnt/disk",
            prep::export_cars,
-           {{"output", "DIR", "the folder; CARs that it has already are not copied again; required"},
+           {{"output", "DIR", "the folder; intact CARs that it has already are not copied again; required"},
             {"for-deals", "",
              "also copy the index, and add zeros to a CAR of at most half its piece, as providers require"},
             force_option}},

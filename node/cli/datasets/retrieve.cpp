@@ -6,10 +6,12 @@
 #include "node/cli/datasets/commands.hpp"
 #include "node/cli/datasets/dataset_files.hpp"
 #include "node/cli/progress.hpp"
+#include "node/cli/tools/keep_attributes.hpp"
 #include "node/cli/tools/output.hpp"
 #include "node/cli/tools/target_check.hpp"
 #include "node/cli/units.hpp"
 #include "storage/datasets/file_list.hpp"
+#include "storage/datasets/name_escape.hpp"
 #include "storage/unixfs/tree_reader.hpp"
 
 #include <algorithm>
@@ -31,15 +33,17 @@ public:
   retrieval(context& c, dataset_files& files, progress& bar)
       : c_{c}, files_{files}, bar_{bar}, force_{c.given().has("force")} {}
 
-  status write_range(dataset_files& from, const std::string& path, std::uint64_t offset, std::uint64_t length,
+  status write_range(dataset_files& from, const dataset_file& file, std::uint64_t offset, std::uint64_t length,
                      whole_output& out) {
     if (length > 0)
-      WEIR_CHECK(from.read(path, offset, length, [&](bytes_view data) -> status {
+      WEIR_CHECK(from.read(file.path, offset, length, [&](bytes_view data) -> status {
         WEIR_CHECK(out.write(data));
         const std::lock_guard lock{mutex_};
         bar_.update(bytes += data.size());
         return {};
       }));
+    if (!out.part().empty() && length == file.size)
+      keep_attributes(out.descriptor(), file.attributes, 0);
     WEIR_CHECK(out.finish_soon());
     const std::lock_guard lock{mutex_};
     ++written;
@@ -49,7 +53,7 @@ public:
   status write_link(const dataset_file& link, const fs::path& to) {
     WEIR_CHECK(check_replaceable(to));
     WEIR_TRY(const auto folder, open_descriptor(to.has_parent_path() ? to.parent_path() : ".", O_RDONLY | O_DIRECTORY));
-    WEIR_CHECK(put_link(folder.get(), link.target, to.filename().string(), force_));
+    WEIR_CHECK(put_link(folder.get(), datasets::unescape_name(link.target), to.filename().string(), force_));
     ++written;
     return {};
   }
@@ -57,10 +61,14 @@ public:
   /// A file that no source has does not stop the others.
   status write_folder(const dataset_file& top, const fs::path& out) {
     WEIR_CHECK(make_plain_folder(out));
-    std::vector<std::pair<dataset_file, fs::path>> links;
+    std::vector<std::pair<dataset_file, fs::path>> links, folders;
+    if (!top.attributes.empty())
+      folders.emplace_back(top, out);
     crew workers{c_.node(), parallel_files};
     const auto listed = files_.list(top.path, true, [&](const dataset_file& entry) -> status {
       WEIR_TRY(const auto to, target_of(entry, top, out));
+      if (entry.type == "dir" && !entry.attributes.empty())
+        folders.emplace_back(entry, to);
       if (entry.type == "dir")
         return make_plain_folder(to);
       if (entry.type == "symlink")
@@ -76,6 +84,9 @@ public:
     WEIR_CHECK(fatal_);
     for (const auto& [link, to] : links)
       WEIR_CHECK(write_link(link, to));
+    for (const auto& [folder, at] : folders) // last, because writing into a folder changes its mtime
+      if (const auto opened = open_descriptor(at, O_RDONLY | O_DIRECTORY | O_NOFOLLOW))
+        keep_attributes(opened->get(), folder.attributes, S_IRWXU);
     if (failures_ == 0)
       return {};
     return fail(errc::unreachable, counted(failures_, "file") + " could not be retrieved; the others were written."
@@ -89,7 +100,7 @@ private:
     const auto names = split_at(std::string_view{entry.path}.substr(std::min(top.path.size(), entry.path.size())), '/');
     if (!datasets::is_below(entry.path, top.path) || !std::ranges::all_of(names, unixfs::is_safe_name))
       return fail(errc::invalid_path, "The data set has an entry that is not a valid path.", printable(entry.path));
-    return out / join_with(names, "/");
+    return out / datasets::unescape_name(join_with(names, "/"));
   }
 
   /// Refuses a link to a folder.
@@ -103,7 +114,7 @@ private:
   status write_file(const dataset_file& entry, const fs::path& to) {
     WEIR_CHECK(target_check{force_}.file(to, entry.size));
     WEIR_TRY(const auto out, whole_output::inside(to, force_));
-    return write_range(own_reader(), entry.path, 0, entry.size, *out);
+    return write_range(own_reader(), entry, 0, entry.size, *out);
   }
 
   dataset_files& own_reader() {
@@ -148,7 +159,7 @@ result<int> retrieve(context& c) {
   if (offset > top.size)
     return fail(errc::invalid_range, "--offset is beyond the end of the file.", std::to_string(offset),
                 std::to_string(top.size));
-  const auto name = top.path.empty() ? set.name : std::string{datasets::name_of(top.path)};
+  const auto name = top.path.empty() ? set.name : datasets::unescape_name(datasets::name_of(top.path));
   if (!unixfs::is_safe_name(name))
     return fail(errc::invalid_path, "The data set has an entry that is not a valid path.", printable(name));
   std::error_code code;
@@ -164,14 +175,14 @@ result<int> retrieve(context& c) {
     if (into_folder)
       WEIR_CHECK(target_check{force}.file(out, length));
     WEIR_TRY(const auto file, into_folder ? whole_output::inside(out, force) : whole_output::open(named, force));
-    WEIR_CHECK(work.write_range(*set.files, top.path, offset, length, *file));
+    WEIR_CHECK(work.write_range(*set.files, top, offset, length, *file));
   } else {
     WEIR_CHECK(top.type == "dir" ? work.write_folder(top, out) : work.write_link(top, out));
   }
   bar.finish(counted(work.written, "file") + ", verified");
   const auto summary = json::writer{}
                            .begin_object()
-                           .member("output", out.string())
+                           .member("output", datasets::escape_name(out.string()))
                            .member("files", work.written)
                            .member("bytes", work.bytes)
                            .end_object()
@@ -182,6 +193,16 @@ result<int> retrieve(context& c) {
 }
 
 } // namespace retrieve_command
+
+status write_dataset(context& c, dataset_files& files, const std::filesystem::path& out, written_dataset& written) {
+  WEIR_TRY(const auto top, files.find(""));
+  progress bar{c.err(), error_is_terminal() && !c.json()};
+  bar.start("extracting", top.size);
+  retrieve_command::retrieval work{c, files, bar};
+  auto outcome = work.write_folder(top, out);
+  written = {work.written, work.bytes};
+  return outcome;
+}
 
 std::vector<command> retrieve_commands() {
   auto options = dataset_source_options();
