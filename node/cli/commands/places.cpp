@@ -12,7 +12,7 @@ std::string piece_deals(const json::value& p) {
   for (const auto& d : p["deals"].items)
     if (d["state"].text == "active")
       active.insert(d["provider"].text);
-  return std::to_string(active.size()) + fill(" of {copies} active", p)
+  return std::to_string(active.size()) + fill(p["copies"].u64() == 0U ? " active" : " of {copies} active", p)
          + (p["awaitsApproval"].boolean() ? ", needs approval" : "");
 }
 

@@ -81,7 +81,7 @@ void tell(context& c, const std::map<std::string, std::string>& addresses, const
     return c.object(addresses_json(addresses, swarm));
   for (const auto& [name, url] : addresses) {
     auto label = name;
-    label.resize(10, ' ');
+    label.resize(std::max<std::size_t>(10, name.size() + 1), ' ');
     c.line(label + url);
   }
   for (const auto& address : swarm)

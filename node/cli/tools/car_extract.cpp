@@ -1,5 +1,6 @@
 // car extract: files and folders out of a CAR or a piece, which may be anyone's.
 #include "adapters/json/writer.hpp"
+#include "node/cli/datasets/extract_dataset.hpp"
 #include "node/cli/tools/car_input.hpp"
 #include "node/cli/tools/output.hpp"
 #include "node/cli/tools/tools.hpp"
@@ -97,10 +98,10 @@ result<int> extract_all(context& c, const fs::path& out) {
   if (fs::create_directories(out, failed); failed)
     return fail(errc::io, "The folder cannot be created: " + failed.message(), out.string());
   WEIR_TRY(auto cars, open_cars(c, c.argument(0), out));
-  const auto roots = cars.graph.all_roots();
+  auto roots = cars.graph.all_roots();
   if (roots.empty())
     return fail(errc::not_found, "The CAR has no blocks, so nothing was written.", c.argument(0));
-  int worst = cars.damage.empty() ? 0 : 1;
+  int worst = std::max(cars.damage.empty() ? 0 : 1, extract_datasets(c, cars, roots, out));
   for (const auto& root : roots) {
     auto written = extract_root(c, *cars.blocks, root, out);
     if (!written)
@@ -126,7 +127,8 @@ std::vector<command> car_extract_commands() {
            extract,
            {{"output", "OUT", "file or folder to write, or - for standard output; required"},
             {"root", "CID", "the root to extract; needed when the blocks do not determine one"},
-            {"all", "", "extract every root to OUT/CID, or to OUT/CID.car if it is not UnixFS"},
+            {"all", "",
+             "extract every root to OUT/CID, or to OUT/CID.car if it is not UnixFS; a data set goes to OUT/INDEX_CID"},
             force_option}}};
 }
 
