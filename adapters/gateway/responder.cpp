@@ -1,6 +1,7 @@
 #include "adapters/gateway/responder.hpp"
 
 #include "adapters/gateway/html.hpp"
+#include "adapters/gateway/index_entries.hpp"
 #include "adapters/gateway/media_type.hpp"
 #include "adapters/gateway/redirects.hpp"
 #include "adapters/http/ranges.hpp"
@@ -96,7 +97,15 @@ status responder::step(block_source& blocks) {
 }
 
 result<response_plan> responder::make_plan() {
-  if (const auto found = path_.run(source_); !found) {
+  const auto found = path_.run(source_);
+  if (!source_.failed && (!found || request_.wanted == format::dag_json)) {
+    if (auto entry =
+            plan_index_entry(source_, target_.root, target_.path, request_, common_fields(request_.wants_html)))
+      return *std::move(entry);
+    if (source_.failed) // the step runs again when the block has been retrieved
+      return block_not_found(target_.root);
+  }
+  if (!found) {
     const bool has_rules = !request_.website.empty() && rewrite_status_ == 0 && !is_binding(request_);
     return has_rules && is_missing(found.error()) ? plan_redirect(found.error()) : found.error();
   }
