@@ -20,6 +20,8 @@ import { ReplicationSection } from './replication'
 const kinds = ['dataset.', 'replication.']
 
 function stepOf(set: Dataset): string {
+  if (set.state === 'completed' && set.skipped) return `Prepared, ${plural(set.skipped, 'path')} skipped`
+  if (set.state === 'active' && set.problem.code !== 'none') return 'Stalled'
   if (set.state !== 'active') return { paused: 'Paused', failed: 'Failed', completed: 'Prepared', removed: 'Removed' }[set.state]
   return !set.scanned ? 'Scanning' : set.generated < set.generations ? 'Generating CARs' : 'Indexing'
 }
@@ -110,7 +112,7 @@ function Actions({ set }: { set: Dataset }) {
   const act = (method: 'PATCH' | 'POST', to: string, body = {}) => () => send(method, to, body).catch((problem) => say(wordsOf(problem)))
   const remove = () => ask(
     <Confirm title="Remove this data set?" verb="Remove" name={set.name} command={weir('prep remove', [set.name])} done="The data set is being removed."
-      lost={['Its index, its local CARs and its replication']} kept={['The source', 'Its deals, until they end']}
+      lost={['Its index, its local CARs and its replication']} kept={['What is left of the source', 'Its deals, until they end']}
       run={async () => (await send('DELETE', path), go(link('datasets')))} />,
   )
   return (
