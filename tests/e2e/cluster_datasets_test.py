@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Data sets on several members."""
+import contextlib
 import random
 
 from cluster_fixture import Cluster, eventually
@@ -41,6 +42,21 @@ def a_member_dies_with_the_only_copy_of_a_car(folder):
     prepare_and_lose_a_member(folder, "dataset.committed:4")
 
 
+def a_preparation_that_no_member_can_read_has_a_problem(folder):
+    source = folder / "sources" / "survey"
+    write_tree(source, {"a": b"a"})
+    with Cluster(folder, 2, "--metric-interval", "200ms", chain=False) as cluster:
+        leader = cluster.leader()
+        reader = cluster.add("--reference-root", source.parent, environment={"WEIR_CRASH_AT": "dataset.planned"})
+        with contextlib.suppress(OSError):
+            reader.api.post("/api/v1/datasets", {"name": "survey", "path": str(source)})
+        check(reader.wait_exit() == CRASHED, reader.tail())
+        eventually(lambda: "No member" in leader.api.get("/api/v1/datasets/survey")["problem"]["message"], "the problem")
+        reader.restart()
+        made = weir(leader.api, "prep", "status", "survey", "--watch")[0]
+        check(made["problem"]["code"] == "none", made)
+
+
 def a_follower_replicates_a_data_set_that_the_leader_cannot_read(folder):
     source = folder / "sources" / "survey"
     write_tree(source, {"a.bin": random.Random(2).randbytes(400_000)})
@@ -59,4 +75,4 @@ def a_follower_replicates_a_data_set_that_the_leader_cannot_read(folder):
 
 
 run_tests([a_member_dies_before_it_commits_a_car, a_member_dies_with_the_only_copy_of_a_car,
-           a_follower_replicates_a_data_set_that_the_leader_cannot_read])
+           a_preparation_that_no_member_can_read_has_a_problem, a_follower_replicates_a_data_set_that_the_leader_cannot_read])
