@@ -9,7 +9,8 @@ target_link_libraries(weir_node PRIVATE PkgConfig::WEIR_ARGON2 tomlplusplus::tom
 find_package(pugixml CONFIG REQUIRED)
 find_package(ZLIB REQUIRED)
 pkg_check_modules(WEIR_FUSE REQUIRED IMPORTED_TARGET fuse3)
-target_link_libraries(weir_node PRIVATE pugixml::pugixml ZLIB::ZLIB PkgConfig::WEIR_FUSE)
+pkg_check_modules(WEIR_UTF8PROC REQUIRED IMPORTED_TARGET libutf8proc)
+target_link_libraries(weir_node PRIVATE pugixml::pugixml ZLIB::ZLIB PkgConfig::WEIR_FUSE PkgConfig::WEIR_UTF8PROC)
 weir_precompile(weir_node REUSE_FROM weir_messages)
 target_compile_definitions(weir_node PRIVATE WEIR_VERSION="${PROJECT_VERSION}")
 
