@@ -121,6 +121,13 @@ result<std::vector<content_id>> block_ledger::holders(const cid& block, std::siz
   return found;
 }
 
+result<bool> holds_blocks(const records::record_store& records, const content_id& holder) {
+  bool any = false;
+  WEIR_CHECK(records.local_scan(holdings_table, {records::encode_prefix(holder.value), {}},
+                                [&any](std::string_view, std::string_view) { return !(any = true); }));
+  return any;
+}
+
 result<std::vector<content_id>> holders_of_block(const records::record_store& records, const cid& block,
                                                  const content_id& after, std::size_t limit) {
   std::vector<content_id> found;

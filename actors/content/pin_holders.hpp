@@ -16,6 +16,8 @@ result<std::vector<content_id>> pin_holders(const records::record_store& records
 /// The contents and pins that hold a block, in key order after `after` (empty: from the start). Any thread.
 result<std::vector<content_id>> holders_of_block(const records::record_store& records, const cid& block,
                                                  const content_id& after, std::size_t limit);
+/// Whether the holder has any block. Any thread.
+result<bool> holds_blocks(const records::record_store& records, const content_id& holder);
 /// The pin that a holder stands for. Empty while that pin is being made or removed. Any thread.
 result<std::optional<pin>> pin_of_holder(const records::record_store& records, const content_id& holder);
 
