@@ -154,7 +154,7 @@ status pass_to_daemon(const command& c) {
 
 } // namespace cluster_rest::proxying
 
-http::handler ipfs_proxy_handler(services& node, const access_rules& rules) {
+kubo::command_overrides ipfs_proxy_commands(const services& node) {
   using namespace cluster_rest::proxying;
   using kubo::many_arguments;
   kubo::command_overrides overrides{
@@ -167,7 +167,11 @@ http::handler ipfs_proxy_handler(services& node, const access_rules& rules) {
       {}};
   if (!node.options.cluster.ipfs_api.empty())
     overrides.others = {"", pass_to_daemon, allow::admin, 0, many_arguments, kubo::body_use::stream};
-  return kubo_handler(node, rules, std::move(overrides));
+  return overrides;
+}
+
+http::handler ipfs_proxy_handler(services& node, const access_rules& rules) {
+  return kubo_handler(node, rules, ipfs_proxy_commands(node));
 }
 
 } // namespace weir::api

@@ -6,6 +6,12 @@
 
 namespace weir::api {
 
+namespace kubo {
+struct command_overrides;
+}
+
+/// The commands that the IPFS proxy serves in place of the node's own.
+kubo::command_overrides ipfs_proxy_commands(const services& node);
 http::handler cluster_api_handler(services& node, const access_rules& rules);
 http::handler ipfs_proxy_handler(services& node, const access_rules& rules);
 

@@ -10,7 +10,7 @@ namespace weir::api {
 namespace {
 
 /// Serves the operations whose names begin with one of `prefixes`, and those that `--watch` needs.
-http::handler service_handler(services& node, std::initializer_list<std::string_view> prefixes) {
+http::router service_routes(services& node, std::initializer_list<std::string_view> prefixes) {
   http::router routes;
   for (const auto& op : all_operations()) {
     const bool common = op.verb == "GET" && (op.path == "/health" || op.path == "/node" || op.path == "/watch");
@@ -19,6 +19,10 @@ http::handler service_handler(services& node, std::initializer_list<std::string_
       routes.add(op.verb, std::string{op.prefix} + std::string{op.path},
                  [&node, &op](const http::exchange_ptr& x) { serve_operation(op, node, x); });
   }
+  return routes;
+}
+
+http::handler service_handler(const services& node, const http::router& routes) {
   http::guard_rules rules;
   rules.any_host = node.rules.need_token;
   return http::guarded(std::move(rules), routes.handler());
@@ -26,14 +30,21 @@ http::handler service_handler(services& node, std::initializer_list<std::string_
 
 } // namespace
 
+http::router preparation_routes(services& node) {
+  return service_routes(node, {"datasets.", "singularity.preparation.", "singularity.generation."});
+}
+
+http::router replication_routes(services& node) {
+  return service_routes(node, {"replications.", "singularity.replication.", "singularity.deal.", "singularity.ranking.",
+                               "deals.propose", "providers.lookup", "providers.sources", "providers.refresh"});
+}
+
 http::handler preparation_handler(services& node) {
-  return service_handler(node, {"datasets.", "singularity.preparation.", "singularity.generation."});
+  return service_handler(node, preparation_routes(node));
 }
 
 http::handler replication_handler(services& node) {
-  return service_handler(node,
-                         {"replications.", "singularity.replication.", "singularity.deal.", "singularity.ranking.",
-                          "deals.propose", "providers.lookup", "providers.sources", "providers.refresh"});
+  return service_handler(node, replication_routes(node));
 }
 
 } // namespace weir::api

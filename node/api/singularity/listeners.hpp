@@ -8,6 +8,8 @@ namespace weir::api {
 
 struct services;
 
+http::router preparation_routes(services& node);
+http::router replication_routes(services& node);
 http::handler preparation_handler(services& node);
 http::handler replication_handler(services& node);
 
