@@ -1,19 +1,30 @@
 #include "node/cli/secret_input.hpp"
 
 #include "messages/types/text.hpp"
+#include "node/cli/interrupt.hpp"
 #include "storage/support/text_file.hpp"
 
 #include <iostream>
 
+#include <termios.h>
 #include <unistd.h>
 
 namespace weir::cli {
 
 result<std::string> read_secret_input(const std::string& path, std::string_view what) {
-  if (path != "-" || ::isatty(STDIN_FILENO) == 0)
+  termios before{};
+  if (path != "-" || ::tcgetattr(STDIN_FILENO, &before) != 0)
     return read_secret_file(path, what);
+  auto restore = [before] { ::tcsetattr(STDIN_FILENO, TCSANOW, &before); };
+  const when_interrupted restore_on_signal{restore};
+  auto silent = before;
+  silent.c_lflag = (silent.c_lflag & ~tcflag_t{ECHO}) | ECHONL;
+  if (::tcsetattr(STDIN_FILENO, TCSANOW, &silent) != 0)
+    return fail(errc::io, "The terminal would show the " + std::string{what} + ". Read it from a file instead.");
+  std::cerr << "Enter the " << what << ": " << std::flush;
   std::string line;
   std::getline(std::cin, line);
+  restore();
   return line;
 }
 

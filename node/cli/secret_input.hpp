@@ -8,7 +8,7 @@
 
 namespace weir::cli {
 
-/// Returns the bytes of the whole file. At a terminal, the input ends with the first line.
+/// Returns the bytes of the whole file. At a terminal, it prompts with `what` and reads one line without echo.
 result<std::string> read_secret_input(const std::string& path, std::string_view what);
 
 /// Returns the file as decoded, trimmed text. errc::invalid_argument when it is empty.

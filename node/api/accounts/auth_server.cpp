@@ -1,5 +1,6 @@
 #include "node/api/accounts/auth_server.hpp"
 
+#include "node/api/core/open_requests.hpp"
 #include "node/operations/accounts/remote_auth.hpp"
 
 namespace weir::api {
@@ -11,10 +12,12 @@ bool is_account_operation(const operation& op) {
 }
 
 http::handler with_token_check(services& node, http::handler next) {
-  if (node.options.auth_url.empty())
-    return next;
   return [&node, next = std::make_shared<http::handler>(std::move(next))](const http::exchange_ptr& x) {
-    check_token(node, token_of(x->request(), node.rules), [next, x] { (*next)(x); });
+    const auto token = token_of(x->request(), node.rules);
+    if (token.empty())
+      return (*next)(x);
+    requests_of(node).add(x);
+    check_token(node, token, [next, x] { (*next)(x); });
   };
 }
 

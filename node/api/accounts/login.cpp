@@ -1,9 +1,13 @@
 #include "node/api/accounts/login.hpp"
 
-#include "actors/accounts/usage.hpp"
-#include "actors/content/pins.hpp"
 #include "messages/types/text.hpp"
 #include "node/operations/accounts/accounts.hpp"
+#include "node/operations/accounts/invitations.hpp"
+#include "node/operations/accounts/owners.hpp"
+
+#include <algorithm>
+
+#include <arpa/inet.h>
 
 namespace weir::api {
 
@@ -14,16 +18,34 @@ using accounts::user;
 
 constexpr std::int64_t session_lifetime_ms = 30LL * 24 * 3600 * 1000;
 
-/// Behind a proxy this is the last address of X-Forwarded-For, which is the only one that the proxy vouches for.
+/// The address without a port, and only the /64 of an IPv6 address, because one client has all of that. Empty if the
+/// text is no address.
+std::string client_network(std::string_view text) {
+  if (text.starts_with('['))
+    text = text.substr(1, text.find(']') - 1);
+  else if (std::ranges::count(text, ':') == 1)
+    text = text.substr(0, text.find(':'));
+  const auto ipv6 = (text.find(':') == std::string_view::npos ? "::ffff:" : "") + std::string{text};
+  in6_addr parsed{};
+  if (inet_pton(AF_INET6, ipv6.c_str(), &parsed) != 1)
+    return {};
+  return to_hex(bytes_view{parsed.s6_addr}.first(IN6_IS_ADDR_V4MAPPED(&parsed) ? 16 : 8));
+}
+
+/// The last address of X-Forwarded-For is the only one that the proxy vouches for. A listener is either behind a proxy
+/// or on loopback, where every client is trusted.
 std::string client_address(const call& c) {
   const auto& r = c.x->request();
-  if (const auto forwarded = r.fields.joined("x-forwarded-for"); c.node->options.tls_in_front && !forwarded.empty())
-    return std::string{http::trimmed(std::string_view{forwarded}.substr(forwarded.rfind(',') + 1))};
-  return r.peer.substr(0, r.peer.rfind(':'));
+  const auto forwarded = r.fields.joined("x-forwarded-for");
+  auto address = client_network(http::trimmed(std::string_view{forwarded}.substr(forwarded.rfind(',') + 1)));
+  if (address.empty())
+    address = client_network(r.peer);
+  return address.empty() ? r.peer.substr(0, r.peer.rfind(':')) : address;
 }
 
 new_key make_session(const context& c, const user& u) {
-  auto key = new_key::make(u.name, u.admin ? "admin" : "user", "login", c.node->clock(), session_lifetime_ms);
+  const auto now = c.node->clock();
+  auto key = new_key::make(u.name, u.admin ? "admin" : "user", "login", now, unix_ms{now.value + session_lifetime_ms});
   key.listing.session = true;
   return key;
 }
@@ -61,8 +83,6 @@ status login(const call& c, const login_request& q, const reply<created_key>& do
   WEIR_CHECK(check_accounts_are_local(*c.node));
   const auto name = ascii_lower(q.name.substr(0, 100)), address = client_address(c);
   WEIR_CHECK(c.node->accounts->logins.begin(address, name, c.node->clock()));
-  if (!check_password(q.password))
-    return wrong_credentials();
   WEIR_TRY(const auto found, c.newest()->find<user>(owner_id{name}));
   const auto account = found ? found->value : user{};
   auto verified = [c, address, account, done](bool matches) -> status {
@@ -83,7 +103,7 @@ struct register_request : login_request {
 };
 
 result<stored<invitation>> find_invitation(const records::reader& r, const std::string& code, unix_ms now) {
-  WEIR_TRY(auto found, r.find<invitation>(code.substr(0, 200)));
+  WEIR_TRY(auto found, invitation_with_code(r, code));
   if (!found || (found->value.expires.value != 0 && found->value.expires < now))
     return fail(errc::not_found, "There is no such invitation, or it has expired. Ask an admin for a new one.");
   if (!found->value.claimed_by.value.empty())
@@ -91,14 +111,9 @@ result<stored<invitation>> find_invitation(const records::reader& r, const std::
   return *std::move(found);
 }
 
-/// A plain token can have any owner. A person who registered under such a name would get that owner's data.
+/// A person who registered under the name of an owner without an account would get that owner's data.
 result<nothing> check_no_such_owner(const records::record_store& store, const owner_id& name) {
-  const auto r = store.snapshot();
-  WEIR_TRY(const auto pins, pins_in(store, {name, {}, {}, 1}));
-  bool used = !pins.empty();
-  WEIR_CHECK(r->each<access_token>([&](const stored<access_token>& t) { used = used || t.value.owner == name; }));
-  WEIR_CHECK(r->each<bucket>([&](const stored<bucket>& b) { used = used || b.value.owner == name; }));
-  WEIR_CHECK(accounts::each_content_of(*r, name, [&](const content&) { return !(used = true); }));
+  WEIR_TRY(const bool used, owns_anything(store, name));
   if (used)
     return fail(errc::already_exists, "This name is taken. Choose another.", name.value);
   return nothing{};
@@ -155,11 +170,13 @@ struct checked_token {
   std::string level;
   unix_ms expires;
   std::optional<checked_account> account;
+  bool session = false;
   void describe(schema::builder& f) {
     f("owner", owner);
     f("level", level).one_of("read upload user admin");
     f("expires", expires, "0 is never.");
     f("account", account, "Null for a token whose owner has no account.");
+    f("session", session, "The token was made by a login.");
   }
 };
 
@@ -170,6 +187,7 @@ result<checked_token> check(const context& c, const no_request&) {
   key.token.admin = c.who.admin;
   key.token.scopes = c.who.scopes;
   checked_token checked{c.who.owner, key_view::of(key).level, c.who.expires, {}};
+  WEIR_TRY(checked.session, is_session(c.who, *c.newest()));
   WEIR_TRY(const auto account, c.newest()->find<user>(c.who.owner));
   if (account)
     checked.account = {account->value.admin, account->value.quota};
@@ -177,6 +195,10 @@ result<checked_token> check(const context& c, const no_request&) {
 }
 
 } // namespace login_ops
+
+status admit_login(const call& c) {
+  return c.node->accounts->logins.begin_request(login_ops::client_address(c), c.node->clock());
+}
 
 operations login_operations() {
   using namespace login_ops;

@@ -6,4 +6,8 @@ namespace weir::api {
 
 operations login_operations();
 
+/// Counts a login or a registration against its client's address. Call it before the body is read.
+/// errc::rate_limited.
+status admit_login(const call& c);
+
 } // namespace weir::api

@@ -1,14 +1,20 @@
 #include "node/api/core/call.hpp"
 
 #include "node/api/core/idempotency.hpp"
+#include "node/api/core/open_requests.hpp"
 #include "node/operations/accounts/remote_auth.hpp"
+
+#include <algorithm>
+#include <array>
 
 namespace weir::api {
 
 namespace {
 
 bool came_through_proxy(const http::request& r) {
-  return r.fields.has("forwarded") || r.fields.has("x-forwarded-for") || r.fields.has("x-real-ip");
+  constexpr std::array marks{"forwarded",         "via",      "x-forwarded-for", "x-forwarded-host",
+                             "x-forwarded-proto", "x-real-ip"};
+  return std::ranges::any_of(marks, [&r](const char* name) { return r.fields.has(name); });
 }
 
 std::string cookie_value(std::string_view cookies, std::string_view name) {
@@ -53,9 +59,17 @@ std::string bearer_of(const http::request& r) {
   return std::string{field}; // another scheme is refused as an unknown token
 }
 
+bool is_balanced(const http::request& r) {
+  return r.fields.has("weir-proxy");
+}
+
+std::string cookie_name(const http::request& r, const access_rules& rules) {
+  return is_balanced(r) ? "weir_session_proxy" : rules.cookie;
+}
+
 std::string token_of(const http::request& r, const access_rules& rules) {
   const auto bearer = bearer_of(r);
-  return bearer.empty() ? cookie_value(r.header("cookie").value_or(""), rules.cookie) : bearer;
+  return bearer.empty() ? cookie_value(r.header("cookie").value_or(""), cookie_name(r, rules)) : bearer;
 }
 
 result<caller> identify(const http::request& r, const records::reader& records, const access_rules& rules,
@@ -64,7 +78,7 @@ result<caller> identify(const http::request& r, const records::reader& records, 
   if (r.fields.count("authorization") > (token.empty() ? 0 : 1))
     return fail(errc::unauthenticated, "The Authorization header is empty or repeated. Send one, as Bearer TOKEN.");
   if (token.empty())
-    token = cookie_value(r.header("cookie").value_or(""), rules.cookie);
+    token = cookie_value(r.header("cookie").value_or(""), cookie_name(r, rules));
   if (!token.empty())
     return caller_of(token, records, now);
   if (rules.need_token)
@@ -84,6 +98,7 @@ result<caller> admit(const http::request& r, const services& node, const access_
                                    : local_or_remote_caller(node, token_hash(token)));
   WEIR_CHECK(authorize(who, needed));
   node.uses->note(who.token_hash, node.clock());
+  requests_of(node).set_caller(r, who);
   return who;
 }
 

@@ -40,6 +40,13 @@ struct handler_traits<Handler> {
   }
 };
 
+/// A request that needs no token has at most this many bytes of JSON.
+inline constexpr std::size_t max_anonymous_body = 16 << 10;
+
+/// Whether `weir proxy` has sent the request. Any client can claim that, so it must not grant anything.
+bool is_balanced(const http::request& r);
+/// The name of the session cookie. Behind `weir proxy` it is the same on all members.
+std::string cookie_name(const http::request& r, const access_rules& rules);
 /// The token of the Authorization header; empty when there is none.
 std::string bearer_of(const http::request& r);
 /// The same, or else that of the session cookie.
@@ -47,7 +54,7 @@ std::string token_of(const http::request& r, const access_rules& rules);
 /// Finds the caller by the Authorization header or the session cookie. A request with neither is the operator's, unless
 /// the rules need a token or it came through a proxy. errc::unauthenticated.
 result<caller> identify(const http::request& r, const records::reader& records, const access_rules& rules, unix_ms now);
-/// Identifies and authorizes the caller, and records the use of the token.
+/// Identifies and authorizes the caller, and records the use of the token. The request is cut off when the token ends.
 result<caller> admit(const http::request& r, const services& node, const access_rules& rules, access needed);
 
 } // namespace weir::api

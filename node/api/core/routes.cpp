@@ -2,11 +2,13 @@
 
 #include "node/api/accounts/login.hpp"
 #include "node/api/core/idempotency.hpp"
+#include "node/api/core/open_requests.hpp"
 #include "node/api/streams/blocks.hpp"
 #include "node/api/streams/object_upload.hpp"
 #include "node/api/streams/shared_files.hpp"
 #include "node/api/streams/swarm_watch.hpp"
 #include "node/operations/cluster/forwarding.hpp"
+#include "node/operations/core/credentials.hpp"
 #include "node/operations/schema/json.hpp"
 
 #include <algorithm>
@@ -74,7 +76,10 @@ void run_operation(const operation& op, call c, const void* request) {
     schema::write_json(w, *op.response, response);
     c.respond(http::response::json(op.status, w.take()));
   }};
-  if (const auto started = op.run(c, request, done); !started)
+  if (op.has_json_body() || (op.produces == event_stream && !has_remote_credential(c.who)))
+    requests_of(*c.node).remove(c.x->request()); // a commit checks the credential, and a watch ends in order
+  const auto valid = op.has_json_body() ? c.check_caller() : status{};
+  if (const auto started = valid ? op.run(c, request, done) : valid; !started)
     c.fail(started.error());
 }
 
@@ -84,13 +89,17 @@ status start_operation(const operation& op, call c) {
   if (op.allowed.needs == access::role::tenant) {
     WEIR_TRY(c.instance, authorize_instance(c.who, std::string{r.capture("instance")}, *c.node->commits.records));
   }
+  if (op.name == "users.login" || op.name == "users.register")
+    WEIR_CHECK(admit_login(c));
+  c.balanced = is_balanced(r);
   schema::request_input input{*op.request};
   WEIR_CHECK(read_url(op, r, input));
   if (op.produces == event_stream && r.verb == http::method::head) { // its body would never end
     c.x->begin({.fields = {{"Content-Type", std::string{event_stream}}, {"Cache-Control", "no-store"}}});
     c.x->end();
   } else if (op.has_json_body()) {
-    c.x->read_all(max_json_body, [&op, c, input](const result<std::string>& body) mutable {
+    const auto limit = op.allowed.needs == access::role::anyone ? max_anonymous_body : max_json_body;
+    c.x->read_all(limit, [&op, c, input](const result<std::string>& body) mutable {
       const auto decoded = body ? read_body(op, *body, input) : body.error();
       const auto request = decoded ? input.finish() : decoded.error();
       if (!request)

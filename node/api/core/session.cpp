@@ -30,8 +30,9 @@ result<session_view> session_of(const caller& who, const records::reader& r) {
 }
 
 void respond_with_cookie(const call& c, http::response response, const std::string& token, const char* seconds) {
-  response.fields.add("Set-Cookie", c.node->rules.cookie + "=" + token + "; Path=/; HttpOnly; SameSite=Strict; Max-Age="
-                                        + seconds + (c.node->options.tls_in_front ? "; Secure" : ""));
+  response.fields.add("Set-Cookie", cookie_name(c.x->request(), c.node->rules) + "=" + token
+                                        + "; Path=/; HttpOnly; SameSite=Strict; Max-Age=" + seconds
+                                        + (c.node->options.tls_in_front ? "; Secure" : ""));
   c.respond(std::move(response));
 }
 

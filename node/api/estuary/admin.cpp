@@ -3,6 +3,7 @@
 #include "actors/ipfs/tables.hpp"
 #include "messages/support/log.hpp"
 #include "node/api/estuary/objects.hpp"
+#include "node/operations/accounts/invitations.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 namespace weir::api::estuary {
@@ -113,10 +114,11 @@ status invite(const request& r, const answer& done) {
 }
 
 result<json::value> invitations(const request&, const records::reader& state) {
-  WEIR_TRY(const auto all, state.list<accounts::invitation>(max_items));
+  WEIR_TRY(auto all, state.list<accounts::invitation>(max_items));
+  std::ranges::stable_sort(all, {}, [](const auto& each) { return each.value.created; });
   auto list = json::array();
   for (const auto& [each, revision] : all)
-    list.items.push_back(json::object({{"code", each.code},
+    list.items.push_back(json::object({{"code", listed_code(each)},
                                        {"createdBy", each.created_by.value},
                                        {"claimedBy", each.claimed_by.value},
                                        {"createdAt", time_text(each.created)}}));

@@ -215,6 +215,7 @@ routes content_routes() {
       {"GET /content/contents", level::read, show<list<500>>},
       {"GET /content/list", level::read, show<list<max_items>>},
       {"GET /content/{id}", level::read, show<content_api::get>},
+      {"DELETE /content/{id}", level::write, remove_content_route},
       {"GET /content/by-cid/{cid}", level::read, show<by_cid>},
       {"GET /content/status/{id}", level::read, show<status_of_content>},
       {"GET /content/deals", level::read, show<with_deals>},

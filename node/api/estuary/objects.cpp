@@ -265,13 +265,15 @@ result<collection> collection_by_uuid(const request& r, const records::reader& s
 
 status link_contents(const request& r, const collection& into,
                      const std::vector<std::pair<std::string, content_id>>& entries, bool overwrite,
-                     const reply<nothing>& done) {
-  auto build = [id = into.id, entries, overwrite](const records::reader& state, const collections::change_time& when,
-                                                  nothing&) -> result<transaction_builder> {
+                     const reply<nothing>& done, bool owned) {
+  auto build = [id = into.id, entries, overwrite, owned](const records::reader& state,
+                                                         const collections::change_time& when,
+                                                         nothing&) -> result<transaction_builder> {
     records::transaction_batch batch{state};
     for (const auto& [path, linked] : entries) {
       collection_entry entry{id, path, linked};
       entry.modified = when.time;
+      entry.owns_content = owned;
       const auto added = batch.add(collections::put_entry(batch, entry, {!overwrite}, when));
       if (!added && added.error().code == errc::already_exists)
         return refusal(errc::already_exists, "ERR_CONTENT_IN_COLLECTION", added.error().message);

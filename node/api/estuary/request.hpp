@@ -59,6 +59,9 @@ routes admin_routes();
 routes admin_content_routes();
 routes network_routes();
 
+/// DELETE /content/{id}
+status remove_content_route(const request& r, const answer& done);
+
 /// An error with one of Estuary's reasons, such as ERR_INVALID_INPUT. The code selects the status.
 error refusal(errc code, std::string reason, std::string details);
 void send_error(const request& r, const error& why, int code = 0);

@@ -1,6 +1,8 @@
 #include "node/api/estuary/server.hpp"
 
+#include "node/api/accounts/login.hpp"
 #include "node/api/cluster/sync.hpp"
+#include "node/api/core/open_requests.hpp"
 #include "node/api/estuary/request.hpp"
 #include "node/api/pinning/routes.hpp"
 
@@ -47,21 +49,26 @@ request request_of(services& node, const http::exchange_ptr& x) {
 }
 
 void serve_route(const route& chosen, request r) {
-  const auto admitted = admit_request(r, chosen.allowed);
+  const bool is_login = chosen.paths == "POST /login" || chosen.paths == "POST /register";
+  const auto admitted = is_login ? admit_login(r) : admit_request(r, chosen.allowed);
   const answer done{[r, code = chosen.status](const error* failure, const void* value) {
     failure != nullptr ? send_error(r, *failure) : send_with_numbers(r, code, *static_cast<const json::value*>(value));
   }};
-  auto start = [r, done, serve = chosen.serve](const std::string& text) -> status {
+  auto start = [r, done, chosen](const std::string& text) -> status {
+    WEIR_CHECK(r.check_caller());
+    if (!chosen.reads_body && !chosen.paths.starts_with("GET"))
+      requests_of(*r.node).remove(r.x->request()); // it may revoke its own key
     auto parsed = r;
     WEIR_TRY(parsed.body, text.empty() ? json::value{} : json::parse(text));
-    return serve(parsed, done);
+    return chosen.serve(parsed, done);
   };
   if (!admitted)
     done(admitted.error());
   else if (chosen.reads_body || !r.x->request().has_body)
     done.after<std::string>(start)(std::string{});
   else
-    r.x->read_all(max_body, done.after<std::string>(start));
+    r.x->read_all(chosen.allowed.needs == access::role::anyone ? max_anonymous_body : max_body,
+                  done.after<std::string>(start));
 }
 
 void refuse_route(request r, int code) {
@@ -81,9 +88,24 @@ void allow_preflight(const http::exchange_ptr& x) {
               {}});
 }
 
-http::router make_router(services& node) {
-  http::router table;
+/// Adds Estuary's errors for an unknown verb or path.
+http::router with_refusals(http::router table, services& node) {
   std::map<std::string, std::set<std::string>> verbs_of;
+  for (const auto& [verb, path] : table.routes())
+    if (first_segment(path) != "/pinning")
+      verbs_of[path].insert(verb);
+  for (const auto& [path, verbs] : verbs_of)
+    for (const char* verb : {"GET", "POST", "PUT", "PATCH", "DELETE"})
+      if (!verbs.contains(verb))
+        table.add(verb, path, [&node](const http::exchange_ptr& x) { refuse_route(request_of(node, x), 405); });
+  table.fallback([&node](const http::exchange_ptr& x) { refuse_route(request_of(node, x), 404); });
+  return table;
+}
+
+} // namespace
+
+http::router served_routes(services& node) {
+  http::router table;
   for (const auto group : {user_routes, upload_routes, content_routes, collection_routes, deal_routes, miner_routes,
                            public_routes, admin_routes, admin_content_routes, network_routes})
     for (const auto& each : group()) {
@@ -92,22 +114,14 @@ http::router make_router(services& node) {
         const auto path = rest.substr(1, rest.find(' ', 1) - 1);
         rest.remove_prefix(path.size() + 1);
         table.add(verb, path, [&node, each](const http::exchange_ptr& x) { serve_route(each, request_of(node, x)); });
-        verbs_of[std::string{path}].emplace(verb);
       }
     }
-  for (const auto& [path, verbs] : verbs_of)
-    for (const char* verb : {"GET", "POST", "PUT", "PATCH", "DELETE"})
-      if (!verbs.contains(verb))
-        table.add(verb, path, [&node](const http::exchange_ptr& x) { refuse_route(request_of(node, x), 405); });
   pinning::add_routes(table, node);
-  table.fallback([&node](const http::exchange_ptr& x) { refuse_route(request_of(node, x), 404); });
   return table;
 }
 
-} // namespace
-
 http::handler handler(services& node, const http::guard_rules& rules, http::handler next) {
-  const auto table = make_router(node);
+  const auto table = with_refusals(served_routes(node), node);
   std::set<std::string> groups;
   for (const auto& [verb, path] : table.routes())
     groups.insert(first_segment(path));

@@ -5,7 +5,10 @@
 #include "node/api/estuary/objects.hpp"
 #include "node/api/pinning/pin_objects.hpp"
 #include "node/cli/units.hpp"
+#include "node/operations/core/rights.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
+
+#include <caf/send.hpp>
 
 #include <algorithm>
 
@@ -180,17 +183,21 @@ private:
       sent_name_ = file.cid.text();
     WEIR_TRY(const auto wanted, settings());
     WEIR_TRY(const auto entry, target(wanted.name));
-    const bool overwrite = field("overwrite") == "true";
+    WEIR_TRY(const bool overwrite,
+             entry.into&& field("overwrite") == "true" ? may_replace(r_, entry.into->id, entry.path) : false);
     if (entry.into && !overwrite && collections::get_entry(*r_.newest(), entry.into->id, entry.path))
       return refusal(errc::already_exists, "ERR_CONTENT_IN_COLLECTION",
                      "The collection has a file at this path. Pass overwrite=true to replace it.");
     WEIR_TRY(const bool duplicate, refuse_duplicate(r_, file.cid, 409));
-    if (duplicate)
-      return abandon();
+    if (duplicate) {
+      abandon();
+      return {};
+    }
     auto link = [entry, overwrite](body_upload& me, const content& made) -> status {
       WEIR_TRY(const auto added, added_json(me.r_, made));
       if (entry.into)
-        return link_contents(me.r_, *entry.into, {{entry.path, made.id}}, overwrite, me.done_.with<nothing>(added));
+        return link_contents(me.r_, *entry.into, {{entry.path, made.id}}, overwrite, me.done_.with<nothing>(added),
+                             true);
       me.done_(added);
       return {};
     };
@@ -203,15 +210,13 @@ private:
     return ask<content>(rename, atom::commit_v, upload_);
   }
 
-  status abandon() {
-    if (upload_.value.empty())
-      return {};
-    return r_.ask(reply<nothing>{[](const error*, const void*) {}}, ask_time, r_.node->actors.content, atom::abort_v,
-                  std::exchange(upload_, {}));
+  void abandon() {
+    if (!upload_.value.empty())
+      caf::anon_send(r_.node->actors.content, atom::abort_v, std::exchange(upload_, {}));
   }
 
   void fail_with(const error& why) {
-    (void)abandon(); // the content actor also ends an idle upload
+    abandon(); // the content actor also ends an idle upload
     if (!std::exchange(over_, true))
       done_(why);
   }

@@ -4,6 +4,7 @@
 #include "actors/accounts/usage.hpp"
 #include "messages/types/multibase.hpp"
 #include "node/api/estuary/objects.hpp"
+#include "node/operations/core/credentials.hpp"
 #include "node/runtime/tree_settings.hpp"
 #include "storage/filecoin/address_text.hpp"
 
@@ -90,13 +91,17 @@ status create_key(const request& r, const answer& done) {
   const auto perms = r.query("perms"), expiry = r.query("expiry");
   if (!perms.empty() && perms != "all" && perms != "upload")
     return fail(errc::invalid_argument, "`perms` must be all or upload.");
+  constexpr std::int64_t default_lifetime_ms = 30LL * 24 * 3600 * 1000;
+  const unix_ms default_expiry{r.node->clock().value + default_lifetime_ms};
+  WEIR_TRY(const auto allowed, expiry_of_new_credential(r.who, *r.newest(), {}, default_expiry));
+  const bool as_long_as_allowed = expiry == "false" || (expiry.empty() && allowed < default_expiry);
   const auto arguments =
       json::object({{"name", "me"},
                     {"label", r.query("label")},
                     {"level", perms == "upload" ? "upload"
                               : r.who.admin     ? "admin"
                                                 : "user"},
-                    {"expires", expiry == "false" ? json::value{} : json::scalar(expiry.empty() ? "30d" : expiry)}});
+                    {"expires", as_long_as_allowed ? json::value{} : json::scalar(expiry.empty() ? "30d" : expiry)}});
   return invoke(r, "users.keys.create", arguments, done, [](const json::value& key) {
     const unix_ms expires{key["expires"].i64().value_or(0)}, created{key["created"].i64().value_or(0)};
     return key_json(key["token"].text, token_hash(key["token"].text), key["label"].text, expiry_text(expires, created),

@@ -88,6 +88,8 @@ inline constexpr std::size_t many_arguments = 10'000;
 /// `name resolve`
 status resolve_name(const command& c);
 
+/// The groups below together.
+const command_table& all_commands();
 command_table read_commands();
 command_table dag_commands();
 command_table import_commands();

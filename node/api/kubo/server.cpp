@@ -10,6 +10,17 @@
 
 namespace weir::api {
 
+const kubo::command_table& kubo::all_commands() {
+  static const auto all = [] {
+    command_table found;
+    for (const auto& group :
+         {read_commands(), dag_commands(), import_commands(), pin_commands(), node_commands(), network_commands()})
+      found.insert(found.end(), group.begin(), group.end());
+    return found;
+  }();
+  return all;
+}
+
 namespace kubo::server {
 
 using running_calls = std::multiset<owner_id>;
@@ -20,13 +31,7 @@ const command_definition* find_command(const command_overrides& overrides, std::
     return &*own;
   if (overrides.others)
     return nullptr;
-  static const auto all = [] {
-    command_table found;
-    for (const auto& group :
-         {read_commands(), dag_commands(), import_commands(), pin_commands(), node_commands(), network_commands()})
-      found.insert(found.end(), group.begin(), group.end());
-    return found;
-  }();
+  const auto& all = all_commands();
   const auto found = std::ranges::find(all, name, &command_definition::name);
   return found == all.end() ? nullptr : &*found;
 }
@@ -94,6 +99,7 @@ result<std::string> files_in(const std::string& body, const std::string& boundar
 status run_with_body(const command_definition& definition, command c, const result<std::string>& content) {
   if (!content)
     return content.error();
+  WEIR_CHECK(c.http.check_caller());
   if (definition.body == body_use::small_file)
     c.file = *content;
   for (std::string_view rest = *content; definition.body == body_use::arguments && !rest.empty();) {
@@ -129,6 +135,7 @@ status start(command& c, const access_rules& rules, const command_overrides& ove
   WEIR_TRY(const bool offline, c.flag("offline"));
   c.may_fetch = !offline && (c.http.node->ipfs->host || !c.http.node->options.fetch_gateways.empty());
   c.http.cancelled = [x = c.http.x] { return !x->open(); };
+  c.http.balanced = is_balanced(request);
   c.sends_bytes = definition->sends_bytes;
   std::ranges::copy(request.params.all("arg"), std::back_inserter(c.arguments));
   const auto boundary = http::multipart_boundary(request.header("Content-Type").value_or(""));

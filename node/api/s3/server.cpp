@@ -3,22 +3,15 @@
 
 #include "actors/accounts/users.hpp"
 #include "messages/types/text.hpp"
+#include "node/api/core/open_requests.hpp"
 #include "node/api/s3/s3_call.hpp"
+#include "node/operations/core/credentials.hpp"
 
 #include <algorithm>
 
 namespace weir::api::s3 {
 
 namespace {
-
-enum class resource : std::uint8_t { service, bucket, object };
-
-struct action {
-  resource on;
-  http::method verb; ///< GET also serves HEAD, unless HEAD has a row before it
-  std::string_view subresource;
-  status (*handler)(const s3_call&);
-};
 
 constexpr auto s3_actions = std::to_array<action>({
     {resource::service, http::method::get, "", list_buckets},
@@ -79,7 +72,7 @@ result<const action*> find_action(const s3_call& c) {
     if (!is_argument(parameter.first))
       subresource.append(subresource.empty() ? "" : "&").append(http::percent_encode(parameter.first));
   const auto on = !c.key.empty() ? resource::object : c.bucket.empty() ? resource::service : resource::bucket;
-  for (const auto& row : s3_actions)
+  for (const auto& row : actions())
     if (row.on == on && row.subresource == subresource
         && (row.verb == r.verb || (row.verb == http::method::get && r.verb == http::method::head)))
       return &row;
@@ -101,13 +94,18 @@ status authenticate(s3_call& c, const std::string& host_bucket) {
   const auto state = c.newest();
   const auto now = c.node->clock();
   WEIR_TRY(const auto found, state->find<s3_key>(claimed.access_key));
-  if (!found || (found->value.expires.value != 0 && found->value.expires < now))
+  const auto id = s3_key_credential(claimed.access_key);
+  WEIR_TRY(const bool ended, found ? is_creator_revoked(*state, found->value.owner, id) : true);
+  if (ended || (found->value.expires.value != 0 && found->value.expires < now))
     return s3_error("InvalidAccessKeyId", "The access key is unknown, revoked or expired.");
   WEIR_TRY(c.chain, verify_signature(r, claimed, found->value.secret, now.value / 1000, host_bucket));
   WEIR_CHECK(accounts::check_enabled(*state, found->value.owner));
   if (found->value.read_only && r.verb != http::method::get && r.verb != http::method::head)
     return s3_error("AccessDenied", "The access key is read-only.");
-  c.who.owner = found->value.owner;
+  c.who = {found->value.owner,  false, {}, found->value.read_only ? ffs::scope::read : ffs::scope::all, id,
+           found->value.expires};
+  requests_of(*c.node).add(c.x);
+  requests_of(*c.node).set_caller(r, c.who);
   c.payload_hash = std::move(claimed.payload_hash);
   return {};
 }
@@ -128,6 +126,10 @@ status serve_s3(s3_call& c) {
 }
 
 } // namespace
+
+std::span<const action> actions() {
+  return s3_actions;
+}
 
 } // namespace weir::api::s3
 

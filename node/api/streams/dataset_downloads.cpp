@@ -170,7 +170,11 @@ status car(const call& c, const car_request& q) {
   const auto state = c.newest();
   WEIR_TRY(const auto set, visible_dataset(c.who, *state, q.id));
   WEIR_TRY(const auto place, datasets::find_car(*state, set.id, q.cid));
-  send_car(*c.node, c.x, place, q.pad, {});
+  // The socket gets the whole file at once, so the request is no longer open while it is sent.
+  auto while_valid = [reader = context{c.who, c.node}](std::uint64_t, std::uint64_t, bool sent) {
+    return sent || reader.check_caller().ok();
+  };
+  send_car(*c.node, c.x, place, q.pad, c.who.token_hash.empty() ? loop::file_observer{} : while_valid);
   return {};
 }
 

@@ -1,5 +1,6 @@
 #include "node/api/streams/shared_files.hpp"
 
+#include "node/api/core/open_requests.hpp"
 #include "node/api/streams/bytes.hpp"
 #include "node/operations/collections/shares.hpp"
 #include "storage/hash/digest.hpp"
@@ -15,6 +16,8 @@ struct download_request {
 
 status download(const call& c, const download_request& q) {
   WEIR_TRY(const auto link, find_share(*c.newest(), q.token, c.node->clock()));
+  requests_of(*c.node).add(c.x);
+  requests_of(*c.node).set_caller(c.x->request(), visitor_of(link));
   const open_read read{link.owner, link.content, {}, read_from::local_or_provider, {}};
   const reply<read_ticket> opened{[c, read, link](const error* failure, const void* value) {
     if (failure != nullptr) // its message or value could name the CID

@@ -3,7 +3,7 @@
 #include "messages/support/log.hpp"
 #include "node/api/core/routes.hpp"
 #include "node/cli/units.hpp"
-#include "node/operations/accounts/remote_auth.hpp"
+#include "node/operations/core/credentials.hpp"
 #include "node/operations/node/info.hpp"
 #include "node/operations/schema/json.hpp"
 #include "node/operations/summary/tally.hpp"
@@ -127,7 +127,8 @@ struct follower_state {
 };
 
 bool is_revocation(const event& e) {
-  return e.kind == event_kind::token_revoked || e.kind == event_kind::user_changed;
+  return e.kind == event_kind::token_revoked || e.kind == event_kind::user_changed
+         || e.kind == event_kind::s3_key_revoked || e.kind == event_kind::share_revoked;
 }
 
 log_listener::behavior_type follower(log_listener::stateful_pointer<follower_state> self, std::shared_ptr<tally> totals,
@@ -190,7 +191,7 @@ result<std::optional<revision>> stream_request::start(const call& c) const {
 }
 
 watch_service::watch_service(services& node, loop::host& host, loop::uv_loop& owner)
-    : node_{node}, host_{host}, owner_{owner} {}
+    : node_{node}, host_{host}, owner_{owner}, requests_{node, owner} {}
 
 void watch_service::open(const call& c, event_filter filter, revision after) {
   host_.spawn_patient(watcher, shared_from_this(), c, filter, node_.hub, open_log_watch{after, filter.wanted});
@@ -207,19 +208,20 @@ void watch_service::end_all() {
 
 void watch_service::drop_revoked() {
   for (const auto& [stream, w] : streams_)
-    if (!w.token_hash.empty() && !local_or_remote_caller(node_, w.token_hash))
+    if (!check_credential(w.caller, *node_.newest(), node_.clock()))
       end_watcher(w.who);
+  requests_.end_invalid();
 }
 
 void watch_service::drop_expired() {
   auto now = node_.clock();
   for (const auto& [stream, w] : streams_)
-    if (w.expires.value != 0 && w.expires < now)
+    if (w.caller.expires.value != 0 && w.caller.expires < now)
       end_watcher(w.who);
 }
 
 void watch_service::joined(http::sse_stream* stream, caf::actor_addr watcher, const caller& who) {
-  streams_.emplace(stream, watching{std::move(watcher), who.token_hash, who.expires});
+  streams_.emplace(stream, watching{std::move(watcher), who});
   if (pulse_)
     return;
   pulse_ = std::make_unique<loop::timer>(owner_);

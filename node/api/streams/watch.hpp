@@ -14,6 +14,7 @@
 #include "adapters/loop/hosted.hpp"
 #include "messages/actors/records.hpp"
 #include "node/api/core/call.hpp"
+#include "node/api/core/open_requests.hpp"
 #include "node/operations/events/transactions.hpp"
 
 #include <map>
@@ -45,9 +46,10 @@ public:
 
   /// The stream ends when the token of `who` does.
   void joined(http::sse_stream* stream, caf::actor_addr watcher, const caller& who);
-  /// A token was revoked: ends the streams that were opened with one that no longer holds.
+  /// Ends the streams and the other open requests whose credential is no longer valid.
   void drop_revoked();
   void left(http::sse_stream* stream);
+  open_requests& requests() { return requests_; }
   loop::uv_loop& owner() { return owner_; }
   loop::host& host() { return host_; }
 
@@ -61,11 +63,11 @@ private:
   std::unique_ptr<loop::timer> pulse_;
   struct watching {
     caf::actor_addr who;
-    std::string token_hash; ///< empty for the operator on loopback
-    unix_ms expires;        ///< 0 is never
+    api::caller caller;
   };
   std::map<http::sse_stream*, watching> streams_;
   std::string last_told_;
+  open_requests requests_;
 };
 
 } // namespace weir::api

@@ -2,6 +2,7 @@
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/ipfs.hpp"
 
+#include <algorithm>
 #include <set>
 
 namespace weir::cli {
@@ -76,6 +77,22 @@ result<int> remove_pin(context& c, const api_request& request) {
   return report_removal(c, id, removed, left);
 }
 
+/// Also says which access the token's owner keeps, because a token and a user can have the same name.
+result<int> remove_token(context& c, const api_request& request) {
+  const auto tokens = c.node().get("/tokens").value_or({})["items"].items;
+  const auto token = std::ranges::find(tokens, c.argument(0), [](const json::value& t) { return t["name"].text; });
+  const auto owner = token == tokens.end() ? "" : (*token)["owner"].text;
+  const auto others = std::ranges::count(tokens, owner, [](const json::value& t) { return t["owner"].text; }) - 1;
+  const bool has_account = !owner.empty() && c.node().get("/users/" + coded(owner));
+  WEIR_TRY(const int code, as_removal("token", "name")(c, request));
+  if (has_account)
+    c.note("The user " + owner + " keeps the account and " + counted(static_cast<std::size_t>(others), "other key")
+           + ". To end that access, run `weir user disable " + owner + "`.");
+  else if (others > 0)
+    c.note("The owner " + owner + " keeps " + counted(static_cast<std::size_t>(others), "other token") + ".");
+  return code;
+}
+
 } // namespace
 
 std::vector<command> pin_and_token_commands() {
@@ -94,7 +111,8 @@ std::vector<command> pin_and_token_commands() {
                   as_table({{"NAME", "{name}"}, {"OWNER", "{owner}"}, {"ADMIN", "{admin:yes}"}})),
       api_command("token new NAME", "tokens.create", "laptop", as_line("{token}"))
           .with_summary("Create an access token. It is shown only once."),
-      api_command("token rm NAME", "tokens.revoke", "laptop", as_removal("token", "name"), {dry_run_option}),
+      api_command("token rm NAME", "tokens.revoke", "laptop", remove_token, {dry_run_option})
+          .with_summary("Revoke a token, and the S3 keys and share links that it created."),
   };
 }
 

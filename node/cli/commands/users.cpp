@@ -1,6 +1,7 @@
 // user: accounts, their API keys and invitations.
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/secret_input.hpp"
+#include "node/operations/accounts/invitations.hpp"
 
 namespace weir::cli {
 
@@ -13,7 +14,7 @@ const option password_file_option{"password-file", "FILE", "read the password fr
 api_output with_password(api_output output, bool required = false) {
   return [output = std::move(output), required](context& c, api_request request) -> result<int> {
     if (required || c.given().has("password-file")) {
-      WEIR_TRY(auto password, read_secret_text(c.given().get("password-file", "-"), "The password"));
+      WEIR_TRY(auto password, read_secret_text(c.given().get("password-file", "-"), "password"));
       member_at(request.body, "password") = json_string(std::move(password));
     }
     return output(c, request);
@@ -53,6 +54,24 @@ result<int> export_user(context& c, const api_request& request) {
   return 0;
 }
 
+/// The list has ids in place of codes, so a dry run with a code looks for its id.
+result<int> remove_invitation(context& c, const api_request& request) {
+  const auto& named = c.argument(0);
+  std::size_t others = 0;
+  bool exists = false;
+  WEIR_CHECK(c.node().each("/invitations", {}, [&](const json::value& item) {
+    const bool is_named = item["code"].text == named || item["code"].text == api::invitation_id(named);
+    exists = exists || is_named;
+    others += is_named ? 0 : 1;
+    return true;
+  }));
+  if (!c.given().has("dry-run"))
+    WEIR_CHECK(request.send(c));
+  else if (!exists)
+    return fail(errc::not_found, "There is no such invitation.");
+  return report_removal(c, named, "the invitation", {counted(others, "other invitation")});
+}
+
 std::string expiry_cell(const json::value& item) {
   return item["expires"].i64() == 0 ? "never" : fill("{expires:time}", item);
 }
@@ -72,7 +91,8 @@ command set_flag_command(const char* usage, const char* summary, const char* fie
 } // namespace
 
 std::vector<command> user_commands() {
-  const option expires{"expires", "DURATION", "how long the key is valid (default: forever)"};
+  const option expires{"expires", "DURATION",
+                       "how long the key is valid (default: forever, or as long as the key in use)"};
   return {
       api_command("user create NAME", "users.create", "alice --quota 100GiB", with_password(as_line("{token}")),
                   {password_file_option})
@@ -112,9 +132,8 @@ std::vector<command> user_commands() {
       api_command("user invite new", "invitations.create", "--expires 7d --quota 100GiB", as_line("{code}")),
       api_command(
           "user invite ls", "invitations.list", "",
-          as_table({{"CODE", "{code}"}, {"EXPIRES", expiry_cell}, {"QUOTA", quota_cell}, {"USED BY", "{claimedBy}"}})),
-      api_command("user invite rm CODE", "invitations.revoke", "4f1c…", as_removal("invitation", "code"),
-                  {dry_run_option}),
+          as_table({{"ID", "{code}"}, {"EXPIRES", expiry_cell}, {"QUOTA", quota_cell}, {"USED BY", "{claimedBy}"}})),
+      api_command("user invite rm CODE", "invitations.revoke", "4f1c…", remove_invitation, {dry_run_option}),
   };
 }
 

@@ -4,6 +4,7 @@
 #include "node/operations/accounts/login_limiter.hpp"
 #include "node/operations/accounts/passwords.hpp"
 #include "node/operations/accounts/remote_auth.hpp"
+#include "node/operations/core/credentials.hpp"
 #include "node/operations/core/pages.hpp"
 
 namespace weir::api {
@@ -48,9 +49,9 @@ struct created_key : key_view {
 struct new_key : accounts::api_key {
   std::string text;
 
-  /// `level` is read, upload, user or admin. Without a `lifetime_ms` the key never expires.
+  /// `level` is read, upload, user or admin. An `expires` of 0 is never.
   static new_key make(const owner_id& owner, std::string_view level, const std::string& label, unix_ms now,
-                      std::optional<std::int64_t> lifetime_ms = {});
+                      unix_ms expires);
   created_key view() const { return {key_view::of(*this), text, token.owner}; }
   /// Whether an earlier attempt, whose outcome was unknown, has stored the key.
   bool is_stored(const records::reader& r) const;

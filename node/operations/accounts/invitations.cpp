@@ -1,13 +1,39 @@
 // Invitations: each code lets one person register.
+#include "node/operations/accounts/invitations.hpp"
+
+#include "messages/types/text.hpp"
 #include "node/operations/accounts/accounts.hpp"
 
 #include <algorithm>
 
-namespace weir::api::invitation_ops {
+namespace weir::api {
+
+namespace invitation_ops {
 
 using accounts::invitation;
 
-constexpr std::size_t max_code = 100;
+constexpr std::size_t max_code = 100, id_digits = 16;
+/// No code has a space, so a hashed key is never taken for a code.
+constexpr std::string_view hashed_prefix = "sha256 ", id_prefix = "id-";
+
+std::string key_of_code(std::string_view code) {
+  return std::string{hashed_prefix} + token_hash(code);
+}
+
+std::string id_of_key(const std::string& key) {
+  return std::string{id_prefix} + key.substr(hashed_prefix.size(), id_digits);
+}
+
+result<std::optional<stored<invitation>>> find_by_code_or_id(const records::reader& state, const std::string& text) {
+  WEIR_TRY(auto found, invitation_with_code(state, text));
+  if (!found && text.starts_with(id_prefix))
+    WEIR_CHECK(state.each<invitation>([&](stored<invitation> each) {
+      if (listed_code(each.value) == text)
+        found = std::move(each);
+      return !found;
+    }));
+  return found;
+}
 
 struct invitation_view : invitation {
   void describe(schema::builder& f) {
@@ -23,7 +49,8 @@ struct list_request : page_request {
 result<page<invitation_view>> list(const context& c, const list_request& q) {
   page<invitation_view> found;
   auto take = [&](invitation& i) {
-    found.items.push_back({std::move(i)});
+    found.items.push_back({i});
+    found.items.back().code = listed_code(i);
     return status{};
   };
   WEIR_CHECK(
@@ -37,7 +64,8 @@ struct create_request {
   std::uint64_t quota = 0;
   void describe(schema::builder& f) {
     f("code", code, "Use this code instead of a random one.");
-    f("expires", lifetime, "How long the code is valid. The default is forever.")
+    f("expires", lifetime,
+      "How long the code is valid. The default is forever, or as long as the token that creates it.")
         .in(schema::unit::duration_ms)
         .range(1, 1LL << 42);
     f("quota", quota, "The quota of the new user. The default is no limit.").in(schema::unit::bytes);
@@ -49,11 +77,13 @@ status create(const context& c, const create_request& q, const reply<invitation_
   if (q.code.size() > max_code || !std::ranges::all_of(q.code, [](char x) { return x > ' ' && x < '\x7f'; }))
     return fail(errc::invalid_argument, "`code` must have at most 100 ASCII characters and no spaces.", {}, "100");
   const auto now = c.node->clock();
-  const invitation made{q.code.empty() ? make_uuid() : q.code, c.who.owner, now,
-                        unix_ms{q.lifetime ? now.value + *q.lifetime : 0}, q.quota};
-  auto build = [made, first = std::make_shared<bool>(true)](const records::reader& newest,
-                                                            nothing) -> result<transaction_builder> {
-    WEIR_TRY(const auto taken, newest.find<invitation>(made.code));
+  WEIR_TRY(const auto expires, expiry_of_new_credential(c.who, *c.newest(), time_after(now, q.lifetime)));
+  const invitation shown{q.code.empty() ? make_uuid() : q.code, c.who.owner, now, expires, q.quota};
+  auto made = shown;
+  made.code = key_of_code(shown.code);
+  auto build = [made, code = shown.code, first = std::make_shared<bool>(true)](const records::reader& newest,
+                                                                               nothing) -> result<transaction_builder> {
+    WEIR_TRY(const auto taken, invitation_with_code(newest, code));
     const bool is_retry = !std::exchange(*first, false);
     if (taken && !(is_retry && taken->value.created == made.created))
       return fail(errc::already_exists, "An invitation with this code exists. Choose another code.");
@@ -62,20 +92,22 @@ status create(const context& c, const create_request& q, const reply<invitation_
       t.create(made).say(event_kind::invitation_created, made.created_by.value, operator_owner);
     return t;
   };
-  return c.commit(done.with<nothing>({made}), build, {.patient = false});
+  return c.commit(done.with<nothing>({shown}), build, {.patient = false});
 }
 
 struct revoke_request {
   std::string code;
-  void describe(schema::builder& f) { f("code", code, "The code of the invitation."); }
+  void describe(schema::builder& f) {
+    f("code", code, "The code of the invitation, or the id that the list shows for it.");
+  }
 };
 
 status revoke(const context& c, const revoke_request& q, const reply<nothing>& done) {
-  WEIR_TRY(const auto found, c.newest()->find<invitation>(q.code));
+  WEIR_TRY(const auto found, find_by_code_or_id(*c.newest(), q.code));
   if (!found)
     return no_such("invitation", {});
-  auto build = [code = q.code](const records::reader& newest, nothing) -> result<transaction_builder> {
-    WEIR_TRY(const auto current, newest.find<invitation>(code));
+  auto build = [key = found->value.code](const records::reader& newest, nothing) -> result<transaction_builder> {
+    WEIR_TRY(const auto current, newest.find<invitation>(key));
     transaction_builder t;
     if (current)
       t.remove(*current).say(event_kind::invitation_revoked, current->value.created_by.value, operator_owner);
@@ -86,11 +118,33 @@ status revoke(const context& c, const revoke_request& q, const reply<nothing>& d
 
 operations table() {
   return {
-      define<list>("invitations.list", "GET /invitations", allow::admin, "List invitations and who has used them."),
+      define<list>("invitations.list", "GET /invitations", allow::admin, "List invitations and who has used them.",
+                   {.description = "Codes are stored as hashes, so `code` has an id in their place."}),
       define<create>("invitations.create", "POST /invitations", allow::admin,
-                     "Create a code with which one person can register.", {.status = 201, .secret = true}),
+                     "Create a code with which one person can register.",
+                     {.status = 201, .secret = true, .description = "The code is shown only once."}),
       define<revoke>("invitations.revoke", "DELETE /invitations/{code}", allow::admin, "Revoke an invitation."),
   };
 }
 
-} // namespace weir::api::invitation_ops
+} // namespace invitation_ops
+
+result<std::optional<stored<accounts::invitation>>> invitation_with_code(const records::reader& state,
+                                                                         std::string_view code) {
+  using namespace invitation_ops;
+  code = trim_spaces(code);
+  WEIR_TRY(auto found, state.find<invitation>(key_of_code(code)));
+  if (found || code.size() > max_code || code.starts_with(hashed_prefix))
+    return found;
+  return state.find<invitation>(std::string{code});
+}
+
+std::string invitation_id(std::string_view code) {
+  return invitation_ops::id_of_key(invitation_ops::key_of_code(code));
+}
+
+std::string listed_code(const accounts::invitation& record) {
+  return record.code.starts_with(invitation_ops::hashed_prefix) ? invitation_ops::id_of_key(record.code) : record.code;
+}
+
+} // namespace weir::api

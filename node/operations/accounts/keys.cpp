@@ -34,7 +34,7 @@ void created_key::describe(schema::builder& f) {
 }
 
 new_key new_key::make(const owner_id& owner, std::string_view level, const std::string& label, unix_ms now,
-                      std::optional<std::int64_t> lifetime_ms) {
+                      unix_ms expires) {
   new_key made;
   made.text = make_token();
   made.listing = {owner, token_hash(made.text), label};
@@ -43,7 +43,7 @@ new_key new_key::make(const owner_id& owner, std::string_view level, const std::
   made.token.owner = owner;
   made.token.admin = level == "admin";
   made.token.created = now;
-  made.token.expires = unix_ms{lifetime_ms ? now.value + *lifetime_ms : 0};
+  made.token.expires = expires;
   made.token.scopes = level == "upload" ? upload_scope : level == "read" ? ffs::scope::read : ffs::scope::all;
   return made;
 }
@@ -74,7 +74,7 @@ struct create_request : user_request {
     user_request::describe(f);
     f("label", label, "What the key is for, in at most 100 bytes.");
     f("level", level, "What the key may do. The default is `user`.").one_of("read upload user admin");
-    f("expires", seconds, "How long the key is valid. The default is forever.")
+    f("expires", seconds, "How long the key is valid. The default is forever, or as long as the key that creates it.")
         .in(schema::unit::seconds)
         .range(1, max_lifetime_seconds);
   }
@@ -85,8 +85,10 @@ status create(const context& c, const create_request& q, const reply<created_key
   if (q.label.size() > max_label || !is_utf8(q.label))
     return fail(errc::invalid_argument, "`label` must be UTF-8 text of at most 100 bytes.", {}, "100");
   WEIR_TRY(const auto account, find_account(c.who, *c.newest(), q.name));
-  const auto key = new_key::make(account.value.name, q.level, q.label, c.node->clock(),
-                                 q.seconds ? std::optional{*q.seconds * 1000} : std::nullopt);
+  const auto now = c.node->clock();
+  const auto requested = time_after(now, q.seconds ? std::optional{*q.seconds * 1000} : std::nullopt);
+  WEIR_TRY(const auto expires, expiry_of_new_credential(c.who, *c.newest(), requested));
+  const auto key = new_key::make(account.value.name, q.level, q.label, now, expires);
   auto build = [key, by_admin = c.who.admin](const records::reader& newest, nothing) -> result<transaction_builder> {
     transaction_builder t;
     if (key.is_stored(newest))
@@ -137,7 +139,8 @@ operations table() {
       define<create>("users.keys.create", "POST /users/{name}/keys", allow::account_admin, "Create an API key.",
                      {.status = 201, .secret = true, .description = "The key is shown only once."}),
       define<revoke>("users.keys.revoke", "DELETE /users/{name}/keys/{id}", allow::account_admin,
-                     "Revoke an API key or end a session."),
+                     "Revoke an API key or end a session.",
+                     {.description = "The S3 keys and share links that an API key created end with it."}),
   };
 }
 

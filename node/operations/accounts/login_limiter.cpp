@@ -1,26 +1,25 @@
 #include "node/operations/accounts/login_limiter.hpp"
 
 #include <algorithm>
-#include <array>
 
 namespace weir::api {
 
-namespace {
-
-struct login_bucket {
-  std::string key;
-  std::int64_t burst, interval_ms;
-};
-
-std::array<login_bucket, 3> login_buckets(const std::string& address, const std::string& name) {
+std::array<login_limiter::bucket, 3> login_limiter::buckets_of(const std::string& address, const std::string& name) {
   const auto from = address.substr(0, 64), user = name.substr(0, 64);
-  return {{{from + '\n' + user, 5, 60'000}, {from + '\n', 50, 2'000}, {'\n' + user, 50, 10'000}}};
+  return {{{from, 50, 2'000}, {from + '\n' + user, 5, 60'000}, {'\n' + user, 50, 10'000}}};
 }
 
-} // namespace
+status login_limiter::begin_request(const std::string& address, unix_ms now) {
+  const auto buckets = buckets_of(address, {});
+  return take(std::span{buckets}.first(1), now);
+}
 
 status login_limiter::begin(const std::string& address, const std::string& name, unix_ms now) {
-  const auto buckets = login_buckets(address, name);
+  const auto buckets = buckets_of(address, name);
+  return take(std::span{buckets}.subspan(1), now);
+}
+
+status login_limiter::take(std::span<const bucket> buckets, unix_ms now) {
   std::int64_t wait = 0;
   for (const auto& b : buckets)
     if (const auto found = full_at_.find(b.key); found != full_at_.end())
@@ -42,7 +41,7 @@ status login_limiter::begin(const std::string& address, const std::string& name,
 }
 
 void login_limiter::refund(const std::string& address, const std::string& name) {
-  for (const auto& b : login_buckets(address, name))
+  for (const auto& b : buckets_of(address, name))
     if (const auto found = full_at_.find(b.key); found != full_at_.end())
       found->second -= b.interval_ms;
 }

@@ -4,9 +4,12 @@
 #include "node/runtime/first_start.hpp"
 
 #include <array>
+#include <cstdlib>
 #include <optional>
+#include <set>
 
 #include <argon2.h>
+#include <utf8proc.h>
 
 namespace weir::api {
 
@@ -26,6 +29,15 @@ result<std::string> argon2id(const std::string& password) {
   if (code != ARGON2_OK)
     return fail(errc::internal, std::string{"The password cannot be hashed: "} + argon2_error_message(code) + ".");
   return std::string{encoded.data()};
+}
+
+/// `form` is UTF8PROC_COMPOSE or UTF8PROC_DECOMPOSE. Text that is not UTF-8 stays as it is.
+std::string normalized_password(const std::string& password, utf8proc_option_t form) {
+  utf8proc_uint8_t* mapped = nullptr;
+  const auto size = utf8proc_map(as_bytes(password).data(), static_cast<utf8proc_ssize_t>(password.size()), &mapped,
+                                 static_cast<utf8proc_option_t>(form | UTF8PROC_STABLE));
+  const std::unique_ptr<utf8proc_uint8_t, decltype(&std::free)> owned{mapped, &std::free};
+  return size < 0 ? password : std::string{as_text(bytes_view{mapped, static_cast<std::size_t>(size)})};
 }
 
 } // namespace
@@ -59,14 +71,18 @@ void password_hasher::run_first() {
 
 status password_hasher::hash(const std::string& password, const reply<std::string>& done) {
   WEIR_CHECK(check_password(password));
-  return enqueue(done, [password] { return argon2id(password); });
+  return enqueue(done, [password] { return argon2id(normalized_password(password, UTF8PROC_COMPOSE)); });
 }
 
 status password_hasher::verify(const std::string& password, const std::string& hash, const reply<bool>& done) {
   return enqueue(done, [password, hash]() -> result<bool> {
-    if (!hash.empty())
-      return argon2id_verify(hash.c_str(), password.data(), password.size()) == ARGON2_OK;
-    WEIR_CHECK(argon2id(password));
+    for (const auto& form : std::set{password, normalized_password(password, UTF8PROC_COMPOSE),
+                                     normalized_password(password, UTF8PROC_DECOMPOSE)}) {
+      if (hash.empty())
+        WEIR_CHECK(argon2id(form));
+      else if (argon2id_verify(hash.c_str(), form.data(), form.size()) == ARGON2_OK)
+        return true;
+    }
     return false;
   });
 }

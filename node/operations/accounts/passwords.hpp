@@ -1,6 +1,8 @@
 #pragma once
 // Hashes and verifies passwords with Argon2id. One hash takes 19 MiB and tens of milliseconds, so the work runs on
 // libuv's pool, one password at a time. HTTP thread only.
+//
+// A password is hashed in Unicode's composed form (NFC), as RFC 8265 recommends.
 #include "node/operations/core/reply.hpp"
 
 #include <deque>
@@ -22,7 +24,8 @@ public:
 
   /// Both follow the rule of handlers, and return errc::overloaded when `max_waiting` passwords wait.
   status hash(const std::string& password, const reply<std::string>& done);
-  /// An empty `hash` matches nothing, and takes as long as any other.
+  /// An empty `hash` matches nothing, and takes as long as any other. A hash of an earlier release is of the bytes that
+  /// were sent, so those and the decomposed form (NFD) are tried too.
   status verify(const std::string& password, const std::string& hash, const reply<bool>& done);
 
 private:

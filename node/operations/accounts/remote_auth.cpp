@@ -67,8 +67,12 @@ void remote_auth::on_response(const std::string& hash, int status_code, const st
   const auto scopes = level == "admin" || level == "user" ? ffs::scope::all
                       : level == "upload"                 ? upload_scope
                                                           : ffs::scope::read;
-  const caller who{
-      owner_id{found["owner"].text}, level == "admin", {}, scopes, hash, unix_ms{found["expires"].i64().value_or(0)}};
+  const caller who{owner_id{found["owner"].text},
+                   level == "admin",
+                   {},
+                   scopes,
+                   remote_credential(hash, found["session"].boolean()),
+                   unix_ms{found["expires"].i64().value_or(0)}};
   if (!found.has("account"))
     return finish(hash, who);
   const accounts::user account{

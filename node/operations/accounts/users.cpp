@@ -83,6 +83,8 @@ status get(const context& c, const user_request& q, const reply<user_with_usage>
 template <class Response, class Next>
 status with_password_hash(const context& c, const std::optional<std::string>& password, const reply<Response>& done,
                           Next next) {
+  if (password)
+    WEIR_CHECK(check_lasting(c.who, *c.newest(), "set a password"));
   return password ? c.node->accounts->passwords->hash(*password, done.template after<std::string>(next)) : next({});
 }
 
@@ -111,9 +113,10 @@ struct created_user : user_view {
 status create(const context& c, const create_request& q, const reply<created_user>& done) {
   WEIR_CHECK(check_accounts_are_local(*c.node));
   WEIR_TRY(const auto name, accounts::parse_user_name(q.name));
-  return with_password_hash(c, q.password, done, [c, q, name, done](const std::string& hash) {
+  WEIR_TRY(const auto expires, expiry_of_new_credential(c.who, *c.newest(), {}));
+  return with_password_hash(c, q.password, done, [c, q, name, expires, done](const std::string& hash) {
     const user made{name, q.admin, hash, c.node->clock(), q.quota};
-    const auto key = new_key::make(name, q.admin ? "admin" : "user", "first key", made.created);
+    const auto key = new_key::make(name, q.admin ? "admin" : "user", "first key", made.created, expires);
     auto build = [made, key](const records::reader& newest, nothing) -> result<transaction_builder> {
       transaction_builder t;
       if (key.is_stored(newest))
@@ -154,6 +157,8 @@ status change(const context& c, const change_request& q, const reply<user_view>&
   WEIR_CHECK(find_to_change(c.who, *c.newest(), q.name));
   if (!c.who.admin && (q.admin || q.disabled || q.quota))
     return fail(errc::forbidden, "Only the operator may change `admin`, `disabled` or `quota`.");
+  if (q.admin.value_or(false))
+    WEIR_CHECK(check_lasting(c.who, *c.newest(), "make a user an admin"));
   WEIR_TRY(const auto own_address, q.address && !q.address->empty() ? filecoin::parse_address(*q.address) : address{});
   return with_password_hash(c, q.password, done, [c, q, own_address, done](const std::string& hash) {
     auto build = [who = c.who, q, own_address, hash](const records::reader& newest,
@@ -179,6 +184,7 @@ status remove(const context& c, const user_request& q, const reply<empty_object>
     WEIR_TRY(const auto before, find_to_change(who, newest, q.name));
     transaction_builder t;
     WEIR_CHECK(accounts::begin_deletion(newest, before, t));
+    WEIR_CHECK(unbind_all_of(newest, before.value.name, t));
     return t;
   };
   return c.commit(done, build, {.patient = false});

@@ -2,6 +2,7 @@
 #include "actors/accounts/users.hpp"
 #include "messages/types/collections.hpp"
 #include "messages/types/multibase.hpp"
+#include "node/operations/core/credentials.hpp"
 #include "node/operations/core/pages.hpp"
 #include "storage/hash/digest.hpp"
 
@@ -41,13 +42,32 @@ struct create_request {
     f("name", name, "A label for the key.");
     f("owner", owner, "Create the key for this owner. Operator only.");
     f("readOnly", read_only, "Allow only listing and reading.");
-    f("expires", expires, "When the key stops working. The default is never.").in(schema::unit::time_ms);
+    f("expires", expires, "When the key stops working. The default is never, or with the token that creates it.")
+        .in(schema::unit::time_ms);
   }
 };
 
 /// Letters and digits that are derived from a fresh random token.
 std::string random_text(std::size_t size) {
   return base_encode(multibase::base58btc, sha2_256(as_bytes(make_token()))).substr(1, size);
+}
+
+/// Counts the owner's keys, and removes those that have ended with their token.
+result<std::size_t> count_and_prune(const records::reader& r, const owner_id& owner, transaction_builder& t) {
+  std::vector<s3_key> own;
+  WEIR_CHECK(r.each<s3_key>([&](stored<s3_key> key) {
+    if (key.value.owner == owner)
+      own.push_back(std::move(key.value));
+  }));
+  auto count = own.size();
+  for (const auto& key : own) {
+    WEIR_TRY(const bool ended, is_creator_revoked(r, owner, s3_key_credential(key.access_key)));
+    if (ended) {
+      unbind_from_creator(owner, s3_key_credential(key.access_key), t.erase(key));
+      --count;
+    }
+  }
+  return count;
 }
 
 status create(const context& c, const create_request& q, const reply<new_key_view>& done) {
@@ -59,22 +79,23 @@ status create(const context& c, const create_request& q, const reply<new_key_vie
   const auto now = c.node->clock();
   if (q.expires && *q.expires <= now)
     return fail(errc::invalid_argument, "`expires` must be in the future.", std::to_string(q.expires->value));
+  WEIR_TRY(const auto expires, expiry_of_new_credential(c.who, *c.newest(), q.expires));
   auto access_key = "WEIR" + random_text(16);
   std::ranges::transform(access_key, access_key.begin(), [](char x) { return static_cast<char>(std::toupper(x)); });
-  const s3_key key{access_key, random_text(40), owner, q.name, now, q.expires.value_or(unix_ms{}), q.read_only};
-  return c.commit(done, [key](const records::reader& r, new_key_view& out) -> result<transaction_builder> {
+  const s3_key key{access_key, random_text(40), owner, q.name, now, expires, q.read_only};
+  return c.commit(done, [key, who = c.who](const records::reader& r, new_key_view& out) -> result<transaction_builder> {
     out = {{key}};
     transaction_builder t;
     WEIR_CHECK(accounts::check_enabled(r, key.owner));
     WEIR_TRY(const auto earlier_try, r.find<s3_key>(key.access_key));
     if (earlier_try)
       return t;
-    std::size_t count = 0;
-    WEIR_CHECK(r.each<s3_key>([&](const stored<s3_key>& other) { count += other.value.owner == key.owner ? 1 : 0; }));
+    WEIR_TRY(const auto count, count_and_prune(r, key.owner, t));
     if (count >= max_keys_per_owner)
       return fail(errc::too_large, "The owner has too many S3 keys. Revoke one first.", {},
                   std::to_string(max_keys_per_owner));
     t.create(key).say(event_kind::s3_key_created, key.access_key, key.owner, {records::fact("name", key.name)});
+    WEIR_CHECK(bind_to_creator(who, r, key.owner, s3_key_credential(key.access_key), t));
     return t;
   });
 }
@@ -85,12 +106,16 @@ struct list_request : page_request {
 
 result<page<key_view>> list(const context& c, const list_request& q) {
   page<key_view> found;
-  auto take = [&](const s3_key& key) {
-    if (c.who.sees(key.owner))
+  const auto r = c.newest();
+  auto take = [&](const s3_key& key) -> status {
+    if (!c.who.sees(key.owner))
+      return {};
+    WEIR_TRY(const bool ended, is_creator_revoked(*r, key.owner, s3_key_credential(key.access_key)));
+    if (!ended)
       found.items.push_back({key});
-    return status{};
+    return {};
   };
-  WEIR_CHECK(scan_page<s3_key>(*c.newest(), range_after(q.after), q.limit, found, take,
+  WEIR_CHECK(scan_page<s3_key>(*r, range_after(q.after), q.limit, found, take,
                                [](const s3_key& key) { return key.access_key; }));
   return found;
 }
@@ -107,6 +132,7 @@ status revoke(const context& c, const revoke_request& q, const reply<nothing>& d
       return no_such("S3 key", q.access_key);
     transaction_builder t;
     t.remove(*found).say(event_kind::s3_key_revoked, q.access_key, found->value.owner);
+    unbind_from_creator(found->value.owner, s3_key_credential(q.access_key), t);
     return t;
   });
 }
@@ -114,7 +140,9 @@ status revoke(const context& c, const revoke_request& q, const reply<nothing>& d
 operations table() {
   return {
       define<create>("s3.keys.create", "POST /s3/keys", allow::account_admin, "Create credentials for the S3 API.",
-                     {.status = 201, .secret = true}),
+                     {.status = 201,
+                      .secret = true,
+                      .description = "A key that is created with a token or an API key ends when that is revoked."}),
       define<list>("s3.keys.list", "GET /s3/keys", allow::account_reader, "List your S3 keys. The operator sees all."),
       define<revoke>("s3.keys.revoke", "DELETE /s3/keys/{accessKey}", allow::account_admin,
                      "Revoke an S3 key and the URLs that were signed with it."),

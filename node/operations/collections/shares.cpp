@@ -3,15 +3,20 @@
 
 #include "actors/accounts/users.hpp"
 #include "node/operations/collections/collections.hpp"
+#include "node/operations/core/credentials.hpp"
 
 #include <algorithm>
 
 namespace weir::api {
 
+caller visitor_of(const share_link& link) {
+  return {link.owner, false, {}, 0, share_link_credential(link.hash), link.expires};
+}
+
 result<share_link> find_share(const records::reader& r, const std::string& token, unix_ms now) {
   const auto owner = from_hex(token.substr(0, std::min<std::size_t>(token.find('.'), 400))).value_or(bytes{});
   WEIR_TRY(auto found, r.find<share_link>({owner_id{std::string{as_text(owner)}}, token_hash(token)}));
-  if (!found || found->value.expires < now || !accounts::check_enabled(r, found->value.owner))
+  if (!found || !check_credential(visitor_of(found->value), r, now))
     return fail(errc::not_found, "This link has expired or was revoked.");
   return std::move(found->value);
 }
@@ -19,6 +24,7 @@ result<share_link> find_share(const records::reader& r, const std::string& token
 namespace share_ops {
 
 constexpr std::size_t max_links = 1000, id_size = 16;
+constexpr std::int64_t default_lifetime_ms = 7LL * 24 * 3600 * 1000;
 
 struct share_view : share_link {
   std::string id;
@@ -52,11 +58,20 @@ result<std::vector<share_link>> links_of(const records::reader& r, const caller&
   return links;
 }
 
+result<bool> has_ended(const records::reader& r, const share_link& link, unix_ms now) {
+  return link.expires < now ? true : is_creator_revoked(r, link.owner, share_link_credential(link.hash));
+}
+
+void erase_link(const share_link& link, transaction_builder& t) {
+  unbind_from_creator(link.owner, share_link_credential(link.hash), t.erase(link));
+}
+
 struct create_request : entry_request {
-  std::int64_t seconds = 7LL * 24 * 3600;
+  std::optional<std::int64_t> seconds;
   void describe(schema::builder& f) {
     entry_request::describe(f);
-    f("expires", seconds, "How long the link works. The default is 7d.")
+    f("expires", seconds,
+      "How long the link works. The default is 7d, or less if the key that creates it expires sooner.")
         .in(schema::unit::seconds)
         .range(1, 366LL * 24 * 3600);
   }
@@ -68,24 +83,24 @@ status create(const context& c, const create_request& q, const reply<created_sha
   WEIR_TRY(const auto entry, collections::get_entry(*r, parent.id, q.path));
   const auto token = to_hex(as_bytes(parent.owner.value)) + "." + make_token().substr(std::string_view{"weir_"}.size());
   const auto now = c.node->clock();
-  const share_link made{parent.owner,
-                        token_hash(token),
-                        parent.id,
-                        q.path,
-                        entry.value.content,
-                        now,
-                        unix_ms{now.value + q.seconds * 1000}};
-  auto build = [made](const records::reader& newest, nothing&) -> result<transaction_builder> {
+  const auto requested = time_after(now, q.seconds ? std::optional{*q.seconds * 1000} : std::nullopt);
+  WEIR_TRY(const auto expires,
+           expiry_of_new_credential(c.who, *r, requested, unix_ms{now.value + default_lifetime_ms}));
+  const share_link made{parent.owner, token_hash(token), parent.id, q.path, entry.value.content, now, expires};
+  auto build = [made, who = c.who](const records::reader& newest, nothing&) -> result<transaction_builder> {
     transaction_builder t;
     WEIR_CHECK(accounts::check_enabled(newest, made.owner));
     WEIR_TRY(const auto links, links_of(newest, caller{made.owner}));
     std::size_t valid = 0;
-    for (const auto& link : links)
-      link.expires < made.created ? void(t.erase(link)) : void(++valid);
+    for (const auto& link : links) {
+      WEIR_TRY(const bool ended, has_ended(newest, link, made.created));
+      ended ? erase_link(link, t) : void(++valid);
+    }
     if (valid >= max_links)
       return fail(errc::too_large, "The owner has too many share links. Revoke one first.", {},
                   std::to_string(max_links));
     t.put(made).say(event_kind::share_created, share_view::of(made).id, made.owner, {records::fact("path", made.path)});
+    WEIR_CHECK(bind_to_creator(who, newest, made.owner, share_link_credential(made.hash), t));
     return t;
   };
   return c.commit(done.with<nothing>({share_view::of(made), "/api/v1/shared/" + token}), build, {.patient = false});
@@ -96,9 +111,11 @@ result<page<share_view>> list(const context& c, const no_request&) {
   WEIR_TRY(auto links, links_of(*r, c.who));
   std::ranges::sort(links, std::greater{}, &share_link::created);
   page<share_view> found{{}, {}, r->at()};
-  for (const auto& link : links)
-    if (link.expires >= c.node->clock())
+  for (const auto& link : links) {
+    WEIR_TRY(const bool ended, has_ended(*r, link, c.node->clock()));
+    if (!ended)
       found.items.push_back(share_view::of(link));
+  }
   return found;
 }
 
@@ -114,7 +131,8 @@ status revoke(const context& c, const revoke_request& q, const reply<nothing>& d
     return no_such("share link", q.id.substr(0, id_size));
   auto build = [link = *link, id = q.id](const records::reader&, nothing&) -> result<transaction_builder> {
     transaction_builder t;
-    t.erase(link).say(event_kind::share_revoked, id, link.owner);
+    erase_link(link, t);
+    t.say(event_kind::share_revoked, id, link.owner);
     return t;
   };
   return c.commit(done, build, {.patient = false});

@@ -19,7 +19,7 @@ struct caller {
   bool admin = false;
   instance_id instance;                   ///< of an FFS token; empty for a user's or the operator's
   std::uint32_t scopes = ffs::scope::all; ///< of an FFS token or an API key
-  std::string token_hash;                 ///< empty for the operator on loopback or on the unix socket
+  std::string token_hash;                 ///< names the credential (credentials.hpp); empty without one
   unix_ms expires;                        ///< of the token; 0 is never
 
   /// Whether the caller may know that something of this owner exists.

@@ -1,6 +1,7 @@
 #include "node/operations/core/context.hpp"
 
 #include "node/operations/cluster/cluster_commit.hpp"
+#include "node/operations/core/credentials.hpp"
 #include "node/operations/core/read_queue.hpp"
 
 namespace weir::api {
@@ -27,9 +28,21 @@ epoch context::current_epoch() const {
   return node->actors.clock ? node->actors.clock->now() : no_epoch;
 }
 
+status context::check_caller() const {
+  return who.token_hash.empty() ? status{} : check_credential(who, *newest(), node->clock());
+}
+
 status context::run_commit(build_transaction build, std::shared_ptr<const void> value, const completion& done,
                            commit_options options) const {
   auto finish = [value = std::move(value), done](const status& s) { s ? done.succeed(value.get()) : done(s.error()); };
+  if (!who.token_hash.empty())
+    build = [unchecked = std::move(build), caller = who,
+             clock = node->clock](const records::reader& newest) -> result<transaction_builder> {
+      WEIR_TRY(auto t, unchecked(newest));
+      if (!t.empty()) // An empty one may follow an attempt that has revoked the credential itself.
+        WEIR_CHECK(require_credential(caller, newest, clock(), t));
+      return t;
+    };
   if (node->cluster)
     commit_in_cluster(self, *node, std::move(build), std::move(finish), options.conflicts);
   else

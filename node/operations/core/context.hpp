@@ -18,6 +18,7 @@ struct context {
   instance_id instance{};                 ///< authorized, for an operation with the role `tenant`
   std::string request_id{};               ///< the same for every retry with one Idempotency-Key; else empty
   std::function<bool()> cancelled{};      ///< whether the caller has gone; may be null
+  bool balanced = false;                  ///< it came through `weir proxy`, so the next call may reach another member
 
   /// Whether the second half of `services` may be used.
   bool on_http_thread() const { return self == node->self; }
@@ -27,17 +28,22 @@ struct context {
   result<snapshot> view(const std::optional<revision>& at) const;
   epoch current_epoch() const;
 
-  /// Sends a request to an actor. errc::unsupported when this node's role does not run it.
+  /// errc::unauthenticated if the caller's credential has ended since the call was admitted.
+  status check_caller() const;
+
+  /// Sends a request to an actor on the caller's behalf. errc::unsupported when this node's role does not run it. It is
+  /// refused once the caller's credential has ended, so send a message that cleans up in another way.
   template <class Answer, class Handle, class... Message>
   status ask(const reply<Answer>& done, std::chrono::milliseconds timeout, const Handle& to, Message... message) const {
     if (!to)
       return not_in_this_role<Handle>();
+    WEIR_CHECK(check_caller());
     self->request(to, timeout, std::move(message)...).then(on_answer<Answer>{done}, on_error{done});
     return {};
   }
 
   /// Commits the transaction that `build` makes, and replies with the value that it set. `build` takes the newest
-  /// records and a T, and runs again after each conflict.
+  /// records and a T, and runs again after each conflict. The transaction requires the caller's credential.
   template <class T, class Build>
   status commit(const reply<T>& done, Build build, commit_options options = {}) const {
     auto value = std::make_shared<T>();

@@ -1,4 +1,6 @@
 // The access tokens of users and of the operator. A token is shown once and stored as a hash.
+#include "actors/accounts/users.hpp"
+#include "node/operations/core/credentials.hpp"
 #include "node/operations/core/pages.hpp"
 
 namespace weir::api::token_ops {
@@ -47,7 +49,9 @@ struct create_request {
     f("name", name, "A unique name of at most 100 bytes.").required();
     f("owner", owner, "The user that the token acts as. The default is its name, or `local` for an admin token.");
     f("admin", admin, "Give it the operator's rights.");
-    f("expires", lifetime, "How long the token is valid. The default is forever.").in(schema::unit::duration_ms);
+    f("expires", lifetime,
+      "How long the token is valid. The default is forever, or as long as the token that creates it.")
+        .in(schema::unit::duration_ms);
   }
 };
 
@@ -66,8 +70,8 @@ status create(const context& c, const create_request& q, const reply<created_tok
   const auto text = make_token();
   const auto now = c.node->clock();
   const auto owner = !q.owner.value.empty() ? q.owner : q.admin ? operator_owner : owner_id{q.name};
-  const access_token made{token_hash(text), q.name, owner,
-                          q.admin,          now,    unix_ms{q.lifetime ? now.value + *q.lifetime : 0}};
+  WEIR_TRY(const auto expires, expiry_of_new_credential(c.who, *c.newest(), time_after(now, q.lifetime)));
+  const access_token made{token_hash(text), q.name, owner, q.admin, now, expires};
   auto build = [made](const records::reader& newest, nothing) -> result<transaction_builder> {
     WEIR_TRY(const auto taken, find_by_name(newest, made.name));
     if (taken && taken->value.hash != made.hash)
@@ -87,6 +91,10 @@ struct revoke_request {
 
 status revoke(const context& c, const revoke_request& q, const reply<nothing>& done) {
   WEIR_TRY(const auto found, find_by_name(*c.newest(), q.name));
+  if (!found && accounts::find_user(*c.newest(), owner_id{q.name}))
+    return fail(errc::not_found,
+                "There is no such token, but there is a user of this name. `weir user disable` ends a user's access.",
+                q.name);
   if (!found)
     return no_such("token", q.name);
   auto build = [name = q.name](const records::reader& newest, nothing) -> result<transaction_builder> {
@@ -105,7 +113,9 @@ operations table() {
       define<create>("tokens.create", "POST /tokens", allow::admin, "Create an access token.",
                      {.status = 201, .secret = true, .description = "The token is shown only once."}),
       define<revoke>("tokens.revoke", "DELETE /tokens/{name}", allow::admin,
-                     "Revoke a token and close its open watches."),
+                     "Revoke a token and end its open requests.",
+                     {.description = "The S3 keys and share links that it created end with it. Other tokens and API "
+                                     "keys of its owner keep working."}),
   };
 }
 

@@ -20,6 +20,7 @@ TEST(login_limiter, allows_five_failures_and_then_one_a_minute) {
 TEST(login_limiter, does_not_count_successes) {
   login_limiter limiter;
   for (int i = 0; i < 100; ++i) {
+    ASSERT_TRUE(limiter.begin_request("a", unix_ms{0}));
     ASSERT_TRUE(limiter.begin("a", "alice", unix_ms{0}));
     limiter.refund("a", "alice");
   }
@@ -28,10 +29,11 @@ TEST(login_limiter, does_not_count_successes) {
 TEST(login_limiter, limits_one_address_over_all_names_and_one_name_over_all_addresses) {
   login_limiter limiter;
   for (int i = 0; i < 50; ++i) {
-    ASSERT_TRUE(limiter.begin("a", std::to_string(i), unix_ms{0}));
+    ASSERT_TRUE(limiter.begin_request("a", unix_ms{0}));
     ASSERT_TRUE(limiter.begin(std::to_string(i), "alice", unix_ms{0}));
   }
-  EXPECT_FALSE(limiter.begin("a", "bob", unix_ms{0}));
+  EXPECT_FALSE(limiter.begin_request("a", unix_ms{0}));
+  EXPECT_TRUE(limiter.begin_request("b", unix_ms{0}));
   EXPECT_FALSE(limiter.begin("b", "alice", unix_ms{0}));
   EXPECT_TRUE(limiter.begin("b", "bob", unix_ms{0}));
 }
