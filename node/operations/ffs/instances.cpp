@@ -7,6 +7,7 @@
 #include "actors/wallet/outbox.hpp"
 #include "messages/actors/wallets.hpp"
 #include "node/config/schedulers.hpp"
+#include "node/operations/core/credentials.hpp"
 #include "node/operations/ffs/tokens.hpp"
 #include "node/operations/schema/json.hpp"
 
@@ -178,7 +179,8 @@ struct created_instance : instance_view {
 };
 
 status store_new(const context& c, const ffs::instance& made, const reply<created_instance>& done) {
-  const auto first = new_instance_token(made.id, {"first", ffs::scope::all, {}}, made.created);
+  WEIR_TRY(const auto expires, expiry_of_new_credential(c.who, *c.newest(), {}));
+  const auto first = new_instance_token(made.id, {"first", ffs::scope::all, expires}, made.created);
   std::optional<chain_message> funds;
   if (!made.wallet.empty() && !c.node->options.ffs_first_funds.zero())
     funds = order_first_funds(made.id, made.wallet, c.node->options.ffs_first_funds, c.current_epoch());

@@ -2,6 +2,7 @@
 #include "node/operations/ffs/tokens.hpp"
 
 #include "actors/ffs/instances/instances.hpp"
+#include "node/operations/core/credentials.hpp"
 
 namespace weir::api {
 
@@ -64,7 +65,9 @@ struct create_request {
   void describe(schema::builder& f) {
     f("name", name, "A name that is unique in the instance.").required();
     f("scopes", scopes, "Any of read, store, wallet and admin. The default is all that the caller has.").or_single();
-    f("expires", lifetime, "How long the token is valid. The default is forever.").in(schema::unit::duration_ms);
+    f("expires", lifetime,
+      "How long the token is valid. The default is forever, or as long as the token that creates it.")
+        .in(schema::unit::duration_ms);
     f.rpc_only_from_here();
     f("scopeList", scope_list);
     f("expiresAt", expires_at);
@@ -101,8 +104,9 @@ status create(const context& c, const create_request& q, const reply<created_tok
     return fail(errc::invalid_argument, "A token needs at least one scope that the caller has.", {},
                 ffs::scopes_text(c.who.scopes));
   const auto now = c.node->clock();
-  const auto made = new_instance_token(
-      c.instance, {q.name, granted, q.lifetime ? unix_ms{now.value + *q.lifetime} : q.expires_at}, now);
+  const auto requested = q.lifetime || q.expires_at.value == 0 ? time_after(now, q.lifetime) : q.expires_at;
+  WEIR_TRY(const auto expires, expiry_of_new_credential(c.who, *c.newest(), requested));
+  const auto made = new_instance_token(c.instance, {q.name, granted, expires}, now);
   return c.commit(
       done.with<nothing>({token_view::of(c, made.record), made.text}),
       [record = made.record](const records::reader& newest, nothing) { return ffs::add_token(newest, record); });
