@@ -7,6 +7,7 @@
 #include "node/api/estuary/objects.hpp"
 #include "node/api/pinning/pin_filter.hpp"
 #include "node/cli/times.hpp"
+#include "node/operations/core/rights.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
 #include "node/operations/ipfs/pinning.hpp"
 
@@ -86,6 +87,7 @@ result<std::optional<pending_entry>> entry_of(const context& c, const json::valu
   if (!into || into->value.owner != fetch.owner)
     return std::optional<pending_entry>{};
   WEIR_TRY(auto path, estuary::entry_path(meta["dir"].text, fetch.name.empty() ? fetch.cid.text() : fetch.name));
+  WEIR_TRY(overwrite, overwrite ? may_replace(c, into->value.id, path) : false);
   return std::optional{pending_entry{fetch.owner, content_id{fetch.id}, into->value.id, std::move(path), overwrite}};
 }
 
@@ -108,7 +110,8 @@ status add_pin_object(const context& c, const json::value& body, const std::stri
   WEIR_TRY(const auto delegates, delegates_of(*c.node));
   WEIR_TRY(auto fetch, new_fetch(c, request.cid, request.origins, true)); // origins are only hints
   fetch.name = check_name(request.name, upload_limits{}.name) ? request.name : "";
-  fetch.is_public = fetch.as_content = true;
+  fetch.is_public = may_publish(c.who);
+  fetch.as_content = true;
   request.owner = fetch.owner;
   request.id = fetch.id;
   request.created = distinct_time(fetch.created);

@@ -1,7 +1,9 @@
 #include "node/api/pinning/routes.hpp"
 
 #include "adapters/json/build.hpp"
+#include "messages/types/text.hpp"
 #include "node/api/core/call.hpp"
+#include "node/api/estuary/removal.hpp"
 #include "node/api/pinning/pin_objects.hpp"
 
 #include <algorithm>
@@ -65,6 +67,8 @@ status serve_remove(const call& c) {
   const reply<nothing> done{[c](const error* failure, const void*) {
     failure != nullptr ? respond_failure(c, *failure) : respond_cross_origin(c, http::response::empty(202));
   }};
+  if (is_decimal(captured_id(c))) // Estuary's clients remove an upload by its id
+    return estuary::remove_by_number(c, captured_id(c), done);
   return remove_pin_object(c, captured_id(c), done);
 }
 

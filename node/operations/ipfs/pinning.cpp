@@ -57,6 +57,7 @@ status queue_fetch(const context& c, const dag_fetch& fetch, const reply<dag_fet
 }
 
 status pin_local(const context& c, const cid& root, bool recursive, const std::string& name, const reply<pin>& done) {
+  WEIR_CHECK(c.check_caller());
   const auto& keeper = c.node->actors.keeper;
   const add_pin request{pins_as(c.who.owner), root, recursive, name};
   if (c.who.admin || !keeper)
@@ -67,6 +68,7 @@ status pin_local(const context& c, const cid& root, bool recursive, const std::s
 }
 
 status request_publication(const context& c, const publish_root& request, const reply<nothing>& done) {
+  WEIR_CHECK(c.check_caller());
   c.self->request(c.node->actors.public_indexer, slow_ask_time, request)
       .then([done](nothing) { done(nothing{}); }, [done](const caf::error& e) { done(from_caf(e)); });
   return {};
