@@ -4,6 +4,7 @@
 #include "node/api/kubo/command.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
+#include "node/operations/routing/names.hpp"
 
 #include <cmath>
 
@@ -175,8 +176,10 @@ status resolve_name(const command& c) {
   WEIR_TRY(const bool recursive, c.flag("recursive", true, "r"));
   WEIR_TRY(const bool no_cache, c.flag("nocache", false, "n"));
   WEIR_TRY(const auto self, own_peer::of(*c.http.node));
+  WEIR_TRY(const auto shared, c.http.newest()->find<ipns_key>(name_ops::cluster_key_label));
+  const auto own = c.http.balanced && shared ? shared->value.name : self.id;
   const auto request = json::object(
-      {{"path", c.arguments.empty() ? self.id : c.arguments[0]}, {"oneStep", !recursive}, {"noCache", no_cache}});
+      {{"path", c.arguments.empty() ? own : c.arguments[0]}, {"oneStep", !recursive}, {"noCache", no_cache}});
   return network::forward(c, "names.resolve", request, [](const json::value& resolved) {
     return json::object({{"Path", resolved["path"]}});
   });

@@ -107,10 +107,14 @@ struct key_view {
   }
 };
 
+/// Replies when the key that `self` stands for exists.
+status ensure_cluster_key(const context& c, const reply<nothing>& done);
+
 /// Creates the node's own key if there is none, so it runs in the background.
 result<routing_list<key_view>> all_keys(const context& c) {
   WEIR_TRY(auto own, c.node->routing->keys->own_name());
-  routing_list<key_view> keys{{{"self", std::move(own)}}};
+  WEIR_TRY(const auto shared, c.newest()->find<ipns_key>(cluster_key_label));
+  routing_list<key_view> keys{{{"self", c.balanced && shared ? shared->value.name : std::move(own)}}};
   WEIR_CHECK(c.newest()->each<ipns_key>([&](const stored<ipns_key>& key) {
     keys.items.push_back({key.value.label, key.value.name});
   }));
@@ -149,7 +153,10 @@ status publish(const context& c, const publish_request& q, const reply<name_view
   const auto sign = [c, q, value = path.text(), done](const std::string& name) {
     return publish_as(c, {.name = name, .value = value, .ttl_s = q.ttl_s, .lifetime_s = q.lifetime_s}, done);
   };
-  return c.in_background(done.after<std::string>(sign), false, [c, key = q.key] { return name_of_key(c, key); });
+  const auto find_key = [c, key = q.key, found = done.after<std::string>(sign)](nothing) {
+    return c.in_background(found, false, [c, key] { return name_of_key(c, key); });
+  };
+  return q.key == "self" ? ensure_cluster_key(c, done.after<nothing>(find_key)) : find_key({});
 }
 
 status put(const context& c, const put_request& q, const reply<name_view>& done) {
@@ -197,7 +204,8 @@ status remove(const context& c, const get_request& q, const reply<nothing>& done
 }
 
 status list_keys(const context& c, const no_request&, const reply<routing_list<key_view>>& done) {
-  return c.in_background(done, false, [c] { return all_keys(c); });
+  const auto list = [c, done](nothing) { return c.in_background(done, false, [c] { return all_keys(c); }); };
+  return ensure_cluster_key(c, done.after<nothing>(list));
 }
 
 struct key_request {
@@ -237,6 +245,17 @@ status create_key(const context& c, const key_request& q, const reply<key_view>&
                     });
   };
   return c.in_background(done.after<std::string>(commit), false, [c] { return c.node->routing->keys->create(); });
+}
+
+status ensure_cluster_key(const context& c, const reply<nothing>& done) {
+  if (!c.balanced || !c.node->cluster || c.newest()->get<ipns_key>(cluster_key_label)) {
+    done(nothing{});
+    return {};
+  }
+  const reply<key_view> created{[done](const error* failure, const void*) {
+    failure != nullptr && failure->code != errc::already_exists ? done(*failure) : done(nothing{});
+  }};
+  return create_key(c, {cluster_key_label}, created);
 }
 
 status remove_key(const context& c, const key_request& q, const reply<nothing>& done) {

@@ -17,6 +17,9 @@ struct name_view {
   void describe(schema::builder& f);
 };
 
+/// Each member has its own key `self`. Through `weir proxy` the shared key with this label takes its place.
+inline constexpr const char* cluster_key_label = "cluster-self";
+
 struct publish_request {
   std::string path;         ///< a CID, "/ipfs/…" or "/ipns/…"
   std::string key = "self"; ///< the label or the name of a key
