@@ -13,15 +13,19 @@ constexpr std::size_t max_buffered = 256 << 10;
 /// Longer than any operation of the API may take without sending a byte.
 constexpr loop::milliseconds silence_limit{20 * 60'000}, connect_limit{2000};
 
-/// RFC 9110, section 7.6.1, and the fields that the client and the server write themselves.
+/// RFC 9110, section 7.6.1, and the fields that the client and the server write themselves. A client cannot use
+/// Connection to remove a field that decides who the caller is.
 headers end_to_end(const headers& all) {
   constexpr std::array dropped{"Connection", "Keep-Alive",     "Proxy-Connection", "TE", "Trailer", "Upgrade", "Expect",
                                "Date",       "Content-Length", "Transfer-Encoding"};
+  constexpr std::string_view always_kept =
+      "Host,Authorization,Cookie,Origin,Sec-Fetch-Site,Forwarded,Via,X-Forwarded-For,"
+      "X-Forwarded-Host,X-Forwarded-Proto,X-Real-IP,Weir-Proxy";
   const auto listed = all.joined("Connection");
   headers kept;
   for (const auto& field : all)
     if (std::ranges::none_of(dropped, [&](const char* name) { return same_name(name, field.name); })
-        && (!has_token(listed, field.name) || same_name(field.name, "Host")))
+        && (!has_token(listed, field.name) || has_token(always_kept, field.name)))
       kept.add(field.name, field.value);
   return kept;
 }

@@ -4,6 +4,7 @@
 #include "messages/support/log.hpp"
 
 #include <algorithm>
+#include <array>
 #include <set>
 
 namespace weir::cluster {
@@ -11,8 +12,58 @@ namespace weir::cluster {
 namespace {
 
 constexpr loop::milliseconds probe_interval{1000}, probe_timeout{3000};
-constexpr std::size_t max_remembered_uploads = 100'000, max_upload_response = 4096;
-constexpr std::string_view uploads_path = "/api/v1/uploads";
+constexpr std::size_t max_remembered_uploads = 100'000, max_upload_response = 64 << 10;
+
+/// What a request has to do with an upload, whose state is on one member.
+struct upload_use {
+  std::string id{}; ///< of the upload that it continues
+  bool begins = false, is_multipart = false;
+};
+
+upload_use upload_use_of(const http::request& r, const std::string& listener) {
+  const bool is_post = r.verb == http::method::post;
+  if (listener == "s3")
+    return {std::string{r.params.get("uploadId").value_or("")}, is_post && r.params.has("uploads"),
+            r.params.has("uploadId") || r.params.has("uploads")};
+  std::string_view path = r.raw_path;
+  auto skip = [&path](std::string_view prefix) {
+    const bool matches = path.starts_with(prefix);
+    path.remove_prefix(matches ? prefix.size() : 0);
+    return matches;
+  };
+  const bool is_multipart = skip("/api/v1/collections/");
+  if (is_multipart)
+    path.remove_prefix(std::min(path.find('/'), path.size()));
+  if (!skip(is_multipart ? "/uploads" : "/api/v1/uploads"))
+    return {};
+  skip("/");
+  return {std::string{path.substr(0, path.find('/'))}, is_post && path.empty(), is_multipart};
+}
+
+/// Unpinned blocks, and the pins that are not cluster pins, exist only on the member that got them. Almost every
+/// command of Kubo's RPC can name them.
+bool uses_local_blocks(const http::request& r, const std::string& listener) {
+  constexpr std::array paths{"/api/v1/blocks", "/api/v1/dag/", "/api/v1/pins", "/api/v1/public-roots"};
+  return listener == "kuboApi" || listener == "ipfsProxy"
+         || (listener == "api"
+             && std::ranges::any_of(paths, [&r](const char* path) { return r.path.starts_with(path); }));
+}
+
+/// The id in a response of the API or of S3. Empty until enough of the response has arrived.
+std::string upload_id_in(const std::string& response) {
+  constexpr std::string_view element = "<UploadId>";
+  const auto start = response.find(element), end = response.find("</UploadId>");
+  if (response.starts_with('<') && start < end && end != std::string::npos)
+    return response.substr(start + element.size(), end - start - element.size());
+  return json::parse(response).value_or({})["id"].text;
+}
+
+/// The TLS proxy in front names the client last. Without one it is the peer.
+std::string forwarded_client(const http::request& r) {
+  const auto forwarded = r.fields.joined("X-Forwarded-For");
+  const auto last = http::trimmed(std::string_view{forwarded}.substr(forwarded.rfind(',') + 1));
+  return last.empty() ? r.peer.substr(0, r.peer.rfind(':')) : std::string{last};
+}
 
 result<json::value> health_in(const result<http::client_response>& answer) {
   if (!answer)
@@ -127,16 +178,24 @@ std::string load_balancer::choose(const std::vector<std::string>& tried) {
   return best;
 }
 
+/// The member that gets multipart uploads and blocks. Every proxy chooses the same one, also after a restart, so lists
+/// are complete and later requests find them. Empty if no member answers.
+std::string load_balancer::home_member() const {
+  std::string best;
+  auto rank = [](const backend& b) { return std::tuple{!b.preferred, b.id}; };
+  for (const auto& [url, b] : backends_)
+    if (b.reachable && (best.empty() || rank(b) < rank(backends_.at(best))))
+      best = url;
+  return best;
+}
+
 void load_balancer::serve(const http::exchange_ptr& x) {
-  std::string_view path = x->request().path;
-  std::string only;
-  if (path.starts_with(uploads_path) && path.size() > uploads_path.size()) {
-    path.remove_prefix(uploads_path.size() + 1);
-    if (const auto found = uploads_.find(path.substr(0, path.find('/')));
-        found != uploads_.end() && backends_.contains(found->second))
-      only = found->second;
-  }
-  send(x, {}, only);
+  const auto use = upload_use_of(x->request(), options_.listener);
+  const auto found = uploads_.find(use.id);
+  if (found != uploads_.end() && backends_.contains(found->second))
+    send(x, {}, found->second);
+  else
+    send(x, {}, use.is_multipart || uses_local_blocks(x->request(), options_.listener) ? home_member() : "");
 }
 
 void load_balancer::send(const http::exchange_ptr& x, std::vector<std::string> tried, const std::string& only) {
@@ -149,21 +208,23 @@ void load_balancer::send(const http::exchange_ptr& x, std::vector<std::string> t
   b.last_used = ++requests_;
   const auto& request = x->request();
   http::forward_options options{b.url, request.fields, {}, {}};
+  options.fields.set("Weir-Proxy", "1");
   if (options_.remote_clients)
-    options.fields.add("X-Forwarded-For", request.peer.substr(0, request.peer.rfind(':')));
-  if (request.verb == http::method::post && request.path == uploads_path)
+    options.fields.set("X-Forwarded-For", forwarded_client(request));
+  const auto use = upload_use_of(request, options_.listener);
+  if (use.begins)
     options.on_data = [this, api_url, text = std::string{}](bytes_view data) mutable {
       if (text.size() < max_upload_response)
         remember_upload(text += as_text(data), api_url);
     };
-  options.done = [this, x, tried, only, api_url](const status& outcome, bool may_repeat) {
+  options.done = [this, x, tried, is_bound = !use.id.empty(), api_url](const status& outcome, bool may_repeat) {
     auto& used = backends_.at(api_url);
     --used.running;
     if (outcome || outcome.error().code == errc::cancelled)
       return;
     used.preferred = false; // until its next probe succeeds
-    if (may_repeat && only.empty())
-      send(x, tried, only);
+    if (may_repeat && !is_bound)
+      send(x, tried, {});
     else if (!x->begun())
       x->respond(http::response::problem(outcome.error(), 502));
   };
@@ -171,7 +232,7 @@ void load_balancer::send(const http::exchange_ptr& x, std::vector<std::string> t
 }
 
 void load_balancer::remember_upload(const std::string& response, const std::string& api_url) {
-  const auto id = json::parse(response).value_or({})["id"].text;
+  const auto id = upload_id_in(response);
   if (id.empty() || !uploads_.emplace(id, api_url).second)
     return;
   upload_order_.push_back(id);

@@ -43,6 +43,7 @@ private:
   void probe(const std::string& api_url);
   status learn(const std::string& api_url, const json::value& health);
   std::string choose(const std::vector<std::string>& tried);
+  std::string home_member() const;
   void send(const http::exchange_ptr& x, std::vector<std::string> tried, const std::string& only);
   void remember_upload(const std::string& response, const std::string& api_url);
 
@@ -53,7 +54,7 @@ private:
   std::size_t failed_probes_ = 0;
   std::uint64_t requests_ = 0;
   std::map<std::string, backend> backends_; ///< by the URL of their API
-  /// An open upload lives on one member.
+  /// An open upload lives on one member, and so do the parts of a multipart upload.
   std::map<std::string, std::string, std::less<>> uploads_;
   std::deque<std::string> upload_order_;
 };
