@@ -37,7 +37,7 @@ ROUTES = {
         POST /miner/suspend/X; PUT /miner/unsuspend/X; PUT /miner/set-info/X
         POST /collections; POST /collections/create; POST /collections/X; POST /collections/add-content
         DELETE /collections/X; DELETE /collections/X/contents; POST /collections/X/commit; POST /collections/fs/add
-        POST /pinning/pins; POST /pinning/pins/X; DELETE /pinning/pins/X""",
+        POST /pinning/pins; POST /pinning/pins/X; DELETE /pinning/pins/X; DELETE /content/X""",
     "admin": """
         POST /deals/make/X; GET /admin/fil-address; GET /admin/balance; POST /admin/add-escrow/X; GET /admin/dealstats
         GET /admin/disk-info; GET /admin/stats; GET /admin/system/config; POST /admin/miners/add/X

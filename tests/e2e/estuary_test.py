@@ -80,6 +80,7 @@ def uploads(api, alice):
     check(alice("GET /user/stats", has="totalSize")["numPins"] == 3, "the user's stats")
     check(alice(f"GET /content/aggregated/{content['id']}") == [], "aggregated")
     alice(f"GET /content/ensure-replication/{FOO}")
+    alice(f"DELETE /content/{alice.add('mistake', b'oops')['estuaryId']}")
     return big
 
 

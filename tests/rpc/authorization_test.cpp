@@ -1,180 +1,267 @@
-// Every HTTP route and every method of the remote API with every kind of
-// caller, against the table of authorization.hpp: done-when 4 of issue 5.
+// Every operation of every HTTP front end with every kind of credential, against the table of authorization.hpp.
+// remote_authorization_test.cpp does the same for Cap'n Proto.
+#include "messages/types/base64.hpp"
+#include "node/api/cluster/rest.hpp"
+#include "node/api/cluster/server.hpp"
 #include "node/api/core/routes.hpp"
 #include "node/api/core/server.hpp"
+#include "node/api/estuary/server.hpp"
 #include "node/api/gateway/doors.hpp"
-#include "node/runtime/wall_clock.hpp"
+#include "node/api/s3/server.hpp"
+#include "node/api/s3/signature.hpp"
+#include "node/api/singularity/listeners.hpp"
+#include "storage/hash/digest.hpp"
 #include "storage/support/file.hpp"
-#include "tests/rpc/authorization.hpp"
-#include "tests/rpc/rpc_fixture.hpp"
+#include "tests/rpc/authorization_fixture.hpp"
 
-#include <capnp/dynamic.h>
-
-#include <map>
-#include <regex>
-#include <set>
-#include <span>
+#include <openssl/hmac.h>
 
 namespace weir {
 namespace {
 
 using test::access_row;
-using test::remote_client;
+using test::authorization;
+using test::credential;
+using operation_names = std::set<std::string>;
 
-constexpr std::array scope_names{"read", "store", "wallet", "admin"};
+struct front_end {
+  std::string table;    ///< the name of its rows in authorization.hpp
+  std::string listener; ///< as in addresses.json
+  std::vector<access_row> rows;
+  operation_names operations; ///< "VERB PATTERN", or the name of a Kubo command
+  std::set<credential::form> accepts{credential::form::bearer, credential::form::cookie};
+  bool uses_all_rows = true;
+};
 
-/// A node with a proxy in front, so that nobody is let in without a token.
-struct authorization : testing::Test {
-  ~authorization() noexcept override {}
-  virtual std::string address() const { return "0.0.0.0:0"; }
-  test::temp_dir folder;
-  std::unique_ptr<test::running_node> node = std::make_unique<test::running_node>(folder.path());
-  kj::AsyncIoContext io = kj::setupAsyncIo();
-  std::string own, token_of_all; ///< of the instance that is asked for
-  std::map<char, std::string> tokens;
-  std::string foreign, revoked, expired;
+operation_names names_in(const http::router& router) {
+  operation_names names;
+  for (const auto& [verb, pattern] : router.routes())
+    names.insert(std::string{verb}.append(" ").append(pattern));
+  return names;
+}
 
-  void SetUp() override {
-    auto made = node->post("/ffs/instances", R"({"name":"mine"})").json;
-    own = made["id"].text;
-    token_of_all = made["token"].text;
-    for (auto scope : scope_names)
-      tokens[scope[0]] = instance_token(scope, scope);
-    revoked = instance_token("gone", "all");
-    EXPECT_EQ(node->call("DELETE", tokens_path() + "/gone").status, 204);
-    tokens['u'] = node->post("/tokens", R"({"name":"user"})").json["token"].text;
-    tokens['o'] = node->post("/tokens", R"({"name":"boss","admin":true})").json["token"].text;
-    foreign = node->post("/ffs/instances", R"({"name":"theirs"})").json["token"].text;
-    node->node.reset();
-    node->options.api = node->options.gateway = address();
-    node->options.tls_in_front = true;
-    auto again = runtime::start(node->options);
-    ASSERT_TRUE(again) << to_string(again.error());
-    node->node = std::move(*again);
-    expired = expired_token();
-  }
-  std::string tokens_path() const { return "/api/v1/ffs/instances/" + own + "/tokens"; }
-  std::string instance_token(const std::string& name, const std::string& scope) {
-    auto scopes = scope == "all" ? std::string{R"(["read","store","wallet","admin"])"} : "\"" + scope + "\"";
-    return node->call("POST", tokens_path(), "{\"name\":\"" + name + "\",\"scopes\":" + scopes + "}")
-        .json["token"]
-        .text;
-  }
+operation_names names_in(const api::kubo::command_table& commands) {
+  operation_names names;
+  for (const auto& command : commands)
+    names.emplace(command.name);
+  return names;
+}
 
-  struct logged_in {
-    logged_in(kj::AsyncIoContext& io, const std::string& address, const std::string& token)
-        : client{io, address}, answer{ask(token).wait(io.waitScope)} {}
-    auto ask(const std::string& token) -> capnp::RemotePromise<wire::Weir::AuthenticateResults> {
-      auto call = client.weir.authenticateRequest();
-      call.setToken(token.c_str());
-      return call.send();
-    }
-    wire::Session::Reader session() const { return answer.getSession(); }
-    remote_client client;
-    capnp::Response<wire::Weir::AuthenticateResults> answer;
+operation_names cluster_rest_names() {
+  operation_names names;
+  for (const auto& group : {api::cluster_rest::pin_routes(), api::cluster_rest::peer_routes()})
+    for (const auto& route : group)
+      names.insert(std::string{route.verb}.append(" ").append(route.pattern));
+  return names;
+}
+
+operation_names s3_names() {
+  constexpr std::array paths{" /", " /{bucket}", " /{bucket}/{key}"};
+  operation_names names;
+  for (const auto& action : api::s3::actions())
+    names.insert(std::string{to_string(action.verb)}
+                     .append(paths.at(static_cast<std::size_t>(action.on)))
+                     .append(action.subresource.empty() ? "" : "?")
+                     .append(action.subresource));
+  return names;
+}
+
+std::vector<access_row> rows_from(std::span<const access_row> rows) {
+  return {rows.begin(), rows.end()};
+}
+
+/// The first row of an operation counts.
+front_end ipfs_proxy_front_end(const api::services& node) {
+  const auto own = api::ipfs_proxy_commands(node);
+  front_end proxy{"ipfs_proxy_rows", "ipfsProxy", rows_from(test::ipfs_proxy_rows), names_in(own.commands)};
+  proxy.operations.merge(names_in(api::kubo::all_commands()));
+  for (const auto& row : test::kubo_rows)
+    if (!own.others || test::find_row(proxy.rows, row.what) == nullptr)
+      proxy.rows.push_back({row.what, own.others ? "o" : row.who});
+  return proxy;
+}
+
+std::vector<front_end> front_ends_of(const node_options& options) {
+  using enum credential::form;
+  api::services node;
+  node.options = options;
+  const auto http_rows = rows_from(test::http_rows);
+  return {
+      {"http_rows", "api", http_rows, names_in(api::api_routes(node))},
+      {"http_rows", "preparation", http_rows, names_in(api::preparation_routes(node)), {bearer, cookie}, false},
+      {"http_rows", "replication", http_rows, names_in(api::replication_routes(node)), {bearer, cookie}, false},
+      {"gateway_rows", "gateway", rows_from(test::gateway_rows), names_in(api::gateway_routes(node, {}))},
+      {"estuary_rows", "api", rows_from(test::estuary_rows), names_in(api::estuary::served_routes(node)), {bearer}},
+      {"kubo_rows", "kuboApi", rows_from(test::kubo_rows), names_in(api::kubo::all_commands())},
+      ipfs_proxy_front_end(node),
+      {"cluster_rest_rows",
+       "clusterApi",
+       rows_from(test::cluster_rest_rows),
+       cluster_rest_names(),
+       {bearer, cookie, basic}},
+      {"s3_rows", "s3", rows_from(test::s3_rows), s3_names(), {s3_signature}},
   };
-  std::unique_ptr<logged_in> login(const std::string& token) {
-    return std::make_unique<logged_in>(io, node->node->addresses().at("capnp"), token);
-  }
-  /// With every scope; `expires` 0: never.
-  std::string instance_token_of(logged_in& boss, const char* name, std::int64_t expires) {
-    auto call = boss.session().getInstance().getAdmin().createTokenRequest();
-    call.setName(name);
-    call.setExpires(expires);
-    return call.send().wait(io.waitScope).getText().cStr();
-  }
-  /// One whose time is over: its own watch says when.
-  std::string expired_token() {
-    auto all = login(token_of_all);
-    auto text = instance_token_of(*all, "late", wall_clock().value + 500);
-    auto w = kj::heap<test::recorder>();
-    auto& seen = *w;
-    auto late = login(text);
-    auto watch = late->session().getReading().watchRequest();
-    watch.setWatcher(kj::mv(w));
-    auto subscription = watch.send().wait(io.waitScope);
-    seen.until(io, [&] { return !seen.end.empty(); });
-    return text;
+}
+
+std::string hmac_sha256_of(const std::string& key, const std::string& text) {
+  std::array<std::uint8_t, 32> mac{};
+  HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()), as_bytes(text).data(), text.size(), mac.data(), nullptr);
+  return std::string{as_text(mac)};
+}
+
+/// Signature Version 4 of a request whose query is empty or one parameter with a value.
+http::headers signed_for_s3(const credential& key, const std::string& verb, const std::string& target) {
+  const auto time = api::s3::format_time(wall_clock().value / 1000, "%Y%m%dT%H%M%SZ"), day = time.substr(0, 8);
+  const auto mark = std::min(target.find('?'), target.size());
+  const auto canonical = verb + "\n" + target.substr(0, mark) + "\n" + target.substr(std::min(mark + 1, target.size()))
+                         + "\nhost:weir.example\nx-amz-content-sha256:UNSIGNED-PAYLOAD\nx-amz-date:" + time
+                         + "\n\nhost;x-amz-content-sha256;x-amz-date\nUNSIGNED-PAYLOAD";
+  const auto scope = day + "/us-east-1/s3/aws4_request";
+  auto mac = "AWS4" + key.text;
+  for (const auto& step : std::vector<std::string>{day, "us-east-1", "s3", "aws4_request",
+                                                   "AWS4-HMAC-SHA256\n" + time + "\n" + scope + "\n"
+                                                       + to_hex(sha2_256(as_bytes(canonical)))})
+    mac = hmac_sha256_of(mac, step);
+  return {{"Host", "weir.example"},
+          {"x-amz-content-sha256", "UNSIGNED-PAYLOAD"},
+          {"x-amz-date", time},
+          {"Authorization",
+           "AWS4-HMAC-SHA256 Credential=" + key.id + "/" + scope
+               + ", SignedHeaders=host;x-amz-content-sha256;x-amz-date, Signature=" + to_hex(as_bytes(mac))}};
+}
+
+http::headers fields_for(const credential& who, const std::string& verb, const std::string& target) {
+  if (who.sent_as == credential::form::s3_signature)
+    return signed_for_s3(who, verb, target);
+  if (who.sent_as == credential::form::cookie)
+    return {{"Cookie", who.id + "=" + who.text}};
+  if (who.sent_as == credential::form::basic)
+    return {{"Authorization", "Basic " + base64_encode(as_bytes("any:" + who.text))}};
+  return who.text.empty() ? http::headers{} : http::headers{{"Authorization", "Bearer " + who.text}};
+}
+
+enum class admission : std::uint8_t { admitted, unauthenticated, forbidden };
+
+/// Calls operations with arguments that name nothing, so that an admitted call fails in another way or does little.
+class front_end_walk {
+public:
+  front_end_walk(authorization& fixture, const front_end& front) : fixture_{fixture}, front_{front} {}
+
+  void run() {
+    SCOPED_TRACE(front_.listener);
+    EXPECT_FALSE(front_.operations.empty());
+    for (const auto& what : front_.operations)
+      if (const auto* row = test::find_row(front_.rows, what))
+        check(*row);
+      else
+        ADD_FAILURE() << "Add a row to " << front_.table
+                      << " in authorization.hpp. These callers are admitted now:\n    {\"" << what << "\", \""
+                      << admitted_letters(what) << "\"},";
+    if (front_.uses_all_rows)
+      test::expect_no_unused_row(front_.rows, front_.operations);
   }
 
-  std::string_view row_of(std::span<const access_row> rows, const std::string& what) {
-    for (auto& row : rows)
-      if (row.what == what)
-        return row.who;
-    ADD_FAILURE() << what << " has no row in authorization.hpp: say who may do it";
-    return "?";
-  }
-  static bool admits(std::string_view who, char letter) { return who == "*" || who.find(letter) != who.npos; }
-
-  /// "" when the caller was let in, else why not.
-  std::string refused(const std::string& verb, const std::string& pattern, const std::string& listener,
-                      const std::string& token) {
-    auto path = std::regex_replace(pattern, std::regex{"\\{instance\\}"}, own);
-    if (verb == "DELETE" && pattern.ends_with("/{instance}"))
-      path = "/api/v1/ffs/instances/nothing"; // it is needed afterwards
-    path = std::regex_replace(path, std::regex{"\\{[^}]*\\}"}, "nothing");
-    if (pattern.ends_with("/watch"))
-      path += "?from=nonsense"; // let in, and the end of it
-    http::headers fields;
-    if (!token.empty())
-      fields.add("Authorization", "Bearer " + token);
-    auto body = verb + pattern == "POST/api/v1/session" ? "{\"token\":\"" + tokens.at('o') + "\"}" : "{}";
-    auto a = node->call(verb, path, body, fields, listener);
-    auto code = a.json["code"].text;
-    if (code == "unauthenticated" || code == "forbidden")
-      return code;
-    bool no_instance = code == "not-found" && a.body.find("There is no such instance") != std::string::npos;
-    return no_instance && verb + pattern != "DELETE/api/v1/ffs/instances/{instance}" ? "not-found" : "";
+private:
+  char letter_of(const credential& who) const {
+    return front_.accepts.contains(who.sent_as) ? who.letter : credential::invalid;
   }
 
-  void walk(const http::router& routes, std::span<const access_row> rows, const std::string& listener) {
-    std::set<std::string> there;
-    for (const auto& [verb, pattern] : routes.routes()) {
-      auto what = verb + " " + pattern;
-      SCOPED_TRACE(listener + ": " + what);
-      there.insert(what);
-      auto who = row_of(rows, what);
-      auto ask = [&](const std::string& token) { return refused(verb, pattern, listener, token); };
-      for (const auto& nobody : {std::string{}, revoked, expired, std::string{"weir_wrong"}})
-        EXPECT_EQ(ask(nobody), who == "*" ? "" : "unauthenticated") << (nobody.empty() ? "without a token" : nobody);
-      for (const auto& [letter, token] : tokens)
-        EXPECT_EQ(ask(token).empty(), admits(who, letter)) << letter << ": " << ask(token);
-      if (pattern.find("{instance}") != pattern.npos) {
-        EXPECT_FALSE(ask(foreign).empty()) << "a token of another instance";
+  void check(const access_row& row) {
+    const std::string what{row.what};
+    for (const auto& who : fixture_.credentials) {
+      const auto letter = letter_of(who);
+      const auto got = call(what, who);
+      EXPECT_EQ(got == admission::admitted, test::row_admits(row, letter))
+          << what << " with " << who.name << ": " << last_body_;
+      if (letter == credential::invalid && front_.listener != "s3") {
+        EXPECT_NE(got, admission::forbidden) << what << " with " << who.name << " must get 401";
       }
     }
-    for (auto& row : rows)
-      EXPECT_TRUE(there.contains(std::string{row.what})) << row.what << " is in the table, and nowhere else";
+    if (what.find("{instance}") != std::string::npos) {
+      EXPECT_NE(call(what, {"", 'a', fixture_.foreign}), admission::admitted) << what << " for another instance";
+    }
   }
+
+  std::string admitted_letters(const std::string& what) {
+    std::string letters;
+    for (const auto& who : fixture_.credentials)
+      if (letters.find(letter_of(who)) == std::string::npos && call(what, who) == admission::admitted)
+        letters += letter_of(who);
+    return letters.find(credential::invalid) == std::string::npos ? letters : "*";
+  }
+
+  std::string target_of(const std::string& what) const {
+    const auto space = what.find(' ');
+    if (space == std::string::npos)
+      return "/api/v0/" + what + (what == "name/resolve" ? "?arg=nothing" : "");
+    auto path = what.substr(space + 1);
+    for (auto open = path.find('{'); open != std::string::npos; open = path.find('{')) {
+      const auto size = path.find('}', open) + 1 - open;
+      const bool is_own = path.compare(open, size, "{instance}") == 0 && what != delete_instance;
+      path.replace(open, size, is_own ? fixture_.own : "nothing");
+    }
+    if (path.ends_with("/watch")) // An admitted watch would not end.
+      return path + "?from=nonsense";
+    return path.find('?') == std::string::npos ? path : path + "=x";
+  }
+
+  admission call(const std::string& what, const credential& who) {
+    const auto verb = what.find(' ') == std::string::npos ? "POST" : what.substr(0, what.find(' '));
+    const auto target = target_of(what);
+    const auto body = what == "POST /api/v1/session"    ? json::object({{"token", fixture_.admin}}).dump()
+                      : verb == "GET" || verb == "HEAD" ? ""
+                                                        : "{}";
+    const auto got = fixture_.node->call(verb, target, body, fields_for(who, verb, target), front_.listener);
+    last_body_ = std::to_string(got.status) + " " + got.body.substr(0, 300);
+    auto says = [&got](const char* text) { return got.body.find(text) != std::string::npos; };
+    if (got.status == 401 && !says("invalid address in request body")) // Estuary's status for that mistake
+      return admission::unauthenticated;
+    if (says("An admin's account can be changed only")) // a rule of that account, not of the operation
+      return admission::admitted;
+    if (got.status == 403 || (says("There is no such instance") && what != delete_instance))
+      return admission::forbidden;
+    const bool is_unsigned = front_.listener == "s3" && who.sent_as != credential::form::s3_signature;
+    return is_unsigned && got.status == 400 ? admission::unauthenticated : admission::admitted;
+  }
+
+  static constexpr const char* delete_instance = "DELETE /api/v1/ffs/instances/{instance}";
+  authorization& fixture_;
+  const front_end& front_;
+  std::string last_body_;
 };
 
-TEST_F(authorization, every_route_of_the_api_lets_in_whom_its_row_names) {
-  api::services none;
-  walk(api::api_routes(none), test::http_rows, "api");
+TEST_F(authorization, every_operation_of_every_front_end_admits_whom_its_row_names) {
+  std::set<std::string> covered{"pieces", "capnp", "socket"}; // by the tests of the piece host and of Cap'n Proto
+  for (const auto& front : front_ends_of(node->options)) {
+    front_end_walk{*this, front}.run();
+    covered.insert(front.listener);
+  }
+  for (const auto& [listener, url] : node->node->addresses())
+    EXPECT_TRUE(covered.contains(listener)) << "No front end covers the listener " << listener;
 }
 
-TEST_F(authorization, every_route_of_the_gateway_lets_in_whom_its_row_names) {
-  api::services none;
-  walk(api::gateway_routes(none, {}), test::gateway_rows, "gateway");
-}
-
-/// The proxy is on the same machine: all the world comes from loopback.
+/// The proxy is on the same machine, so every request comes from loopback. The IPFS proxy has a daemon behind it.
 struct authorization_behind_a_proxy : authorization {
+  ~authorization_behind_a_proxy() noexcept override = default;
   std::string address() const override { return "127.0.0.1:0"; }
-  http::headers boss() const { return {{"Authorization", "Bearer " + tokens.at('o')}, {"Host", "weir.example"}}; }
+  std::string ipfs_daemon() override { return daemon.url("kuboApi"); }
+  http::headers boss() const { return {{"Authorization", "Bearer " + admin}, {"Host", "weir.example"}}; }
+
+  test::temp_dir daemon_folder;
+  test::running_node daemon{daemon_folder.path(),
+                            std::function<void(node_options&)>{[](node_options& o) { o.kubo_api = "127.0.0.1:0"; }}};
 };
 
-TEST_F(authorization_behind_a_proxy, every_route_lets_in_whom_its_row_names) {
-  api::services none;
-  walk(api::api_routes(none), test::http_rows, "api");
-  walk(api::gateway_routes(none, {}), test::gateway_rows, "gateway");
+TEST_F(authorization_behind_a_proxy, every_operation_admits_whom_its_row_names) {
+  for (const auto& front : front_ends_of(node->options))
+    front_end_walk{*this, front}.run();
 }
 
 TEST_F(authorization_behind_a_proxy, the_name_of_the_proxy_is_welcome_with_a_token) {
   EXPECT_EQ(node->call("GET", "/api/v1/node", "", boss()).status, 200);
   auto page = boss();
   page.add("Origin", "https://weir.example");
-  auto opened = node->call("POST", "/api/v1/session", "{\"token\":\"" + tokens.at('o') + "\"}", page);
+  auto opened = node->call("POST", "/api/v1/session", "{\"token\":\"" + admin + "\"}", page);
   EXPECT_EQ(opened.status, 200) << opened.body;
   EXPECT_NE(opened.fields.get("set-cookie").value_or("").find("; Secure"), std::string::npos);
 }
@@ -199,11 +286,13 @@ TEST_F(authorization, every_route_of_the_piece_host_has_a_row) {
   auto routes = api::pieces_routes(none, {});
   for (const auto& [verb, pattern] : routes.routes()) {
     there.insert(verb + " " + pattern);
-    row_of(test::piece_rows, verb + " " + pattern);
+    EXPECT_NE(test::find_row(test::piece_rows, verb + " " + pattern), nullptr)
+        << "Add a row to piece_rows: " << pattern;
   }
   EXPECT_EQ(there.size(), std::size(test::piece_rows));
-  for (auto& [letter, token] : tokens)
-    EXPECT_NE(node->call("GET", "/piece/nothing", "", {{"Authorization", "Bearer " + token}}, "pieces").status, 200);
+  for (const auto& each : credentials)
+    EXPECT_NE(node->call("GET", "/piece/nothing", "", {{"Authorization", "Bearer " + each.text}}, "pieces").status,
+              200);
 }
 
 TEST(other_listeners, serve_the_routes_that_the_operation_table_describes) {
@@ -216,181 +305,6 @@ TEST(other_listeners, serve_the_routes_that_the_operation_table_describes) {
         described.emplace(op.verb, op.path);
     EXPECT_EQ(described, std::set(router.routes().begin(), router.routes().end())) << listener;
   }
-}
-
-// ------------------------------------------------------------- the remote API
-
-/// Interfaces that the server gives, from the schema itself: whatever is in an answer, from Weir on.
-class given_interfaces {
-public:
-  given_interfaces() { take(capnp::Schema::from<wire::Weir>()); }
-  std::map<std::string, capnp::InterfaceSchema> found;
-
-private:
-  void take(capnp::InterfaceSchema i) {
-    if (found.emplace(i.getShortDisplayName().cStr(), i).second)
-      for (auto m : i.getMethods())
-        look(m.getResultType());
-  }
-  void look(capnp::StructSchema s) {
-    if (seen_.insert(s.getProto().getId()).second)
-      for (auto f : s.getFields())
-        look(f.getType());
-  }
-  void look(capnp::Type t) {
-    if (t.isList())
-      return look(t.asList().getElementType());
-    if (t.isInterface())
-      take(t.asInterface());
-    if (t.isStruct())
-      look(t.asStruct());
-  }
-  std::set<std::uint64_t> seen_;
-};
-
-/// What a session holds, by the name of the interface.
-using capabilities = std::map<std::string, capnp::DynamicCapability::Client>;
-
-struct remote_authorization : authorization {
-  ~remote_authorization() noexcept override {}
-  std::string code_of(kj::Promise<void> p) {
-    auto e = kj::runCatchingExceptions([&] { p.wait(io.waitScope); });
-    KJ_IF_MAYBE (problem, e) {
-      std::string code = problem->getDescription().cStr();
-      constexpr std::string_view prefix{"remote exception: "};
-      if (code.starts_with(prefix))
-        code.erase(0, prefix.size());
-      if (code.find("not of an FFS instance") != code.npos)
-        return "forbidden";
-      return code.substr(0, code.find(':'));
-    }
-    return {};
-  }
-  /// With nothing in its parameters: what is let in is refused for them, or does nothing much.
-  std::string call(capnp::DynamicCapability::Client who, capnp::InterfaceSchema::Method m) {
-    return code_of(who.newRequest(m).send().ignoreResult());
-  }
-
-  capabilities of(logged_in& l) {
-    auto s = l.session();
-    capabilities out;
-    auto add = [&](const char* name, auto client) { out.emplace(name, kj::mv(client)); };
-    add("Weir", l.client.weir);
-    add("Reading", s.getReading());
-    add("Storing", s.getStoring());
-    add("Manager", s.getManager());
-    add("NodeWallets", s.getOperator().getWallets());
-    add("NodeStore", s.getOperator().getStore());
-    add("Devnet", s.getOperator().getDevnet());
-    auto instance = s.getInstance();
-    add("InstanceReading", instance.getReading());
-    add("InstanceStoring", instance.getStoring());
-    add("InstanceWallets", instance.getWallets());
-    add("InstanceAdmin", instance.getAdmin());
-    auto wish = s.getStoring().uploadRequest();
-    wish.initWish().setName("x");
-    auto upload = wish.send().getUpload();
-    auto file = upload.fileRequest();
-    file.setPath("x");
-    add("Upload", upload);
-    add("FileSink", file.send().getSink());
-    auto watch = s.getReading().watchRequest();
-    watch.setWatcher(kj::heap<test::recorder>());
-    add("Subscription", watch.send().getSubscription());
-    return out;
-  }
-  /// The operator's way to an instance.
-  void open(logged_in& l, capabilities& into) {
-    auto call = l.session().getManager().openRequest();
-    call.setId(own.c_str());
-    opened = kj::heap(call.send().wait(io.waitScope));
-    auto i = opened->getInstance();
-    into.insert_or_assign("InstanceReading", i.getReading());
-    into.insert_or_assign("InstanceStoring", i.getStoring());
-    into.insert_or_assign("InstanceWallets", i.getWallets());
-    into.insert_or_assign("InstanceAdmin", i.getAdmin());
-  }
-  kj::Own<capnp::Response<wire::Manager::OpenResults>> opened;
-  given_interfaces schema;
-
-  template <class Visit>
-  void each_method(Visit visit) {
-    for (auto& [name, interface] : schema.found)
-      for (auto m : interface.getMethods()) {
-        auto what = name + "." + m.getProto().getName().cStr();
-        SCOPED_TRACE(what);
-        visit(name, m, row_of(test::method_rows, what));
-      }
-  }
-  static bool is_refusal(const std::string& code) { return code == "forbidden" || code == "unauthenticated"; }
-};
-
-TEST_F(remote_authorization, every_method_has_a_row_and_every_row_a_method) {
-  std::set<std::string> there;
-  for (auto& [name, interface] : schema.found)
-    for (auto m : interface.getMethods())
-      there.insert(name + "." + m.getProto().getName().cStr());
-  each_method([](auto&, auto&, auto) {});
-  for (auto& row : test::method_rows)
-    EXPECT_TRUE(there.contains(std::string{row.what})) << row.what << " is in the table, and nowhere else";
-  EXPECT_GT(there.size(), 50u);
-}
-
-TEST_F(remote_authorization, every_method_lets_in_whom_its_row_names) {
-  for (auto& [letter, token] : tokens) {
-    auto l = login(token);
-    auto held = of(*l);
-    if (letter == 'o')
-      open(*l, held);
-    each_method([&, who = letter](const std::string& name, auto m, std::string_view row) {
-      auto& c = held.at(name);
-      if (name == "Subscription" || (name == "Weir" && m.getProto().getName() == "authenticate"))
-        return; // the one is what it is got for, the other says itself
-      auto code = call(c, m);
-      EXPECT_EQ(!is_refusal(code), admits(row, who)) << who << ": " << code;
-    });
-  }
-}
-
-TEST_F(remote_authorization, nobody_gets_a_session_without_a_token_that_holds) {
-  for (const auto& nobody : {std::string{}, revoked, expired, std::string{"weir_wrong"}}) {
-    remote_client c{io, node->node->addresses().at("capnp")};
-    auto call = c.weir.authenticateRequest();
-    call.setToken(nobody.c_str());
-    EXPECT_EQ(code_of(call.send().ignoreResult()), "unauthenticated");
-  }
-}
-
-TEST_F(remote_authorization, what_was_got_with_a_token_ends_with_it) {
-  auto boss = login(token_of_all);
-  auto refused_everywhere = [&](logged_in& l, capabilities& held) {
-    each_method([&](const std::string& name, auto m, std::string_view row) {
-      if (row != "*" && row != "o") {
-        auto code = call(held.at(name), m);
-        EXPECT_EQ(code, "unauthenticated");
-      }
-    });
-    (void)l;
-  };
-  auto text = instance_token_of(*boss, "soon-gone", 0);
-  auto revoked_later = login(text);
-  auto held = of(*revoked_later);
-  EXPECT_EQ(call(held.at("FileSink"), schema.found.at("FileSink").getMethodByName("write")), "");
-  auto revoke = boss->session().getInstance().getAdmin().revokeTokenRequest();
-  revoke.setName("soon-gone");
-  revoke.send().wait(io.waitScope);
-  refused_everywhere(*revoked_later, held);
-
-  auto late = login(instance_token_of(*boss, "soon-late", wall_clock().value + 500));
-  auto held_late = of(*late);
-  EXPECT_EQ(call(held_late.at("FileSink"), schema.found.at("FileSink").getMethodByName("write")), "");
-  auto w = kj::heap<test::recorder>();
-  auto& seen = *w;
-  auto watch = late->session().getReading().watchRequest();
-  watch.setWatcher(kj::mv(w));
-  auto subscription = watch.send().wait(io.waitScope);
-  seen.until(io, [&] { return !seen.end.empty(); });
-  refused_everywhere(*late, held_late);
 }
 
 } // namespace
