@@ -1,12 +1,13 @@
 #include "actors/accounts/usage.hpp"
 
-#include "actors/content/pins.hpp"
+#include "actors/accounts/reservation.hpp"
+#include "actors/content/shared_pin_set.hpp"
+#include "actors/content/unpinned_usage.hpp"
 #include "messages/types/accounts.hpp"
 #include "storage/records/content_order.hpp"
 
 #include <algorithm>
 #include <limits>
-#include <map>
 
 namespace weir::accounts {
 
@@ -25,38 +26,25 @@ status each_key_of(const records::reader& state, const owner_id& owner,
                         });
 }
 
-/// `added` counts as one more pin. The index has equal CIDs together, so only the pins are kept in memory.
-result<usage> count_usage(const records::reader& state, const records::record_store& local, const owner_id& owner,
-                          const cid& added, std::uint64_t added_size) {
-  constexpr std::size_t size_bytes = 8;
-  usage total;
-  std::map<std::string, std::uint64_t, std::less<>> pinned{{std::string{as_text(added.data())}, added_size}};
-  WEIR_TRY(const auto pins, pins_in(local, {owner, {}, {}, std::numeric_limits<std::uint32_t>::max()}));
-  total.pins = pins.size();
-  for (const auto& p : pins) {
-    auto& size = pinned[std::string{as_text(p.cid.data())}];
-    size = std::max(size, p.bytes);
-  }
-  for (const auto& [root, size] : pinned)
-    total.bytes += size;
-  std::string last_root;
-  std::uint64_t counted = 0; // of that root
-  WEIR_CHECK(each_key_of(state, owner, [&](const order::key_type& key) {
-    const std::string_view place = std::get<1>(key);
-    if (place.size() < size_bytes)
-      return true;
-    const auto root = place.substr(0, place.size() - size_bytes);
-    const auto size = records::decode_key<std::uint64_t>(place.substr(root.size())).value_or(0);
-    if (total.contents++ == 0 || root != last_root) {
-      last_root = root;
-      const auto pin = pinned.find(root);
-      counted = pin == pinned.end() ? 0 : pin->second;
-    }
-    total.bytes += size - std::min(size, counted);
-    counted = std::max(size, counted);
-    return true;
-  }));
-  return total;
+/// The owner's bytes on this node that are in no record.
+result<std::uint64_t> unrecorded_bytes(const records::reader& state, const records::record_store& local,
+                                       const owner_id& owner, std::span<const mutation> committing = {}) {
+  WEIR_TRY(const auto unpinned, unpinned_bytes(local, owner));
+  return unpinned + reserved_bytes(state, local, owner, committing);
+}
+
+status check_with_credit(const records::reader& state, const records::record_store& local, const owner_id& owner,
+                         std::uint64_t size, bool may_replace) {
+  WEIR_TRY(const auto quota, quota_of(state, owner));
+  if (quota == 0 || size == 0)
+    return {};
+  WEIR_TRY(const auto account, records::read_usage(state, owner));
+  WEIR_TRY(const auto unrecorded, unrecorded_bytes(state, local, owner));
+  const auto used = account.bytes + unrecorded;
+  const auto credit = may_replace ? std::min(account.max_cid_size(), account.bytes) : 0;
+  if (size - std::min(size, credit) > quota - std::min(quota, used))
+    return over_quota(owner, used + std::min(size, UINT64_MAX - used), quota, unrecorded > 0);
+  return {};
 }
 
 status divide_quota(const records::reader& state, const owner_id& owner, std::uint64_t free, transaction_builder& t) {
@@ -66,6 +54,44 @@ status divide_quota(const records::reader& state, const owner_id& owner, std::ui
     before ? t.update(*before, share) : t.create(share);
   }
   return {};
+}
+
+/// Makes `t`, which adds `added` bytes and leaves `free`, conflict with any other that would not fit beside it.
+status order_against_others(const records::reader& state, const owner_id& owner, std::uint64_t added,
+                            std::uint64_t free, std::size_t spread, transaction_builder& t) {
+  if (const auto id = ffs::instance_of(owner); !id.value.empty()) {
+    WEIR_TRY(const auto instance, state.get<ffs::instance>(id));
+    t.update(instance, instance.value);
+    return {};
+  }
+  const auto number = static_cast<std::uint32_t>(spread % share_count);
+  WEIR_TRY(const auto share, state.find<quota_share>({owner, number}));
+  if (!share || share->value.remaining < added)
+    return divide_quota(state, owner, free, t);
+  t.update(*share, quota_share{owner, number, share->value.remaining - added});
+  return {};
+}
+
+status charge_change(const records::reader& state, const records::record_store& local,
+                     const records::usage_change& change, std::size_t spread, transaction_builder& t) {
+  const auto& [owner, before, after] = change;
+  WEIR_TRY(const auto quota, quota_of(state, owner));
+  WEIR_TRY(const auto account, state.find<user>(owner));
+  if (account)
+    t.must_be_unchanged(*account);
+  if (after.entries > before.entries)
+    WEIR_CHECK(check_count(owner, after.entries, max_entries, "entries in collections"));
+  if (quota != 0 && after.repeated > std::max(quota, before.repeated))
+    return fail(errc::disk_full,
+                "The data is already in another of your buckets, and such further copies would exceed the storage "
+                "quota. Remove some of them first.",
+                std::to_string(after.repeated), std::to_string(quota));
+  if (quota == 0 || after.bytes <= before.bytes)
+    return {};
+  WEIR_TRY(const auto unrecorded, unrecorded_bytes(state, local, owner, t.look().mutations));
+  if (after.bytes + unrecorded > quota)
+    return over_quota(owner, after.bytes + unrecorded, quota, unrecorded > 0);
+  return order_against_others(state, owner, after.bytes - before.bytes, quota - after.bytes, spread, t);
 }
 
 } // namespace
@@ -113,41 +139,86 @@ status each_content_of(const records::reader& state, const owner_id& owner,
 }
 
 result<usage> usage_of(const records::reader& state, const records::record_store& local, const owner_id& owner) {
-  return count_usage(state, local, owner, {}, 0);
+  WEIR_TRY(const auto account, records::read_usage(state, owner));
+  WEIR_TRY(const auto unrecorded, unrecorded_bytes(state, local, owner));
+  usage total{account.bytes + unrecorded, account.contents, account.pins};
+  if (!is_operator(owner) || account.pins != 0)
+    return total;
+  // Outside a cluster the operator's pins are not in the account, because no quota needs them.
+  WEIR_TRY(const auto pins, local_pins_in(local, {owner, {}, {}, std::numeric_limits<std::uint32_t>::max()}));
+  total.pins = pins.size();
+  for (const auto& p : pins) {
+    WEIR_TRY(const auto counted, records::stored_size(state, owner, p.cid));
+    total.bytes += p.bytes - std::min(p.bytes, counted);
+  }
+  return total;
+}
+
+result<std::uint64_t> quota_of(const records::reader& state, const owner_id& owner) {
+  if (const auto id = ffs::instance_of(owner); !id.value.empty()) {
+    WEIR_TRY(const auto instance, state.find<ffs::instance>(id));
+    return instance ? instance->value.limits.bytes : 0;
+  }
+  WEIR_TRY(const auto account, state.find<user>(owner));
+  if (account && (account->value.deleting || account->value.deleted))
+    return fail(errc::forbidden, "The owner's account was deleted.", owner.value);
+  return account ? account->value.quota : 0;
+}
+
+error over_quota(const owner_id& owner, std::uint64_t used, std::uint64_t quota, bool unfinished) {
+  std::string message = ffs::instance_of(owner).value.empty()
+                            ? "The user would exceed the storage quota. Remove some data or ask an admin for more."
+                            : "The instance would exceed its storage quota. Remove some data first.";
+  if (unfinished)
+    message += " Unfinished uploads count until they are aborted, and unpinned blocks until `ipfs repo gc`.";
+  return fail(errc::disk_full, std::move(message), std::to_string(used), std::to_string(quota));
 }
 
 result<std::optional<std::uint64_t>> bytes_left(const records::reader& state, const records::record_store& local,
                                                 const owner_id& owner) {
-  WEIR_TRY(const auto account, state.find<user>(owner));
-  if (!account || account->value.quota == 0)
+  WEIR_TRY(const auto quota, quota_of(state, owner));
+  if (quota == 0)
     return std::optional<std::uint64_t>{};
   WEIR_TRY(const auto used, usage_of(state, local, owner));
-  return std::optional{account->value.quota - std::min(used.bytes, account->value.quota)};
+  return std::optional{quota - std::min(used.bytes, quota)};
+}
+
+status check_free(const records::reader& state, const records::record_store& local, const owner_id& owner,
+                  std::uint64_t size) {
+  return check_with_credit(state, local, owner, size, false);
+}
+
+status check_upload_size(const records::reader& state, const records::record_store& local, const owner_id& owner,
+                         std::uint64_t size) {
+  return check_with_credit(state, local, owner, size, true);
+}
+
+status charge(const records::reader& state, const records::record_store& local, transaction_builder& t) {
+  // Removals and commits can make the pin of an earlier commit count for more, and are not refused for that.
+  const bool adds = std::ranges::any_of(t.look().mutations, [](const mutation& m) {
+    return m.fresh || (m.value && m.table == table_id::collection_entries);
+  });
+  if (!adds)
+    return {};
+  WEIR_TRY(const auto derived, records::derive_usage(state, t.look().mutations));
+  for (const auto& change : derived.changes) {
+    const auto& [owner, before, after] = change;
+    const bool grows = after.bytes > before.bytes || after.repeated > before.repeated
+                       || after.contents > before.contents || after.entries > before.entries
+                       || after.collections > before.collections;
+    if (grows && !owner.value.empty() && !is_operator(owner))
+      WEIR_CHECK(charge_change(state, local, change, std::hash<std::string>{}(t.look().mutations.front().key), t));
+  }
+  return {};
 }
 
 status charge(const records::reader& state, const records::record_store& local, const owner_id& owner, const cid& root,
               std::uint64_t size, transaction_builder& t) {
-  WEIR_TRY(const auto account, state.find<user>(owner));
-  if (!account)
-    return {};
-  if (account->value.deleting || account->value.deleted)
-    return fail(errc::forbidden, "The owner's account was deleted.", owner.value);
-  t.must_be_unchanged(*account);
-  const auto quota = account->value.quota;
-  if (quota == 0)
-    return {};
-  const std::uint32_t number = root.empty() ? 0 : root.data().back() % share_count;
-  WEIR_TRY(const auto share, state.find<quota_share>({owner, number}));
-  if (share && share->value.remaining >= size) {
-    t.update(*share, quota_share{owner, number, share->value.remaining - size});
-    return {};
-  }
-  WEIR_TRY(const auto with_new, count_usage(state, local, owner, root, size));
-  const auto used = with_new.bytes;
-  if (used > quota)
-    return fail(errc::disk_full, "The user would exceed the storage quota. Remove some data or ask an admin for more.",
-                std::to_string(used), std::to_string(quota));
-  return divide_quota(state, owner, quota - used, t);
+  WEIR_TRY(const auto before, records::read_usage(state, owner));
+  WEIR_TRY(const auto counted, records::stored_size(state, owner, root));
+  auto after = before;
+  after.bytes += std::min(size - std::min(size, counted), tree_bytes(local, owner, root).value_or(size));
+  return charge_change(state, local, {owner, before, after}, std::hash<cid>{}(root), t);
 }
 
 } // namespace weir::accounts

@@ -1,10 +1,12 @@
 #pragma once
-// What an owner stores, and the quota of a user.
+// What an owner stores, and the one check of a quota, for users and FFS instances.
 //
-// Usage is the sum over the owner's contents and pins, each CID once. Counting it reads an index key of each, so the
-// free part of a quota is divided among 16 `quota_share` records. New data is charged to one share, which lets parallel
-// uploads commit without conflicts. When that share is too small, the usage is counted and the shares are written
-// again. Removals need no bookkeeping, because the next count finds them.
+// Usage is the owner's account (storage/records/usage.hpp), plus what only this node has: reservations for uploads and
+// parts (reservation.hpp), and unpinned blocks. Reading it costs the same at any size.
+//
+// Transactions that would exceed a quota together must conflict. The free part of a user's quota is divided among 16
+// `quota_share` records, so that parallel uploads rarely do. An instance's transactions rewrite the instance's record.
+#include "actors/accounts/limits.hpp"
 #include "actors/support/committer.hpp"
 #include "messages/types/records.hpp"
 
@@ -21,12 +23,30 @@ struct usage {
 };
 result<usage> usage_of(const records::reader& state, const records::record_store& local, const owner_id& owner);
 
+/// The limit on bytes of a user or an instance; 0 is none. errc::forbidden when the user is being deleted.
+result<std::uint64_t> quota_of(const records::reader& state, const owner_id& owner);
+/// The errc::disk_full of a quota. With `unfinished` it mentions uploads and unpinned blocks.
+error over_quota(const owner_id& owner, std::uint64_t used, std::uint64_t quota, bool unfinished);
+/// Tells a full disk from an exceeded quota, whose error names its limit.
+inline bool is_disk_full(const error& e) {
+  return e.code == errc::disk_full && e.limit.empty();
+}
+
 /// The bytes that the owner may still store; nothing when there is no limit.
 result<std::optional<std::uint64_t>> bytes_left(const records::reader& state, const records::record_store& local,
                                                 const owner_id& owner);
+/// errc::disk_full unless `size` more bytes fit in the quota.
+status check_free(const records::reader& state, const records::record_store& local, const owner_id& owner,
+                  std::uint64_t size);
+/// errc::disk_full if an upload of this size cannot fit, even if it duplicates or replaces stored data.
+status check_upload_size(const records::reader& state, const records::record_store& local, const owner_id& owner,
+                         std::uint64_t size);
 
-/// Charges a content or pin of `size` bytes to its owner. errc::disk_full beyond the quota, and errc::forbidden when
-/// the user is being deleted. Does nothing for an owner without an account.
+/// Charges the owners for what `t` changes in their accounts, so a replacement costs its difference. Call it when `t`
+/// is complete. errc::disk_full beyond a quota, errc::too_large beyond `max_entries`, and errc::forbidden when a user
+/// is being deleted. A transaction that adds nothing always passes.
+status charge(const records::reader& state, const records::record_store& local, transaction_builder& t);
+/// The same before `t` has the record that makes the owner store `root` with `size` bytes.
 status charge(const records::reader& state, const records::record_store& local, const owner_id& owner, const cid& root,
               std::uint64_t size, transaction_builder& t);
 

@@ -1,15 +1,13 @@
 #include "actors/accounts/user_deleter.hpp"
 
+#include "actors/accounts/owned_records.hpp"
 #include "actors/accounts/users.hpp"
-#include "actors/collections/entries.hpp"
-#include "actors/content/content.hpp"
 #include "actors/content/pins.hpp"
-#include "actors/ipfs/fetches.hpp"
-#include "actors/ipfs/service_pins.hpp"
-#include "actors/queue/job_records.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
+#include "storage/records/transaction_batch.hpp"
+#include "storage/support/crash_point.hpp"
 
 #include <set>
 
@@ -48,6 +46,7 @@ struct user_deleter_state {
       spdlog::warn("Cannot delete the data of user {}, will retry: {}", current.value, to_string(outcome.error()));
       return run_after(self, d.commits.timer, retry.next(), [this] { step(); });
     }
+    crash_point("user.deletion_step");
     retry.reset();
     if (!find_user(*d.look(), current)) {
       pending.erase(std::exchange(current, {}));
@@ -63,12 +62,9 @@ struct user_deleter_state {
     WEIR_TRY(const auto account, state.get<user>(current));
     if (account.value.deleted)
       return t;
-    for (const auto remove_some :
-         {queue::remove_jobs_of, remove_fetches_of, remove_service_pins_of, collections::remove_some_of}) {
-      WEIR_TRY(t, remove_some(state, current));
-      if (!t.empty())
-        return t;
-    }
+    WEIR_TRY(t, remove_some_owned(state, current));
+    if (!t.empty())
+      return t;
     std::optional<stored<content>> found;
     std::size_t examined = 0;
     auto visit = [&](stored<content> c) {
@@ -99,13 +95,16 @@ struct user_deleter_state {
 
   /// The record stays for the sake of its deals, without the names that the user chose.
   result<transaction_builder> remove_with_name(const records::reader& state, const stored<content>& c) const {
-    content removed;
-    WEIR_TRY(auto t, weir::remove(state, remove_content{current, c.value.id}, d.clock->now(), d.world.wall(), removed));
-    auto unnamed = removed;
+    records::transaction_batch batch{state};
+    WEIR_CHECK(batch.add(remove_owned_content(state, current, c.value.id, d.clock->now(), d.world.wall())));
+    WEIR_TRY(const auto removed, batch.get<content>(c.value.id));
+    auto unnamed = removed.value;
     unnamed.name.clear();
     unnamed.bucket_name.clear();
-    t.must_be_unchanged(c).put(unnamed, &removed);
-    return t;
+    transaction_builder t;
+    t.update(removed, unnamed);
+    batch.add(std::move(t));
+    return std::move(batch).take();
   }
 
   static constexpr const char* name = "user_deleter";

@@ -1,5 +1,6 @@
 #include "actors/collections/collection_editor.hpp"
 
+#include "actors/accounts/usage.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "storage/records/transaction_batch.hpp"
@@ -32,13 +33,20 @@ struct editor_state {
     return answer;
   }
 
+  /// Every edit passes here, so each is checked against its owner's limits after the edits before it.
+  result<transaction_builder> charged(const records::reader& state, const build_transaction& edit) const {
+    WEIR_TRY(auto t, edit(state));
+    WEIR_CHECK(accounts::charge(state, *commits.records, t));
+    return t;
+  }
+
   /// The first try decides which edits belong to the transaction.
   result<transaction_builder> build(const records::reader& newest) {
     records::transaction_batch batch{newest};
     const bool first_try = taken == 0;
     for (std::size_t i = 0; first_try ? i < waiting.size() && batch.mutations() < max_batch_mutations : i < taken;
          ++i) {
-      waiting[i].built = batch.add(waiting[i].build(batch));
+      waiting[i].built = batch.add(charged(batch, waiting[i].build));
       taken = std::max(taken, i + 1);
     }
     return std::move(batch).take();

@@ -1,4 +1,5 @@
 // Collections themselves and their names.
+#include "actors/accounts/limits.hpp"
 #include "actors/collections/entries.hpp"
 #include "actors/collections/tables.hpp"
 #include "actors/content/upload.hpp"
@@ -66,6 +67,7 @@ result<transaction_builder> create_collection(const records::reader& state, cons
   if (earlier_try)
     return t;
   WEIR_CHECK(claim_name(state, made, allow_duplicate_name, t));
+  WEIR_CHECK(accounts::check_new_collection(state, made.owner));
   t.create(made).say(event_kind::collection_created, made.id.value, made.owner, {fact("name", made.name)});
   return t;
 }

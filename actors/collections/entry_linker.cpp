@@ -1,5 +1,6 @@
 #include "actors/collections/entry_linker.hpp"
 
+#include "actors/accounts/usage.hpp"
 #include "actors/collections/entries.hpp"
 #include "actors/collections/tables.hpp"
 #include "actors/ipfs/tables.hpp"
@@ -13,7 +14,7 @@ namespace weir {
 
 namespace entry_linking {
 
-/// The content stays outside the collection if that was removed or the path was taken in the meantime.
+/// The content stays outside the collection if that was removed, the path was taken, or the entry exceeds a limit.
 result<transaction_builder> link(const records::reader& state, const domain& d, const owner_id& owner,
                                  const content_id& id) {
   WEIR_TRY(const auto pending, state.find<pending_entry>({owner, id}));
@@ -28,7 +29,7 @@ result<transaction_builder> link(const records::reader& state, const domain& d, 
   auto t = collections::put_entry(state, entry, {!pending->value.overwrite}, {d.clock->now(), entry.modified});
   if (!t && t.error().code != errc::not_found && t.error().code != errc::already_exists)
     return t;
-  if (!t)
+  if (!t || !accounts::charge(state, d.records(), *t))
     t = transaction_builder{};
   t->remove(*pending);
   return t;

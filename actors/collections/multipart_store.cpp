@@ -1,6 +1,9 @@
 #include "actors/collections/multipart_store.hpp"
 
+#include "actors/accounts/limits.hpp"
+#include "actors/collections/entries.hpp"
 #include "storage/records/codec.hpp"
+#include "storage/support/crash_point.hpp"
 
 namespace weir::collections {
 
@@ -65,9 +68,30 @@ result<std::vector<multipart_part>> parts_of(const records::record_store& local,
   return parts;
 }
 
+void multipart_store::reserve(const multipart_upload& upload, const owner_id& owner) {
+  reservations_.try_emplace(upload.id, records_, owner, content_id{}).first->second.restore_parts(upload.size);
+}
+
+status multipart_store::restore_reservations() {
+  const auto state = records_->snapshot();
+  const std::lock_guard guard{mutex_};
+  return each_row<multipart_upload>(*records_, multipart_uploads_table, {}, [&](const multipart_upload& upload) {
+    if (const auto parent = get_collection(*state, upload.collection))
+      reserve(upload, parent->value.owner);
+    return true;
+  });
+}
+
 status multipart_store::begin(const multipart_upload& upload) {
+  WEIR_TRY(const auto parent, get_collection(*records_->snapshot(), upload.collection));
+  const auto& owner = parent.value.owner;
+  WEIR_CHECK(accounts::check_count(owner, accounts::count_multipart_uploads(*records_, owner) + 1,
+                                   accounts::max_multipart_uploads, "unfinished multipart uploads"));
   const auto row = upload_row(upload, records::encode(upload));
-  return records_->local_write({&row, 1}, records::durability::synced);
+  WEIR_CHECK(records_->local_write({&row, 1}, records::durability::synced));
+  const std::lock_guard guard{mutex_};
+  reserve(upload, owner);
+  return {};
 }
 
 result<multipart_upload> multipart_store::get_unlocked(const multipart_upload& upload) const {
@@ -83,8 +107,10 @@ status multipart_store::release(const content_id& holder) {
 
 // A holder that the ledger lists as an unfinished upload is released at the next start. A part is on that list before
 // its row is written and again before its row is deleted, so that no crash leaves blocks without an owner.
-status multipart_store::add_part(const multipart_upload& upload, const multipart_part& part) {
+status multipart_store::add_part(const multipart_upload& upload, const multipart_part& part,
+                                 accounts::reservation& room) {
   content_id replaced;
+  WEIR_TRY(const auto overwritten, records_->snapshot()->find<collection_entry>({upload.collection, upload.path}));
   {
     const std::lock_guard guard{mutex_};
     WEIR_TRY(auto current, get_unlocked(upload));
@@ -92,9 +118,12 @@ status multipart_store::add_part(const multipart_upload& upload, const multipart
     if (!old.empty() && old[0].number == part.number) {
       replaced = old[0].holder;
       current.size -= old[0].size;
-      WEIR_CHECK(ledger_->start_upload(replaced));
     }
     current.size += part.size;
+    auto& reserved = reservations_.try_emplace(upload.id, records_, room.owner(), content_id{}).first->second;
+    WEIR_CHECK(reserved.resize_parts(current.size, overwritten ? overwritten->value.size : 0, room));
+    if (!replaced.value.empty())
+      WEIR_CHECK(ledger_->start_upload(replaced));
     current.touched = part.modified;
     const std::array rows{
         upload_row(current, records::encode(current)),
@@ -106,10 +135,12 @@ status multipart_store::add_part(const multipart_upload& upload, const multipart
   return replaced.value.empty() ? status{} : release(replaced);
 }
 
-status multipart_store::lock(const multipart_upload& upload) {
+status multipart_store::lock(const multipart_upload& upload, const content_id& becomes) {
   const std::lock_guard guard{mutex_};
   WEIR_CHECK(get_unlocked(upload));
   locked_.insert(upload.id);
+  if (const auto reserved = reservations_.find(upload.id); reserved != reservations_.end())
+    reserved->second.set_content(becomes);
   return {};
 }
 
@@ -134,9 +165,33 @@ status multipart_store::discard(const multipart_upload& upload) {
   unlock(upload);
   if (!deleted)
     return deleted.error();
+  {
+    const std::lock_guard guard{mutex_};
+    reservations_.erase(upload.id);
+  }
+  crash_point("multipart.rows_deleted");
   for (const auto& part : *parts)
     WEIR_CHECK(release(part.holder));
   return {};
+}
+
+bool multipart_store::is_orphaned(const multipart_upload& upload) const {
+  const auto parent = records_->snapshot()->find<collection>(upload.collection);
+  return parent && !*parent;
+}
+
+status multipart_store::discard_orphans(const collection_id& collection) {
+  status discarded;
+  auto visit = [&](const multipart_upload& upload) {
+    if (is_orphaned(upload) && lock(upload)) {
+      crash_point("multipart.orphaned");
+      discarded = discard(upload);
+    }
+    return discarded.ok();
+  };
+  const auto prefix = collection.value.empty() ? std::string{} : records::encode_prefix(collection);
+  WEIR_CHECK(each_row<multipart_upload>(*records_, multipart_uploads_table, {prefix, {}}, visit));
+  return discarded;
 }
 
 result<std::optional<unix_ms>> multipart_store::expire(unix_ms now) {

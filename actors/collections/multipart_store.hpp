@@ -1,9 +1,12 @@
 #pragma once
 // Unfinished multipart uploads and their parts, in two local tables. Each part holds its blocks in the ledger.
+// Each upload has a reservation for its parts in the quota of its collection's owner.
+#include "actors/accounts/reservation.hpp"
 #include "actors/content/ledger.hpp"
 #include "messages/actors/collections.hpp"
 
 #include <chrono>
+#include <map>
 #include <mutex>
 #include <set>
 
@@ -31,16 +34,26 @@ public:
   multipart_store(std::shared_ptr<records::record_store> records, std::shared_ptr<block_ledger> ledger)
       : records_{std::move(records)}, ledger_{std::move(ledger)} {}
 
+  /// Restores the reservations of the uploads that are on the disk. Call it once, before anything else.
+  status restore_reservations();
+
+  /// errc::not_found without the collection; errc::too_large beyond `accounts::max_multipart_uploads`.
   status begin(const multipart_upload& upload);
   /// Takes over the part's blocks, which are durable, and releases those of a part with the same number.
-  status add_part(const multipart_upload& upload, const multipart_part& part);
+  /// The upload also takes over `room`, the reservation of the part. errc::disk_full beyond the quota.
+  status add_part(const multipart_upload& upload, const multipart_part& part, accounts::reservation& room);
 
   /// Reserves the upload for the caller: its parts stay as they are until `unlock` or `discard`. errc::conflict when
-  /// it is reserved already.
-  status lock(const multipart_upload& upload);
+  /// it is reserved already. `becomes` is the content that the parts are joined into.
+  status lock(const multipart_upload& upload, const content_id& becomes = {});
   void unlock(const multipart_upload& upload);
   /// Removes a locked upload and releases its parts.
   status discard(const multipart_upload& upload);
+
+  /// Whether the upload's collection was removed.
+  bool is_orphaned(const multipart_upload& upload) const;
+  /// Discards the orphaned uploads of a collection, or of all if the id is empty. Skips locked ones.
+  status discard_orphans(const collection_id& collection);
 
   /// Discards the uploads that have been idle for too long. Returns when the next one expires; nothing without any.
   result<std::optional<unix_ms>> expire(unix_ms now);
@@ -48,11 +61,13 @@ public:
 private:
   result<multipart_upload> get_unlocked(const multipart_upload& upload) const;
   status release(const content_id& holder);
+  void reserve(const multipart_upload& upload, const owner_id& owner);
 
   std::shared_ptr<records::record_store> records_;
   std::shared_ptr<block_ledger> ledger_;
   std::mutex mutex_;
   std::set<std::string> locked_;
+  std::map<std::string, accounts::reservation> reservations_; ///< by the id of the upload
 };
 
 } // namespace weir::collections

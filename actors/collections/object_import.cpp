@@ -13,10 +13,13 @@ void object_import::count(const cid& id, std::uint64_t size) {
 
 status object_import::write(const cid& id, bytes_view block) {
   count(id, block.size());
+  if (!joins_parts_)
+    WEIR_CHECK(room_.resize(dag_size_));
   return sink_.put(id, block);
 }
 
 status object_import::append(const multipart_part& part) {
+  joins_parts_ = true;
   auto left = part.size;
   return append_node(part.cid, left);
 }
@@ -67,7 +70,7 @@ result<std::uint64_t> link_size(const content& c, block_source& blocks) {
 } // namespace
 
 result<cid> write_tree(const records::reader& state, const collection_id& id, block_ledger& ledger,
-                       const content_id& holder) {
+                       const content_id& holder, accounts::reservation& room) {
   held_sink sink{ledger, holder};
   unixfs::directory_builder tree{sink};
   std::string open_folder; // with its final "/"; the paths below a folder are adjacent, so it is closed when they end
@@ -94,6 +97,7 @@ result<cid> write_tree(const records::reader& state, const collection_id& id, bl
     return added.error();
   WEIR_TRY(const auto root, tree.finish());
   WEIR_CHECK(sink.commit());
+  room.set_tree(root.id, sink.size());
   return root.id;
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 // Turns bytes, or the parts of a multipart upload, into the DAG that `weir add` makes of the same bytes.
+#include "actors/accounts/reservation.hpp"
 #include "actors/content/chunk_queue.hpp"
 #include "actors/content/ledger.hpp"
 #include "actors/content/upload.hpp"
@@ -12,8 +13,8 @@ namespace weir::collections {
 /// Holds its blocks under `holder`. For one thread at a time; of no further use after an error.
 class object_import : private block_sink {
 public:
-  object_import(block_ledger& ledger, const content_id& holder)
-      : ledger_{ledger}, holder_{holder}, sink_{ledger, holder}, importer_{*this}, chunks_{importer_} {}
+  object_import(block_ledger& ledger, const content_id& holder, accounts::reservation& room)
+      : ledger_{ledger}, holder_{holder}, room_{room}, sink_{ledger, holder}, importer_{*this}, chunks_{importer_} {}
 
   status write(const chunk& data) { return chunks_.write(data); }
   /// Appends a part that is held elsewhere. Its leaves are reused without being read where they fall on the file's
@@ -29,6 +30,8 @@ private:
 
   block_ledger& ledger_;
   content_id holder_;
+  accounts::reservation& room_;
+  bool joins_parts_ = false; ///< which have their own reservation
   held_sink sink_;
   unixfs::file_importer importer_;
   chunk_queue chunks_;
@@ -38,8 +41,8 @@ private:
 
 /// Writes the folders of a collection and returns their root, which is what `weir add` makes of the same files.
 /// errc::invalid_path and errc::already_exists name a path that UnixFS cannot hold; errc::precondition an offloaded
-/// one.
+/// one. Declares the tree in `room`.
 result<cid> write_tree(const records::reader& state, const collection_id& id, block_ledger& ledger,
-                       const content_id& holder);
+                       const content_id& holder, accounts::reservation& room);
 
 } // namespace weir::collections

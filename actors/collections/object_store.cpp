@@ -1,8 +1,11 @@
 #include "actors/collections/object_store.hpp"
 
+#include "actors/accounts/limits.hpp"
+#include "actors/cluster/context.hpp"
 #include "actors/collections/object_writer.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
+#include "actors/support/subscription.hpp"
 #include "messages/support/log.hpp"
 #include "storage/hash/digest.hpp"
 
@@ -12,12 +15,14 @@ namespace weir::collections {
 
 namespace {
 
-constexpr std::size_t max_writers = 128;
-constexpr std::size_t max_writers_per_owner = 64;
-constexpr std::size_t max_small_objects = 4096; ///< that are not committed yet
+using object_store_impl = object_store_actor::extend<follows_log>;
+
+constexpr accounts::place_limits writer_places{.shared = 128, .per_owner = 64};
+/// For small objects that are not committed yet.
+constexpr accounts::place_limits small_object_places{.shared = 4096, .per_owner = 4096};
 
 struct object_store_state {
-  explicit object_store_state(object_store_actor::pointer self) : self{self} {}
+  explicit object_store_state(object_store_impl::pointer self) : self{self} {}
 
   struct small_object {
     put_small_object request;
@@ -29,14 +34,18 @@ struct object_store_state {
   caf::result<collection_entry> put(const put_small_object& request) {
     if (request.data->size() > max_chunk)
       return to_caf(fail(errc::too_large, "The object is too large for one message.", {}, std::to_string(max_chunk)));
-    if (waiting.size() + committing >= max_small_objects)
-      return to_caf(fail(errc::overloaded, "Too many objects are waiting to be written. Try again later.", {},
-                         std::to_string(max_small_objects)));
+    const auto& owner = request.object.owner;
+    if (const auto place =
+            accounts::check_place(owner, uncommitted.count(owner), uncommitted.size(), small_object_places,
+                                  "Too many objects are waiting to be written. Try again later.");
+        !place)
+      return to_caf(place.error());
+    uncommitted.insert(owner);
     auto answer = self->make_response_promise<collection_entry>();
     waiting.push_back({request, answer, content_id{services.d.world.uuid()},
                        cid::v1(codec::raw, hash_code::sha2_256, sha2_256(*request.data))});
     if (waiting.size() == 1)
-      self->send(object_store_actor{self}, atom::flush_v); // after the objects that are in the mailbox
+      self->send(object_store_impl{self}, atom::flush_v); // after the objects that are in the mailbox
     return answer;
   }
 
@@ -56,26 +65,25 @@ struct object_store_state {
     const auto objects = std::exchange(waiting, {});
     const auto written = write_blocks(objects);
     for (const auto& object : objects) {
+      auto finish = [this, answer = object.answer,
+                     owner = object.request.object.owner](const result<collection_entry>& outcome) {
+        uncommitted.erase(uncommitted.find(owner));
+        deliver(answer, outcome);
+      };
       if (!written) {
         services.release(object.id);
-        deliver<collection_entry>(object.answer, written.error());
+        finish(written.error());
         continue;
       }
       const auto size = object.request.data->size();
-      ++committing;
-      services.commit(self, object.id, {object.cid, size, size, 1, 1}, object.request.object,
-                      [this, answer = object.answer](const result<collection_entry>& outcome) {
-                        --committing;
-                        deliver(answer, outcome);
-                      });
+      services.commit(self, object.id, {object.cid, size, size, 1, 1}, object.request.object, finish);
     }
   }
 
   result<opened_object> open(const owner_id& owner) {
     const auto of_owner = std::ranges::count_if(writers, [&](const auto& writer) { return writer.second == owner; });
-    if (writers.size() >= max_writers || static_cast<std::size_t>(of_owner) >= max_writers_per_owner)
-      return fail(errc::overloaded, "Too many large objects are being written at once. Try again later.", {},
-                  std::to_string(writers.size() >= max_writers ? max_writers : max_writers_per_owner));
+    WEIR_CHECK(accounts::check_place(owner, static_cast<std::size_t>(of_owner), writers.size(), writer_places,
+                                     "Too many large objects are being written at once. Try again later."));
     auto writer = spawn_object_writer(self->system(), services, owner);
     self->monitor(writer);
     writers.emplace(writer, owner);
@@ -86,6 +94,17 @@ struct object_store_state {
     WEIR_CHECK(services.multiparts->begin(upload));
     expire_after(max_upload_idle);
     return {};
+  }
+
+  /// A member that has not caught up with its cluster may lack a collection that exists, so it waits.
+  void discard_orphans(const collection_id& collection) {
+    const bool can_tell = !collection.value.empty() || !services.d.cluster || services.d.cluster->caught_up;
+    const auto discarded = can_tell ? services.multiparts->discard_orphans(collection) : status{};
+    if (!discarded)
+      spdlog::warn("cannot discard the uploads of a removed collection, will retry: {}", to_string(discarded.error()));
+    if (!can_tell || !discarded)
+      run_after(self, services.d.commits.timer, orphan_retry.next(),
+                [this, collection] { discard_orphans(collection); });
   }
 
   void expire_after(std::chrono::milliseconds time) {
@@ -105,18 +124,22 @@ struct object_store_state {
   }
 
   static constexpr const char* name = "object_store";
-  object_store_actor::pointer self;
+  object_store_impl::pointer self;
   object_services services;
   std::vector<small_object> waiting;
-  std::size_t committing = 0;
+  std::multiset<owner_id> uncommitted; ///< the owner of each small object
   std::map<object_writer_actor, owner_id> writers;
   bool expiry_due = false;
+  backoff orphan_retry;
 };
 
-object_store_actor::behavior_type object_store(self_of<object_store_actor, object_store_state> self,
-                                               const object_services& services) {
+object_store_impl::behavior_type object_store(self_of<object_store_impl, object_store_state> self,
+                                              const object_services& services) {
   prepare(self);
   self->state.services = services;
+  const std::vector kinds{event_kind::collection_removed};
+  follow_log(self, services.d, services.d.look()->at(), kinds);
+  self->state.discard_orphans({});
   self->state.expire();
   self->set_down_handler([self](const caf::down_msg& down) {
     std::erase_if(self->state.writers, [&](const auto& writer) { return writer.first.address() == down.source; });
@@ -131,6 +154,8 @@ object_store_actor::behavior_type object_store(self_of<object_store_actor, objec
       [self](const open_object& request) { return reply(self->state.open(request.owner)); },
       [self](const begin_multipart& request) { return reply(self->state.begin(request.upload)); },
       [self](atom::flush) { self->state.flush(); },
+      log_handler(self, services.d, kinds,
+                  [self](const event& e) { self->state.discard_orphans(collection_id{e.subject}); }),
   };
 }
 
@@ -145,6 +170,8 @@ object_store_actor spawn_object_store(caf::actor_system& system, const domain& d
                                       const collection_editor_actor& editor) {
   const collections::object_services services{
       d, ledger, std::make_shared<collections::multipart_store>(d.commits.records, ledger), editor};
+  if (const auto restored = services.multiparts->restore_reservations(); !restored)
+    spdlog::error("cannot count the parts of multipart uploads: {}", to_string(restored.error()));
   if (d.detach)
     return system.spawn<caf::detached>(collections::object_store, services);
   return system.spawn(collections::object_store, services);

@@ -3,7 +3,7 @@
 // Small objects that arrive together share one sync of the block store. A larger one gets a writer with a thread of
 // its own (object_writer.hpp).
 //
-// in:  small objects, requests for a writer, new multipart uploads
+// in:  small objects, requests for a writer, new multipart uploads; collection.removed, which discards its uploads
 // out: content.stored and entry.stored, through the collection editor
 // Survives a restart: multipart uploads and their finished parts, until they expire. The content actor releases the
 // blocks of objects that were not committed.

@@ -7,7 +7,6 @@
 #include "actors/content/content.hpp"
 #include "actors/deals/rollup_rules.hpp"
 #include "actors/support/prepare.hpp"
-#include "actors/support/quota.hpp"
 #include "actors/support/request.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
@@ -45,6 +44,8 @@ struct object_writer_state {
   status write(const chunk& data) {
     if (usable)
       usable = file->write(data);
+    if (!usable && file)
+      release(); // before the sender is told, so that its next upload has the room
     return usable;
   }
 
@@ -59,9 +60,11 @@ struct object_writer_state {
                                                        const std::optional<multipart_upload>& completes) {
     auto answer = self->make_response_promise<collection_entry>();
     auto done = [this, answer, completes](const result<collection_entry>& outcome) {
-      if (completes && !outcome)
+      room->release();
+      const bool ends_upload = completes && (outcome || services.multiparts->is_orphaned(*completes));
+      if (completes && !ends_upload)
         services.multiparts->unlock(*completes);
-      if (const auto discarded = completes && outcome ? services.multiparts->discard(*completes) : status{}; !discarded)
+      if (const auto discarded = ends_upload ? services.multiparts->discard(*completes) : status{}; !discarded)
         spdlog::warn("cannot discard a completed multipart upload: {}", to_string(discarded.error()));
       deliver(answer, outcome);
       self->quit();
@@ -78,15 +81,12 @@ struct object_writer_state {
 
   result<multipart_part> store_part(const finish_part& request) {
     WEIR_TRY(const auto dag, finish_import());
-    transaction_builder unused; // parts count toward a quota only once they are a content
-    WEIR_CHECK(quotas::take_bytes(*services.d.look(), services.d.records(), owner, dag.cid,
-                                  request.upload.size + dag.size, unused));
     auto part = request.part;
     part.holder = id;
     part.cid = dag.cid;
     part.size = dag.size;
     part.modified = services.d.world.wall();
-    WEIR_CHECK(services.multiparts->add_part(request.upload, part));
+    WEIR_CHECK(services.multiparts->add_part(request.upload, part, *room));
     return part;
   }
 
@@ -104,7 +104,7 @@ struct object_writer_state {
   }
 
   caf::result<collection_entry> complete(const complete_multipart& request) {
-    if (const auto locked = services.multiparts->lock(request.upload); !locked) {
+    if (const auto locked = services.multiparts->lock(request.upload, id); !locked) {
       abort();
       return to_caf(locked.error());
     }
@@ -130,29 +130,34 @@ struct object_writer_state {
     return copied ? blocks.give_to(id) : copied;
   }
 
-  result<collection_tree> tree_of(const collection_id& collection) const {
+  result<collection_tree> tree_of(const collection_id& collection) {
     if (!usable)
       return usable.error();
     const auto state = services.d.look();
     if (services.d.cluster)
       WEIR_CHECK(copy_entries(*state, collection));
-    WEIR_TRY(auto root, write_tree(*state, collection, *services.ledger, id));
+    WEIR_TRY(auto root, write_tree(*state, collection, *services.ledger, id, *room));
     return collection_tree{std::move(root)};
   }
 
   void abort() {
     if (committing)
       return;
-    file.reset();
-    services.release(id);
+    release();
     self->quit();
+  }
+
+  void release() {
+    file.reset();
+    room->release();
+    services.release(id);
   }
 
   static constexpr const char* name = "object_writer";
   object_writer_actor::pointer self;
   object_services services;
-  owner_id owner;
   content_id id;
+  std::optional<accounts::reservation> room;
   std::unique_ptr<object_import> file;
   status usable; ///< the first error, which every later request gets
   bool committing = false;
@@ -163,10 +168,13 @@ object_writer_actor::behavior_type object_writer(self_of<object_writer_actor, ob
   prepare(self);
   auto& state = self->state;
   state.services = services;
-  state.owner = owner;
   state.id = content_id{services.d.world.uuid()};
   state.usable = services.ledger->start_upload(state.id);
-  state.file = std::make_unique<object_import>(*services.ledger, state.id);
+  state.room.emplace(services.d.commits.records, owner, state.id, [address = self->address()] {
+    if (const auto writer = caf::actor_cast<object_writer_actor>(address))
+      caf::anon_send(writer, atom::abort_v);
+  });
+  state.file = std::make_unique<object_import>(*services.ledger, state.id, *state.room);
   return {
       [self](const chunk& data) { return reply(self->state.write(data)); },
       [self](const finish_object& request) { return self->state.commit(request.object, std::nullopt); },
@@ -198,8 +206,8 @@ void object_services::commit(caf::scheduled_actor* self, const content_id& id, c
   auto build = [d = d, made = content_of_object(id, dag, object, when), entry, when,
                 condition = object.condition](const records::reader& newest) -> result<transaction_builder> {
     records::transaction_batch batch{newest};
-    WEIR_CHECK(batch.add(create(batch, d.records(), made)));
-    if (batch.mutations() == 0) // a try with an unknown outcome has committed it
+    WEIR_CHECK(batch.add(create_uncharged(batch, made))); // the editor charges the whole edit
+    if (batch.mutations() == 0)                           // a try with an unknown outcome has committed it
       return transaction_builder{};
     WEIR_CHECK(batch.add(put_entry(batch, *entry, condition, when)));
     transaction_builder replication;

@@ -4,6 +4,7 @@
 #include "actors/content/holdings.hpp"
 #include "actors/content/pin_holders.hpp"
 #include "actors/content/shared_pin_set.hpp"
+#include "actors/content/unpinned_usage.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/ffs.hpp"
 #include "messages/types/varint.hpp"
@@ -227,7 +228,8 @@ status restore_member_pins(records::record_store& records, block_ledger& ledger,
 status pin_set::put(const pin& p) {
   WEIR_CHECK(copy_.put(pin_key(p.owner, p.cid), encode_pin(p)));
   local_mutation m{pins_table, pin_key(p.owner, p.cid), encode_pin(p)};
-  return records_->local_write({&m, 1}, durability::synced);
+  WEIR_CHECK(records_->local_write({&m, 1}, durability::synced));
+  return uncount_pinned(*records_, p.owner, holder_of(p.owner, p.cid));
 }
 
 status pin_set::mark(const content_id& holder, bool changing) {
@@ -307,8 +309,10 @@ status pin_set::undo(const pin& made, const std::optional<pin>& before) {
   if (before->recursive)
     return {};
   auto alone = cid::v1(codec::raw, made.cid.multihash()); // without what is below it
-  WEIR_TRY([[maybe_unused]] auto kept, ledger_->keep_only(holder_of(made.owner, made.cid), alone));
-  return {};
+  const auto holder = holder_of(made.owner, made.cid);
+  WEIR_CHECK(count_unpinned_again(*records_, *ledger_, made.owner, holder));
+  WEIR_TRY([[maybe_unused]] auto kept, ledger_->keep_only(holder, alone));
+  return uncount_pinned(*records_, made.owner, holder);
 }
 
 status pin_set::remove(const remove_pin& wanted) {
@@ -326,6 +330,7 @@ status pin_set::take_away(const owner_id& owner, const cid& id) {
   WEIR_CHECK(copy_.remove(pin_key(owner, id)));
   local_mutation m{pins_table, pin_key(owner, id), std::nullopt};
   WEIR_CHECK(records_->local_write({&m, 1}, durability::synced));
+  WEIR_CHECK(count_unpinned_again(*records_, *ledger_, owner, holder));
   WEIR_TRY([[maybe_unused]] auto dropped, ledger_->release(holder));
   return mark(holder, false);
 }
@@ -339,6 +344,9 @@ status pin_set::settle() {
   for (auto& holder : changing) {
     auto key = holder.value.substr(std::string_view{pin_holder_prefix}.size());
     WEIR_TRY(auto stands, records_->local_find(pins_table, key));
+    if (const auto parts = records::decode_key<std::tuple<owner_id, cid>>(key))
+      WEIR_CHECK(stands ? uncount_pinned(*records_, std::get<0>(*parts), holder)
+                        : count_unpinned_again(*records_, *ledger_, std::get<0>(*parts), holder));
     if (!stands) {
       WEIR_TRY([[maybe_unused]] auto dropped, ledger_->release(holder));
     }

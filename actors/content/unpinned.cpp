@@ -1,17 +1,17 @@
 #include "actors/content/unpinned.hpp"
 
+#include "actors/accounts/limits.hpp"
 #include "actors/content/pin_holders.hpp"
+#include "actors/content/unpinned_usage.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <set>
 
 namespace weir {
 
 namespace {
 
-constexpr std::string_view unpinned_prefix = "unpinned:";      // then '+' if public or '-' if private, then the owner
-constexpr const char* unpinned_bytes_table = "unpinned-bytes"; // holder → bytes in decimal
+constexpr std::string_view unpinned_prefix = "unpinned:"; // then '+' if public or '-' if private, then the owner
 
 struct import_registry {
   std::mutex mutex;
@@ -68,15 +68,16 @@ bool import_in_progress(const content_id& holder) {
 result<std::unique_ptr<unpinned_sink>> unpinned_sink::open(const std::shared_ptr<block_ledger>& ledger,
                                                            const std::shared_ptr<records::record_store>& records,
                                                            const content_id& holder, std::uint64_t max_bytes) {
-  constexpr std::size_t max_imports = 128;
-  if (!ledger->holds_anything(holder)) {
-    const records::local_mutation reset{unpinned_bytes_table, holder.value, std::nullopt};
-    WEIR_CHECK(records->local_write({&reset, 1}, records::durability::lazy));
-  }
+  constexpr accounts::place_limits places{.shared = 128, .per_owner = 64};
+  const auto owner = owner_of_unpinned(holder);
+  if (!ledger->holds_anything(holder))
+    WEIR_CHECK(forget_released(*records, owner));
   auto& imports = open_imports();
   const std::lock_guard lock{imports.mutex};
-  if (imports.holders.count(holder) + imports.holders.size() >= max_imports)
-    return fail(errc::overloaded, "Too many imports are running. Retry later.");
+  const auto own =
+      imports.holders.count(unpinned_holder(owner, true)) + imports.holders.count(unpinned_holder(owner, false));
+  WEIR_CHECK(
+      accounts::check_place(owner, own, imports.holders.size(), places, "Too many imports are running. Retry later."));
   std::unique_ptr<unpinned_sink> sink{new unpinned_sink{ledger, holder}};
   imports.holders.insert(holder);
   sink->records_ = records;
@@ -90,20 +91,9 @@ unpinned_sink::~unpinned_sink() {
   imports.holders.erase(imports.holders.find(holder_));
 }
 
-status unpinned_sink::check_limit() {
-  WEIR_TRY(const auto saved, records_->local_find(unpinned_bytes_table, holder_.value));
-  const auto digits = saved.value_or("0");
-  std::uint64_t total = 0;
-  std::from_chars(digits.data(), digits.data() + digits.size(), total);
-  total += sink_.size() - std::exchange(counted_, sink_.size());
-  const records::local_mutation update{unpinned_bytes_table, holder_.value, std::to_string(total)};
-  WEIR_CHECK(records_->local_write({&update, 1}, records::durability::lazy));
-  if (total > max_bytes_)
-    return fail(errc::disk_full,
-                "Your imports exceed your free quota or the limit for unpinned blocks. Run `ipfs repo gc`, "
-                "or send DELETE /api/v1/blocks.",
-                std::to_string(total), std::to_string(max_bytes_) + " bytes");
-  return {};
+status unpinned_sink::write(const cid& id, bytes_view block) {
+  WEIR_CHECK(admit_unpinned(*records_, holder_, id, block.size(), max_bytes_));
+  return sink_.put(id, block);
 }
 
 } // namespace weir

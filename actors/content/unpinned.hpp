@@ -24,8 +24,8 @@ bool import_in_progress(const content_id& holder);
 /// Writes the blocks of one import. For one thread at a time.
 class unpinned_sink : public block_sink {
 public:
-  /// `max_bytes` limits all that the holder has received since it was last empty. errc::overloaded if too many imports
-  /// are open: of 128 places, a holder may take as many as are left for the others.
+  /// Each block is checked against the owner's quota and `max_bytes` before it is written (unpinned_usage.hpp).
+  /// errc::overloaded if too many imports are open.
   static result<std::unique_ptr<unpinned_sink>> open(const std::shared_ptr<block_ledger>& ledger,
                                                      const std::shared_ptr<records::record_store>& records,
                                                      const content_id& holder, std::uint64_t max_bytes);
@@ -33,21 +33,19 @@ public:
   unpinned_sink& operator=(const unpinned_sink&) = delete;
   ~unpinned_sink() override;
 
-  /// Counts what was written since the last call. errc::disk_full over the limit.
-  status check_limit();
   /// Makes the blocks durable and readable.
   status commit() { return sink_.commit(); }
 
 private:
   unpinned_sink(const std::shared_ptr<block_ledger>& ledger, const content_id& holder)
       : ledger_{ledger}, holder_{holder}, sink_{*ledger, holder} {}
-  status write(const cid& id, bytes_view block) override { return sink_.put(id, block); }
+  status write(const cid& id, bytes_view block) override;
 
   std::shared_ptr<block_ledger> ledger_;
   std::shared_ptr<records::record_store> records_;
   content_id holder_;
   held_sink sink_;
-  std::uint64_t max_bytes_ = 0, counted_ = 0;
+  std::uint64_t max_bytes_ = 0;
 };
 
 } // namespace weir

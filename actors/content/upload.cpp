@@ -70,8 +70,9 @@ status check_name(const std::string& name, std::size_t limit) {
   return {};
 }
 
-upload_session::upload_session(block_ledger& ledger, content_id id, upload_limits limits)
-    : ledger_{ledger}, id_{std::move(id)}, limits_{limits}, sink_{ledger, id_, limits.pack_after}, tree_{sink_} {}
+upload_session::upload_session(block_ledger& ledger, content_id id, accounts::reservation& room, upload_limits limits)
+    : ledger_{ledger}, id_{std::move(id)}, limits_{limits}, sink_{ledger, id_, limits.pack_after},
+      reserved_{sink_, room}, tree_{reserved_} {}
 
 /// A content is one file (the empty path) or a folder, never both. Whether a file that came is sent again, `close`
 /// says.
@@ -94,9 +95,9 @@ result<file_ticket> upload_session::open(const std::string& path, bool car, cons
   WEIR_CHECK(claim(path));
   open_file_entry entry{path, {}, {}, {}, 0, {}, {}};
   if (car) {
-    entry.car = std::make_unique<car_intake>(sink_, root);
+    entry.car = std::make_unique<car_intake>(reserved_, root);
   } else {
-    entry.importer = std::make_unique<unixfs::file_importer>(sink_);
+    entry.importer = std::make_unique<unixfs::file_importer>(reserved_);
     entry.chunks = std::make_unique<chunk_queue>(*entry.importer);
   }
   open_.emplace(++last_, std::move(entry));
@@ -231,7 +232,7 @@ status upload_session::add(const add_batch& batch) {
     return fail(errc::too_large, "The content is too large.", {}, std::to_string(limits_.size));
   const bool left_over_before = std::exchange(left_over_, true); // unless all find their place
   std::vector<unixfs::child> leaves;
-  WEIR_CHECK((unixfs::node_writer{sink_, unixfs::unixfs_v1_2025()}.put_leaves(parts, leaves)));
+  WEIR_CHECK((unixfs::node_writer{reserved_, unixfs::unixfs_v1_2025()}.put_leaves(parts, leaves)));
   for (std::size_t i = 0; i < leaves.size(); ++i)
     WEIR_CHECK(place(batch.files[i].path, leaves[i]));
   left_over_ = left_over_before;

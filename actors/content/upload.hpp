@@ -4,6 +4,7 @@
 // upload actor (upload_actor.hpp) gives it a thread. Memory: one chunk and the
 // open nodes for each open file, and what waits to be hashed (chunk_queue.hpp). Nothing survives a restart: the
 // ledger's list of unfinished uploads takes the blocks back.
+#include "actors/accounts/reserved_sink.hpp"
 #include "actors/content/chunk_queue.hpp"
 #include "actors/content/ledger.hpp"
 #include "messages/actors/content.hpp"
@@ -32,7 +33,7 @@ struct uploaded {
 
 class upload_session {
 public:
-  upload_session(block_ledger& ledger, content_id id, upload_limits limits = {});
+  upload_session(block_ledger& ledger, content_id id, accounts::reservation& room, upload_limits limits = {});
 
   status start() { return ledger_.start_upload(id_); }
   /// With `car` the bytes are a CAR, and its root, or `root`, is the content.
@@ -55,6 +56,8 @@ public:
   status drop();
 
   std::uint64_t size() const { return size_; }
+  /// The error of the owner's quota, once it has refused a block.
+  const status& admitted() const { return reserved_.admitted(); }
 
 private:
   struct open_file_entry {
@@ -80,6 +83,7 @@ private:
   content_id id_;
   upload_limits limits_;
   held_sink sink_;
+  accounts::reserved_sink reserved_; ///< in front of `sink_`
   unixfs::directory_builder tree_;
   std::map<std::uint32_t, open_file_entry> open_;
   std::optional<unixfs::imported> only_file_; ///< the content is one file

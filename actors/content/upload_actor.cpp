@@ -26,6 +26,28 @@ struct upload_state {
     return f.more == 0 ? session->refer(f.path, f.file) : session->refer_more(f.more);
   }
 
+  /// An upload that the quota has refused gives its blocks and its reservation back at once, and answers every later
+  /// request with that error.
+  template <class Step>
+  auto admitted(const Step& step) -> decltype(step()) {
+    if (!refusal)
+      return refusal.error();
+    auto outcome = step();
+    refusal = session->admitted();
+    if (refusal)
+      return outcome;
+    release_blocks();
+    session = std::make_unique<upload_session>(*ledger, order.id, *room); // discards uncommitted blocks
+    return refusal.error();
+  }
+
+  void release_blocks() {
+    room->release();
+    if (auto dropped = session->drop(); !dropped)
+      spdlog::warn("upload {}: cannot release its blocks; they are kept until the next start: {}", order.id.value,
+                   to_string(dropped.error()));
+  }
+
   content make_record(const uploaded& dag) const {
     content c;
     c.id = order.id;
@@ -54,7 +76,7 @@ struct upload_state {
     asking.push_back(promise);
     if (committing)
       return promise;
-    auto dag = session->finish();
+    auto dag = admitted([this] { return session->finish(); });
     if (!dag) {
       fail_commit(dag.error());
       return promise;
@@ -96,25 +118,23 @@ struct upload_state {
 
   void fail_commit(const error& e) {
     committing = false;
+    if (e.code != errc::precondition)
+      room->release();
     for (auto& promise : std::exchange(asking, {}))
       promise.deliver(to_caf(e));
     if (e.code == errc::precondition)
       return; // a file is still open: the sender can close it
     if (cluster::may_commit_later(d, e))
       return self->quit(); // the next start releases the blocks if there is no record
-    if (auto dropped = drop(); !dropped)
-      spdlog::warn("upload {}: cannot release its blocks; they are kept until the next start: {}", order.id.value,
-                   to_string(dropped.error()));
+    release_blocks();
+    self->quit();
   }
 
   /// Once its record is on the way nobody else may drop it.
   status abort() {
     if (committing)
       return fail(errc::precondition, "The upload is being committed and cannot be aborted.", order.id.value);
-    return drop();
-  }
-
-  status drop() {
+    room->release();
     auto s = session->drop();
     self->quit();
     return s;
@@ -125,7 +145,9 @@ struct upload_state {
   domain d;
   std::shared_ptr<block_ledger> ledger;
   upload_order order;
+  std::optional<accounts::reservation> room;
   std::unique_ptr<upload_session> session;
+  status refusal;
   std::vector<caf::typed_response_promise<content>> asking; ///< for the content
   bool committing = false;
 };
@@ -139,15 +161,23 @@ upload_actor::behavior_type upload(self_of<upload_actor, upload_state> self, dom
   state.order = std::move(order);
   upload_limits limits{state.order.limits.open_files, state.order.limits.max_size, state.order.limits.max_name,
                        state.order.limits.pack_after, state.order.limits.referred_at_once};
-  state.session = std::make_unique<upload_session>(*state.ledger, state.order.id, limits);
+  auto cancel = [address = self->address(), id = upload_id{state.order.id.value}] {
+    if (const auto worker = caf::actor_cast<upload_actor>(address))
+      caf::anon_send(worker, atom::abort_v, id);
+  };
+  state.room.emplace(state.d.commits.records, state.order.what.owner, state.order.id, cancel);
+  state.session = std::make_unique<upload_session>(*state.ledger, state.order.id, *state.room, limits);
+  auto run = [self](const auto& step) { return reply(self->state.admitted(step)); };
   return {
-      [self](const open_file& f) { return reply(self->state.session->open(f.path, f.car, f.root)); },
-      [self](const write_file& w) { return reply(self->state.session->write(w.file, w.data)); },
-      [self](const close_file& f) { return reply(self->state.close(f)); },
-      [self](const refer_file& f) { return reply(self->state.refer(f)); },
-      [self](const add_symlink& s) { return reply(self->state.session->add_symlink(s.path, s.target)); },
+      [run, self](const open_file& f) { return run([&] { return self->state.session->open(f.path, f.car, f.root); }); },
+      [run, self](const write_file& w) { return run([&] { return self->state.session->write(w.file, w.data); }); },
+      [run, self](const close_file& f) { return run([&] { return self->state.close(f); }); },
+      [run, self](const refer_file& f) { return run([&] { return self->state.refer(f); }); },
+      [run, self](const add_symlink& s) {
+        return run([&] { return self->state.session->add_symlink(s.path, s.target); });
+      },
       [self](const add_folder& f) { return reply(self->state.session->add_folder(f.path)); },
-      [self](const add_batch& b) { return reply(self->state.session->add(b)); },
+      [run, self](const add_batch& b) { return run([&] { return self->state.session->add(b); }); },
       [self](atom::commit, const upload_id&) { return self->state.commit(); },
       [self](atom::abort, const upload_id&) { return reply(self->state.abort()); },
   };

@@ -3,7 +3,7 @@
 #include "actors/accounts/usage.hpp"
 #include "actors/content/holdings.hpp"
 #include "actors/ipfs/readable_blocks.hpp"
-#include "actors/support/quota.hpp"
+#include "actors/ipfs/service_pins.hpp"
 #include "storage/blocks/memory_blocks.hpp"
 #include "storage/support/crash_point.hpp"
 #include "storage/unixfs/tree_reader.hpp"
@@ -22,10 +22,11 @@ constexpr std::uint64_t first_checkpoint_bytes = 16 << 20, checkpoint_bytes = 25
 /// concurrent removal from taking it.
 class fetch_blocks : public block_source, public block_sink {
 public:
-  fetch_blocks(const fetch_worker& worker, const dag_fetch& request)
-      : store_{*worker.store}, ledger_{*worker.ledger}, holder_{request.id}, readable_{
-                                                                                 worker.store, worker.ledger->blocks(),
-                                                                                 request.owner, request.by_operator} {}
+  /// The first `credit` bytes are not reserved.
+  fetch_blocks(const fetch_worker& worker, const dag_fetch& request, std::shared_ptr<accounts::reservation> room,
+               std::uint64_t credit)
+      : store_{*worker.store}, ledger_{*worker.ledger}, holder_{request.id}, room_{std::move(room)}, credit_{credit},
+        readable_{worker.store, worker.ledger->blocks(), request.owner, request.by_operator} {}
 
   status flush() {
     const std::lock_guard lock{mutex_};
@@ -41,6 +42,10 @@ private:
   }
 
   status append(const cid& id, bytes_view block) {
+    const auto credited = std::min<std::uint64_t>(credit_, block.size());
+    credit_ -= credited;
+    if (failure_ && credited < block.size())
+      failure_ = room_->resize(room_->bytes() + block.size() - credited);
     WEIR_CHECK(failure_);
     if (!sink_)
       sink_ = std::make_unique<held_sink>(ledger_, holder_, is_large_ ? 0 : UINT64_MAX);
@@ -81,38 +86,41 @@ private:
   block_ledger& ledger_;
   const content_id holder_;
   std::mutex mutex_; ///< of what follows
+  std::shared_ptr<accounts::reservation> room_;
+  std::uint64_t credit_;
   readable_blocks readable_;
   std::unique_ptr<held_sink> sink_;
   status failure_; ///< the first of a write
   bool is_large_ = false;
 };
 
-/// The size that a DAG of this owner may have. The quota is checked again when the pin or content is made.
-result<std::uint64_t> bytes_left(const records::record_store& store, const owner_id& owner) {
-  const auto state = store.snapshot();
-  const auto id = ffs::instance_of(owner);
-  if (id.value.empty()) {
-    WEIR_TRY(const auto left, accounts::bytes_left(*state, store, owner));
-    return left.value_or(UINT64_MAX);
+/// The bytes of the fetch that its owner's account already has: the same CID, or the contents that it replaces.
+result<std::uint64_t> credit_of(const records::reader& state, const owner_id& account, const dag_fetch& request) {
+  WEIR_TRY(auto credit, records::stored_size(state, account, request.cid));
+  WEIR_TRY(const auto replaced, replaced_by(state, request.owner, content_id{request.id}));
+  for (const auto& each : replaced) {
+    WEIR_TRY(const auto old, state.find<content>(each.value.content));
+    credit += old && old->value.state != content_state::removed ? old->value.dag_size : 0;
   }
-  WEIR_TRY(const auto instance, state->find<ffs::instance>(id));
-  if (!instance || instance->value.limits.bytes == 0)
-    return UINT64_MAX;
-  WEIR_TRY(const auto used, quotas::bytes_used(*state, store, id));
-  return instance->value.limits.bytes - std::min(used, instance->value.limits.bytes);
+  return credit;
 }
 
 } // namespace fetch_work
 
 result<content> fetch_worker::fetch(const dag_fetch& request, const std::function<void(const dag_totals&)>& on_progress,
-                                    const std::stop_token& stop) const {
+                                    const std::stop_token& stop, std::shared_ptr<accounts::reservation> room) const {
   WEIR_TRY(const auto made_before, store->snapshot()->find<content>(content_id{request.id}));
   if (made_before)
     return made_before->value;
   const records::local_mutation mark{fetch_work::unreleased_table, request.id, request.owner.value};
   WEIR_CHECK(store->local_write({&mark, 1}, records::durability::lazy));
 
-  const auto blocks = std::make_shared<fetch_work::fetch_blocks>(*this, request);
+  const auto pin_account = records::account_of_pin(request.owner);
+  const auto& account = pin_account.value.empty() ? request.owner : pin_account;
+  if (!room)
+    room = std::make_shared<accounts::reservation>(store, account, content_id{});
+  WEIR_TRY(const auto credit, fetch_work::credit_of(*store->snapshot(), account, request));
+  const auto blocks = std::make_shared<fetch_work::fetch_blocks>(*this, request, room, credit);
   dag_request wanted{.root = request.cid,
                      .recursive = request.recursive,
                      .origins = request.origins,
@@ -123,10 +131,12 @@ result<content> fetch_worker::fetch(const dag_fetch& request, const std::functio
                      .on_progress = on_progress};
   WEIR_TRY(const bool is_private, is_private_content(store, request.owner, request.by_operator, request.cid));
   wanted.local_only = is_private && !request.is_public;
-  WEIR_TRY(wanted.max_bytes, fetch_work::bytes_left(*store, request.owner));
+  WEIR_TRY(const auto left, accounts::bytes_left(*store->snapshot(), *store, account));
+  wanted.max_bytes = left ? *left + std::min(credit + room->bytes(), UINT64_MAX - *left) : UINT64_MAX;
   const auto fetched = network->fetch(wanted, stop);
   WEIR_CHECK(blocks->flush());
   WEIR_TRY(const auto totals, fetched);
+  room->release(); // the pin or content is charged next
   crash_point("fetch.stored");
 
   content made;

@@ -3,6 +3,7 @@
 //
 // A fetch holds its blocks in the ledger under its own id, which a content inherits and a pin takes over. A local table
 // lists the fetches that may hold blocks, so that none are left behind by a crash.
+#include "actors/accounts/reservation.hpp"
 #include "actors/content/ledger.hpp"
 #include "messages/actors/dag_fetcher.hpp"
 #include "messages/actors/ipfs.hpp"
@@ -16,9 +17,10 @@ struct fetch_worker {
   std::shared_ptr<dag_fetcher> network;
 
   /// Makes the whole DAG durable, and returns a content with its CID and sizes. Blocks of an earlier run are not
-  /// fetched again. After an error the blocks stay until `release`.
+  /// fetched again. After an error the blocks stay until `release`, and `room` keeps their bytes reserved.
+  /// Without `room` they are reserved during this call.
   result<content> fetch(const dag_fetch& request, const std::function<void(const dag_totals&)>& on_progress,
-                        const std::stop_token& stop) const;
+                        const std::stop_token& stop, std::shared_ptr<accounts::reservation> room = {}) const;
   /// Drops the blocks of a fetch, unless it has become a content.
   status release(const std::string& id) const;
   /// The owners and ids of the fetches that have not been released.

@@ -1,6 +1,7 @@
 #include "actors/ipfs/fetches.hpp"
 
 #include "actors/ffs/instances/instances.hpp"
+#include "storage/records/usage.hpp"
 
 namespace weir {
 
@@ -28,10 +29,8 @@ status add_fetch(const records::reader& state, const dag_fetch& fetch, transacti
   // A pin lets its owner read below its root, and a single fetched block may link to another owner's data.
   if (!fetch.recursive && (!fetch.by_operator || fetch.as_content))
     return fail(errc::forbidden, "Only the operator can fetch a direct pin, and a content is always a whole DAG.");
-  std::size_t count = 0;
-  WEIR_CHECK(state.scan_raw(table_id::fetches, {records::encode_prefix(fetch.owner), {}},
-                            [&](std::string_view, std::string_view, revision) { return ++count > 0; }));
-  if (count >= max_fetches_per_owner)
+  WEIR_TRY(const auto used, records::read_usage(state, fetch.owner));
+  if (used.fetches >= max_fetches_per_owner)
     return fail(errc::overloaded, "You have too many fetches in the pin queue. Wait until some have finished.", {},
                 std::to_string(max_fetches_per_owner));
   WEIR_CHECK(check_fetch_bucket(state, fetch));

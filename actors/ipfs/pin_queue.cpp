@@ -1,11 +1,12 @@
 #include "actors/ipfs/pin_queue.hpp"
 
-#include "actors/content/content.hpp"
+#include "actors/accounts/usage.hpp"
 #include "actors/content/pins.hpp"
 #include "actors/deals/rollup_rules.hpp"
 #include "actors/ipfs/fetch_scheduler.hpp"
 #include "actors/ipfs/fetch_worker.hpp"
 #include "actors/ipfs/fetches.hpp"
+#include "actors/ipfs/service_pins.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/request.hpp"
 #include "actors/support/self.hpp"
@@ -177,13 +178,16 @@ struct queue_state {
         f.state = fetch_state::fetching;
         t.say(event_kind::fetch_started, f.id, f.owner, {fact("cid", f.cid)});
       });
-    auto work = [worker = worker, request = fetch.request, meter = fetch.meter,
+    auto& room = reservations[key.id];
+    if (!room)
+      room = std::make_shared<accounts::reservation>(d.commits.records, key.owner, content_id{});
+    auto work = [worker = worker, request = fetch.request, meter = fetch.meter, room,
                  stop = fetch.stop.get_token()]() -> status {
       auto on_progress = [meter](const dag_totals& totals) {
         meter->blocks = std::max(meter->blocks.load(), totals.blocks);
         meter->bytes = std::max(meter->bytes.load(), totals.bytes);
       };
-      WEIR_TRY(meter->fetched, worker.fetch(request, on_progress, stop));
+      WEIR_TRY(meter->fetched, worker.fetch(request, on_progress, stop, room));
       return {};
     };
     run_task(work, [this, key](const status& s) { keep(key, s); });
@@ -210,7 +214,7 @@ struct queue_state {
     auto build = [this, key, made = content_of(request, sizes, d.clock->now(), d.world.wall())](
                      const records::reader& newest) -> result<transaction_builder> {
       WEIR_TRY([[maybe_unused]] const auto still_wanted, newest.get<dag_fetch>({key.owner, key.id}));
-      WEIR_TRY(auto t, create(newest, d.records(), made));
+      WEIR_TRY(auto t, create_fetched(newest, d.records(), made));
       t.must_be_present<dag_fetch>({key.owner, key.id});
       return t;
     };
@@ -228,7 +232,22 @@ struct queue_state {
                            : publish_root{request.cid, pins_as(request.owner), {}});
   }
 
+  /// An accepted fetch waits for room on the disk instead of failing.
+  void retry_later(const fetch_key& key, const error& why) {
+    spdlog::warn("fetch {}: will retry: {}", key.id, to_string(why));
+    reservations.erase(key.id);
+    leave(key, false);
+    run_after(self, d.commits.timer, disk_retry.next(), [this, key] {
+      scheduler.add(key);
+      schedule();
+    });
+  }
+
   void finish(const fetch_key& key, const status& outcome) {
+    if (!outcome && accounts::is_disk_full(outcome.error()))
+      return retry_later(key, outcome.error());
+    if (outcome)
+      disk_retry.reset();
     auto change = [outcome, meter = running.at(key).meter, now = d.world.wall()](dag_fetch& f, transaction_builder& t) {
       f.finished = now;
       f.state = outcome ? fetch_state::done : fetch_state::failed;
@@ -240,7 +259,8 @@ struct queue_state {
         return;
       }
       const auto& e = outcome.error();
-      f.problem = {e.code, e.message + (e.value.empty() ? "" : " (" + e.value + ")")};
+      const bool has_value = !e.value.empty() && e.code != errc::io; // that of errc::io is a path on the server
+      f.problem = {e.code, e.message + (!has_value ? "" : " (" + e.value + ")")};
       t.say(event_kind::fetch_failed, f.id, f.owner,
             {fact("cid", f.cid), fact("code", std::string{to_string(e.code)}), fact("message", f.problem.message)});
     };
@@ -259,6 +279,7 @@ struct queue_state {
   }
 
   void release(const std::string& id, const std::function<void()>& then = {}) {
+    reservations.erase(id);
     run_task([worker = worker, id] { return worker.release(id); },
              [id, then](const status& s) {
                if (!s)
@@ -334,7 +355,9 @@ struct queue_state {
   public_indexer_actor indexer;
   fetch_scheduler scheduler;
   std::map<fetch_key, running_fetch> running;
-  std::map<owner_id, std::deque<std::string>> finished; ///< oldest first
+  std::map<owner_id, std::deque<std::string>> finished;                       ///< oldest first
+  std::map<std::string, std::shared_ptr<accounts::reservation>> reservations; ///< of running and deferred fetches
+  backoff disk_retry{.first = std::chrono::seconds{1}};
   bool report_due = false;
   std::size_t single_blocks = 0;
   std::stop_source stop_single_blocks;

@@ -1,6 +1,5 @@
 #include "actors/ipfs/pin_replacer.hpp"
 
-#include "actors/content/content.hpp"
 #include "actors/ipfs/service_pins.hpp"
 #include "actors/support/prepare.hpp"
 #include "messages/support/log.hpp"
@@ -24,14 +23,7 @@ result<transaction_builder> remove_replaced(const records::reader& state, const 
   WEIR_TRY(const auto replaced, state.find<replaced_content>({key.owner, key.content}));
   if (!replaced || !is_due(state, replaced->value).value_or(false))
     return transaction_builder{};
-  content removed;
-  auto t = remove(state, remove_content{key.owner, key.content}, d.clock->now(), d.world.wall(), removed);
-  if (!t && t.error().code != errc::not_found && t.error().code != errc::precondition) // gone, or FFS keeps it
-    return t;
-  if (!t)
-    t = transaction_builder{};
-  t->remove(*replaced);
-  return t;
+  return weir::remove_replaced(state, *replaced, d.clock->now(), d.world.wall());
 }
 
 void remove_due(caf::scheduled_actor* self, const domain& d, const std::string& key_prefix) {

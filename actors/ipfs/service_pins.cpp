@@ -1,7 +1,9 @@
 #include "actors/ipfs/service_pins.hpp"
 
+#include "actors/accounts/usage.hpp"
 #include "actors/content/content.hpp"
 #include "actors/ipfs/fetches.hpp"
+#include "storage/records/transaction_batch.hpp"
 
 namespace weir {
 
@@ -48,6 +50,41 @@ result<transaction_builder> remove_service_pin(const records::reader& state, con
   if (fetch)
     remove_fetch(*fetch, t);
   t.remove(pin).say(event_kind::service_pin_removed, id.value, owner, {records::fact("cid", pin.value.cid)});
+  return t;
+}
+
+result<std::vector<stored<replaced_content>>> replaced_by(const records::reader& state, const owner_id& owner,
+                                                          const content_id& successor) {
+  std::vector<stored<replaced_content>> found;
+  auto visit = [&](stored<replaced_content> replaced) {
+    if (replaced.value.successor == successor)
+      found.push_back(std::move(replaced));
+  };
+  WEIR_CHECK(state.each<replaced_content>(visit, {records::encode_prefix(owner), {}}));
+  return found;
+}
+
+result<transaction_builder> remove_replaced(const records::reader& state, const stored<replaced_content>& replaced,
+                                            epoch now, unix_ms time) {
+  content removed;
+  auto t = remove(state, remove_content{replaced.value.owner, replaced.value.content}, now, time, removed);
+  if (!t && t.error().code != errc::not_found && t.error().code != errc::precondition)
+    return t;
+  if (!t)
+    t = transaction_builder{};
+  t->remove(replaced);
+  return t;
+}
+
+result<transaction_builder> create_fetched(const records::reader& state, const records::record_store& local,
+                                           const content& made) {
+  records::transaction_batch batch{state};
+  WEIR_CHECK(batch.add(create_uncharged(batch, made)));
+  WEIR_TRY(const auto replaced, replaced_by(state, made.owner, made.id));
+  for (const auto& each : replaced)
+    WEIR_CHECK(batch.add(remove_replaced(batch, each, made.created_at, made.created)));
+  auto t = std::move(batch).take();
+  WEIR_CHECK(accounts::charge(state, local, t));
   return t;
 }
 

@@ -93,6 +93,15 @@ status add_service_pin(const records::reader& state, service_pin& pin, const dag
 result<transaction_builder> remove_service_pin(const records::reader& state, const stored<service_pin>& pin,
                                                const content_id& successor, epoch now, unix_ms time);
 
+result<std::vector<stored<replaced_content>>> replaced_by(const records::reader& state, const owner_id& owner,
+                                                          const content_id& successor);
+/// Removes the content and the record. A content that is gone, or that FFS keeps, is left alone.
+result<transaction_builder> remove_replaced(const records::reader& state, const stored<replaced_content>& replaced,
+                                            epoch now, unix_ms time);
+/// Creates a fetched content and removes those that it replaces, so that its owner is charged the difference.
+result<transaction_builder> create_fetched(const records::reader& state, const records::record_store& local,
+                                           const content& made);
+
 /// Deletes up to 1,000 records of an owner who is being deleted. The transaction is empty when none are left.
 result<transaction_builder> remove_service_pins_of(const records::reader& state, const owner_id& owner);
 

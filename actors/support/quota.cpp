@@ -1,7 +1,6 @@
 #include "actors/support/quota.hpp"
 
 #include "actors/accounts/usage.hpp"
-#include "actors/content/pins.hpp"
 
 #include <map>
 #include <set>
@@ -11,76 +10,6 @@ namespace weir::quotas {
 namespace {
 
 using instance_record = std::optional<stored<ffs::instance>>;
-
-/// Of contents of the owner with this CID that are not removed.
-result<std::uint64_t> bytes_of(const records::reader& state, const owner_id& owner, const cid& id) {
-  std::uint64_t most = 0;
-  WEIR_TRY(auto keys, state.keys<records::cid_contents>(id));
-  for (auto& key : keys) {
-    WEIR_TRY(auto c, state.find<content>(std::get<1>(key)));
-    if (c && c->value.owner == owner && c->value.state != content_state::removed)
-      most = std::max(most, c->value.dag_size);
-  }
-  return most;
-}
-
-using sizes = std::map<cid, std::uint64_t>;
-
-/// What is staged is in no bucket. Of these owners.
-result<std::map<owner_id, sizes>> staged(const records::reader& state, const std::set<owner_id>& of) {
-  std::map<owner_id, sizes> out;
-  WEIR_TRY(auto keys, state.keys<records::bucket_contents>(bucket_id{}));
-  for (auto& key : keys) {
-    WEIR_TRY(auto c, state.find<content>(std::get<1>(key)));
-    if (!c || c->value.state == content_state::removed || !of.contains(c->value.owner))
-      continue;
-    auto& size = out[c->value.owner][c->value.cid];
-    size = std::max(size, c->value.dag_size);
-  }
-  return out;
-}
-
-/// What is kept, beside what is staged, and how many jobs wait.
-status add_kept(const records::reader& state, const instance_id& of, sizes& held, std::uint64_t& jobs) {
-  auto owner = ffs::owner_of(of);
-  status failed;
-  WEIR_CHECK(state.each<ffs::cid_entry>(
-      [&](const stored<ffs::cid_entry>& e) {
-        jobs += e.value.queued.value.empty() ? 0 : 1;
-        auto kept = bytes_of(state, owner, e.value.cid);
-        if (!kept)
-          failed = kept.error();
-        else
-          held[e.value.cid] = std::max({held[e.value.cid], *kept, e.value.hot.size});
-        return failed.ok();
-      },
-      {records::encode_prefix(of), {}}));
-  return failed;
-}
-
-status add_pinned(const records::record_store& local, const instance_id& of, sizes& held) {
-  list_pins own{pins_as(ffs::owner_of(of)), {}, {}, std::numeric_limits<std::uint32_t>::max()};
-  WEIR_TRY(auto pins, pins_in(local, own));
-  for (auto& p : pins)
-    held[p.cid] = std::max(held[p.cid], p.bytes);
-  return {};
-}
-
-result<sizes> sizes_of(const records::reader& state, const records::record_store& local, const instance_id& of) {
-  auto owner = ffs::owner_of(of);
-  WEIR_TRY(auto all, staged(state, {owner}));
-  std::uint64_t jobs = 0;
-  WEIR_CHECK(add_kept(state, of, all[owner], jobs));
-  WEIR_CHECK(add_pinned(local, of, all[owner]));
-  return all[owner];
-}
-
-std::uint64_t sum_of(const sizes& held) {
-  std::uint64_t sum = 0;
-  for (auto& [id, size] : held)
-    sum += size;
-  return sum;
-}
 
 /// Nothing was bought: no provider has it, or it never came to the chain.
 bool lapsed(const deal& d) {
@@ -160,20 +89,12 @@ void take_turn(const stored<ffs::instance>& i, transaction_builder& t) {
   t.update(i, i.value);
 }
 
-status take_sum(const stored<ffs::instance>& i, const sizes& held, transaction_builder& t) {
-  if (auto sum = sum_of(held); sum > i.value.limits.bytes)
-    return fail(errc::disk_full, "The instance would exceed its storage quota. Remove some data first.",
-                std::to_string(sum), std::to_string(i.value.limits.bytes));
-  take_turn(i, t);
-  return {};
-}
-
 } // namespace
 
 result<std::uint64_t> bytes_used(const records::reader& state, const records::record_store& local,
                                  const instance_id& of) {
-  WEIR_TRY(auto sizes, sizes_of(state, local, of));
-  return sum_of(sizes);
+  WEIR_TRY(const auto used, accounts::usage_of(state, local, ffs::owner_of(of)));
+  return used.bytes;
 }
 
 result<token_amount> spent(const records::reader& state, const instance_id& of) {
@@ -186,17 +107,12 @@ result<std::map<instance_id, use>> used(const records::reader& state, const reco
   std::map<instance_id, use> out;
   if (of.empty())
     return out;
-  std::set<owner_id> owners;
-  for (auto& id : of)
-    owners.insert(ffs::owner_of(id));
-  WEIR_TRY(auto held, staged(state, owners));
   WEIR_TRY(auto spend, spend_of(state, of));
   for (auto& id : of) {
     auto& u = out[id];
-    auto& sizes = held[ffs::owner_of(id)];
-    WEIR_CHECK(add_kept(state, id, sizes, u.jobs));
-    WEIR_CHECK(add_pinned(local, id, sizes));
-    u.bytes = sum_of(sizes);
+    WEIR_TRY(u.bytes, bytes_used(state, local, id));
+    auto count_job = [&u](const stored<ffs::cid_entry>& e) { u.jobs += e.value.queued.value.empty() ? 0 : 1; };
+    WEIR_CHECK(state.each<ffs::cid_entry>(count_job, {records::encode_prefix(id), {}}));
     u.spend = spend[id];
   }
   return out;
@@ -204,31 +120,13 @@ result<std::map<instance_id, use>> used(const records::reader& state, const reco
 
 status take_bytes(const records::reader& state, const records::record_store& local, const instance_id& of,
                   const cid& id, std::uint64_t size, transaction_builder& t) {
-  WEIR_TRY(instance_record i, state.find<ffs::instance>(of));
-  if (!i || i->value.limits.bytes == 0)
-    return {};
-  WEIR_TRY(auto sizes, sizes_of(state, local, of));
-  auto& held = sizes[id];
-  if (size <= held)
-    return {}; // it takes no more than it did
-  held = size;
-  return take_sum(*i, sizes, t);
+  return accounts::charge(state, local, ffs::owner_of(of), id, size, t);
 }
 
 status take_bytes(const records::reader& state, const records::record_store& local, const owner_id& of, const cid& id,
                   std::uint64_t size, transaction_builder& t) {
-  auto instance = ffs::instance_of(of);
-  return instance.value.empty() ? accounts::charge(state, local, of, id, size, t)
-                                : take_bytes(state, local, instance, id, size, t);
-}
-
-status take_pinned(const records::reader& state, const records::record_store& local, const instance_id& of,
-                   transaction_builder& t) {
-  WEIR_TRY(instance_record i, state.find<ffs::instance>(of));
-  if (!i || i->value.limits.bytes == 0)
-    return {};
-  WEIR_TRY(auto sizes, sizes_of(state, local, of));
-  return take_sum(*i, sizes, t);
+  const auto owner = records::account_of_pin(of);
+  return accounts::charge(state, local, owner.value.empty() ? of : owner, id, size, t);
 }
 
 status take_spend(const records::reader& state, const instance_id& of, const token_amount& more,

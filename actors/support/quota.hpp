@@ -1,9 +1,8 @@
 #pragma once
-// What an FFS instance uses of its quota, and whether it may use more. Plain
-// logic of records and of its own pins (which are in local tables: `local`), no counter: the sum is made of what the
-// records say at the moment of the commit, so a crash, a removal or an import cannot leave it wrong. It is made only
-// for an instance that has the limit. Whoever takes more writes the instance's record anew in the same transaction: of
-// two at once the second is tried again, and sees the first.
+// What an FFS instance uses of its quota, and whether it may use more. Bytes are in the owner's account
+// (actors/accounts/usage.hpp). Spending is a sum over the records at the moment of the commit, made only for an
+// instance that has the limit. Taking more rewrites the instance's record in the same transaction, so that the second
+// of two concurrent requests is built again and sees the first.
 #include "actors/support/committer.hpp"
 #include "messages/types/ffs.hpp"
 
@@ -39,9 +38,6 @@ status take_bytes(const records::reader& state, const records::record_store& loc
 /// The same for any owner: an instance, or a user (actors/accounts/usage.hpp).
 status take_bytes(const records::reader& state, const records::record_store& local, const owner_id& of, const cid& id,
                   std::uint64_t size, transaction_builder& t);
-/// The same for a pin that was made: it counts already, so that nobody can take the bytes in between.
-status take_pinned(const records::reader& state, const records::record_store& local, const instance_id& of,
-                   transaction_builder& t);
 
 /// It is going to pay so much more. errc::insufficient_funds says by how much it is too much.
 status take_spend(const records::reader& state, const instance_id& of, const token_amount& more,

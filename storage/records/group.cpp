@@ -1,5 +1,7 @@
 // Preconditions and before-images, one transaction after the other.
 #include "storage/records/group_impl.hpp"
+#include "storage/records/usage.hpp"
+#include "storage/records/usage_recount.hpp"
 #include "storage/replication/transaction_codec.hpp"
 
 #include <algorithm>
@@ -37,6 +39,7 @@ result<committed_ptr> transaction_group::impl::apply(transaction t, unix_ms now)
     WEIR_CHECK(check(p));
   WEIR_CHECK(find_all(t.mutations));
   revision rev{++upto};
+  account(t.mutations, rev);
   auto made = std::make_shared<committed>(committed{rev, now, std::move(t.mutations), std::move(t.events)});
   changes->write(made, touched);
   auto begun = begin_entry(entries);
@@ -51,10 +54,39 @@ status transaction_group::impl::repeat(const journal_entry& e) {
     return layout::damaged("journal/" + std::to_string(e.rev.value));
   WEIR_CHECK(find_all(c->mutations));
   upto = e.rev.value;
+  account(c->mutations, e.rev);
   auto made = std::make_shared<committed>(*std::move(c));
   changes->write(made, touched);
   done.emplace_back(committed_ptr{std::move(made)});
   return {};
+}
+
+// A damaged account does not refuse the transaction, which the other members of a cluster apply.
+void transaction_group::impl::account(const std::vector<mutation>& mutations, revision rev) {
+  struct group_reader final : reader {
+    explicit group_reader(impl& source) : group{source} {}
+    revision at() const override { return revision{group.upto}; }
+    result<std::optional<raw_record>> find_raw(table_id table, std::string_view key) const override {
+      WEIR_TRY(const auto* record, group.find(table, key));
+      const auto& now = record->second;
+      return now.at ? std::optional{raw_record{std::string{now.value}, *now.at}} : std::nullopt;
+    }
+    status scan_raw(table_id, const scan_range&, const raw_visitor&) const override {
+      return fail(errc::internal, "A transaction group cannot be scanned.");
+    }
+    impl& group;
+  };
+  auto write_rows = [&]() -> status {
+    WEIR_TRY(const auto derived, derive_usage(group_reader{*this}, mutations));
+    for (const auto& row : derived.rows) {
+      WEIR_TRY(auto* record, find(row.table, row.key));
+      target->keys.insert(record->first);
+      changes->write_derived(*record, row.value, rev);
+    }
+    return {};
+  };
+  if (!write_rows())
+    engine::put_number(changes->batch, usage_stale_mark, 1);
 }
 
 status transaction_group::impl::find_all(const std::vector<mutation>& mutations) {

@@ -49,6 +49,15 @@ void group_changes::write(const mutation& m, known& record, revision rev) {
   }
 }
 
+void group_changes::write_derived(known& row, const std::optional<std::string>& value, revision rev) {
+  auto& [place, now] = row;
+  now = {value ? std::optional{rev} : std::nullopt, value ? copy(*value) : std::string_view{}, rev};
+  if (value)
+    put(place, *value, rev);
+  else
+    batch.Delete({place.data(), place.size()});
+}
+
 void group_changes::put(std::string_view key, std::string_view value, revision record) {
   layout::seal_into(sealed_, key, value, record);
   batch.Put({key.data(), key.size()}, sealed_);

@@ -32,6 +32,8 @@ public:
   known& learn(std::string_view place, entry found);
   /// `records`: one for each of its mutations.
   void write(committed_ptr made, std::span<known* const> records);
+  /// Writes a row that follows from the transaction `rev`. It has no history.
+  void write_derived(known& row, const std::optional<std::string>& value, revision rev);
 
   /// What it wrote or deleted at the places with the prefix that are behind `after`, in their order.
   std::span<const known* const> written(std::string_view prefix, std::string_view after) const;

@@ -27,6 +27,8 @@ struct transaction_group::impl {
   result<known*> find(table_id table, std::string_view key, bool fresh = false);
   status check(const precondition& p);
   status find_all(const std::vector<mutation>& mutations);
+  /// Brings the accounts of usage.hpp up to the transaction `rev`, before its mutations are written.
+  void account(const std::vector<mutation>& mutations, revision rev);
 
   std::optional<newest_reader> newest; ///< the state before the group, but for what `before` wrote
   std::uint64_t base = 0, upto = 0;    ///< heads without and with it

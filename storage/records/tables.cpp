@@ -65,6 +65,7 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::user_keys, "user-keys"},
     {table_id::invitations, "invitations"},
     {table_id::quota_shares, "quota-shares"},
+    {table_id::pin_claims, "pin-claims"},
     {table_id::serial_numbers, "serial-numbers"},
     {table_id::numbered_objects, "numbered-objects"},
     {table_id::provider_profiles, "provider-profiles"},
@@ -138,7 +139,7 @@ std::string printable_key(std::string_view key) {
 }
 
 std::string describe(table_id table, std::string_view key) {
-  return std::string{table_name(table)} + "/" + printable_key(key);
+  return std::string{table == table_id::usage ? "usage" : table_name(table)} + "/" + printable_key(key);
 }
 
 index_keys index_of(const content& c) {

@@ -1,6 +1,6 @@
 // Multipart uploads: a large file is sent in parts, which survive an interruption and a restart of the node.
+#include "actors/accounts/usage.hpp"
 #include "actors/collections/multipart_store.hpp"
-#include "actors/support/quota.hpp"
 #include "node/operations/collections/objects.hpp"
 #include "storage/hash/md5.hpp"
 
@@ -28,8 +28,8 @@ result<new_object> prepare_object(const context& c, const collection& into, cons
   WEIR_CHECK(collections::check_headers(headers));
   const auto state = c.newest();
   WEIR_CHECK(collections::check_condition(*state, into.id, path, condition));
-  if (transaction_builder unused; size > max_chunk)
-    WEIR_CHECK(quotas::take_bytes(*state, *c.node->commits.records, into.owner, {}, size, unused));
+  if (size > max_chunk)
+    WEIR_CHECK(accounts::check_upload_size(*state, *c.node->commits.records, into.owner, size));
   new_object object{into.owner, {}, condition};
   object.entry.collection = into.id;
   object.entry.path = path;

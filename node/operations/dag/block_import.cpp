@@ -1,9 +1,9 @@
 #include "node/operations/dag/block_import.hpp"
 
-#include "actors/accounts/usage.hpp"
 #include "actors/content/pin_holders.hpp"
 #include "actors/content/pins.hpp"
 #include "actors/content/unpinned.hpp"
+#include "actors/content/unpinned_usage.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "storage/hash/cid_names.hpp"
 
@@ -49,14 +49,11 @@ void block_import::run(const std::function<status()>& step, bool last,
   auto write = [to = target_, store = context_.node->commits.records, ipfs = context_.node->ipfs, step, last,
                 who](const std::shared_ptr<block_ledger>& ledger) -> status {
     if (!to->sink) {
-      WEIR_TRY(const auto quota, accounts::bytes_left(*store->snapshot(), *store, who.owner));
-      const auto limit = who.admin ? UINT64_MAX : std::min(max_unpinned_bytes, quota.value_or(UINT64_MAX));
+      const auto limit = who.admin ? UINT64_MAX : max_unpinned_bytes;
       const auto holder = unpinned_holder(who.owner, to->mode == import_mode::public_blocks);
       WEIR_TRY(to->sink, unpinned_sink::open(ledger, store, holder, limit));
     }
     auto outcome = step();
-    if (auto counted = to->sink->check_limit(); outcome)
-      outcome = std::move(counted);
     if (!outcome || !last)
       return outcome;
     WEIR_CHECK(to->sink->commit());
@@ -114,7 +111,7 @@ status delete_unpinned(const context& c, const std::vector<cid>& only, const rep
       WEIR_CHECK(ledger->release(holder, stays));
     }
     deleted->assign(listed.begin(), listed.end());
-    return {};
+    return forget_released(*store, owner, {selected.begin(), selected.end()});
   };
   return c.ask(done.from<nothing>([deleted](nothing) { return std::move(*deleted); }), slow_ask_time,
                c.node->actors.block_importer, run_write_step{std::move(release)});

@@ -7,9 +7,6 @@
 
 namespace weir::api {
 
-/// What a user may import between two deletions of its unpinned blocks, unless less of its quota is left.
-inline constexpr std::uint64_t max_unpinned_bytes = 32ULL << 30;
-
 enum class import_mode : std::uint8_t { private_blocks, public_blocks, hash_only };
 
 /// One import. While it exists, garbage collection leaves the caller's unpinned blocks alone.

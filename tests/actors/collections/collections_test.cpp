@@ -138,13 +138,14 @@ TEST_F(collection_records, an_idle_multipart_upload_expires_with_its_blocks) {
       1, {}, {}, content_id{"holder"}, cid::v1(codec::raw, hash_code::sha2_256, sha2_256({})), 0, unix_ms{5}};
   ASSERT_TRUE(uploads.begin(upload));
   ASSERT_TRUE(ledger->hold(part.holder, part.cid));
-  ASSERT_TRUE(uploads.add_part(upload, part));
+  accounts::reservation room{store, owner_id{"ann"}, {}};
+  ASSERT_TRUE(uploads.add_part(upload, part, room));
 
   EXPECT_EQ(*uploads.expire(unix_ms{idle}), unix_ms{idle + 5});
   EXPECT_TRUE(ledger->holds_anything(part.holder));
   EXPECT_EQ(*uploads.expire(unix_ms{idle + 5}), std::nullopt);
   EXPECT_FALSE(ledger->holds_anything(part.holder));
-  EXPECT_EQ(uploads.add_part(upload, part).error().code, errc::not_found);
+  EXPECT_EQ(uploads.add_part(upload, part, room).error().code, errc::not_found);
 }
 
 } // namespace

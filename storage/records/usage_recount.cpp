@@ -1,0 +1,91 @@
+#include "storage/records/usage_recount.hpp"
+
+#include "storage/records/layout.hpp"
+#include "storage/records/readers.hpp"
+#include "storage/records/usage.hpp"
+
+namespace weir::records {
+
+namespace usage_recounting {
+
+constexpr std::size_t records_per_batch = 1000;
+
+status write(engine& target, leveldb::WriteBatch& batch) {
+  const auto written = target.db().Write({}, &batch);
+  batch.Clear();
+  return written.ok() ? status{} : from_leveldb(written, "the usage accounts");
+}
+
+status clear(const std::shared_ptr<engine>& target) {
+  leveldb::WriteBatch batch;
+  engine::put_number(batch, usage_stale_mark, 1);
+  std::size_t count = 0;
+  for (cursor at{target, checked(nullptr), layout::record_key(table_id::usage, {}), {}}; at.valid(); at.next()) {
+    batch.Delete(slice(at.full_key()));
+    if (++count % records_per_batch == 0)
+      WEIR_CHECK(write(*target, batch));
+  }
+  return write(*target, batch);
+}
+
+/// Returns whether every record of the table could be read.
+result<bool> count_table(const std::shared_ptr<engine>& target, table_id table, revision head) {
+  bool complete = true;
+  cursor at{target, checked(nullptr), layout::record_key(table, {}), {}};
+  while (at.valid()) {
+    std::vector<mutation> some;
+    for (; at.valid() && some.size() < records_per_batch; at.next()) {
+      const auto value = layout::unseal(at.full_key(), at.sealed());
+      if (const auto record = value ? layout::decode_record(*value) : std::nullopt)
+        some.push_back({table, std::string{at.key()}, std::string{record->value}});
+      else
+        complete = false;
+    }
+    const auto derived = count_stored_usage(newest_reader{target, head}, some);
+    if (!derived) {
+      complete = false;
+      continue;
+    }
+    leveldb::WriteBatch batch;
+    for (const auto& row : derived->rows) {
+      const auto place = layout::record_key(row.table, row.key);
+      target->keys.insert(place);
+      if (row.value)
+        batch.Put(place, layout::seal(place, layout::encode_record(*row.value, head)));
+    }
+    WEIR_CHECK(write(*target, batch));
+  }
+  return complete && at.status().ok();
+}
+
+} // namespace usage_recounting
+
+// Damaged records do not keep the store from opening. The accounts then lack them, and the next opening counts again.
+status recount_usage_if_stale(const std::shared_ptr<engine>& target) {
+  WEIR_TRY(const auto head, target->number("head"));
+  if (target->number(usage_head_mark).value_or(0) == head && target->number(usage_stale_mark).value_or(1) == 0)
+    return {};
+  WEIR_CHECK(usage_recounting::clear(target));
+  bool complete = true;
+  for (unsigned number = 1; number <= UINT8_MAX; ++number)
+    if (const auto table = static_cast<table_id>(number); counts_for_usage(table)) {
+      WEIR_TRY(const bool counted, usage_recounting::count_table(target, table, revision{head}));
+      complete = complete && counted;
+    }
+  leveldb::WriteBatch marks;
+  engine::put_number(marks, usage_head_mark, head);
+  engine::put_number(marks, usage_stale_mark, complete ? 0 : 1);
+  return usage_recounting::write(*target, marks);
+}
+
+status mark_usage_stale(const std::filesystem::path& folder) {
+  WEIR_TRY(const auto target,
+           engine::open(folder, {.write_buffer = 1U << 20U, .block_cache = 1U << 20U, .log = false}));
+  leveldb::WriteBatch mark;
+  engine::put_number(mark, usage_stale_mark, 1);
+  WEIR_CHECK(usage_recounting::write(*target, mark));
+  target->flush();
+  return {};
+}
+
+} // namespace weir::records
