@@ -1,5 +1,6 @@
 #include "actors/buckets/draft.hpp"
 
+#include "actors/accounts/limits.hpp"
 #include "actors/content/options.hpp"
 #include "actors/content/upload.hpp"
 #include "actors/deals/rollup_rules.hpp"
@@ -121,6 +122,7 @@ result<bucket> bucket_draft::create(const create_bucket& spec) {
                 std::to_string(spec.max_count), std::to_string(set_.policy.max_count));
   if (find_open({spec.owner, spec.name}))
     return fail(errc::already_exists, "An open bucket with this name already exists. Choose another name.", spec.name);
+  WEIR_CHECK(accounts::check_new_bucket(state_, spec.owner));
   return make(spec).after;
 }
 

@@ -1,4 +1,5 @@
 // What owners ask of their contents, as transactions.
+#include "actors/accounts/usage.hpp"
 #include "actors/buckets/rules.hpp"
 #include "actors/collections/entries.hpp"
 #include "actors/content/content.hpp"
@@ -8,7 +9,6 @@
 #include "actors/ffs/hot/disowned.hpp"
 #include "actors/ffs/instances/instances.hpp"
 #include "actors/pieces/old_place.hpp"
-#include "actors/support/quota.hpp"
 
 namespace weir {
 
@@ -45,13 +45,18 @@ status check_not_kept(const records::reader& state, const owner_id& owner, const
 
 result<transaction_builder> create(const records::reader& state, const records::record_store& local,
                                    const content& made) {
+  WEIR_TRY(auto t, create_uncharged(state, made));
+  WEIR_CHECK(accounts::charge(state, local, t));
+  return t;
+}
+
+result<transaction_builder> create_uncharged(const records::reader& state, const content& made) {
   transaction_builder t;
   WEIR_TRY(auto found, state.find<content>(made.id));
   if (found)
     return t;
   if (auto of = ffs::instance_of(made.owner); !of.value.empty())
     WEIR_CHECK(ffs::must_live(state, of, t));
-  WEIR_CHECK(quotas::take_bytes(state, local, made.owner, made.cid, made.dag_size, t));
   t.create(made);
   t.say(event_kind::content_stored, made.id.value, made.owner,
         {fact("name", made.name), fact("cid", made.cid), fact("size", made.size)});

@@ -1,5 +1,6 @@
 #include "actors/content/content.hpp"
 
+#include "actors/accounts/limits.hpp"
 #include "actors/cluster/data/data_replicas.hpp"
 #include "actors/content/upload_actor.hpp"
 #include "actors/pieces/borrowed.hpp"
@@ -33,10 +34,8 @@ struct content_actor_state {
     auto most = owner == owner_id{"local"} ? options.uploads : std::min(options.uploads, options.uploads_of_one);
     auto theirs = static_cast<std::size_t>(
         std::ranges::count_if(uploads, [&](auto& each) { return each.second.owner == owner; }));
-    if (uploads.size() < options.uploads && theirs < most)
-      return {};
-    return fail(errc::overloaded, "Too many uploads are open. Commit or abort some, or try again later.", {},
-                std::to_string(uploads.size() < options.uploads ? most : options.uploads));
+    return accounts::check_place(owner, theirs, uploads.size(), {options.uploads, most},
+                                 "Too many uploads are open. Commit or abort some, or try again later.");
   }
 
   result<upload_id> open(const open_upload& wanted) {

@@ -28,6 +28,8 @@ result<transaction_builder> change(const records::reader& state, const change_co
 /// A new content whose bytes are here; nothing when it was made before.
 result<transaction_builder> create(const records::reader& state, const records::record_store& local,
                                    const content& made);
+/// The same without `accounts::charge`, for a caller that charges a larger transaction.
+result<transaction_builder> create_uncharged(const records::reader& state, const content& made);
 result<transaction_builder> offload(const records::reader& state, const offload_content& wanted, content& out);
 /// errc::precondition when the owner is an instance whose CidConfig keeps the CID: what is kept so goes by `instead`.
 status check_not_kept(const records::reader& state, const owner_id& owner, const cid& id, const std::string& instead);

@@ -3,6 +3,7 @@
 #include "actors/cluster/data/dag_copy.hpp"
 #include "actors/cluster/replication/components.hpp"
 #include "actors/cluster/replication/pins.hpp"
+#include "actors/content/pin_claims.hpp"
 #include "actors/content/pin_holders.hpp"
 #include "actors/content/store_report.hpp"
 #include "actors/ipfs/public_roots.hpp"
@@ -122,7 +123,10 @@ struct keeper_state {
     auto answer = self->make_response_promise<nothing>();
     auto unpin = [this, wanted, answer](const status& withdrawn) mutable {
       const auto removed = withdrawn ? pins->remove(wanted) : withdrawn;
-      removed ? answer.deliver(nothing{}) : answer.deliver(to_caf(removed.error()));
+      if (removed)
+        release_pin_claim(self, d, wanted, [answer]() mutable { answer.deliver(nothing{}); });
+      else
+        answer.deliver(to_caf(removed.error()));
     };
     d.commits.commit(self, withdraw, unpin, {.patient = false});
     return answer;
@@ -203,17 +207,10 @@ struct keeper_state {
     }
     auto before = find_pin(d.records(), wanted.owner, wanted.cid);
     auto made = before ? make() : result<pin>{before.error()};
-    auto of = tenant_of(wanted.owner);
-    const bool has_quota = !of.value.empty() || d.look()->get<accounts::user>(wanted.owner).ok();
-    if (!made || !has_quota || (*before && (*before)->bytes >= made->bytes))
+    if (!made || !needs_claim(wanted.owner))
       return reply(std::move(made));
     auto answer = self->make_response_promise<pin>();
-    auto build = [this, of, made = *made](const records::reader& newest) -> result<transaction_builder> {
-      transaction_builder t;
-      WEIR_CHECK(of.value.empty() ? quotas::take_bytes(newest, d.records(), made.owner, made.cid, made.bytes, t)
-                                  : quotas::take_pinned(newest, d.records(), of, t));
-      return t;
-    };
+    auto build = [this, made = *made](const records::reader& newest) { return claim_pin(newest, d.records(), made); };
     d.commits.commit(self, build, [this, answer, made = *made, before = *before](const status& s) mutable {
       if (s) {
         answer.deliver(std::move(made));
@@ -248,6 +245,7 @@ keeper_impl::behavior_type keeper(self_of<keeper_impl, keeper_state> self, domai
   if (auto parted = state.pins->part(*state.d.look(), until_stopped(state.d)); !parted)
     spdlog::error("pins: cannot separate the pins of FFS instances from those of their storage configs: {}",
                   to_string(parted.error()));
+  reconcile_pin_claims(self, state.d);
   return {
       [self](const add_pin& wanted) { return self->state.add(wanted); },
       [self](const remove_pin& wanted) { return self->state.remove(wanted); },

@@ -95,6 +95,8 @@ enum class table_id : std::uint8_t {
   auction_jobs = 95,
   dataset_publications = 96,
   exported_cars = 97,
+  pin_claims = 110,
+  usage = 111, ///< derived by each record store, and never part of a transaction
 };
 
 /// Puts `value`, or deletes when there is none.

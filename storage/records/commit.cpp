@@ -1,5 +1,6 @@
 // Group commit: one write and one sync for what a group has.
 #include "storage/records/group_impl.hpp"
+#include "storage/records/usage_recount.hpp"
 #include "storage/support/crash_point.hpp"
 
 #include <utility>
@@ -58,6 +59,7 @@ status record_store::write(transaction_group::impl& g) {
       return fail(errc::io, "The record store was reopened, and the transaction was not committed. Retry it.");
   }
   engine::put_number(g.changes->batch, "head", g.upto);
+  engine::put_number(g.changes->batch, usage_head_mark, g.upto);
   crash_point("records.commit.before");
   WEIR_CHECK(impl_->log->append(g.entries, revision{g.upto}));
   crash_point("records.commit.journaled");

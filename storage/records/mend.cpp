@@ -3,6 +3,7 @@
 #include "storage/records/engine.hpp"
 #include "storage/records/journal.hpp"
 #include "storage/records/layout.hpp"
+#include "storage/records/usage_recount.hpp"
 #include "storage/support/file.hpp"
 
 #include <algorithm>
@@ -81,6 +82,11 @@ status fold_away(record_store& store, const std::vector<damage>& found) {
 
 status mend(const std::filesystem::path& folder, std::unique_ptr<record_store>& store) {
   WEIR_TRY(auto found, store->check());
+  if (std::erase_if(found, [](const damage& d) { return begins(d, "usage/"); }) > 0) {
+    store.reset();
+    WEIR_CHECK(mark_usage_stale(folder));
+    WEIR_TRY(store, record_store::open(folder));
+  }
   const bool journal = std::ranges::any_of(found, [](const damage& d) { return begins(d, of_journal); });
   const bool records =
       std::ranges::any_of(found, [](const damage& d) { return !begins(d, of_journal) && !begins(d, of_local); });

@@ -1,6 +1,7 @@
 // Opening the store: the records, and what the journal has besides.
 #include "storage/records/group_impl.hpp"
 #include "storage/records/local_mark.hpp"
+#include "storage/records/usage_recount.hpp"
 #include "storage/support/file.hpp"
 
 #include <algorithm>
@@ -41,6 +42,7 @@ result<std::shared_ptr<engine>> record_store::impl::open_records() {
     if (log->empty() && applied != 0)
       return fail(errc::corrupt, "The journal is missing.", (folder / "journal").string());
   }
+  WEIR_CHECK(recount_usage_if_stale(opened));
   WEIR_CHECK(catch_up(opened));
   if (first)
     WEIR_CHECK(migrate(opened, options.migrations));
@@ -88,6 +90,7 @@ status record_store::impl::catch_up(const std::shared_ptr<engine>& target) {
     }));
     WEIR_CHECK(good);
     engine::put_number(group.changes->batch, "head", group.upto);
+    engine::put_number(group.changes->batch, usage_head_mark, group.upto);
     auto written = target->db().Write({}, &group.changes->batch);
     if (!written.ok())
       return from_leveldb(written, folder.string());

@@ -30,6 +30,10 @@ revision record_store::head() const {
   return revision{impl_->head};
 }
 
+const std::shared_ptr<usage_reservations>& record_store::reservations() const {
+  return impl_->reservations;
+}
+
 revision record_store::oldest() const {
   return revision{impl_->oldest};
 }

@@ -27,6 +27,8 @@
 
 namespace weir::records {
 
+struct usage_reservations;
+
 /// Most of one transaction: bytes of keys and values, number of mutations.
 inline constexpr std::size_t max_transaction_bytes = 16u << 20;
 inline constexpr std::size_t max_transaction_mutations = 200'000;
@@ -169,6 +171,9 @@ public:
   result<std::optional<std::string>> local_find(std::string_view table, std::string_view key) const;
   /// In the order of keys.
   status local_scan(std::string_view table, const scan_range& range, const local_visitor& visit) const;
+
+  /// See usage.hpp. Never null.
+  const std::shared_ptr<usage_reservations>& reservations() const;
 
   /// Reads everything and returns what is damaged, at most `limit` things.
   result<std::vector<damage>> check(std::size_t limit = 1000) const;

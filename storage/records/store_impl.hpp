@@ -9,6 +9,7 @@
 #include "storage/records/cleaning.hpp"
 #include "storage/records/database.hpp"
 #include "storage/records/journal.hpp"
+#include "storage/records/usage.hpp"
 
 #include <atomic>
 #include <mutex>
@@ -33,6 +34,8 @@ struct record_store::impl {
   std::mutex folding;       ///< one `retain` at a time
   std::mutex erasing;       ///< one of `erase_from_history`, `compact` at a time; taken before `writing`
   table_cleaning cleaning;  ///< with `erasing`
+
+  const std::shared_ptr<usage_reservations> reservations = std::make_shared<usage_reservations>();
 
   /// First opening, with migrations.
   status open();

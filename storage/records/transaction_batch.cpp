@@ -1,9 +1,13 @@
 #include "storage/records/transaction_batch.hpp"
 
+#include "storage/records/usage.hpp"
+
 namespace weir::records {
 
 void transaction_batch::add(transaction_builder next) {
   auto made = next.take();
+  if (usage_)
+    account(*this, made.mutations);
   // A precondition on a key that the batch has written was read from the batch, and so it holds.
   for (auto& condition : made.preconditions)
     if (!written_.contains({condition.table, condition.key}))
@@ -25,7 +29,26 @@ status transaction_batch::add(result<transaction_builder> next) {
   return {};
 }
 
+void transaction_batch::account(const reader& before, const std::vector<mutation>& mutations) const {
+  auto derived = derive_usage(before, mutations);
+  if (!derived) {
+    usage_derived_ = derived.error();
+    return;
+  }
+  for (auto& row : derived->rows)
+    usage_->insert_or_assign(std::move(row.key), std::move(row.value));
+}
+
 result<std::optional<raw_record>> transaction_batch::find_raw(table_id table, std::string_view key) const {
+  if (table == table_id::usage) {
+    if (!usage_) {
+      usage_.emplace();
+      account(base_, joined_.mutations);
+    }
+    WEIR_CHECK(usage_derived_);
+    if (const auto row = usage_->find(key); row != usage_->end())
+      return row->second ? std::optional{raw_record{*row->second, next_revision()}} : std::nullopt;
+  }
   const auto found = written_.find({table, std::string{key}});
   if (found == written_.end())
     return base_.find_raw(table, key);

@@ -54,6 +54,13 @@ inline constexpr std::string_view crash_names[] = {
     "offload.after_drop",    // blocks are gone, piece files maybe not
     "remove.before_drop",    // committed as removed, blocks still here
     "restore.before_commit", // blocks are back, not yet committed as local
+    "pin.before_claim",      // a pin is made, and not in its owner's account
+    "pin.before_unclaim",    // a pin is removed, and still in its owner's account
+    // actors/accounts, actors/collections
+    "user.deletion_step",     // a part of a deleted user's records is removed
+    "user.before_unpinned",   // a user is marked as deleted, its unpinned blocks are still here
+    "multipart.orphaned",     // a collection is removed, its multipart uploads are still here
+    "multipart.rows_deleted", // an upload is gone, the blocks of its parts are still held
     // actors/ipfs
     "fetch.checkpoint", // a part of the DAG is durable
     "fetch.stored",     // all of it is, but it is no pin or content yet

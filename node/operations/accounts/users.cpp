@@ -43,7 +43,8 @@ struct user_with_usage : user_view {
   void describe(schema::builder& f) {
     user_view::describe(f);
     f.named("UserWithUsage");
-    f("usedBytes", used.bytes, "Of the user's contents and pins, each CID once.");
+    f("usedBytes", used.bytes,
+      "Of the user's contents and pins, each CID once, with unfinished uploads and unpinned blocks.");
     f("contents", used.contents);
     f("pins", used.pins);
   }
