@@ -26,7 +26,8 @@ GOAL = 15
 MAX_BUCKET_COUNT = 2048
 CONTENTS_PER_BUCKET = 1000  # a full bucket would be packed while the others are being added
 DEADLINE = 1800
-LISTENERS = [word for name in ("api", "gateway", "pieces") for word in (f"--{name}", "127.0.0.1:0")]
+QUOTA = 1 << 40
+LISTENERS = [word for name in ("api", "gateway", "pieces", "kubo-api") for word in (f"--{name}", "127.0.0.1:0")]
 
 
 class Node:
@@ -55,14 +56,19 @@ class Node:
         self.local = threading.local()
 
     def call(self, method, path, body=None, token=None):
+        return self.send("api", method, "/api/v1" + path, body, token)
+
+    def send(self, listener, method, path, body=None, token=None, content_type=None):
         """One connection for each thread; a new one after a pause, in which the node may have closed it."""
-        if time.monotonic() > getattr(self.local, "good_until", 0):
-            address = urllib.parse.urlparse(self.process.addresses["api"]).netloc
-            self.local.connection = http.client.HTTPConnection(address, timeout=DEADLINE)
+        if time.monotonic() > getattr(self.local, "good_until", 0) or self.local.listener != listener:
+            address = urllib.parse.urlparse(self.process.addresses[listener]).netloc
+            self.local.connection, self.local.listener = http.client.HTTPConnection(address, timeout=DEADLINE), listener
         headers = {"Authorization": f"Bearer {token}"} if token else {}
         if isinstance(body, dict):
-            body, headers["Content-Type"] = json.dumps(body).encode(), "application/json"
-        self.local.connection.request(method, "/api/v1" + path, body, headers)
+            body, content_type = json.dumps(body).encode(), "application/json"
+        if content_type:
+            headers["Content-Type"] = content_type
+        self.local.connection.request(method, path, body, headers)
         reply = self.local.connection.getresponse()
         text = reply.read()
         self.local.good_until = time.monotonic() + 5
@@ -180,7 +186,53 @@ def ffs_pushes(node, size):
     node.restart("restart, n CIDs")
 
 
-SCENARIOS = {"folder": one_folder, "contents": many_contents, "ffs": ffs_pushes}
+def user_with_quota(node):
+    return node.call("POST", "/users", {"name": "growth", "quota": QUOTA})["token"]
+
+
+def check_used(node, size):
+    used = node.call("GET", "/users/growth")["usedBytes"]
+    check(used >= 100 * size, f"{size} files count as {used} bytes")
+
+
+def quota_user(node, size):
+    token = user_with_quota(node)
+    with node.measure("add under a quota, user"):
+        in_parallel(lambda number: node.upload(f"content-{number}", [("files/", file_bytes(number))], token), range(size))
+    check_used(node, size)
+
+
+def quota_tenant(node, size):
+    made = node.call("POST", "/ffs/instances", {"name": "growth"})
+    node.call("PATCH", f"/ffs/instances/{made['id']}", {"limits": {"bytes": QUOTA}})
+    with node.measure("add under a quota, tenant"):
+        in_parallel(lambda number: node.upload(f"staged-{number}", [("files/", file_bytes(number))], made["token"]), range(size))
+
+
+def quota_kubo(node, size):
+    token = user_with_quota(node)
+
+    def add(number):
+        body = b'--edge\r\nContent-Disposition: form-data; name="file"; filename="f"\r\n\r\n' + file_bytes(number) + b"\r\n--edge--\r\n"
+        node.send("kuboApi", "POST", "/api/v0/add", body, token, "multipart/form-data; boundary=edge")
+    with node.measure("add under a quota, Kubo RPC"):
+        in_parallel(add, range(size))
+    check_used(node, size)
+
+
+def quota_pinning(node, size):
+    """The blocks are public on the node, so that no other node takes part."""
+    token = user_with_quota(node)
+    cids = in_parallel(lambda number: node.call("POST", "/blocks?public=true", file_bytes(number))["cid"], range(size))
+    node.wait_idle()
+    with node.measure("add under a quota, pinning service"):
+        in_parallel(lambda cid: node.send("api", "POST", "/pinning/pins", {"cid": cid}, token), cids)
+        node.wait_until(lambda: node.call("GET", "/users/growth")["contents"] == size)
+    check_used(node, size)
+
+
+SCENARIOS = {"folder": [one_folder], "contents": [many_contents], "ffs": [ffs_pushes],
+             "quota": [quota_user, quota_tenant, quota_kubo, quota_pinning]}
 
 
 def medians(scenario, size, runs):
@@ -201,7 +253,7 @@ def main():
     parser.add_argument("--json", action="store_true")
     options = parser.parse_args()
     missed = False
-    for scenario in [SCENARIOS[options.only]] if options.only else SCENARIOS.values():
+    for scenario in SCENARIOS[options.only] if options.only else sum(SCENARIOS.values(), []):
         n = options.size
         small, large = (medians(scenario, size, options.runs) for size in (n, 10 * n))
         for name, seconds in small.items():
