@@ -117,6 +117,8 @@ struct processor_state {
       fail_bucket(id, e);
       return;
     }
+    if ((*known)->value.state == content_state::removed) // its blocks were deleted while the bucket was being packed
+      return again(id);
     put_back(id, culprit, {e.code, e.message, {}, {}}, [this, id] { again(id); });
   }
 

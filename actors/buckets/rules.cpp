@@ -6,6 +6,8 @@ namespace weir {
 
 namespace {
 
+static_assert(bucket_policy{}.max_count == default_bucket_count);
+
 /// Of a schedule: whatever is added to an epoch is still one.
 constexpr epoch_delta longest_every = 3650 * epochs_per_day;
 
@@ -25,7 +27,6 @@ bucket new_bucket(const create_bucket& spec, const bucket_policy& policy, bucket
   b.providers = spec.providers;
   b.allow_padding = spec.allow_padding;
   b.threshold = spec.threshold != 0 ? spec.threshold : policy.threshold;
-  // One transaction completes a bucket: there is no bucket without a limit.
   b.max_count = spec.max_count != 0 ? std::min(spec.max_count, policy.max_count) : policy.max_count;
   b.every = std::min(spec.every, longest_every);
   b.created_at = now;
@@ -59,7 +60,8 @@ bucket_ready why_ready(const bucket& b, epoch now) {
     return b.ready;
   if (b.size > b.threshold)
     return bucket_ready::size;
-  if (b.max_count != 0 && b.count >= b.max_count)
+  const bool would_pad = b.max_count == default_bucket_count && b.size < b.threshold / 2;
+  if (b.max_count != 0 && b.count >= (would_pad ? max_bucket_count : b.max_count))
     return bucket_ready::count;
   if (b.count == 0 || b.due_at == no_epoch || now < b.due_at)
     return bucket_ready::open;

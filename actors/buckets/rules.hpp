@@ -6,10 +6,15 @@
 
 namespace weir {
 
+/// The count of a bucket that was given none. It closes only a bucket that is at least half full.
+inline constexpr std::uint64_t default_bucket_count = 16'384;
+/// Closes a bucket whatever its size. Packing, and each change of a piece's deals, reads all its contents.
+inline constexpr std::uint64_t max_bucket_count = 131'072;
+
 struct bucket_policy {
   /// A global or dedicated bucket over this is ready. Leaves a 32 GiB piece well filled.
   std::uint64_t threshold = 16ull << 30;
-  /// Contents in one bucket, so that one transaction can repack or lose its piece.
+  /// The default of a bucket's count, and the most that can be asked for.
   std::uint64_t max_count = 16'384;
   epoch_delta max_age = bucket_max_age;
   epoch_delta collect_after = weir::collect_after;

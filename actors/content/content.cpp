@@ -22,13 +22,6 @@ constexpr std::chrono::minutes drop_time{15};
 struct content_actor_state {
   explicit content_actor_state(content_actor::pointer self) : self{self} {}
 
-  void start() {
-    if (d.cluster && !d.cluster->caught_up) // their records may yet arrive; a later start removes them
-      return;
-    if (auto dropped = ledger->drop_leftovers(*d.look()); !dropped)
-      spdlog::error("cannot remove the blocks of abandoned uploads: {}", to_string(dropped.error()));
-  }
-
   status check_room(const owner_id& owner) const {
     auto most = owner == owner_id{"local"} ? options.uploads : std::min(options.uploads, options.uploads_of_one);
     auto theirs = static_cast<std::size_t>(
@@ -190,7 +183,6 @@ content_actor::behavior_type content_behavior(self_of<content_actor, content_act
   state.restorer = std::move(restorer);
   state.checker = std::move(checker);
   state.options = options;
-  state.start();
   self->set_down_handler([self](const caf::down_msg& down) { self->state.ended(down); });
   // Uploads end with their parent.
   self->set_exit_handler([self](const caf::exit_msg& e) {
@@ -227,6 +219,11 @@ content_actor::behavior_type content_behavior(self_of<content_actor, content_act
 
 content_actor spawn_content(caf::actor_system& system, domain d, std::shared_ptr<block_ledger> ledger,
                             restorer_actor restorer, copy_checker_actor checker, content_options options) {
+  // This runs before the actors that are spawned later can begin an upload, which would look like an abandoned one. In
+  // a cluster that is behind, the records of the uploads may still arrive, and a later start removes the rest.
+  if (!d.cluster || d.cluster->caught_up)
+    if (auto dropped = ledger->drop_leftovers(*d.look()); !dropped)
+      spdlog::error("cannot remove the blocks of abandoned uploads: {}", to_string(dropped.error()));
   return system.spawn(content_behavior, std::move(d), std::move(ledger), std::move(restorer), std::move(checker),
                       options);
 }

@@ -135,6 +135,8 @@ void dropper_state::compact() {
   auto go_on = [this]() -> status {
     return d.stopping->load() ? status{fail(errc::cancelled, "The node is stopping.")} : status{};
   };
+  if (auto done = shelf->ledger().release_after_reads(); !done)
+    spdlog::error("cannot delete the blocks of finished downloads: {}", to_string(done.error()));
   if (auto done = shelf->ledger().compact(go_on); !done && done.error().code != errc::cancelled)
     spdlog::error("pack compaction failed: {}", to_string(done.error()));
 }
@@ -154,12 +156,16 @@ dropper_actor::behavior_type dropper(self_of<dropper_actor, dropper_state> self,
   return {
       log_handler(self, state.d, dropper_state::kinds(), [self](const event& e) { self->state.hear(e); }),
       [self](atom::wake, const content_id& id) { self->state.drop_blocks(id); }, // at the start: all pieces follow
-      [self](atom::flush) { self->state.compact(); },
+      [self](atom::flush) {
+        self->state.starting = false;
+        self->state.compact();
+      },
       [self](atom::wake, const cid& id) {
         if (const auto& cluster = self->state.d.cluster; cluster && !cluster->caught_up)
           return; // the start looks at every piece
         self->state.shelve_piece(id);
-        self->state.drop_piece(id);
+        // A piece that was retrieved to restore one content stays for the restores that usually follow.
+        self->state.drop_piece(id, self->state.starting);
       },
   };
 }

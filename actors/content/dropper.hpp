@@ -6,7 +6,8 @@
 //      content.requeued, content.active, deals that begin or end, ends of jobs (log watch)
 // out: piece files become packs of the block store; loose blocks that no
 //      content holds are dropped; piece files that no local content and no
-//      deal needs, running or still to be made, are deleted: piece.offloaded;
+//      deal needs, running or still to be made, are deleted, and so are sparse
+//      ones (sparse_pieces.hpp): piece.offloaded;
 //      the store's own packs are made smaller when somebody has let go of
 //      blocks (`flush`); store.damaged for pieces whose file is not here,
 //      or cut off, against what their record says; contents that are not

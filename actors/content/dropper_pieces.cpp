@@ -1,10 +1,12 @@
 // The files of pieces: they serve blocks as long as somebody needs them here, and are deleted then.
 #include "actors/cluster/data/data_replicas.hpp"
 #include "actors/content/dropper_state.hpp"
+#include "actors/content/sparse_pieces.hpp"
 #include "actors/datasets/dataset_contents.hpp"
 #include "actors/deals/maker/needs.hpp"
 #include "actors/pieces/block_index.hpp"
 #include "actors/pieces/old_place.hpp"
+#include "actors/support/commit_steps.hpp"
 #include "messages/support/log.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -21,17 +23,18 @@ bool may_go_for_good(const content& c) {
   return c.state == content_state::removed || (c.state == content_state::failed && c.may_be_dropped);
 }
 
-/// All its contents are away (or removed), no deal that still has to download
-/// it is on its way or wanted, and it is not the last copy of what its owner wants.
+/// No local content needs it, no deal that still has to download it is on its
+/// way or wanted, and it is not the last copy of what its owner wants.
 result<bool> may_drop_file(const records::reader& state, const cid& piece_id, const deal_policy& policy, epoch now) {
+  WEIR_TRY(const bool needed, is_needed_locally(state, piece_id));
+  if (needed)
+    return false;
   bool kept = true;
   WEIR_TRY(auto contents, state.keys<records::piece_contents>(piece_id));
   for (auto& key : contents) {
     if (std::get<2>(key) == old_part) // it holds its blocks itself, or is in another piece
       continue;
     WEIR_TRY(auto c, state.find<content>(std::get<1>(key)));
-    if (c && c->value.local && c->value.state != content_state::removed)
-      return false;
     kept &= !c || may_go_for_good(c->value);
   }
   WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
@@ -90,8 +93,8 @@ void dropper_state::shelve_piece(const cid& id) {
 
 void dropper_state::lose_piece(const cid& id) {
   spdlog::error("piece {}: its file is missing or truncated: {}", id.text(), shelf->path_of(id).string());
-  auto build = [this, id](const records::reader& newest) { return losses->lose(newest, id); };
-  d.commits.commit(self, build, [this, id](const status&) {
+  auto step = [this, id](const records::reader& newest, bool& more) { return losses->lose(newest, id, more); };
+  commit_steps(self, d.commits, step, [this, id](const status&) {
     delete_file(id);
     complete_soon();
   });
@@ -106,8 +109,8 @@ bool dropper_state::take_back(const cid& id) {
   auto may = may_drop_file(*state, id, policy, d.clock->now());
   if (may && *may && !losses->noted(id))
     return false;
-  auto build = [this, id](const records::reader& newest) { return losses->regain(newest, id); };
-  d.commits.commit(self, build, [this, id](const status& s) {
+  auto step = [this, id](const records::reader& newest, bool& more) { return losses->regain(newest, id, more); };
+  commit_steps(self, d.commits, step, [this, id](const status& s) {
     if (s)
       (void)losses->forget(id);
   });
@@ -116,13 +119,13 @@ bool dropper_state::take_back(const cid& id) {
 
 /// The record first: a file without a claim is deleted at the next start, a
 /// claim without a file would be a lie.
-void dropper_state::drop_piece(const cid& id) {
+void dropper_state::drop_piece(const cid& id, bool also_if_sparse) {
   if (id.empty())
     return;
-  auto build = [this, id](const records::reader& newest) -> result<transaction_builder> {
+  auto build = [this, id, also_if_sparse](const records::reader& newest) -> result<transaction_builder> {
     transaction_builder t;
     WEIR_TRY(auto p, newest.find<piece>(id));
-    if (!p || !p->value.local)
+    if (!p || !p->value.local || (!also_if_sparse && has_local_contents(newest, id).value_or(true)))
       return t;
     WEIR_TRY(bool may, may_drop_file(newest, id, policy, d.clock->now()));
     if (!may)
@@ -154,7 +157,7 @@ void dropper_state::delete_file(const cid& id) {
     if (!p || !*p || (*p)->value.local)
       return p && !*p;
     auto useless = may_drop_file(*state, id, policy, d.clock->now()); // what is left of a damaged one may be the last
-    return useless && *useless;
+    return useless && *useless && (!shelf->has_file(id) || can_do_without(*state, id));
   };
   auto forget = [&]() -> status {
     WEIR_TRY(bool readable, has_deals(id));
@@ -165,6 +168,23 @@ void dropper_state::delete_file(const cid& id) {
     spdlog::error("piece {}: cannot delete its file or its block index: {}", id.text(), to_string(deleted.error()));
   else if (*deleted)
     spdlog::info("piece {}: its local file was deleted", id.text());
+}
+
+/// Prepares the deletion of the file. Returns false while a read needs it, or if a local content would lose blocks.
+bool dropper_state::can_do_without(const records::reader& state, const cid& id) {
+  auto retry = [to = self->address(), id] {
+    if (const auto dropper = caf::actor_cast<dropper_actor>(to))
+      caf::anon_send(dropper, atom::wake_v, id);
+  };
+  if (is_being_read(d.commits.records, shelf->blocks(), id, retry))
+    return false;
+  const auto held = hold_local_contents(*shelf, state, id, [this]() -> status {
+    return d.stopping->load() ? status{fail(errc::cancelled, "The node is stopping.")} : status{};
+  });
+  if (!held.value_or(false) && !d.stopping->load())
+    spdlog::warn("piece {}: its file is kept, because its local contents cannot be copied out of it: {}", id.text(),
+                 held ? "a block is missing or damaged" : to_string(held.error()));
+  return held.value_or(false);
 }
 
 /// Others may have the same blocks, and nowhere else: they are read from its providers as long as there are any.

@@ -30,8 +30,9 @@ struct dropper_state {
   void shelve_piece(const cid& id);
   void lose_piece(const cid& id);
   bool take_back(const cid& id);
-  void drop_piece(const cid& id);
+  void drop_piece(const cid& id, bool also_if_sparse = true);
   void delete_file(const cid& id);
+  bool can_do_without(const records::reader& state, const cid& id);
   result<bool> has_deals(const cid& id) const;
 
   static constexpr const char* name = "dropper";
@@ -43,6 +44,7 @@ struct dropper_state {
   deal_policy policy;
   piece_throttle throttle;
   bool completing = false;
+  bool starting = true; ///< until the pass over all pieces has ended
 };
 
 } // namespace weir

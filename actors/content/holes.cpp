@@ -1,5 +1,6 @@
 #include "actors/content/holes.hpp"
 
+#include "actors/pieces/old_place.hpp"
 #include "messages/support/log.hpp"
 
 namespace weir {
@@ -44,7 +45,44 @@ void content_holes::start(const records::reader& state) {
   });
   if (!seen)
     spdlog::error("block repair: cannot read the content records: {}", to_string(seen.error()));
+  std::map<content_id, cid> incomplete;
+  (void)domain_.records().local_scan(incomplete_contents_table, {}, [&](std::string_view id, std::string_view block) {
+    incomplete.emplace(content_id{std::string{id}}, cid::parse(block).value_or({}));
+    return true;
+  });
+  for (const auto& [id, block] : incomplete)
+    report_incomplete(id, block);
   look();
+}
+
+/// The records are older than the disk, or the disk is new. A content with active deals has only lost its local copy.
+void content_holes::report_incomplete(const content_id& id, const cid& block) {
+  auto build = [id, block](const records::reader& newest) -> result<transaction_builder> {
+    transaction_builder t;
+    WEIR_TRY(const auto c, newest.find<content>(id));
+    if (!c || !c->value.local)
+      return t;
+    auto after = c->value;
+    if (waits_for_packing(after)) {
+      after.problem = {errc::not_found, "Blocks of the content are missing from this node's disk (" + block.text()
+                                            + "), and it has no deals. Add the content again from its source."};
+      t.update(*c, after);
+      t.say(event_kind::content_problem, id.value, after.owner, {fact("message", after.problem.message)});
+      t.say(event_kind::content_lost, id.value, after.owner, {fact("name", after.name), fact("cid", after.cid)});
+    } else if (after.state == content_state::active && !newest.get<placement>({id, old_part})) {
+      after.local = false;
+      t.update(*c, after);
+      t.say(event_kind::content_offloaded, id.value, after.owner, {fact("cid", after.cid), fact("size", after.size)});
+    }
+    return t;
+  };
+  domain_.commits.commit(self_, build, [this, id, block](const status& s) {
+    if (!s)
+      return;
+    known_[id] = block;
+    const records::local_mutation row{incomplete_contents_table, id.value, std::nullopt};
+    (void)domain_.records().local_write({&row, 1}, records::durability::lazy);
+  });
 }
 
 void content_holes::note(const cid& block) {

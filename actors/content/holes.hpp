@@ -30,6 +30,7 @@ public:
   void look();
 
 private:
+  void report_incomplete(const content_id& id, const cid& block);
   void tell(const content_id& id, const problem& now);
 
   caf::scheduled_actor* self_;

@@ -161,6 +161,9 @@ status move_holdings(records::record_store& records, const content_id& from, con
 
 result<std::uint64_t> block_ledger::release(const content_id& holder, const std::function<bool(const cid&)>& except) {
   std::uint64_t dropped = 0;
+  WEIR_TRY(const bool deferred, except ? false : hand_over_to_readers(holder));
+  if (deferred)
+    return dropped;
   bool any = false;
   for (std::string after;;) {
     std::lock_guard lock{mutex_};
@@ -236,7 +239,7 @@ result<std::uint64_t> block_ledger::release_removed(const records::reader& state
     WEIR_TRY(auto c, state.find<content>(at));
     if (c ? c->value.state != content_state::removed : owner_of_unpinned(at).value.empty())
       continue; // a pin, or an upload that goes on
-    WEIR_TRY(auto blocks, release(at, [&at](const cid&) { return import_in_progress(at); }));
+    WEIR_TRY(auto blocks, c ? release(at) : release(at, [&at](const cid&) { return import_in_progress(at); }));
     dropped += blocks;
   }
 }
@@ -291,12 +294,17 @@ result<store_compaction> block_ledger::compact(const std::function<status()>& go
   return blocks_->compact([this](bytes_view multihash) { return held(multihash); }, go_on);
 }
 
-status block_ledger::drop_leftovers(const records::reader& state) {
+result<std::vector<content_id>> block_ledger::unfinished_uploads(const std::string& prefix) const {
   std::vector<content_id> unfinished;
-  WEIR_CHECK(records_->local_scan(uploads_table, {}, [&](std::string_view key, std::string_view) {
+  WEIR_CHECK(records_->local_scan(uploads_table, {prefix, {}}, [&](std::string_view key, std::string_view) {
     unfinished.emplace_back(std::string{key});
     return true;
   }));
+  return unfinished;
+}
+
+status block_ledger::drop_leftovers(const records::reader& state) {
+  WEIR_TRY(const auto unfinished, unfinished_uploads());
   for (auto& id : unfinished) {
     WEIR_TRY(auto record, state.find<content>(id));
     if (!record) {

@@ -38,7 +38,10 @@ public:
 
   /// Lets go of all that the content holds, `except` some (as raw CIDs), and drops what nobody else holds.
   /// Returns the count of dropped blocks. Can be called again after a crash.
+  /// Without `except`, a DAG that is being read keeps its blocks until `release_after_reads`.
   result<std::uint64_t> release(const content_id& holder, const std::function<bool(const cid&)>& except = {});
+  /// Drops the blocks that were kept for reads which have ended. The listener of `on_release` is told when it is due.
+  status release_after_reads();
   /// Lets go of what the holder has beside the DAG: a sender that broke off left it behind.
   /// Reads the DAG's inner blocks. Says what is left.
   result<kept_blocks> keep_only(const content_id& holder, const cid& root);
@@ -82,7 +85,11 @@ private:
   result<std::uint64_t> release_removed(const records::reader& state, const std::function<status()>& go_on);
   /// The content's rows came never to their end, or there are none.
   bool lacks_rows(const content_id& id) const;
-  status hold_dag(const content& c);
+  /// Returns whether a reference was missing. With `note_missing`, records a block that is not on this node.
+  result<bool> hold_dag(const content& c, bool note_missing);
+  /// Moves the holder's references to the open reads of its DAG. Returns false if there are none.
+  result<bool> hand_over_to_readers(const content_id& holder);
+  result<std::vector<content_id>> unfinished_uploads(const std::string& prefix = {}) const;
 
   std::shared_ptr<records::record_store> records_;
   std::shared_ptr<block_store> blocks_;
@@ -93,6 +100,9 @@ private:
 
 /// What holds a block and begins with this is a pin, not a content.
 inline constexpr std::string_view pin_holder_prefix = "pin:";
+
+/// The local table of the contents that `hold_again` found incomplete: content id → the CID of a missing block.
+inline constexpr const char* incomplete_contents_table = "incomplete-contents";
 
 /// Loose blocks of an upload, in bytes; what comes after that goes into packs.
 inline constexpr std::uint64_t large_upload = 64 << 20;

@@ -2,6 +2,7 @@
 // What is in no piece yet lives by them alone: when they are lost, their lack
 // must not be taken for "nobody needs it".
 #include "actors/cluster/replication/pins.hpp"
+#include "actors/content/holdings.hpp"
 #include "actors/content/holes.hpp"
 #include "actors/pieces/old_place.hpp"
 #include "messages/support/log.hpp"
@@ -28,10 +29,18 @@ result<bool> lives_by_rows(const records::reader& state, const content& c) {
 } // namespace
 
 /// What is damaged is held, too: it may come again. What is below it nobody knows.
-status block_ledger::hold_dag(const content& c) {
+result<bool> block_ledger::hold_dag(const content& c, bool note_missing) {
+  bool rebuilt = false;
   auto open = [&](const cid& id, std::vector<cid>& links) -> status {
-    if (id.hash_code() != hash_code::identity)
+    if (id.hash_code() != hash_code::identity) {
+      rebuilt = rebuilt || !holds_block(*records_, c.id, id).value_or(false);
       WEIR_CHECK(hold(c.id, id));
+    }
+    if (note_missing && !blocks_->has(id)) {
+      note_missing = false;
+      const records::local_mutation row{incomplete_contents_table, c.id.value, id.text()};
+      WEIR_CHECK(records_->local_write({&row, 1}, records::durability::lazy));
+    }
     if (id.codec() == codec::raw)
       return {};
     auto block = blocks_->get(id);
@@ -43,7 +52,8 @@ status block_ledger::hold_dag(const content& c) {
   };
   WEIR_CHECK(walk_dag(c.cid, open));
   WEIR_CHECK(sync());
-  return finish_upload(c.id);
+  WEIR_CHECK(finish_upload(c.id));
+  return rebuilt;
 }
 
 void block_ledger::hold_again(const records::reader& state) {
@@ -57,8 +67,9 @@ void block_ledger::hold_again(const records::reader& state) {
       return {};
     if (clustered && !blocks_->has(c.cid)) // other members have it
       return {};
-    ++count;
-    return hold_dag(c);
+    WEIR_TRY(const bool rebuilt, hold_dag(c, !clustered));
+    count += rebuilt ? 1 : 0; // a kill right after its commit leaves an unfinished upload that has all its references
+    return {};
   };
   auto look_at_all = [&]() -> status {
     status failed;

@@ -50,14 +50,16 @@ piece make_piece(const planned_piece& plan, const written_piece& written, const 
   p.copies = 0;
   for (auto& s : plan)
     p.contents += static_cast<std::uint32_t>(s.contents.size());
+  std::set<content_id> planned;
   for (auto& s : plan)
     for (auto& part : s.contents)
-      for (auto& c : order.contents)
-        if (c.id == part.content) {
-          p.copies = std::max(p.copies, c.terms.own ? 0 : c.copies);
-          p.providers = c.providers;
-          p.awaits_approval &= !c.allow_padding;
-        }
+      planned.insert(part.content);
+  for (auto& c : order.contents)
+    if (planned.contains(c.id)) {
+      p.copies = std::max(p.copies, c.terms.own ? 0 : c.copies);
+      p.providers = c.providers;
+      p.awaits_approval &= !c.allow_padding;
+    }
   return p;
 }
 

@@ -3,6 +3,7 @@
 #include "actors/datasets/dataset_contents.hpp"
 #include "actors/deals/maker/other_bytes.hpp"
 #include "actors/pieces/salvage.hpp"
+#include "actors/support/commit_steps.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
@@ -79,10 +80,10 @@ struct examiner_state {
     if (whole.empty())
       return {};
     spdlog::warn("piece {}: no provider has a copy; repacking {} of its contents", id.text(), whole.size());
-    auto build = [this, id, whole = std::move(whole)](const records::reader& newest) {
-      return take_out(newest, id, whole, d.clock->now(), d.world.wall());
+    auto step = [this, id, whole = std::move(whole)](const records::reader& newest, bool& more) {
+      return take_out(newest, id, whole, d.clock->now(), d.world.wall(), more);
     };
-    d.commits.commit(self, build, [](const status&) {});
+    commit_steps(self, d.commits, step, [](const status&) {});
     return {};
   }
 

@@ -55,6 +55,8 @@ struct leaver_state {
   result<std::set<content_id>> hold_leavers(const cid& id, bool renewal) {
     auto state = d.look();
     WEIR_TRY(auto who, leavers_of(*state, id, renewal));
+    if (constexpr std::size_t max_leavers = 16'384; who.size() > max_leavers) // one transaction moves them all
+      who.clear();
     for (auto& one : who) {
       WEIR_TRY(auto c, state->get<content>(one));
       WEIR_TRY(bool whole, hold_blocks(*shelf, c.value, [this] { return go_on(); }));

@@ -15,6 +15,7 @@ namespace {
 
 constexpr const char* losses_table = "lost-pieces"; // piece → ids of the contents that lost it, each with its end
 constexpr char end_of_id = '\n';
+constexpr std::size_t losers_per_step = 4096;
 
 std::vector<content_id> ids_in(std::string_view names) {
   std::vector<content_id> ids;
@@ -46,7 +47,7 @@ result<std::vector<stored<content>>> piece_losses::losers(const records::reader&
   return found;
 }
 
-result<transaction_builder> piece_losses::lose(const records::reader& state, const cid& id) const {
+result<transaction_builder> piece_losses::lose(const records::reader& state, const cid& id, bool& more) const {
   transaction_builder t;
   WEIR_TRY(auto p, state.find<piece>(id));
   if (!p || !p->value.local || shelf_->has_whole(p->value))
@@ -62,8 +63,18 @@ result<transaction_builder> piece_losses::lose(const records::reader& state, con
       return t;
   }
   WEIR_TRY(auto lost, losers(state, id));
+  more = lost.size() > losers_per_step;
+  lost.resize(std::min(lost.size(), losers_per_step));
+  WEIR_TRY(const auto earlier, records_->local_find(losses_table, records::encode_key(id)));
   std::string names;
+  std::size_t count = lost.size();
   std::set<owner_id> owners;
+  for (const auto& each : ids_in(earlier.value_or(""))) // from earlier steps
+    if (const auto c = state.get<content>(each); c && !c->value.local) {
+      names += each.value + end_of_id;
+      owners.insert(c->value.owner);
+      ++count;
+    }
   for (auto& c : lost) {
     auto after = c.value;
     after.local = false;
@@ -72,13 +83,15 @@ result<transaction_builder> piece_losses::lose(const records::reader& state, con
     owners.insert(after.owner);
   }
   WEIR_CHECK(note(id, names));
+  if (more)
+    return t;
   auto after = p->value;
   after.local = false;
   t.update(*p, after);
   auto file = shelf_->path_of(id).string();
   auto what = shelf_->has_file(id) ? "A piece file is truncated." : "A piece file is missing.";
   t.say(event_kind::store_damaged, id.text(), owners.size() == 1 ? *owners.begin() : owner_id{},
-        {fact("message", std::string{what}), fact("file", file), fact("contents", lost.size())});
+        {fact("message", std::string{what}), fact("file", file), fact("contents", count)});
   return t;
 }
 
@@ -91,15 +104,10 @@ result<bool> piece_losses::has_others(const records::reader& state, const conten
   });
 }
 
-result<transaction_builder> piece_losses::regain(const records::reader& state, const cid& id) const {
+result<transaction_builder> piece_losses::regain(const records::reader& state, const cid& id, bool& more) const {
   transaction_builder t;
   WEIR_TRY(auto p, state.get<piece>(id));
-  if (!p.value.local) {
-    auto after = p.value;
-    after.local = true;
-    t.update(p, after);
-    t.say(event_kind::piece_restored, id.text(), {}, {fact("paddedSize", after.padded_size)});
-  }
+  std::size_t count = 0;
   WEIR_TRY(auto names, records_->local_find(losses_table, records::encode_key(id)));
   for (auto& lost : ids_in(names ? *names : std::string{})) {
     WEIR_TRY(auto c, state.find<content>(lost));
@@ -108,10 +116,19 @@ result<transaction_builder> piece_losses::regain(const records::reader& state, c
     WEIR_TRY(bool whole, has_others(state, c->value.id, id));
     if (!whole)
       continue;
+    more = count++ == losers_per_step;
+    if (more)
+      return t;
     auto after = c->value;
     after.local = true;
     t.update(*c, after);
     t.say(event_kind::content_restored, after.id.value, after.owner, {fact("cid", after.cid)});
+  }
+  if (!p.value.local) {
+    auto after = p.value;
+    after.local = true;
+    t.update(p, after);
+    t.say(event_kind::piece_restored, id.text(), {}, {fact("paddedSize", after.padded_size)});
   }
   return t;
 }

@@ -19,9 +19,10 @@ public:
   /// Nothing when the file is whole, or was not said to be here; else
   /// store.damaged. The note is durable before the transaction can be.
   /// In a cluster the piece stays local while another member has it.
-  result<transaction_builder> lose(const records::reader& state, const cid& id) const;
+  /// Both are steps for `commit_steps`; the last step changes the piece.
+  result<transaction_builder> lose(const records::reader& state, const cid& id, bool& more) const;
   /// The file is here, whole: says so of the piece and of what had lost it.
-  result<transaction_builder> regain(const records::reader& state, const cid& id) const;
+  result<transaction_builder> regain(const records::reader& state, const cid& id, bool& more) const;
 
   bool noted(const cid& id) const;
   /// It is not missed any more: it is here, or may go.

@@ -7,6 +7,7 @@
 #include "actors/pieces/old_place.hpp"
 #include "actors/pieces/salvage.hpp"
 #include "actors/retrieval/sources.hpp"
+#include "actors/support/commit_steps.hpp"
 #include "messages/support/log.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/pieces/piece_file.hpp"
@@ -63,8 +64,8 @@ void piece_fetching::bring(const cid& id, done_fn done) {
     examine(id);
     return;
   }
-  auto build = [this, id](const records::reader& newest) { return losses_.lose(newest, id); };
-  domain_.commits.commit(self_, build, [this, id](const status&) {
+  auto step = [this, id](const records::reader& newest, bool& more) { return losses_.lose(newest, id, more); };
+  commit_steps(self_, domain_.commits, step, [this, id](const status&) {
     auto& missing = downloads_[id];
     // A follower that cannot reach the holders leaves the decision to pack the contents again to the leader.
     missing.may_salvage = missing.sources.empty() && (missing.members.empty() || domain_.cluster->leading);
@@ -203,8 +204,8 @@ void piece_fetching::here(const cid& id, bool fresh) {
     if (auto indexed = block_index{domain_.commits.records}.complete(id, shelf_->path_of(id)); !indexed)
       spdlog::warn("piece {}: cannot index its blocks: {}", id.text(), to_string(indexed.error()));
   }
-  auto build = [this, id](const records::reader& newest) { return losses_.regain(newest, id); };
-  domain_.commits.commit(self_, build, [this, id](const status& s) {
+  auto step = [this, id](const records::reader& newest, bool& more) { return losses_.regain(newest, id, more); };
+  commit_steps(self_, domain_.commits, step, [this, id](const status& s) {
     if (s)
       (void)losses_.forget(id);
     finish(id, s);

@@ -43,7 +43,8 @@ result<std::vector<content>> movable_contents(const records::reader& state, cons
   // The deals of an FFS content are not carried over to a new piece.
   bool own = std::ranges::any_of(found, [](const content& c) { return c.terms.own; });
   WEIR_TRY(bool running, has_running_deals(state, p.cid));
-  if (own && (found.size() > 1 || running))
+  constexpr std::size_t max_moved_contents = 32'768; // one transaction moves them all
+  if ((own && (found.size() > 1 || running)) || found.size() > max_moved_contents)
     return none;
   return found;
 }

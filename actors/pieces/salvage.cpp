@@ -122,7 +122,8 @@ result<transaction_builder> let_out(const records::reader& state, const cid& pie
 } // namespace
 
 result<transaction_builder> take_out(const records::reader& state, const cid& piece_id,
-                                     const std::set<content_id>& contents, epoch now, unix_ms time) {
+                                     const std::set<content_id>& contents, epoch now, unix_ms time, bool& more) {
+  constexpr std::size_t contents_per_step = 4096;
   WEIR_TRY(bool nobody, is_with_nobody(state, piece_id));
   if (!nobody)
     return transaction_builder{};
@@ -132,6 +133,9 @@ result<transaction_builder> take_out(const records::reader& state, const cid& pi
     WEIR_TRY(auto at, state.get<placement>({id, part}));
     WEIR_TRY(auto c, state.find<content>(id));
     WEIR_TRY(bool can, c&& contents.contains(id) ? can_leave(state, c->value, at.value) : result<bool>{false});
+    more = can && able.size() == contents_per_step;
+    if (more)
+      break;
     if (can)
       able.insert(id);
   }

@@ -27,8 +27,8 @@ result<bool> is_with_nobody(const records::reader& state, const cid& piece);
 void leave_in(const stored<piece>& p, std::span<const content> left, transaction_builder& t);
 
 /// Those of these contents that the piece does not keep are unassigned again, where nobody else has it; it is retired
-/// when nobody is left in it.
+/// when nobody is left in it. A step for `commit_steps`.
 result<transaction_builder> take_out(const records::reader& state, const cid& piece,
-                                     const std::set<content_id>& contents, epoch now, unix_ms time);
+                                     const std::set<content_id>& contents, epoch now, unix_ms time, bool& more);
 
 } // namespace weir

@@ -1,5 +1,7 @@
 #include "actors/retrieval/read_source.hpp"
 
+#include "storage/blocks/read_leases.hpp"
+
 namespace weir {
 
 namespace {
@@ -39,7 +41,23 @@ void read_source::expect(std::span<const cid> ids) {
     loose_.expect(ids);
 }
 
+void read_source::lease(const cid& block) {
+  if (!first_lease_)
+    first_block_ = block;
+  (first_lease_ ? latest_lease_ : first_lease_) = loose_.leases().acquire(block);
+}
+
+std::function<status(block_source&)> lease_step(const cid& root) {
+  return [root](block_source& blocks) {
+    if (auto* source = dynamic_cast<read_source*>(&blocks))
+      source->lease(root);
+    return status{};
+  };
+}
+
 status read_source::read(const cid& id, bytes& out) {
+  if (std::exchange(wants_lease_, false))
+    lease(id);
   if (cache_.get(id, out))
     return {};
   auto problem = block_not_found(id);

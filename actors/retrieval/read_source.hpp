@@ -45,7 +45,15 @@ public:
   void reset() {
     missing_ = {};
     damaged_ = false;
+    wants_lease_ = true;
   }
+
+  /// Keeps the DAGs that contain the block from being deleted. The first lease lasts as long as this object, and a
+  /// later one until the next. The first block that is read after each `reset` is leased too.
+  void lease(const cid& block);
+  void end_leases() { first_lease_ = latest_lease_ = nullptr; }
+  /// The block of the first lease, which is normally the root of the read.
+  const cid& first_block() const { return first_block_; }
 
 private:
   status read(const cid& id, bytes& out) override;
@@ -56,6 +64,12 @@ private:
   read_from from_;
   cid missing_;
   bool damaged_ = false;
+  bool wants_lease_ = true;
+  cid first_block_;
+  std::shared_ptr<const void> first_lease_, latest_lease_;
 };
+
+/// Returns a step for `run_read_step` that reads nothing, and leases the root for as long as the session lives.
+std::function<status(block_source&)> lease_step(const cid& root);
 
 } // namespace weir

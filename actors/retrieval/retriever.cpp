@@ -88,6 +88,11 @@ caf::typed_response_promise<read_ticket> retriever_state::open(const open_read& 
     return answer;
   }
   auto r = make_read(*c, wanted.from);
+  r->source->lease(c->cid);
+  if (auto still = find_content(wanted); !still) { // a removal before the lease may be deleting the blocks
+    answer.deliver(to_caf(still.error()));
+    return answer;
+  }
   auto resolve = [r, path = wanted.path]() -> status {
     WEIR_TRY(auto info, unixfs::resolve_any(*r->source, r->what.cid, path));
     r->entry = entry_of(last_name(path, r->what), info);
@@ -145,7 +150,9 @@ caf::typed_response_promise<chunk> retriever_state::read(const read_bytes& wante
       return status{};
     });
   };
-  with_blocks(*r, take, [answer, data](const status& s) mutable {
+  with_blocks(*r, take, [answer, data, read = *r](const status& s) mutable {
+    if (!s) // the download is over, whether or not the caller closes the read
+      read->source->end_leases();
     s ? answer.deliver(chunk{data}) : answer.deliver(to_caf(s.error()));
   });
   return answer;

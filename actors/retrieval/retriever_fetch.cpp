@@ -70,6 +70,8 @@ void retriever_state::fetch_from_providers(const read_ptr& r, const cid& block, 
     done(ranges.error());
     return;
   }
+  if (ranges->empty() && parts.fetcher)
+    return fetch_by_scan(r, block, damaged, done);
   // Whoever gave the last block gives the next one too.
   std::stable_partition(ranges->begin(), ranges->end(), [&](auto& x) { return r->used.contains(x.from.provider); });
   next_source(r, block, damaged, std::make_shared<std::vector<fetch_range>>(*std::move(ranges)), {}, done);

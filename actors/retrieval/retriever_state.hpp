@@ -2,7 +2,7 @@
 // The retriever's logic (internal to actors/retrieval; see retriever.hpp).
 #include "actors/retrieval/retrieval_queue.hpp"
 #include "actors/retrieval/retriever.hpp"
-#include "actors/retrieval/sources.hpp"
+#include "actors/retrieval/segment_scans.hpp"
 #include "messages/actors/attributes.hpp"
 #include "messages/actors/block_reads.hpp"
 #include "storage/ipld/links.hpp"
@@ -115,6 +115,11 @@ struct retriever_state {
   void fetch_from_providers(const read_ptr& r, const cid& block, bool damaged, const finish& done);
   void next_source(read_ptr r, const cid& block, bool damaged, std::shared_ptr<std::vector<fetch_range>> sources,
                    std::string problems, finish done);
+  struct offset_search;
+  using search_ptr = std::shared_ptr<offset_search>;
+  void fetch_by_scan(const read_ptr& r, const cid& block, bool damaged, const finish& done);
+  void continue_search(const search_ptr& search);
+  void advance_scan(const search_ptr& search, const scan_ptr& scan);
   void fetched(read_ptr r, const cid& block, bool damaged, const fetch_range& from, bytes data);
   void count(const address& from, const cid& piece, const error& e);
   result<read_ptr> find(std::uint64_t number) const;
@@ -132,6 +137,7 @@ struct retriever_state {
   unixfs::folder_cache folders;
   std::map<std::uint64_t, read_ptr> reads;
   retrieval_queue retrievals;
+  segment_scans scans;
   std::deque<std::function<void()>> later; ///< one for each `wake` on its way
   std::uint64_t last = 0;
 };

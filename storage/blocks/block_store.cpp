@@ -76,6 +76,10 @@ void block_store::on_damage(damage_listener listener) {
   state_->listener = std::move(listener);
 }
 
+read_leases& block_store::leases() const {
+  return *state_->leases;
+}
+
 std::unique_ptr<block_writer> block_store::writer() {
   return std::make_unique<writer_impl>(*state_);
 }

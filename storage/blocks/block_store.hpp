@@ -22,6 +22,8 @@
 
 namespace weir {
 
+class read_leases;
+
 /// What the store holds; a block that two packs have is counted once.
 struct store_stat {
   std::uint64_t loose_blocks = 0, loose_bytes = 0;
@@ -105,6 +107,9 @@ public:
 
   /// Called on the thread that met the damage, before its read returns.
   void on_damage(damage_listener listener);
+
+  /// The blocks that open reads are working from. The store itself does not consult them.
+  read_leases& leases() const;
 
   /// Ends before the store does.
   std::unique_ptr<block_writer> writer();

@@ -5,6 +5,7 @@
 #include "storage/blocks/block_store.hpp"
 #include "storage/blocks/pack_group.hpp"
 #include "storage/blocks/pack_set.hpp"
+#include "storage/blocks/read_leases.hpp"
 #include "storage/blocks/verified_set.hpp"
 #include "storage/blocks/write_group.hpp"
 #include "storage/commp/kernel.hpp"
@@ -25,6 +26,7 @@ struct block_store::state {
   std::mutex compacting;    ///< held by a whole `compact`, before `packing`
   std::mutex listener_mutex;
   damage_listener listener;
+  std::shared_ptr<read_leases> leases = std::make_shared<read_leases>();
   /// The last member, so that its thread ends before the others are destroyed. A group fills the hash kernel's lanes.
   block_prefetcher prefetched{std::bind_front(&state::verify_ahead, this), commp::best_kernel().width};
 

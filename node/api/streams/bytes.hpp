@@ -36,6 +36,7 @@ private:
   open_read wanted_;
   std::unique_ptr<open_ticket> open_;
   unix_ms asked_; ///< for the last part
+  std::shared_ptr<const void> version_ = keep_version(node_, wanted_);
 };
 
 } // namespace weir::api

@@ -199,6 +199,7 @@ private:
   directory_entry entry_;
   file_attributes attributes_;
   std::uint64_t at_ = 0;
+  std::shared_ptr<const void> version_ = keep_version(node(), root_);
 };
 
 } // namespace

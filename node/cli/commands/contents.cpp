@@ -234,6 +234,10 @@ status remove_content_data(context& c, const json::value& content, const std::st
   const auto active =
       std::ranges::count(content["deals"].items, "active", [](const json::value& d) { return d["state"].text; });
   std::vector left{counted(active, "active deal") + "; " + deals};
+  for (const auto& id : content["pieces"].items)
+    if (const auto piece = c.node().get("/pieces/" + coded(id.text));
+        piece && (*piece)["local"].boolean() && (*piece)["contents"].u64() > 1U)
+      left.push_back("its bytes in the shared piece " + id.text + ", until most of that piece is removed or offloaded");
   const auto pins = c.node().get("/pins" + query_text({{"cid", content["cid"].text}})).value_or({});
   for (const auto& pin : pins["items"].items)
     left.push_back(fill("a pin of {owner}, which keeps {bytes:size} on this node", pin));

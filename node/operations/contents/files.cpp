@@ -2,7 +2,9 @@
 #include "node/operations/contents/files.hpp"
 
 #include "actors/datasets/dataset_contents.hpp"
+#include "actors/retrieval/read_source.hpp"
 #include "adapters/http/url.hpp"
+#include "messages/actors/block_reads.hpp"
 #include "node/operations/contents/views.hpp"
 #include "storage/ipld/utf8.hpp"
 
@@ -23,6 +25,16 @@ namespace weir::api {
 open_ticket::~open_ticket() {
   if (!released_ && node_.actors.retriever)
     node_.self->send(node_.actors.retriever, close_read{read_});
+}
+
+std::shared_ptr<const void> keep_version(services& node, open_read& wanted) {
+  if (wanted.root.empty())
+    wanted.root = node.newest()->get<content>(wanted.content).value_or({}).value.cid;
+  auto session = std::make_shared<read_session>();
+  if (!wanted.root.empty())
+    caf::anon_send(caf::actor_cast<block_reader_actor>(node.actors.retriever),
+                   run_read_step{lease_step(wanted.root), wanted.from, session});
+  return session;
 }
 
 void file_request::describe(schema::builder& f) {

@@ -23,6 +23,10 @@ private:
   bool released_ = false;
 };
 
+/// Keeps the DAG of an open read on this node for as long as the result lives, and changes `wanted` so that it opens
+/// that DAG even after its content is removed. For a download that opens the read more than once.
+std::shared_ptr<const void> keep_version(services& node, open_read& wanted);
+
 /// Names a path inside a content.
 struct file_request {
   std::string id, path, from;

@@ -100,6 +100,20 @@ TEST_F(bucket_rules, more_contents_than_a_bucket_takes_are_refused) {
   EXPECT_EQ(make(16'384)->max_count, 16'384u);
 }
 
+TEST(bucket_count, the_default_does_not_close_a_nearly_empty_bucket) {
+  auto ready = [](std::uint64_t asked, std::uint64_t count, std::uint64_t size) {
+    auto b = new_bucket({{}, {}, 0, asked, 0}, bucket_policy{}, bucket_id{"b"}, epoch{1}, unix_ms{1});
+    b.count = count;
+    b.size = size;
+    return why_ready(b, epoch{1});
+  };
+  const auto half = bucket_policy{}.threshold / 2;
+  EXPECT_EQ(ready(0, max_bucket_count - 1, half - 1), bucket_ready::open);
+  EXPECT_EQ(ready(0, max_bucket_count, 1), bucket_ready::count);
+  EXPECT_EQ(ready(0, default_bucket_count, half), bucket_ready::count);
+  EXPECT_EQ(ready(100, 100, 1), bucket_ready::count);
+}
+
 /// Counts the records that are read.
 struct counted_reader : records::reader {
   explicit counted_reader(snapshot below) : below{std::move(below)} {}
