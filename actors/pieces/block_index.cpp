@@ -112,6 +112,26 @@ bool block_index::contains(const cid& piece) const {
   return known && *known;
 }
 
+status block_index::copy_to(records::record_store& other, const std::function<bool()>& stop) const {
+  std::vector<records::local_mutation> rows;
+  const auto copy_table = [&](const char* name, std::size_t batch) -> status {
+    status written;
+    WEIR_CHECK(records_->local_scan(name, {}, [&](std::string_view key, std::string_view value) {
+      if (rows.size() >= batch)
+        written = stop() ? fail(errc::cancelled, "The backup was cancelled.")
+                         : other.local_write(std::exchange(rows, {}), records::durability::lazy);
+      rows.push_back({name, std::string{key}, std::string{value}});
+      return written.ok();
+    }));
+    return written;
+  };
+  std::unique_lock lock{index_additions}; // a piece that is listed now has all its rows
+  WEIR_CHECK(copy_table(indexed_table, 16));
+  lock.unlock();
+  WEIR_CHECK(copy_table(table, slice));
+  return other.local_write(rows, records::durability::synced);
+}
+
 result<std::vector<block_index::entry>> block_index::list(const cid& piece, const cid& after, std::size_t limit) const {
   std::unique_lock lock{index_additions};
   WEIR_TRY(const auto known, records_->local_find(indexed_table, records::encode_key(piece)));

@@ -43,6 +43,8 @@ public:
   /// older version. Again after a crash.
   status remove(const cid& piece);
   bool contains(const cid& piece) const;
+  /// Writes the whole index into another store. Durable when it returns. errc::cancelled once `stop` returns true.
+  status copy_to(records::record_store& other, const std::function<bool()>& stop) const;
   /// The piece's blocks after `after` in the order of their multihashes, named by raw CIDs. errc::not_found.
   result<std::vector<entry>> list(const cid& piece, const cid& after, std::size_t limit) const;
   /// Every piece that has the block.

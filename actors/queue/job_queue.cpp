@@ -1,6 +1,7 @@
 #include "actors/queue/job_queue.hpp"
 
 #include "actors/ipfs/routing/due_timer.hpp"
+#include "actors/queue/backups.hpp"
 #include "actors/queue/folder_watcher.hpp"
 #include "actors/queue/job_run.hpp"
 #include "actors/support/prepare.hpp"
@@ -150,7 +151,7 @@ struct queue_state {
     const auto wait = job.due.value - d.world.wall().value;
     if (job.running)
       commit(key, [this, key, number = job.runs](const records::reader& r) {
-        return finish_run(r, key, number, "failed", "The run was interrupted.", d.world.wall());
+        return finish_orphaned_run(r, d.records(), key, number, d.world.wall());
       });
     else if (job.paused || job.due.value == 0)
       return;

@@ -1,5 +1,7 @@
 #include "actors/queue/offload_policy.hpp"
 
+#include "actors/content/verdict.hpp"
+
 #include <algorithm>
 
 namespace weir::queue {
@@ -9,7 +11,7 @@ result<std::vector<content>> offload_candidates(const records::reader& state, co
   std::vector<content> found;
   auto visit = [&](records::stored<content> record) {
     auto& c = record.value;
-    const bool replicated = c.state == content_state::active && c.copies > 0 && !c.at_risk;
+    const bool replicated = verdict_of(c) == data_verdict::safe;
     if (c.local && !c.terms.own && (policy.any_state ? c.state != content_state::removed : replicated)
         && (policy.owners.empty() || policy.owners.contains(c.owner)) && c.created <= policy.created_before
         && c.size >= policy.min_size)

@@ -189,7 +189,7 @@ void tell_records(context& c, const json::value& damaged) {
   else if (std::ranges::all_of(damaged.items, [](const auto& d) { return d["where"].text.starts_with("journal/"); }))
     c.line("The records are intact. The damaged part of the journal will be removed by compaction.");
   else
-    c.line("The remaining damage cannot be repaired. Restore the folder records/ from a backup.");
+    c.line("The remaining damage cannot be repaired. Restore a backup with `weir store restore`.");
 }
 
 void tell(context& c, const json::value& r, const records::repair_report& repaired) {
@@ -318,6 +318,7 @@ std::vector<command> store_commands() {
        "~/.ipfs/blocks --data ~/weir",
        export_all,
        {{"data", "DIR", "the data folder of a stopped node; required"}}},
+      store_restore_command(),
       api_command("store gc", "store.gc", "", collect_or_count, {dry_run_option}),
   };
 }

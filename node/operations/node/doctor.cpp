@@ -1,5 +1,6 @@
 // Collects the facts for the set-up checks. All probes run concurrently on the API's loop.
 #include "actors/cluster/context.hpp"
+#include "actors/queue/backups.hpp"
 #include "adapters/chain/rpc_client.hpp"
 #include "adapters/http/client.hpp"
 #include "adapters/json/writer.hpp"
@@ -41,6 +42,8 @@ public:
     const auto& node = *call_.node;
     facts_.options = node.options;
     facts_.figures = node.figures();
+    const unix_ms since{node.clock().value - max_backup_age_days * 24 * 3600 * 1000};
+    facts_.recent_backup = queue::find_external_backup(*call_.newest(), node.options.data, since).string();
     if (node.has_network()) {
       if (!public_url_is_unusable(facts_))
         fetch({.url = node.options.public_url + "/health"}, facts_.public_url);

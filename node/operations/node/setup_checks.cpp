@@ -190,6 +190,15 @@ setup_check check_providers(const setup_facts& f) {
   return found == 0 ? check_failed(detail, fix + ".") : check_warning(detail, fix + ", or add with fewer --copies.");
 }
 
+setup_check check_backup(const setup_facts& f) {
+  if (!f.recent_backup.empty())
+    return check_passed("The newest backup is " + f.recent_backup + ".");
+  return check_warning("There is no backup from the last " + std::to_string(max_backup_age_days)
+                           + " days outside the data folder.",
+                       "Run `weir queue set backup --target DIR --every 1d` with a folder on another disk, and then "
+                       "`weir queue run backup`.");
+}
+
 } // namespace
 
 std::string_view to_string(check_status status) {
@@ -215,6 +224,7 @@ std::vector<setup_check> check_setup(const setup_facts& facts) {
   add("disk", check_disk);
   add("clock", check_clock);
   add("providers", check_providers);
+  add("backup", check_backup);
   return checks;
 }
 

@@ -17,7 +17,10 @@ struct setup_facts {
   probe_response head, token, events, public_url;
   std::optional<result<std::vector<wallet_balance>>> wallets;
   std::optional<result<selection_answer>> providers; ///< for `default_copies` copies of a piece of any size
+  std::string recent_backup; ///< outside the data folder, and at most `max_backup_age_days` old; empty if there is none
 };
+
+inline constexpr std::int64_t max_backup_age_days = 7;
 
 enum class check_status : std::uint8_t { ok, warning, failed, skipped };
 std::string_view to_string(check_status status);
