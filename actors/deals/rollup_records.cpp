@@ -126,13 +126,21 @@ struct rolling {
     return with_copy[piece_id] = p.value.local || t.published + t.written_off > 0;
   }
 
+  /// A data set's CAR that cannot be generated again can be lost even before it has a replication.
+  bool is_only_in_piece(const content& c, const content_places& places) const {
+    const auto mark = datasets::managed_content(state, c.id).value_or({});
+    return mark && state.get<dataset>(mark->dataset) && !places.parts.empty()
+           && !datasets::has_car_source(state, places.parts[0].piece);
+  }
+
   result<bool> is_lost(const content& c, const content_places& places) {
-    if (c.local || c.copies == 0)
+    const bool only_in_piece = !c.local && is_only_in_piece(c, places);
+    if (c.local || (c.copies == 0 && !only_in_piece))
       return false;
     bool missing = false;
     for (auto& at : places.readable()) {
       WEIR_TRY(bool held, has_copy(at.piece));
-      missing = missing || (!held && !is_elsewhere(c, at.piece));
+      missing = missing || (!held && (only_in_piece || !is_elsewhere(c, at.piece)));
     }
     if (missing && places.old) {
       WEIR_TRY(bool held, has_copy(places.old->piece));
