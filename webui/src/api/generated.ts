@@ -93,6 +93,8 @@ export type CidWithDeals = {
   scheduler: string
   hotLeft: string[]
   deals: DealBrief[]
+  verdict: Verdict // Whether the data is safe with providers.
+  problem: Problem // Why the data cannot become safe.
 }
 
 export type CidWithProposals = {
@@ -124,6 +126,8 @@ export type CidWithProposals = {
   proposals: Deal[]
   selections: Selection[] // Which providers were selected, and why the others were not.
   unverified: boolean // The CID was imported by a deal's label, and the piece has not been read.
+  verdict: Verdict // Whether the data is safe with providers.
+  problem: Problem // Why the data cannot become safe.
 }
 
 export type ClusterAudit = {
@@ -232,6 +236,21 @@ export type CollectionEntry = {
   modified: number
   ownsContent: boolean // Removing the entry removes the content, unless another entry has it.
   metadata: Record<string, string>
+  verdict?: string // The verdict of the file's content.
+}
+
+export type CollectionWithVerdict = {
+  id: string
+  owner: string
+  name: string
+  description: string
+  created: number
+  entries: number
+  size: number
+  cid: string
+  committed: number
+  verdict: Verdict // Whether the data is safe with providers.
+  problem: Problem // Why the data cannot become safe.
 }
 
 export type Content = {
@@ -265,6 +284,7 @@ export type Content = {
   providers: string[]
   excludeProviders: string[]
   allowPadding: boolean
+  verdict: Verdict // Whether the data is safe with providers.
 }
 
 export type ContentState = 'stored' | 'in_bucket' | 'packed' | 'proposed' | 'published' | 'active' | 'degraded' | 'failed' | 'removed'
@@ -302,6 +322,7 @@ export type ContentWithDeals = {
   allowPadding: boolean
   deals: DealBrief[]
   pieces: string[]
+  verdict: Verdict // Whether the data is safe with providers.
 }
 
 export type ContentWithPlacements = {
@@ -337,6 +358,7 @@ export type ContentWithPlacements = {
   allowPadding: boolean
   deals: DealBrief[]
   pieces: string[]
+  verdict: Verdict // Whether the data is safe with providers.
   placements: Placement[]
 }
 
@@ -450,6 +472,7 @@ export type DatasetDetails = {
   bytesGenerated: number
   skipped: number // Paths that the current scan left out.
   index: string // The root of the index; empty until the first preparation completes.
+  verdict: Verdict // Whether the data is safe with providers.
   noStore: boolean
   ipns?: string // The IPNS name of a public data set's index.
   publicationProblem?: string // Why exporting a CAR or publishing the index fails.
@@ -481,6 +504,31 @@ export type DatasetEntryDetails = {
     length: number
     node: string // The CID of this part of a file.
   }[]
+}
+
+export type DatasetWithVerdict = {
+  id: string
+  name: string
+  owner: string
+  path: string
+  dealSize: number
+  minSize: number
+  maxSize: number
+  skipUnreadable: boolean
+  public: boolean
+  created: number
+  state: 'active' | 'paused' | 'failed' | 'completed' | 'removed'
+  problem: Problem
+  scan: number // 1, and one more for each rescan.
+  scanned: boolean // Whether the scan is complete, so that the totals are final.
+  generations: number // CARs planned.
+  generated: number // CARs written.
+  files: number
+  bytes: number
+  bytesGenerated: number
+  skipped: number // Paths that the current scan left out.
+  index: string // The root of the index; empty until the first preparation completes.
+  verdict: Verdict // Whether the data is safe with providers.
 }
 
 export type Deal = {
@@ -669,7 +717,8 @@ export type Event = {
 export type Explanation = {
   id: string
   state: ContentState
-  safe: boolean // Every copy is active and final.
+  safe: boolean // Every copy is active, final and sound.
+  verdict: Verdict // Whether the data is safe with providers.
   sentences: string[]
   next: {
     what: string
@@ -1507,7 +1556,8 @@ export type Sum = {
 
 export type Summary = {
   contents: Sum
-  safe: Sum // Contents whose deals are all active.
+  verdict: Verdict // Whether the data is safe with providers.
+  safe: Sum // Contents whose deals are all active and sound.
   onTheirWay: Sum // Contents whose deals are being made or replaced.
   none: Sum // All other contents.
   health: {
@@ -1632,6 +1682,8 @@ export type UserWithUsage = {
   contents: number
   pins: number
 }
+
+export type Verdict = 'safe' | 'in-progress' | 'unprotected' | 'at-risk' | 'lost'
 
 export type Wallet = {
   addr: string
