@@ -9,6 +9,12 @@ const keyOf = { contents: 'id', buckets: 'id', pieces: 'cid', deals: 'uuid', pro
 const way = ['intended', 'proposed', 'published', 'activated', 'active']
 const rankOf = { intended: 'packed', proposed: 'proposed', published: 'published', activated: 'published', active: 'active' }
 
+function verdictOf(c) {
+  if (c.lost) return 'lost'
+  if (c.copies === 0 || c.use === 'stage' || c.state === 'failed' || c.state === 'removed') return 'unprotected'
+  return c.state === 'degraded' || c.atRisk ? 'at-risk' : c.state === 'active' ? 'safe' : 'in-progress'
+}
+
 export class World {
   constructor({ threshold = 64 * 2 ** 20, start = Date.UTC(2026, 10, 21, 9, 0, 0) } = {}) {
     this.clock = start
@@ -37,6 +43,7 @@ export class World {
   commit(events, changes) {
     this.clock += 1700
     for (const { table, key, record } of changes) {
+      if (record && table === 'contents') record.verdict = verdictOf(record)
       if (record) this.tables[table].set(key, record)
       else this.tables[table].delete(key)
     }

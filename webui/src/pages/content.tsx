@@ -15,6 +15,7 @@ import { Rejections } from '../parts/rejections'
 import { History } from '../parts/history'
 import { Bytes, Cid, Command, EpochTime, Facts, Said, When } from '../parts/text'
 import { Empty, ProblemLine, Trouble, Waiting } from '../parts/trouble'
+import { VerdictWord } from '../parts/verdict'
 import { go, link } from '../routes'
 import { count, plural } from '../words/amounts'
 import { bucketTitle, isRemoved, isStaged, shortId } from '../words/names'
@@ -89,7 +90,7 @@ function ProofLink({ c }: { c: Content }) {
 /// Whether it could be had again without this node: a content in several pieces needs a deal of each.
 function whereItIs(c: Content): string {
   if (isRemoved(c)) return 'Deleted'
-  if (c.lost) return 'Lost: neither this node nor any provider has a copy'
+  if (c.verdict === 'lost') return 'Lost: neither this node nor any provider has a copy'
   if (c.local) return 'On this node'
   const held = (piece: string) => c.deals?.some((d) => d.state === 'active' && (d.piece ?? piece) === piece)
   return c.pieces?.length && c.pieces.every(held) ? 'Offloaded to providers' : 'Offloaded, and some parts have no active deal'
@@ -106,6 +107,7 @@ function Place({ c }: { c: Content }) {
           ['CID', <><Cid cid={c.cid} head={16} /> <a href={link('dag', c.cid)}>Explore</a></>],
           ['Size', <><Bytes n={c.size} /> in {isRemoved(c) ? plural(c.files, 'file') : <a href={link('files', c.id)}>{plural(c.files, 'file')}</a>}</>],
           ['Blocks', <>{count(c.blocks)} (<Bytes n={c.dagSize} /> deduplicated)</>],
+          ['Verdict', isRemoved(c) ? 'Deleted' : <VerdictWord of={c} />],
           ['Local copy', whereItIs(c)],
           ...(at.value === null ? [['Pins', <Pinned cid={c.cid} />] as [string, ComponentChildren]] : []),
           ['Desired copies', isStaged(c) ? 'None (staged)' : isRemoved(c) ? 'None (deleted)' : c.copies === 0 ? 'None (cold storage disabled)' : count(c.copies)],
@@ -137,7 +139,7 @@ export function ContentPage({ id }: { id: string }) {
         {!isRemoved(c) && <OpenButton c={c} />}
         <Menu label={`Actions for ${shown(c.name)}`} choices={() => choicesFor(c, () => go('/files'))} text="More ⋯" />
       </Answer>
-      <LifeLine state={c.state} life={c.life} staged={isStaged(c)} lost={c.lost} />
+      <LifeLine state={c.state} life={c.life} staged={isStaged(c)} lost={c.verdict === 'lost'} />
       {isStaged(c) && <StagedLine c={c} />}
       {isRemoved(c) && <RemovedLine c={c} />}
       <ProblemLine problem={c.problem} />

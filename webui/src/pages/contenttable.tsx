@@ -27,12 +27,13 @@ function Name({ c }: { c: Content }) {
 
 function State({ c }: { c: Content }) {
   const wrong = hasProblem(c.problem)
+  const lost = c.verdict === 'lost'
   return (
     <span class={`state-word ${c.state} ${wrong ? 'wait' : ''}`} title={wrong ? c.problem.message : isStaged(c) ? 'No deals are made until a storage config is pushed for this CID.' : undefined}>
-      {c.lost ? <b class="loss">Lost</b> : isStaged(c) ? 'Staged' : (contentStates[c.state] ?? c.state)}
-      {c.atRisk && <span class="wait"> · At risk</span>}
-      {wrong && !c.lost && (c.problem.code === 'needs-approval' ? ' · Needs approval' : ' · Blocked')}
-      {c.local || c.lost ? '' : ' · Offloaded'}
+      {lost ? <b class="loss">Lost</b> : isStaged(c) ? 'Staged' : (contentStates[c.state] ?? c.state)}
+      {c.verdict === 'at-risk' && <span class="wait"> · At risk</span>}
+      {wrong && !lost && (c.problem.code === 'needs-approval' ? ' · Needs approval' : ' · Blocked')}
+      {c.local || lost ? '' : ' · Offloaded'}
     </span>
   )
 }

@@ -27,7 +27,7 @@ function askNewFolder(id: string, path: string): void {
 }
 
 function Folder({ parent, path }: { parent: Collection; path: string }) {
-  const loaded = useResource<Items<CollectionEntry>>(`/collections/${parent.id}/entries`, ['entry'], { path, limit: 500, after: route.value.query.get('after') })
+  const loaded = useResource<Items<CollectionEntry>>(`/collections/${parent.id}/entries`, ['entry', 'content'], { path, limit: 500, after: route.value.query.get('after') })
   const [chosen, setChosen] = useState<string[]>([])
   const [anchor, setAnchor] = useState('')
   const items = (loaded.value?.items ?? [])

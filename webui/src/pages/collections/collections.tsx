@@ -1,5 +1,5 @@
 // The caller's collections, and the search across all their files.
-import type { Collection } from '../../api/generated'
+import type { Collection, CollectionWithVerdict } from '../../api/generated'
 import { send } from '../../api/http'
 import { useResource, type Items } from '../../live/resource'
 import { Answer } from '../../parts/answer'
@@ -11,6 +11,7 @@ import { Menu } from '../../parts/menu'
 import { Search } from '../../parts/search'
 import { Bytes, Cid, When } from '../../parts/text'
 import { Empty } from '../../parts/trouble'
+import { VerdictWord } from '../../parts/verdict'
 import { go, route } from '../../routes'
 import { bytes, count, plural } from '../../words/amounts'
 import { weir } from '../../words/shell'
@@ -51,8 +52,9 @@ function askDelete(c: Collection): void {
   )
 }
 
-const columns: ListingColumn<Collection>[] = [
+const columns: ListingColumn<CollectionWithVerdict>[] = [
   ['Name', (c) => <><a href={folderLink(c.id)}><b><bdi>{shown(c.name)}</bdi></b></a> <span class="quiet">{shown(c.description)}</span></>, 'name'],
+  ['Verdict', (c) => c.entries > 0 && <VerdictWord of={c} />, 'narrow'],
   ['Entries', (c) => count(c.entries), 'right narrow'],
   ['Size', (c) => <Bytes n={c.size} />, 'right narrow'],
   ['Last commit', (c) => <Cid cid={c.cid ?? ''} />, 'narrow wide'],
@@ -62,7 +64,7 @@ const columns: ListingColumn<Collection>[] = [
 
 export function CollectionsPage() {
   const { query } = route.value
-  const loaded = useResource<Items<Collection>>('/collections', ['collection', 'entry'], { limit: 1000, owner: query.get('owner'), after: query.get('after') })
+  const loaded = useResource<Items<CollectionWithVerdict>>('/collections', ['collection', 'entry', 'content'], { limit: 1000, owner: query.get('owner'), after: query.get('after') })
   const all = loaded.value?.items ?? []
   const sum = (of: (c: Collection) => number) => all.reduce((total, c) => total + of(c), 0)
   const q = query.get('q')

@@ -5,6 +5,7 @@ import { ask } from '../../parts/dialog'
 import type { ListingColumn } from '../../parts/listing'
 import { Menu } from '../../parts/menu'
 import { Bytes, Cid, When } from '../../parts/text'
+import { VerdictWord } from '../../parts/verdict'
 import { link } from '../../routes'
 import { shown } from '../../words/shown'
 import { Preview } from '../preview'
@@ -49,6 +50,7 @@ export function entryColumns(whole: boolean): ListingColumn<Located>[] {
   return [
     ['Name', (e) => <Name entry={e} whole={whole} />, 'name'],
     ['Size', (e) => e.type === 'file' && <Bytes n={e.size} />, 'right narrow'],
+    ['Verdict', (e) => <VerdictWord of={e} />, 'narrow wide'],
     ['Modified', (e) => e.type === 'file' && <When ms={e.modified} />, 'narrow wide'],
     ['CID', (e) => e.type === 'file' && <Cid cid={e.cid ?? ''} />, 'narrow wide'],
     [<span class="hidden">Actions</span>, (e) => <Actions entry={e} />, 'narrow'],

@@ -1,6 +1,6 @@
 // Data sets: the list, and one data set with its preparation, replication and files.
 import { useState } from 'preact/hooks'
-import type { Dataset, DatasetDetails, Replication } from '../../api/generated'
+import type { Dataset, DatasetDetails, DatasetWithVerdict, Replication } from '../../api/generated'
 import { at, send, wordsOf } from '../../api/http'
 import { Answer, Crumbs } from '../../parts/answer'
 import { Confirm } from '../../parts/confirm'
@@ -9,6 +9,7 @@ import { useSubmit } from '../../parts/submit'
 import { Bytes, Cid, Command, Facts } from '../../parts/text'
 import { say } from '../../parts/toast'
 import { Empty, ProblemLine, Trouble, Waiting } from '../../parts/trouble'
+import { VerdictWord } from '../../parts/verdict'
 import { go, link } from '../../routes'
 import { bytes, count, plural } from '../../words/amounts'
 import { weir } from '../../words/shell'
@@ -18,6 +19,7 @@ import { useAfterEvents, type Paged } from './live'
 import { ReplicationSection } from './replication'
 
 const kinds = ['dataset.', 'replication.']
+const verdictKinds = [...kinds, 'content.', 'deal.checked']
 
 function stepOf(set: Dataset): string {
   if (set.state !== 'active') return { paused: 'Paused', failed: 'Failed', completed: 'Prepared', removed: 'Removed' }[set.state]
@@ -68,7 +70,7 @@ function NewDataset() {
 }
 
 function List() {
-  const sets = useAfterEvents<Paged<Dataset>>('/datasets', kinds, { limit: 500 })
+  const sets = useAfterEvents<Paged<DatasetWithVerdict>>('/datasets', verdictKinds, { limit: 500 })
   const replications = useAfterEvents<Paged<Replication>>('/replications', kinds).value?.items ?? []
   if (!sets.value) return sets.error ? <Trouble error={sets.error} command="weir prep list" retry={sets.reload} /> : <Waiting />
   const items = [...sets.value.items].sort((a, b) => b.created - a.created)
@@ -83,7 +85,7 @@ function List() {
         </Empty>
       ) : (
         <table class="small stacks datasets" aria-label="Data sets">
-          <thead><tr><th>Name</th><th>Status</th><th>CARs</th><th>Replication</th><th class="right">Files</th><th class="right">Size</th></tr></thead>
+          <thead><tr><th>Name</th><th>Status</th><th>Verdict</th><th>CARs</th><th>Replication</th><th class="right">Files</th><th class="right">Size</th></tr></thead>
           <tbody>
             {items.map((set) => {
               const r = replications.find((each) => each.datasetId === set.id)
@@ -91,6 +93,7 @@ function List() {
                 <tr key={set.id}>
                   <td class="first"><a href={link('datasets', set.id)}>{shown(set.name)}</a></td>
                   <td data-label="Status">{stepOf(set)}</td>
+                  <td data-label="Verdict"><VerdictWord of={set} /></td>
                   <td data-label="CARs"><Progress set={set} /></td>
                   <td data-label="Replication">{r ? `${count(r.completed)} of ${count(r.total)} at ${plural(r.minReplicas, 'replica')}` : <span class="quiet">None</span>}</td>
                   <td class="right" data-label="Files">{count(set.files)}</td>
@@ -124,13 +127,13 @@ function Actions({ set }: { set: Dataset }) {
 }
 
 function One({ id }: { id: string }) {
-  const { value: set, error, reload } = useAfterEvents<DatasetDetails>(`/datasets/${encodeURIComponent(id)}`, ['dataset.'])
+  const { value: set, error, reload } = useAfterEvents<DatasetDetails>(`/datasets/${encodeURIComponent(id)}`, verdictKinds)
   if (error && (!set || error.status === 404)) return <Trouble error={error} command={weir('prep status', [id])} retry={reload} />
   if (!set) return <Waiting />
   return (
     <div class="datasets">
       <Crumbs trail={[['Data sets', link('datasets')]]} here={set.name} />
-      <Answer big={bytes(set.bytes)} sentence={`in ${plural(set.files, 'file')}`} more={`${stepOf(set)}.`}><Actions set={set} /></Answer>
+      <Answer big={bytes(set.bytes)} sentence={`in ${plural(set.files, 'file')}`} more={<>{stepOf(set)}. <VerdictWord of={set} /></>}><Actions set={set} /></Answer>
       <ProblemLine problem={set.problem} />
       {set.publicationProblem && <p class="problem" role="alert">{set.publicationProblem}</p>}
       <div class="halves">

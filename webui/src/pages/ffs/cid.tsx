@@ -10,6 +10,7 @@ import { Menu } from '../../parts/menu'
 import { Rejections, Selected } from '../../parts/rejections'
 import { Cid, Command, When } from '../../parts/text'
 import { Empty, Trouble, Waiting } from '../../parts/trouble'
+import { VerdictWord } from '../../parts/verdict'
 import { link } from '../../routes'
 import { plural } from '../../words/amounts'
 import { sides, standing, standings } from '../../words/ffs'
@@ -27,6 +28,7 @@ function Deals({ e }: { e: CidShown }) {
   return (
     <section aria-label="Deals">
       <h2>Deals</h2>
+      <p><VerdictWord of={e} /></p>
       {copies > 0 && <CopiesLine copies={copies} deals={e.proposals} />}
       {e.proposals.length > 0 ? <DealRows deals={e.proposals} /> : <p class="quiet">{copies > 0 ? 'No deals have been proposed yet.' : 'Cold storage is disabled.'}</p>}
     </section>
@@ -68,7 +70,7 @@ export function CidPage({ of, cid, trail }: { of: Instance; cid: string; trail: 
   const { value: e, error, reload } = useRecord<CidShown>({
     path: at(of.id, 'cids', cid),
     concerns: (c, v) =>
-      (c.table === 'ffs-cids' && c.key === `${of.id}/${cid}`) || (c.table === 'deals' && !!v?.cold.content && c.record?.content === v.cold.content) || (c.table === 'deals' && !!v?.proposals.some((d) => d.uuid === c.key)) || (c.table === 'contents' && c.key === v?.cold.content),
+      (c.table === 'ffs-cids' && c.key === `${of.id}/${cid}`) || (c.table === 'contents' && c.key === v?.cold.content) || (c.table === 'deals' && !!v?.cold.content && c.record?.content === v.cold.content) || (c.table === 'deals' && !!v?.proposals.some((d) => d.uuid === c.key)) || (c.table === 'contents' && c.key === v?.cold.content),
   })
   const jobs = useList<Job>(jobList(of.id, { cid }))
   const open = [...jobs.items.values()].find((j) => j.id === e?.running || j.id === e?.queued)
