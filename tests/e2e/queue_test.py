@@ -86,7 +86,8 @@ def a_user_offloads_own_contents_after_an_event(folder):
                 for who, size in ((alice, 200_000), (alice, 10), (bob, 300_000))]
         bucket = watch.wait_for(lambda e: e["kind"] == "content.assigned" and e["subject"] == made[2]["id"])
         api.post(f"/api/v1/buckets/{bucket['fields']['bucket']}/close")
-        check(ended(watch, "tidy", 1) == "Offloaded 1 contents of 200000 bytes.", "the run")
+        check(ended(watch, "tidy", 1) == "Offloaded 1 contents of 200000 bytes. 200000 bytes stay on disk, in pieces that "
+              "local contents still need.", "the run")
         check([api.get(f"/api/v1/contents/{c['id']}")["local"] for c in made] == [False, True, True], "what is local")
         check([c["id"] for c in bob.get("/api/v1/offload-candidates")["items"]] == [made[2]["id"]], "the candidates")
 
