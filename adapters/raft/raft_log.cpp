@@ -31,12 +31,15 @@ public:
     // libraft refuses votes until its own timer has expired. Raft asks for that only during the minimum timeout.
     if (r_.state == RAFT_FOLLOWER && driver_->now() - r_.election_timer_start >= options_.election_timeout_ms)
       r_.follower_state.current_leader.id = 0;
-    driver_->tick();
+    if (!abstains_)
+      driver_->tick();
     finish_step();
   }
 
   void receive(const member_id& from, std::string_view message) override {
     auto packet = decode_raft_packet(message);
+    if (packet && abstains_ && (packet->type == RAFT_IO_REQUEST_VOTE || packet->type == RAFT_IO_TIMEOUT_NOW))
+      return;
     if (!driver_ || !packet || is_second_vote(from, *packet) || !remove_conflict(*packet))
       return;
     // A member that cannot apply, for example on a full disk, must not collect entries without a limit.
@@ -60,6 +63,8 @@ public:
     const auto delay = driver_->random(options_.election_timeout_ms / 12, options_.election_timeout_ms / 2);
     r_.election_timer_start = driver_->now() + delay - r_.follower_state.randomized_election_timeout;
   }
+
+  void abstain(bool abstains) override { abstains_ = abstains; }
 
   log_status state() const override {
     log_status s;
@@ -339,6 +344,7 @@ private:
   raft_change change_{};
   transfer_request transfer_{};
 
+  bool abstains_ = false;
   log_marker applied_;
   std::uint64_t measured_at_ = 0; ///< the applied index at which the size of the log was last added up
   std::uint64_t led_term_ = 0, first_of_term_ = 0;

@@ -26,5 +26,7 @@ result<stored_log> read_raft_log(records::synced_map& storage);
 
 /// Replaces the log with that of a cluster whose only member is `self` and whose state is at `start`.
 status reset_raft_log(records::synced_map& storage, const member_id& self, log_marker start);
+/// Removes the snapshot and all entries, and keeps the term and the vote.
+status clear_raft_log(records::synced_map& storage);
 
 } // namespace weir::cluster

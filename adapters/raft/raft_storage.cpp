@@ -90,6 +90,16 @@ status reset_raft_log(records::synced_map& storage, const member_id& self, log_m
   return storage.write(batch);
 }
 
+status clear_raft_log(records::synced_map& storage) {
+  records::synced_map::changes batch;
+  WEIR_CHECK(storage.load([&](std::string_view key, std::string_view) {
+    if (key != vote_row)
+      batch.emplace_back(key, std::nullopt);
+    return status{};
+  }));
+  return storage.write(batch);
+}
+
 void raft_driver::bind_storage() {
   io.load = [](raft_io* io, raft_term* term, raft_id* voted_for, raft_snapshot** snapshot, raft_index* start,
                raft_entry** entries, std::size_t* count) {

@@ -1,8 +1,10 @@
 #include "storage/replication/state_copy.hpp"
 
 #include "storage/records/engine.hpp"
+#include "storage/records/group_impl.hpp"
 #include "storage/records/journal.hpp"
 #include "storage/records/layout.hpp"
+#include "storage/replication/tombstones.hpp"
 #include "storage/replication/transaction_codec.hpp"
 
 namespace weir::records {
@@ -47,6 +49,10 @@ result<revision> begin_journal(const std::filesystem::path& folder, const copy_p
 }
 
 } // namespace
+
+revision transaction_group::head() const {
+  return revision{impl_->upto};
+}
 
 result<copy_page> read_copy_page(const record_store& source, const copy_request& request) {
   copy_page page;
@@ -115,7 +121,7 @@ status install_base(const std::filesystem::path& folder, const page_source& fetc
 }
 
 result<std::vector<committed_ptr>> replay_journal(record_store& target, const copy_page& page) {
-  const auto group = target.begin_group();
+  std::vector<committed> missing;
   auto next = target.head().value + 1;
   for (const auto& encoded : page.journal) {
     auto entry = layout::decode_committed(encoded);
@@ -123,10 +129,15 @@ result<std::vector<committed_ptr>> replay_journal(record_store& target, const co
       return malformed_copy();
     if (entry->rev.value < next)
       continue;
-    transaction t{{}, std::move(entry->mutations), std::move(entry->events)};
-    mark_replicated(t);
-    group->add(std::move(t), entry->time);
+    missing.push_back(*std::move(entry));
     ++next;
+  }
+  WEIR_CHECK(resolve_tombstones(*target.snapshot(), missing));
+  const auto group = target.begin_group();
+  for (auto& entry : missing) {
+    transaction t{{}, std::move(entry.mutations), std::move(entry.events)};
+    mark_replicated(t);
+    group->add(std::move(t), entry.time);
   }
   std::vector<committed_ptr> entries;
   for (auto& answer : target.write_group(*group)) {

@@ -1,5 +1,6 @@
 // What the members of a cluster send each other. The first byte chooses the format.
 #include "actors/cluster/consensus/admission.hpp"
+#include "actors/cluster/consensus/hash_comparison.hpp"
 #include "adapters/raft/peer_network.hpp"
 #include "adapters/raft/raft_format.hpp"
 #include "node/operations/core/operation.hpp"
@@ -36,6 +37,8 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   switch (data[0] % 8) {
   case 0:
     require_stable(cluster::decode_raft_packet(text));
+    fuzz::require(cluster::greeting::decode(cluster::greeting::decode(text).encode()).encode()
+                  == cluster::greeting::decode(text).encode());
     break;
   case 1:
     require_stable(records::decode<cluster::entry_body>(text));

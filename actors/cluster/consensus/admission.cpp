@@ -22,7 +22,8 @@ struct admission_state {
   explicit admission_state(admission_actor::pointer self) : self{self} {}
 
   result<transaction_builder> admit(const records::reader& newest, const join_request& request) const {
-    const auto& joiner = request.description;
+    auto joiner = request.description;
+    const auto stated_level = value_of(std::exchange(joiner.urls, {}), joiner_level_name);
     WEIR_TRY(const auto invitation, newest.find<member_invitation>(invitation_key(request.secret)));
     if (!invitation || invitation->value.expires < parts.wall())
       return fail(errc::unauthenticated, "The invitation is unknown or has expired. Run `weir cluster invite` again.");
@@ -41,6 +42,12 @@ struct admission_state {
                   "A member has this node's swarm.key. Delete that file here, so that the node gets an id of its own.");
     if (members.size() >= max_members)
       return fail(errc::too_large, "The cluster has the maximum number of members.", {}, std::to_string(max_members));
+    WEIR_TRY(const auto level, newest.find<cluster_level>(cluster_level::key));
+    const auto current = level ? level->value : cluster_level{};
+    if (std::max<std::uint64_t>(std::strtoull(stated_level.c_str(), nullptr, 10), 1) < current.level)
+      return fail(errc::wrong_network, "The cluster uses features that this version of Weir lacks. Upgrade this node.");
+    // The write makes a concurrent rise of the level fail, because that has not counted the joiner.
+    level ? t.update(*level, current) : t.create(current);
     auto used = invitation->value;
     used.used_by = joiner.id;
     t.update(*invitation, used).create(joiner);
@@ -49,6 +56,8 @@ struct admission_state {
   }
 
   caf::result<peer_reply> join(const peer_request& call) {
+    if (call.method == secret_method)
+      return peer_reply{std::string{as_text(parts.cluster_secret)}};
     auto request = records::decode<join_request>(call.body);
     if (!request || call.body.size() > max_description_bytes)
       return to_caf(fail(errc::protocol, "The request to join is malformed. Run the cluster's version of Weir."));

@@ -35,16 +35,26 @@ struct applier_state {
     auto on_page = [this, answer](const peer_reply& reply) mutable {
       answer.deliver(publish(parts.machine->copy(records::decode<records::copy_page>(reply.body).value_or({}))));
     };
-    auto on_error = [this, answer](const caf::error& e) mutable {
+    auto on_error = [this, answer, from = job.from](const caf::error& e) mutable {
       const auto failure = from_caf(e);
       spdlog::debug("cluster: cannot copy the journal: {}", to_string(failure));
       if (failure.code == errc::compacted)
         parts.on_too_far_behind();
-      answer.deliver(publish(parts.machine->apply({})));
+      auto report = parts.machine->apply({});
+      if (failure.code == errc::conflict)
+        report.differs_from = from;
+      answer.deliver(publish(std::move(report)));
     };
-    const records::copy_request request{false, parts.records->head(), 0, {}};
-    request_by(self, parts.peers, 2 * journal_page_timeout, on_page, on_error,
-               peer_call{job.from, state_copy_method, records::encode(request), journal_page_timeout});
+    const auto own = running_hash_at(*parts.records, parts.records->head());
+    if (!own) {
+      answer.deliver(publish(parts.machine->apply({})));
+      return answer;
+    }
+    peer_call call{job.from, journal_continue_method, records::encode(*own), journal_page_timeout};
+    if (own->hash == 0)
+      call = {job.from, state_copy_method, records::encode(records::copy_request{false, own->rev, 0, {}}),
+              call.timeout};
+    request_by(self, parts.peers, 2 * journal_page_timeout, on_page, on_error, std::move(call));
     return answer;
   }
 
@@ -87,11 +97,19 @@ applier_actor::behavior_type applier(self_of<applier_actor, applier_state> self,
   };
 }
 
+result<records::copy_page> requested_page(const records::record_store& store, const peer_request& request) {
+  if (request.method == journal_continue_method) {
+    WEIR_TRY(const auto after, records::decode<revision_hash>(request.body));
+    return continue_journal(store, after);
+  }
+  WEIR_TRY(const auto wanted, records::decode<records::copy_request>(request.body));
+  return records::read_copy_page(store, wanted);
+}
+
 peer_handler::behavior_type state_server(peer_handler::pointer self, std::shared_ptr<records::record_store> store) {
   prepare(self);
   return {[store = std::move(store)](const peer_request& request) -> caf::result<peer_reply> {
-    const auto wanted = records::decode<records::copy_request>(request.body);
-    const auto page = wanted ? records::read_copy_page(*store, *wanted) : wanted.error();
+    const auto page = requested_page(*store, request);
     if (!page)
       return to_caf(page.error());
     return peer_reply{records::encode(*page)};

@@ -5,7 +5,7 @@
 // Out: its report; what was committed, to the watch hub.
 // Survives a restart: the position, which is in the record store.
 //
-// state_server: answers the method "state.copy" with pages of this member's records and journal.
+// state_server: answers the two methods below with pages of this member's records and journal.
 #include "actors/cluster/consensus/internal_messages.hpp"
 
 #include <caf/actor_system.hpp>
@@ -13,6 +13,8 @@
 namespace weir::cluster {
 
 inline constexpr const char* state_copy_method = "state.copy";
+/// Takes a `revision_hash`. Members of feature level 1 lack it, and have no hash.
+inline constexpr const char* journal_continue_method = "state.continue";
 
 struct applier_parts {
   std::shared_ptr<records::record_store> records;

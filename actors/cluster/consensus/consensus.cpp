@@ -1,5 +1,6 @@
 #include "actors/cluster/consensus/consensus.hpp"
 
+#include "actors/cluster/consensus/feature_gate.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
@@ -7,11 +8,16 @@
 
 #include <caf/typed_response_promise.hpp>
 
+#include <set>
+
 namespace weir::cluster {
 
 namespace {
 
-constexpr std::uint64_t change_timeout_ms = 10'000;
+constexpr std::uint64_t change_timeout_ms = 10'000, member_check_interval_ms = 1'000;
+/// The last greetings of a process that has ended arrive before the first of these times, and a running one greets
+/// several times before the second.
+constexpr std::uint64_t duplicate_from_ms = 250, duplicate_until_ms = 750;
 
 class consensus_state {
 public:
@@ -32,6 +38,7 @@ public:
   status start() {
     WEIR_CHECK(core->start(parts.loaded));
     started_ = true;
+    checked_at_ = parts.options.clock();
     tick();
     return {};
   }
@@ -69,6 +76,8 @@ public:
     publish_members();
     advance();
     report_refusal();
+    report_agreement();
+    check_membership();
     std::erase_if(conditions_, [](auto& is_answered) { return is_answered(); });
     self_->delayed_send(consensus_service{self_}, parts.tick_interval, atom::wake_v);
   }
@@ -91,6 +100,11 @@ public:
   void submit(transaction t, raft_replica::commit_handler done) {
     if (const auto prepared = parts.before_commit(t); !prepared)
       return done(prepared.error());
+    if (const auto allowed = restrict_to_level(t, core->feature_level()); !allowed) {
+      if (refused_formats_.insert(allowed.error().value).second)
+        spdlog::warn("cluster: {}", to_string(allowed.error()));
+      return done(allowed.error());
+    }
     core->commit(std::move(t), std::move(done));
     schedule_advance();
   }
@@ -199,6 +213,26 @@ public:
     return answer;
   }
 
+  caf::result<peer_reply> answer_member_check(const peer_request& request) {
+    const auto& members = core->members();
+    if (std::ranges::find(members, request.from, &member::id) == members.end())
+      return peer_reply{std::string{std::ranges::count(parts.retired, request.from) > 0 ? member_check::retired : ""}};
+    if (!core->is_connected(request.from))
+      return peer_reply{};
+    auto answer = self_->make_response_promise<peer_reply>();
+    const auto session = std::strtoull(request.body.c_str(), nullptr, 10);
+    conditions_.emplace_back([this, answer, from = request.from, session, asked = parts.options.clock()]() mutable {
+      const bool is_duplicate = core->has_other_session(from, session, asked + duplicate_from_ms);
+      if (!is_duplicate && parts.options.clock() < asked + duplicate_until_ms)
+        return false;
+      if (is_duplicate)
+        spdlog::warn("cluster: a second process runs with the folder of the member {}, and is told to stop", from);
+      answer.deliver(peer_reply{std::string{is_duplicate ? member_check::duplicate : ""}});
+      return true;
+    });
+    return answer;
+  }
+
   status clean() {
     if (!core->is_removed())
       return fail(errc::precondition, "The Raft log of a member cannot be deleted. Remove the member first.");
@@ -285,7 +319,34 @@ private:
       refused ? spdlog::warn("cluster: {}", text) : spdlog::info("cluster: this member accepts writes again");
   }
 
+  void report_agreement() {
+    if (const auto level = core->feature_level(); std::exchange(level_, level) != level)
+      spdlog::info("cluster: the feature level is {}; this member supports {}", level, supported_feature_level);
+    if (auto now = core->diverged(); now != divergence_) {
+      for (const auto& id : now.members)
+        spdlog::error("cluster: the records of the member {} differ from the cluster's", id);
+      divergence_ = std::move(now);
+      parts.on_divergence(divergence_);
+    }
+    if (!core->copy_source().empty())
+      parts.on_diverged(core->copy_source());
+  }
+
+  /// A member that has recovered the cluster, or that hears a copy of this one, is silent towards this one.
+  void check_membership() {
+    const auto now = parts.options.clock();
+    if (now - checked_at_ < member_check_interval_ms)
+      return;
+    checked_at_ = now;
+    for (const auto& peer : reachable_)
+      if (!core->is_alive(peer.id) && !core->is_removed())
+        parts.check_membership(peer.id);
+  }
+
   consensus_service::pointer self_;
+  std::uint64_t level_ = 0, checked_at_ = 0;
+  divergence divergence_;
+  std::set<std::string> refused_formats_; ///< the tables about which the log has a warning
   bool started_ = false, gathering_ = false, advance_scheduled_ = false, members_published_ = false;
   leadership published_;
   std::vector<member> reachable_;
@@ -308,6 +369,7 @@ consensus_service::behavior_type consensus(self_of<consensus_service, consensus_
       [state](atom::commit, transaction& t) { return state->commit(std::move(t)); },
       [state](commit_batch& batch) { return state->commit(std::move(batch)); },
       [state](const apply_report& report) { state->applied(report); },
+      [state](const peer_request& request) { return state->answer_member_check(request); },
       [state](atom::flush) { state->advance(); },
       [state](atom::wake) { state->tick(); },
       [state](atom::start) { return reply(state->start()); },

@@ -9,6 +9,13 @@
 
 namespace weir::cluster {
 
+/// A member asks the others whether it may run: before it starts, and whenever one of them is silent. The request is
+/// its session in decimal digits. The answer is empty, or one of the two reasons to stop.
+namespace member_check {
+inline constexpr const char* method = "member.check";
+inline constexpr std::string_view retired = "retired", duplicate = "duplicate";
+} // namespace member_check
+
 struct consensus_parts {
   replica_options options; ///< the actor sets `send`, `apply` and `copy_journal`
   std::function<std::unique_ptr<replicated_log>()> make_log;
@@ -25,13 +32,18 @@ struct consensus_parts {
   std::function<void(const std::vector<member>& reachable, const std::vector<member>* members)> on_members;
   std::function<void()> on_caught_up;
   std::function<status()> delete_log;
+
+  std::vector<member_id> retired; ///< the members that a recovery of this one has removed
+  std::function<void(const member_id& silent)> check_membership;
+  std::function<void(const divergence&)> on_divergence;
+  /// This member's records differ from the cluster's, and must be replaced with those of `source`.
+  std::function<void(const member_id& source)> on_diverged;
 };
 
 /// `atom::start` opens the log.
-using consensus_service =
-    consensus_actor::extend_with<record_store_actor>::extend<caf::replies_to<atom::start>::with<nothing>,
-                                                             caf::reacts_to<peer_frame>, caf::reacts_to<apply_report>,
-                                                             caf::reacts_to<atom::flush>, caf::reacts_to<atom::wake>>;
+using consensus_service = consensus_actor::extend_with<record_store_actor>::extend<
+    caf::replies_to<atom::start>::with<nothing>, caf::reacts_to<peer_frame>, caf::reacts_to<apply_report>,
+    caf::reacts_to<atom::flush>, caf::reacts_to<atom::wake>, caf::replies_to<peer_request>::with<peer_reply>>;
 
 consensus_service spawn_consensus(caf::actor_system& system, consensus_parts parts);
 

@@ -35,15 +35,33 @@ struct entry_body {
 
 /// Every replicated transaction writes this record, so the journal stores it atomically with the transaction.
 struct log_position {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 2; ///< written from feature level 2 on
   static constexpr const char* key = "position";
   std::uint64_t index = 0;
   std::uint64_t done = 0; ///< transactions of that entry, including refused ones
+  std::uint64_t hash = 0; ///< of every transaction that was committed from feature level 2 on; never 0 there
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
     v("index", s.index);
     v("done", s.done);
+    v("hash", s.hash, 2);
+  }
+};
+
+/// Raise it in a release that adds a table, an event or a record version, and describe the last one in
+/// feature_gate.cpp.
+inline constexpr std::uint64_t supported_feature_level = 2;
+
+/// The feature level: the newest formats that every member supports. Without this record it is 1.
+struct cluster_level {
+  static constexpr std::uint32_t version = 1;
+  static constexpr const char* key = "level";
+  std::uint64_t level = 1;
+
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("level", s.level);
   }
 };
 
@@ -115,6 +133,8 @@ namespace weir::records {
 
 template <>
 struct table_of<cluster::log_position> : cluster::keyed_table<cluster::log_position, table_id::cluster_state> {};
+template <>
+struct table_of<cluster::cluster_level> : cluster::keyed_table<cluster::cluster_level, table_id::cluster_state> {};
 template <>
 struct table_of<cluster::payment_pause> : cluster::keyed_table<cluster::payment_pause, table_id::cluster_payments> {};
 template <>

@@ -21,26 +21,44 @@ status raft_replica::start(const apply_report& state) {
     return *state.problem;
   leader_seen_at_ = options_.clock();
   applied(state);
-  return log_->start({[this](const member_id& to, const std::string& m) { options_.send(to, frame_kind::raft + m); },
-                      [this](std::uint64_t term) { return fence_entry(term); }});
+  const bool is_alone = options_.known_members.size() == 1;
+  abstains_ = options_.abstains && !is_alone;
+  log_->abstain(abstains_);
+  WEIR_CHECK(
+      log_->start({[this](const member_id& to, const std::string& m) { options_.send(to, frame_kind::raft + m); },
+                   [this](std::uint64_t term) { return fence_entry(term); }}));
+  if (is_alone && head_ < log_->state().snapshot.head)
+    return fail(errc::precondition, "The records are older than the Raft log, and no other member has the rest. Run "
+                                    "`weir cluster recover-majority` to continue from them.");
+  return {};
 }
 
 void raft_replica::receive(const member_id& from, std::string_view frame) {
   if (frame.empty())
     return;
   const auto body = frame.substr(1);
-  auto& peer = greetings_[from];
+  auto& peer = peers_[from];
   peer.heard = options_.clock();
+  peer.closed = false;
   if (frame.front() == frame_kind::raft) {
     log_->receive(from, body);
   } else if (frame.front() == frame_kind::greeting) {
-    peer.head.value = records::wire_reader{body}.number();
+    peer.greeted = options_.clock();
+    peer.last = greeting::decode(body);
+    if (has_member(members_, from))
+      hashes_.heard(from, peer.last);
+    judge_records();
   } else if (frame.front() == frame_kind::transfer) {
     hand_over(member_id{body});
   } else if (frame.front() == frame_kind::proposal) {
     if (auto p = records::decode<proposal>(body))
       accept(*std::move(p));
   }
+}
+
+void raft_replica::disconnected(const member_id& peer) {
+  peers_[peer].closed = true;
+  log_->disconnected(peer);
 }
 
 void raft_replica::applied(const apply_report& report) {
@@ -56,7 +74,10 @@ void raft_replica::applied(const apply_report& report) {
   if (report.members) {
     members_ = *report.members;
     fence_ = report.fence;
+    level_ = report.level;
+    hashes_.set_members(members_);
   }
+  hashes_.applied(report);
   take_answers(report);
 }
 
@@ -65,13 +86,14 @@ void raft_replica::tick() {
   const auto now = options_.clock();
   if (now - greeted_at_ >= greeting_interval_ms) {
     greeted_at_ = now;
-    records::wire_writer out{std::string{frame_kind::greeting}};
-    out.number(head_.value);
-    const auto frame = out.take();
+    const auto frame = frame_kind::greeting + own_greeting().encode();
     for (const auto& peer : reachable_peers())
       if (peer.id != options_.self)
         options_.send(peer.id, frame);
   }
+  judge_records();
+  report_divergence();
+  end_abstention();
   if (log_->state().is_leader)
     lead();
   expire_requests();
@@ -117,8 +139,8 @@ void raft_replica::start_applying(const log_status& log) {
 
 void raft_replica::start_copying() {
   std::vector<member_id> ahead;
-  for (const auto& [id, peer] : greetings_)
-    if (peer.head > head_ && is_alive(id))
+  for (const auto& [id, peer] : peers_)
+    if (peer.last.head > head_ && is_alive(id) && !hashes_.is_in_dispute(id))
       ahead.push_back(id);
   if (ahead.empty() || options_.clock() < apply_again_at_)
     return;
@@ -134,10 +156,11 @@ void raft_replica::lead() {
     for (const auto& m : members_)
       ids.push_back(m.id);
     log_->reconfigure(ids);
+    raise_level();
   }
   if (options_.clock() - transferred_at_ < transfer_interval_ms)
     return;
-  int best = self == members_.end() || apply_problem_ ? -1 : leader_rank(*self);
+  int best = self == members_.end() || apply_problem_ || suspect_since_ ? -1 : leader_rank(*self);
   if (std::ranges::none_of(members_, [best](const member& m) { return leader_rank(m) > best; }))
     return;
   member_id successor;
@@ -173,8 +196,9 @@ bool raft_replica::is_removed() const {
 }
 
 bool raft_replica::is_alive(const member_id& id) const {
-  const auto peer = greetings_.find(id);
-  return id == options_.self || (peer != greetings_.end() && options_.clock() - peer->second.heard < alive_ms);
+  const auto peer = peers_.find(id);
+  return id == options_.self
+         || (peer != peers_.end() && peer->second.heard && options_.clock() - *peer->second.heard < alive_ms);
 }
 
 bool raft_replica::is_in_log(const member_id& id) const {

@@ -5,7 +5,7 @@
 // entry in flight, which holds the proposals of all members. A proposal names a term and is appended only in that term,
 // at most once. If the member applies an entry of a later term first, the proposal is lost for certain and is sent
 // again.
-#include "actors/cluster/consensus/state_machine.hpp"
+#include "actors/cluster/consensus/hash_comparison.hpp"
 #include "messages/actors/consensus.hpp"
 
 #include <deque>
@@ -26,6 +26,11 @@ struct replica_options {
   // Each of these two is answered with one call of `raft_replica::applied`, later.
   std::function<void(apply_job)> apply;
   std::function<void(const member_id& from)> copy_journal;
+
+  /// This member may have lost entries that it had acknowledged, so it takes no part in elections until it has caught
+  /// up.
+  bool abstains = false;
+  std::uint64_t level = supported_feature_level;
 };
 
 class raft_replica {
@@ -45,7 +50,7 @@ public:
   /// `done` gets a null pointer when this member has applied everything that was committed before the call.
   void sync(commit_handler done);
   void receive(const member_id& from, std::string_view frame);
-  void disconnected(const member_id& peer) { log_->disconnected(peer); }
+  void disconnected(const member_id& peer);
   void applied(const apply_report& report);
   void tick();
   /// Asks the leader to hand over.
@@ -68,6 +73,15 @@ public:
   bool is_gathering() const;
   std::size_t waiting() const { return queue_.size() + flight_.requests.size(); }
 
+  std::uint64_t feature_level() const { return level_ ? level_->value.level : 1; }
+  divergence diverged() const;
+  /// The member from which this one must copy the records, because its own differ. Empty while they do not.
+  const member_id& copy_source() const { return copy_source_; }
+  bool is_alive(const member_id& id) const;
+  bool is_connected(const member_id& id) const { return is_alive(id) && peers_.contains(id) && !peers_.at(id).closed; }
+  /// Whether a process with this id and another session has greeted this member at or after the time `since`.
+  bool has_other_session(const member_id& id, std::uint64_t session, std::uint64_t since) const;
+
 private:
   struct request {
     std::string transaction; ///< empty for a sync
@@ -81,9 +95,13 @@ private:
     member_id sent_to;
     std::uint64_t since = 0, sent_at = 0;
   };
-  struct greeting {
-    std::uint64_t heard = 0;
-    revision head;
+  struct peer_view {
+    std::optional<std::uint64_t> heard; ///< the time of any frame
+    std::optional<std::uint64_t> disputed_since;
+    std::uint64_t greeted = 0;
+    greeting last;
+    bool closed = false;   ///< its connection, since the last frame
+    bool reported = false; ///< its divergence is in the log
   };
 
   // replica_proposals.cpp
@@ -102,18 +120,30 @@ private:
   void start_copying();
   void lead();
   void hand_over(const member_id& to);
-  bool is_alive(const member_id& id) const;
+
+  // replica_agreement.cpp
+  greeting own_greeting() const;
+  void judge_records();
+  void report_divergence();
+  void raise_level();
+  void end_abstention();
 
   replica_options options_;
   std::unique_ptr<replicated_log> log_;
   std::uint64_t leader_seen_at_ = 0, greeted_at_ = 0, transferred_at_ = 0;
-  std::map<member_id, greeting> greetings_;
+  std::map<member_id, peer_view> peers_;
+  hash_comparison hashes_;
+  std::optional<std::uint64_t> suspect_since_; ///< this member's records seem to differ from the cluster's
+  member_id copy_source_;
+  bool abstains_ = false, raising_level_ = false;
+  std::uint64_t incomplete_at_ = 0; ///< when some member was last silent
 
   // What the state machine has reported.
   std::uint64_t applied_index_ = 0, applied_term_ = 0;
   revision head_;
   std::vector<member> members_;
   std::optional<records::stored<leader>> fence_;
+  std::optional<records::stored<cluster_level>> level_;
   std::optional<error> apply_problem_;
   bool applying_ = false, caught_up_ = false;
   std::uint64_t apply_again_at_ = 0, apply_started_at_ = 0;

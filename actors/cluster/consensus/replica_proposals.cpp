@@ -39,6 +39,9 @@ void add_fence(transaction& t, revision fence) {
 std::optional<error> raft_replica::refusal() const {
   if (is_removed())
     return fail(errc::no_quorum, "This node was removed from its cluster and accepts no writes. Use a member.");
+  if (suspect_since_)
+    return fail(errc::no_quorum, "The records of this member differ from the cluster's, so it accepts no writes until "
+                                 "it has copied them again. Use another member.");
   if (apply_problem_)
     return apply_problem_;
   const auto log = log_->state();

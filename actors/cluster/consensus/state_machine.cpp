@@ -1,8 +1,59 @@
 #include "actors/cluster/consensus/state_machine.hpp"
 
+#include "storage/hash/digest.hpp"
+#include "storage/replication/older_version.hpp"
 #include "storage/replication/transaction_codec.hpp"
 
 namespace weir::cluster {
+
+namespace {
+
+/// Enough to compare this member with one that was rolled back to a recent copy. Older ones compare as they catch up.
+constexpr std::uint64_t hashes_loaded = 1024;
+
+/// The result is never 0.
+std::uint64_t next_running_hash(const log_position& at, revision rev, std::string_view transaction) {
+  records::wire_writer out;
+  for (const auto number : {at.hash, at.index, at.done, rev.value})
+    out.number(number);
+  out.string(transaction);
+  const auto digest = sha2_256(as_bytes(out.take()));
+  std::uint64_t hash = 0;
+  for (std::size_t i = 0; i < sizeof hash; ++i)
+    hash = hash << 8U | digest[i];
+  return hash | 1U;
+}
+
+template <class Record>
+std::optional<Record> state_record_in(const std::vector<mutation>& mutations) {
+  for (auto m = mutations.rbegin(); m != mutations.rend(); ++m)
+    if (m->table == table_id::cluster_state && m->key == Record::key && m->value)
+      return records::decode<Record>(*m->value).value_or({});
+  return std::nullopt;
+}
+
+void add_running_hashes(const std::vector<committed_ptr>& entries, std::vector<revision_hash>& hashes) {
+  for (const auto& entry : entries)
+    if (const auto position = state_record_in<log_position>(entry->mutations); position && position->hash != 0)
+      hashes.push_back({entry->rev, position->hash});
+}
+
+} // namespace
+
+result<revision_hash> running_hash_at(const records::record_store& store, revision at) {
+  WEIR_TRY(const auto state, store.view_at(at));
+  WEIR_TRY(const auto position, state->find<log_position>(log_position::key));
+  return revision_hash{at, position ? position->value.hash : 0};
+}
+
+result<records::copy_page> continue_journal(const records::record_store& source, revision_hash after) {
+  if (after.hash != 0 && after.rev < source.head()) {
+    WEIR_TRY(const auto own, running_hash_at(source, after.rev));
+    if (own.hash != after.hash)
+      return fail(errc::conflict, "The records of the two members differ.", std::to_string(after.rev.value));
+  }
+  return records::read_copy_page(source, {false, after.rev, 0, {}});
+}
 
 struct state_machine::step {
   enum class kind : std::uint8_t { transaction, end_of_proposal, end_of_entry };
@@ -11,10 +62,19 @@ struct state_machine::step {
   std::uint64_t sequence = 0;
   std::size_t position = 0;
   std::uint64_t term = 0;
+  hash_state chain = {}; ///< after a transaction
 };
 
 apply_report state_machine::load() {
-  return apply({});
+  auto report = apply({});
+  const auto head = report.head.value;
+  for (revision after{std::max(store_->oldest().value - 1, head - std::min(head, hashes_loaded))};
+       after.value < head;) {
+    const auto entries = store_->read_log(after).value_or({});
+    add_running_hashes(entries, report.hashes);
+    after = entries.empty() ? report.head : entries.back()->rev;
+  }
+  return report;
 }
 
 status state_machine::read_position() {
@@ -23,7 +83,9 @@ status state_machine::read_position() {
     index_ = stored->value.index - 1;
     done_ = stored->value.done;
   }
-  if (const auto head = store_->head(); head.value > 0) {
+  WEIR_TRY(const auto level, store_->snapshot()->find<cluster_level>(cluster_level::key));
+  chain_ = {level ? level->value.level : 1, stored ? stored->value.hash : 0};
+  if (const auto head = store_->head(); head >= store_->oldest()) { // a backup has no journal entry
     WEIR_TRY(const auto last, store_->read_log(revision{head.value - 1}, {1, 1}));
     if (!last.empty())
       time_ = last.back()->time;
@@ -47,12 +109,13 @@ apply_report state_machine::apply(const apply_job& job) {
   std::vector<step> steps;
   std::shared_ptr<records::transaction_group> group;
   auto next = index_ + 1;
+  auto chain = chain_;
   for (const auto& entry : job.entries) {
     if (entry.index != next)
       continue;
     if (!group)
       group = store_->begin_group();
-    if (const auto planned = plan(entry, *group, steps); !planned) {
+    if (const auto planned = plan(entry, *group, chain, steps); !planned) {
       report.problem = planned.error();
       break;
     }
@@ -65,7 +128,8 @@ apply_report state_machine::apply(const apply_job& job) {
 }
 
 /// A transaction's time is the leader's, but never before that of the previous revision: the leaders' clocks differ.
-status state_machine::plan(const log_entry& entry, records::transaction_group& group, std::vector<step>& steps) const {
+status state_machine::plan(const log_entry& entry, records::transaction_group& group, hash_state& chain,
+                           std::vector<step>& steps) const {
   entry_body body;
   if (!entry.data.empty()) {
     WEIR_TRY(body, records::decode<entry_body>(entry.data));
@@ -78,11 +142,18 @@ status state_machine::plan(const log_entry& entry, records::transaction_group& g
       if (++count <= skip)
         continue;
       WEIR_TRY(auto t, records::decode_transaction(p.transactions[i]));
+      const revision rev{group.head().value + 1};
+      const bool is_hashed = chain.level >= 2;
+      log_position position{entry.index, count, chain.hash};
+      position.hash = is_hashed ? next_running_hash(position, rev, p.transactions[i]) : 0;
+      const auto level = state_record_in<cluster_level>(t.mutations);
       t.mutations.push_back(
-          {table_id::cluster_state, log_position::key, records::encode(log_position{entry.index, count})});
+          {table_id::cluster_state, log_position::key, records::encode_as_version(position, is_hashed ? 2 : 1)});
       records::mark_replicated(t);
       group.add(std::move(t), std::max(time_, body.time));
-      steps.push_back({step::kind::transaction, own, p.sequence, i, entry.term});
+      if (group.head() == rev)
+        chain = {level ? level->level : chain.level, position.hash};
+      steps.push_back({step::kind::transaction, own, p.sequence, i, entry.term, chain});
     }
     steps.push_back({step::kind::end_of_proposal, own, p.sequence, 0, entry.term});
   }
@@ -110,6 +181,7 @@ void state_machine::settle(const std::vector<step>& steps, std::vector<result<co
       ++done_;
       if (answer) {
         time_ = (*answer)->time;
+        chain_ = s.chain;
         report.committed.push_back(*answer);
       }
       if (s.own)
@@ -128,6 +200,7 @@ apply_report state_machine::copy(const records::copy_page& page) {
     report.committed = *std::move(replayed);
   else
     report.problem = replayed.error();
+  add_running_hashes(report.committed, report.hashes);
   return report;
 }
 
@@ -136,20 +209,24 @@ void state_machine::finish(apply_report& report) {
   report.term = term_;
   report.between_entries = done_ == 0 && !position_is_stale_;
   report.head = store_->head();
+  add_running_hashes(report.committed, report.hashes);
   for (const auto& entry : report.committed)
     for (const auto& m : entry->mutations)
-      members_are_stale_ |= m.table == table_id::cluster_members || m.table == table_id::cluster_leader;
+      members_are_stale_ |= m.table == table_id::cluster_members || m.table == table_id::cluster_leader
+                            || (m.table == table_id::cluster_state && m.key == cluster_level::key);
   if (!members_are_stale_)
     return;
   const auto newest = store_->snapshot();
   const auto members = newest->list<member>();
   const auto fence = newest->find<leader>(records::table_of<leader>::key());
-  if (!members || !fence) {
-    report.problem = members ? fence.error() : members.error();
+  const auto level = newest->find<cluster_level>(cluster_level::key);
+  if (!members || !fence || !level) {
+    report.problem = !members ? members.error() : !fence ? fence.error() : level.error();
     return;
   }
   members_are_stale_ = false;
   report.fence = *fence;
+  report.level = *level;
   report.members.emplace();
   for (const auto& m : *members)
     report.members->push_back(m.value);

@@ -13,6 +13,23 @@ struct apply_job {
   std::vector<log_entry> entries;
 };
 
+struct revision_hash {
+  revision rev;
+  std::uint64_t hash = 0; ///< the running hash after that revision; 0 if there is none
+
+  static constexpr std::uint32_t version = 1;
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("revision", s.rev);
+    v("hash", s.hash);
+  }
+};
+
+result<revision_hash> running_hash_at(const records::record_store& store, revision at);
+/// The journal after the revision of another member. errc::conflict if the running hashes differ there: the entries
+/// would give that member the hash of this one, and hide the difference.
+result<records::copy_page> continue_journal(const records::record_store& source, revision_hash after);
+
 struct apply_report {
   struct answer {
     std::uint64_t sequence = 0;
@@ -24,6 +41,7 @@ struct apply_report {
   bool between_entries = false;      ///< no part of the next entry is applied
   revision head;
   std::vector<committed_ptr> committed;
+  std::vector<revision_hash> hashes; ///< of `committed`; from `load`, of the newest revisions
 
   std::vector<answer> answers; ///< to the proposals of this member's session
   std::uint64_t finished = 0;  ///< the sequence of the last such proposal that is applied completely
@@ -31,7 +49,9 @@ struct apply_report {
 
   std::optional<std::vector<member>> members; ///< set if they may have changed
   std::optional<records::stored<leader>> fence;
+  std::optional<records::stored<cluster_level>> level; ///< valid with `members`, like `fence`
   std::optional<error> problem;
+  member_id differs_from; ///< it refused to continue this member's journal
 };
 
 class state_machine {
@@ -47,7 +67,12 @@ public:
 
 private:
   struct step;
-  status plan(const log_entry& entry, records::transaction_group& group, std::vector<step>& steps) const;
+  /// What the next transaction's hash depends on.
+  struct hash_state {
+    std::uint64_t level = 1, hash = 0;
+  };
+  status plan(const log_entry& entry, records::transaction_group& group, hash_state& chain,
+              std::vector<step>& steps) const;
   void settle(const std::vector<step>& steps, std::vector<result<committed_ptr>> outcomes, apply_report& report);
   status read_position();
   void finish(apply_report& report);
@@ -57,6 +82,7 @@ private:
   std::uint64_t index_ = 0, term_ = 0;
   std::uint64_t done_ = 0; ///< transactions of the entry after `index_`
   unix_ms time_;           ///< of the newest revision
+  hash_state chain_;
   bool position_is_stale_ = true, members_are_stale_ = true;
 };
 

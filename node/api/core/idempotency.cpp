@@ -72,7 +72,7 @@ void forget_hourly(services& node) {
 
 } // namespace
 
-void answer_once(call c, std::string_view body, const std::function<void(call)>& run) {
+void answer_once(call c, std::string_view body, const std::function<void(call)>& run, bool is_local) {
   auto key = c.x->request().header("idempotency-key");
   if (!key)
     return run(c);
@@ -91,7 +91,7 @@ void answer_once(call c, std::string_view body, const std::function<void(call)>&
     return c.fail(
         weir::fail(errc::conflict, "The first request with this Idempotency-Key is still running.", std::string{*key}));
   c.once = std::make_shared<idempotent_write>(idempotent_write{std::string{*key}, hash, false});
-  if (!c.node->cluster)
+  if (!c.node->cluster || is_local)
     return run(c);
   claim_shared_key(c, *c.once, reply<std::string>{[c, run](const error* failure, const void* stored) {
                      if (failure == nullptr && static_cast<const std::string*>(stored)->empty())
@@ -126,7 +126,7 @@ void remember_answer(call c, http::response answer) {
   forget_hourly(*c.node);
   auto write = std::exchange(c.once, nullptr);
   auto key = busy_key(c, write->key);
-  if (c.node->cluster)
+  if (c.node->cluster && has_shared_claim(c, *write))
     return settle_shared_key(c, *write, packed(answer), [c, key, response = std::make_shared<http::response>(answer)] {
       c.node->busy_keys.erase(key);
       c.x->respond(std::move(*response));

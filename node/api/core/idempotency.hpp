@@ -12,7 +12,8 @@ inline constexpr std::int64_t answers_kept_ms = 24 * 3600 * 1000;
 
 /// Runs the write, unless this key was answered before. The key of another
 /// request is errc::invalid_argument; of one still running errc::conflict.
-void answer_once(call c, std::string_view body, const std::function<void(call)>& run);
+/// In a cluster, the key of a write that `is_local` stays on this member, so that it needs no majority.
+void answer_once(call c, std::string_view body, const std::function<void(call)>& run, bool is_local = false);
 
 /// Whoever repeats it gets an answer of his own. Fine for a call without a key.
 void forget_write(call& c);

@@ -46,6 +46,11 @@ void claim_shared_key(const call& c, const idempotent_write& write, const reply<
     done(started.error());
 }
 
+bool has_shared_claim(const call& c, const idempotent_write& write) {
+  const auto found = c.node->newest()->get<idempotent_answer>({c.who.owner, write.key});
+  return found && found->value.answer == own_claim(*c.node);
+}
+
 void settle_shared_key(const call& c, const idempotent_write& write, std::string response, std::function<void()> next) {
   const idempotent_answer answer{write.key, c.who.owner, write.request_hash, std::move(response), c.node->clock()};
   auto build = [answer, claim = own_claim(*c.node)](const records::reader& newest) -> result<transaction_builder> {

@@ -7,6 +7,7 @@ namespace weir::api {
 
 /// `done` gets the stored response, or the empty string if this member has the claim now.
 void claim_shared_key(const call& c, const idempotent_write& write, const reply<std::string>& done);
+bool has_shared_claim(const call& c, const idempotent_write& write);
 /// An empty response gives the claim up. `next` runs also if the commit fails, because the write has happened.
 void settle_shared_key(const call& c, const idempotent_write& write, std::string response, std::function<void()> next);
 void forget_old_shared_keys(services& node);

@@ -4,6 +4,7 @@
 #include "node/cli/times.hpp"
 #include "node/cli/units.hpp"
 #include "node/operations/cluster/copy_status.hpp"
+#include "node/operations/cluster/divergence.hpp"
 
 #include <set>
 
@@ -192,7 +193,8 @@ status audit(const context& c, const audit_request& q, const reply<audit_view>& 
 
 operations table() {
   return {define<audit>("cluster.audit", "GET /cluster/audit/{cid}", allow::account_reader,
-                        "Show which members held a CID at a past time or revision, and why that changed.")};
+                        "Show which members held a CID at a past time or revision, and why that changed."),
+          cluster_digest_operation()};
 }
 
 } // namespace weir::api::cluster_audit_ops

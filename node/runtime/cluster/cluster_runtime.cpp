@@ -7,16 +7,20 @@
 #include "adapters/raft/peer_network.hpp"
 #include "adapters/raft/raft_log.hpp"
 #include "messages/support/log.hpp"
+#include "node/operations/cluster/divergence.hpp"
 #include "node/operations/datasets/sources.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "node/runtime/ask.hpp"
+#include "node/runtime/cluster/folder_origin.hpp"
 #include "node/runtime/cluster/joining.hpp"
+#include "node/runtime/cluster/member_repair.hpp"
 #include "node/runtime/cluster/shared_keys.hpp"
 #include "node/runtime/first_start.hpp"
 #include "node/runtime/wall_clock.hpp"
 
 #include <caf/send.hpp>
 #include <csignal>
+#include <latch>
 #include <unistd.h>
 
 namespace weir::cluster {
@@ -82,13 +86,41 @@ struct cluster_runtime::state {
         context->members_changed = c.rev.value;
   }
 
-  void restart_for_copy() {
-    spdlog::warn("cluster: the other members no longer have the revisions that this one lacks; stopping");
-    if (std::exchange(restarting, true))
+  /// `reason` makes the change that `stop_reason` reads.
+  void stop_node(const std::function<void(member_file&)>& reason) {
+    if (stopping.exchange(true))
       return;
-    change_file([](member_file& file) { file.needs_copy = true; });
+    change_file([&](member_file& file) {
+      reason(file);
+      spdlog::warn("cluster: stopping: {}", to_string(stop_reason(file).error()));
+    });
     ::kill(::getpid(), SIGTERM);
   }
+
+  void restart_for_copy() {
+    stop_node([](member_file& file) { file.needs_copy = true; });
+  }
+
+  void publish(const divergence& now) const {
+    const records::local_mutation row{member_table, api::divergence_key, records::encode(now)};
+    (void)given.records->local_write({&row, 1}, records::durability::lazy); // the log has it too
+  }
+
+  /// Runs before this member sends or accepts a frame, so one that must not run neither votes nor pays.
+  status check_membership(std::uint64_t session) {
+    const auto members = given.file.members;
+    transport->set_members(members);
+    const auto answered = std::make_shared<std::latch>(std::ssize(members));
+    for (const auto& m : members)
+      ask_member_check(
+          *transport, m.id, session, [this](const auto& reason) { change_file(reason); },
+          [answered] { answered->count_down(); });
+    answered->wait();
+    return stop_reason(given.file);
+  }
+
+  /// A full disk must not prevent the start, and the previous mark remains valid.
+  void mark_original() const { (void)mark_folder_original(given.folder->root()); }
 
   consensus_parts make_consensus_parts(std::uint64_t session) {
     const auto timeout = options.cluster.election_timeout_ms;
@@ -101,6 +133,7 @@ struct cluster_runtime::state {
     made.options.commit_timeout_ms = made.options.leader_wait_ms + 7000;
     made.options.clock = monotonic_ms;
     made.options.wall = wall_clock;
+    made.options.abstains = is_copy;
     made.make_log = [self = context->self, log_folder, session, timeout] {
       return make_raft_log(
           {self, records::make_synced_map(log_folder), monotonic_ms, session, static_cast<unsigned>(timeout)});
@@ -112,7 +145,18 @@ struct cluster_runtime::state {
     made.compactor = compactor;
     made.before_commit = [this](transaction& t) { return keys->share_for(t); };
     made.on_members = [this](const auto& reachable, const auto* members) { on_members(reachable, members); };
-    made.on_caught_up = [this] { context->caught_up = true; };
+    made.on_caught_up = [this] {
+      if (!context->caught_up.exchange(true) && is_copy)
+        mark_original();
+    };
+    made.retired = given.file.retired;
+    made.check_membership = [this, session](const member_id& peer) {
+      ask_member_check(*transport, peer, session, [this](const auto& reason) { stop_node(reason); });
+    };
+    made.on_divergence = [this](const divergence& now) { publish(now); };
+    made.on_diverged = [this](const member_id& source) {
+      stop_node([&](member_file& file) { file.differs_from = source; });
+    };
     made.delete_log = [log_folder]() -> status {
       std::error_code failed;
       std::filesystem::remove_all(log_folder, failed);
@@ -131,7 +175,7 @@ struct cluster_runtime::state {
       return {};
     return fail(errc::corrupt,
                 "The Raft log of this member is missing. Remove the member and join with a new folder, or run `weir "
-                "cluster recover` if it is the only one.",
+                "cluster recover-majority` if it is the only one.",
                 raft_folder(given.folder->root()).string());
   }
 
@@ -139,7 +183,8 @@ struct cluster_runtime::state {
   const node_options options;
   parts given;
   std::mutex file_mutex;
-  bool restarting = false;
+  std::atomic<bool> stopping = false;
+  bool is_copy = false; ///< the folder was a copy at the start
   std::shared_ptr<cluster_context> context = std::make_shared<cluster_context>();
   std::optional<shared_keys> keys;
   std::shared_ptr<peer_transport> transport;
@@ -183,6 +228,13 @@ status cluster_runtime::start() {
   WEIR_CHECK(s.check_log());
   const records::local_mutation own_id{member_table, "self", s.context->self};
   (void)store->local_write({&own_id, 1}, records::durability::lazy); // a full disk must not prevent the start
+  s.publish({});
+  s.is_copy = is_copied_folder(s.given.folder->root());
+  if (s.is_copy)
+    spdlog::warn("cluster: this folder was copied or restored, so the member does not vote until it has caught up or "
+                 "all members are up");
+  else
+    s.mark_original();
   s.keys.emplace(s.given.secret, *s.given.keys, s.given.folder->root(), store);
   if (const auto installed = s.keys->install_all(); !installed)
     spdlog::error("cluster: cannot store a shared key: {}", to_string(installed.error()));
@@ -192,6 +244,7 @@ status cluster_runtime::start() {
   auto loaded = machine->load();
   s.context->members_changed = loaded.head.value;
   s.transport = make_peer_network(*s.given.ipfs->host);
+  WEIR_CHECK(s.check_membership(session));
   s.context->peers = s.rpc = spawn_peer_rpc(s.system, s.context->self, s.transport);
   s.applier = spawn_applier(s.system, {store, machine, s.given.hub, s.rpc,
                                        [&s](const committed& c) { s.on_applied(c); }, [&s] { s.restart_for_copy(); }});
@@ -206,7 +259,10 @@ status cluster_runtime::start() {
                                            s.given.secret});
   caf::anon_send(s.consensus, watch_leadership{s.rpc});
   caf::anon_send(s.rpc, register_method{state_copy_method, call_policy::members, s.state_server});
+  caf::anon_send(s.rpc, register_method{journal_continue_method, call_policy::members, s.state_server});
   caf::anon_send(s.rpc, register_method{join_method, call_policy::anyone, s.admission});
+  caf::anon_send(s.rpc, register_method{secret_method, call_policy::members, s.admission});
+  caf::anon_send(s.rpc, register_method{member_check::method, call_policy::anyone, s.consensus});
   WEIR_CHECK(
       s.transport->listen({[&s](const member_id& from, auto frame) {
                              caf::anon_send(s.consensus, peer_frame{from, std::move(frame)});
@@ -283,9 +339,11 @@ const std::shared_ptr<cluster_context>& cluster_runtime::context() const {
   return state_->context;
 }
 
-bool needs_restart(const std::filesystem::path& data) {
-  const auto file = read_member_file(data);
-  return file && *file && (*file)->needs_copy;
+status finish_run(const std::filesystem::path& data) {
+  const auto file = read_member_file(data).value_or({});
+  if (file && !file->differs_from.empty())
+    restart_process();
+  return file ? stop_reason(*file) : status{};
 }
 
 } // namespace weir::cluster

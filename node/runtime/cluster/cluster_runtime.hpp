@@ -52,7 +52,8 @@ private:
   std::unique_ptr<state> state_;
 };
 
-/// Whether the node stopped itself so that its next start copies the records again.
-bool needs_restart(const std::filesystem::path& data);
+/// Call it when the node has stopped. A member whose records differ starts again here, to copy them. Returns the error
+/// with which a member ends that stopped itself for another reason.
+status finish_run(const std::filesystem::path& data);
 
 } // namespace weir::cluster

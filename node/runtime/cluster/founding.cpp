@@ -7,6 +7,7 @@
 #include "node/runtime/cluster/shared_keys.hpp"
 #include "node/runtime/first_start.hpp"
 #include "node/runtime/wall_clock.hpp"
+#include "storage/records/repair.hpp"
 #include "storage/support/checksum.hpp"
 
 #include <fcntl.h>
@@ -86,7 +87,7 @@ result<member_file> require_member_file(const data_folder& folder) {
 /// Commits `t` with the removal of all other members, and starts a new log after it.
 result<founding_report> become_only_member(const data_folder& folder, records::record_store& store, member_file& file,
                                            member own, records::transaction_builder t) {
-  founding_report report{own.id, {}, {}};
+  founding_report report{own.id, {}, {}, {}};
   const auto newest = store.snapshot();
   WEIR_TRY(const auto members, newest->list<member>());
   for (const auto& m : members)
@@ -100,14 +101,23 @@ result<founding_report> become_only_member(const data_folder& folder, records::r
     t.say(event_kind::member_joined, own.id, {}, {records::fact("name", own.name)});
   }
   own.draining = false;
-  t.put(own);
+  t.put(own).put(cluster_level{supported_feature_level});
   WEIR_TRY(const auto position, newest->find<log_position>(log_position::key));
-  WEIR_TRY(const auto last, store.read_log(revision{std::max<std::uint64_t>(store.head().value, 1) - 1}, {1, 1}));
+  // A backup has no journal entry.
+  WEIR_TRY(const auto last, store.read_log(revision{std::max(store.head(), store.oldest()).value - 1}, {1, 1}));
   WEIR_TRY(const auto done, store.commit(t.take(), std::max(wall_clock(), last.empty() ? unix_ms{} : last[0]->time)));
   report.head = done->rev;
   WEIR_CHECK(make_folder(folder.root() / "cluster", 0700));
   WEIR_CHECK(reset_raft_log(*records::make_synced_map(raft_folder(folder.root())), own.id,
                             {(position ? position->value.index : 0) + 1, report.head}));
+  WEIR_CHECK(remove_file(records::salvage_mark(folder.records())));
+  // The records of a backup may lack members that the file knows, and the file those that a copy has brought.
+  for (const auto* former : {&file.members, &report.removed})
+    for (const auto& m : *former)
+      if (m.id != own.id && std::ranges::count(file.retired, m.id) == 0)
+        file.retired.push_back(m.id);
+  file.retired_by.clear();
+  file.differs_from.clear();
   file.self = own.id;
   file.members = {std::move(own)};
   WEIR_CHECK(write_member_file(folder.root(), file));
@@ -122,13 +132,14 @@ records::transaction_builder pause_payments(const char* reason) {
 }
 
 /// An acknowledged write may be in this member's log without the news that it was committed.
-status apply_whole_log(const data_folder& folder, const std::shared_ptr<records::record_store>& store) {
+/// Returns `founding_report::lost_until`.
+result<revision> apply_whole_log(const data_folder& folder, const std::shared_ptr<records::record_store>& store) {
   WEIR_TRY(auto log, read_raft_log(*records::make_synced_map(raft_folder(folder.root()))));
   if (store->head() < log.snapshot.head)
-    return fail(errc::precondition, "This member was still copying the records. Recover from another member.");
+    return log.snapshot.head;
   // An interrupted recovery has committed its own transaction, and had applied the log before that.
   const auto report = state_machine{store, 1}.apply({log.snapshot, std::move(log.entries)});
-  return report.problem ? status{*report.problem} : status{};
+  return report.problem ? result<revision>{*report.problem} : revision{};
 }
 
 status import_records(export_reader& source, const std::filesystem::path& into, revision head) {
@@ -160,13 +171,33 @@ result<member_file> create_cluster(const data_folder& folder, const std::shared_
 result<founding_report> recover_cluster(const data_folder& folder) {
   WEIR_TRY(auto file, require_member_file(folder));
   WEIR_TRY(const std::shared_ptr<records::record_store> store, records::record_store::open(folder.records()));
-  WEIR_CHECK(apply_whole_log(folder, store));
+  WEIR_TRY(const auto lost_until, apply_whole_log(folder, store));
+  if (const bool is_backup = store->head() < store->oldest();
+      lost_until.value != 0 && !is_backup && file.members.size() > 1)
+    return fail(errc::precondition, "This member was still copying the records. Recover from another member, or use "
+                                    "`weir cluster export` and `weir cluster import` if there is none.");
   WEIR_TRY(const auto stored, store->snapshot()->find<member>(file.self));
   auto own = stored ? stored->value : member{};
   own.id = file.self;
   if (!stored)
     own.name = default_member_name(folder);
-  return become_only_member(folder, *store, file, std::move(own), pause_payments("recovery"));
+  WEIR_TRY(auto report, become_only_member(folder, *store, file, std::move(own), pause_payments("recovery")));
+  report.lost_until = lost_until;
+  return report;
+}
+
+status replace_cluster_secret(const data_folder& folder, const std::shared_ptr<records::record_store>& store,
+                              const filecoin::keystore& keys, const filecoin::key_secret& given, member_file& file) {
+  WEIR_CHECK(apply_whole_log(folder, store));
+  filecoin::secret_bytes<32> secret;
+  fill_random(secret.data);
+  WEIR_TRY(file.sealed_secret, seal_cluster_secret(folder, given, secret.view()));
+  records::transaction_builder t;
+  WEIR_CHECK(store->snapshot()->each<shared_key>([&](const records::stored<shared_key>& key) { t.erase(key.value); }));
+  WEIR_CHECK(shared_keys(secret.view(), keys, folder.root(), store).share_all(t));
+  WEIR_TRY(const auto own, store->snapshot()->get<member>(file.self));
+  WEIR_CHECK(become_only_member(folder, *store, file, own.value, std::move(t)));
+  return {};
 }
 
 result<revision> export_cluster(const data_folder& folder, const filecoin::key_secret& given,

@@ -15,10 +15,16 @@ struct founding_report {
   member_id self;
   revision head;
   std::vector<member> removed;
+  revision lost_until; ///< the log was at least here, and the records were too old to follow it; else 0
 };
 
 /// Applies this member's whole log, removes all other members and pauses payments.
 result<founding_report> recover_cluster(const data_folder& folder);
+
+/// For the only member, after the loss of its key folder. Forgets the shared keys, which nothing can decrypt any more,
+/// and shares those that the member has now.
+status replace_cluster_secret(const data_folder& folder, const std::shared_ptr<records::record_store>& store,
+                              const filecoin::keystore& keys, const filecoin::key_secret& given, member_file& file);
 
 /// Writes the shared records, their history and the cluster's secret. Returns the revision.
 result<revision> export_cluster(const data_folder& folder, const filecoin::key_secret& given,

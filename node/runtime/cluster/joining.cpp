@@ -5,6 +5,7 @@
 #include "adapters/raft/peer_network.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/text.hpp"
+#include "node/operations/cluster/divergence.hpp"
 #include "node/version.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/support/text_file.hpp"
@@ -126,25 +127,31 @@ result<member_file> join_cluster(const data_folder& folder, const node_options& 
   join_request request{token.secret, network, describe_member(options)};
   if (request.description.name.empty())
     request.description.name = default_member_name(folder);
+  request.description.urls = {{joiner_level_name, std::to_string(supported_feature_level)}};
   join_reply reply;
   WEIR_CHECK(try_members(inviters, client.self(), [&](const member_id& inviter) -> status {
     WEIR_TRY(const auto answer, client.call(inviter, join_method, records::encode(request), 20s));
     WEIR_TRY(reply, records::decode<join_reply>(answer));
     return {};
   }));
-  member_file file{client.self(), {}, std::move(reply.members), true, {}, {}};
+  member_file file;
+  file.self = client.self();
+  file.members = std::move(reply.members);
+  file.needs_copy = true;
   WEIR_TRY(file.sealed_secret, seal_cluster_secret(folder, given, reply.cluster_secret));
   WEIR_CHECK(write_member_file(folder.root(), file));
   return file;
 }
 
-status copy_records(const data_folder& folder, member_file& file) {
+status copy_records(const data_folder& folder, member_file& file, const std::function<status()>& on_fetched) {
   const auto fresh = folder.root() / "cluster" / "records.new";
   const auto local = folder.root() / "cluster" / "local.kept";
   std::error_code failed;
   dialing_client client;
   WEIR_CHECK(client.start(folder, file.members));
-  WEIR_CHECK(try_members(file.members, file.self, [&](const member_id& source) {
+  auto sources = file.members;
+  std::ranges::stable_partition(sources, [&](const member& m) { return m.id == file.differs_from; });
+  WEIR_CHECK(try_members(sources, file.self, [&](const member_id& source) {
     spdlog::info("cluster: copying the records from {}", source);
     fs::remove_all(fresh, failed);
     return records::install_base(fresh, [&](const records::copy_request& request) -> result<records::copy_page> {
@@ -152,9 +159,17 @@ status copy_records(const data_folder& folder, member_file& file) {
       return records::decode<records::copy_page>(answer);
     });
   }));
+  WEIR_CHECK(on_fetched());
   // After a crash in these steps the next start copies again, and finds the local tables in one of the two places.
   if (!fs::exists(local, failed) && fs::exists(folder.records() / "local", failed))
     WEIR_CHECK(rename_file(folder.records() / "local", local));
+  if (const auto kept = folder.root() / api::diverged_records_folder;
+      !file.differs_from.empty() && !file.needs_copy && fs::exists(folder.records() / "CURRENT", failed)) {
+    fs::remove_all(kept, failed);
+    WEIR_CHECK(rename_file(folder.records(), kept));
+  }
+  file.needs_copy = true;
+  WEIR_CHECK(write_member_file(folder.root(), file));
   fs::remove_all(folder.records(), failed);
   WEIR_CHECK(rename_file(fresh, folder.records()));
   if (fs::exists(local, failed))
@@ -162,7 +177,20 @@ status copy_records(const data_folder& folder, member_file& file) {
   WEIR_CHECK(sync_folder(folder.records()));
   WEIR_CHECK(sync_folder(folder.root()));
   file.needs_copy = false;
+  file.differs_from.clear();
   return write_member_file(folder.root(), file);
+}
+
+result<bytes> fetch_cluster_secret(const data_folder& folder, const member_file& file) {
+  dialing_client client;
+  WEIR_CHECK(client.start(folder, file.members));
+  bytes secret;
+  WEIR_CHECK(try_members(file.members, file.self, [&](const member_id& source) -> status {
+    WEIR_TRY(const auto answer, client.call(source, secret_method, {}, 20s));
+    secret = to_bytes(as_bytes(answer));
+    return {};
+  }));
+  return secret;
 }
 
 } // namespace weir::cluster

@@ -17,6 +17,9 @@ result<member_file> join_cluster(const data_folder& folder, const node_options& 
                                  const filecoin::key_secret& given);
 
 /// Replaces the shared records with the base of another member's, and clears `needs_copy`. Local tables stay.
-status copy_records(const data_folder& folder, member_file& file);
+/// `on_fetched` runs when the copy is complete and has not replaced anything yet.
+status copy_records(const data_folder& folder, member_file& file, const std::function<status()>& on_fetched);
+/// Asks the other members, for a member that can no longer unseal it.
+result<bytes> fetch_cluster_secret(const data_folder& folder, const member_file& file);
 
 } // namespace weir::cluster

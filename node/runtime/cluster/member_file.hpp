@@ -3,6 +3,7 @@
 //
 //   member   a `member_file`. Its presence makes the node a member.
 //   raft/    the replicated log
+//   origin   see folder_origin.hpp
 #include "messages/types/cluster.hpp"
 #include "storage/filecoin/key_lock.hpp"
 #include "storage/support/data_folder.hpp"
@@ -12,13 +13,18 @@
 namespace weir::cluster {
 
 struct member_file {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 2;
   member_id self;
   std::string sealed_secret;   ///< the cluster's secret, encrypted like this node's wallet keys
   std::vector<member> members; ///< as last known; without `self` after its removal
   bool needs_copy = false;     ///< the records must be copied from another member before they are opened
   /// The last --swarm, and the same with the port that it got. The other members know that port.
   std::vector<std::string> swarm, bound_swarm;
+
+  std::vector<member_id> retired; ///< the members that recoveries of this folder have removed
+  member_id retired_by;           ///< the member that has recovered the cluster without this one
+  member_id differs_from;         ///< the member whose records must replace these
+  bool is_duplicate = false;      ///< the last run ended because another process had this member's id
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -28,6 +34,10 @@ struct member_file {
     v("needsCopy", s.needs_copy);
     v("swarm", s.swarm);
     v("boundSwarm", s.bound_swarm);
+    v("retired", s.retired, 2);
+    v("retiredBy", s.retired_by, 2);
+    v("differsFrom", s.differs_from, 2);
+    v("isDuplicate", s.is_duplicate, 2);
   }
 };
 

@@ -77,7 +77,22 @@ status shared_keys::share_all(records::transaction_builder& t) const {
   return share_seed(t);
 }
 
+/// After the loss of its key folder, the only member restores keys whose addresses already have their records.
+status shared_keys::share_missing(records::transaction_builder& t) const {
+  const auto newest = store_->snapshot();
+  WEIR_TRY(const auto addresses, wallet_.list());
+  for (const auto& of : addresses) {
+    WEIR_TRY(const auto shared, newest->find<shared_key>(std::string{wallet_prefix} + filecoin::to_text(of)));
+    if (!shared)
+      WEIR_CHECK(share_wallet(t, of));
+  }
+  WEIR_TRY(const auto seed, newest->find<shared_key>(seed_name));
+  return seed ? status{} : share_seed(t);
+}
+
 status shared_keys::share_change(records::transaction_builder& t, const mutation& m) const {
+  if (m.table == table_id::cluster_members && m.fresh)
+    return share_missing(t);
   if (m.table == table_id::wallets && m.value) {
     WEIR_TRY(const auto wallet, records::decode<wallet_address>(*m.value));
     WEIR_TRY(const auto shared,

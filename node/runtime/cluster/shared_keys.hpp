@@ -26,6 +26,7 @@ private:
   status share_wallet(records::transaction_builder& t, const address& of) const;
   status share_seed(records::transaction_builder& t) const;
   status share_name(records::transaction_builder& t, const std::string& name) const;
+  status share_missing(records::transaction_builder& t) const;
   status share_change(records::transaction_builder& t, const mutation& m) const;
   status install_key(const std::string& name, const std::optional<std::string>& encoded) const;
 

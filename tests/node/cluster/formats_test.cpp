@@ -24,7 +24,9 @@ TEST(cluster_formats, stored_records_keep_their_encoding) {
                         "6578742031321007746578742031340774657874203135010210077465787420313907746578742032301007"
                         "74657874203232077465787420323307746578742032340774657874203235eb92c4dbc101");
   expect_format<leader>("01067465787420325db7a0d9e61d");
-  expect_format<log_position>("013e5d");
+  expect_format<log_position>("023e5d7c");
+  EXPECT_EQ(records::decode<log_position>("\x01\x3e\x5d")->done, 0x5dU);
+  expect_format<cluster_level>("013e");
   expect_format<payment_pause>("0106746578742032a9f882ad16");
   expect_format<cluster_identity>("0106746578742032a9f882ad16");
   expect_format<member_invitation>("0106746578742032a9f882ad1606746578742034");

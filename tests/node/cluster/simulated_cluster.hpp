@@ -79,7 +79,7 @@ public:
     options.copy_journal = [this, &m](const member_id& from) {
       apply_later(m, [this, &m, &source = find(from)] {
         ++copies;
-        const auto page = records::read_copy_page(*source.store, {false, m.store->head(), 0, {}});
+        const auto page = continue_journal(*source.store, *running_hash_at(*m.store, m.store->head()));
         return m.machine->copy(source.core && !cut.contains({source.id, m.id}) ? *page : records::copy_page{});
       });
     };

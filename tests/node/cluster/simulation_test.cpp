@@ -174,6 +174,7 @@ private:
   void check_leaders() {
     for (const auto& m : cluster_.members) {
       const auto fence = m.core ? m.core->state().fence : revision{};
+      EXPECT_TRUE(!m.core || m.core->diverged().members.empty()) << m.id << " reports a divergence";
       if (fence.value == 0 || !checked_fences_.insert(fence).second)
         continue;
       const auto newest = m.store->snapshot();
@@ -208,6 +209,7 @@ private:
     for (const auto& m : cluster_.members) {
       const auto page = records::read_copy_page(*m.store, {true, m.store->head(), 0, {}});
       ASSERT_TRUE(page && !page->more);
+      EXPECT_EQ(m.core->feature_level(), supported_feature_level);
       states.insert(records::encode(*page));
       for (const auto& [key, at] : acknowledged_)
         EXPECT_EQ(m.store->snapshot()->find_raw(table_id::tokens, key)->value_or(records::raw_record{}).rev, at) << key;

@@ -1,0 +1,143 @@
+#include "node/operations/cluster/divergence.hpp"
+
+#include "actors/cluster/consensus/hash_comparison.hpp"
+#include "actors/cluster/context.hpp"
+#include "node/operations/core/pages.hpp"
+#include "storage/hash/digest.hpp"
+
+namespace weir::api {
+
+namespace {
+
+result<std::uint64_t> feature_level_in(const records::reader& state) {
+  WEIR_TRY(const auto stored, state.find<cluster::cluster_level>(cluster::cluster_level::key));
+  return stored ? stored->value.level : 1;
+}
+
+consensus_check check_cluster_records(const services& node) {
+  consensus_check check{"cluster-records", "ok", "No member's records are known to differ.", {}};
+  std::string names;
+  for (const auto& name : diverged_members(node))
+    names += (names.empty() ? "" : ", ") + name;
+  const auto kept = std::filesystem::path{node.options.data} / diverged_records_folder;
+  if (!names.empty())
+    return {check.name, "failed", "The records of " + names + " differ from the cluster's.",
+            "Start all members. One that differs then copies the records again."};
+  if (std::error_code ignored; std::filesystem::exists(kept, ignored))
+    return {check.name, "warning", "This member's records differed and were replaced, so writes may have been lost.",
+            "Check your recent writes, then delete the old records in " + kept.string() + "."};
+  return check;
+}
+
+struct table_digest {
+  std::string table, digest;
+  std::uint64_t count = 0;
+  void describe(schema::builder& f) {
+    f("table", table);
+    f("records", count);
+    f("digest", digest, "SHA-256 of the keys, values and revisions of its records.");
+  }
+};
+
+struct records_digest {
+  revision at;
+  std::uint64_t level = 1;
+  std::string digest;
+  std::vector<table_digest> tables;
+  void describe(schema::builder& f) {
+    f("revision", at);
+    f("featureLevel", level, "The newest formats that every member supports.");
+    f("digest", digest, "Of all tables. It is the same on every member at the same revision.");
+    f("tables", tables, "Those that have records.");
+  }
+};
+
+struct digest_request {
+  std::optional<revision> at;
+  void describe(schema::builder& f) { describe_revision(f, at); }
+};
+
+result<records_digest> digest_records(const records::reader& state) {
+  records_digest all{state.at(), 1, {}, {}};
+  WEIR_TRY(all.level, feature_level_in(state));
+  WEIR_TRY(auto hash, hash_stream::create(hash_code::sha2_256));
+  std::string digests;
+  for (unsigned number = 1; number <= UINT8_MAX; ++number) {
+    const auto table = static_cast<table_id>(number);
+    table_digest one{std::string{records::table_name(table)}, {}, 0};
+    if (one.table.empty()) // not a shared table
+      continue;
+    WEIR_CHECK(state.scan_raw(table, {}, [&](std::string_view key, std::string_view value, revision rev) {
+      records::wire_writer row;
+      row.string(key);
+      row.string(value);
+      row.number(rev.value);
+      hash.update(as_bytes(row.take()));
+      return ++one.count != 0;
+    }));
+    if (one.count == 0)
+      continue;
+    one.digest = to_hex(hash.finish().view());
+    digests += std::to_string(number) + " " + one.digest + "\n";
+    all.tables.push_back(std::move(one));
+  }
+  all.digest = to_hex(sha2_256(as_bytes(digests)));
+  return all;
+}
+
+/// The newest state is read as a past one, which later commits do not change.
+status run_cluster_digest(const context& c, const digest_request& q, const reply<records_digest>& done) {
+  const auto& store = *c.node->commits.records;
+  WEIR_TRY(const auto state, store.view_at(q.at.value_or(store.head())));
+  return c.in_background(done, true, [state] { return digest_records(*state); });
+}
+
+} // namespace
+
+std::vector<std::string> diverged_members(const services& node) {
+  if (!node.cluster)
+    return {};
+  const auto row = node.commits.records->local_find(cluster::member_table, divergence_key).value_or({});
+  auto members = records::decode<cluster::divergence>(row.value_or("")).value_or({}).members;
+  for (auto& id : members)
+    if (const auto known = node.newest()->get<cluster::member>(id))
+      id = known->value.name;
+  return members;
+}
+
+std::vector<consensus_check> check_consensus(const services& node) {
+  if (!node.cluster)
+    return {};
+  const auto level = feature_level_in(*node.newest()).value_or(1);
+  const bool is_behind = level < cluster::supported_feature_level;
+  return {check_cluster_records(node),
+          {"cluster-level", is_behind ? "warning" : "ok",
+           "The feature level is " + std::to_string(level) + ", and this member supports "
+               + std::to_string(cluster::supported_feature_level) + ".",
+           is_behind ? "Upgrade and start all members, or remove those that are gone." : ""}};
+}
+
+void add_divergence_attention(const context& c, summary_view& summary) {
+  if (!c.node->cluster || !c.who.admin)
+    return;
+  const auto check = check_cluster_records(*c.node);
+  if (check.fix.empty())
+    return;
+  attention_item item;
+  item.kind = "cluster";
+  item.subject = check.name;
+  item.name = "Records";
+  item.problem.code = errc::corrupt;
+  item.problem.message = check.detail;
+  item.action = check.fix;
+  item.count = 1;
+  summary.attention.insert(summary.attention.begin(), std::move(item));
+  ++summary.needs;
+}
+
+operation cluster_digest_operation() {
+  return define<run_cluster_digest>("cluster.digest", "GET /cluster/digest", allow::admin,
+                                    "Hash this member's shared records, to compare them with another member's.");
+}
+
+} // namespace weir::api

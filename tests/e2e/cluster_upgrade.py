@@ -1,0 +1,109 @@
+#!/usr/bin/env python3
+"""Upgrades a cluster of the previous release, one member at a time and under load. Usage: cluster_upgrade.py OLD_WEIR"""
+import itertools
+import sys
+import threading
+import urllib.error
+
+from cluster_fixture import Cluster, eventually
+from cluster_records import check_equal_records, check_refused, write, written
+from harness import WEIR, Failure, check, run_tests, weir
+
+OLD = sys.argv.pop(1)
+
+
+class Load:
+    """Writes and uploads through every member that is up, and remembers what was acknowledged."""
+
+    def __init__(self, members):
+        self.codes, self.files, self.errors = set(), {}, []
+        self.counts = {member.name: 0 for member in members}
+        self.stopped = threading.Event()
+        self.threads = [threading.Thread(target=self.run, args=[member], daemon=True) for member in members]
+        for thread in self.threads:
+            thread.start()
+
+    def run(self, member):
+        for number in itertools.count():
+            name = f"{member.name}-{number}"
+            try:
+                self.codes.add(member.api.post("/api/v1/invitations", {"code": name})["code"])
+                self.files[member.api.upload(name, {"file": name.encode() * 100})["cid"]] = name * 100
+                self.counts[member.name] += 1
+            except urllib.error.HTTPError as refusal:
+                self.errors.append(refusal.read().decode())
+            except OSError as failure:  # the member is being restarted
+                self.errors.append(repr(failure))
+            if self.stopped.wait(0.05):
+                return
+
+    def wait_for_progress(self):
+        before = dict(self.counts)
+        try:
+            eventually(lambda: all(self.counts[name] >= count + 3 for name, count in before.items()), "writes")
+        except Failure as failure:
+            raise Failure(f"no progress from {before} to {self.counts}: {self.errors[-3:]}") from failure
+
+    def stop(self):
+        self.stopped.set()
+        for thread in self.threads:
+            thread.join()
+
+
+def old_node(cluster, name, *first_start):
+    node = cluster.node(name, first_start=first_start)
+    node.arguments[0] = OLD
+    return node
+
+
+def upgrade(member):
+    check(member.stop() == 0, member.tail())
+    member.arguments[0] = str(WEIR)
+    member.restart()
+
+
+def level(member):
+    return member.api.get("/api/v1/cluster/digest")["featureLevel"]
+
+
+def a_cluster_is_upgraded_one_member_at_a_time(folder):
+    with Cluster(folder, 0) as cluster:
+        for name in "abc":
+            first_start = ["--join", cluster.invite()] if cluster.members else ["--cluster"]
+            cluster.members.append(old_node(cluster, name, *first_start).restart())
+        a, b, c = cluster.members
+        cluster.fund()
+        load = Load(cluster.members)
+        load.wait_for_progress()
+        for upgraded in (a, b):
+            upgrade(upgraded)
+            for leader in (c, upgraded):  # each version leads the other
+                weir(upgraded.api, "cluster", "transfer", leader.id)
+                load.wait_for_progress()
+            check(level(upgraded) == 1, "the level has risen with an old member")
+
+        # An old member joins a new leader, and a new one an old leader.
+        cluster.members.append(old_node(cluster, "d", "--join", cluster.invite()).restart())
+        weir(a.api, "cluster", "transfer", c.id)
+        cluster.add()
+        load.wait_for_progress()
+        upgrade(c)
+        load.wait_for_progress()
+        check(level(c) == 1, "the level has risen with an old member")
+        upgrade(cluster.members[3])
+        eventually(lambda: all(level(member) == 2 for member in cluster.members), "the new level")
+        load.wait_for_progress()
+        load.stop()
+
+        check_refused(old_node(cluster, "late", "--join", cluster.invite()), "Upgrade this node")
+        write(a, "end")
+        check_equal_records(cluster.members)
+        check(load.codes <= written(a), f"acknowledged writes are lost: {load.codes - written(a)}")
+        for cid, text in load.files.items():
+            check(weir(a.api, "cat", f"{cid}/file", json_lines=False) == text, f"{cid} is damaged")
+        for member in cluster.members:
+            log = member.log.read_text()
+            check("cannot be decoded" not in log and "newer version" not in log and "differ" not in log, member.tail())
+
+
+run_tests([a_cluster_is_upgraded_one_member_at_a_time])

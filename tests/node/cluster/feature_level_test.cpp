@@ -1,0 +1,73 @@
+// What a member may write at feature level 1, and the journal entries that only level 2 has.
+#include "actors/cluster/consensus/consensus_records.hpp"
+#include "actors/cluster/consensus/feature_gate.hpp"
+#include "storage/records/layout.hpp"
+#include "storage/records/transaction_builder.hpp"
+#include "storage/replication/older_version.hpp"
+#include "storage/replication/state_copy.hpp"
+#include "tests/support/temp_dir.hpp"
+
+#include <gtest/gtest.h>
+
+namespace weir::cluster {
+namespace {
+
+constexpr table_id later_table{200};
+
+TEST(feature_level, level_1_gets_known_records_unchanged_and_no_later_event_or_deletion) {
+  auto known = records::transaction_builder{}.create(content{}).put(member{}).say(event_kind::member_seen, "a").take();
+  auto t = known;
+  t.events.push_back({event_kind::member_diverged, "a", {}, {}});
+  t.mutations.push_back({later_table, "key", std::nullopt});
+  ASSERT_TRUE(restrict_to_level(t, 1));
+  EXPECT_EQ(t.events, known.events);
+  ASSERT_EQ(t.mutations.size(), known.mutations.size());
+  const auto written = std::ranges::find(t.mutations, table_id::contents, &mutation::table);
+  EXPECT_EQ(written->value, records::encode_as_version(content{}, 4));
+}
+
+TEST(feature_level, a_write_to_a_later_table_waits_for_level_2) {
+  transaction t{{}, {{later_table, "key", "value"}}, {{event_kind::member_diverged, "a", {}, {}}}};
+  EXPECT_TRUE(restrict_to_level(t, 2));
+  EXPECT_EQ(t.events.size(), 1U);
+  const auto refused = restrict_to_level(t, 1);
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, errc::no_quorum);
+}
+
+TEST(feature_level, a_transaction_of_later_events_alone_still_commits) {
+  const test::temp_dir folder;
+  transaction t{{}, {}, {{event_kind::member_diverged, "a", {}, {}}}};
+  ASSERT_TRUE(restrict_to_level(t, 1));
+  const auto done = (*records::record_store::open(folder / "records"))->commit(t, unix_ms{1});
+  ASSERT_TRUE(done);
+  EXPECT_TRUE((*done)->events.empty());
+}
+
+/// The target has the record, and replays a journal from which its history has been erased.
+void expect_erased_deletion(std::uint32_t position_version, bool names_key) {
+  const test::temp_dir folder;
+  const auto source = *records::record_store::open(folder / "source");
+  const auto target = *records::record_store::open(folder / "target");
+  const mutation position{table_id::cluster_state, log_position::key,
+                          records::encode_as_version(log_position{1, 1, 1}, position_version)};
+  const transaction put{{}, {{table_id::ffs_cids, "private", "x"}, {table_id::ffs_cids, "other", "x"}, position}, {}};
+  ASSERT_TRUE(source->commit(put, unix_ms{1}) && target->commit(put, unix_ms{1}));
+  ASSERT_TRUE(source->commit({{}, {{table_id::ffs_cids, "private", std::nullopt}, position}, {}}, unix_ms{2}));
+  for (revision at; at < source->head();)
+    at = *source->erase_from_history([](const mutation& m) { return m.key == "private"; },
+                                     [](const event&) { return false; }, at);
+  const auto page = records::read_copy_page(*source, {false, revision{}, 0, {}});
+  EXPECT_EQ(records::encode(*page).find("private") != std::string::npos, names_key);
+  ASSERT_TRUE(records::replay_journal(*target, *page));
+  EXPECT_FALSE(*target->snapshot()->find_raw(table_id::ffs_cids, "private"));
+  EXPECT_TRUE(*target->snapshot()->find_raw(table_id::ffs_cids, "other"));
+}
+
+TEST(feature_level, an_erased_deletion_names_its_key_only_for_members_of_level_1) {
+  expect_erased_deletion(1, true);
+  expect_erased_deletion(2, false);
+}
+
+} // namespace
+} // namespace weir::cluster
