@@ -61,6 +61,9 @@ public:
   /// Reports a closed connection. If it was the leader's, the election need not wait for a timeout.
   virtual void disconnected(const member_id& peer) = 0;
 
+  /// While it is set, this member neither votes nor stands for election. It may be called before `start`.
+  virtual void abstain(bool abstains) = 0;
+
   virtual log_status state() const = 0;
   virtual std::vector<log_server> servers() const = 0;
   /// Returns committed entries from the index `from` on: at least one if there is any.

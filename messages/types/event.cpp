@@ -160,6 +160,7 @@ constexpr std::array kinds{
     event_info{metrics_updated, "metrics.updated", "A source of provider metrics was read, or failed."},
     event_info{client_tracked, "client.tracked", "The tracking of a client address began or ended."},
     event_info{client_changed, "client.changed", "Deals of a tracked client changed, or could not be read."},
+    event_info{member_diverged, "member.diverged", "A member's records differ from the cluster's."},
 };
 
 } // namespace listed
@@ -172,7 +173,7 @@ constexpr bool kinds_in_order() {
   return true;
 }
 static_assert(kinds_in_order(), "the kinds follow the order of the enumeration");
-static_assert(kinds.back().kind == event_kind::client_changed, "a kind without an entry");
+static_assert(kinds.back().kind == event_kind::member_diverged, "a kind without an entry");
 
 } // namespace
 

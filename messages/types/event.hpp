@@ -156,6 +156,7 @@ enum class event_kind : std::uint16_t {
   metrics_updated,
   client_tracked,
   client_changed,
+  member_diverged,
 };
 
 struct event_info {

@@ -3,6 +3,7 @@
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "node/runtime/cluster/founding.hpp"
 #include "node/runtime/cluster/joining.hpp"
+#include "node/runtime/cluster/member_repair.hpp"
 #include "node/runtime/runtime_parts.hpp"
 
 namespace weir {
@@ -39,10 +40,8 @@ status runtime::impl::prepare_membership() {
     options.swarm = membership->swarm;
   if (options.swarm.empty())
     return fail(errc::usage, "A member of a cluster needs --swarm, as in --swarm /ip4/0.0.0.0/tcp/4001.");
-  // A member whose records are gone still has its log, so it may copy them again.
-  std::error_code ignored;
-  joining = membership->needs_copy || std::filesystem::is_empty(folder.records(), ignored);
-  return joining ? cluster::copy_records(folder, *membership) : status{};
+  WEIR_TRY(joining, cluster::repair_records(folder, *membership));
+  return {};
 }
 
 /// A member that asked for any port takes its previous one, because the others know only that.
@@ -75,7 +74,7 @@ status runtime::impl::start_cluster() {
     WEIR_TRY(membership, cluster::create_cluster(folder, records, *keys, wallet_passphrase, std::move(own)));
   }
   membership->swarm = options.swarm;
-  WEIR_TRY(auto secret, cluster::unseal_cluster_secret(folder, wallet_passphrase, *membership));
+  WEIR_TRY(auto secret, cluster::open_cluster_secret(folder, wallet_passphrase, *membership, records, *keys));
   member = std::make_unique<cluster::cluster_runtime>(
       *system, options,
       cluster::cluster_runtime::parts{&folder, *membership, std::move(secret), joining, records, keys, ipfs.get(), hub,

@@ -1,4 +1,17 @@
-# `./dev test long`: crash points, random kills, 10,000 random steps of FFS, three years of a node.
+# `./dev test long`: crash points, random kills, 10,000 random steps of FFS, a rolling upgrade, three years of a node.
+
+# The release from which a cluster is upgraded. WEIR_PREVIOUS_BINARY names a program that is already built.
+previous_release=4f9c1f47
+
+build_previous_release() { # prints the program's path
+  local folder=$root/build/previous-$previous_release
+  if [ ! -x "$folder/build/release/weir" ]; then
+    mkdir -p "$folder"
+    git archive $previous_release | tar -x -C "$folder"
+    (cd "$folder" && use_ccache && cmake --preset release && cmake --build --preset release --parallel "$(compilers)" --target weir) >&2
+  fi
+  echo "$folder/build/release/weir"
+}
 
 dev_test_long() {
   dev_build weir actors_test node_test
@@ -13,5 +26,8 @@ dev_test_long() {
   WEIR_CLUSTER_SEEDS=1000 build/release/node_test --gtest_filter='cluster_simulation.*'
   python3 tests/e2e/cluster_partitions.py 1 24 3 || [ $? = 77 ]
   python3 tests/e2e/cluster_partitions.py 2 12 5 || [ $? = 77 ]
+  local previous
+  previous=${WEIR_PREVIOUS_BINARY:-$(build_previous_release)}
+  python3 tests/e2e/cluster_upgrade.py "$previous"
   WEIR_E2E_DEADLINE=900 python3 tests/e2e/years_test.py
 }

@@ -2,6 +2,7 @@
 #include "storage/records/layout.hpp"
 #include "storage/records/readers.hpp"
 #include "storage/records/store_impl.hpp"
+#include "storage/replication/tombstones.hpp"
 
 #include <algorithm>
 
@@ -83,6 +84,7 @@ public:
       return layout::damaged("journal/" + std::to_string(from.rev.value));
     // A member of a cluster that replays this journal may have the record, and needs its deletion.
     const bool replicated = !entry->mutations.empty() && entry->mutations.back().table == table_id::cluster_state;
+    const bool hides_keys = allows_tombstones(*entry);
     std::vector<mutation> kept;
     for (auto& m : entry->mutations) {
       WEIR_TRY(auto named, names(m, entry->rev));
@@ -91,7 +93,7 @@ public:
         erased.add(m.table, m.key);
       }
       if (!named || (replicated && !m.value))
-        kept.push_back(std::move(m));
+        kept.push_back(named && hides_keys ? tombstone_of(m) : std::move(m));
     }
     entry->mutations = std::move(kept);
     std::erase_if(entry->events, events_);

@@ -70,6 +70,7 @@ status salvage_file(const std::filesystem::path& folder, const journal_file_dama
   if (failure)
     return os_error(failure.value(), "The damaged journal file could not be copied", copy);
   report.actions.push_back("The damaged file is kept as " + copy.string() + "; remove it when you no longer need it.");
+  WEIR_CHECK(write_file_durably(salvage_mark(folder), {}));
   WEIR_CHECK(fill_gaps(file));
   for (auto gap : file.gaps) {
     if (gap.last <= applied)

@@ -27,6 +27,11 @@ enum class repair_mode : std::uint8_t {
 result<std::unique_ptr<record_store>> repair(const std::filesystem::path& folder, repair_mode mode, unix_ms now,
                                              repair_report& report);
 
+/// A salvage that gives up transactions creates this file first. A member of a cluster then copies the records again.
+inline std::filesystem::path salvage_mark(const std::filesystem::path& folder) {
+  return folder / "salvaged";
+}
+
 /// Describes the incomplete write at the end of the journal that opening the store would discard; empty if there is
 /// none, or if the journal cannot be read.
 std::string incomplete_write(const std::filesystem::path& folder);

@@ -92,6 +92,7 @@ public:
   /// What is wrong with it is its answer when the group was written.
   void add(transaction t, unix_ms now);
   std::size_t size() const; ///< transactions
+  revision head() const;    ///< of the store once the group is written
 
 private:
   friend class record_store;

@@ -52,6 +52,7 @@ inline constexpr access_row http_rows[] = {
     {"DELETE /api/v1/cluster/peers/{member}", "o"},
     {"POST /api/v1/cluster/leader", "o"},
     {"POST /api/v1/cluster/resume", "o"},
+    {"GET /api/v1/cluster/digest", "o"},
     {"POST /api/v1/cluster/pins", "uo"},
     {"GET /api/v1/cluster/pins", "uo"},
     {"GET /api/v1/cluster/pins/{cid}", "uo"},

@@ -3,6 +3,7 @@
 
 #include "messages/support/log.hpp"
 #include "node/config/schedulers.hpp"
+#include "node/operations/cluster/divergence.hpp"
 #include "node/operations/summary/tally.hpp"
 #include "node/version.hpp"
 
@@ -70,6 +71,8 @@ constexpr metric_family metric_families[] = {
      [](scrape& s) { s.put((s.node.clock().value - s.node.started.value) / 1000); }},
     {"weir_revision", "gauge", "", "Revision of the latest committed transaction.",
      [](scrape& s) { s.put(s.node.commits.records->head().value); }},
+    {"weir_cluster_diverged", "gauge", "", "Members whose records differ from the cluster's, as far as this one knows.",
+     [](scrape& s) { s.put(diverged_members(s.node).size()); }},
     {"weir_epoch", "gauge", "", "Current chain epoch.", [](scrape& s) { s.put(s.figures.now.value); }},
     {"weir_finalized_epoch", "gauge", "", "Newest epoch that cannot be reverted.",
      [](scrape& s) { s.put(s.figures.finalized.value); }},

@@ -95,8 +95,9 @@ status start_operation(const operation& op, call c) {
       const auto request = decoded ? input.finish() : decoded.error();
       if (!request)
         return c.fail(request.error());
-      answer_once(c, *body,
-                  [&op, request = *request](call ready) { run_operation(op, std::move(ready), request.get()); });
+      answer_once(
+          c, *body, [&op, request = *request](call ready) { run_operation(op, std::move(ready), request.get()); },
+          is_local_operation(op));
     });
   } else {
     WEIR_TRY(const auto request, input.finish());

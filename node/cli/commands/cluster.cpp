@@ -70,6 +70,9 @@ int report_founding(context& c, const cluster::founding_report& report) {
     c.line(report.self + " is the only member now, at revision " + std::to_string(report.head.value) + "; "
            + counted(report.removed.size(), "member") + " removed");
   }
+  if (report.lost_until.value != 0)
+    c.note("The records were older than the Raft log. The later writes, at least up to revision "
+           + std::to_string(report.lost_until.value) + ", are lost.");
   c.note("Start the node and invite new members. Payments are paused until you run `weir cluster resume`.");
   return 0;
 }
@@ -115,6 +118,7 @@ std::vector<command> membership_commands() {
                   as_line("{0}  removed", "The node still has the wallet keys. Delete its folder, or move the funds.")),
       api_command("cluster transfer [MEMBER]", "cluster.transfer", "b", as_line("{name} is the leader")),
       api_command("cluster resume", "cluster.resume", "", as_line("payments are allowed")),
+      api_command("cluster digest", "cluster.digest", "--at 1200", as_line("{digest}  revision {revision}")),
       {"cluster recover-majority",
        "Make a stopped member the only one, after the majority is lost for good.",
        "--data ~/weir --yes",

@@ -126,9 +126,7 @@ result<int> run_node(context& c) {
   spdlog::info("stopping");
   node->stop();
   node.reset();
-  if (cluster::needs_restart(data))
-    return fail(errc::compacted, "This member fell behind the journal that the others keep. Start it again: it then "
-                                 "copies their records.");
+  WEIR_CHECK(cluster::finish_run(data));
   return 0;
 }
 

@@ -221,10 +221,13 @@ void await_revision(const context& c, revision wanted, std::function<void()> nex
       [next](nothing) { next(); }, [next](const caf::error&) { next(); }, cluster::wait_for_sync{});
 }
 
+bool is_local_operation(const operation& op) {
+  return std::ranges::any_of(local_operations, [&op](std::string_view prefix) { return op.name.starts_with(prefix); });
+}
+
 void before_write(const operation& op, const context& c, std::function<void()> next,
                   std::function<void(const error&)> refuse) {
-  auto is_named = [&op](std::string_view prefix) { return op.name.starts_with(prefix); };
-  if (!c.node->cluster || op.verb == "GET" || !op.consumes.empty() || std::ranges::any_of(local_operations, is_named))
+  if (!c.node->cluster || op.verb == "GET" || !op.consumes.empty() || is_local_operation(op))
     return next();
   request_by(
       c.self, c.node->cluster->consensus, caf::infinite, // infinite: consensus answers within its commit timeout

@@ -22,6 +22,8 @@ void serve_forwarded_operations(loop::host& http_thread, services& node);
 /// Completes when this node has applied `wanted`, or everything that its cluster had committed. It completes at once on
 /// a node that is alone, and also without a majority: the caller then works with what the node has.
 void await_revision(const context& c, revision wanted, std::function<void()> next);
+/// Whether the operation changes only this member, and so needs no majority.
+bool is_local_operation(const operation& op);
 /// Runs `next` when this member has applied everything that the cluster had committed, so that a write is not refused,
 /// or found unnecessary, because of outdated records. Without a majority `refuse` gets the error instead. Reads, byte
 /// streams and operations that concern only this node do not wait.

@@ -3,6 +3,7 @@
 #include "adapters/chain/rpc_client.hpp"
 #include "adapters/http/client.hpp"
 #include "adapters/json/writer.hpp"
+#include "node/operations/cluster/divergence.hpp"
 #include "node/operations/node/info.hpp"
 #include "node/operations/node/setup_checks.hpp"
 
@@ -118,6 +119,10 @@ private:
     for (const auto& one : check_setup(facts_)) {
       report.ok = report.ok && one.status != check_status::failed;
       report.checks.push_back({std::string{one.name}, std::string{to_string(one.status)}, one.detail, one.fix});
+    }
+    for (const auto& one : check_consensus(*call_.node)) {
+      report.ok = report.ok && one.status != "failed";
+      report.checks.push_back({one.name, one.status, one.detail, one.fix});
     }
     done_(report);
   }
