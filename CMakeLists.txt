@@ -39,7 +39,7 @@ if(WEIR_BUILD_NODE)
   find_package(tomlplusplus CONFIG REQUIRED)
   find_package(CURL REQUIRED)
   pkg_check_modules(UV REQUIRED IMPORTED_TARGET libuv)
-  pkg_check_modules(RAFT REQUIRED IMPORTED_TARGET raft=0.15.0) # adapters/raft depends on its internals
+  pkg_check_modules(RAFT REQUIRED IMPORTED_TARGET raft=0.22.1) # later versions change who frees the entries
   set(layers messages storage actors adapters webui node)
 endif()
 

@@ -50,7 +50,7 @@ struct raft_checkpoint {
 /// One structure for all six types of message. Each uses some of the fields.
 struct raft_packet {
   static constexpr std::uint32_t version = 1;
-  std::uint16_t type = 0; ///< RAFT_IO_…
+  std::uint16_t type = 0; ///< a raft_message_type
   std::uint64_t term = 0;
   std::uint64_t index = 0, log_term = 0; ///< of the entry before `entries`, or of the sender's last one
   std::uint64_t commit = 0, rejected = 0;

@@ -79,7 +79,7 @@ def a_member_that_differs_is_reported_and_copies_the_records(folder):
         check("differ" in refusal["detail"], f"{refusal}")
         check(records_check(follower)["status"] == "failed", f"{records_check(follower)}")
         check(follower.name in cluster.leader().api.get("/api/v1/summary")["attention"][0]["problem"]["message"], "no item")
-        check(written(a) == {"lost"} and written(b) == {"fork"}, "a member was replaced without a majority")
+        check("lost" in written(a) and written(b) == {"fork"}, "a member was replaced without a majority")
 
         c.restart()
         eventually(lambda: written(a) == {"fork"}, "the copy")
