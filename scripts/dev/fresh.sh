@@ -23,7 +23,8 @@ fresh_run() { # ROOT COMMAND
 
 fresh_package() { # ROOT PACKAGE
   cp "$2" "$1/tmp/weir.deb"
-  fresh_run "$1" 'apt-get update -qq
+  cp scripts/debian/enable-backports.sh "$1/tmp"
+  fresh_run "$1" 'bash /tmp/enable-backports.sh
     apt-get install -y -qq --no-install-recommends /tmp/weir.deb >/dev/null
     test "$(stat -c %U:%a /var/lib/weir)" = weir:700
     useradd --create-home visitor

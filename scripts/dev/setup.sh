@@ -2,7 +2,7 @@
 apt_packages="g++ cmake ninja-build ccache lld make file curl xz-utils pkg-config python3 ca-certificates git
   clang-format-14 libcaf-dev libuv1-dev libcapnp-dev capnproto libleveldb-dev libsnappy-dev libssl-dev nlohmann-json3-dev
   libspdlog-dev libsecp256k1-dev libb2-dev libgtest-dev libgmock-dev node-llhttp libcurl4-openssl-dev zlib1g-dev
-  libjemalloc-dev libtomlplusplus-dev libpugixml-dev libprotozero-dev nettle-dev libargon2-dev libraft-dev libfuse3-dev"
+  libjemalloc-dev libtomlplusplus-dev libpugixml-dev libprotozero-dev nettle-dev libargon2-dev libfuse3-dev"
 
 as_root() {
   if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi
@@ -19,9 +19,20 @@ install_missing() { # PACKAGE...
   as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
 }
 
+# Debian 12 has libraft 0.22 in its backports, and Debian 13 has it itself.
+install_libraft() {
+  [[ $(dpkg-query -W -f='${Status} ${Version}' libraft-dev 2>/dev/null) == 'install ok installed 0.22.'* ]] && return 0
+  local package=libraft-dev
+  grep -qx 'VERSION_CODENAME=bookworm' /etc/os-release && package=libraft-dev/bookworm-backports
+  echo "installing: $package"
+  as_root scripts/debian/enable-backports.sh
+  as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$package" >/dev/null
+}
+
 dev_setup() {
   # shellcheck disable=SC2086
   install_missing $apt_packages
+  install_libraft
   # A nodejs that is not Debian's conflicts with Debian's npm package.
   command -v node >/dev/null && command -v npm >/dev/null || install_missing nodejs npm
 }

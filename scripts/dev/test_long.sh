@@ -8,7 +8,18 @@ build_previous_release() { # prints the program's path
   if [ ! -x "$folder/build/release/weir" ]; then
     mkdir -p "$folder"
     git archive $previous_release | tar -x -C "$folder"
-    (cd "$folder" && use_ccache && cmake --preset release && cmake --build --preset release --parallel "$(compilers)" --target weir) >&2
+    (
+      set -e
+      cd "$folder"
+      # That release needs libraft 0.15, which cannot be installed beside 0.22. It is unpacked and linked statically.
+      apt-get download -qq libraft-dev/bookworm
+      dpkg-deb -x libraft-dev_*.deb raft
+      rm raft/usr/lib/*/libraft.so
+      sed -i "s|^prefix=.*|prefix=$folder/raft/usr|" raft/usr/lib/*/pkgconfig/raft.pc
+      use_ccache
+      PKG_CONFIG_PATH=$(echo "$folder"/raft/usr/lib/*/pkgconfig) cmake --preset release
+      cmake --build --preset release --parallel "$(compilers)" --target weir
+    ) >&2
   fi
   echo "$folder/build/release/weir"
 }
