@@ -12,11 +12,12 @@ from faults import event
 from harness import DEADLINE, Api, check, devnet_node, run_tests, weir
 
 MIB = 1 << 20
+LARGE = 48 * MIB  # more than the read-ahead and the socket buffers hold
 
 
 @contextlib.contextmanager
 def slow_download(base, path):
-    """Starts a download that the socket buffers cannot hold, and yields the function that finishes it."""
+    """Starts a download, and yields the function that finishes it."""
     url = urllib.parse.urlparse(base)
     connection = http.client.HTTPConnection(url.netloc, timeout=DEADLINE)
     connection.sock = socket.socket()
@@ -30,7 +31,7 @@ def slow_download(base, path):
         first = response.read(1000)
 
         def finish():
-            with contextlib.suppress(http.client.HTTPException):
+            with contextlib.suppress(OSError, http.client.HTTPException):
                 return first + response.read()
             return b""
 
@@ -48,7 +49,7 @@ def wait_for_eviction(api, watch):
 
 
 def downloads_finish_after_their_content_is_removed(folder):
-    files = {name: random.Random(name).randbytes(12 * MIB) for name in "abc"}
+    files = {name: random.Random(name).randbytes(LARGE) for name in "abc"}
     with devnet_node(folder) as (node, api, watch), contextlib.ExitStack() as stack:
         made = {name: api.upload(name, {"big": data, "last": name.encode()}) for name, data in files.items()}
         file = stack.enter_context(slow_download(api.base, f"/api/v1/contents/{made['a']['id']}/data/big"))
@@ -69,14 +70,14 @@ def downloads_finish_after_their_content_is_removed(folder):
 
 
 def a_download_keeps_its_piece_file(folder):
-    data = random.Random(4).randbytes(12 * MIB)
+    data = random.Random(4).randbytes(LARGE)
     with devnet_node(folder) as (node, api, watch):
         weir(api, "bucket", "create", "one", "--count", "1")
         content = api.upload("a", {"big": data}, bucket="one", copies=1)["id"]
         watch.wait_for(event("content.active", content))
         with slow_download(api.base, f"/api/v1/contents/{content}/data/big?from=local") as finish:
             weir(api, "rm", content)
-            watch.wait_for(event("piece.offloaded"))
+            wait_for_eviction(api, watch)
             check(finish() == data, "the download broke off")
         watch.wait_until_offloaded(node.folder)
 
