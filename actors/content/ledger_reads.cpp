@@ -17,6 +17,7 @@ read_leases::block_filter held_by(const records::record_store& records, const co
 } // namespace
 
 result<bool> block_ledger::hand_over_to_readers(const content_id& holder) {
+  const std::lock_guard lock{mutex_}; // a half-moved DAG would look as if no read needed it
   if (holder.value.starts_with(reader_prefix) || !blocks_->leases().any(held_by(*records_, holder)))
     return false;
   const content_id readers{std::string{reader_prefix} + holder.value};
@@ -30,7 +31,7 @@ result<bool> block_ledger::hand_over_to_readers(const content_id& holder) {
 status block_ledger::release_after_reads() {
   WEIR_TRY(const auto holders, unfinished_uploads(std::string{reader_prefix}));
   for (const auto& holder : holders) {
-    if (blocks_->leases().any(held_by(*records_, holder), {}, released_))
+    if (const std::lock_guard lock{mutex_}; blocks_->leases().any(held_by(*records_, holder), {}, released_))
       continue;
     WEIR_CHECK(release(holder));
     WEIR_CHECK(finish_upload(holder));

@@ -104,6 +104,11 @@ result<assessment> assess(const records::reader& state, const content& c) {
   if (found.verdict == data_verdict::lost && !found.problem.any())
     found.problem = {errc::not_found, "Neither this node nor a provider has a copy. Add the content again."};
   const bool lacks_copies = found.verdict == data_verdict::in_progress || found.verdict == data_verdict::at_risk;
+  if (c.state == content_state::in_bucket && !found.problem.any()) {
+    WEIR_TRY(const auto b, state.find<bucket>(c.bucket));
+    if (b && b->value.problem.any())
+      found.problem = {b->value.problem.code, "Packing is blocked: " + b->value.problem.message};
+  }
   if (!c.terms.own || !lacks_copies || c.state == content_state::active)
     return found;
   if (!found.problem.any()) {
