@@ -109,6 +109,12 @@ void reservation::set_tree(const cid& root, std::uint64_t bytes) {
   entry_->bytes = bytes;
 }
 
+void reservation::set_successor(const cid& root, std::uint64_t credit) {
+  const std::lock_guard lock{store_->reservations()->mutex};
+  entry_->successor = root;
+  entry_->credit = credit;
+}
+
 std::uint64_t reserved_bytes(const records::reader& state, const records::record_store& local, const owner_id& owner,
                              std::span<const mutation> committing) {
   std::uint64_t sum = 0;
@@ -127,6 +133,15 @@ std::optional<std::uint64_t> tree_bytes(const records::record_store& local, cons
       found = e.bytes;
   });
   return found;
+}
+
+std::uint64_t successor_credit(const records::record_store& local, const owner_id& owner, const cid& root) {
+  std::uint64_t credit = 0;
+  reserving::each_of(local, owner, [&](const reserving::entry& e) {
+    if (e.successor == root)
+      credit = std::max(credit, e.credit);
+  });
+  return credit;
 }
 
 std::size_t count_multipart_uploads(const records::record_store& local, const owner_id& owner) {

@@ -35,6 +35,8 @@ public:
   void set_content(const content_id& becomes);
   /// Declares that `root` consists of the owner's contents and `bytes` of folders, so that its pin needs only those.
   void set_tree(const cid& root, std::uint64_t bytes);
+  /// Declares that `credit` bytes are removed as soon as `root` is pinned.
+  void set_successor(const cid& root, std::uint64_t credit);
 
   const owner_id& owner() const { return owner_; }
   std::uint64_t bytes() const { return entry_->bytes; }
@@ -52,6 +54,8 @@ std::uint64_t reserved_bytes(const records::reader& state, const records::record
                              std::span<const mutation> committing = {});
 /// The bytes of the folders that `set_tree` has declared for this root.
 std::optional<std::uint64_t> tree_bytes(const records::record_store& local, const owner_id& owner, const cid& root);
+/// The credit that `set_successor` has declared for this root, or 0.
+std::uint64_t successor_credit(const records::record_store& local, const owner_id& owner, const cid& root);
 std::size_t count_multipart_uploads(const records::record_store& local, const owner_id& owner);
 /// Aborts the owner's open uploads.
 void cancel_reservations(const records::record_store& local, const owner_id& owner);

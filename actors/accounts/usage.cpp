@@ -72,8 +72,10 @@ status order_against_others(const records::reader& state, const owner_id& owner,
   return {};
 }
 
+/// `credit` bytes of the account are about to be removed.
 status charge_change(const records::reader& state, const records::record_store& local,
-                     const records::usage_change& change, std::size_t spread, transaction_builder& t) {
+                     const records::usage_change& change, std::size_t spread, transaction_builder& t,
+                     std::uint64_t credit = 0) {
   const auto& [owner, before, after] = change;
   WEIR_TRY(const auto quota, quota_of(state, owner));
   WEIR_TRY(const auto account, state.find<user>(owner));
@@ -89,9 +91,11 @@ status charge_change(const records::reader& state, const records::record_store& 
   if (quota == 0 || after.bytes <= before.bytes)
     return {};
   WEIR_TRY(const auto unrecorded, unrecorded_bytes(state, local, owner, t.look().mutations));
-  if (after.bytes + unrecorded > quota)
-    return over_quota(owner, after.bytes + unrecorded, quota, unrecorded > 0);
-  return order_against_others(state, owner, after.bytes - before.bytes, quota - after.bytes, spread, t);
+  const auto used = after.bytes - std::min(after.bytes, credit) + unrecorded;
+  if (used > quota)
+    return over_quota(owner, used, quota, unrecorded > 0);
+  return order_against_others(state, owner, after.bytes - before.bytes, quota - std::min(quota, after.bytes), spread,
+                              t);
 }
 
 } // namespace
@@ -218,7 +222,8 @@ status charge(const records::reader& state, const records::record_store& local, 
   WEIR_TRY(const auto counted, records::stored_size(state, owner, root));
   auto after = before;
   after.bytes += std::min(size - std::min(size, counted), tree_bytes(local, owner, root).value_or(size));
-  return charge_change(state, local, {owner, before, after}, std::hash<cid>{}(root), t);
+  return charge_change(state, local, {owner, before, after}, std::hash<cid>{}(root), t,
+                       successor_credit(local, owner, root));
 }
 
 } // namespace weir::accounts

@@ -1,6 +1,7 @@
 #include "actors/content/pin_claims.hpp"
 
 #include "actors/accounts/usage.hpp"
+#include "actors/cluster/replication/replicas.hpp"
 #include "actors/content/shared_pin_set.hpp"
 #include "messages/support/log.hpp"
 #include "storage/hash/cid_names.hpp"
@@ -88,6 +89,18 @@ void release_pin_claim(caf::scheduled_actor* self, const domain& d, const remove
       std::exchange(*pending, {})();
   };
   d.commits.commit(self, build, finish, {.blocked = finish});
+}
+
+result<std::shared_ptr<accounts::reservation>>
+begin_pin_replacement(const std::shared_ptr<records::record_store>& store, const pin& old, const cid& successor) {
+  const std::array removal{
+      mutation{table_id::pin_claims, pin_claiming::claim_of(old).key, std::nullopt},
+      mutation{table_id::replicated_objects, cluster::pin_object(old.owner, old.cid).value, std::nullopt}};
+  WEIR_TRY(const auto derived, records::derive_usage(*store->snapshot(), removal));
+  auto room = std::make_shared<accounts::reservation>(store, records::account_of_pin(old.owner), content_id{});
+  for (const auto& change : derived.changes)
+    room->set_successor(successor, change.before.bytes - std::min(change.before.bytes, change.after.bytes));
+  return room;
 }
 
 void reconcile_pin_claims(caf::scheduled_actor* self, const domain& d) {

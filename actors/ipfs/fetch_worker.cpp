@@ -119,7 +119,8 @@ result<content> fetch_worker::fetch(const dag_fetch& request, const std::functio
   const auto& account = pin_account.value.empty() ? request.owner : pin_account;
   if (!room)
     room = std::make_shared<accounts::reservation>(store, account, content_id{});
-  WEIR_TRY(const auto credit, fetch_work::credit_of(*store->snapshot(), account, request));
+  WEIR_TRY(const auto recorded, fetch_work::credit_of(*store->snapshot(), account, request));
+  const auto credit = recorded + accounts::successor_credit(*store, account, request.cid);
   const auto blocks = std::make_shared<fetch_work::fetch_blocks>(*this, request, room, credit);
   dag_request wanted{.root = request.cid,
                      .recursive = request.recursive,

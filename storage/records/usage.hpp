@@ -98,7 +98,9 @@ struct usage_reservations {
     std::uint64_t firm = 0; ///< the part of `bytes` that fits in the free quota
     bool is_parts = false;
     content_id becomes;
-    cid tree; ///< a DAG that consists of `bytes` and the owner's contents
+    cid tree;      ///< a DAG that consists of `bytes` and the owner's contents
+    cid successor; ///< a DAG whose pin replaces one that frees `credit` bytes
+    std::uint64_t credit = 0;
     std::function<void()> cancel;
   };
 

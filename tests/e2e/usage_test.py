@@ -114,9 +114,15 @@ def a_replacement_counts_its_difference(folder: pathlib.Path) -> None:
         same(ann.used(), 800_000)
         ann.s3("DELETE", "/bucket/dump").expect(204)
 
+        old, new = (node.api.request("POST", "/api/v1/blocks?public=true", data(seed, 900_000))["cid"] for seed in (5, 6))
+        ann.kubo("pin/add", old)
+        ann.kubo.refused(500, "pin/update", old, new, unpin=False)
+        ann.kubo("pin/update", old, new)
+        same(ann.used(), 900_000)
+        ann.kubo("pin/rm", new)
+
         service = Service(node)
         service.headers = {"Authorization": f"Bearer {ann.token}"}
-        old, new = (node.api.request("POST", "/api/v1/blocks?public=true", data(seed, 900_000))["cid"] for seed in (5, 6))
         pin = service.finished(service("POST", body={"cid": old}, expect=202))
         same(service.finished(service("POST", body={"cid": new}, expect=202))["status"], "failed")
         same(service.finished(service("POST", "/" + pin["requestid"], {"cid": new}, expect=202))["status"], "pinned")

@@ -2,6 +2,7 @@
 // Clients recognise some errors by Kubo's exact words.
 #include "actors/content/pins.hpp"
 
+#include "actors/content/pin_claims.hpp"
 #include "adapters/json/writer.hpp"
 #include "node/api/kubo/block_output.hpp"
 #include "node/api/kubo/public_pins.hpp"
@@ -71,7 +72,12 @@ status update(const command& c) {
     WEIR_TRY(const auto old, own_pin(c, ids[0]));
     if (!old || !old->recursive || !is_root_of(*old, ids[0]))
       return fail(errc::precondition, "'from' cid was not recursively pinned already");
-    auto pinned = [c, ids, remove_old, same = is_root_of(*old, ids[1]), respond = respond_with_pins(c, ids)](nothing) {
+    std::shared_ptr<accounts::reservation> replacement;
+    if (remove_old) {
+      WEIR_TRY(replacement, begin_pin_replacement(c.http.node->commits.records, *old, ids[1]));
+    }
+    auto pinned = [c, ids, remove_old, replacement, same = is_root_of(*old, ids[1]),
+                   respond = respond_with_pins(c, ids)](nothing) {
       return remove_old && !same ? unpin(c, ids[0], respond) : respond();
     };
     return fetch_and_pin(c, {ids[1], old->name}, false, c.then<nothing>(pinned));
