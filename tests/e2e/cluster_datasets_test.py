@@ -52,7 +52,7 @@ def a_preparation_that_no_member_can_read_has_a_problem(folder):
             reader.api.post("/api/v1/datasets", {"name": "survey", "path": str(source)})
         check(reader.wait_exit() == CRASHED, reader.tail())
         eventually(lambda: "No member" in leader.api.get("/api/v1/datasets/survey")["problem"]["message"], "the problem")
-        reader.restart()
+        reader.restart(WEIR_CRASH_AT="")
         made = weir(leader.api, "prep", "status", "survey", "--watch")[0]
         check(made["problem"]["code"] == "none", made)
 
