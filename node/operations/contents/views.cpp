@@ -1,5 +1,7 @@
 #include "node/operations/contents/views.hpp"
 
+#include "actors/pieces/piece_privacy.hpp"
+
 #include <algorithm>
 
 namespace weir::api {
@@ -34,6 +36,7 @@ void content_with_deals::describe(schema::builder& f) {
   f.record<content>(*this);
   f("deals", deals);
   f("pieces", pieces);
+  schema::describe_verdict(f, verdict);
 }
 
 result<content> find_content(const caller& who, const records::reader& r, const std::string& id) {
@@ -41,6 +44,23 @@ result<content> find_content(const caller& who, const records::reader& r, const 
   if (!found || !who.sees(found->value.owner))
     return no_such("content", id);
   return std::move(found->value);
+}
+
+status hide_foreign_root(const caller& who, const records::reader& r, piece& p) {
+  if (!who.admin) {
+    WEIR_TRY(p.root, root_shown_to(r, who.owner, p.cid, p.root));
+  }
+  return {};
+}
+
+status hide_foreign_label(const caller& who, const records::reader& r, deal& d) {
+  const auto root = cid::parse(d.label);
+  if (who.admin || !root)
+    return {};
+  WEIR_TRY(const auto shown, root_shown_to(r, who.owner, d.piece, *root));
+  if (shown != *root)
+    d.label = shown.text();
+  return {};
 }
 
 deal_lookup::deal_lookup(const records::reader& r, const caller& who) : records_{r} {
@@ -67,7 +87,10 @@ result<const std::vector<deal_brief>*> deal_lookup::of_piece(const cid& piece) {
 }
 
 result<content_with_deals> deal_lookup::join(content c) {
+  WEIR_TRY(auto assessed, assess(records_, c));
   content_with_deals joined{std::move(c)};
+  joined.verdict = assessed.verdict;
+  joined.problem = std::move(assessed.problem);
   auto add_piece = [&](const stored<placement>& p) {
     if (std::ranges::find(joined.pieces, p.value.piece) == joined.pieces.end())
       joined.pieces.push_back(p.value.piece);
@@ -78,6 +101,17 @@ result<content_with_deals> deal_lookup::join(content c) {
     WEIR_TRY(const auto* deals, of_piece(piece));
     std::ranges::copy_if(*deals, std::back_inserter(joined.deals),
                          [&](const deal& d) { return d.content == made_for; });
+  }
+  const auto own_label = joined.cid.text();
+  for (auto& d : joined.deals) {
+    if (d.label == own_label || joined.owner == operator_owner)
+      continue;
+    auto [shown, is_new] = labels_.try_emplace({joined.owner, d.label});
+    if (is_new) {
+      WEIR_CHECK(hide_foreign_label(caller{joined.owner}, records_, d));
+      shown->second = d.label;
+    }
+    d.label = shown->second;
   }
   return joined;
 }

@@ -10,6 +10,7 @@
 #include "node/operations/core/pages.hpp"
 #include "node/operations/datasets/dataset_details.hpp"
 #include "node/operations/datasets/sources.hpp"
+#include "node/operations/summary/assessed_datasets.hpp"
 #include "storage/pieces/piece_tree.hpp"
 
 #include <algorithm>
@@ -81,11 +82,12 @@ struct list_request : page_request {
   void describe(schema::builder& f) { page_request::describe(f, false); }
 };
 
-result<page<dataset>> list(const context& c, const list_request& q) {
-  page<dataset> found;
-  const auto take = [&](const dataset& set) {
-    if (c.who.sees(set.owner) && set.state != dataset_state::removed)
-      found.items.push_back(set);
+result<page<assessed_dataset>> list(const context& c, const list_request& q) {
+  page<assessed_dataset> found;
+  const auto take = [&](const dataset& set) -> status {
+    if (c.who.sees(set.owner) && set.state != dataset_state::removed) {
+      WEIR_TRY(found.items.emplace_back(), assessed_dataset::of(*c.newest(), set.id));
+    }
     return status{};
   };
   WEIR_CHECK(scan_page<dataset>(*c.newest(), range_after(q.after), q.limit, found, take,
