@@ -122,6 +122,8 @@ result<json::value> client::send(const std::string& verb, const std::string& pat
   auto attempt = [&] {
     auto r = impl_->request(verb, root_ + path);
     r.fields.add("Idempotency-Key", key);
+    if (path == "/store/check") // it reads all data, which can take days
+      r.stall_timeout = std::chrono::days{20};
     if (!body.empty())
       r.fields.add("Content-Type", "application/json");
     r.body = http::owned_bytes{body};
