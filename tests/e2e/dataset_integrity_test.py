@@ -5,7 +5,7 @@ import pathlib
 import random
 import shutil
 
-from dataset_services import config, control
+from dataset_services import advance_until, config, control, deals_of
 from datasets import Node, fetch, running, snapshot, until
 from harness import check, run_tests, weir, write_tree
 
@@ -123,7 +123,12 @@ def a_damaged_car_is_never_handed_out(folder: pathlib.Path) -> None:
 
         flip(piece_file(node, car))
         check(fetch(url)[2] == good, "the hosted CAR was not generated again")
-        node.weir("rep", "start", "--dataset-id", "s", "--min-replicas", 1, "--watch")
+        flip(piece_file(node, car))
+        node.weir("rep", "start", "--dataset-id", "s", "--min-replicas", 1)
+        until("the damage", lambda: node.weir("rep", "status", "s")[0]["problem"]["code"] == "corrupt", node)
+        check(car["pieceCid"] not in [deal["piece"] for deal in deals_of(node, "s")], "a damaged CAR was offered")
+        node.weir("store", "check", "--repair")
+        advance_until("the deals", lambda: node.weir("rep", "status", "s")[0]["state"] == "completed", control(node))
         control(node).post("/devnet/clock", {"mode": "still"})
         shutil.rmtree(source)
         flip(piece_file(node, car), keep_mtime=True)

@@ -75,7 +75,7 @@ status stat(const context& c, const no_request&, const reply<store_stat>& done) 
 }
 
 /// A check reads every CAR of every data set, which can take days.
-constexpr std::chrono::hours check_timeout{30 * 24};
+constexpr std::chrono::hours check_timeout{20 * 24};
 
 struct check_request {
   bool repair = false;
