@@ -34,7 +34,7 @@ void index_car_view::describe(schema::builder& f) {
 }
 
 void dataset_details::describe(schema::builder& f) {
-  schema::describe(f, static_cast<dataset&>(*this));
+  assessed_dataset::describe(f);
   f.named("DatasetDetails");
   f("noStore", publication.no_store);
   f("ipns", publication.ipns_name, "The IPNS name of a public data set's index.").omit_empty();
@@ -51,8 +51,7 @@ void dataset_details::describe(schema::builder& f) {
 result<dataset_details> get_dataset(const context& c, const dataset_request& q) {
   const auto state = c.newest();
   WEIR_TRY(const auto named, visible_dataset(c.who, *state, q.id));
-  WEIR_TRY(const auto current, state->get<dataset>(named.id));
-  const auto& set = current.value;
+  WEIR_TRY(const auto set, assessed_dataset::of(*state, named.id));
   WEIR_TRY(const auto publication, state->find<dataset_publication>(set.id));
   WEIR_TRY(const auto options, datasets::options_of(*state, set.id));
   WEIR_TRY(const auto cars, datasets::index_replicas(*state, set));

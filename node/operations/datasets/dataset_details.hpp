@@ -2,10 +2,7 @@
 // One data set with its settings, its publication and its indexes.
 #include "actors/replication/replications.hpp"
 #include "node/operations/datasets/preparations.hpp"
-
-namespace weir::schema {
-void describe(builder& f, dataset& d);
-} // namespace weir::schema
+#include "node/operations/summary/assessed_datasets.hpp"
 
 namespace weir::api {
 
@@ -13,7 +10,7 @@ struct index_car_view : datasets::replica {
   void describe(schema::builder& f);
 };
 
-struct dataset_details : dataset {
+struct dataset_details : assessed_dataset {
   dataset_publication publication;
   dataset_options options;
   std::vector<index_car_view> index_cars{};
