@@ -29,6 +29,13 @@ def a_backup_is_restored_with_and_without_the_other_members(folder):
         restore(backup, a)
         weir(None, "cluster", "recover-majority", "--data", a.folder, "--yes")
         check(written(a.restart()) == {"in-the-backup", "later", "restored"}, "the Raft log was not applied")
+
+        restore(backup, a)  # the recovery has begun a new log
+        check_refused(a, "older than the Raft log")
+        weir(None, "cluster", "recover-majority", "--data", a.folder, "--yes")
+        check(written(a.restart()) == {"in-the-backup"}, f"{written(a)}")
+        [digest] = weir(a.api, "cluster", "digest", "--at", a.revision())
+        check("invitations" in [table["table"] for table in digest["tables"]], f"{digest}")
         check_equal_records([a, cluster.add()])
 
 

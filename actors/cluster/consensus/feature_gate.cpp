@@ -68,10 +68,10 @@ bool rewrite_for_level_1(std::string& value) {
   enumerator_check check{Version};
   R::fields(*record, check);
   if constexpr (R::version > Version) {
-    value = records::encode_as_version(*record, Version);
-    const auto reread = records::decode<R>(value);
-    if (!reread || records::encode(*reread) != records::encode(*record))
+    auto older = records::encode_as_version_without_loss(*record, Version);
+    if (!older)
       return false;
+    value = *std::move(older);
   }
   return check.all_known;
 }

@@ -26,6 +26,11 @@ TEST(feature_level, level_1_gets_known_records_unchanged_and_no_later_event_or_d
   EXPECT_EQ(written->value, records::encode_as_version(content{}, 4));
 }
 
+TEST(feature_level, a_record_gets_its_older_version_only_if_nothing_is_lost) {
+  EXPECT_EQ(records::encode_as_version_without_loss(log_position{5, 6, 0}, 1), "\x01\x05\x06");
+  EXPECT_FALSE(records::encode_as_version_without_loss(log_position{5, 6, 7}, 1));
+}
+
 TEST(feature_level, a_write_to_a_later_table_waits_for_level_2) {
   transaction t{{}, {{later_table, "key", "value"}}, {{event_kind::member_diverged, "a", {}, {}}}};
   EXPECT_TRUE(restrict_to_level(t, 2));
