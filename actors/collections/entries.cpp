@@ -1,6 +1,7 @@
 #include "actors/collections/entries.hpp"
 
 #include "actors/content/content.hpp"
+#include "actors/content/unverified.hpp"
 #include "messages/types/text.hpp"
 #include "storage/records/transaction_batch.hpp"
 
@@ -161,6 +162,8 @@ result<transaction_builder> put_entry(const records::reader& state, collection_e
   WEIR_TRY(const auto target, state.find<content>(entry.content));
   if (!target || target->value.state == content_state::removed || target->value.owner != parent.value.owner)
     return fail(errc::not_found, "The collection's owner has no such content.", entry.content.value);
+  if (target->value.unverified)
+    return unverified_content(entry.content);
   WEIR_CHECK(check_condition(state, entry.collection, entry.path, condition));
   WEIR_TRY(const auto before, state.find<collection_entry>({entry.collection, entry.path}));
   const bool same_content = before && before->value.content == entry.content;

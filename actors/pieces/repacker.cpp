@@ -36,7 +36,7 @@ result<std::vector<content>> movable_contents(const records::reader& state, cons
       continue;
     WEIR_TRY(auto at, state.get<placement>({id, part}));
     WEIR_TRY(auto managed, datasets::managed_content(state, id)); // an index names its pieces
-    if (at.value.parts != 1 || managed)
+    if (at.value.parts != 1 || managed || c->value.unverified)
       return none;
     found.push_back(std::move(c->value));
   }

@@ -8,6 +8,7 @@
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
+#include "storage/blocks/pack_manifest.hpp"
 #include "storage/car/car_file.hpp"
 #include "storage/ipld/links.hpp"
 #include "storage/support/crash_point.hpp"
@@ -92,12 +93,21 @@ struct restorer_state {
            });
   }
 
-  /// That the DAG of an imported content is in its piece was said by the label of a deal, and by nobody else. A
-  /// piece that is one CAR is looked into; of another one it is enough that the blocks are here now.
+  /// Checks that the whole DAG of an unverified content is in its piece. The block store must not be consulted, because
+  /// the DAG may link to the blocks of other owners.
   status look_inside(const restoring& x) {
-    auto car = car_file::open(shelf->path_of(x.brought.front().first));
-    block_source& source = car ? static_cast<block_source&>(**car) : shelf->blocks();
-    auto walked = for_each_block(x.what.cid, source, [this](const cid&, bytes_view) { return go_on(); });
+    const auto walked = [&]() -> status {
+      if (x.brought.empty())
+        return block_not_found(x.what.cid);
+      const auto file = shelf->path_of(x.brought.front().first);
+      WEIR_TRY(const auto segments, find_pack_segments(file));
+      std::vector<car_payload> cars;
+      cars.reserve(segments.size());
+      for (const auto& segment : segments)
+        cars.push_back({segment.offset, segment.size, std::nullopt});
+      WEIR_TRY(const auto blocks, car_file::open(file, cars));
+      return for_each_block(x.what.cid, *blocks, [this](const cid&, bytes_view) { return go_on(); });
+    }();
     if (walked || walked.error().code == errc::cancelled)
       return walked;
     return fail(errc::corrupt, "The piece does not contain the DAG that the imported deal's label names.",

@@ -20,7 +20,7 @@ namespace {
 /// keeps it. What is lost under terms of its own is its job's.
 result<bool> can_leave(const records::reader& state, const content& c, const placement& at) {
   WEIR_TRY(auto managed, datasets::managed_content(state, c.id));
-  if (at.parts != 1 || at.part == old_part || managed)
+  if (at.parts != 1 || at.part == old_part || managed || c.unverified)
     return false;
   if (c.state == content_state::packed || (c.state == content_state::degraded && !c.terms.own))
     return true;

@@ -106,6 +106,7 @@ status add_replication_car(const records::reader& state, const replication& r, s
   made.size = made.dag_size = car.car_size;
   made.blocks = car.blocks;
   made.local = false;
+  made.unverified = r.single_deal; // the request only claims the root
   made.created_at = now;
   made.created = r.created;
   t.create(replication_car{r.id, number, made.id, path});

@@ -24,7 +24,7 @@ status block_search::run(block_source& blocks) {
 result<std::optional<content>> block_search::content_in_scope(const records::reader& state,
                                                               const content_id& id) const {
   WEIR_TRY(auto found, state.find<content>(id));
-  if (!found || found->value.state == content_state::removed
+  if (!found || found->value.state == content_state::removed || found->value.unverified
       || (found->value.owner != scope_.owner && !scope_.includes_other(found->value.owner)))
     return std::optional<content>{};
   return std::optional{std::move(found->value)};

@@ -1,5 +1,6 @@
 #include "actors/retrieval/retriever.hpp"
 
+#include "actors/content/unverified.hpp"
 #include "actors/retrieval/retriever_state.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
@@ -42,6 +43,8 @@ result<content> retriever_state::find_content(const open_read& wanted) const {
     return none;
   if (!wanted.owner.value.empty() && found->value.owner != wanted.owner)
     return none;
+  if (found->value.unverified)
+    return unverified_content(wanted.content);
   if (wanted.from == read_from::local && !found->value.local)
     return fail(errc::precondition, "The content has no local copy. Read it from a provider, or restore it.",
                 wanted.content.value);

@@ -3,11 +3,15 @@
 import base64
 import json
 import random
+import urllib.error
 
+import ipld
 from accounts_test import As, create, failure
+from cluster_fixture import Cluster
+from dataset_services import advance_until, folder_handler, serving
 from faults import small_disk
 from ffs_tenant import COLD, HOT, Tenant, refused
-from harness import check, devnet_node, run_tests, weir
+from harness import Api, check, devnet_node, run_tests, weir
 
 NEUTRAL = "bafkqaaa"
 
@@ -99,6 +103,75 @@ def a_tenant_takes_only_what_no_account_keeps_private(folder):
         tenant.failed(tenant.push(private["cid"], HOT, override=True), "not-found")
 
 
+def deal_elsewhere(other, url, folder, blocks, aggregate):
+    """The other node makes a deal for a piece with these blocks, labelled with the first. Returns the deal's path."""
+    root = ipld.text(blocks[0][0])
+    file = folder / f"{root}.car"
+    file.write_bytes(ipld.car([blocks[0][0]], blocks))
+    if aggregate:
+        (folder / "first.car").write_bytes(ipld.car([], [ipld.block(ipld.RAW, b"another segment")]))
+        piece = weir(None, "piece", "aggregate", folder / "first.car", file, "-o", file := folder / f"{root}.piece")[0]
+    else:
+        piece = weir(None, "commp", file)[0]
+    deal = other.post("/api/v1/deals", {"provider": "f01000", "pieceCid": piece["pieceCid"], "pieceSize": piece["pieceSize"],
+                                        "dataCid": root, "url": f"{url}/{file.name}", "verified": False})
+    return f"/api/v1/deals/{deal['uuid']}"
+
+
+def check_unreadable(user, gateway, content, path, private):
+    """The private block is at `path` in the user's content."""
+    by_id = f"/api/v1/contents/{content['id']}"
+    for api, target in ((user, f"{by_id}/data/{path}"), (user, f"{by_id}/dag"), (user, f"/api/v1/blocks/{private}"),
+                        (As(gateway, user.token), f"/ipfs/{private}"),
+                        (As(gateway, user.token), f"/ipfs/{content['cid']}/{path}")):
+        try:
+            answer = api.request("GET", target, raw=True)
+        except urllib.error.HTTPError as error:
+            check(error.code < 500, f"{target}: {error.code}")
+        else:
+            check(False, f"{target} returns {answer}")
+
+
+def an_imported_deal_gives_only_the_blocks_of_its_piece(folder):
+    secret, own = ipld.block(ipld.RAW, b"secret of alice"), ipld.block(ipld.RAW, b"own " * 100)
+    dags = [[ipld.directory({name: secret, b"own": own}), own] for name in (b"in-car", b"in-aggregate")]
+    dags.append([ipld.directory({b"own": own}), own])
+    roots, private = [ipld.text(dag[0][0]) for dag in dags], ipld.text(secret[0])
+    thaw = {"hot": {"enabled": True, "allowUnfreeze": True}, "cold": {"enabled": False}}
+    with Cluster(folder, 0) as chain, serving(folder_handler(folder)) as url:
+        node, other = chain.node("node").restart(), chain.node("other").restart().api
+        chain.control.post("/devnet/fund", {"address": other.post("/api/v1/wallets", {"name": "default"})["addr"], "amount": "9FIL"})
+        deals = [deal_elsewhere(other, url, folder, dag, i > 0) for i, dag in enumerate(dags)]
+        advance_until("the deals", lambda: all(other.get(deal)["state"] == "active" for deal in deals), chain.control, 20)
+        check(create(node.api, "alice").upload("a", {"": secret[1]})["cid"] == private, "the upload has another CID")
+        tenant = Tenant(node.api)
+        user, gateway = As(node.api, tenant.made["token"]), Api(node.addresses["gateway"])
+        jobs = [tenant.push(root, thaw, importDeals=[other.get(deal)["id"]]) for root, deal in zip(roots, deals, strict=True)]
+        ends = [tenant.wait(job) for job in jobs]
+        for root, path, end in zip(roots, ("in-car", "in-aggregate"), ends, strict=False):
+            [content] = [c for c in user.everything("/api/v1/contents") if c["cid"] == root]
+            check_unreadable(user, gateway, content, path, private)
+            check(end["err"]["code"] == "corrupt", f"the piece lacks a block, but the job is {end}")
+            refused("precondition", tenant.get, f"/cids/{root}/cold/{path}")
+            tenant.failed(tenant.push(root, HOT, override=True), "not-found")
+        check(tenant.call("GET", f"{tenant.base}/cids/{roots[2]}/data/own", raw=True) == own[1], "the complete DAG")
+
+
+def a_single_deal_gives_no_right_to_the_cid_that_it_names(folder):
+    with devnet_node(folder) as (node, api, _), serving(folder_handler(folder)) as url:
+        private, tenant = create(api, "alice").upload("a", {"": b"secret of alice"})["cid"], Tenant(api)
+        user = As(api, tenant.made["token"])
+        Api(node.addresses["devnet"]).post("/devnet/fund", {"address": tenant.get("")["wallet"], "amount": "9FIL"})
+        (folder / "other").write_bytes(bytes(range(200)))
+        user.post("/api/v1/deals", {"provider": "f01000", "pieceCid": weir(None, "commp", folder / "other")[0]["pieceCid"],
+                                    "pieceSize": 256, "dataCid": private, "url": f"{url}/other", "carSize": 200, "verified": False})
+        [content] = user.everything("/api/v1/contents")
+        check_unreadable(user, Api(node.addresses["gateway"]), content, "", private)
+        tenant.failed(tenant.push(private, HOT), "not-found")
+        user.post("/api/v1/collections", {"name": "mine"})
+        refused("precondition", user.request, "POST", "/api/v1/collections/mine/entries", {"path": "a", "content": content["id"]})
+
+
 def a_full_disk_shows_its_path_only_to_the_operator(folder):
     with small_disk(folder, 32) as disk, devnet_node(disk) as (_, api, _):
         alice, large = create(api, "alice"), random.Random(1).randbytes(1 << 20)
@@ -120,4 +193,5 @@ def a_full_disk_shows_its_path_only_to_the_operator(folder):
 if __name__ == "__main__":
     run_tests([a_shared_piece_has_a_neutral_label_and_separate_segments,
                a_content_that_joins_another_owners_segment_shows_nothing_of_it,
-               a_tenant_takes_only_what_no_account_keeps_private, a_full_disk_shows_its_path_only_to_the_operator])
+               a_tenant_takes_only_what_no_account_keeps_private, an_imported_deal_gives_only_the_blocks_of_its_piece,
+               a_single_deal_gives_no_right_to_the_cid_that_it_names, a_full_disk_shows_its_path_only_to_the_operator])

@@ -1,6 +1,7 @@
 #include "node/operations/contents/kept.hpp"
 
 #include "actors/content/pins.hpp"
+#include "actors/content/unverified.hpp"
 #include "actors/retrieval/block_search.hpp"
 #include "messages/actors/block_reads.hpp"
 #include "node/operations/ffs/cids.hpp"
@@ -10,7 +11,7 @@ namespace weir::api {
 
 namespace {
 
-/// A content of the caller's whose bytes can be had; local ones first.
+/// A content of the caller's: local ones first, and unverified ones last.
 result<std::optional<content>> content_of(const caller& who, const records::reader& r, const std::vector<cid>& names) {
   std::optional<content> best;
   for (const auto& name : names) {
@@ -18,7 +19,7 @@ result<std::optional<content>> content_of(const caller& who, const records::read
     for (const auto& key : keys) {
       WEIR_TRY(auto found, r.find<content>(std::get<1>(key)));
       bool theirs = found && who.sees(found->value.owner) && found->value.state != content_state::removed;
-      if (theirs && (!best || (found->value.local && !best->local)))
+      if (theirs && (!best || best->unverified || (found->value.local && !best->local)))
         best = std::move(found->value);
     }
   }
@@ -99,9 +100,14 @@ void find_kept(const context& c, const cid& root, std::function<void(const resul
       then(started.error());
     return;
   }
-  if (*stored)
+  if (!*stored)
+    return find_inner_block(c, root, from, caller_checks_links, then);
+  if (!(*stored)->unverified)
     return then(as_content());
-  find_inner_block(c, root, from, caller_checks_links, then);
+  auto or_unverified = [then, id = (*stored)->id](const result<kept_dag>& inner) {
+    then(inner || inner.error().code != errc::not_found ? inner : result<kept_dag>{unverified_content(id)});
+  };
+  find_inner_block(c, root, from, caller_checks_links, or_unverified);
 }
 
 } // namespace weir::api

@@ -124,7 +124,8 @@ result<bool> caller_blocks::is_own_root(const cid& id) const {
     WEIR_TRY(const auto keys, state->keys<records::cid_contents>(name));
     for (const auto& key : keys) {
       WEIR_TRY(const auto found, state->find<content>(std::get<1>(key)));
-      if (found && found->value.owner == scope_.owner && found->value.state != content_state::removed)
+      if (found && found->value.owner == scope_.owner && found->value.state != content_state::removed
+          && !found->value.unverified)
         return true;
     }
   }
