@@ -1,6 +1,7 @@
 #include "actors/cluster/data/data_server.hpp"
 
 #include "actors/cluster/data/member_reads.hpp"
+#include "actors/cluster/data/user_blocks.hpp"
 #include "actors/support/prepare.hpp"
 #include "storage/support/file.hpp"
 
@@ -23,6 +24,10 @@ result<peer_reply> serve_piece_range(const piece_shelf& shelf, const data_reques
 }
 
 result<peer_reply> serve_data(const domain& d, piece_shelf& shelf, const peer_request& call) {
+  if (call.method == user_block_method) {
+    WEIR_TRY(auto block, serve_user_block(d, shelf.blocks(), call.body));
+    return peer_reply{std::move(block)};
+  }
   WEIR_TRY(const auto request, records::decode<data_request>(call.body));
   if (request.id.empty())
     return fail(errc::invalid_argument, "The request names no CID.");
@@ -39,7 +44,7 @@ result<peer_reply> serve_data(const domain& d, piece_shelf& shelf, const peer_re
 peer_handler::behavior_type data_server(peer_handler::pointer self, const domain& d,
                                         const std::shared_ptr<piece_shelf>& shelf) {
   prepare(self);
-  for (const auto* method : {block_method, piece_method, index_method})
+  for (const auto* method : {block_method, piece_method, index_method, user_block_method})
     self->send(d.cluster->peers, register_method{method, call_policy::members, peer_handler{self}});
   return {[d, shelf](const peer_request& call) { return reply(serve_data(d, *shelf, call)); }};
 }

@@ -1,0 +1,130 @@
+#include "actors/cluster/data/user_blocks.hpp"
+
+#include "actors/cluster/replication/replicas.hpp"
+#include "actors/datasets/list_exchange.hpp"
+#include "actors/ipfs/readable_blocks.hpp"
+#include "storage/hash/block_cid.hpp"
+#include "storage/ipld/links.hpp"
+
+#include <algorithm>
+
+namespace weir::cluster {
+
+namespace user_block_copying {
+
+/// When this many blocks were on no member, the rest of the DAG is left to the network.
+constexpr std::size_t max_misses = 256;
+
+struct block_request {
+  static constexpr std::uint32_t version = 1;
+  cid block;
+  owner_id owner;
+  bool by_operator = false;
+
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("block", s.block);
+    v("owner", s.owner);
+    v("byOperator", s.by_operator);
+  }
+};
+
+/// Walks one DAG, and writes the blocks that other members give to the request's sink.
+class member_walk {
+public:
+  member_walk(const domain& d, const owner_id& owner, const dag_request& request)
+      : d_{d}, owner_{owner}, request_{request} {}
+
+  /// Only a failed write is an error. The fetch that follows reports the missing blocks and the exceeded limits.
+  status run(const std::stop_token& stop) {
+    WEIR_CHECK(d_.look()->each<member>([this](const stored<member>& m) {
+      if (m.value.id != d_.cluster->self && is_responsive(*d_.cluster, m.value.id))
+        members_.push_back(m.value.id);
+    }));
+    status written;
+    bytes block;
+    (void)walk_dag(request_.root, [&](const cid& id, std::vector<cid>& links) -> status {
+      if (stop.stop_requested() || members_.empty() || misses_ == max_misses || copied_.bytes > request_.max_bytes)
+        return fail(errc::cancelled);
+      const bool is_leaf = id.codec() == codec::raw || !request_.recursive;
+      if (is_leaf ? !request_.local->size_of(id) : !request_.local->get(id, block)) {
+        if (!ask_members(id, block))
+          return {};
+        WEIR_CHECK(written = write(id, block));
+      }
+      return is_leaf ? status{} : links_of(id, block, links);
+    });
+    WEIR_CHECK(written);
+    return request_.flush();
+  }
+
+private:
+  /// The member that gave the last block is asked first. One that fails in another way than not-found is dropped.
+  bool ask_members(const cid& id, bytes& out) {
+    const auto body = records::encode(block_request{id, owner_, request_.by_operator});
+    for (auto next = members_.begin(); next != members_.end();) {
+      const auto answer = datasets::call_member(d_, *next, user_block_method, body);
+      if (answer && verify_block(id, as_bytes(*answer))) {
+        out = to_bytes(as_bytes(*answer));
+        std::iter_swap(members_.begin(), next);
+        return true;
+      }
+      next = !answer && answer.error().code == errc::not_found ? next + 1 : members_.erase(next);
+    }
+    ++misses_;
+    return false;
+  }
+
+  status write(const cid& id, bytes_view block) {
+    WEIR_CHECK(request_.sink->put(id, block));
+    ++copied_.blocks;
+    copied_.bytes += block.size();
+    if (request_.on_progress)
+      request_.on_progress(copied_);
+    return {};
+  }
+
+  const domain& d_;
+  const owner_id& owner_;
+  const dag_request& request_;
+  std::vector<member_id> members_;
+  dag_totals copied_{};
+  std::size_t misses_ = 0;
+};
+
+class members_first : public dag_fetcher {
+public:
+  members_first(domain d, owner_id owner, std::shared_ptr<dag_fetcher> network)
+      : d_{std::move(d)}, owner_{std::move(owner)}, network_{std::move(network)} {}
+
+  result<dag_totals> fetch(const dag_request& request, const std::stop_token& stop) override {
+    if (request.local && request.flush)
+      WEIR_CHECK(member_walk(d_, owner_, request).run(stop));
+    return network_->fetch(request, stop);
+  }
+  void offer_new_blocks() override { network_->offer_new_blocks(); }
+
+private:
+  domain d_;
+  owner_id owner_;
+  std::shared_ptr<dag_fetcher> network_;
+};
+
+} // namespace user_block_copying
+
+result<std::string> serve_user_block(const domain& d, block_store& blocks, const std::string& body) {
+  WEIR_TRY(const auto request, records::decode<user_block_copying::block_request>(body));
+  if (request.block.empty())
+    return fail(errc::invalid_argument, "The request names no CID.");
+  readable_blocks readable{d.commits.records, blocks, request.owner, request.by_operator};
+  WEIR_TRY(const auto block, readable.get(request.block));
+  return std::string{as_text(block)};
+}
+
+fetch_worker with_user_blocks(fetch_worker worker, const domain& d, const dag_fetch& fetch) {
+  if (d.cluster && d.detach) // the calls block their thread
+    worker.network = std::make_shared<user_block_copying::members_first>(d, fetch.owner, worker.network);
+  return worker;
+}
+
+} // namespace weir::cluster
