@@ -1,5 +1,6 @@
 #include "actors/ipfs/pin_queue.hpp"
 
+#include "actors/cluster/data/user_blocks.hpp"
 #include "actors/content/content.hpp"
 #include "actors/content/pins.hpp"
 #include "actors/deals/rollup_rules.hpp"
@@ -177,8 +178,8 @@ struct queue_state {
         f.state = fetch_state::fetching;
         t.say(event_kind::fetch_started, f.id, f.owner, {fact("cid", f.cid)});
       });
-    auto work = [worker = worker, request = fetch.request, meter = fetch.meter,
-                 stop = fetch.stop.get_token()]() -> status {
+    auto work = [worker = cluster::with_user_blocks(worker, d, fetch.request), request = fetch.request,
+                 meter = fetch.meter, stop = fetch.stop.get_token()]() -> status {
       auto on_progress = [meter](const dag_totals& totals) {
         meter->blocks = std::max(meter->blocks.load(), totals.blocks);
         meter->bytes = std::max(meter->bytes.load(), totals.bytes);
