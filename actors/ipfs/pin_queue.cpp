@@ -1,6 +1,7 @@
 #include "actors/ipfs/pin_queue.hpp"
 
 #include "actors/accounts/usage.hpp"
+#include "actors/cluster/data/user_blocks.hpp"
 #include "actors/content/pins.hpp"
 #include "actors/deals/rollup_rules.hpp"
 #include "actors/ipfs/fetch_scheduler.hpp"
@@ -181,8 +182,8 @@ struct queue_state {
     auto& room = reservations[key.id];
     if (!room)
       room = std::make_shared<accounts::reservation>(d.commits.records, key.owner, content_id{});
-    auto work = [worker = worker, request = fetch.request, meter = fetch.meter, room,
-                 stop = fetch.stop.get_token()]() -> status {
+    auto work = [worker = cluster::with_user_blocks(worker, d, fetch.request), request = fetch.request,
+                 meter = fetch.meter, room, stop = fetch.stop.get_token()]() -> status {
       auto on_progress = [meter](const dag_totals& totals) {
         meter->blocks = std::max(meter->blocks.load(), totals.blocks);
         meter->bytes = std::max(meter->bytes.load(), totals.bytes);
