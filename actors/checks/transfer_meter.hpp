@@ -3,9 +3,12 @@
 // new transfers by the measured upload rate. Thread-safe: the HTTP loop reports,
 // the transfer monitor and the deal maker read.
 //
-// Survives a restart: the fact that a token was given the last byte of its
-// piece. It is written before that byte is sent, because such a provider can
-// publish the deal, and the deal must then never be given up.
+// A transfer is complete when the token was given every byte, in ranges of any
+// order. Such a provider can publish the deal, which must then never be given up.
+//
+// Survives a restart: that a transfer has begun, and that the last byte of the
+// piece was given. Both are written before the bytes are sent. The ranges are
+// lost, so after a restart the last byte alone counts as the whole piece.
 #include "messages/types/records.hpp"
 #include "storage/records/store.hpp"
 
@@ -51,9 +54,20 @@ public:
   status admit(std::uint64_t bytes, epoch_delta start_delay) const;
 
 private:
+  /// A transfer with more gaps than this is treated as one whose ranges are unknown.
+  static constexpr std::size_t max_ranges = 1024;
+
+  struct transfer : transfer_progress {
+    bool begun = false, gave_last_byte = false;
+    bool ranges_known = true;
+    std::map<std::uint64_t, std::uint64_t> ranges{}; ///< begin and end of what was given; they do not touch
+
+    void add_range(std::uint64_t begin, std::uint64_t end);
+  };
+
   std::shared_ptr<records::record_store> records_;
   mutable std::mutex mutex_;
-  std::map<deal_uuid, transfer_progress> transfers_;
+  std::map<deal_uuid, transfer> transfers_;
   std::uint64_t rate_ = 0; ///< 0: not measured
 };
 

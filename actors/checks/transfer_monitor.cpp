@@ -41,7 +41,7 @@ bool was_delivered(const deal& d) {
 
 /// An operator that got the piece for another deal (a renewal, for example) can publish without downloading it.
 result<bool> may_give_up(const records::reader& state, const deal& stalled) {
-  if (stalled.state != deal_state::proposed || !stalled.replaceable || stalled.fate_unknown)
+  if (stalled.state != deal_state::proposed || !stalled.replaceable || stalled.fate_unknown || is_delayed(stalled))
     return false;
   WEIR_TRY(auto deals, deals_of_piece(state, stalled.piece));
   auto all = deals;

@@ -8,7 +8,8 @@
 //      a warning when the node stops during a transfer
 //
 // A deal is given up only if its operator cannot have the piece, so that it
-// cannot be published next to its replacement.
+// cannot be published next to its replacement. A deal that Boost reports as queued
+// or paused is kept; the deal tracker asks for that status.
 // Survives a restart: the counts. The hour begins again, and the provider of a
 // transfer that the restart interrupted is not blamed.
 #include "actors/checks/options.hpp"

@@ -96,6 +96,21 @@ result<transaction_builder> mark_fate_unknown(const records::reader& state, cons
   return t;
 }
 
+bool is_delayed(const deal& d) {
+  return d.state == deal_state::proposed && d.problem.code == errc::overloaded;
+}
+
+result<transaction_builder> show_delay(const records::reader& state, const deal_uuid& id, const problem& delay) {
+  transaction_builder t;
+  WEIR_TRY(auto before, state.get<deal>(id));
+  auto after = before.value;
+  if (after.state != deal_state::proposed || after.fate_unknown || after.problem.message == delay.message)
+    return t;
+  after.problem = delay;
+  t.update(before, after);
+  return t;
+}
+
 result<transaction_builder> move_deal(const records::reader& state, const deal_uuid& id, deal_state to, bool reverted,
                                       const chain_facts& facts, deal_moment at) {
   transaction_builder t;
@@ -109,7 +124,7 @@ result<transaction_builder> move_deal(const records::reader& state, const deal_u
   if (!facts.publish_message.empty())
     after.publish_message = facts.publish_message;
   bool moved = after.state != to;
-  if (std::exchange(after.fate_unknown, false) || after.state == deal_state::failed
+  if (std::exchange(after.fate_unknown, false) || is_delayed(after) || after.state == deal_state::failed
       || after.state == deal_state::rejected)
     after.problem = {};
   if (moved)

@@ -46,6 +46,11 @@ result<transaction_builder> end_deal(const records::reader& state, const deal_uu
 /// Its start has passed and the chain cannot tell whether it was published. It stays `proposed`, so it is not replaced.
 result<transaction_builder> mark_fate_unknown(const records::reader& state, const deal_uuid& id, const problem& why);
 
+/// Its provider says that the deal is paused, or that its download is queued.
+bool is_delayed(const deal& d);
+/// Sets or clears that problem of a proposed deal.
+result<transaction_builder> show_delay(const records::reader& state, const deal_uuid& id, const problem& delay);
+
 /// What the chain says of it now.
 struct chain_facts {
   deal_id id;

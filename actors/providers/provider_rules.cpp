@@ -44,7 +44,8 @@ provider with_ask(provider p, const storage_ask& ask, epoch now) {
   p.verified_price = ask.verified_price;
   p.min_piece = ask.min_piece;
   p.max_piece = ask.max_piece;
-  p.ask_expiry = ask.expiry;
+  // Boost never renews the date of its ask and does not enforce it, so an ask that was just served is valid.
+  p.ask_expiry = ask.expiry <= now + epochs_per_day ? no_epoch : ask.expiry;
   p.asked_at = now;
   if (p.avoid_until <= now)
     p.problem = {};

@@ -32,6 +32,14 @@ bool has_it_already(std::string_view words) {
   return (says("with the same proposalCID") && says("already exists")) || says("deal proposal is identical to deal");
 }
 
+/// Boost's checkpoints before "Complete". With one of these, an error only pauses the deal
+/// (storagemarket/deal_execution.go, runDeal).
+bool is_open_checkpoint(std::string_view status) {
+  constexpr std::string_view open[] = {"Accepted",         "Transferred", "Published",
+                                       "PublishConfirmed", "AddedPiece",  "IndexedAndAnnounced"};
+  return std::ranges::find(open, status) != std::end(open);
+}
+
 } // namespace
 
 filecoin::deal_proposal proposal_of(const deal& record) {
@@ -96,8 +104,8 @@ result<provider_deal_status> read_status_answer(bytes_view body, const get_deal_
   if (!m->deal)
     return out;
   out.known = true;
-  out.failed = !m->deal->problem.empty();
-  if (out.failed)
+  out.failed = !m->deal->problem.empty() && !is_open_checkpoint(m->deal->status);
+  if (!m->deal->problem.empty())
     out.message = printable(std::move(m->deal->problem));
   out.status = printable(std::move(m->deal->status));
   out.publish_message = m->deal->publish_message;

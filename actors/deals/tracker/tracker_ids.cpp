@@ -11,6 +11,20 @@ namespace {
 
 constexpr epoch_delta hint_first = 5, hint_most = 480;
 constexpr std::size_t candidates_at_once = 4;
+/// A download that has not begun by then is reported as queued. A delayed deal is asked about at `delay_interval`.
+constexpr epoch_delta queued_after = 20, delay_interval = 60;
+
+/// Why a deal that is still open stands still, as far as its provider says. "Accepted" is Boost's checkpoint before the
+/// end of the download. Boost queues downloads, and reports a download that it gives up.
+problem delay_of(const deal& x, const provider_deal_status& s, epoch now) {
+  if (!s.known || s.failed)
+    return {};
+  if (!s.message.empty())
+    return {errc::overloaded, "The provider has paused the deal and can resume it until its start epoch: " + s.message};
+  if (s.status == "Accepted" && x.bytes_served == 0 && !x.transfer_token.empty() && now - x.created_at >= queued_after)
+    return {errc::overloaded, "The download is waiting in the provider's queue."};
+  return {};
+}
 
 } // namespace
 
@@ -116,12 +130,27 @@ void tracker_state::ask_provider(const deal& x) {
             auto at = found && *found ? endpoint_for((*found)->value) : provider_endpoint{x.provider, {}};
             self->request(parts.carrier, tracker_timeout, get_deal_status{at, x, signature})
                 .then([this, uuid = x.uuid](const provider_deal_status& s) { on_provider_status(uuid, s); },
-                      [](const caf::error&) {});
+                      [this, uuid = x.uuid](const caf::error&) { note_delay(uuid, {}); });
           },
           [](const caf::error&) {});
 }
 
+/// The deal's problem shows the delay, and keeps the transfer monitor from giving the deal up.
+void tracker_state::note_delay(const deal_uuid& uuid, const provider_deal_status& s) {
+  const auto x = d.look()->get<deal>(uuid);
+  if (!x || !deals.contains(uuid))
+    return;
+  const auto delay = delay_of(x->value, s, now);
+  if (delay.any())
+    deals[uuid].next_hint = std::min(deals[uuid].next_hint, now + delay_interval);
+  if (delay.any() || is_delayed(x->value))
+    d.commits.commit(
+        self, [uuid, delay](const records::reader& newest) { return show_delay(newest, uuid, delay); },
+        [](const status&) {});
+}
+
 void tracker_state::on_provider_status(const deal_uuid& uuid, const provider_deal_status& s) {
+  note_delay(uuid, s);
   auto f = deals.find(uuid);
   if (!s.known || f == deals.end())
     return;

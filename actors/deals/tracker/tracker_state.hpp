@@ -78,6 +78,7 @@ struct tracker_state {
   void match(const chain_deal& theirs, const cid& message, const match_done& done);
   void adopt(const deal_uuid& uuid, const chain_facts& facts, const match_done& done);
   void ask_provider(const deal& x);
+  void note_delay(const deal_uuid& uuid, const provider_deal_status& s);
   void on_provider_status(const deal_uuid& uuid, const provider_deal_status& s);
 
   // deals without an id: tracker_fate.cpp

@@ -40,6 +40,9 @@ const std::map<std::string, member, std::less<>>& keys() {
       {"hide-reasons", &behaviour::hide_reasons},
       {"download-tries", &behaviour::download_tries},
       {"boost", &behaviour::boost},
+      {"paused", &behaviour::paused},
+      {"queued", &behaviour::queued},
+      {"ask-expiry", &behaviour::ask_expiry},
   };
   return table;
 }

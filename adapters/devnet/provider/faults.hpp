@@ -39,6 +39,9 @@ struct behaviour {
   bool hide_reasons = false;        ///< refuses a price or size without saying why, as Curio does
   std::uint64_t download_tries = 0; ///< then it silently gives the piece up, as Curio does; 0: it never does
   bool boost = false;               ///< takes deals over libp2p only, as Boost does
+  bool paused = false;              ///< publishes nothing; with `boost`, its deals' status has a recoverable error
+  bool queued = false;              ///< starts no download
+  epoch ask_expiry = no_epoch;      ///< the date of its ask, which it does not enforce
   bool offline_deals = false;       ///< accepts deals whose data is imported by hand
 };
 

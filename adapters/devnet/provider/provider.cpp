@@ -167,7 +167,8 @@ void provider::update_activity() {
     ++counts[std::string{to_string(d.step)}];
     if (!is_over(d.step) && !d.params.remove_unsealed)
       unsealed.insert(d.proposal().piece);
-    bool stuck = (d.step == deal_step::verified && b.never_publish) || (d.step == deal_step::sealing && b.never_seal);
+    bool stuck = (d.step == deal_step::verified && (b.never_publish || b.paused))
+                 || (d.step == deal_step::sealing && b.never_seal);
     // Bytes need no epochs: the chain's time is not spent on a long download.
     if (d.step == deal_step::accepted || stuck)
       consider(d.proposal().start + 1);

@@ -156,7 +156,8 @@ filecoin::mk12::status_response provider::boost_status(const filecoin::mk12::sta
   if (!out.problem.empty())
     return out;
   auto [checkpoint, sealing] = boost_checkpoint(d.step);
-  out.deal = {d.problem,
+  const bool paused = d.step == deal_step::verified && now().paused;
+  out.deal = {paused ? "recoverable error to publish deal: not enough funds in the publishing wallet" : d.problem,
               checkpoint,
               d.proposal(),
               d.step == deal_step::publishing ? d.message_cid : d.publish_cid,

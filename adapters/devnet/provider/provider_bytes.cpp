@@ -11,6 +11,7 @@ namespace weir::devnet {
 namespace {
 
 constexpr std::uint64_t first_retry_ms = 200, last_retry_ms = 15'000, curio_retry_ms = 1'000;
+constexpr int boost_max_downloads = 20; ///< Boost queues further ones
 
 status compare_commp(const std::filesystem::path& file, const cid& piece, std::uint64_t padded_size,
                      const job_thread& thread) {
@@ -45,6 +46,8 @@ void provider::want_bytes(provider_deal& d) {
   std::error_code ec;
   if (std::filesystem::exists(piece_path(d.proposal().piece), ec))
     return check_commp(d);
+  if (now().queued)
+    return;
   if (!std::filesystem::exists(abandoned_mark(d.proposal().piece), ec))
     start_download(d);
 }
@@ -61,10 +64,13 @@ void provider::start_download(const provider_deal& d) {
   r.into = piece_path(d.proposal().piece);
   if (now().disconnect)
     r.break_off_after = r.size / 2;
+  else if (now().boost) // five ranges at once, whatever the size
+    r.chunk = std::min(r.chunk, r.size / r.parallel + 1);
   ++downloading_;
   bool posted = loop_.post([this, id = d.params.id, piece = d.proposal().piece, r = std::move(r)]() mutable {
     // One download a deal and a piece; after a failure not before its time.
-    bool taken = downloads_.contains(id) || retries_.contains(id);
+    bool taken = downloads_.contains(id) || retries_.contains(id)
+                 || (now().boost && std::ssize(downloads_) >= boost_max_downloads);
     for (auto& [other, running] : downloads_)
       taken = taken || running->into() == r.into;
     if (taken) {

@@ -19,7 +19,7 @@ const token_amount escrow_step = token_amount{10} * token_amount{1'000'000'000'0
 } // namespace
 
 void provider::publish_batch() {
-  if (now().never_publish)
+  if (now().never_publish || now().paused)
     return;
   std::vector<provider_deal*> batch;
   token_amount collateral;

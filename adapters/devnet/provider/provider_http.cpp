@@ -18,6 +18,7 @@ constexpr int calls_per_second = 50;
 constexpr std::uint64_t flood_size = std::uint64_t{10} << 30;
 constexpr std::size_t max_spoilt = 64 << 20;
 constexpr epoch_delta ask_life = 10 * 365 * epochs_per_day;
+constexpr epoch_delta boost_ask_life = 1'000'000; ///< Boost dates its ask when it is set, and never renews it
 
 /// Zeros without end, at the pace of whoever takes them.
 void flood(const http::exchange_ptr& x, std::uint64_t left) {
@@ -228,7 +229,7 @@ std::string provider::try_store(const mk12::deal_params& p, bool boost) {
     return why;
   auto proposal_cid = filecoin::proposal_cid(proposal);
   for (auto& [id, d] : book_.deals())
-    if (filecoin::proposal_cid(d.proposal()) == proposal_cid)
+    if (d.proposal().piece == proposal.piece && filecoin::proposal_cid(d.proposal()) == proposal_cid)
       return count_repeated(),
              boost ? "deal proposal is identical to deal " + mk12::to_text(id)
                    : "store deal: market deal with the same proposalCID " + proposal_cid.text() + " already exists: 1";
@@ -289,8 +290,8 @@ void provider::tell_ask(const market_call_ptr& x, bytes_view body) {
   a.verified_price = token_amount{b.verified_price};
   a.min_piece = b.min_piece;
   a.max_piece = b.max_piece;
-  a.timestamp = head_;
-  a.expiry = head_ + ask_life;
+  a.timestamp = x->boost() ? epoch{0} : head_;
+  a.expiry = b.ask_expiry != no_epoch ? b.ask_expiry : x->boost() ? epoch{boost_ask_life} : head_ + ask_life;
   a.sequence = 1;
   auto signature = key_.sign(mk12::encode(a));
   answer(x, mk12::encode(mk12::ask_response{mk12::signed_ask{std::move(a), std::move(signature)}}));

@@ -49,8 +49,9 @@ std::vector<command> devnet_commands() {
       {"devnet set PROVIDER key=value…",
        "Change the settings of a devnet provider. Switches (on or off): boost, offline, hang, faulty, unsealed, "
        "never-publish, never-seal, wrong-commp, lose-answer, disconnect, hide-reasons, corrupt-retrieval, "
-       "short-retrieval, offline-deals. "
-       "Numbers: price and verified-price (attoFIL per GiB and epoch), min-piece and max-piece (bytes), slash-at "
+       "short-retrieval, offline-deals, paused, queued. "
+       "Numbers: price and verified-price (attoFIL per GiB and epoch), min-piece and max-piece (bytes), slash-at and "
+       "ask-expiry "
        "(epoch), slow (ms), download-tries. "
        "Text: refuse (a reason), operator (a name), answer and retrieval (normal, garbage or flood).",
        "f01000 refuse='not today'",
