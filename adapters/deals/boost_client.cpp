@@ -7,14 +7,6 @@ namespace {
 constexpr loop::milliseconds boost_dial_timeout{10'000}, retrieval_url_lifetime{60'000};
 constexpr std::size_t max_boost_connections = 256;
 
-/// Boost's operators may leave out the default port, as in /dns/example.com/https.
-std::string with_port(const filecoin::multiaddr& address) {
-  auto text = address.text();
-  if (address.parts().size() == 2 && (text.ends_with("/https") || text.ends_with("/http")))
-    text.insert(text.rfind('/'), text.ends_with("/https") ? "/tcp/443" : "/tcp/80");
-  return text;
-}
-
 result<std::vector<std::string>> read_retrieval_urls(bytes_view response) {
   auto transports = libp2p::boost_deals::decode_transports(response);
   if (!transports)
@@ -23,7 +15,7 @@ result<std::vector<std::string>> read_retrieval_urls(bytes_view response) {
   for (const auto& transport : *transports)
     for (const auto& address : transport.addresses)
       if ((transport.name == "http" || transport.name == "https") && addresses.size() < libp2p::max_peer_addresses)
-        addresses.push_back(with_port(address));
+        addresses.push_back(address.text());
   auto urls = filecoin::base_urls(addresses);
   return urls ? urls : fail(errc::unsupported, "The provider offers no retrieval over HTTP.");
 }

@@ -251,10 +251,12 @@ result<std::string> multiaddr::base_url() const {
   auto refused = [&] { return fail(errc::unsupported, "The multiaddress is not an HTTP endpoint.", text()); };
   auto at = [&](std::size_t i) { return i < parts_.size() ? parts_[i].code : 0; };
   bool named = at(0) == dns || at(0) == dns4 || at(0) == dns6;
-  if ((!named && at(0) != ip4 && at(0) != ip6) || at(1) != tcp)
+  if (!named && at(0) != ip4 && at(0) != ip6)
     return refused();
-  bool secure = at(2) == tls;
-  std::size_t i = secure ? 3 : 2;
+  const bool has_port = at(1) == tcp; // Curio and Boost leave out the default port, as in /dns/example.com/https
+  std::size_t i = has_port ? 2 : 1;
+  bool secure = at(i) == tls;
+  i += secure ? 1 : 0;
   if (at(i) == https || at(i) == wss)
     secure = true;
   else if (at(i) != http && at(i) != ws)
@@ -262,7 +264,7 @@ result<std::string> multiaddr::base_url() const {
   if (i + 1 < parts_.size() && (at(i + 1) != p2p || i + 2 < parts_.size()))
     return refused();
   auto host = at(0) == ip6 ? "[" + parts_[0].value + "]" : parts_[0].value;
-  return (secure ? "https://" : "http://") + host + ":" + parts_[1].value;
+  return (secure ? "https://" : "http://") + host + ":" + (has_port ? parts_[1].value : secure ? "443" : "80");
 }
 
 result<std::vector<std::string>> base_urls(const std::vector<std::string>& multiaddrs) {

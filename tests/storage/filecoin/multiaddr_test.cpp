@@ -38,12 +38,15 @@ TEST(multiaddr, base_urls_are_those_of_curio) {
       {"/dns/h/tcp/80/ws", "http://h:80"},
       {"/dns4/h/tcp/443/tls/ws", "https://h:443"},
       {"/ip4/127.0.0.1/tcp/9/http", "http://127.0.0.1:9"},
+      {"/dns/h/http", "http://h:80"},
+      {"/dns4/h/https", "https://h:443"},
+      {"/dns/h/tls/http", "https://h:443"},
       {"/ip6/::1/tcp/9/https", "https://[::1]:9"},
       {"/dns/h/tcp/1/http/p2p/12D3KooWBtg3aaRMjxwedh83aGiUkwSxDwUZkzuJcfaqUmo7R3pq", "http://h:1"},
   };
   for (auto [text, url] : examples)
     EXPECT_EQ(*multiaddr::parse(text)->base_url(), url);
-  for (auto text : {"/ip4/127.0.0.1/tcp/24001", "/ip4/1.2.3.4/udp/1/quic-v1", "/dnsaddr/h/tcp/1/http", "/dns/h/http",
+  for (auto text : {"/ip4/127.0.0.1/tcp/24001", "/ip4/1.2.3.4/udp/1/quic-v1", "/dnsaddr/h/tcp/1/http", "/dns/h",
                     "/dns/h/tcp/1/http/p2p-circuit"})
     EXPECT_EQ(multiaddr::parse(text)->base_url().error().code, errc::unsupported) << text;
 }
