@@ -52,17 +52,23 @@ struct car_supplier {
   fs::path cache_folder() const { return lists / "cache"; }
   status check() const { return *d.stopping ? status{fail(errc::cancelled, "The node is stopping.")} : status{}; }
 
-  /// Follows no symbolic link, because the path was checked against --reference-root earlier.
-  result<commitment> read_car_file(const std::string& path, const std::function<status(bytes_view)>& sink) const {
+  /// Follows no symbolic link, because the path was checked against --reference-root earlier. Of a CAR version 2 it
+  /// reads the version 1 inside, as Boost does, unless the piece was recorded with `payload_size` bytes: the whole
+  /// file.
+  result<commitment> read_car_file(const std::string& path, std::uint64_t payload_size,
+                                   const std::function<status(bytes_view)>& sink) const {
     std::error_code code;
     WEIR_TRY(const auto file, open_descriptor(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK));
     if (fs::canonical(path, code) != path || !fs::is_regular_file(path, code))
       return fail(errc::invalid_path, "The CAR must be a regular file.", path);
+    WEIR_TRY(auto payload, locate_car_payload(path));
+    if (payload_size == fs::file_size(path, code))
+      payload = {0, payload_size, {}};
     commp_stream commp;
-    bytes buffer(4 << 20);
-    for (;;) {
+    for (bytes buffer;;) {
       WEIR_CHECK(check());
-      WEIR_TRY(const auto got, read_at(file.get(), buffer, commp.size(), path));
+      buffer.resize(std::min<std::uint64_t>(4 << 20, payload.size - commp.size()));
+      WEIR_TRY(const auto got, read_at(file.get(), buffer, payload.offset + commp.size(), path));
       if (got == 0)
         return commp.finish();
       commp.update(bytes_view{buffer}.first(got));
@@ -72,7 +78,7 @@ struct car_supplier {
 
   result<inspected_car> inspect(const inspect_car& wanted) const {
     car_parser parser{[](const cid&, bytes_view, const car_position&) { return status{}; }};
-    WEIR_TRY(const auto commp, read_car_file(wanted.path, [&parser](bytes_view data) { return parser.feed(data); }));
+    WEIR_TRY(const auto commp, read_car_file(wanted.path, 0, [&parser](bytes_view data) { return parser.feed(data); }));
     WEIR_CHECK(parser.finish());
     const auto size = std::max(commp.padded_size, wanted.min_piece);
     if (!valid_piece_size(size))
@@ -81,14 +87,16 @@ struct car_supplier {
                          commp.payload_size, parser.blocks()};
   }
 
-  result<commitment> copy(const records::reader& state, const dataset_content& mark, const fs::path& to) const {
+  result<commitment> copy(const records::reader& state, const piece& p, const dataset_content& mark,
+                          const fs::path& to) const {
     std::string path;
     const auto find = [&](const stored<replication_car>& car) {
       path = car.value.content == mark.content ? car.value.path : path;
+      return path.empty();
     };
     WEIR_CHECK(state.each<replication_car>(find, {records::encode_prefix(mark.dataset), {}}));
     WEIR_TRY(const auto out, open_descriptor(to, O_WRONLY | O_CREAT | O_TRUNC));
-    return read_car_file(path, [&](bytes_view data) { return write_all(out.get(), data, to); });
+    return read_car_file(path, p.payload_size, [&](bytes_view data) { return write_all(out.get(), data, to); });
   }
 
   /// The manifest serves as the plan. Times are not compared, because the piece CID decides.
@@ -108,7 +116,7 @@ struct car_supplier {
 
   status produce(const piece& p, const dataset_content& mark, const fs::path& to) const {
     WEIR_TRY(const auto set, d.look()->find<dataset>(mark.dataset));
-    WEIR_TRY(const auto commp, set ? generate(set->value, mark, to) : copy(*d.look(), mark, to));
+    WEIR_TRY(const auto commp, set ? generate(set->value, mark, to) : copy(*d.look(), p, mark, to));
     return verify(p, commp, to);
   }
 

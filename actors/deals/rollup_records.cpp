@@ -16,7 +16,7 @@ namespace {
 /// A promise may be given up after months in which no provider took it. Where the money was missing none was asked.
 bool is_refused(const problem& p) {
   return p.any() && p.code != errc::insufficient_funds && p.code != errc::overloaded && p.code != errc::needs_approval
-         && p.code != errc::over_budget;
+         && p.code != errc::over_budget && p.code != errc::no_network;
 }
 
 struct rolling {

@@ -16,12 +16,14 @@ namespace datasets::auctions {
 /// The auctioneer has no way to notify, so its jobs are queried at this interval.
 constexpr epoch_delta query_interval = 10;
 constexpr std::size_t max_open_jobs = 100;
+constexpr std::uint64_t max_auction_piece = std::uint64_t{32} << 30; ///< broker-core refuses larger ones
 
 struct auction_pass {
   replication of;
   std::vector<replica> cars; ///< that this pass has yet to visit, the last one first
   std::size_t open_jobs = 0;
   reconciler::done_function done;
+  std::string new_token{}; ///< of the job that this pass has just committed
 };
 
 deal adopted_deal(const chain_deal& d, const replica& car, const std::string& replication_id) {
@@ -119,25 +121,33 @@ private:
         r && (r->value.state == replication_state::active || r->value.state == replication_state::completed);
     if (!running || !backends_->replication || job.retry_at > now || now == no_epoch)
       return false;
-    if (!job.finished)
+    if (!job.finished && job.token == pass->new_token)
       return submit(pass, car, job);
 
     content wanted;
     wanted.copies = r->value.min_replicas;
     wanted.terms = {.own = true, .open = true, .renew_before = policy_.renew_before};
     job.replicas = plan_deals(wanted, deals, policy_, now).wanted;
-    if (job.replicas == 0 || pass->open_jobs >= max_open_jobs || !is_hosted(*state, pass->of, car))
+    WEIR_TRY(const auto c, state->get<content>(car.place.content));
+    const bool left_out = c.value.copies == 0; // also until the replicator has seen it
+    if (job.replicas == 0 || left_out || (job.finished && pass->open_jobs >= max_open_jobs)
+        || !is_hosted(*state, pass->of, car))
       return false;
-    ++pass->open_jobs;
-    job.finished = false;
+    if (car.piece_size > max_auction_piece) {
+      const bool shown = job.problem.code == errc::too_large;
+      job.problem = {errc::too_large, "The auctioneer takes no piece above 32 GiB. Replicate without --auction."};
+      return !shown && record(pass, car, job, {});
+    }
+    // An earlier request whose answer was lost may have started a job. With a new token it cannot get the CAR.
+    pass->open_jobs += std::exchange(job.finished, false) ? 1 : 0;
     job.id.clear();
-    job.token = domain_.world.uuid() + domain_.world.uuid();
+    job.token = pass->new_token = domain_.world.uuid() + domain_.world.uuid();
     pass->cars.push_back(car); // it is submitted once its token is committed
-    return record(pass, job, {});
+    return record(pass, car, job, {});
   }
 
   bool is_hosted(const records::reader& state, const replication& r, const replica& car) const {
-    return !backends_->export_car || r.url_prefix.empty() || r.dataset.empty()
+    return !backends_->export_car || !is_hosted_elsewhere(r) || r.dataset.empty()
            || state.find<exported_car>({r.dataset, car.place.piece}).value_or({}).has_value();
   }
 
@@ -147,7 +157,7 @@ private:
   }
 
   bool submit(const pass_ptr& pass, const replica& car, auction_job job) {
-    auto url = external_url(pass->of, car.place.root);
+    auto url = external_url(pass->of, car.place.root, car.place.piece);
     if (url.empty())
       url = backends_->pieces_url + "/" + car.place.piece.text() + ".car?pad=1&token=" + job.token;
     const auto id = backends_->submit_auction({car.place.root, car.place.piece, car.piece_size, job.replicas, url});
@@ -160,16 +170,23 @@ private:
       if (id.error().code == errc::unreachable || id.error().code == errc::timeout)
         pass->cars.clear();
     }
-    return record(pass, job, {});
+    return record(pass, car, job, {});
   }
 
   result<bool> query(const pass_ptr& pass, const replica& car, auction_job job, const std::vector<deal>& deals) {
     const auto answer = backends_->query_auction(job.id);
-    if (!answer && answer.error().code != errc::not_found)
-      return answer.error();
+    if (*domain_.stopping)
+      return true;
+    if (!answer && answer.error().code != errc::not_found) {
+      if (answer.error().code != errc::protocol) // the other jobs would fail alike
+        pass->cars.clear();
+      job.problem = {answer.error().code, "The auction " + job.id + " cannot be queried. " + answer.error().message};
+      return record(pass, car, job, {});
+    }
+    const bool had_problem = std::exchange(job.problem, {}).any();
     auto [finished, ids] = answer.value_or({true, {}});
     std::erase_if(ids, [&deals](deal_id id) { return std::ranges::find(deals, id, &deal::id) != deals.end(); });
-    if (ids.empty() && !finished)
+    if (ids.empty() && !finished && !had_problem)
       return false;
     job.finished = finished;
     read_chain_deals(self_, chain_, ids, [this, pass, car, job, deals](const result<chain_deals>& found) {
@@ -208,12 +225,12 @@ private:
       job.failures = 0;
       job.retry_at = now + policy_.avoid_first;
     }
-    record(pass, job, std::move(adopted));
+    record(pass, car, job, std::move(adopted));
   }
 
   /// Commits, and then continues the pass.
-  bool record(const pass_ptr& pass, const auction_job& job, std::vector<deal> adopted) {
-    const auto build = [job,
+  bool record(const pass_ptr& pass, const replica& car, const auction_job& job, std::vector<deal> adopted) {
+    const auto build = [job, content = car.place.content,
                         adopted = std::move(adopted)](const records::reader& newest) -> result<transaction_builder> {
       transaction_builder t;
       WEIR_TRY(const auto r, newest.find<replication>(job.replication));
@@ -228,7 +245,8 @@ private:
       if (!before || records::encode(before->value) != records::encode(job))
         t.must_be_present<replication>(job.replication).put(job);
       if ((before ? before->value.problem.message : "") != job.problem.message)
-        update_replication(*r, r->value, event_kind::replication_progress, t);
+        t.say(event_kind::content_problem, content.value, r->value.owner,
+              {records::fact("message", job.problem.message)});
       return t;
     };
     (void)commit(build, [this, pass](const status& s) { s ? visit(pass) : pass->done(s); });

@@ -11,6 +11,9 @@ namespace weir::datasets {
 
 namespace {
 
+/// Without a daily limit, only so many finished deals are remembered, for a limit that is set later.
+constexpr std::size_t max_finished_deals = 32;
+
 /// Deals that were sent before the last rejection belong to the same attempt, so they do not lengthen the back-off.
 void count_outcome(provider_usage& usage, const deal& d) {
   if (d.state != deal_state::rejected && d.state != deal_state::failed) {
@@ -22,9 +25,16 @@ void count_outcome(provider_usage& usage, const deal& d) {
 }
 
 /// Counts the outcomes that are new, and forgets the deals that no limit needs any more.
-result<provider_load> refresh_usage(const records::reader& state, provider_usage& usage, epoch now) {
+result<provider_load> refresh_usage(const records::reader& state, const replication& r, provider_usage& usage,
+                                    epoch now) {
   provider_load load;
+  auto finished = static_cast<std::size_t>(std::ranges::count(usage.deals, true, &recent_deal::counted));
   for (auto recent : std::exchange(usage.deals, {})) {
+    if (r.max_bytes_per_day == 0 && recent.counted) {
+      if (finished-- <= max_finished_deals)
+        usage.deals.push_back(std::move(recent));
+      continue;
+    }
     WEIR_TRY(const auto found, state.get<deal>(recent.uuid));
     const auto& d = found.value;
     const bool pending = awaits_bytes(d);
@@ -53,6 +63,7 @@ std::vector<address> provider_pool::limited(const replication& r, std::uint64_t 
 result<provider_pool> load_provider_pool(const records::reader& state, const replication& r, const deal_policy& policy,
                                          epoch now) {
   provider_pool pool;
+  WEIR_TRY(pool.limits, limits_of(state, r.id));
   WEIR_TRY(const auto wanted, parse_criteria(r.criteria));
   WEIR_TRY(auto ranked, rank_providers(state, wanted, now));
   const auto named = wanted.named_providers();
@@ -67,7 +78,7 @@ result<provider_pool> load_provider_pool(const records::reader& state, const rep
   WEIR_CHECK(state.each<provider_usage>([&rows](stored<provider_usage> row) { rows.push_back(std::move(row.value)); },
                                         {records::encode_prefix(r.id), {}}));
   for (auto& usage : rows) {
-    WEIR_TRY(auto load, refresh_usage(state, usage, now));
+    WEIR_TRY(auto load, refresh_usage(state, r, usage, now));
     if (usage.rejections > 0)
       load.retry_at = usage.rejected_at + avoid_time(usage.rejections, policy);
     pool.loads[usage.provider] = load;
@@ -96,7 +107,7 @@ status record_intents(const records::reader& state, const std::vector<deal>& int
       continue;
     WEIR_TRY(const auto before, state.find<provider_usage>({id, intent.provider}));
     auto usage = before ? before->value : provider_usage{id, intent.provider, {}};
-    WEIR_CHECK(refresh_usage(state, usage, intent.created_at));
+    WEIR_CHECK(refresh_usage(state, r.value, usage, intent.created_at));
     usage.deals.push_back({intent.uuid});
     t.put(usage);
   }

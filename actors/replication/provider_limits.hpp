@@ -19,6 +19,7 @@ struct provider_pool {
   std::vector<provider> matching;
   std::vector<address> unknown; ///< are named by the criteria, but the node has not asked them yet
   std::map<address, provider_load> loads;
+  replication_limits limits;
 
   /// The providers that must not get a deal of this size now. The first deal of a day may exceed the daily limit.
   std::vector<address> limited(const replication& r, std::uint64_t piece_size, epoch now) const;

@@ -14,6 +14,10 @@ constexpr std::string_view own_metric_names[] = {"provider",       "success_rate
                                                  "verified_price", "min_piece_size", "max_piece_size", "sector_size",
                                                  "power",          "faulty_sectors", "country"};
 
+constexpr const char* filrep_metric_names[] = {"available",      "success_rate", "score",      "rank",  "uptime",
+                                               "country",        "region",       "free_space", "power", "price",
+                                               "verified_price", "deals",        "slashed"};
+
 /// Counts one success in advance, so that a provider without a history has the rate 1. Three decimals.
 std::string rate_text(std::uint64_t good, std::uint64_t bad) {
   const auto thousandths = (good + 1) * 1000 / (good + bad + 1);
@@ -52,6 +56,35 @@ void add_own_metrics(ranked_provider& into, epoch now) {
 
 result<criteria> parse_criteria(std::string_view text) {
   return criteria::parse(text, own_metric_names);
+}
+
+status check_metric_names(const records::reader& state, const criteria& wanted,
+                          const std::set<std::string>& publishers) {
+  for (const auto& name : wanted.names()) {
+    const auto dot = name.find('.');
+    if (dot == std::string::npos)
+      continue;
+    const auto source = name.substr(0, dot);
+    std::set<std::string> known;
+    const auto collect = [&known](const records::stored<provider_metrics>& row) {
+      for (const auto& [reported, value] : row.value.values)
+        known.insert(reported);
+    };
+    if (source == "filrep")
+      known = {std::begin(filrep_metric_names), std::end(filrep_metric_names)};
+    else if (publishers.contains(source))
+      WEIR_CHECK(state.each<provider_metrics>(collect, {records::encode_prefix(source), {}}));
+    else
+      return fail(errc::malformed, "The criteria name a source of metrics that the node does not have.", name);
+    if (known.empty() || known.contains(name.substr(dot + 1)))
+      continue;
+    std::string names;
+    for (const auto& reported : known)
+      if (names.size() < 500)
+        names.append(names.empty() ? "" : ", ").append(reported);
+    return fail(errc::malformed, "The criteria name a metric that its source lacks. It has " + names.append("."), name);
+  }
+  return {};
 }
 
 std::vector<metric> own_results(const provider& p, epoch now) {

@@ -7,10 +7,16 @@
 #include "storage/records/reader.hpp"
 
 #include <map>
+#include <set>
 
 namespace weir::datasets {
 
 result<criteria> parse_criteria(std::string_view text);
+
+/// Refuses a name SOURCE.NAME that no provider can have: its source is neither filrep nor one of `publishers`, or does
+/// not report it. Any name passes for a publisher that has reported nothing yet.
+status check_metric_names(const records::reader& state, const criteria& wanted,
+                          const std::set<std::string>& publishers);
 
 /// The results of this node's deals and retrievals. Empty for a provider that it has never used.
 std::vector<metric> own_results(const provider& p, epoch now);

@@ -6,6 +6,7 @@
 #include "actors/replication/ranking.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace weir::datasets {
 
@@ -154,8 +155,51 @@ result<std::vector<deal>> deals_of(const records::reader& state, const replica& 
   return own;
 }
 
-std::string external_url(const replication& r, const cid& root) {
-  return r.url_prefix.empty() ? r.url : r.url_prefix + "/" + root.text() + ".car";
+result<replication_limits> limits_of(const records::reader& state, const std::string& id) {
+  WEIR_TRY(auto found, state.find<replication_limits>(id));
+  return found ? std::move(found->value) : replication_limits{id};
+}
+
+status set_limits(const records::reader& state, replication_limits wanted, transaction_builder& t) {
+  std::ranges::sort(wanted.pieces);
+  wanted.pieces.erase(std::unique(wanted.pieces.begin(), wanted.pieces.end()), wanted.pieces.end());
+  if (wanted.pieces.size() > replication_limits::max_pieces)
+    return fail(errc::too_large, "`allowedPieces` can name at most 10,000 pieces.",
+                std::to_string(wanted.pieces.size()));
+  WEIR_TRY(const auto before, state.find<replication_limits>(wanted.replication));
+  if (records::encode(wanted) != records::encode(replication_limits{wanted.replication}))
+    before ? t.update(*before, wanted) : t.create(wanted);
+  else if (before)
+    t.remove(*before);
+  return {};
+}
+
+result<std::uint64_t> count_live_deals(const records::reader& state, const replication& r) {
+  WEIR_TRY(const auto cars, replicas_of(state, r));
+  std::set<deal_uuid> live, renewed;
+  for (const auto& car : cars) {
+    WEIR_TRY(const auto deals, deals_of(state, car));
+    for (const auto& d : deals)
+      if (is_good(d.state) && !d.written_off) {
+        live.insert(d.uuid);
+        renewed.insert(d.replaces);
+      }
+  }
+  std::erase_if(live, [&renewed](const deal_uuid& id) { return renewed.contains(id); });
+  return live.size();
+}
+
+std::string fill_url_template(std::string url, const std::string& root, const std::string& piece_id) {
+  for (const auto& [name, value] :
+       {std::pair<std::string_view, std::string_view>{"{PIECE_CID}", piece_id}, {"{DATA_CID}", root}})
+    for (auto at = url.find(name); at != std::string::npos; at = url.find(name, at + value.size()))
+      url.replace(at, name.size(), value);
+  return url;
+}
+
+std::string external_url(const replication& r, const cid& root, const cid& piece_id) {
+  return r.url_prefix.empty() ? fill_url_template(r.url, root.text(), piece_id.text())
+                              : r.url_prefix + "/" + root.text() + ".car";
 }
 
 } // namespace weir::datasets

@@ -47,7 +47,19 @@ result<std::vector<replica>> replicas_of(const records::reader& state, const rep
 /// The deals that were made for its content, oldest first.
 result<std::vector<deal>> deals_of(const records::reader& state, const replica& car);
 
-/// Where another server has the CAR. Empty if this node hosts it.
-std::string external_url(const replication& r, const cid& root);
+/// The defaults if it has no record.
+result<replication_limits> limits_of(const records::reader& state, const std::string& id);
+/// Writes the record, or deletes it if it has only defaults.
+status set_limits(const records::reader& state, replication_limits wanted, transaction_builder& t);
+/// Its live deals. A deal and its renewal count as one.
+result<std::uint64_t> count_live_deals(const records::reader& state, const replication& r);
+
+/// Whether providers download from another server.
+inline bool is_hosted_elsewhere(const replication& r) {
+  return !r.url_prefix.empty() || !r.url.empty();
+}
+/// Where that server has the CAR. Empty if this node hosts it. `url` may have {PIECE_CID} and {DATA_CID} in it.
+std::string external_url(const replication& r, const cid& root, const cid& piece_id);
+std::string fill_url_template(std::string url, const std::string& root, const std::string& piece_id);
 
 } // namespace weir::datasets

@@ -5,7 +5,38 @@
 #include "messages/types/replication.hpp"
 #include "storage/records/tables.hpp"
 
+namespace weir {
+
+/// Further settings of a replication. There is no record while all have their defaults. Key: replication.
+struct replication_limits {
+  static constexpr std::uint32_t version = 1;
+  static constexpr std::size_t max_pieces = 10'000;
+
+  std::string replication;
+  std::uint32_t max_deals = 0; ///< live deals; 0: no limit
+  std::vector<cid> pieces{};   ///< sorted; only these get deals; empty: all
+  bool allow_padding = false;
+
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("replication", s.replication);
+    v("maxDeals", s.max_deals);
+    v("pieces", s.pieces);
+    v("allowPadding", s.allow_padding);
+  }
+};
+
+} // namespace weir
+
 namespace weir::records {
+
+template <>
+struct table_of<replication_limits> {
+  static constexpr table_id id = table_id::replication_limits;
+  using key_type = std::string;
+  static key_type key(const replication_limits& r) { return r.replication; }
+  static std::string encoded_key(const replication_limits& r) { return encode_key(key(r)); }
+};
 
 template <>
 inline constexpr std::uint64_t enum_size<replication_state> = static_cast<std::uint64_t>(replication_state::removed)

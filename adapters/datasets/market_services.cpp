@@ -5,6 +5,8 @@
 #include "adapters/json/build.hpp"
 #include "storage/filecoin/address_text.hpp"
 
+#include <set>
+
 namespace weir::datasets {
 
 namespace {
@@ -57,13 +59,15 @@ result<metric_update> read_filrep(web& net, const std::string& url) {
   return update;
 }
 
-result<std::vector<deal_id>> list_explorer_deals(web& net, const std::string& url, const address& client,
-                                                 deal_id after) {
-  const auto connection = net.client();
+result<std::vector<deal_id>> explorer_client::list_deals(const address& client, deal_id after) {
+  const auto connection = net->client();
   const auto list = url + "/api/v1/deal/list?address=" + filecoin::to_text(client)
                     + "&pageSize=" + std::to_string(explorer_page_size) + "&page=";
-  std::vector<deal_id> found;
-  for (std::size_t number = 0; number < max_explorer_pages; ++number) {
+  auto& listing = unfinished[client];
+  if (listing.after != after)
+    listing = {after};
+  auto& found = listing.found;
+  for (auto& number = listing.next_page; number < max_explorer_pages; ++number) {
     WEIR_TRY(const auto page, fetch_json(*connection, "The explorer", {.url = list + std::to_string(number)}));
     if (!page["deals"].is_array())
       return fail(errc::protocol, "The explorer's answer has no list `deals`.");
@@ -74,7 +78,9 @@ result<std::vector<deal_id>> list_explorer_deals(web& net, const std::string& ur
     if (found.size() == before)
       break;
   }
-  return found;
+  const std::set<deal_id> all{found.begin(), found.end()}; // new deals move older ones to later pages
+  unfinished.erase(client);
+  return std::vector<deal_id>{all.begin(), all.end()};
 }
 
 result<std::string> auctioneer_client::submit(const auction_request& wanted) const {
@@ -94,8 +100,16 @@ result<std::string> auctioneer_client::submit(const auction_request& wanted) con
 }
 
 result<auction_status> auctioneer_client::query(const std::string& id) const {
-  WEIR_TRY(const auto answer, fetch_json(*net->client(), "The auctioneer",
-                                         auctioneer_request(*this, "/storagerequest/" + http::percent_encode(id))));
+  const auto fetched = fetch_json(*net->client(), "The auctioneer",
+                                  auctioneer_request(*this, "/storagerequest/" + http::percent_encode(id)));
+  if (!fetched) {
+    // broker-core answers 500 for a job that it does not know.
+    auto why = fetched.error();
+    if (why.code == errc::protocol && why.message.find("storage request info: not found") != std::string::npos)
+      why.code = errc::not_found;
+    return why;
+  }
+  const auto& answer = *fetched;
   const auto& code = answer["request"]["status_code"].text;
   auction_status found{code == "Success" || code == "Error", {}};
   for (const auto& made : answer["deals"].items)

@@ -8,6 +8,9 @@ namespace weir {
 /// errc::precondition for a retired one, whose contents may have moved into a piece that still needs approval.
 result<transaction_builder> approve_piece(const records::reader& state, const cid& id);
 
+/// Makes the piece of a replicated CAR wait for approval. A CAR needs none until a replication wants deals for it.
+result<transaction_builder> require_approval(const records::reader& state, const cid& id, const content_id& own);
+
 /// errc::needs_approval, with what `copies` deals would cost and how to proceed.
 error approval_needed(const piece& p, std::size_t copies, const token_amount& cost);
 

@@ -47,9 +47,9 @@ std::vector<promise_key> maker_state::promises_of(const records::reader& state, 
 
 std::vector<event_kind> maker_state::kinds() {
   using enum event_kind;
-  return {piece_built,    piece_approved, content_wanted,      provider_seen,        provider_changed, chain_back,
-          message_landed, wallet_created, replication_changed, replication_progress, metrics_updated,  user_changed,
-          deal_published, deal_rejected,  deal_failed,         deal_slashed,         deal_unhealthy};
+  return {piece_built,    piece_approved, content_wanted,      provider_seen,  provider_changed, chain_back,
+          message_landed, wallet_created, replication_changed, deal_activated, metrics_updated,  user_changed,
+          deal_published, deal_rejected,  deal_failed,         deal_slashed,   deal_unhealthy};
 }
 
 void maker_state::hear(const event& e) {
@@ -57,12 +57,16 @@ void maker_state::hear(const event& e) {
     mark(cid_of(e.subject));
   else if (e.kind == event_kind::content_wanted)
     mark_content(content_id{e.subject});
-  else if (to_string(e.kind).starts_with("deal.") || e.kind == event_kind::user_changed)
-    note_budget_event(e);
-  else if (to_string(e.kind).starts_with("replication.") || e.kind == event_kind::metrics_updated)
+  else if (e.kind == event_kind::replication_changed || e.kind == event_kind::metrics_updated)
     mark_replicas();
-  else
-    mark_waiting();
+  else if (e.kind == event_kind::user_changed)
+    note_budget_event(e);
+  else if (!to_string(e.kind).starts_with("deal."))
+    mark_waiting(e.kind == event_kind::provider_seen || e.kind == event_kind::provider_changed);
+  else {
+    note_budget_event(e);
+    wake_for_room();
+  }
 }
 
 void maker_state::hear(const tick& t) {
@@ -75,7 +79,7 @@ void maker_state::hear(const tick& t) {
       at = t.now + 10; // until its next look says otherwise
       promises.mark(key);
     }
-  work();
+  wake_for_room();
 }
 
 void maker_state::mark(const cid& id) {
@@ -97,9 +101,10 @@ void maker_state::mark_content(const content_id& id) {
   work();
 }
 
-void maker_state::mark_waiting() {
+void maker_state::mark_waiting(bool providers_changed) {
   for (auto& [key, at] : waiting)
-    promises.mark(key);
+    if (providers_changed || !blocked_replicas.contains(key))
+      promises.mark(key);
   work();
 }
 
@@ -128,6 +133,8 @@ deal_maker_impl::behavior_type deal_maker(self_of<deal_maker_impl, maker_state> 
   state.splitter =
       budgets::spawn_piece_splitter(self->system(), state.d, state.parts.shelf, state.parts.pieces, state.parts.limits);
   self->link_to(state.splitter);
+  state.padder = datasets::spawn_car_padder(self->system(), state.d, state.parts.shelf);
+  self->link_to(state.padder);
   state.start();
   return {
       log_handler(self, state.d, maker_state::kinds(), [self](const event& e) { self->state.hear(e); }),

@@ -25,8 +25,8 @@ struct deal_maker_parts {
   deal_carrier_actor carrier;
   wallet_actor wallet;
   miner_selector_actor selector;
-  restorer_actor restorer; ///< brings a piece back that has to be hosted again
-  std::function<std::string(const cid&)> piece_url;
+  restorer_actor restorer;                          ///< brings a piece back that has to be hosted again
+  std::function<std::string(const cid&)> piece_url; ///< empty if providers cannot reach this node
   std::shared_ptr<piece_shelf> shelf;
   piece_options pieces{};                  ///< for repacking and padding approval
   selection_limits limits{};               ///< for repacking

@@ -193,11 +193,15 @@ void maker_state::count_spending(const plan_in_hand& p) {
   if (const auto amounts = reserved.extract(p.key))
     for (const auto& [account, amount] : amounts.mapped())
       totals.add(account.value, amount);
+  if (p.replicated)
+    totals.add(p.terms.round, token_amount{p.intents.size()});
   if (p.upkeep > 0)
     upkeep_read_at = no_epoch;
 }
 
 void maker_state::note_budget_event(const event& e) {
+  if (e.kind == event_kind::deal_activated)
+    return;
   if (e.kind == event_kind::deal_published) {
     const auto published = d.look()->get<deal>(deal_uuid{e.subject});
     const auto ended = [](const moment& m) { return !is_good(static_cast<deal_state>(m.state)); };
@@ -207,7 +211,7 @@ void maker_state::note_budget_event(const event& e) {
   }
   if (e.kind == event_kind::user_changed) {
     totals.clear();
-    return mark_waiting();
+    return mark_waiting(false);
   }
   totals.mark_inexact();
   if (e.kind != event_kind::deal_rejected)

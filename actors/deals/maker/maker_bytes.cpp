@@ -50,6 +50,7 @@ void maker_state::bring_back(plan_ptr p) {
             [this, id](nothing) {
               restoring.erase(id);
               mark(id);
+              wake_for_room();
             },
             [this, id, key, from_source](const caf::error& e) {
               restoring.erase(id);

@@ -33,7 +33,17 @@ void maker_state::consider_repacking(const plan_ptr& p) {
 }
 
 void maker_state::await_approval(const plan_ptr& p) {
-  if (!parts.pieces.approve_padding) { // the node was restarted with --allow-padding
+  if (!p->what.awaits_approval) {
+    auto build = [key = p->key](const records::reader& newest) { return require_approval(newest, key.piece, key.own); };
+    d.commits.commit(self, build, [this, p](const status& s) {
+      if (!s)
+        return give_up(p->key, s.error());
+      promises.mark(p->key);
+      planned(p->key);
+    });
+    return;
+  }
+  if (!parts.pieces.approve_padding || p->padding_allowed) { // --allow-padding was given meanwhile
     auto build = [id = p->key.piece](const records::reader& newest) { return approve_piece(newest, id); };
     d.commits.commit(self, build, [this, p](const status& s) { s ? planned(p->key) : give_up(p->key, s.error()); });
     return;
@@ -46,8 +56,8 @@ void maker_state::await_approval(const plan_ptr& p) {
 }
 
 /// The plan ends only after the problem is committed, so that it cannot overwrite the outcome of a later plan.
-void maker_state::wait_with(const promise_key& key, const error& why) {
-  try_again_at(key, d.clock->now() + replan_interval);
+void maker_state::wait_with(const promise_key& key, const error& why, epoch retry_at) {
+  try_again_at(key, retry_at != no_epoch ? retry_at : d.clock->now() + replan_interval);
   if (why.code == errc::needs_approval && !key.own.value.empty()) { // the operator approves pieces, not contents
     auto show = [id = key.piece, why](const records::reader& newest) -> result<transaction_builder> {
       WEIR_TRY(auto p, newest.get<piece>(id));

@@ -85,6 +85,8 @@ void maker_state::sign(delivery_ptr x) {
   if (auto wanted = is_wanted(*d.look(), x->record, policy, d.clock->now()); wanted && !*wanted)
     return ended(x, deal_state::failed, errc::cancelled,
                  "The deal was no longer needed when its proposal was due to be sent.");
+  if (!x->record.transfer_token.empty() && parts.piece_url(x->record.piece).empty())
+    return ended(x, deal_state::failed, errc::cancelled, "The node has no --public-url that the provider can reach.");
   if (x->may_have_arrived && d.clock->now() + policy.resend_margin >= x->record.start)
     return ended(x, deal_state::failed, errc::timeout,
                  "The proposal could not be resent before the deal's start epoch.");

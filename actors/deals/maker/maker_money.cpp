@@ -33,13 +33,16 @@ void maker_state::take_turn(plan_ptr p) {
   if (auto applied = apply_replication(*p); !applied)
     return give_up(p->key, applied.error());
   if (p->blocked.code != errc::none)
-    return wait_with(p->key, p->blocked);
+    return wait_for_room(p);
   p->plan.wanted == 0 ? nothing_wanted(p) : ask_selector(p);
 }
 
 void maker_state::planned(const promise_key& key) {
   reserved.erase(key);
   payers.leave(key);
+  // A CAR that found no room after all ends the round, which the next event or tick starts again.
+  if (const auto turn = woken.extract(key); turn && !awaiting_room[turn.mapped()].contains(key))
+    wake_for_room(turn.mapped());
   leave_work(key);
 }
 

@@ -61,6 +61,9 @@ result<maker_state::plan_ptr> maker_state::plan_for(const promise_key& key) {
 
 void maker_state::look(const promise_key& key) {
   resume(key);
+  blocked_replicas.erase(key);
+  for (auto& [id, queues] : awaiting_room)
+    queues.remove(key);
   auto in_hand = plan_for(key);
   if (!in_hand || !*in_hand) {
     waiting.erase(key);
@@ -122,7 +125,10 @@ void maker_state::use_selection(const plan_ptr& p) {
     wait_with(p->key, lack_of_providers(p->answer, p->plan.wanted, p->copies));
   else if (p->answer.chosen.empty())
     commit_plan(p, lack_of_providers(p->answer, p->plan.wanted, p->copies));
-  else if (p->what.awaits_approval)
+  else if (is_hosted_here(*p) && parts.piece_url(p->what.cid).empty())
+    wait_with(p->key, fail(errc::no_network, "Providers cannot download from this node, so no deal is proposed. Set "
+                                             "--public-url to the URL at which they reach the --pieces listener."));
+  else if (p->what.awaits_approval || p->lacks_approval)
     await_approval(p);
   else
     ask_collateral(p);

@@ -1,7 +1,10 @@
 // What the deal maker does differently for the CARs of a replication.
 #include "actors/datasets/car_supplier.hpp"
 #include "actors/deals/maker/maker_state.hpp"
+#include "actors/pieces/old_place.hpp"
+#include "actors/pieces/piece_sizes.hpp"
 #include "actors/providers/select.hpp"
+#include "messages/support/log.hpp"
 
 #include <caf/typed_event_based_actor.hpp>
 
@@ -13,6 +16,7 @@ namespace {
 
 /// More would fill the disk with CARs for which no provider has room yet.
 constexpr std::size_t max_restored_at_once = 2;
+constexpr epoch_delta blocked_retry = 120;
 
 } // namespace
 
@@ -42,6 +46,9 @@ status maker_state::apply_replication(plan_in_hand& p) {
   if (r == nullptr || (r->state != replication_state::active && r->state != replication_state::completed)
       || (r->single_deal && !own.empty()))
     p.plan.wanted = 0;
+  WEIR_TRY(const auto places, places_of(*state, p.key.own));
+  if (std::ranges::find(places.parts, p.key.piece, &placement::piece) == places.parts.end())
+    p.plan.wanted = 0; // it has moved to a padded piece
   if (r == nullptr || p.plan.wanted == 0)
     return {};
 
@@ -49,14 +56,31 @@ status maker_state::apply_replication(plan_in_hand& p) {
     if (other.content != p.key.own && is_good(other.state))
       p.plan.exclude.push_back(other.provider);
   WEIR_CHECK(load_pool(*state, *r));
+  p.padding_allowed = pool.limits.allow_padding;
+  p.lacks_approval = parts.pieces.approve_padding && !r->single_deal && r->piece_size == 0 && !p.padding_allowed
+                     && !c.value.allow_padding && own.empty()
+                     && is_mostly_padding(p.what.payload_size, p.what.padded_size);
+  WEIR_CHECK(keep_to_deal_limit(*state, p));
+  if (p.blocked.code != errc::none)
+    return {};
   selection_request request{p.what.cid,  p.what.padded_size, p.plan.wanted, p.plan.exclude,
                             r->verified, c.value.terms,      p.plan.holders};
+  WEIR_TRY(p.pad_to, better_piece_size(*state, p, request));
+  request.wanted = static_cast<std::uint32_t>(pool.matching.size());
   const auto regardless = choose(request, pool.matching, parts.limits, now);
   for (const auto& limited : pool.limited(*r, p.what.padded_size, now))
     p.plan.exclude.push_back(limited);
+  request.wanted = p.plan.wanted;
   request.exclude = p.plan.exclude;
   const auto available = choose(request, pool.matching, parts.limits, now).chosen.size();
 
+  p.full.clear();
+  for (const auto& eligible : regardless.chosen)
+    p.full.push_back(eligible.id);
+  p.retry_at = now + (p.full.empty() ? blocked_retry : epochs_per_day);
+  for (const auto& match : pool.matching)
+    if (match.avoid_until > now)
+      p.retry_at = std::min(p.retry_at, match.avoid_until);
   p.terms.only = pool.unknown;
   for (const auto& match : pool.matching)
     p.terms.only.push_back(match.id);
@@ -65,6 +89,104 @@ status maker_state::apply_replication(plan_in_hand& p) {
   else if (available > 0 && pool.unknown.empty())
     p.plan.wanted = static_cast<std::uint32_t>(available); // the next plan reports what is still missing
   return {};
+}
+
+/// Renewals are always allowed, because they replace deals.
+status maker_state::keep_to_deal_limit(const records::reader& state, plan_in_hand& p) {
+  if (pool.limits.max_deals == 0)
+    return {};
+  const token_amount limit{pool.limits.max_deals};
+  WEIR_TRY(
+      const auto live,
+      totals.get(p.terms.round, limit - token_amount{p.plan.wanted}, d.clock->now(), [&]() -> result<token_amount> {
+        WEIR_TRY(const auto count, datasets::count_live_deals(state, p.replicated->value));
+        return token_amount{count};
+      }));
+  auto allowed = p.plan.wanted;
+  while (allowed > p.plan.renew.size() && live + token_amount{allowed - p.plan.renew.size()} > limit)
+    --allowed;
+  if (allowed > 0)
+    p.plan.wanted = allowed;
+  else
+    p.blocked = fail(errc::precondition, "The replication has reached its limit of " + limit.decimal()
+                                             + " deals. Raise it with `weir rep update --max-deals`.");
+  return {};
+}
+
+/// The smallest larger piece that reaches the most providers; 0 if none reaches more, or the CAR must keep its piece.
+result<std::uint64_t> maker_state::better_piece_size(const records::reader& state, const plan_in_hand& p,
+                                                     selection_request request) const {
+  const auto& r = p.replicated->value;
+  const auto takes_it = [&p](const provider& match) { return match.min_piece <= p.what.padded_size; };
+  const auto is_live = [&p](const deal& x) { return x.content == p.key.own && is_good(x.state); };
+  if (r.single_deal || r.piece_size != 0 || !r.piece_cid.empty() || unpadded.contains(p.key)
+      || std::ranges::all_of(pool.matching, takes_it) || std::ranges::any_of(p.present, is_live))
+    return std::uint64_t{0};
+  WEIR_TRY(const auto exported, state.find<exported_car>({r.dataset, p.what.cid}));
+  if (datasets::is_hosted_elsewhere(r) && !exported) // the node cannot replace the file on that server
+    return std::uint64_t{0};
+  WEIR_TRY(const auto set, state.find<dataset>(r.dataset));
+  const auto largest = set ? set->value.deal_size : parts.pieces.max_piece;
+  std::uint64_t best = 0;
+  std::size_t reached = 0;
+  for (; request.padded_size <= largest && reached < request.wanted; request.padded_size *= 2)
+    if (const auto found =
+            operators_taking(request, pool.matching, operator_groups{pool.matching}, parts.limits, d.clock->now());
+        found > reached) {
+      reached = found;
+      best = request.padded_size;
+    }
+  return best > p.what.padded_size ? best : 0;
+}
+
+void maker_state::pad_car(const plan_ptr& p) {
+  const auto done = [this, key = p->key](bool moved) {
+    if (!moved)
+      unpadded.insert(key);
+    promises.mark(key);
+    planned(key);
+  };
+  self->request(padder, supply_timeout, atom::start_v, p->key.piece, p->key.own.value, p->pad_to)
+      .then(done, [p, done](const caf::error& e) {
+        spdlog::warn("piece {} cannot be padded: {}", p->key.piece.text(), to_string(from_caf(e)));
+        done(false);
+      });
+}
+
+void maker_state::wait_for_room(const plan_ptr& p) {
+  blocked_replicas.insert(p->key);
+  if (!p->full.empty())
+    awaiting_room[p->replicated->value.id].add(p->key, p->what.padded_size, p->full);
+  else
+    stalled_upkeep.insert(p->key);
+  wait_with(p->key, p->blocked, p->retry_at);
+}
+
+void maker_state::wake_for_room(const std::string& replication_id) {
+  auto& queues = awaiting_room[replication_id];
+  if (queues.empty() || std::ranges::any_of(woken, [&](const auto& turn) { return turn.second == replication_id; }))
+    return;
+  const auto state = d.look();
+  const auto r = state->get<replication>(replication_id);
+  if (!r || !load_pool(*state, r->value))
+    return;
+  const auto key = queues.take([&](const address& id, std::uint64_t size) {
+    if (id.empty())
+      return restoring.size() < max_restored_at_once;
+    const auto limited = pool.limited(r->value, size, d.clock->now());
+    return std::ranges::find(limited, id) == limited.end();
+  });
+  if (!key)
+    return;
+  woken[*key] = replication_id;
+  promises.mark(*key);
+}
+
+void maker_state::wake_for_room() {
+  std::erase_if(awaiting_room, [](const auto& entry) { return entry.second.empty(); });
+  for (const auto& [id, queues] : awaiting_room)
+    wake_for_room(id);
+  work();
 }
 
 error maker_state::why_blocked(const plan_in_hand& p, const selection_answer& without_limits) const {
@@ -89,29 +211,34 @@ bool maker_state::plan_replica(const plan_ptr& p, bool ready) {
     waiting_replicas.insert(p->key);
   else
     waiting_replicas.erase(p->key);
+  unpadded.erase(p->key);
+  if (p->pad_to != 0) {
+    pad_car(p);
+    return true;
+  }
   if (p->blocked.code != errc::none) {
-    stalled_upkeep.insert(p->key);
-    wait_with(p->key, p->blocked);
+    wait_for_room(p);
     return true;
   }
   if (!is_hosted_here(*p)) {
     p->plan.wanted == 0 ? nothing_wanted(p) : ask_wallet(p);
     return true;
   }
-  if (ready || p->plan.wanted == 0 || r.single_deal)
+  if (p->plan.wanted == 0 || r.single_deal)
     return false;
   const auto room =
       parts.meter->admit(p->what.unpadded_size() * p->plan.wanted, policy_for(p->terms, policy).start_delay);
-  if (room && (restoring.size() < max_restored_at_once || restoring.contains(p->key.piece)))
+  if (room && (ready || restoring.size() < max_restored_at_once || restoring.contains(p->key.piece)))
     return false;
-  try_again_at(p->key, d.clock->now() + 10);
-  planned(p->key);
+  p->blocked =
+      room ? fail(errc::overloaded, "The CAR waits while others are being generated or copied.") : room.error();
+  p->full = {address{}};
+  wait_for_room(p);
   return true;
 }
 
 bool maker_state::is_hosted_here(const plan_in_hand& p) {
-  return !p.replicated
-         || (!p.replicated->value.offline && datasets::external_url(p.replicated->value, p.what.root).empty());
+  return !p.replicated || (!p.replicated->value.offline && !datasets::is_hosted_elsewhere(p.replicated->value));
 }
 
 void maker_state::mark_replicas() {
@@ -140,7 +267,7 @@ void maker_state::address_parcel(proposal_parcel& parcel) const {
         set && (r->value.dataset.empty() || r->value.dataset == car.dataset))
       parcel.skip_announce = parcel.skip_announce || !set->value.is_public;
   parcel.offline = r->value.offline;
-  const auto url = datasets::external_url(r->value, parcel.payload_root);
+  const auto url = datasets::external_url(r->value, parcel.payload_root, parcel.record.piece);
   if (url.empty())
     return;
   parcel.transfer_url = url;

@@ -13,8 +13,10 @@
 #include "actors/deals/deal_records.hpp"
 #include "actors/deals/maker/deal_maker.hpp"
 #include "actors/deals/maker/payers.hpp"
+#include "actors/deals/maker/room_queues.hpp"
 #include "actors/pieces/leftovers.hpp"
 #include "actors/pieces/repacker.hpp"
+#include "actors/replication/car_padder.hpp"
 #include "actors/replication/provider_limits.hpp"
 #include "actors/support/subscription.hpp"
 #include "actors/support/work_queue.hpp"
@@ -40,7 +42,8 @@ struct maker_state {
   void hear(const tick& t);
   void mark(const cid& piece);
   void mark_content(const content_id& id);
-  void mark_waiting();
+  /// Only news of providers concerns the CARs that can ask no provider.
+  void mark_waiting(bool providers_changed = true);
   std::vector<promise_key> promises_of(const records::reader& state, const piece& p) const;
   void work();
 
@@ -62,7 +65,11 @@ struct maker_state {
     std::vector<budgets::deal_charge> charges;
     bool split_tried = false;
     std::optional<stored<replication>> replicated;
-    error blocked{errc::none}; ///< why its replication can ask no provider now
+    error blocked{errc::none};   ///< why its replication can ask no provider now
+    std::vector<address> full{}; ///< the providers that it would ask if they had room
+    epoch retry_at = no_epoch;
+    std::uint64_t pad_to = 0; ///< a larger piece that more providers take
+    bool lacks_approval = false, padding_allowed = false;
   };
   using plan_ptr = std::shared_ptr<plan_in_hand>;
   void look(const promise_key& key);
@@ -91,7 +98,7 @@ struct maker_state {
   // limits on what a piece may cost: maker_cost.cpp
   void consider_repacking(const plan_ptr& p);
   void await_approval(const plan_ptr& p);
-  void wait_with(const promise_key& key, const error& why);
+  void wait_with(const promise_key& key, const error& why, epoch retry_at = no_epoch);
 
   // budgets: maker_budget.cpp
   void keep_to_budgets(const plan_ptr& p);
@@ -106,6 +113,13 @@ struct maker_state {
   // the CARs of replications: maker_replication.cpp
   status load_pool(const records::reader& state, const replication& r);
   status apply_replication(plan_in_hand& p);
+  status keep_to_deal_limit(const records::reader& state, plan_in_hand& p);
+  result<std::uint64_t> better_piece_size(const records::reader& state, const plan_in_hand& p,
+                                          selection_request request) const;
+  void pad_car(const plan_ptr& p);
+  void wait_for_room(const plan_ptr& p);
+  void wake_for_room(const std::string& replication_id);
+  void wake_for_room();
   error why_blocked(const plan_in_hand& p, const selection_answer& without_limits) const;
   bool plan_replica(const plan_ptr& p, bool ready);
   static bool is_hosted_here(const plan_in_hand& p);
@@ -169,6 +183,11 @@ struct maker_state {
   std::multimap<epoch, promise_key> renewals;
   std::set<cid> restoring;
   std::set<promise_key> waiting_replicas; ///< lack deals, and are planned again when a replication changes
+  std::set<promise_key> blocked_replicas; ///< those of them that can ask no provider
+  std::set<promise_key> unpadded;         ///< whose padding has just failed
+  std::map<std::string, room_queues<promise_key>> awaiting_room; ///< by replication
+  std::map<promise_key, std::string> woken; ///< from `awaiting_room`: one CAR of a replication at a time
+  datasets::car_padder_actor padder;
   datasets::provider_pool pool;
   std::tuple<std::string, revision, epoch> pool_key;
   std::set<deal_uuid> doubted; ///< whose providers found other bytes, and what follows from that is done

@@ -3,6 +3,7 @@
 #include "node/api/core/call.hpp"
 #include "node/api/core/routes.hpp"
 #include "node/config/singularity.hpp"
+#include "node/operations/replication/replication_view.hpp"
 #include "node/operations/replication/replications.hpp"
 
 #include <algorithm>
@@ -26,11 +27,11 @@ status change(const context& c, const change_replication_request& q, const reply
 }
 
 struct summary {
-  replication r;
+  replication_view r;
   std::string status;
   json::value factor;
 
-  static summary of(const replication& r) {
+  static summary of(const replication_view& r) {
     return {r, r.state == replication_state::failed ? "error" : to_string(r.state), replication_factor(r)};
   }
 
@@ -43,6 +44,8 @@ struct summary {
     f("criteria", r.criteria);
     f("status", status).one_of("active paused completed error");
     f("errorMessage", r.problem.message).omit_empty();
+    f("verdict", r.verdict);
+    f("skipped", r.skipped, "Entries of the source that are in no CAR.");
     f("replicationFactor", factor, "Active deals for each CAR.");
     f("replicationCompleted", r.completed);
     f("replicationInProgress", r.in_progress);
@@ -50,11 +53,16 @@ struct summary {
   }
 };
 
-result<std::vector<summary>> list(const context& c, const no_request&) {
-  WEIR_TRY(const auto all, visible_replications(c.who, *c.newest()));
-  std::vector<summary> found;
-  std::ranges::transform(all, std::back_inserter(found), summary::of);
-  return found;
+status list(const context& c, const no_request&, const reply<std::vector<summary>>& done) {
+  return c.in_background(done, false, [who = c.who, state = c.newest()]() -> result<std::vector<summary>> {
+    WEIR_TRY(const auto all, visible_replications(who, *state));
+    std::vector<summary> found;
+    for (const auto& r : all) {
+      WEIR_TRY(const auto view, replication_view::of(*state, r));
+      found.push_back(summary::of(view));
+    }
+    return found;
+  });
 }
 
 struct deal_item : deal {
@@ -101,7 +109,8 @@ status get(const context& c, const replication_request& q, const reply<details>&
   return c.in_background(done, false, [who = c.who, state = c.newest(), q]() -> result<details> {
     WEIR_TRY(const auto r, visible_replication(who, *state, q.id));
     WEIR_TRY(const auto cars, datasets::replicas_of(*state, r));
-    details found{summary::of(r), {}};
+    WEIR_TRY(const auto view, replication_view::of(*state, r));
+    details found{summary::of(view), {}};
     for (const auto& car : cars) {
       const bool generated = !r.dataset.empty() && !car.is_index;
       auto& item =

@@ -1,10 +1,13 @@
 // weir rep, and the commands for single deals, tracked clients and provider metrics.
+#include "messages/types/text.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/datasets/commands.hpp"
 #include "storage/filecoin/provider_filter.hpp"
+#include "storage/support/text_file.hpp"
 
 #include <algorithm>
 #include <filesystem>
+#include <sstream>
 
 namespace weir::cli {
 
@@ -15,12 +18,22 @@ void print_status(context& c, const json::value& r) {
     return c.object(r);
   c.line(fill(r["path"].text.empty() ? "{id}  data set {datasetId}" : "{id}  {path}", r));
   c.line(fill("state     {state}", r));
+  c.line(fill("verdict   {verdict}", r));
   if (r["problem"]["code"].text != "none")
     c.line(fill("problem   {problem.message}", r));
   if (!r["criteria"].text.empty())
     c.line("criteria  " + r["criteria"].text);
   c.line(fill("CARs      {completed} of {total} have {minReplicas} replicas, {inProgress} in progress", r));
-  c.line(fill("deals     {activeDeals} active, {pendingDeals} pending", r));
+  c.line(fill("deals     {activeDeals} active, {pendingDeals} pending", r)
+         + (r["maxDeals"].text == "0" ? "" : fill(", at most {maxDeals}", r)));
+  if (const auto allowed = r["allowedPieces"].items.size(); allowed > 0)
+    c.line("allowed   only " + counted(allowed, "piece"));
+  constexpr std::size_t shown = 10;
+  const auto& skipped = r["skippedPaths"].items;
+  if (r["skipped"].text != "0")
+    c.line(fill("skipped   {skipped}", r) + (skipped.size() > shown ? "; --json names more" : ""));
+  for (std::size_t i = 0; i < std::min(shown, skipped.size()); ++i)
+    c.line(fill("          {path}: {reason}", skipped[i]));
 }
 
 result<int> watch(context& c, const std::string& id) {
@@ -32,7 +45,9 @@ result<int> watch(context& c, const std::string& id) {
       c.note(line);
     return r["state"].text != "active";
   };
-  WEIR_TRY(const auto r, follow_resource(c, "/replications/" + coded(id), {{"kind", "replication"}}, show));
+  const auto path = "/replications/" + coded(id);
+  WEIR_CHECK(follow_resource(c, path + "?brief=true", {{"kind", "replication"}}, show));
+  WEIR_TRY(const auto r, c.node().get(path));
   print_status(c, r);
   if (r["state"].text == "failed")
     return fail(errc_from_name(r["problem"]["code"].text), r["problem"]["message"].text);
@@ -44,10 +59,31 @@ void make_absolute(context& c, api_request& request, const char* option, const c
     member_at(request.body, field) = json_string(std::filesystem::absolute(c.given().get(option), code).string());
 }
 
+/// The CIDs may be separated by commas, spaces or line ends. An empty --allowed-pieces allows all.
+status list_allowed_pieces(context& c, api_request& request) {
+  auto text = join_with(c.given().all("allowed-pieces"), " ");
+  if (c.given().has("allowed-pieces-file")) {
+    WEIR_TRY(const auto lines, read_user_file(c.given().get("allowed-pieces-file")));
+    WEIR_TRY(const auto decoded, decode_text(lines));
+    if (decoded.find_first_not_of(", \t\r\n") == std::string::npos)
+      return fail(errc::usage, "--allowed-pieces-file names no piece.", c.given().get("allowed-pieces-file"));
+    text += " " + decoded;
+  } else if (!c.given().has("allowed-pieces")) {
+    return {};
+  }
+  std::ranges::replace(text, ',', ' ');
+  auto& list = member_at(request.body, "allowedPieces") = {json::value::kind::array};
+  std::istringstream words{text};
+  for (std::string word; words >> word;)
+    list.items.push_back(json_string(word));
+  return {};
+}
+
 /// Prints `accepted`, or the status if that is empty. With --watch, follows the replication instead.
 api_output then_watch(std::string accepted, std::string state = {}) {
   return [accepted = std::move(accepted), state = std::move(state)](context& c, api_request request) -> result<int> {
     make_absolute(c, request, "path", "path");
+    WEIR_CHECK(list_allowed_pieces(c, request));
     if (!state.empty())
       member_at(request.body, "state") = json_string(state);
     WEIR_TRY(const auto r, request.send(c));
@@ -82,7 +118,17 @@ std::string live_deals(const json::value& car) {
   return join_with(deals, " ");
 }
 
-/// No field can have a comma or a quote: they are ids, CIDs and numbers.
+/// The only field of the CSV that can need quotes.
+std::string file_name_field(const json::value& car, const json::value& deal) {
+  const auto& name = car["file"].text;
+  if (name.find_first_of(",\"\r\n") == std::string::npos)
+    return name.empty() ? deal["label"].text + ".car" : name;
+  std::string quoted = "\"";
+  for (const char letter : name)
+    quoted.append(letter == '"' ? 2 : 1, letter);
+  return quoted + "\"";
+}
+
 result<int> csv(context& c) {
   const auto provider = c.given().get("provider");
   if (!c.json())
@@ -91,9 +137,8 @@ result<int> csv(context& c) {
     for (const auto& deal : car["deals"].items)
       if ((c.given().has("all") || deal["state"].text == "proposed")
           && (provider.empty() || provider.substr(1) == deal["provider"].text.substr(1)))
-        c.print(deal,
-                fill("{provider},{uuid},{proposal},{client},{label}.car,{label},{piece},{paddedSize},{start},{state}",
-                     deal));
+        c.print(deal, fill("{provider},{uuid},{proposal},{client},", deal) + file_name_field(car, deal)
+                          + fill(",{label},{piece},{paddedSize},{start},{state}", deal));
     return true;
   }));
   return 0;
@@ -146,23 +191,31 @@ std::vector<command> replication_commands() {
   const option replicas{"minReplicas", "N", "the same as --min-replicas", false, {}, "minReplicas"};
   const option min_replicas{"min-replicas", "N", "providers that must hold each CAR, 1 to 100 (default: 6)"};
   const std::string only_state =
-      "replications.change state minReplicas criteria client verified duration startDelay maxPending maxBytesPerDay";
+      "replications.change state minReplicas criteria client verified duration startDelay maxPending maxBytesPerDay "
+      "maxDeals allowedPieces allowPadding";
+  const option pieces{"allowed-pieces", "CID,…", "make deals only for these pieces; empty allows all", true, {},
+                      not_sent};
+  const option pieces_file{"allowed-pieces-file", "FILE", "read those piece CIDs from this file", false, {}, not_sent};
   auto all = with_configuration(
       "replication_service",
       {
           api_command("rep start", "replications.create",
                       "--dataset-id survey --min-replicas 3 --criteria 'success_rate > 0.5'",
-                      rep::then_watch("Accepted. replication request-id: {id}"), {min_replicas, replicas, watch}),
-          api_command("rep status REPLICATION", "replications.get", "survey --watch", rep::then_watch(""), {watch}),
+                      rep::then_watch("Accepted. replication request-id: {id}"),
+                      {min_replicas, replicas, pieces, pieces_file, watch}),
+          api_command("rep status REPLICATION", "replications.get brief", "survey --watch", rep::then_watch(""),
+                      {watch}),
           api_command("rep list", "replications.list", "",
                       as_table({{"ID", "{id}"},
                                 {"OF", "{datasetId}{path}"},
                                 {"STATE", "{state}"},
+                                {"VERDICT", "{verdict}"},
                                 {"REPLICAS", "{minReplicas}"},
                                 {"CARS", "{completed} of {total}"},
-                                {"PENDING", "{pendingDeals}"}})),
+                                {"PENDING", "{pendingDeals}"},
+                                {"SKIPPED", "{skipped}"}})),
           api_command("rep update REPLICATION", "replications.change state", "survey --min-replicas 5",
-                      rep::then_watch(""), {min_replicas, replicas, watch})
+                      rep::then_watch(""), {min_replicas, replicas, pieces, pieces_file, watch})
               .with_summary("Change a replication. Deals that exist stay as they are."),
           api_command("rep pause REPLICATION", only_state, "survey", rep::then_watch("{id}  is paused", "paused"))
               .with_summary("Make no new deals, also for repair and renewal. Deals that exist are still tracked."),

@@ -122,6 +122,7 @@ json::value metric_value(const std::string& text) {
 status look_up_providers(const context& c, const std::string& criteria, std::size_t limit,
                          const reply<provider_lookup>& done) {
   WEIR_TRY(const auto wanted, datasets::parse_criteria(criteria));
+  WEIR_CHECK(datasets::check_metric_names(*c.newest(), wanted, feed_publishers(c.node->options)));
   return c.in_background(done, false,
                          [wanted, limit, state = c.newest(), now = c.current_epoch()]() -> result<provider_lookup> {
                            WEIR_TRY(auto ranked, datasets::rank_providers(*state, wanted, now));

@@ -7,70 +7,55 @@
 #include "node/operations/core/pages.hpp"
 #include "node/operations/datasets/preparations.hpp"
 #include "node/operations/datasets/sources.hpp"
+#include "node/operations/replication/replication_view.hpp"
 #include "node/operations/schema/records.hpp"
 #include "storage/pieces/piece_cid.hpp"
 
 #include <algorithm>
 #include <filesystem>
 
-namespace weir::schema {
-WEIR_DEFINE_SCHEMA_TYPE(replication_state, enumeration("active paused completed failed removed"))
-} // namespace weir::schema
-
 namespace weir::api {
 
 namespace replication_ops {
 
-struct replication_view : replication {
-  static replication_view of(const replication& r) { return {r}; }
+reply<replication> then_show(const context& c, const reply<replication_view>& done) {
+  return done.after<replication>([c, done](const replication& r) {
+    return c.in_background(done, false, [state = c.newest(), r] { return replication_view::of(*state, r); });
+  });
+}
+
+status create(const context& c, const new_replication_request& q, const reply<replication_view>& done) {
+  return create_replication(c, q, then_show(c, done));
+}
+
+status list(const context& c, const no_request&, const reply<page<replication_view>>& done) {
+  return c.in_background(done, false, [who = c.who, state = c.newest()]() -> result<page<replication_view>> {
+    page<replication_view> found{{}, {}, state->at()};
+    WEIR_TRY(const auto all, visible_replications(who, *state));
+    for (const auto& r : all) {
+      WEIR_TRY(found.items.emplace_back(), replication_view::of(*state, r));
+    }
+    return found;
+  });
+}
+
+struct get_request : replication_request {
+  bool brief = false;
 
   void describe(schema::builder& f) {
-    f.named("Replication");
-    f("id", id);
-    f("owner", owner);
-    f("created", created);
-    f("datasetId", dataset, "Empty for CAR files.");
-    f("path", path, "Of the CAR files.");
-    f("minReplicas", min_replicas);
-    f("criteria", criteria);
-    f("client", client, "Empty for the node's default address.");
-    f("verified", verified);
-    f("duration", duration, "In epochs; 0 is the node's default.");
-    f("startDelay", start_delay, "In epochs; 0 is the node's default.");
-    f("maxPending", max_pending);
-    f("maxBytesPerDay", max_bytes_per_day);
-    f("offline", offline);
-    f("auction", auction);
-    f("urlPrefix", url_prefix);
-    f("state", state, "A completed replication is still repaired and renewed.");
-    f("problem", problem);
-    f("total", total, "CARs, with those that are only planned and those of the index.");
-    f("completed", completed, "CARs that have all their replicas.");
-    f("inProgress", in_progress, "CARs that have some deals, but too few active ones.");
-    f("activeDeals", active_deals);
-    f("pendingDeals", pending_deals);
+    replication_request::describe(f);
+    f("brief", brief, "Leave out the verdict and the skipped entries, for which every CAR is read.");
   }
 };
 
-status create(const context& c, const new_replication_request& q, const reply<replication_view>& done) {
-  return create_replication(c, q, done.from<replication>(replication_view::of));
-}
-
-result<page<replication_view>> list(const context& c, const no_request&) {
+status get(const context& c, const get_request& q, const reply<replication_view>& done) {
   const auto state = c.newest();
-  page<replication_view> found{{}, {}, state->at()};
-  WEIR_TRY(const auto all, visible_replications(c.who, *state));
-  std::ranges::transform(all, std::back_inserter(found.items), replication_view::of);
-  return found;
-}
-
-result<replication_view> get(const context& c, const replication_request& q) {
-  WEIR_TRY(const auto found, visible_replication(c.who, *c.newest(), q.id));
-  return replication_view{found};
+  WEIR_TRY(const auto found, visible_replication(c.who, *state, q.id));
+  return c.in_background(done, false, [state, found, q] { return replication_view::of(*state, found, !q.brief); });
 }
 
 status change(const context& c, const change_replication_request& q, const reply<replication_view>& done) {
-  return change_replication(c, q, done.from<replication>(replication_view::of));
+  return change_replication(c, q, then_show(c, done));
 }
 
 status remove(const context& c, const replication_request& q, const reply<nothing>& done) {
@@ -79,7 +64,7 @@ status remove(const context& c, const replication_request& q, const reply<nothin
 
 struct car_view : datasets::replica {
   std::vector<deal> deals;
-  std::string job;
+  std::string job, file;
 
   void describe(schema::builder& f) {
     f.named("ReplicatedCar");
@@ -89,6 +74,7 @@ struct car_view : datasets::replica {
     f("pieceCid", place.piece);
     f("pieceSize", piece_size);
     f("carSize", place.length);
+    f("file", file, "The name of its file, if it is from a `path`.").omit_empty();
     f("job", job, "The id of its latest auction.").omit_empty();
     f("deals", deals);
   }
@@ -115,7 +101,9 @@ result<page<car_view>> read_cars(const context& c, const cars_request& q) {
   for (; at < cars.size() && found.items.size() < q.page.limit; ++at) {
     WEIR_TRY(auto deals, datasets::deals_of(*state, cars[at]));
     WEIR_TRY(const auto job, state->find<auction_job>({r.id, cars[at].place.piece}));
-    found.items.push_back({cars[at], std::move(deals), job ? job->value.id : ""});
+    WEIR_TRY(const auto row, state->find<replication_car>({r.id, cars[at].index}));
+    found.items.push_back({cars[at], std::move(deals), job ? job->value.id : "",
+                           row ? std::filesystem::path{row->value.path}.filename().string() : ""});
   }
   found.next = at < cars.size() ? std::to_string(at) : "";
   return found;
@@ -125,10 +113,13 @@ status cars(const context& c, const cars_request& q, const reply<page<car_view>>
   return c.in_background(done, false, [c, q] { return read_cars(c, q); });
 }
 
-status check_rights(const context& c, const replication_settings& settings) {
+status check_settings(const context& c, const replication_settings& settings) {
   if (!c.who.admin && c.who.instance.value.empty() && settings.verified.value_or(false))
     return fail(errc::forbidden, "Only the operator may spend the node's DataCap. Leave out `verified`.");
-  return {};
+  if (!c.who.admin && settings.allow_padding.value_or(false))
+    return fail(errc::forbidden, "Only the operator may approve padding. Leave out `allowPadding`.");
+  WEIR_TRY(const auto wanted, datasets::parse_criteria(settings.criteria.value_or("")));
+  return datasets::check_metric_names(*c.newest(), wanted, feed_publishers(c.node->options));
 }
 
 status check_car_files(const context& c, replication& wanted) {
@@ -153,8 +144,15 @@ status choose_hosting(const context& c, replication& wanted) {
   if (wanted.auction && !c.node->actors.auction_follower)
     return fail(errc::precondition,
                 "The node has no auctioneer. Set `auctioneer` in [replication_service] of its configuration.");
-  if (wanted.offline && !wanted.url_prefix.empty())
-    return fail(errc::invalid_argument, "An offline deal has no download. Leave out `urlPrefix`.");
+  if (wanted.offline && datasets::is_hosted_elsewhere(wanted))
+    return fail(errc::invalid_argument, "An offline deal has no download. Leave out `urlPrefix` and `urlTemplate`.");
+  if (!wanted.url.empty()) {
+    auto example = datasets::fill_url_template(wanted.url, "root", "piece");
+    if (!wanted.url_prefix.empty() || example == wanted.url || example.find_first_of("{}") != std::string::npos)
+      return fail(errc::invalid_argument,
+                  "`urlTemplate` must have {PIECE_CID} or {DATA_CID} and no other braces, and excludes `urlPrefix`.");
+    return into_http_url(example, std::string{example});
+  }
   if (wanted.url_prefix.empty() && !wanted.offline)
     wanted.url_prefix = singularity_setting(c.node->options, "replication_service.http_url_prefix");
   const auto prefix = wanted.url_prefix.substr(0, wanted.url_prefix.find_last_not_of('/') + 1);
@@ -226,6 +224,23 @@ void replication_settings::describe(schema::builder& f) {
     "Deals that one provider may have unsealed at once. The default is 10, and 0 is no limit.");
   f("maxBytesPerDay", max_bytes_per_day, "Piece bytes for one provider in any 24 hours. The default is 0, no limit.")
       .in(schema::unit::bytes);
+  f("maxDeals", max_deals, "Live deals of the whole replication. The default is 0, no limit.");
+  f("allowedPieces", allowed_pieces, "Only CARs with these piece CIDs get deals. Empty allows all.");
+  f("allowPadding", allow_padding, "Make deals without approval for pieces that are mostly padding. Operator only.");
+}
+
+status replication_settings::apply_limits(const records::reader& state, const replication& r,
+                                          transaction_builder& t) const {
+  WEIR_TRY(auto limits, datasets::limits_of(state, r.id));
+  limits.max_deals = max_deals.value_or(limits.max_deals);
+  limits.allow_padding = allow_padding.value_or(limits.allow_padding);
+  limits.pieces = allowed_pieces.value_or(limits.pieces);
+  for (auto& listed : limits.pieces) {
+    WEIR_TRY(listed, to_piece_cid_v1(listed));
+  }
+  if (r.auction && limits.max_deals != 0)
+    return fail(errc::invalid_argument, "The auctioneer makes the deals. Leave out `maxDeals`.");
+  return max_deals || allow_padding || allowed_pieces ? datasets::set_limits(state, std::move(limits), t) : status{};
 }
 
 void replication_settings::apply_to(replication& r) const {
@@ -249,6 +264,7 @@ void new_replication_request::describe(schema::builder& f) {
   settings.describe(f);
   f("offline", wanted.offline, "The providers get the CARs in another way, such as on disks.");
   f("urlPrefix", wanted.url_prefix, "Providers download PREFIX/DATA_CID.car from another server.");
+  f("urlTemplate", wanted.url, "Providers download this URL, with {PIECE_CID} or {DATA_CID} filled in.");
   f("auction", wanted.auction, "Hand the CARs to the node's auctioneer, which makes the deals.");
 }
 
@@ -272,21 +288,25 @@ status create_replication(const context& c, const new_replication_request& q, co
     WEIR_CHECK(replication_ops::check_car_files(c, wanted));
   }
   WEIR_CHECK(datasets::check_replication(wanted));
-  WEIR_CHECK(replication_ops::check_rights(c, q.settings));
+  WEIR_CHECK(replication_ops::check_settings(c, q.settings));
   if (!c.node->actors.replicator)
     return fail(errc::no_network, "This node makes no deals. Start it with --chain or --devnet.");
   WEIR_CHECK(replication_ops::choose_hosting(c, wanted));
   if (!wanted.auction) {
     WEIR_TRY(wanted.client, paying_address(c, wanted.owner, wanted.client));
   }
-  return c.commit(done, [wanted](const records::reader& newest, replication& made) -> result<transaction_builder> {
-    made = wanted;
-    transaction_builder t;
-    WEIR_TRY(const auto committed, newest.find<replication>(wanted.id));
-    if (!committed)
-      WEIR_CHECK(datasets::create_replication(newest, wanted, t));
-    return t;
-  });
+  return c.commit(
+      done,
+      [wanted, settings = q.settings](const records::reader& newest, replication& made) -> result<transaction_builder> {
+        made = wanted;
+        transaction_builder t;
+        WEIR_TRY(const auto committed, newest.find<replication>(wanted.id));
+        if (committed)
+          return t;
+        WEIR_CHECK(datasets::create_replication(newest, wanted, t));
+        WEIR_CHECK(settings.apply_limits(newest, wanted, t));
+        return t;
+      });
 }
 
 void change_replication_request::describe(schema::builder& f) {
@@ -300,7 +320,7 @@ status change_replication(const context& c, const change_replication_request& q,
   WEIR_TRY(const auto found, visible_replication(c.who, *c.newest(), q.id));
   if (found.single_deal)
     return no_such("replication", q.id);
-  WEIR_CHECK(replication_ops::check_rights(c, q.settings));
+  WEIR_CHECK(replication_ops::check_settings(c, q.settings));
   auto settings = q.settings;
   if (settings.client) {
     WEIR_TRY(settings.client, paying_address(c, found.owner, *settings.client));
@@ -316,6 +336,7 @@ status change_replication(const context& c, const change_replication_request& q,
         after = before->value;
         settings.apply_to(after);
         WEIR_CHECK(datasets::check_replication(after));
+        WEIR_CHECK(settings.apply_limits(newest, after, t));
         if (!state.empty())
           after.state = state == "active"   ? replication_state::active
                         : state == "paused" ? replication_state::paused

@@ -31,9 +31,13 @@ struct replication_settings {
   std::optional<bool> verified;
   std::optional<std::uint64_t> max_bytes_per_day;
   std::optional<epoch_delta> duration, start_delay;
+  std::optional<std::uint32_t> max_deals;
+  std::optional<std::vector<cid>> allowed_pieces;
+  std::optional<bool> allow_padding;
 
   void describe(schema::builder& f);
   void apply_to(replication& r) const;
+  status apply_limits(const records::reader& state, const replication& r, transaction_builder& t) const;
 };
 
 struct new_replication_request {

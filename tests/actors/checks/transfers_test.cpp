@@ -49,6 +49,25 @@ TEST_F(transfers, a_download_that_stands_still_for_an_hour_goes_to_another_provi
   EXPECT_EQ(nth(1).bytes_served, size());
 }
 
+TEST_F(transfers, the_last_of_five_parallel_ranges_is_no_delivery) {
+  propose();
+  download(nth(0), size() / 5 * 4, size() - size() / 5 * 4);
+  download(nth(0), 0, size() / 5);
+  live(125);
+  EXPECT_TRUE(nth(0).transfer_stalled);
+}
+
+TEST_F(transfers, ranges_in_any_order_and_across_a_restart_are_a_delivery) {
+  propose();
+  download(nth(0), 1000, 1000);
+  restart();
+  download(nth(0), 2000, size() - 2000);
+  download(nth(0), 0, 1000);
+  live(130);
+  EXPECT_EQ(deal_states()[deal_state::proposed], 6);
+  EXPECT_EQ(all<deal>().size(), 6u);
+}
+
 TEST_F(transfers, a_provider_is_blamed_when_others_could_download_meanwhile) {
   propose();
   live(5);
@@ -142,6 +161,19 @@ TEST_F(transfers, restarted_downloads_that_add_up_to_the_size_are_no_delivery) {
   EXPECT_TRUE(nth(0).transfer_stalled);
   EXPECT_LT(nth(0).bytes_served, size());
   EXPECT_EQ(all<deal>().size(), 7u);
+}
+
+struct local_piece_host : promise {
+  void dress(tree_parts& parts) override {
+    parts.piece_url = [](const cid&) { return std::string{}; };
+  }
+};
+
+TEST_F(local_piece_host, no_deal_is_proposed_while_providers_cannot_download) {
+  const auto c = packed(6);
+  live(4);
+  EXPECT_TRUE(all<deal>().empty());
+  EXPECT_NE(get<content>(c.id).problem.message.find("--public-url"), std::string::npos);
 }
 
 } // namespace

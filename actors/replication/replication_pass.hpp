@@ -1,0 +1,52 @@
+#pragma once
+// One transaction that brings a replication up to date: the deal terms of its CARs, its counts and its problem. A pass
+// reads only the CARs that were marked since the last one, so a deal costs the same in a data set of any size.
+
+#include "actors/deals/maker/plan.hpp"
+#include "actors/replication/replications.hpp"
+#include "messages/actors/dataset_backends.hpp"
+
+#include <map>
+#include <set>
+
+namespace weir::datasets {
+
+struct car_counts {
+  std::uint32_t total = 0, completed = 0, in_progress = 0; ///< CARs
+  std::uint32_t active_deals = 0, pending_deals = 0;
+
+  void add(const car_counts& other);
+  void subtract(const car_counts& other);
+};
+
+/// What earlier passes have read. It is in memory only, and is read again when the replication's settings change.
+struct replication_memory {
+  struct known_content {
+    std::uint32_t uses = 0; ///< equal CARs share a content
+    car_counts counts{};
+  };
+
+  std::string settings; ///< for which the rest holds
+  replication_limits limits;
+  std::set<cid> unseen_pieces; ///< of `limits`, that no CAR has
+  std::map<content_id, known_content> contents;
+  std::set<std::uint32_t> rows; ///< the numbers of the generations or CAR files in `contents`
+  std::string complete_until;   ///< the key up to which no row is missing
+  car_counts counts;
+  std::set<content_id> marked, unhosted;
+  std::map<content_id, problem> blocked, waiting; ///< `waiting` has those that only lack room
+};
+
+struct pass_context {
+  const records::reader& state;
+  const deal_policy& policy;
+  const dataset_backends& backends;
+  epoch now;
+  unix_ms time;
+};
+
+/// Can be called again if its transaction is not committed: a content stays marked until it needs no change.
+result<transaction_builder> run_replication_pass(const pass_context& context, const std::string& id,
+                                                 replication_memory& memory);
+
+} // namespace weir::datasets

@@ -1,0 +1,29 @@
+#pragma once
+// A replication as the API shows it.
+
+#include "actors/replication/replications.hpp"
+#include "node/operations/summary/verdict_fields.hpp"
+
+namespace weir::api {
+
+struct skipped_entry {
+  std::string path, reason;
+
+  void describe(schema::builder& f) {
+    f("path", path);
+    f("reason", reason);
+  }
+};
+
+struct replication_view : replication {
+  replication_limits limits{};
+  std::optional<data_verdict> verdict{};
+  std::uint64_t skipped = 0;
+  std::vector<skipped_entry> skipped_paths{};
+
+  /// With `assessed` it reads every CAR, so call it in the background.
+  static result<replication_view> of(const records::reader& state, const replication& r, bool assessed = true);
+  void describe(schema::builder& f);
+};
+
+} // namespace weir::api
