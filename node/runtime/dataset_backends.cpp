@@ -49,9 +49,8 @@ struct dataset_backend_builder {
 
   status add_market() {
     if (const auto url = get("deal_tracking_service.explorer"); !url.empty() || !parts.devnet_url.empty())
-      made.list_deals = [net = net, url = url.empty() ? parts.devnet_url : url](const address& client, deal_id after) {
-        return datasets::list_explorer_deals(*net, url, client, after);
-      };
+      made.list_deals = std::bind_front(&datasets::explorer_client::list_deals,
+                                        datasets::explorer_client{net, url.empty() ? parts.devnet_url : url});
     datasets::auctioneer_client auctioneer{net, get("replication_service.auctioneer"), {}};
     if (auctioneer.url.empty())
       auctioneer.url = parts.devnet_url;

@@ -134,7 +134,10 @@ tree_parts runtime::impl::parts_of_tree() const {
   parts.blocks = blocks;
   parts.keys = keys;
   parts.pieces = folder.pieces();
-  parts.piece_url = [base = doors->public_url()](const cid& piece) { return base + "/piece/" + piece.text(); };
+  parts.piece_url = [base = doors->public_url(), network = net.get(),
+                     local = !options.private_providers && is_local_url(doors->public_url())](const cid& piece) {
+    return local && network->is_real() ? std::string{} : base + "/piece/" + piece.text();
+  };
   parts.chain = net->chain;
   parts.carrier = net->carrier;
   parts.fetcher = net->fetcher;
