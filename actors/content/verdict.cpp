@@ -50,7 +50,7 @@ status assess_cars(const records::reader& state, const std::vector<datasets::rep
   for (const auto& car : cars) {
     WEIR_TRY(const auto c, state.get<content>(car.place.content));
     WEIR_TRY(const auto part, assess(state, c.value));
-    const bool is_new = replicating && c.value.copies == 0 && c.value.state != content_state::removed;
+    const bool is_new = replicating && c.value.terms.round.empty() && c.value.state != content_state::removed;
     found.add(is_new ? assessment{data_verdict::in_progress} : part);
   }
   return {};
