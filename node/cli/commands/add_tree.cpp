@@ -2,6 +2,7 @@
 
 #include "adapters/json/writer.hpp"
 #include "node/cli/commands/add_preserved.hpp"
+#include "node/cli/commands/copies_warning.hpp"
 #include "node/cli/commands/file_sender.hpp"
 #include "node/cli/commands/placement.hpp"
 #include "node/cli/commands/upload.hpp"
@@ -234,6 +235,7 @@ std::vector<option> upload_options(const std::vector<option>& own) {
 result<std::string> upload_request(context& c, const std::string& name) {
   if (c.given().get("copies") == "0")
     return fail(errc::usage, "--copies must be at least 1.", "0");
+  warn_of_missing_providers(c);
   WEIR_TRY(auto request, request_for(c, "POST /uploads -"));
   member_at(request.body, "name") = json_string(c.given().get("name", name));
   if (c.given().has("instance"))

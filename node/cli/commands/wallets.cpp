@@ -11,6 +11,10 @@ namespace {
 
 result<int> ls_wallets(context& c, const api_request& request) {
   auto columns = wallet_columns("{isDefault:yes}");
+  WEIR_TRY(const auto wallets, request.send(c));
+  if (wallets["next"].text.empty() // networks from version 29 on have no DataCap
+      && std::ranges::all_of(wallets["items"].items, [](auto& w) { return fill("{datacap:datacap}", w).empty(); }))
+    std::erase_if(columns, [](const column& each) { return each.heading == "DATACAP"; });
   std::map<std::string, std::string> names{{"", ""}}; // of the instances that exist; the node's addresses have none
   if (c.given().has("all")) {
     WEIR_CHECK(c.node().each("/ffs/instances", {}, [&](const json::value& i) {
