@@ -20,6 +20,7 @@ import time
 import urllib.parse
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
+from growth_replication import replication  # noqa: E402
 from harness import Api, Process, check, scratch  # noqa: E402
 
 GOAL = 15
@@ -180,7 +181,7 @@ def ffs_pushes(node, size):
     node.restart("restart, n CIDs")
 
 
-SCENARIOS = {"folder": one_folder, "contents": many_contents, "ffs": ffs_pushes}
+SCENARIOS = {"folder": one_folder, "contents": many_contents, "ffs": ffs_pushes, "replication": replication}
 
 
 def medians(scenario, size, runs):
