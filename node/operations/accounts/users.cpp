@@ -46,7 +46,8 @@ struct user_with_usage : user_view {
   void describe(schema::builder& f) {
     user_view::describe(f);
     f.named("UserWithUsage");
-    f("usedBytes", used.bytes, "Of the user's contents and pins, each CID once.");
+    f("usedBytes", used.bytes,
+      "Of the user's contents and pins, each CID once, with unfinished uploads and unpinned blocks.");
     f("contents", used.contents);
     f("pins", used.pins);
   }
@@ -88,6 +89,8 @@ status get(const context& c, const user_request& q, const reply<user_with_usage>
 template <class Response, class Next>
 status with_password_hash(const context& c, const std::optional<std::string>& password, const reply<Response>& done,
                           Next next) {
+  if (password)
+    WEIR_CHECK(check_lasting(c.who, *c.newest(), "set a password"));
   return password ? c.node->accounts->passwords->hash(*password, done.template after<std::string>(next)) : next({});
 }
 
@@ -116,9 +119,10 @@ struct created_user : user_view {
 status create(const context& c, const create_request& q, const reply<created_user>& done) {
   WEIR_CHECK(check_accounts_are_local(*c.node));
   WEIR_TRY(const auto name, accounts::parse_user_name(q.name));
-  return with_password_hash(c, q.password, done, [c, q, name, done](const std::string& hash) {
+  WEIR_TRY(const auto expires, expiry_of_new_credential(c.who, *c.newest(), {}));
+  return with_password_hash(c, q.password, done, [c, q, name, expires, done](const std::string& hash) {
     const user made{name, q.admin, hash, c.node->clock(), q.quota};
-    const auto key = new_key::make(name, q.admin ? "admin" : "user", "first key", made.created);
+    const auto key = new_key::make(name, q.admin ? "admin" : "user", "first key", made.created, expires);
     auto build = [made, key](const records::reader& newest, nothing) -> result<transaction_builder> {
       transaction_builder t;
       if (key.is_stored(newest))
@@ -160,6 +164,8 @@ status change(const context& c, const change_request& q, const reply<user_view>&
   WEIR_CHECK(find_to_change(c.who, *c.newest(), q.name));
   if (!c.who.admin && (q.admin || q.disabled || q.quota))
     return fail(errc::forbidden, "Only the operator may change `admin`, `disabled` or `quota`.");
+  if (q.admin.value_or(false))
+    WEIR_CHECK(check_lasting(c.who, *c.newest(), "make a user an admin"));
   if (q.budget)
     WEIR_CHECK(check_may_set_budget(c));
   WEIR_TRY(const auto own_address, q.address && !q.address->empty() ? filecoin::parse_address(*q.address) : address{});
@@ -188,6 +194,7 @@ status remove(const context& c, const user_request& q, const reply<empty_object>
     WEIR_TRY(const auto before, find_to_change(who, newest, q.name));
     transaction_builder t;
     WEIR_CHECK(accounts::begin_deletion(newest, before, t));
+    WEIR_CHECK(unbind_all_of(newest, before.value.name, t));
     return t;
   };
   return c.commit(done, build, {.patient = false});
