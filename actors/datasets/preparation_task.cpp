@@ -231,8 +231,8 @@ result<build_transaction> task_runner::generate() {
   const bool keep = !output.is_empty && (!publication || !publication->value.no_store);
   if (!keep)
     WEIR_CHECK(remove_file(file));
-  WEIR_TRY(auto car,
-           keep ? store_car(*env_.shelf, file, output.car, min_piece()) : describe_car(output.car, min_piece()));
+  const auto min_size = std::max(min_piece(), task_.planned.piece_size); // it may have been padded for its deals
+  WEIR_TRY(auto car, keep ? store_car(*env_.shelf, file, output.car, min_size) : describe_car(output.car, min_size));
   if (car.piece_size > set_.deal_size)
     return fail(errc::too_large, "A CAR exceeds the deal size. Prepare the data set with a smaller `maxSize`.");
   auto done = task_.planned;

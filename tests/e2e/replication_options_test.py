@@ -49,7 +49,9 @@ def small_cars_are_padded_after_approval(folder: pathlib.Path) -> None:
         advance_until("the index's deal", lambda: status(node)["verdict"] == "safe", control(node), 60)
         shutil.rmtree(node.sources / "set")
         check(node.retrieved("set") == source == node.retrieved("set", "--provider", "f01000"), "the padded CAR differs")
-        check(node.api.get("/api/v1/datasets/set")["index"] == made["index"], "the link has changed")
+        weir(None, "retrieve", f"/ipfs/{made['index']}", "--ipni", control(node).base, "--private-providers",
+             "--output", folder / "without-node")
+        check(snapshot(folder / "without-node") == source, "the index no longer leads to the padded CAR")
 
 
 def deals_are_limited_by_number_and_by_piece(folder: pathlib.Path) -> None:

@@ -5,6 +5,7 @@
 #include "adapters/routing/keyring.hpp"
 #include "adapters/routing/paths.hpp"
 #include "node/cli/datasets/indexed_files.hpp"
+#include "node/cli/datasets/padded_pieces.hpp"
 #include "node/cli/datasets/provider_urls.hpp"
 #include "storage/datasets/part_reader.hpp"
 #include "storage/filecoin/multiaddr.hpp"
@@ -27,7 +28,7 @@ struct network {
   bool private_providers = false;
   cid index;
   datasets::index_cache cache;
-  std::map<cid, cid> pieces; ///< by the root of the CAR; does not change after opening
+  std::map<cid, padded_pieces> pieces; ///< by the root of the CAR; does not change after opening
 
   std::mutex mutex;
   std::map<cid, urls> holders; ///< by the root of a CAR or of the index; the one that answered last comes first
@@ -45,7 +46,8 @@ public:
   status load_pieces() {
     WEIR_TRY(const auto sources, sources_of(""));
     for (const auto& source : sources)
-      shared_->pieces[source.car] = source.piece;
+      if (!source.piece.empty())
+        shared_->pieces.try_emplace(source.car, source.piece, source.piece_size);
     return {};
   }
 
@@ -54,12 +56,15 @@ public:
     for (const auto& source : sources) {
       WEIR_TRY(auto part, datasets::part_reader::open(source));
       const auto piece = shared_->pieces.find(source.car);
-      if (piece == shared_->pieces.end() || piece->second.empty())
+      if (piece == shared_->pieces.end())
         return datasets::malformed_index("a file is in a CAR that the root does not list");
       for (part.select(offset, offset + length); !part.done();) {
         const http::byte_range range{part.wanted().offset, part.wanted().length};
-        WEIR_TRY(const auto data, from_holders(source.car, {.url = "/piece/" + piece->second.text(), .range = range},
-                                               [&part](bytes_view received) { return part.accept(received); }));
+        const auto fetch = [&](const cid& id) {
+          return from_holders(source.car, {.url = "/piece/" + id.text(), .range = range},
+                              [&part](bytes_view received) { return part.accept(received); });
+        };
+        WEIR_TRY(const auto data, piece->second.read(fetch));
         WEIR_CHECK(data.empty() ? status{} : sink(data));
       }
     }
