@@ -20,6 +20,7 @@ import time
 import urllib.parse
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
+from growth_replication import replication  # noqa: E402
 from harness import Api, Process, check, scratch  # noqa: E402
 
 GOAL = 15
@@ -232,7 +233,7 @@ def quota_pinning(node, size):
 
 
 SCENARIOS = {"folder": [one_folder], "contents": [many_contents], "ffs": [ffs_pushes],
-             "quota": [quota_user, quota_tenant, quota_kubo, quota_pinning]}
+             "quota": [quota_user, quota_tenant, quota_kubo, quota_pinning], "replication": [replication]}
 
 
 def medians(scenario, size, runs):
