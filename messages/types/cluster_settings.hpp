@@ -20,6 +20,8 @@ struct cluster_settings {
   std::uint64_t repair_rate = 100; ///< objects per second that repair and rebalancing may reassign
   std::uint64_t disk_limit = 0;    ///< bytes that this member may store; 0: the size of the disk
   std::uint64_t metric_interval_ms = 1000;
+  std::uint64_t scrub_interval_s = 7 * 86'400; ///< from the end of one scrub to the next; 0: no scrubs
+  std::uint64_t scrub_rate = 32 << 20;         ///< bytes per second that a scrub reads; 0: no limit
 
   std::string ipfs_api;    ///< URL of the Kubo daemon that holds this member's pins; empty: the node's own store
   std::string cluster_api; ///< listen address of ipfs-cluster's REST API; empty: off

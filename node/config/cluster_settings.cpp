@@ -85,6 +85,8 @@ std::map<std::string, std::string> cluster_settings_in_force(const cluster::clus
           {"ack-replicas", std::to_string(c.ack_replicas)},
           {"failure-grace", std::to_string(c.failure_grace_s) + "s"},
           {"repair-rate", std::to_string(c.repair_rate)},
+          {"scrub-interval", std::to_string(c.scrub_interval_s) + "s"},
+          {"scrub-rate", std::to_string(c.scrub_rate)},
           {"disk-limit", std::to_string(c.disk_limit)},
           {"metric-interval", std::to_string(c.metric_interval_ms) + "ms"},
           {"cluster-ipfs", c.ipfs_api},
