@@ -19,6 +19,8 @@ public:
   virtual status unpin(const owner_id& owner, const cid& root) = 0;
   /// errc::not_found if the pin or one of its blocks is missing.
   virtual status check(const replicated_object& object) = 0;
+  /// As `check`, and reads and hashes every block. errc::corrupt if one is damaged.
+  virtual status verify(const replicated_object& object, const read_observer& on_read) = 0;
   virtual result<text_list> pins(const list_ipfs_pins& request) = 0;
 
   virtual result<ipfs_identity> identity() = 0;

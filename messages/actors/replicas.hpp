@@ -5,6 +5,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <functional>
 #include <stop_token>
 
 namespace weir::cluster {
@@ -28,13 +29,18 @@ struct release_replica {
   object_id id;
 };
 
-/// Checks that every block or file of the copy is present, without hashing. errc::not_found and errc::corrupt mean
-/// that it is lost, and other errors decide nothing. The tracker checks every copy at each start and on `recover`.
+/// Is called on the reading thread with the size of each part that was hashed. It may wait, and its error ends the
+/// work.
+using read_observer = std::function<status(std::uint64_t bytes)>;
+
+/// Checks that every block or file of the copy is present. errc::not_found and errc::corrupt mean that it is lost, and
+/// other errors decide nothing. The tracker checks every copy at each start and on `recover`.
 struct check_replica {
   replicated_object object;
+  read_observer on_read{}; ///< if set, every byte is also read from the disk and hashed
 };
 
-/// Answers when `copies` members hold the object, or as many as are allocated if that is fewer.
+/// Answers when `copies` responsive members have a verified copy, or as many as can have one if that is fewer.
 /// Errors: timeout, not_found (it is not replicated), disk_full (too few members have room), overloaded.
 struct await_copies {
   object_id id;
