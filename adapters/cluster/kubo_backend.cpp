@@ -3,7 +3,9 @@
 #include "adapters/hot/kubo_answer.hpp"
 #include "adapters/http/blocking_client.hpp"
 #include "storage/car/dag_stream.hpp"
+#include "storage/hash/block_cid.hpp"
 #include "storage/hash/cid_names.hpp"
+#include "storage/ipld/links.hpp"
 
 #include <algorithm>
 #include <map>
@@ -48,13 +50,22 @@ public:
   result<replica_size> pin(const fetch_replica& request, const std::vector<std::string>& peers) override {
     const auto& object = request.object;
     const auto root = object.root.text();
-    if (!check(object)) {
+    const read_observer on_read = [&request](std::uint64_t) {
+      ++*request.progress;
+      return request.stop.stop_requested() ? status{fail(errc::cancelled, "The fetch was stopped.")} : status{};
+    };
+    std::vector<cid> damaged;
+    const auto label = label_of(object);
+    if (!label || !hash_blocks(object, on_read, damaged)) {
+      if (!damaged.empty() && !request.sources.empty())
+        WEIR_CHECK(remove_damaged(object, damaged));
       // If the node has only a part of the DAG, the daemon fetches the rest.
       if (!object.pin.recursive || !measure_car(object.root, *local_) || !send_local_dag(request)) {
         for (const auto* addresses : {&object.pin.origins, &peers})
           dial(*addresses, request.stop);
       }
-      WEIR_CHECK(fetch(request));
+      WEIR_CHECK(fetch(request, label.value_or(pin_name)));
+      WEIR_CHECK(verify(object, on_read));
     }
     WEIR_TRY(const auto stat,
              ask(object.pin.recursive ? "dag/stat" : "block/stat",
@@ -78,10 +89,14 @@ public:
   }
 
   status check(const replicated_object& object) override {
-    auto label = name_of_pin(object.root, "recursive");
-    if (!label && !object.pin.recursive)
-      label = name_of_pin(object.root, "direct");
+    const auto label = label_of(object);
     return label ? status{} : label.error();
+  }
+
+  status verify(const replicated_object& object, const read_observer& on_read) override {
+    WEIR_CHECK(check(object));
+    std::vector<cid> damaged;
+    return hash_blocks(object, on_read, damaged);
   }
 
   result<text_list> pins(const list_ipfs_pins& request) override {
@@ -137,7 +152,7 @@ public:
   void stop() override { stopping_.request_stop(); }
 
 private:
-  static constexpr std::size_t max_addresses = 16;
+  static constexpr std::size_t max_addresses = 16, max_damaged = 1000, max_block_bytes = 32 << 20;
 
   http::client_request request_for(const std::string& command, const arguments& given, milliseconds quiet) const {
     http::query query;
@@ -198,6 +213,57 @@ private:
     return hot::text_of(keys.front().second, "Name");
   }
 
+  result<std::string> label_of(const replicated_object& object) const {
+    auto label = name_of_pin(object.root, "recursive");
+    return label || object.pin.recursive ? label : name_of_pin(object.root, "direct");
+  }
+
+  /// Kubo does not hash a block when it reads it.
+  status read_block(http::blocking_client& client, const cid& id, bytes& block) const {
+    int code = 0;
+    block.clear();
+    auto on_data = [&block](bytes_view data) {
+      block.insert(block.end(), data.begin(), data.end());
+      return block.size() <= max_block_bytes;
+    };
+    const auto ended = client.stream(request_for("block/get", {{"arg", id.text()}, {"offline", "true"}}, slow),
+                                     {[&code](const http::client_head& h) { code = h.status; }, on_data});
+    if (!ended)
+      return ended.error();
+    if (code != 200)
+      return hot::kubo_refusal(code, std::string{as_text(block)});
+    return verify_block(id, block);
+  }
+
+  status hash_blocks(const replicated_object& object, const read_observer& on_read, std::vector<cid>& damaged) const {
+    http::blocking_client client;
+    const std::stop_callback by_shutdown{stopping_.get_token(), [&client] { client.cancel(); }};
+    status damage;
+    bytes block;
+    WEIR_CHECK(walk_dag(object.root, [&](const cid& id, std::vector<cid>& links) -> status {
+      auto read = read_block(client, id, block);
+      WEIR_CHECK(on_read(block.size()));
+      if (read && object.pin.recursive)
+        read = links_of(id, block, links);
+      if (read || read.error().code == errc::unsupported) // Kubo knows more hash functions and codecs
+        return {};
+      if (read.error().code != errc::corrupt || damaged.size() == max_damaged)
+        return read;
+      damaged.push_back(id);
+      damage = read;
+      return {};
+    }));
+    return damage;
+  }
+
+  /// Kubo neither overwrites a block nor removes a pinned one. A block that another pin needs therefore stays.
+  status remove_damaged(const replicated_object& object, const std::vector<cid>& damaged) {
+    WEIR_CHECK(unpin(object.owner, object.root));
+    for (const auto& id : damaged)
+      (void)ask("block/rm", {{"arg", id.text()}}, slow);
+    return {};
+  }
+
   /// Kubo dials all addresses of one peer together, and stops at the first peer that fails.
   void dial(const std::vector<std::string>& addresses, const std::stop_token& stop) const {
     std::map<std::string, arguments> by_peer;
@@ -216,7 +282,7 @@ private:
     return stream(std::move(call), request.stop, [](const json::value&) { return status{}; });
   }
 
-  status fetch(const fetch_replica& request) const {
+  status fetch(const fetch_replica& request, const std::string& label) const {
     const auto& object = request.object;
     bool pinned = false;
     std::uint64_t blocks = 0;
@@ -235,7 +301,7 @@ private:
     const arguments given{{"arg", object.root.text()},
                           {"recursive", object.pin.recursive ? "true" : "false"},
                           {"progress", "true"},
-                          {"name", pin_name}};
+                          {"name", label}};
     WEIR_CHECK(stream(request_for("pin/add", given, progress_timeout_), request.stop, on_line));
     return pinned ? status{} : fail(errc::unreachable, "The IPFS node ended its response before the pin was complete.");
   }

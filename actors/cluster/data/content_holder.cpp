@@ -1,6 +1,7 @@
 #include "actors/cluster/data/dag_copy.hpp"
 #include "actors/cluster/data/data_replicas.hpp"
 #include "actors/cluster/data/holders.hpp"
+#include "actors/cluster/replication/release_check.hpp"
 #include "actors/support/prepare.hpp"
 
 #include <caf/typed_event_based_actor.hpp>
@@ -16,12 +17,13 @@ result<replica_size> fetch_content(const domain& d, block_ledger& ledger, const 
   return replica_size{request.object.size};
 }
 
-status check_content(const block_ledger& ledger, const replicated_object& object) {
+status check_content(block_ledger& ledger, const check_replica& request) {
+  const auto& object = request.object;
   const content_id id{name_of(object.id)};
   WEIR_TRY(const auto missing, ledger.lacking(id));
-  if (missing.empty() && (ledger.holds_anything(id) || object.root.hash_code() == hash_code::identity))
-    return {};
-  return fail(errc::not_found, "Blocks of the content are missing on this member.", id.value);
+  if (!missing.empty() || (!ledger.holds_anything(id) && object.root.hash_code() != hash_code::identity))
+    return fail(errc::not_found, "Blocks of the content are missing on this member.", id.value);
+  return request.on_read ? verify_dag(ledger.blocks(), object.root, true, request.on_read) : status{};
 }
 
 status release_content(const domain& d, block_ledger& ledger, const object_id& object) {
@@ -47,7 +49,7 @@ replica_holder_actor::behavior_type content_worker(replica_holder_actor::pointer
   return {
       [finish, d, ledger](const fetch_replica& request) { return finish(fetch_content(d, *ledger, request)); },
       [finish, d, ledger](const release_replica& request) { return finish(release_content(d, *ledger, request.id)); },
-      [finish, ledger](const check_replica& request) { return finish(check_content(*ledger, request.object)); },
+      [finish, ledger](const check_replica& request) { return finish(check_content(*ledger, request)); },
   };
 }
 

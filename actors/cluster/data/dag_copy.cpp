@@ -3,6 +3,7 @@
 #include "actors/cluster/data/data_replicas.hpp"
 #include "actors/content/holdings.hpp"
 #include "actors/pieces/old_place.hpp"
+#include "actors/pieces/rehashed_blocks.hpp"
 #include "messages/actors/dag_fetcher.hpp"
 #include "messages/support/log.hpp"
 
@@ -27,7 +28,7 @@ private:
     return sink_.put(id, block);
   }
   status read(const cid& id, bytes& out) override {
-    if (!ledger_.blocks().get(id, out)) // a damaged block is fetched too
+    if (!rehashed_blocks{ledger_.blocks()}.get(id, out)) // a damaged block is fetched too
       return block_not_found(id);
     return write(id, out);
   }

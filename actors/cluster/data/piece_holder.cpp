@@ -2,14 +2,36 @@
 #include "actors/cluster/data/holders.hpp"
 #include "actors/deals/deal_records.hpp"
 #include "actors/deals/maker/needs.hpp"
+#include "actors/pieces/examiner.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
+#include "storage/commp/kernel.hpp"
 
 namespace weir::cluster {
 
 namespace {
 
 constexpr std::chrono::minutes piece_fetch_timeout{48 * 60};
+
+using piece_verifier_actor = caf::typed_actor<caf::replies_to<check_replica>::with<nothing>>;
+
+status verify_piece_file(piece_shelf& shelf, const piece& p, const read_observer& on_read) {
+  const auto step = std::min<std::uint64_t>(8 * commp::chunk_size, p.unpadded_size()); // what `is_piece` reads at once
+  WEIR_TRY(const bool intact, is_piece(shelf.path_of(p.cid), p, [&] { return on_read(step); }));
+  if (intact)
+    return {};
+  shelf.note_good(p.cid, std::nullopt); // the restorer then examines the file, and reports and repairs the damage
+  return fail(errc::corrupt, "The piece file is damaged on this member.", p.cid.text());
+}
+
+/// Serves one request on a thread of its own.
+piece_verifier_actor::behavior_type piece_verifier(piece_verifier_actor::pointer self,
+                                                   const std::shared_ptr<piece_shelf>& shelf, const piece& p) {
+  return {[self, shelf, p](const check_replica& request) {
+    self->quit();
+    return reply(verify_piece_file(*shelf, p, request.on_read));
+  }};
+}
 
 struct piece_holder_state {
   explicit piece_holder_state(replica_holder_actor::pointer self) : self{self} {}
@@ -33,11 +55,16 @@ struct piece_holder_state {
     }
   }
 
-  status check(const cid& id) const {
-    WEIR_TRY(const auto p, d.look()->find<piece>(id));
-    if (p && shelf->has_whole(p->value) && shelf->known_good(id).value_or(true))
-      return {};
-    return fail(errc::not_found, "The piece file is missing or damaged on this member.", id.text());
+  caf::result<nothing> check(const check_replica& request) const {
+    const auto& id = request.object.root;
+    const auto p = d.look()->find<piece>(id);
+    if (!p)
+      return to_caf(p.error());
+    if (!*p || !shelf->has_whole((*p)->value) || !shelf->known_good(id).value_or(true))
+      return to_caf(fail(errc::not_found, "The piece file is missing or damaged on this member.", id.text()));
+    if (!request.on_read)
+      return nothing{};
+    return self->delegate(self->spawn<caf::detached>(piece_verifier, shelf, (*p)->value), request);
   }
 
   status release(const object_id& object) const {
@@ -69,7 +96,7 @@ replica_holder_actor::behavior_type piece_holder(self_of<replica_holder_actor, p
   return {
       [self](const fetch_replica& request) { return self->state.fetch(request); },
       [self](const release_replica& request) { return reply(self->state.release(request.id)); },
-      [self](const check_replica& request) { return reply(self->state.check(request.object.root)); },
+      [self](const check_replica& request) { return self->state.check(request); },
   };
 }
 

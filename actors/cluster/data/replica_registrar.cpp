@@ -2,16 +2,22 @@
 
 #include "actors/cluster/data/data_replicas.hpp"
 #include "actors/cluster/data/member_reads.hpp"
+#include "actors/cluster/data/piece_copies.hpp"
+#include "actors/cluster/replication/release_check.hpp"
 #include "actors/datasets/dataset_contents.hpp"
+#include "actors/pieces/old_place.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
+
+#include <deque>
 
 namespace weir::cluster {
 
 namespace {
 
-constexpr std::size_t registrations_per_commit = 256;
+constexpr std::size_t registrations_per_commit = 256, max_piece_verifications = 2;
+constexpr std::chrono::seconds piece_verification_retry{5}, piece_verification_validity{10};
 
 struct registrar_state {
   explicit registrar_state(registrar_actor::pointer self) : self{self} {}
@@ -92,7 +98,7 @@ struct registrar_state {
       pending.insert(id);
   }
 
-  status reconcile(const records::reader& state, const object_id& id, transaction_builder& t) const {
+  status reconcile(const records::reader& state, const object_id& id, transaction_builder& t) {
     if (is_replicated(state, id) != (role == registrar_role::leader))
       return {};
     return kind_of(id) == object_kind::piece ? reconcile_piece(state, id, t) : reconcile_content(state, id, t);
@@ -107,11 +113,10 @@ struct registrar_state {
       return p->value.local ? status{} : stop_replicating(state, id, "the piece has no local copy", t);
     if (!p->value.local || !shelf->has_whole(p->value) || !shelf->known_good(p->value.cid).value_or(true))
       return {};
-    return replicate(*d.cluster, state,
-                     {.id = id, .root = p->value.cid, .size = p->value.unpadded_size(), .reason = "packed"}, true, t);
+    return replicate_piece(*d.cluster, state, p->value, t);
   }
 
-  status reconcile_content(const records::reader& state, const object_id& id, transaction_builder& t) const {
+  status reconcile_content(const records::reader& state, const object_id& id, transaction_builder& t) {
     const content_id name{name_of(id)};
     if (role == registrar_role::member && !shelf->ledger().holds_anything(name))
       return {};
@@ -124,10 +129,60 @@ struct registrar_state {
         WEIR_CHECK(shelf->ledger().release(name));
       return {};
     }
-    if (needed)
+    WEIR_TRY(const bool releasable,
+             !needed && c.value.local ? are_pieces_verified(state, name) : result<bool>{!needed});
+    if (!releasable)
       return {};
     t.must_be_unchanged(c);
     return stop_replicating(state, id, c.value.local ? "its pieces are replicated" : "offloaded or removed", t);
+  }
+
+  /// The release check for the blocks of a packed content. Queues the pieces that have not passed it.
+  result<bool> are_pieces_verified(const records::reader& state, const content_id& id) {
+    WEIR_TRY(const auto places, places_of(state, id));
+    bool all = true;
+    for (const auto& part : places.parts) {
+      if (verified.contains(part.piece))
+        continue;
+      all = false;
+      if (unverified.insert(part.piece).second) {
+        to_verify.push_back(part.piece);
+        run_after(self, d.commits.timer, {}, [this] { verify_next(); });
+      }
+    }
+    return all;
+  }
+
+  void verify_next() {
+    if (to_verify.empty() || verifying == max_piece_verifications)
+      return;
+    ++verifying;
+    const auto id = to_verify.front();
+    to_verify.pop_front();
+    const auto state = d.look();
+    std::vector<member_id> holders;
+    for (const auto& m : holders_of(*d.cluster, *state, piece_object(id)).value_or({}))
+      holders.push_back(m.id);
+    const auto object = state->get<replicated_object>(piece_object(id)).value_or({}).value;
+    verify_copies(self, *d.cluster, object, holders, [this, id](const status& outcome) {
+      --verifying;
+      if (outcome) {
+        verified.insert(id);
+        expire_verification(id);
+      }
+      run_after(self, d.commits.timer, {}, [this] { verify_next(); });
+      run_after(self, d.commits.timer, outcome ? std::chrono::seconds{0} : piece_verification_retry, [this, id] {
+        unverified.erase(id);
+        consider_contents_of(*d.look(), id);
+        commit_pending();
+      });
+    });
+  }
+
+  /// A result stays valid while other pieces are being verified, because a content may span them.
+  void expire_verification(const cid& id) {
+    run_after(self, d.commits.timer, piece_verification_validity,
+              [this, id] { verifying > 0 || committing ? expire_verification(id) : void(verified.erase(id)); });
   }
 
   void commit_pending() {
@@ -187,7 +242,10 @@ struct registrar_state {
   registrar_role role = registrar_role::member;
   std::set<object_id> pending;
   bool committing = false;
-  std::set<cid> unindexed; ///< one of them is being copied
+  std::set<cid> unindexed;            ///< one of them is being copied
+  std::set<cid> verified, unverified; ///< pieces that have just passed the release check, and those that wait for it
+  std::deque<cid> to_verify;
+  std::size_t verifying = 0;
   backoff commit_retry, index_retry;
 };
 

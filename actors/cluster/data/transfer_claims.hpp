@@ -22,9 +22,16 @@ struct transfer_claim {
 /// Empty if this member is on the list already, or if the deal no longer waits for a download.
 result<transaction_builder> claim_transfer(const cluster_context& cluster, const records::reader& state,
                                            const deal_uuid& id);
-/// Whether no other member has served the deal. Adds the precondition that keeps it so.
+/// A provider that got the last byte from a member just before that was lost has this long to publish the deal.
+inline constexpr epoch_delta lost_member_timeout = 720; // six hours
+
+/// Whether no other member has served the deal. Members that have failed or were removed no longer count when the
+/// download has stood still for `lost_member_timeout`. Adds the precondition that keeps it so.
 result<bool> serves_alone(const cluster_context& cluster, const records::reader& state, const deal_uuid& id,
-                          transaction_builder& t);
+                          epoch_delta stalled_for, transaction_builder& t);
+/// Whether a failure of the deal may be the cluster's fault: the provider lacks the piece, and the member that was to
+/// serve it has stopped leading or is down. False on a node that is alone.
+result<bool> was_interrupted(const records::reader& state, const deal& before);
 result<transaction_builder> delete_transfer_claim(const records::reader& state, const deal_uuid& id);
 
 } // namespace weir::cluster

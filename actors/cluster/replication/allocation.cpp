@@ -98,6 +98,7 @@ public:
     if (fill || chosen_.size() < object_.min_copies)
       add_members();
     rebalance(written);
+    spread();
     // A member without a replacement stays, so that it catches up when it recovers.
     for (const auto* c : unfit)
       if (chosen_.empty() || (chosen_.size() < object_.max_copies && is_eligible(*c, object_.id)))
@@ -161,7 +162,7 @@ private:
       reason = "it had too few copies";
   }
 
-  /// A member that joined after the last change gets the object if it would be chosen for it today.
+  /// A member that joined or returned after the last change gets the object if it would be chosen for it today.
   void rebalance(revision written) {
     auto is_new = [written](const candidate* c) { return c->first_seen >= written; };
     if (select(members_, [&](const candidate& c) { return is_new(&c); }).empty())
@@ -180,7 +181,27 @@ private:
       else if (leaving != chosen_.end())
         *leaving = c;
       if (reason.empty())
-        reason = "member " + c->member.name + " joined";
+        reason = "member " + c->member.name + " took its share";
+    }
+  }
+
+  /// Replaces members for as long as that lowers the number of shared tags. Preferred members stay.
+  void spread() {
+    for (std::size_t i = 0; i < chosen_.size();) {
+      const auto* present = chosen_[i];
+      auto others = chosen_;
+      std::erase(others, present);
+      const auto shared = overlap(*present, others);
+      auto best = others;
+      if (shared > 0 && present->responsive && !contains(object_.preferred, present->member.id))
+        choose(object_.id, all(), chosen_.size(), best);
+      if (best.size() == others.size() || overlap(*best.back(), others) >= shared) {
+        ++i;
+        continue;
+      }
+      if (reason.empty())
+        reason = "member " + best.back()->member.name + " spreads the copies over more tags";
+      chosen_[std::exchange(i, 0)] = best.back();
     }
   }
 
@@ -254,6 +275,21 @@ bool reallocate(replicated_object& object, revision written, const roster& membe
   object.allocations = std::move(planned);
   object.reason = std::move(planner.reason);
   return true;
+}
+
+bool raise_copies(replicated_object& object, std::uint64_t replication) {
+  if (object.max_copies >= replication || !has_default_copies(object))
+    return false;
+  object.min_copies = object.max_copies = static_cast<std::uint32_t>(replication);
+  object.reason = "--replication was raised";
+  return true;
+}
+
+std::size_t copies_to_await(const replicated_object& object, const roster& members, std::uint64_t wanted) {
+  const auto eligible =
+      std::ranges::count_if(members, [&](const candidate& c) { return !c.failed && is_eligible(c, object.id); });
+  return std::max<std::size_t>(std::min<std::size_t>({wanted, object.max_copies, static_cast<std::size_t>(eligible)}),
+                               1);
 }
 
 bool reassign_master(replicated_object& object, const roster& members) {

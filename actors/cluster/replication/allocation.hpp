@@ -31,6 +31,12 @@ std::vector<member_id> first_allocations(const replicated_object& object, const 
 bool reallocate(replicated_object& object, revision written, const roster& members,
                 const std::vector<stored<replica>>& replicas, bool fill = false);
 
+/// Raises the copies of an object that has no number of its own to `replication`. Returns whether that changed it.
+bool raise_copies(replicated_object& object, std::uint64_t replication);
+
+/// How many copies an acknowledgement waits for: `wanted`, or fewer if the object or the members allow no more.
+std::size_t copies_to_await(const replicated_object& object, const roster& members, std::uint64_t wanted);
+
 /// Chooses another master if the present one has failed, is draining or is gone.
 bool reassign_master(replicated_object& object, const roster& members);
 

@@ -57,6 +57,8 @@ struct allocator_state {
       summary += c.member.id + std::to_string(c.first_seen.value);
       for (const bool flag : {c.responsive, c.failed, c.member.draining, c.member.core, c.free_bytes == 0})
         summary += flag ? '1' : '0';
+      for (const auto& tag : c.member.tags)
+        summary.append(tag.name).append(tag.value);
       auto& lowest = lowest_free.try_emplace(c.member.id, c.free_bytes).first->second;
       const bool gained_room = c.free_bytes / 2 > lowest;
       lowest = gained_room ? c.free_bytes : std::min(lowest, c.free_bytes);
@@ -107,6 +109,8 @@ struct allocator_state {
       WEIR_TRY(const auto before, state.find<member_health>(id));
       auto health = before ? before->value : member_health{.member = id, .first_seen = state.at()};
       if (const auto report = reports->find(id); report != reports->end() && report->second.responsive) {
+        if (health.failed) // its copies have moved, so it takes a share as a new member does
+          health.first_seen = state.at();
         health.silent = health.failed = false;
       } else if (report != reports->end() && report->second.phi >= phi_detector::threshold) {
         health.silent = true;
@@ -187,7 +191,8 @@ struct allocator_state {
     if (!reassigned && object.value.master != d.cluster->self)
       return false;
     WEIR_TRY(const auto replicas, replicas_of(state, object.value.id));
-    return reallocate(object.value, object.rev, members, replicas) || reassigned;
+    const bool raised = raise_copies(object.value, d.cluster->settings.replication);
+    return reallocate(object.value, object.rev, members, replicas) || raised || reassigned;
   }
 
   status scan_slice() {

@@ -17,13 +17,19 @@ inline constexpr const char* repo_size = "reposize";
 inline constexpr const char* tags = "tags";
 inline constexpr const char* bandwidth = "bandwidth";
 inline constexpr const char* queue = "pinqueue";
-inline constexpr const char* ipfs = "ipfs"; ///< the IPFS node's addresses, separated by spaces
+inline constexpr const char* ipfs = "ipfs";         ///< the IPFS node's addresses, separated by spaces
+inline constexpr const char* revision = "revision"; ///< the last one that the member has applied
+inline constexpr const char* lag = "lag"; ///< this member's revision minus that one when it arrived; may be negative
 inline constexpr std::array informed{free_space, repo_size, tags, bandwidth, queue, ipfs};
 } // namespace metrics
 
 /// Peer methods of the pin tracker. The body is an object id; `recover` takes an empty one for all objects.
 inline constexpr const char* sync_method = "PinTracker.Sync";
 inline constexpr const char* recover_method = "PinTracker.Recover";
+/// Reads and hashes the copy. `sync` does the same, except on a member of an earlier release, which lacks this method.
+inline constexpr const char* verify_method = "PinTracker.Verify";
+/// Verifies all copies, and answers with a summary. It has no body. errc::corrupt if one is damaged.
+inline constexpr const char* scrub_method = "PinTracker.Scrub";
 
 /// What this member's peer monitor knows about a member.
 struct member_report {
@@ -42,6 +48,16 @@ struct cached_roster {
   std::vector<candidate> members;
   revision at;
   std::shared_ptr<const member_reports> reports;
+};
+
+/// The replicated objects of one revision, counted by state and by member.
+struct object_census {
+  std::map<std::string, std::uint64_t> states{{"replicated", 0}, {"replicating", 0}, {"degraded", 0}, {"failed", 0}};
+  std::uint64_t lost = 0; ///< the failed objects that a member once had
+  std::map<member_id, std::uint64_t> copies, mastered;
+  revision at;
+  std::chrono::steady_clock::time_point taken;
+  std::chrono::steady_clock::duration cost{};
 };
 
 /// What only the node's runtime knows. The functions must not block for long.
@@ -66,6 +82,8 @@ struct components {
   std::shared_ptr<ipfs_backend> kubo; ///< null without --cluster-ipfs
   std::atomic<std::uint64_t> queue_length{0};
   std::atomic<std::shared_ptr<const cached_roster>> roster;
+  std::atomic<std::shared_ptr<const object_census>> census;
+  std::atomic<bool> counting{false}; ///< a new census is being taken
 
   ipfs_backend& ipfs() const { return kubo ? *kubo : *own_store; }
 

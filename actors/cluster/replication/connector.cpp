@@ -89,8 +89,11 @@ ipfs_connector_actor::behavior_type connector(ipfs_connector_actor::pointer self
         return in_thread<nothing>(self, d, [parts, request] { return as_result(unpin(*parts, request.id)); });
       },
       [self, d, parts](const check_replica& request) {
-        return in_thread<nothing>(
-            self, d, [parts, request] { return as_result(backend_of(*parts, request.object).check(request.object)); });
+        return in_thread<nothing>(self, d, [parts, request] {
+          auto& backend = backend_of(*parts, request.object);
+          return as_result(request.on_read ? backend.verify(request.object, request.on_read)
+                                           : backend.check(request.object));
+        });
       },
       [self, d, parts](atom::identify) {
         return in_thread<ipfs_identity>(self, d, [parts] { return parts->ipfs().identity(); });

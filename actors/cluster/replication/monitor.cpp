@@ -107,8 +107,8 @@ struct monitor_state {
   void send_heartbeat(const member_id& to, bool regular) {
     if (to == d.cluster->self)
       return;
-    const heartbeat beat{incarnation, d.cluster->settings.metric_interval_ms, regular,
-                         peers[d.cluster->self].report.metrics};
+    heartbeat beat{incarnation, d.cluster->settings.metric_interval_ms, regular, peers[d.cluster->self].report.metrics};
+    beat.metrics.push_back({metrics::revision, std::to_string(d.records().head().value)});
     request_by(
         self, d.cluster->peers, std::chrono::seconds{10}, [](const peer_reply&) {}, [](const caf::error&) {},
         peer_call{to, heartbeat_method, records::encode(beat), std::chrono::seconds{2}});
@@ -132,6 +132,9 @@ struct monitor_state {
     p.report.received = d.world.wall();
     beat.metrics.resize(std::min(beat.metrics.size(), max_metrics));
     p.report.metrics = std::move(beat.metrics);
+    const auto head = d.records().head().value;
+    const auto lag = static_cast<std::int64_t>(head - p.report.number(metrics::revision, head));
+    p.report.metrics.push_back({metrics::lag, std::to_string(lag)});
     if (!p.report.responsive || !beat.regular)
       evaluate();
     return peer_reply{};
@@ -173,7 +176,7 @@ struct monitor_state {
       auto all = p.report.metrics;
       all.push_back({metrics::ping, std::to_string(p.report.received.value)});
       for (const auto& m : all)
-        if (wanted.empty() || m.name == wanted)
+        if (wanted.empty() ? m.name != metrics::revision && m.name != metrics::lag : m.name == wanted)
           found.items.push_back({m.name, id, m.value, p.report.received, p.report.responsive});
     }
     return found;

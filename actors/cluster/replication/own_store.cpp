@@ -1,5 +1,6 @@
 // The node's own block store as the IPFS connector's backend. A replica is a local pin of the same owner.
 #include "actors/cluster/replication/components.hpp"
+#include "actors/cluster/replication/release_check.hpp"
 #include "actors/ipfs/fetch_worker.hpp"
 #include "actors/ipfs/public_roots.hpp"
 #include "storage/hash/cid_names.hpp"
@@ -73,6 +74,11 @@ public:
       WEIR_CHECK(worker_.release(fetch.id));
     if (!kept)
       return kept.error();
+    // The fetch has trusted the blocks that were here already.
+    WEIR_CHECK(verify(object, [this, progress = request.progress](std::uint64_t) {
+      ++*progress;
+      return stopping_->load() ? status{fail(errc::shutting_down, "The node is stopping.")} : status{};
+    }));
     worker_.network->offer_new_blocks();
     return replica_size{made->dag_size, made->blocks};
   }
@@ -85,13 +91,7 @@ public:
   }
 
   status check(const replicated_object& object) override {
-    bool pinned = false;
-    for (const auto& name : names_of(object.root)) {
-      WEIR_TRY(const auto found, find_local_pin(*worker_.store, object.owner, name));
-      pinned = pinned || (found && (found->recursive || !object.pin.recursive));
-    }
-    if (!pinned)
-      return fail(errc::not_found, "The local pin is missing.", object.root.text());
+    WEIR_CHECK(check_pinned(object));
     auto& blocks = worker_.ledger->blocks();
     bytes block;
     return walk_dag(object.root, [&](const cid& id, std::vector<cid>& links) -> status {
@@ -104,6 +104,11 @@ public:
       WEIR_CHECK(blocks.get(id, block));
       return links_of(id, block, links);
     });
+  }
+
+  status verify(const replicated_object& object, const read_observer& on_read) override {
+    WEIR_CHECK(check_pinned(object));
+    return verify_dag(worker_.ledger->blocks(), object.root, object.pin.recursive, on_read);
   }
 
   result<text_list> pins(const list_ipfs_pins& request) override {
@@ -151,6 +156,17 @@ public:
 private:
   /// The name under which a fetch holds its blocks in the ledger.
   static std::string holder_of(const object_id& id) { return "replica:" + id.value; }
+
+  status check_pinned(const replicated_object& object) const {
+    bool pinned = false;
+    for (const auto& name : names_of(object.root)) {
+      WEIR_TRY(const auto found, find_local_pin(*worker_.store, object.owner, name));
+      pinned = pinned || (found && (found->recursive || !object.pin.recursive));
+    }
+    if (!pinned)
+      return fail(errc::not_found, "The local pin is missing.", object.root.text());
+    return {};
+  }
 
   status keep(const replicated_object& object, const content& made, const content_id& holder) const {
     const weir::pin wanted{object.owner,        object.root, object.pin.recursive, object.pin.name,

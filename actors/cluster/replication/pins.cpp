@@ -31,6 +31,7 @@ status replicate_local_pin(const cluster_context& cluster, const records::reader
   object.size = made.bytes;
   object.reason = reason;
   object.pin.name = made.name;
+  object.pin.expires = {};
   object.pin.recursive = made.recursive;
   object.pin.blocks = std::max<std::uint64_t>(made.blocks, 1);
   const bool belongs_in_kubo = object.pin.external && !cluster.settings.ipfs_api.empty();

@@ -12,7 +12,8 @@ owner_id owner_of_pin(const object_id& id);
 /// The keys of one owner's pins, or of all for an empty owner. Another owner's name may continue with a slash.
 std::string pin_prefix(const owner_id& owner);
 
-/// Replicates a pin that this member has just made, or adopts an older one. Other options of the pin stay.
+/// Replicates a pin that this member has just made, or adopts an older one. The pin no longer expires, and its other
+/// options stay.
 status replicate_local_pin(const cluster_context& cluster, const records::reader& state, const pin& made,
                            const std::string& reason, transaction_builder& t);
 

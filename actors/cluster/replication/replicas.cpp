@@ -72,6 +72,16 @@ std::string name_of(const object_id& id) {
   return id.value.substr(id.value.rfind('/') + 1);
 }
 
+bool has_default_copies(const replicated_object& object) {
+  return kind_of(object.id) != object_kind::pin || !value_of(object.pin.metadata, "").empty();
+}
+
+std::vector<named_value> metadata_of(const replicated_object& object) {
+  auto entries = object.pin.metadata;
+  std::erase_if(entries, [](const named_value& entry) { return entry.name.empty(); });
+  return entries;
+}
+
 result<roster> read_roster(const cluster_context& cluster, const records::reader& state) {
   WEIR_TRY(auto members, state.list<member>());
   const auto reports = components_of(cluster).reports();
@@ -119,6 +129,8 @@ status replicate(const cluster_context& cluster, const records::reader& state, r
   WEIR_TRY(const auto cached, current_roster(cluster, state));
   const auto& members = cached->members;
   const auto by_default = static_cast<std::uint32_t>(cluster.settings.replication);
+  if (wanted.min_copies == 0 && wanted.max_copies == 0 && !has_default_copies(wanted))
+    wanted.pin.metadata.push_back({"", "default-copies"});
   if (wanted.max_copies == 0)
     wanted.max_copies = std::max(wanted.min_copies, by_default);
   if (wanted.min_copies == 0)

@@ -31,6 +31,12 @@ object_kind kind_of(const object_id& id);
 /// The part behind the last slash: the id of a content, or the CID of a piece or pin.
 std::string name_of(const object_id& id);
 
+/// Whether the number of copies follows --replication: for contents, pieces, and pins that were given no number.
+bool has_default_copies(const replicated_object& object);
+/// The keys and values that the owner gave a pin. The record has one more, without a name, if `has_default_copies`.
+/// A new field would keep members of earlier releases from reading it.
+std::vector<named_value> metadata_of(const replicated_object& object);
+
 /// Starts to replicate an object, or changes its terms. The caller sets `id`, `owner`, `root`, `size` and `reason`.
 /// Copy counts of 0 mean --replication. With `held_here`, this member's copy is recorded too. Pieces go only to members
 /// with the role core. errc::disk_full if no member has room; errc::overloaded while this member releases its copy.

@@ -11,7 +11,7 @@ namespace weir::cluster {
 
 namespace tracking {
 
-constexpr std::size_t max_queued = 4096, max_retries = 4096, max_waiters = 10'000, scan_slice = 256;
+constexpr std::size_t max_queued = 4096, max_retries = 4096, scan_slice = 256;
 constexpr std::int64_t min_rescan_delay_ms = 60'000;
 /// Seconds without progress after which a first attempt gives way to pins that wait. They double with each attempt.
 constexpr std::uint32_t search_stall_seconds = 2, copy_stall_seconds = 10;
@@ -47,6 +47,7 @@ void tracker_state::start() {
     recovered_all = after_recovery();
     adopt_local_pins({.limit = scan_slice});
     ready = true;
+    start_scrubbing();
     wake();
   };
   request_by(self, d.cluster->consensus, std::chrono::minutes{10}, begin, again, wait_until_ready{});
@@ -132,6 +133,8 @@ void tracker_state::consider(const object_id& id, bool now) {
     j.changed = j.changed || now;
     const bool found_elsewhere = j.lane == search_lane && r->object && r->object->value.pin.blocks > 0;
     if (j.lane < release_lane && (!r->allocated || (found_elsewhere && *j.progress == 0)))
+      j.stop.request_stop();
+    if (j.depth == check_depth::paced_hash && lane_for(id, *r, true))
       j.stop.request_stop();
   } else if (const auto to = lane_for(id, *r, now)) {
     enqueue(*to, id);
@@ -266,56 +269,8 @@ void tracker_state::tick() {
       lanes[i].scan_wanted = true;
     wake();
   }
-  for (auto waiter = waiters.begin(); waiter != waiters.end();) {
-    const bool expired = --waiter->second.seconds_left < 0;
-    if (expired)
-      waiter->second.promise.deliver(to_caf(
-          fail(errc::timeout, "Too few members have a copy yet. The cluster keeps trying: see `weir cluster status`.",
-               name_of(waiter->first), std::to_string(waiter->second.copies) + " copies")));
-    waiter = expired ? waiters.erase(waiter) : std::next(waiter);
-  }
+  tick_waiters();
   arm();
-}
-
-caf::result<nothing> tracker_state::await(const await_copies& request) {
-  if (waiters.size() >= max_waiters)
-    return to_caf(fail(errc::overloaded, "Too many requests are waiting for copies. Try again later."));
-  auto promise = self->make_response_promise<nothing>();
-  waiters.emplace(request.id, copy_waiter{request.copies, promise, (request.timeout.count() + 999) / 1000});
-  answer_waiters(request.id);
-  arm();
-  return promise;
-}
-
-void tracker_state::answer_waiters(const object_id& id) {
-  auto [waiter, end] = waiters.equal_range(id);
-  if (waiter == end)
-    return;
-  const auto state = d.look();
-  const auto object = state->get<replicated_object>(id);
-  const auto held = holders_of(*d.cluster, *state, id).value_or({}).size();
-  std::size_t eligible = 0, with_room = 0;
-  for (const auto& c : read_roster(*d.cluster, *state).value_or({})) {
-    if (!object || c.failed || !is_eligible(c, id))
-      continue;
-    ++eligible;
-    const bool allocated = std::ranges::count(object->value.allocations, c.member.id) > 0;
-    with_room += allocated || c.free_bytes > object->value.size ? 1 : 0;
-  }
-  while (waiter != end) {
-    auto& w = waiter->second;
-    const auto needed = object ? std::min<std::size_t>({w.copies, object->value.max_copies, eligible}) : 0;
-    const bool reached = held >= std::max<std::size_t>(needed, 1), done = !object || reached || with_room < needed;
-    if (!object)
-      w.promise.deliver(to_caf(object.error()));
-    else if (reached)
-      w.promise.deliver(nothing{});
-    else if (done)
-      w.promise.deliver(to_caf(fail(errc::disk_full,
-                                    "Too few members have room for a copy. It is kept, and copied when there is space.",
-                                    name_of(id), std::to_string(needed) + " copies")));
-    waiter = done ? waiters.erase(waiter) : std::next(waiter);
-  }
 }
 
 result<pin_info_list> list_statuses(const tracker_state& tracker, const object_id& after) {
@@ -338,7 +293,7 @@ nothing sync_all(tracker_state& tracker, bool retry) {
 
 caf::result<pin_info> sync_one(tracker_state& tracker, const object_id& id, bool retry) {
   auto promise = tracker.self->make_response_promise<pin_info>();
-  tracker.sync(id, [&tracker, id, retry, promise](const status&) mutable {
+  tracker.sync(id, check_depth::presence, [&tracker, id, retry, promise](const status&) mutable {
     if (retry)
       tracker.consider(id, true);
     const auto info = tracker.status_of(*tracker.d.look(), id);
@@ -347,7 +302,7 @@ caf::result<pin_info> sync_one(tracker_state& tracker, const object_id& id, bool
   return promise;
 }
 
-/// Sync succeeds only if this member's copy is complete.
+/// Sync and Verify succeed only if this member's copy is intact.
 caf::result<peer_reply> serve_peer(tracker_state& tracker, const peer_request& request) {
   const object_id id{request.body};
   const bool recover = request.method == recover_method;
@@ -356,7 +311,17 @@ caf::result<peer_reply> serve_peer(tracker_state& tracker, const peer_request& r
     return peer_reply{};
   }
   auto promise = tracker.self->make_response_promise<peer_reply>();
-  tracker.sync(id, [&tracker, id, recover, promise](const status& s) mutable {
+  if (request.method == scrub_method) {
+    const auto pass = std::make_shared<scrub_pass>();
+    pass->depth = check_depth::hash;
+    pass->done = [promise](const result<std::string>& outcome) mutable {
+      outcome ? promise.deliver(peer_reply{*outcome}) : promise.deliver(to_caf(outcome.error()));
+    };
+    tracker.scrub(pass);
+    return promise;
+  }
+  const auto depth = recover ? check_depth::presence : check_depth::hash;
+  tracker.sync(id, depth, [&tracker, id, recover, promise](const status& s) mutable {
     if (recover)
       tracker.consider(id, true);
     s || recover ? promise.deliver(peer_reply{}) : promise.deliver(to_caf(s.error()));
@@ -369,7 +334,7 @@ tracker_impl::behavior_type tracker(self_of<tracker_impl, tracker_state> self, d
   auto& state = self->state;
   state.d = std::move(d);
   follow_log(self, state.d, state.d.records().head(), followed());
-  for (const auto* method : {sync_method, recover_method})
+  for (const auto* method : {sync_method, recover_method, verify_method, scrub_method})
     caf::anon_send(state.d.cluster->peers,
                    register_method{method, call_policy::members, caf::actor_cast<peer_handler>(self)});
   state.start();

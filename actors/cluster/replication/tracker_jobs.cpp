@@ -1,4 +1,5 @@
 #include "actors/cluster/replication/pins.hpp"
+#include "actors/cluster/replication/release_check.hpp"
 #include "actors/cluster/replication/tracker_state.hpp"
 #include "actors/support/quota.hpp"
 #include "actors/support/request.hpp"
@@ -9,7 +10,6 @@ namespace weir::cluster::tracking {
 using records::fact;
 
 constexpr auto holder_timeout = caf::infinite; // infinite: the time grows with the object, and holders have timeouts
-constexpr std::chrono::seconds confirm_timeout{60};
 constexpr std::int64_t release_retry_ms = 5000;
 
 /// A copy from a member is retried after a second, and a search of the network after ten.
@@ -131,8 +131,8 @@ void tracker_state::postpone(const object_id& id, const error& why) {
   });
 }
 
-// A release has three steps: the members whose copies replace this one check them, a transaction that requires their
-// records to be unchanged marks this copy as releasing, and only then the bytes are deleted.
+// A release has three steps: the members whose copies replace this one verify them, a transaction that requires
+// their records to be unchanged marks this copy as releasing, and only then the bytes are deleted.
 
 void tracker_state::release(const object_id& id, const own_records& r) {
   if (r.copy->value.state == replica_state::releasing)
@@ -145,24 +145,14 @@ void tracker_state::release(const object_id& id, const own_records& r) {
        copies_that_replace(d.cluster->self, r.object->value, read_roster(*d.cluster, *state).value_or({}),
                            replicas_of(*state, id).value_or({})))
     others.push_back(copy.value.member);
-  others.empty() ? finish(id) : confirm_copies(id, others, {}); // the next copy or change of members resumes it
-}
-
-void tracker_state::confirm_copies(const object_id& id, std::vector<member_id> left, std::vector<member_id> confirmed) {
-  if (left.empty())
-    return commit_release(id, confirmed);
-  auto later = [this, id](const caf::error&) {
+  if (others.empty())
+    return finish(id); // the next copy or change of members resumes it
+  verify_copies(self, *d.cluster, r.object->value, others, [this, id, others](const status& verified) {
+    if (verified)
+      return commit_release(id, others);
     retry_at(id, unix_ms{d.world.wall().value + release_retry_ms});
     finish(id);
-  };
-  const auto next = confirmed.emplace_back(left.back());
-  left.pop_back();
-  if (!is_responsive(*d.cluster, next))
-    return later({});
-  request_by(
-      self, d.cluster->peers, 2 * confirm_timeout,
-      [this, id, left, confirmed](const peer_reply&) { confirm_copies(id, left, confirmed); }, later,
-      peer_call{next, sync_method, id.value, confirm_timeout});
+  });
 }
 
 void tracker_state::commit_release(const object_id& id, const std::vector<member_id>& confirmed) {
@@ -245,26 +235,37 @@ void tracker_state::check(const object_id& id, const own_records& r, const commi
     };
     d.commits.commit(self, build, [done, why](const status&) { done(why); });
   };
+  check_replica request{r.object->value};
+  if (const auto& j = jobs.at(id); j.depth != check_depth::presence)
+    request.on_read =
+        paced_reads(j.stop.get_token(), j.depth == check_depth::hash ? 0 : d.cluster->settings.scrub_rate);
   request_by(
-      self, holder_of(id), holder_timeout, [done](nothing) { done({}); }, failed, check_replica{r.object->value});
+      self, holder_of(id), holder_timeout, [done](nothing) { done({}); }, failed, std::move(request));
 }
 
 /// Checks one copy outside the queues. A member that is still fetching or releasing it has none to check.
-void tracker_state::sync(const object_id& id, const commit_done& done) {
+void tracker_state::sync(const object_id& id, check_depth depth, const commit_done& done) {
   const auto r = ready ? read(*d.look(), id) : fail(errc::out_of_sync, "The member has not caught up yet.");
   if (!r)
     return done(r.error());
   if (const auto running = jobs.find(id); running != jobs.end()) {
     if (!r->copy || r->copy->value.state != replica_state::held || running->second.lane == release_lane)
       return done(fail(errc::not_found, "The member has no copy.", id.value));
-    running->second.afterwards.emplace_back([this, id, done] { sync(id, done); });
+    auto& j = running->second;
+    if (j.depth == check_depth::hash)
+      return j.listeners.push_back(done);
+    if (j.depth == check_depth::paced_hash)
+      j.stop.request_stop();
+    j.afterwards.emplace_back([this, id, depth, done] { sync(id, depth, done); });
     return;
   }
   ++lanes[check_lane].running;
-  jobs[id].lane = check_lane;
-  check(id, *r, [this, id, done](const status& s) {
+  jobs[id] = {.lane = check_lane, .depth = depth, .listeners = {done}};
+  check(id, *r, [this, id](const status& s) {
+    const auto listeners = std::move(jobs.at(id).listeners);
     finish(id);
-    done(s);
+    for (const auto& listener : listeners)
+      listener(s);
   });
 }
 

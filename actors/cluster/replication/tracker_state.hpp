@@ -3,7 +3,8 @@
 //
 // Work waits in lanes, so that one kind cannot hold up another. A lane queues a bounded number of objects. When it
 // overflows, and at each start, it reads its table in slices instead. Memory does not grow with the number of objects.
-// Survives a restart: the replica records, and a local table of the fetches that may have left bytes behind.
+// Survives a restart: the replica records, a local table of the fetches that may have left bytes behind, and the
+// position of the scrub.
 #include "actors/cluster/replication/allocation.hpp"
 #include "actors/cluster/replication/components.hpp"
 #include "actors/support/subscription.hpp"
@@ -43,6 +44,12 @@ struct lane {
   std::string cursor{};
 };
 
+enum class check_depth : std::uint8_t {
+  presence,
+  hash,
+  paced_hash, ///< at --scrub-rate; it gives way to any other check of the same copy
+};
+
 struct job {
   lane_id lane = search_lane;
   std::stop_source stop{};
@@ -51,6 +58,8 @@ struct job {
   std::uint32_t idle_seconds = 0, attempts = 0;
   bool changed = false; ///< the object's records changed while it ran
   std::vector<std::function<void()>> afterwards{};
+  check_depth depth = check_depth::presence;
+  std::vector<commit_done> listeners{}; ///< wait for the outcome of a check
 };
 
 struct own_records {
@@ -59,11 +68,30 @@ struct own_records {
   bool allocated = false;
 };
 
+/// The verifications that one waiter has requested.
+struct copy_checks {
+  std::set<member_id> asked, verified;
+  bool retry = false; ///< a holder did not count, and no event may follow
+};
+
 struct copy_waiter {
   std::uint32_t copies = 0;
   caf::typed_response_promise<nothing> promise;
   std::int64_t seconds_left = 0;
+  std::shared_ptr<copy_checks> checks = std::make_shared<copy_checks>();
 };
+
+struct scrub_pass {
+  check_depth depth = check_depth::paced_hash; ///< with `presence`, only the pins in a Kubo daemon are checked
+  std::string cursor;
+  std::uint64_t verified = 0, damaged = 0, unreadable = 0;
+  std::function<void(const result<std::string>&)> done;
+
+  result<std::string> outcome() const;
+};
+
+/// Delays the reading thread so that it keeps to the rate; 0 is no limit. errc::cancelled after a stop request.
+read_observer paced_reads(const std::stop_token& stop, std::uint64_t bytes_per_second);
 
 struct tracker_state {
   explicit tracker_state(tracker_impl::pointer self) : self{self} {}
@@ -87,8 +115,20 @@ struct tracker_state {
   void finish(const object_id& id);
   void arm();
   void tick();
+
+  // tracker_waiters.cpp: acknowledgements
   caf::result<nothing> await(const await_copies& request);
+  void verify_for(const replicated_object& object, const member_id& holder, const std::shared_ptr<copy_checks>& checks);
+  std::size_t count_verified(const records::reader& state, const stored<replicated_object>& object,
+                             const std::vector<member>& holders, const copy_waiter& waiter);
   void answer_waiters(const object_id& id);
+  void tick_waiters();
+
+  // tracker_scrub.cpp: passes over all copies
+  void start_scrubbing();
+  void schedule_scrub(unix_ms finished);
+  void schedule_external_pin_check();
+  void scrub(const std::shared_ptr<scrub_pass>& pass);
 
   // tracker_jobs.cpp: the work on one object
   replica_holder_actor holder_of(const object_id& id) const;
@@ -96,11 +136,10 @@ struct tracker_state {
   void record_copy(const replicated_object& fetched, const replica_size& size);
   void record_failure(const object_id& id, const error& why);
   void release(const object_id& id, const own_records& r);
-  void confirm_copies(const object_id& id, std::vector<member_id> left, std::vector<member_id> confirmed);
   void commit_release(const object_id& id, const std::vector<member_id>& confirmed);
   void delete_bytes(const object_id& id);
   void check(const object_id& id, const own_records& r, const commit_done& done);
-  void sync(const object_id& id, const commit_done& done);
+  void sync(const object_id& id, check_depth depth, const commit_done& done);
   void postpone(const object_id& id, const error& why);
   result<pin_info> status_of(const records::reader& state, const object_id& id) const;
   void mark_fetching(const object_id& id, bool fetching) const;

@@ -1,0 +1,71 @@
+#include "actors/cluster/replication/release_check.hpp"
+
+#include "actors/cluster/replication/components.hpp"
+#include "actors/pieces/rehashed_blocks.hpp"
+#include "actors/support/request.hpp"
+#include "storage/ipld/links.hpp"
+
+namespace weir::cluster {
+
+namespace {
+
+/// The timeout of a verification assumes that a busy disk delivers this much.
+constexpr std::uint64_t min_verified_bytes_per_second = 4 << 20;
+
+status check_can_verify(const cluster_context& cluster, const member_id& id) {
+  const auto reports = components_of(cluster).reports();
+  const auto report = reports->find(id);
+  if (id == cluster.self)
+    return {};
+  if (report == reports->end() || !report->second.responsive)
+    return fail(errc::unreachable, "The member does not respond.", id);
+  // The revision metric and `verify_method` came with the same release.
+  if (value_of(report->second.metrics, metrics::revision).empty())
+    return fail(errc::unsupported, "The member cannot verify its copies until it is upgraded.", id);
+  return {};
+}
+
+} // namespace
+
+void verify_copies(caf::scheduled_actor* self, const cluster_context& cluster, const replicated_object& object,
+                   const std::vector<member_id>& members, const commit_done& done) {
+  if (members.empty())
+    return done(fail(errc::not_found, "No other member has a copy.", object.id.value));
+  for (const auto& id : members)
+    if (const auto able = check_can_verify(cluster, id); !able)
+      return done(able);
+  const auto progress = std::make_shared<std::pair<std::size_t, status>>(members.size(), status{});
+  auto answered = [progress, done](const status& outcome) {
+    auto& [waiting, first_error] = *progress;
+    if (first_error)
+      first_error = outcome;
+    if (--waiting == 0)
+      done(first_error);
+  };
+  const std::chrono::seconds timeout{60 + object.size / min_verified_bytes_per_second};
+  for (const auto& id : members)
+    request_by(
+        self, cluster.peers, 2 * timeout, [answered](const peer_reply&) { answered({}); },
+        [answered](const caf::error& e) { answered(from_caf(e)); },
+        peer_call{id, verify_method, object.id.value, timeout});
+}
+
+status verify_dag(block_store& blocks, const cid& root, bool recursive, const read_observer& on_read) {
+  rehashed_blocks source{blocks};
+  status damage;
+  bytes block;
+  WEIR_CHECK(walk_dag(root, [&](const cid& id, std::vector<cid>& links) -> status {
+    auto read = source.get(id, block);
+    if (read) {
+      WEIR_CHECK(on_read(block.size()));
+      return recursive ? links_of(id, block, links) : status{};
+    }
+    if (read.error().code != errc::corrupt && read.error().code != errc::not_found)
+      return read;
+    damage = read;
+    return {};
+  }));
+  return damage;
+}
+
+} // namespace weir::cluster
