@@ -1,5 +1,6 @@
 // The files of pieces: they serve blocks as long as somebody needs them here, and are deleted then.
 #include "actors/cluster/data/data_replicas.hpp"
+#include "actors/cluster/data/piece_copies.hpp"
 #include "actors/content/dropper_state.hpp"
 #include "actors/datasets/dataset_contents.hpp"
 #include "actors/deals/maker/needs.hpp"
@@ -149,8 +150,8 @@ void dropper_state::delete_file(const cid& id) {
     auto state = d.look();
     auto p = state->find<piece>(id);
     retired = p && (!*p || (*p)->value.state == piece_state::retired);
-    if (d.cluster && p && *p && (*p)->value.local)
-      return shelf->has_file(id) && may_drop_spare(d, *state, (*p)->value, policy).value_or(false);
+    if (d.cluster && p && *p && (*p)->value.local && may_drop_spare(d, *state, (*p)->value, policy).value_or(false))
+      cluster::release_spare_piece(self, d, shelf, id);
     if (!p || !*p || (*p)->value.local)
       return p && !*p;
     auto useless = may_drop_file(*state, id, policy, d.clock->now()); // what is left of a damaged one may be the last

@@ -1,5 +1,6 @@
 #include "actors/ipfs/pin_queue.hpp"
 
+#include "actors/cluster/data/data_replicas.hpp"
 #include "actors/content/content.hpp"
 #include "actors/content/pins.hpp"
 #include "actors/deals/rollup_rules.hpp"
@@ -211,10 +212,15 @@ struct queue_state {
                      const records::reader& newest) -> result<transaction_builder> {
       WEIR_TRY([[maybe_unused]] const auto still_wanted, newest.get<dag_fetch>({key.owner, key.id}));
       WEIR_TRY(auto t, create(newest, d.records(), made));
+      if (!t.empty())
+        WEIR_CHECK(cluster::replicate_content(d, newest, made, t));
       t.must_be_present<dag_fetch>({key.owner, key.id});
       return t;
     };
-    d.commits.commit(self, build, next, {.patient = false});
+    auto await_copies = [this, key, next](const status& s) {
+      s ? cluster::await_acknowledgement(self, d, content_id{key.id}, next) : next(s);
+    };
+    d.commits.commit(self, build, await_copies, {.patient = false});
   }
 
   void publish(const fetch_key& key) {

@@ -1,5 +1,6 @@
 #include "actors/pieces/examiner.hpp"
 
+#include "actors/cluster/data/piece_copies.hpp"
 #include "actors/datasets/dataset_contents.hpp"
 #include "actors/deals/maker/other_bytes.hpp"
 #include "actors/pieces/salvage.hpp"
@@ -53,6 +54,8 @@ struct examiner_state {
     }
     if (*good)
       return true;
+    if (!lost && cluster::is_held_elsewhere(d, id))
+      return false;
     WEIR_TRY(bool nobody, is_with_nobody(*state, id));
     if (nobody)
       WEIR_CHECK(salvage(*state, id));
