@@ -64,6 +64,7 @@ struct transfer_monitor_state {
     epoch recorded_at = no_epoch;
     bool interrupted = false; ///< this node was down while the transfer was open
     bool confirming = false;
+    epoch moved_at = no_epoch; ///< as `progress_at`, but a deal that is kept does not reset it
   };
 
   static std::vector<event_kind> kinds() {
@@ -138,6 +139,8 @@ struct transfer_monitor_state {
       }
       if (t.served != w.served || w.progress_at == no_epoch)
         w.progress_at = now;
+      if (t.served != w.served || w.moved_at == no_epoch)
+        w.moved_at = now;
       w.served = t.served;
       if (w.served != w.recorded && (t.reached_end || now - w.recorded_at >= record_progress_every)) {
         to_record[id] = count_to_record(t);
@@ -172,7 +175,7 @@ struct transfer_monitor_state {
     WEIR_TRY(auto before, state.get<deal>(id));
     WEIR_TRY(bool allowed, may_give_up(state, before.value));
     if (allowed && d.cluster) {
-      WEIR_TRY(allowed, serves_alone(*d.cluster, state, id, t));
+      WEIR_TRY(allowed, serves_alone(*d.cluster, state, id, d.clock->now() - w.moved_at, t));
     }
     const auto now = d.clock->now();
     if (!allowed || now >= before.value.start) // from its start epoch on, the tracker decides

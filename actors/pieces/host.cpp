@@ -1,5 +1,6 @@
 #include "actors/pieces/host.hpp"
 
+#include "actors/cluster/data/piece_copies.hpp"
 #include "actors/cluster/data/transfer_claims.hpp"
 #include "actors/deals/deal_records.hpp"
 #include "actors/pieces/builder.hpp"
@@ -72,7 +73,17 @@ struct host_state {
       WEIR_TRY(const auto shown, deal_of(wanted));
       return claim_transfer(*d.cluster, newest, shown.uuid);
     };
-    d.cluster ? d.commits.commit(self, claim, serve, {.patient = false}) : serve({});
+    auto claim_and_serve = [this, claim, serve](const status& here) {
+      here ? d.commits.commit(self, claim, serve, {.patient = false}) : serve(here);
+    };
+    std::error_code ignored;
+    if (!d.cluster)
+      serve({});
+    else if (!exists(piece_path(folder, wanted.piece), ignored) && cluster::is_held_elsewhere(d, wanted.piece)
+             && deal_of(wanted).ok() && deal_of(wanted)->state < deal_state::activated)
+      cluster::fetch_piece_to_serve(self, d, wanted.piece, claim_and_serve);
+    else
+      claim_and_serve({});
     return promise;
   }
 

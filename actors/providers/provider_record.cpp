@@ -1,5 +1,6 @@
 #include "actors/providers/provider_record.hpp"
 
+#include "actors/cluster/data/transfer_claims.hpp"
 #include "actors/deals/deal_records.hpp"
 #include "actors/providers/provider_rules.hpp"
 #include "storage/filecoin/address_text.hpp"
@@ -86,6 +87,9 @@ status credit_provider(const records::reader& state, const address& id, epoch no
 
 status blame_provider(const records::reader& state, const deal& before, const deal& ended, const deal_policy& policy,
                       epoch now, transaction_builder& t) {
+  WEIR_TRY(bool our_outage, cluster::was_interrupted(state, before));
+  if (our_outage && ended.state == deal_state::failed)
+    return {};
   WEIR_TRY(bool raised, raised_its_price(state, ended));
   bool at_fault = is_at_fault(before, ended, policy);
   return change_provider(state, ended.provider, t, [&](provider& p) {

@@ -88,6 +88,8 @@ void maker_state::sign(delivery_ptr x) {
   if (x->may_have_arrived && d.clock->now() + policy.resend_margin >= x->record.start)
     return ended(x, deal_state::failed, errc::timeout,
                  "The proposal could not be resent before the deal's start epoch.");
+  if (holds_back(x))
+    return;
   auto proposal = filecoin::encode(proposal_of(x->record));
   self->request(parts.wallet, sign_time, signature_request{x->record.client, proposal})
       .then(

@@ -79,7 +79,7 @@ void maker_state::look(const promise_key& key) {
     return;
   if (needed && !ready)
     bring_back(p);
-  else
+  else if (!waits_for_copies(p))
     p->plan.wanted == 0 ? nothing_wanted(p) : look_at_leftovers(p);
 }
 

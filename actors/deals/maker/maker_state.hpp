@@ -79,6 +79,11 @@ struct maker_state {
   void bring_back(plan_ptr p);
   void look_at_leftovers(plan_ptr p);
 
+  // the copies on other members: maker_copies.cpp
+  struct delivery;
+  bool waits_for_copies(const plan_ptr& p);
+  bool holds_back(const std::shared_ptr<delivery>& x);
+
   // limits on what a piece may cost: maker_cost.cpp
   void consider_repacking(const plan_ptr& p);
   void await_approval(const plan_ptr& p);

@@ -93,7 +93,7 @@ std::vector<command> proxy_commands() {
              "NAME",
              "the members' listener that gets the requests (default: api)",
              false,
-             {"api", "gateway", "kuboApi", "clusterApi", "ipfsProxy", "s3"}},
+             {"api", "gateway", "kuboApi", "clusterApi", "ipfsProxy", "s3", "pieces"}},
             {"tls-in-front", "", "allow an address beyond loopback; every request then needs a token"}}}};
 }
 
