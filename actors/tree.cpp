@@ -7,6 +7,7 @@
 #include "actors/cluster/data/replica_registrar.hpp"
 #include "actors/cluster/replication/components.hpp"
 #include "actors/content/pins.hpp"
+#include "actors/queue/cluster_jobs.hpp"
 #include "actors/support/supervisor.hpp"
 #include "messages/support/log.hpp"
 
@@ -39,8 +40,10 @@ public:
     if (!pinned)
       spdlog::error("pins: cannot restore the lost pins: {}", to_string(pinned.error()));
     read_table();
-    if (clustered())
+    if (clustered()) {
       add_replication();
+      add_member_jobs();
+    }
     auto made = spawn_supervisor(
         system, children_.size(), [this](const auto& relays) { return specs(relays); }, {}, leadership());
     if (clustered())
@@ -108,6 +111,18 @@ private:
         [this] { return spawn_replica_registrar(system, env(), shelf, registrar_role::member); });
     add("replica_registrar of the leader", actor_placement::leader_only, registrars_[1],
         [this] { return spawn_replica_registrar(system, env(), shelf, registrar_role::leader); });
+  }
+
+  void add_member_jobs() {
+    auto services = [this] {
+      return queue::job_services{actors.keeper,        actors.content,
+                                 actors.object_store,  actors.collection_editor,
+                                 parts.routing.router, parts.pieces.parent_path()};
+    };
+    add("job_server", actor_placement::every_node, job_server_,
+        [this, services] { return queue::spawn_job_server(system, env(), services()); });
+    add("job_queue of the member", actor_placement::every_node, member_jobs_,
+        [this, services] { return queue::spawn_member_job_queue(system, env(), services(), options.jobs); });
   }
 
   template <class Handle, class Spawn>
@@ -229,7 +244,8 @@ private:
   bool spawning_fenced_ = false; ///< `env` is called for a leader-only actor of a cluster
   revision fence_;
   std::shared_ptr<std::atomic<bool>> term_ended_ = std::make_shared<std::atomic<bool>>(true);
-  cluster::peer_handler data_server_;
+  cluster::peer_handler data_server_, job_server_;
+  queue::job_queue_actor member_jobs_;
   std::array<cluster::registrar_actor, 2> registrars_;
 };
 

@@ -1,6 +1,8 @@
 #include "actors/queue/job_queue.hpp"
 
+#include "actors/cluster/data/data_replicas.hpp"
 #include "actors/ipfs/routing/due_timer.hpp"
+#include "actors/queue/cluster_jobs.hpp"
 #include "actors/queue/folder_watcher.hpp"
 #include "actors/queue/job_run.hpp"
 #include "actors/support/prepare.hpp"
@@ -169,6 +171,7 @@ struct queue_state {
       return;
     while (std::exchange(again, false)) {
       auto jobs = list_jobs(*d.look(), {}).value_or({});
+      std::erase_if(jobs, [this](const queue_job& job) { return d.cluster && fixed_member_of(job) != member; });
       std::ranges::stable_sort(jobs, {}, &queue_job::due);
       std::set<job_key> known;
       for (const auto& job : jobs) {
@@ -187,6 +190,29 @@ struct queue_state {
     reconciling = false;
   }
 
+  /// In a cluster, each member's own queue does this, and the leader's does not.
+  void configure(bool starting) {
+    auto build = [this, starting](const records::reader& newest) -> result<transaction_builder> {
+      if (!d.cluster)
+        return apply_configuration(newest, declared, d.world.wall());
+      return member.empty() ? transaction_builder{}
+                            : apply_member_configuration(newest, member, declared, starting, d.world.wall());
+    };
+    d.commits.commit(self, build, [this](const status& s) {
+      if (!s)
+        spdlog::error("Cannot store the jobs of the configuration: {}", to_string(s.error()));
+      configured = true;
+      reconcile();
+    });
+  }
+
+  /// Another member may have removed a job that this one declares too.
+  void on_event(const event& e) {
+    if (!member.empty() && configured && !fact_of(e, "removed").empty())
+      configure(false);
+    reconcile();
+  }
+
   void on_down(const caf::down_msg& down) {
     for (auto& [key, each] : tracked)
       if (each.run && each.run.address() == down.source)
@@ -198,32 +224,27 @@ struct queue_state {
   job_queue_actor::pointer self;
   domain d;
   job_services services;
+  std::string member; ///< whose folder jobs it runs; empty for the queue of all other jobs
+  std::vector<queue_job> declared;
   std::map<job_key, tracked_job> tracked;
   routing::due_timer timer;
   bool configured = false, reconciling = false, again = false;
 };
 
 job_queue_actor::behavior_type behavior(self_of<job_queue_actor, queue_state> self, const domain& d,
-                                        const job_services& services, const configured_jobs& jobs) {
+                                        const job_services& services, const configured_jobs& jobs,
+                                        const std::string& member) {
   prepare(self);
   self->state.d = d;
   self->state.services = services;
+  self->state.member = member;
+  self->state.declared = jobs ? *jobs : std::vector<queue_job>{};
   self->set_down_handler([self](const caf::down_msg& down) { self->state.on_down(down); });
   const std::vector kinds{event_kind::queue_changed, event_kind::queue_cancelled};
   follow_log(self, d, d.look()->at(), kinds);
-  d.commits.commit(
-      self,
-      [d, jobs](const records::reader& newest) {
-        return apply_configuration(newest, jobs ? *jobs : std::vector<queue_job>{}, d.world.wall());
-      },
-      [self](const status& s) {
-        if (!s)
-          spdlog::error("Cannot store the jobs of the configuration: {}", to_string(s.error()));
-        self->state.configured = true;
-        self->state.reconcile();
-      });
+  cluster::when_caught_up(self, d, [self] { self->state.configure(true); });
   return {
-      log_handler(self, d, kinds, [self](const event&) { self->state.reconcile(); }),
+      log_handler(self, d, kinds, [self](const event& e) { self->state.on_event(e); }),
       [self](atom::wake, const std::string& job, const std::string& trigger) { self->state.on_trigger(job, trigger); },
   };
 }
@@ -232,7 +253,12 @@ job_queue_actor::behavior_type behavior(self_of<job_queue_actor, queue_state> se
 
 job_queue_actor spawn_job_queue(caf::actor_system& system, const domain& d, const job_services& services,
                                 const configured_jobs& configured) {
-  return system.spawn(job_scheduling::behavior, d, services, configured);
+  return system.spawn(job_scheduling::behavior, d, services, configured, std::string{});
+}
+
+job_queue_actor spawn_member_job_queue(caf::actor_system& system, const domain& d, const job_services& services,
+                                       const configured_jobs& configured) {
+  return system.spawn(job_scheduling::behavior, d, services, configured, d.cluster->self);
 }
 
 } // namespace weir::queue

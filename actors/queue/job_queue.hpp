@@ -32,5 +32,8 @@ using configured_jobs = std::shared_ptr<const std::vector<queue_job>>;
 
 job_queue_actor spawn_job_queue(caf::actor_system& system, const domain& d, const job_services& services,
                                 const configured_jobs& configured);
+/// Every member of a cluster runs this one too. It stores the member's configured jobs and runs its folder jobs.
+job_queue_actor spawn_member_job_queue(caf::actor_system& system, const domain& d, const job_services& services,
+                                       const configured_jobs& configured);
 
 } // namespace weir::queue

@@ -1,5 +1,7 @@
 #include "actors/queue/job_run.hpp"
 
+#include "actors/cluster/context.hpp"
+#include "actors/queue/cluster_jobs.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
@@ -11,13 +13,18 @@ namespace weir::queue {
 void job_run::finish(const result<std::string>& outcome) {
   if (is_stopping())
     return self->quit();
+  if (report)
+    return report(outcome);
   if (!outcome)
     spdlog::warn("Job {} of {} failed: {}", job.name, job.owner.value, to_string(outcome.error()));
   const auto message = outcome                         ? *outcome
                        : outcome.error().value.empty() ? outcome.error().message
                                                        : outcome.error().message + " (" + outcome.error().value + ")";
-  auto build = [this, state = outcome ? "done" : "failed", message](const records::reader& newest) {
-    return finish_run(newest, {job.owner, job.name}, job.runs, state, message, d.world.wall());
+  std::string place; // a backup stays on the member that was the leader
+  if (d.cluster && job.settings.kind == "backup")
+    place = "Member " + d.look()->get<cluster::member>(d.cluster->self).value_or({}).value.name + ": ";
+  auto build = [this, state = outcome ? "done" : "failed", text = place + message](const records::reader& newest) {
+    return finish_run(newest, {job.owner, job.name}, job.runs, state, text, d.world.wall());
   };
   d.commits.commit(self, build, [this](const status&) { self->quit(); });
 }
@@ -32,7 +39,7 @@ namespace job_running {
 using run_actor = caf::typed_actor<follows_log, caf::reacts_to<atom::start>>;
 
 struct run_state {
-  explicit run_state(run_actor::pointer self) { run.self = self; }
+  explicit run_state(caf::scheduled_actor* self) { run.self = self; }
   run_state(const run_state&) = delete;
   run_state& operator=(const run_state&) = delete;
   ~run_state() {
@@ -45,6 +52,8 @@ struct run_state {
 };
 
 status start(job_run& run) {
+  if (run.d.cluster && !run.report && runs_on_every_member(run.job))
+    return run_on_every_member(run);
   const std::map<std::string_view, status (*)(job_run&)> kinds{{"gc", run_gc},         {"check", run_check},
                                                                {"backup", run_backup}, {"offload", run_offload},
                                                                {"pin", run_pin},       {"folder", run_folder}};
@@ -72,7 +81,29 @@ run_actor::behavior_type behavior(self_of<run_actor, run_state> self, const doma
   };
 }
 
+cluster::peer_handler::behavior_type part(self_of<cluster::peer_handler, run_state> self, const domain& d,
+                                          const job_services& services, const queue_job& job) {
+  prepare(self);
+  auto& run = self->state.run;
+  run = {self, d, services, job, std::make_shared<std::atomic<bool>>()};
+  return {[self, &run](const cluster::peer_request&) {
+    auto answer = self->make_response_promise<cluster::peer_reply>();
+    run_as_part(run, [self, answer](const result<std::string>& outcome) {
+      auto promise = answer;
+      outcome ? promise.deliver(cluster::peer_reply{*outcome}) : promise.deliver(to_caf(outcome.error()));
+      self->quit();
+    });
+    run.check(start(run));
+    return answer;
+  }};
+}
+
 } // namespace job_running
+
+cluster::peer_handler spawn_job_part(caf::actor_system& system, const domain& d, const job_services& services,
+                                     const queue_job& job) {
+  return system.spawn(job_running::part, d, services, job);
+}
 
 caf::actor spawn_job_run(caf::actor_system& system, const domain& d, const job_services& services, const queue_job& job,
                          const std::shared_ptr<std::atomic<bool>>& cancelled) {

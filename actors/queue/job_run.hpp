@@ -3,6 +3,7 @@
 #include "actors/queue/job_queue.hpp"
 #include "actors/queue/job_records.hpp"
 #include "actors/support/request.hpp"
+#include "messages/actors/consensus.hpp"
 
 namespace weir::queue {
 
@@ -15,6 +16,7 @@ struct job_run {
   std::shared_ptr<std::atomic<bool>> cancelled;
   std::function<void(const event&)> on_fetch_event{}; ///< fetch.done, fetch.failed and fetch.removed
   std::function<void()> on_exit{};
+  std::function<void(const result<std::string>&)> report{}; ///< replaces `finish` in one member's part of a run
 
   /// Records the outcome, and ends the actor.
   void finish(const result<std::string>& outcome);
@@ -51,5 +53,8 @@ status run_folder(job_run& run);
 /// Starts the last run of the job. Setting `cancelled` and sending an exit message stops it.
 caf::actor spawn_job_run(caf::actor_system& system, const domain& d, const job_services& services, const queue_job& job,
                          const std::shared_ptr<std::atomic<bool>>& cancelled);
+/// Runs this member's part of a job when it gets the leader's request. See cluster_jobs.hpp.
+cluster::peer_handler spawn_job_part(caf::actor_system& system, const domain& d, const job_services& services,
+                                     const queue_job& job);
 
 } // namespace weir::queue

@@ -1,4 +1,6 @@
 // The job queue: its jobs, their runs, and what an offload job would choose.
+#include "actors/cluster/replication/pins.hpp"
+#include "actors/queue/cluster_jobs.hpp"
 #include "actors/queue/job_records.hpp"
 #include "actors/queue/offload_policy.hpp"
 #include "node/operations/core/pages.hpp"
@@ -22,10 +24,20 @@ struct run_view : queue::queue_run {
 
 struct job_view : queue_job {
   std::optional<run_view> last;
+  std::string runs_on{}, member{};
 
   static result<job_view> of(const records::reader& r, queue_job job) {
     WEIR_TRY(const auto runs, queue::runs_of(r, {job.owner, job.name}, 1));
-    return job_view{std::move(job), runs.empty() ? std::nullopt : std::optional{run_view{runs.front()}}};
+    job_view view{std::move(job), runs.empty() ? std::nullopt : std::optional{run_view{runs.front()}}};
+    WEIR_TRY(const bool clustered, cluster::is_clustered(r));
+    if (clustered) {
+      view.member = queue::member_of(view);
+      view.runs_on = queue::runs_on_every_member(view)      ? "all"
+                     : queue::fixed_member_of(view).empty() ? "leader"
+                                                            : "member";
+    }
+    view.origin = queue::plain_origin(view);
+    return view;
   }
   void describe(schema::builder& f) {
     f.named("QueueJob");
@@ -37,6 +49,8 @@ struct job_view : queue_job {
     f("running", running);
     f("due", due, "When the next run starts; 0 if none is planned.");
     f("lastRun", last);
+    f("runsOn", runs_on, "In a cluster: the members that run the job.").one_of("all leader member").omit_empty();
+    f("member", member, "The id of the member whose configuration or folder it is.").omit_empty();
   }
 };
 
@@ -78,14 +92,17 @@ status commit_and_show(const context& c, const job_request& q, const build_trans
                   [build](const records::reader& newest, nothing&) { return build(newest); }, {.patient = false});
 }
 
-status check_not_configured(const queue_job& job) {
-  if (job.origin == "config")
+/// In a cluster, a job is no longer protected when the member that declared it is gone or unknown.
+status check_not_configured(const context& c, const std::string& origin, const std::string& member,
+                            const queue_job& job) {
+  if (origin == "config" && (!c.node->cluster || c.newest()->get<cluster::member>(member)))
     return fail(errc::precondition, "The job is declared in the configuration. Change it there.", job.name);
   return {};
 }
 
 struct put_request : job_request {
   queue::job_settings settings;
+  std::string member;
   void describe(schema::builder& f) {
     job_request::describe(f);
     f("kind", settings.kind, "What the job does. The default is its name.")
@@ -99,20 +116,45 @@ struct put_request : job_request {
     f("olderThan", settings.older_than, "Offload only contents of at least this age.").in(schema::unit::seconds);
     f("minSize", settings.min_size, "Offload only contents of at least this size.").in(schema::unit::bytes);
     f("repair", settings.repair, "For check, repair damaged blocks from other copies.");
+    f("member", member,
+      "For folder in a cluster, the member that has the folder. The default is the one that is asked.");
   }
 };
+
+/// A folder job that is changed through another member stays where it is.
+result<std::string> folder_member(const context& c, const records::reader& r, const put_request& q,
+                                  const queue_job& known) {
+  WEIR_TRY(const auto members, r.list<cluster::member>());
+  const bool stays = q.member.empty() && known.settings.source == q.settings.source;
+  const auto wanted = stays ? queue::fixed_member_of(known) : q.member;
+  for (const auto& m : members)
+    if (m.value.id == wanted || (m.value.name == wanted && !wanted.empty()))
+      return m.value.id;
+  if (!q.member.empty())
+    return no_such("member", q.member);
+  return c.node->cluster->self;
+}
 
 status put(const context& c, const put_request& q, const reply<job_view>& done) {
   const auto owner = std::get<0>(q.key(c.who));
   queue_job wanted{owner, q.name, "api", q.settings, c.who.admin && owner == queue::node_owner};
   if (wanted.settings.kind.empty())
     wanted.settings.kind = q.name;
-  auto build = [wanted, now = c.node->clock()](const records::reader& newest) -> result<transaction_builder> {
+  const bool has_member = c.node->cluster && wanted.settings.kind == "folder";
+  if (!q.member.empty() && !has_member)
+    return fail(errc::invalid_argument, "Only a folder job in a cluster has the setting `member`.");
+  auto build = [c, q, wanted, has_member,
+                now = c.node->clock()](const records::reader& newest) -> result<transaction_builder> {
     const auto known = queue::find_job(newest, {wanted.owner, wanted.name}).value_or({});
     if (known.by_operator && !wanted.by_operator)
       return fail(errc::forbidden, "Only the operator may change this job.");
-    WEIR_CHECK(check_not_configured(known));
-    return queue::put_job(newest, wanted, now);
+    WEIR_CHECK(check_not_configured(c, queue::plain_origin(known), queue::member_of(known), known));
+    auto placed = wanted;
+    if (has_member) {
+      WEIR_TRY(const auto member, folder_member(c, newest, q, known));
+      placed.origin += "@" + member;
+    }
+    return queue::put_job(newest, placed, now);
   };
   return commit_and_show(c, q, build, done);
 }
@@ -147,7 +189,7 @@ status cancel(const context& c, const job_request& q, const reply<job_view>& don
 
 status remove(const context& c, const job_request& q, const reply<nothing>& done) {
   WEIR_TRY(const auto job, get(c, q));
-  WEIR_CHECK(check_not_configured(job));
+  WEIR_CHECK(check_not_configured(c, job.origin, job.member, job));
   if (job.origin == "built-in")
     return fail(errc::precondition, "A built-in job cannot be removed. Pause it, or set it without a schedule.",
                 job.name);
