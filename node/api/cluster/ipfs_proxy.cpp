@@ -7,6 +7,8 @@
 #include "node/api/cluster/server.hpp"
 #include "node/api/kubo/block_output.hpp"
 #include "node/api/kubo/server.hpp"
+#include "node/operations/ipfs/ipfs_services.hpp"
+#include "storage/blocks/block_store.hpp"
 
 namespace weir::api {
 
@@ -43,13 +45,19 @@ status for_each_root(const command& c, const pin_step& step) {
   });
 }
 
+/// A pin of a DAG that is here is a write, and waits for its copies. Any other is a request to search the network,
+/// which ipfs-cluster answers at once. A user must not learn whether a block is here.
 status pin_add(const command& c) {
   WEIR_TRY(auto request, pin_options_of(c));
   WEIR_TRY(const bool recursive, c.flag("recursive", true, "r"));
   request.mode = recursive ? request.mode : "direct";
   return for_each_root(c, [c, request](const cid& root, const reply<replicated_object>& done) mutable {
     request.cid = root;
-    return add_cluster_pin(c.http, request, done);
+    if (!c.http.who.admin || !c.http.node->ipfs->blocks->has(root))
+      return add_cluster_pin(c.http, request, done);
+    return add_cluster_pin(c.http, request, done.after<replicated_object>([c, done](const replicated_object& o) {
+      return await_acknowledged(c.http, o.id, done.with<nothing>(o));
+    }));
   });
 }
 

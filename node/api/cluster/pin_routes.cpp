@@ -19,9 +19,9 @@ namespace pinning {
 
 constexpr std::size_t page_size = 250, max_cids = 1000;
 
-json::value metadata_of(const replicated_object& o) {
+json::value metadata_json(const replicated_object& o) {
   auto metadata = json::object();
-  for (const auto& entry : o.pin.metadata)
+  for (const auto& entry : cluster::metadata_of(o))
     metadata.members.emplace_back(entry.name, json::scalar(entry.value));
   return metadata;
 }
@@ -45,7 +45,7 @@ json::value pin_object(const replicated_object& o) {
                        {"user_allocations", json::array_of(o.preferred)},
                        {"shard_size", 0},
                        {"expire_at", time_text(o.pin.expires)},
-                       {"metadata", metadata_of(o)},
+                       {"metadata", metadata_json(o)},
                        {"pin_update", o.pin.update_of.empty() ? json::value{} : json::scalar(o.pin.update_of.text())},
                        {"origins", origins_of(o)},
                        {"reference", nullptr},
@@ -131,7 +131,7 @@ result<std::string> status_line(const context& c, const records::reader& state, 
                                  {"allocations", json::array_of(o.allocations)},
                                  {"origins", origins_of(o)},
                                  {"created", time_text(o.created)},
-                                 {"metadata", metadata_of(o)},
+                                 {"metadata", metadata_json(o)},
                                  {"peer_map", std::move(peers)}}));
 }
 

@@ -3,6 +3,7 @@
 
 #include "messages/support/log.hpp"
 #include "node/config/schedulers.hpp"
+#include "node/operations/cluster/condition.hpp"
 #include "node/operations/summary/tally.hpp"
 #include "node/version.hpp"
 
@@ -14,7 +15,7 @@ namespace {
 
 /// One scrape. Records that cannot be read are left out of the counts.
 struct scrape {
-  explicit scrape(const services& of) : node{of} {
+  scrape(const services& of, const cluster_condition& condition) : node{of}, cluster{condition} {
     for (const auto& s : schedulers_of(node.options.schedulers, node.options.hot_layer))
       open_jobs[s.name] = 0;
     for (const auto& key : records->keys<records::ffs_open_jobs>().value_or({})) {
@@ -50,6 +51,7 @@ struct scrape {
   }
 
   const services& node;
+  const cluster_condition& cluster;
   const tally& totals = *node.tally;
   node_figures figures = node.figures();
   snapshot records = node.newest();
@@ -109,6 +111,26 @@ constexpr metric_family metric_families[] = {
     {"weir_journal_write_duration_seconds", "histogram", "",
      "Time to write and sync one group of transactions to the journal.",
      [](scrape& s) { s.histogram(journal_latency()); }},
+    {"weir_cluster_majority", "gauge", "", "1 while this member hears a majority. A node that is alone is its own.",
+     [](scrape& s) { s.put(s.cluster.has_majority ? 1 : 0); }},
+    {"weir_cluster_leader", "gauge", "", "1 on the leader, and on a node that is alone.",
+     [](scrape& s) { s.put(s.cluster.leading ? 1 : 0); }},
+    {"weir_cluster_members", "gauge", "state", "Members by state, as this member sees them.",
+     [](scrape& s) {
+       for (const char* state : {"healthy", "draining", "silent", "failed"})
+         s.put(std::ranges::count(s.cluster.members, state, &member_condition::state), state);
+     }},
+    {"weir_cluster_lag_revisions", "gauge", "member", "Revisions that each member is behind the newest one.",
+     [](scrape& s) {
+       if (s.cluster.members.empty())
+         s.put(0);
+       for (const auto& m : s.cluster.members)
+         s.put(m.lag, std::ranges::count(s.cluster.members, m.name, &member_condition::name) == 1 ? m.name : m.id);
+     }},
+    {"weir_cluster_objects", "gauge", "state", "Pins, contents and pieces by the state of their copies on members.",
+     [](scrape& s) { s.put_each(s.cluster.objects.states); }},
+    {"weir_cluster_lost_objects", "gauge", "", "Pins, contents and pieces that have lost their last copy on a member.",
+     [](scrape& s) { s.put(s.cluster.objects.lost); }},
     {"weir_ffs_instances", "gauge", "", "FFS instances.",
      [](scrape& s) {
        std::uint64_t count = 0;
@@ -140,8 +162,8 @@ constexpr metric_family metric_families[] = {
 
 } // namespace
 
-std::string metrics_text(const services& node) {
-  scrape s{node};
+std::string metrics_text(const services& node, const cluster_condition& cluster) {
+  scrape s{node, cluster};
   for (const auto& family : metric_families) {
     s.name = family.name;
     s.label = family.labels;

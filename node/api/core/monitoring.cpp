@@ -2,6 +2,8 @@
 #include "node/api/core/metrics.hpp"
 #include "node/api/core/routes.hpp"
 #include "node/api/reference/reference.hpp"
+#include "node/operations/cluster/condition.hpp"
+#include "node/operations/cluster/pin_requests.hpp"
 
 namespace weir::api {
 
@@ -24,8 +26,21 @@ result<health_view> ready(const context& c, const no_request&) {
   return health_view{"ready"};
 }
 
+/// The reports of the members answer quickly. Only a round of the log shows that the cluster commits.
+status ready_for_writes(const context& c, const no_request&, const reply<health_view>& done) {
+  if (!require_replication(c)) {
+    done(health_view{"ready"});
+    return {};
+  }
+  if (!hears_majority(*c.node->cluster))
+    return fail(errc::no_quorum, "This member hears no majority of the cluster.");
+  return c.ask(done.with<nothing>({"ready"}), ask_time, c.node->cluster->consensus, cluster::wait_for_sync{});
+}
+
 status metrics(const call& c, const no_request&) {
-  c.respond({200, {{"Content-Type", "text/plain; version=0.0.4; charset=utf-8"}}, metrics_text(*c.node)});
+  read_condition(c, [c](const cluster_condition& cluster) {
+    c.respond({200, {{"Content-Type", "text/plain; version=0.0.4; charset=utf-8"}}, metrics_text(*c.node, cluster)});
+  });
   return {};
 }
 
@@ -45,6 +60,9 @@ operations monitoring_operations() {
                      {.description = "Every listener has this route.", .prefix = ""}),
       define<ready>("monitoring.ready", "GET /ready", allow::anyone,
                     "Check that the records can be read and the chain answers.", {.prefix = ""}),
+      define<ready_for_writes>("monitoring.readyCluster", "GET /ready/cluster", allow::anyone,
+                               "Check that this member reaches a majority of its cluster and is up to date.",
+                               {.description = "It succeeds on a node that is alone.", .prefix = ""}),
       define<metrics>("monitoring.metrics", "GET /metrics", allow::admin, "Get the metrics in Prometheus' text format.",
                       {.produces = "text/plain", .prefix = ""}),
   };

@@ -237,6 +237,8 @@ std::vector<command> cluster_pin_commands() {
        "bafy…", recover},
       api_command("cluster audit CID", "cluster.audit", "bafy… --at 2h", with_printer(print_audit),
                   {{"at", "TIME|REVISION", "show the holders at this moment (default: now)"}}),
+      api_command("cluster rebalance", "cluster.rebalance", "",
+                  as_line("rebalancing started", "`weir cluster health` shows the progress.")),
       api_command("cluster health", "cluster.health", "", with_printer(print_health)),
   };
 }

@@ -1,6 +1,7 @@
 #include "node/operations/cluster/copy_status.hpp"
 
 #include "actors/cluster/replication/components.hpp"
+#include "node/operations/cluster/condition.hpp"
 #include "node/operations/core/pages.hpp"
 #include "storage/hash/cid_names.hpp"
 
@@ -143,6 +144,21 @@ status recover_all(const context& c, const no_request& /*unused*/, const reply<n
   return recover_objects(c, {object_id{}}, false, done);
 }
 
+/// Every member counts as new, so each master moves its objects to where it would put them today.
+status rebalance(const context& c, const no_request& /*unused*/, const reply<nothing>& done) {
+  WEIR_CHECK(require_replication(c));
+  return c.commit(done, [](const records::reader& newest, nothing) -> result<transaction_builder> {
+    transaction_builder t;
+    WEIR_TRY(const auto all, newest.list<cluster::member_health>());
+    for (const auto& before : all) {
+      auto after = before.value;
+      after.first_seen = newest.at();
+      t.update(before, after);
+    }
+    return t;
+  });
+}
+
 struct member_view {
   std::string id, name, state;
   bool leader = false, api = false, core = false;
@@ -163,8 +179,8 @@ struct member_view {
     f("freeBytes", free);
     f("queue", queue, "Copies that it is fetching or has queued.");
     f("bytesPerSecond", rate);
-    f("copies", copies, "Of the counted objects, those that it holds.");
-    f("master", mastered, "Of the counted objects, those whose master it is.");
+    f("copies", copies, "The objects that it holds.");
+    f("master", mastered, "The objects whose master it is.");
     f("tags", tags);
     f("urls", urls, "Its listeners.");
     f("addresses", addresses, "Of its swarm.");
@@ -190,13 +206,13 @@ struct health_view {
     f("replicating", replicating);
     f("degraded", degraded);
     f("failed", failed);
-    f("complete", complete, "False if the cluster has more objects than the 20,000 that were counted.");
+    f("complete", complete, "Always true, because all objects are counted.");
   }
 };
 
 member_view view_member(const cluster::candidate& c, const cluster::member_report& report) {
   const auto& m = c.member;
-  member_view view{m.id, m.name, c.failed ? "failed" : !c.responsive ? "silent" : m.draining ? "draining" : "healthy"};
+  member_view view{m.id, m.name, state_of_member(c)};
   view.addresses = m.addresses;
   view.api = m.api;
   view.core = m.core;
@@ -222,24 +238,17 @@ result<health_view> read_health(const context& c, bool brief) {
   for (const auto& m : members)
     health.members.emplace_back(view_member(m, reports[m.member.id])).leader =
         elected && elected->value.id == m.member.id;
-  std::size_t examined = 0;
-  auto count = [&](const stored<replicated_object>& o) {
-    health.complete = ++examined <= max_examined;
-    const auto view = view_object(*state, members, o.value);
-    if (!view || !health.complete)
-      return health.complete;
-    ++(view->state == "replicated"    ? health.replicated
-       : view->state == "replicating" ? health.replicating
-       : view->state == "degraded"    ? health.degraded
-                                      : health.failed);
-    for (auto& m : health.members) {
-      m.copies += static_cast<std::uint64_t>(std::ranges::count(view->holders, m.id));
-      m.mastered += view->master == m.id ? 1 : 0;
-    }
-    return true;
-  };
-  if (!brief)
-    WEIR_CHECK(state->each<replicated_object>(count));
+  if (brief)
+    return health;
+  WEIR_TRY(auto census, take_census(*c.node->cluster, *state));
+  health.replicated = census.states["replicated"];
+  health.replicating = census.states["replicating"];
+  health.degraded = census.states["degraded"];
+  health.failed = census.states["failed"];
+  for (auto& m : health.members) {
+    m.copies = census.copies[m.id];
+    m.mastered = census.mastered[m.id];
+  }
   return health;
 }
 
@@ -261,6 +270,9 @@ operations table() {
                       "Make the members check their copies of a CID, and retry failed fetches now."),
       define<recover_all>("cluster.recoverAll", "POST /cluster/recover", allow::admin,
                           "Make the members check all their copies, and retry failed fetches now."),
+      define<rebalance>("cluster.rebalance", "POST /cluster/rebalance", allow::admin,
+                        "Move copies to the members that they would go to today, by tags and free space.",
+                        {.description = "The copies move in the background. GET /cluster/health shows the progress."}),
       define<health>("cluster.health", "GET /cluster/health", allow::admin,
                      "Show the members' health and disks, and the progress of replication."),
   };

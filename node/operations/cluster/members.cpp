@@ -1,6 +1,7 @@
 // The members of a cluster, its leader and its invitations.
 #include "actors/cluster/consensus/admission.hpp"
 #include "actors/cluster/replication/replicas.hpp"
+#include "node/operations/cluster/removal_check.hpp"
 #include "node/operations/core/operation.hpp"
 
 namespace weir::api::member_ops {
@@ -151,60 +152,29 @@ struct member_request {
   void describe(schema::builder& f) { f("member", member, "The id or the name of the member."); }
 };
 
-struct holdings {
-  std::uint64_t copies = 0;      ///< of pins, contents and pieces, in any state
-  std::uint64_t only_copies = 0; ///< that no other member holds
-};
-
-/// Reads the whole table of replicas.
-result<holdings> holdings_of(const records::reader& r, const cluster::member_id& id) {
-  holdings found;
-  status failed;
-  auto count = [&](const cluster::replica& own) -> status {
-    ++found.copies;
-    WEIR_TRY(const auto wanted, r.find<cluster::replicated_object>(own.object));
-    WEIR_TRY(const auto all, cluster::replicas_of(r, own.object));
-    auto is_held_elsewhere = [&](const stored<cluster::replica>& other) {
-      return other.value.member != id && other.value.state == cluster::replica_state::held
-             && r.get<member>(other.value.member);
-    };
-    if (wanted && own.state == cluster::replica_state::held && std::ranges::none_of(all, is_held_elsewhere))
-      ++found.only_copies;
-    return {};
-  };
-  WEIR_CHECK(r.each<cluster::replica>([&](const stored<cluster::replica>& copy) {
-    failed = copy.value.member == id ? count(copy.value) : status{};
-    return failed.ok();
-  }));
-  if (!failed)
-    return failed.error();
-  return found;
+/// The member's copies in any state. Reads the whole table of replicas.
+result<std::uint64_t> count_copies(const records::reader& r, const cluster::member_id& id) {
+  std::uint64_t count = 0;
+  WEIR_CHECK(r.each<cluster::replica>(
+      [&](const stored<cluster::replica>& copy) { count += copy.value.member == id ? 1 : 0; }));
+  return count;
 }
 
 struct remove_request : member_request {
   bool force = false;
   void describe(schema::builder& f) {
     member_request::describe(f);
-    f("force", force, "Remove it although it has the only copy of some data.").in_query();
+    f("force", force, "Remove it although it has the only verified copy of some data.").in_query();
   }
 };
 
 status remove(const context& c, const remove_request& q, const reply<nothing>& done) {
   WEIR_CHECK(require_membership(c));
   WEIR_TRY(const auto found, find_member(*c.newest(), q.member));
-  auto remove_member = [c, done, id = found.value.id](const holdings& held) -> status {
-    if (held.only_copies > 0)
-      return fail(
-          errc::precondition,
-          "The member has the only copy of " + std::to_string(held.only_copies)
-              + " pins, contents or pieces. Run `weir cluster drain --wait` first, or pass --force to lose them.",
-          id);
+  auto remove_member = [c, done, id = found.value.id](nothing) {
     return c.ask(done, ask_time, c.node->cluster->consensus, cluster::remove_peer{id});
   };
-  if (q.force)
-    return remove_member({});
-  return c.in_background(done.after<holdings>(remove_member), false,
-                         [c, id = found.value.id] { return holdings_of(*c.newest(), id); });
+  return q.force ? remove_member({}) : check_removal(c, found.value.id, done.after<nothing>(remove_member));
 }
 
 struct drain_request : member_request {
@@ -218,12 +188,12 @@ struct drain_request : member_request {
 struct drain_view {
   std::string id, name;
   bool draining = false;
-  holdings held;
+  std::uint64_t remaining = 0;
   void describe(schema::builder& f) {
     f("id", id);
     f("name", name);
     f("draining", draining);
-    f("remaining", held.copies, "The copies that the member still has.");
+    f("remaining", remaining, "The copies that the member still has.");
   }
 };
 
@@ -232,7 +202,7 @@ status drain(const context& c, const drain_request& q, const reply<drain_view>& 
   auto count = [c, done](const drain_view& changed) {
     return c.in_background(done, false, [c, changed]() -> result<drain_view> {
       auto view = changed;
-      WEIR_TRY(view.held, holdings_of(*c.newest(), view.id));
+      WEIR_TRY(view.remaining, count_copies(*c.newest(), view.id));
       return view;
     });
   };
@@ -242,7 +212,7 @@ status drain(const context& c, const drain_request& q, const reply<drain_view>& 
                     WEIR_TRY(const auto all, newest.list<member>());
                     auto changed = found.value;
                     changed.draining = !q.cancel;
-                    view = {changed.id, changed.name, changed.draining, {}};
+                    view = {changed.id, changed.name, changed.draining, 0};
                     transaction_builder t;
                     if (changed == found.value)
                       return t;

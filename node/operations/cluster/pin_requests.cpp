@@ -104,13 +104,13 @@ status choose_members(const records::reader& state, const std::vector<std::strin
 
 /// The new version of a DAG goes to the members that have the old one, so only the difference is fetched.
 void inherit(const replicated_object& old, replicated_object& object) {
-  if (object.min_copies == 0 && object.max_copies == 0) {
+  if (object.min_copies == 0 && object.max_copies == 0 && !cluster::has_default_copies(old)) {
     object.min_copies = old.min_copies;
     object.max_copies = old.max_copies;
   }
   auto& pin = object.pin;
   pin.name = pin.name.empty() ? old.pin.name : pin.name;
-  pin.metadata = pin.metadata.empty() ? old.pin.metadata : pin.metadata;
+  pin.metadata = pin.metadata.empty() ? cluster::metadata_of(old) : pin.metadata;
   pin.expires = pin.expires.value == 0 ? old.pin.expires : pin.expires;
   pin.is_public = pin.is_public || old.pin.is_public;
   object.preferred = object.preferred.empty() ? old.allocations : object.preferred;

@@ -14,7 +14,7 @@ struct pin_view : replicated_object {
   static pin_view of(const replicated_object& o) {
     pin_view view{
         o, o.pin.recursive ? "recursive" : "direct", shown_copies(o.min_copies), shown_copies(o.max_copies), {}};
-    for (const auto& entry : o.pin.metadata)
+    for (const auto& entry : cluster::metadata_of(o))
       view.metadata.emplace_back(entry.name, entry.value);
     return view;
   }

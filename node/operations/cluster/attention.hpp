@@ -1,0 +1,11 @@
+#pragma once
+// The problems of the cluster as attention items of the operator's summary.
+#include "node/operations/core/context.hpp"
+#include "node/operations/summary/views.hpp"
+
+namespace weir::api {
+
+/// Returns a reply that puts them before the summary's other items.
+reply<summary_view> with_cluster_attention(const context& c, const reply<summary_view>& done);
+
+} // namespace weir::api
