@@ -23,6 +23,7 @@ inline constexpr access_row http_rows[] = {
     // the dashboard's and the machines' words
     {"GET /health", "*"},
     {"GET /ready", "*"},
+    {"GET /ready/cluster", "*"},
     {"GET /metrics", "o"},
     {"GET /api/v1/openapi.json", "*"},
     {"POST /api/v1/session", "*"},
@@ -60,6 +61,7 @@ inline constexpr access_row http_rows[] = {
     {"GET /api/v1/cluster/status/{cid}", "uo"},
     {"POST /api/v1/cluster/status/{cid}/recover", "uo"},
     {"POST /api/v1/cluster/recover", "o"},
+    {"POST /api/v1/cluster/rebalance", "o"},
     {"GET /api/v1/cluster/health", "o"},
     {"GET /api/v1/cluster/audit/{cid}", "uo"},
     {"GET /api/v1/tokens", "o"},

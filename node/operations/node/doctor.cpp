@@ -3,6 +3,7 @@
 #include "adapters/chain/rpc_client.hpp"
 #include "adapters/http/client.hpp"
 #include "adapters/json/writer.hpp"
+#include "node/operations/cluster/condition.hpp"
 #include "node/operations/node/info.hpp"
 #include "node/operations/node/setup_checks.hpp"
 
@@ -119,7 +120,18 @@ private:
       report.ok = report.ok && one.status != check_status::failed;
       report.checks.push_back({std::string{one.name}, std::string{to_string(one.status)}, one.detail, one.fix});
     }
-    done_(report);
+    read_condition(call_, [report, done = done_](const cluster_condition& cluster) {
+      auto all = report;
+      for (const auto& f : findings_of(cluster)) {
+        all.ok = all.ok && !f.severe;
+        all.checks.push_back({std::string{f.check},
+                              f.severe               ? "failed"
+                              : f.code == errc::none ? "ok"
+                                                     : "warning",
+                              f.detail, f.fix});
+      }
+      done(all);
+    });
   }
 
   context call_;

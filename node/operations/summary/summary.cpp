@@ -1,4 +1,5 @@
 // The overview: totals by replication status, what needs attention, and the recent flow of data.
+#include "node/operations/cluster/attention.hpp"
 #include "node/operations/core/pages.hpp"
 #include "node/operations/summary/tally.hpp"
 
@@ -84,7 +85,7 @@ status summary(const context& c, const summary_request& q, const reply<summary_v
     return c.in_background(done, true, [c, past] { return c.node->summaries->summary_at(*past, c.who); });
   }
   c.node->tally->reach(c.current_epoch());
-  done(c.node->tally->summary(c.who));
+  with_cluster_attention(c, done)(c.node->tally->summary(c.who));
   return {};
 }
 

@@ -6,7 +6,7 @@ import { shortCid, subjectRoute, withShort, type Tone } from './names'
 import { shortName } from './shown'
 
 /// Named "alerts" by the API.
-export const alertKinds = ['wallet.low', 'deal.failed', 'deal.slashed', 'deal.unhealthy', 'deal.unresolved', 'content.degraded', 'content.lost', 'job.failed', 'job.stuck']
+export const alertKinds = ['wallet.low', 'deal.failed', 'deal.slashed', 'deal.unhealthy', 'deal.unresolved', 'content.degraded', 'content.lost', 'job.failed', 'job.stuck', 'member.silent', 'member.failed']
 
 /** The alerts of one transaction. The loss of a content hides the loss of its last copy, which would promise a repair. */
 export function alertsAmong(events: WeirEvent[]): WeirEvent[] {
@@ -33,6 +33,8 @@ export function alertWords({ kind, subject, owner, fields = {} }: WeirEvent, nam
     case 'deal.unresolved': return { what: `${deal} has an unknown fate`, said, tone: 'wait' }
     case 'content.lost': return { what: `${content} is lost`, said: 'Neither this node nor a provider has a copy.', tone: lost }
     case 'job.stuck': return { what: `${job} has made no progress for a day`, said: fields.step ? `Current step: ${jobSteps[fields.step as JobStep] ?? fields.step}` : said, tone: 'wait' }
+    case 'member.silent': return { what: `Member ${fields.name} does not respond`, said: 'It gets no new data.', tone: 'wait' }
+    case 'member.failed': return { what: `Member ${fields.name} has failed`, said: 'Its copies are made again on other members.', tone: lost }
     default: return { what: `${job} failed`, said, tone: 'wait' }
   }
 }
@@ -64,5 +66,6 @@ export function manyRoute({ kind, owner, fields = {} }: WeirEvent): string {
 /// `of`: seen from the page of that instance, whose addresses have a page of their own.
 export function alertRoute(e: WeirEvent, of = ''): string {
   if (e.kind === 'wallet.low') return of ? `/ffs/${of}/wallets` : '/node'
+  if (e.kind.startsWith('member.')) return '/cluster'
   return subjectRoute(e.kind, e.subject, e.owner) ?? '/events'
 }
