@@ -97,15 +97,11 @@ def deals_survive_the_leader_at(point):
             cluster.add()
             receiver = cluster.add()
             check(cluster.leader() is leader, "the first member does not lead")
-            wallet = leader.api.post("/api/v1/wallets", {"name": "default"})["addr"]
+            cluster.fund()
             [first] = weir(receiver.api, "bucket", "create", "b", "--count", 2)
             (folder / "first").write_bytes(random.Random(3).randbytes(200_000))
             content = weir(receiver.api, "add", folder / "first", "--bucket", "b")[-1]
             weir(receiver.api, "bucket", "close", "b")
-            if point != "piece.after_record":  # without funds no deal begins, so the piece is copied before the crash
-                piece = eventually(lambda: content_of(receiver, content)["pieces"], "a piece")[0]
-                eventually(lambda: len(holders(receiver, piece)) == 3, "the copies of the piece")
-            cluster.control.post("/devnet/fund", {"address": wallet, "amount": "1000FIL"})
             check(leader.wait_exit() == CRASHED, f"the leader did not reach {point}")
             if point == "piece.after_record":  # only the dead leader has the piece, so the content is packed again
                 again = eventually(lambda: {content_of(receiver, content).get("bucket")} - {first["id"], None, ""}, "a bucket")

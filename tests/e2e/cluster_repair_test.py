@@ -28,12 +28,12 @@ def settled(member: Member, without: str = "") -> list[dict]:
     return eventually("the copies are where they belong", look)
 
 
-def a_failed_member_is_replaced_and_unpins_when_it_returns(folder: pathlib.Path) -> None:
+def a_failed_member_is_replaced_and_takes_a_share_when_it_returns(folder: pathlib.Path) -> None:
     with cluster(folder, 3, *QUICK, "--failure-grace", "2s") as c:
         a, b, _ = c.members
-        cids = pin_blocks(a, 8)
+        cids = pin_blocks(a, 16)
         before = a.status(cids[0])
-        check(a.stored_blocks() == 8 and before["objects"][0]["master"] == a.id, f"the status is {before}")
+        check(a.stored_blocks() == 16 and before["objects"][0]["master"] == a.id, f"the status is {before}")
         a.process.kill()
         b.watch.wait_for(lambda e: e["kind"] == "member.failed" and e["subject"] == a.id)
         for o in settled(b, without=a.id):
@@ -41,7 +41,8 @@ def a_failed_member_is_replaced_and_unpins_when_it_returns(folder: pathlib.Path)
         audit = b("cluster", "audit", cids[0], "--at", before["revision"])[0]
         check(a.id in audit["holders"] and "member a failed" in [x["reason"] for x in audit["changes"]], f"it is {audit}")
         a.start()
-        eventually("the member that returned has unpinned", lambda: a.held_blocks() == 0)
+        eventually("the member that returned has its share and no more",
+                   lambda: 0 < sum(a.id in o["allocations"] for o in settled(b)) == a.held_blocks())
         check(all(len(o["holders"]) == 2 for o in settled(b)), "a copy was lost")
 
 
@@ -110,7 +111,7 @@ def copies_are_spread_over_regions(folder: pathlib.Path) -> None:
 
 
 if __name__ == "__main__":
-    run_tests([a_failed_member_is_replaced_and_unpins_when_it_returns,
+    run_tests([a_failed_member_is_replaced_and_takes_a_share_when_it_returns,
                a_short_outage_moves_nothing_and_a_wiped_store_is_refilled,
                a_new_member_takes_its_share_and_a_draining_one_gives_it_up,
                full_members_get_nothing_and_the_last_copy_stays,

@@ -98,6 +98,21 @@ def ctl_manages_a_cluster(folder: pathlib.Path) -> None:
         eventually("the member is gone", lambda: len(ctl(a, "peers", "ls")) == 2)
 
 
+def has_bytes(path: pathlib.Path, data: bytes) -> bool:
+    with contextlib.suppress(FileNotFoundError):
+        return path.read_bytes() == data
+    return False
+
+
+def a_scrub_restores_a_pin_that_kubo_has_lost(folder: pathlib.Path) -> None:
+    with kubo(folder / "kubo") as daemon, cluster(folder, 0, "--scrub-interval", "1s") as c:
+        a = c.add("--cluster-ipfs", "http://127.0.0.1:" + (daemon.folder / "api").read_text().rpartition("/")[2])
+        cid = a.put(1)
+        a("cluster", "pin", "add", cid, "--wait")
+        daemon("pin", "rm", cid)
+        eventually("the pin is back", lambda: cid in daemon("pin", "ls", "-q", "--type=recursive"))
+
+
 def a_cluster_pins_into_kubo(folder: pathlib.Path) -> None:
     with contextlib.ExitStack() as stack:
         daemons = [stack.enter_context(kubo(folder / f"kubo{i}")) for i in range(2)]
@@ -125,6 +140,11 @@ def a_cluster_pins_into_kubo(folder: pathlib.Path) -> None:
         daemons[1]("pin", "rm", first)
         a("cluster", "recover", first)
         eventually("the lost pin is back", lambda: first in pins(daemons[1]))
+        leaf = next(path for path in (daemons[1].folder / "blocks").glob("*/*.data") if b"through Weir" in path.read_bytes())
+        intact = leaf.read_bytes()
+        leaf.write_bytes(intact.replace(b"through", b"damaged", 1))
+        a("queue", "run", "check")
+        eventually("the damaged block is repaired", lambda: has_bytes(leaf, intact) and len(a.holders(added)) == 2)
         own = daemons[0]("add", "-Q", folder / "tree/folder0/file0.bin")
         a("cluster", "pin", "add", own, "--wait")
         for cid in (own, first, added):
@@ -133,4 +153,4 @@ def a_cluster_pins_into_kubo(folder: pathlib.Path) -> None:
 
 
 if __name__ == "__main__":
-    run_tests([ctl_manages_a_cluster, a_cluster_pins_into_kubo])
+    run_tests([ctl_manages_a_cluster, a_cluster_pins_into_kubo, a_scrub_restores_a_pin_that_kubo_has_lost])

@@ -39,5 +39,9 @@ def dashboard_queries_are_valid(folder):
     promtool("check", "rules", folder / "rules.yml")
 
 
+def the_sample_rules_are_valid(_):
+    promtool("check", "rules", ROOT / "cmake/packaging/prometheus-rules.yml")
+
+
 if __name__ == "__main__":
-    run_tests([metrics_are_well_formed, dashboard_queries_are_valid])
+    run_tests([metrics_are_well_formed, dashboard_queries_are_valid, the_sample_rules_are_valid])

@@ -1,0 +1,105 @@
+#!/usr/bin/env python3
+"""Deals that are under way when the leader of a cluster is lost."""
+import pathlib
+import random
+
+from cluster_data_test import await_six_deals, content_of, pieces_of
+from cluster_fixture import Cluster, Member, eventually
+from cluster_proxy_test import proxy
+from harness import CRASHED, check, run_tests, weir
+
+QUICK = ("--metric-interval", "200ms", "--failure-grace", "2s")
+
+
+def set_providers(cluster: Cluster, settings: dict) -> None:
+    for provider in cluster.control.get("/devnet/providers"):
+        cluster.control.post(f"/devnet/providers/{provider['id']}", settings)
+
+
+def pack(member: Member, folder: pathlib.Path) -> dict:
+    (folder / "file").write_bytes(random.Random(1).randbytes(200_000))
+    weir(member.api, "bucket", "create", "b", "--count", 1)
+    return weir(member.api, "add", folder / "file", "--bucket", "b")[-1]
+
+
+def deals(member: Member) -> list[dict]:
+    return list(member.api.everything("/api/v1/deals"))
+
+
+def deals_wait_for_the_copies_of_their_piece(folder: pathlib.Path) -> None:
+    with Cluster(folder, 1, *QUICK) as cluster:
+        leader = cluster.members[0]
+        api_only = cluster.add("--role", "api")  # takes a copy of the blocks, but not of the piece
+        full = cluster.add("--disk-limit", "1KiB")
+        cluster.fund()
+        content = pack(api_only, folder)
+        eventually(lambda: any("--ack-replicas" in (p.get("problem") or {}).get("message", "")
+                               for p in leader.api.everything("/api/v1/pieces")), "the reason for waiting")
+        check(not deals(leader), "a piece that only the leader has was proposed")
+        weir(leader.api, "cluster", "drain", full.id)
+        cluster.control.post("/devnet/advance", {"epochs": 11})
+        await_six_deals(leader, content)
+
+
+def the_intents_of_a_lost_piece_are_cancelled(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, *QUICK) as cluster:
+        leader = cluster.add(environment={"WEIR_CRASH_AT": "deal.intended"})
+        survivors = [cluster.add(), cluster.add()]
+        wallet = leader.api.post("/api/v1/wallets", {"name": "default"})["addr"]
+        content = pack(leader, folder)
+        eventually(lambda: all(map(pieces_of, survivors)), "the copies of the piece")
+        eventually(lambda: [(o["kind"], o["state"]) for o in leader.api.everything("/api/v1/cluster/status")] == [
+            ("piece", "replicated")], "the piece to replace the blocks")
+        for member in survivors:
+            pieces_of(member)[0].unlink()
+        cluster.control.post("/devnet/fund", {"address": wallet, "amount": "1000FIL"})
+        check(leader.wait_exit() == CRASHED, "the leader did not reach its intents")
+        weir(cluster.leader().api, "cluster", "recover")
+        eventually(lambda: {d["state"] for d in deals(survivors[0])} == {"failed"}, "the intents to end")
+        check(content_of(survivors[0], content)["state"] != "proposed", "providers were sent to a piece that is lost")
+        check_no_provider_is_charged(survivors[0])
+
+
+def a_download_continues_from_another_member(folder: pathlib.Path) -> None:
+    with Cluster(folder, 3, "--metric-interval", "200ms", "--replication", 2) as cluster, proxy(
+            "--listener", "pieces", cluster.members[1].api.base) as (shared, _):
+        leader, survivor, _ = cluster.members
+        leader.arguments += ["--public-url", shared.base]
+        leader.restart()
+        weir(survivor.api, "cluster", "transfer", leader.id)
+        set_providers(cluster, {"disconnect": True, "download-tries": 0})
+        cluster.fund()
+        content = pack(survivor, folder)
+        eventually(lambda: content_of(survivor, content)["state"] == "proposed", "six proposals")
+        leader.kill()
+        set_providers(cluster, {"disconnect": False})
+        cluster.leader()
+        eventually(lambda: cluster.control.post("/devnet/advance", {"epochs": 1})
+                   and content_of(survivor, content)["state"] == "active", "the downloads")
+        check(len(await_six_deals(survivor, content)) == 6, "a deal was replaced")
+
+
+def check_no_provider_is_charged(member: Member) -> None:
+    charged = [p for p in member.api.everything("/api/v1/providers") if p["dealsFailed"]]
+    check(not charged, f"providers are charged with the outage: {charged}")
+
+
+def downloads_from_a_lost_member_are_given_up_without_blame(folder: pathlib.Path) -> None:
+    with Cluster(folder, 3, *QUICK) as cluster:
+        leader, survivor, _ = cluster.members
+        set_providers(cluster, {"disconnect": True, "download-tries": 1})
+        cluster.fund()
+        content = pack(survivor, folder)
+        eventually(lambda: content_of(survivor, content)["state"] == "proposed", "six proposals")
+        first = {d["uuid"] for d in deals(survivor)}
+        leader.kill()
+        eventually(lambda: any(m["state"] == "failed" for m in survivor.api.get("/api/v1/cluster/health")["members"]),
+                   "the failure of the leader")
+        cluster.control.post("/devnet/advance", {"epochs": 800})  # far from the start epoch
+        eventually(lambda: {d["state"] for d in deals(survivor) if d["uuid"] in first} == {"failed"}, "the deals to end")
+        check_no_provider_is_charged(survivor)
+
+
+if __name__ == "__main__":
+    run_tests([deals_wait_for_the_copies_of_their_piece, the_intents_of_a_lost_piece_are_cancelled,
+               a_download_continues_from_another_member, downloads_from_a_lost_member_are_given_up_without_blame])
