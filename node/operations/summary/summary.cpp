@@ -1,4 +1,5 @@
 // The overview: totals by replication status, what needs attention, and the recent flow of data.
+#include "node/operations/cluster/attention.hpp"
 #include "node/operations/cluster/divergence.hpp"
 #include "node/operations/core/pages.hpp"
 #include "node/operations/summary/tally.hpp"
@@ -88,7 +89,7 @@ status summary(const context& c, const summary_request& q, const reply<summary_v
   c.node->tally->reach(c.current_epoch());
   auto now = c.node->tally->summary(c.who);
   add_divergence_attention(c, now);
-  done(now);
+  with_cluster_attention(c, done)(now);
   return {};
 }
 
