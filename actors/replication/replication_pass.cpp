@@ -179,9 +179,9 @@ struct replication_pass : pass_context {
     wanted.terms = {.own = true, .open = true, .renew_before = policy.renew_before};
     if (plan_deals(wanted, deals, policy, now).wanted == 0) // a renewal can be blocked too
       return {};
-    WEIR_TRY(auto why, problem_of(car));
+    WEIR_TRY(const auto why, problem_of(car));
     if (why.any())
-      (why.code == errc::overloaded ? memory.waiting : memory.blocked)[car.content] = std::move(why);
+      (why.code == errc::overloaded ? memory.waiting : memory.blocked)[car.content] = why;
     return {};
   }
 
