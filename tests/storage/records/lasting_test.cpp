@@ -5,12 +5,14 @@
 #include "actors/cluster/replication/tables.hpp"
 #include "actors/collections/tables.hpp"
 #include "actors/datasets/dataset_options.hpp"
+#include "actors/deals/budget/tables.hpp"
 #include "actors/ipfs/service_pins.hpp"
 #include "actors/ipfs/tables.hpp"
 #include "actors/queue/job_records.hpp"
 #include "actors/replication/tables.hpp"
 #include "storage/records/codec.hpp"
 #include "storage/records/tables.hpp"
+#include "storage/records/usage.hpp"
 #include "tests/storage/records/samples.hpp"
 
 #include <fstream>
@@ -95,6 +97,10 @@ TEST(lasting, records_of_every_version_are_read) {
   WEIR_EXPECT_(dataset_publication)
   WEIR_EXPECT_(exported_car)
   WEIR_EXPECT_(dataset_options)
+  WEIR_EXPECT_(replication_limits)
+  WEIR_EXPECT_(budgets::user_budget)
+  WEIR_EXPECT_(budgets::deal_charge)
+  WEIR_EXPECT_(pin_claim)
 #undef WEIR_EXPECT_
 }
 
