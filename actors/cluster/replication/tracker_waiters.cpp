@@ -87,8 +87,31 @@ void tracker_state::answer_waiters(const object_id& id) {
   }
 }
 
+/// A silent holder is normally replaced only after --failure-grace, which is too long for a write to wait.
+result<transaction_builder> replace_silent_holders(const cluster_context& cluster, const records::reader& state,
+                                                   const object_id& id, std::uint32_t copies) {
+  transaction_builder t;
+  WEIR_TRY(const auto before, state.find<replicated_object>(id));
+  WEIR_TRY(auto members, read_roster(cluster, state));
+  WEIR_TRY(const auto replicas, replicas_of(state, id));
+  if (!before)
+    return t;
+  auto after = before->value;
+  const auto responsive =
+      std::ranges::count_if(after.allocations, [&](const member_id& m) { return is_responsive(cluster, m); });
+  if (static_cast<std::size_t>(responsive) >= copies_to_await(after, members, copies))
+    return t;
+  for (auto& c : members)
+    c.failed = c.failed || !c.responsive;
+  if (reallocate(after, before->rev, members, replicas, true)) {
+    after.reason = "a write needed copies on members that respond";
+    write_object(before, after, t);
+  }
+  return t;
+}
+
 void tracker_state::tick_waiters() {
-  std::set<object_id> retried;
+  std::map<object_id, std::uint32_t> retried;
   for (auto waiter = waiters.begin(); waiter != waiters.end();) {
     auto& w = waiter->second;
     const bool expired = --w.seconds_left < 0;
@@ -97,11 +120,16 @@ void tracker_state::tick_waiters() {
           fail(errc::timeout, "Too few members have a copy yet. The cluster keeps trying: see `weir cluster status`.",
                name_of(waiter->first), std::to_string(w.copies) + " copies")));
     if (std::exchange(w.checks->retry, false))
-      retried.insert(waiter->first);
+      retried[waiter->first] = w.copies;
     waiter = expired ? waiters.erase(waiter) : std::next(waiter);
   }
-  for (const auto& id : retried)
+  for (const auto& [id, copies] : retried) {
+    auto build = [this, id = id, copies = copies](const records::reader& newest) {
+      return replace_silent_holders(*d.cluster, newest, id, copies);
+    };
+    d.commits.commit(self, build, [](const status&) {}, {.patient = false}); // the next tick tries again
     answer_waiters(id);
+  }
 }
 
 } // namespace weir::cluster::tracking
