@@ -110,6 +110,19 @@ result<transaction_builder> replace_silent_holders(const cluster_context& cluste
   return t;
 }
 
+/// The first copy of a pin that a write waits for does not queue behind searches of the network.
+void hasten_first_copy(tracker_state& tracker, const object_id& id) {
+  auto& searches = tracker.lanes[search_lane];
+  if (!searches.queued.contains(id.value) || tracker.jobs.contains(id) || searches.running >= 2 * searches.max_running)
+    return;
+  const auto r = tracker.read(*tracker.d.look(), id);
+  if (!r || r->copy || tracker.lane_for(id, *r, true) != search_lane)
+    return;
+  ++searches.running;
+  tracker.jobs[id].lane = search_lane;
+  tracker.fetch(id, *r);
+}
+
 void tracker_state::tick_waiters() {
   std::map<object_id, std::uint32_t> retried;
   for (auto waiter = waiters.begin(); waiter != waiters.end();) {
@@ -119,6 +132,7 @@ void tracker_state::tick_waiters() {
       w.promise.deliver(to_caf(
           fail(errc::timeout, "Too few members have a copy yet. The cluster keeps trying: see `weir cluster status`.",
                name_of(waiter->first), std::to_string(w.copies) + " copies")));
+    hasten_first_copy(*this, waiter->first);
     if (std::exchange(w.checks->retry, false))
       retried[waiter->first] = w.copies;
     waiter = expired ? waiters.erase(waiter) : std::next(waiter);
