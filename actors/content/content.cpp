@@ -1,5 +1,6 @@
 #include "actors/content/content.hpp"
 
+#include "actors/accounts/limits.hpp"
 #include "actors/cluster/data/data_replicas.hpp"
 #include "actors/content/upload_actor.hpp"
 #include "actors/pieces/borrowed.hpp"
@@ -22,21 +23,12 @@ constexpr std::chrono::minutes drop_time{15};
 struct content_actor_state {
   explicit content_actor_state(content_actor::pointer self) : self{self} {}
 
-  void start() {
-    if (d.cluster && !d.cluster->caught_up) // their records may yet arrive; a later start removes them
-      return;
-    if (auto dropped = ledger->drop_leftovers(*d.look()); !dropped)
-      spdlog::error("cannot remove the blocks of abandoned uploads: {}", to_string(dropped.error()));
-  }
-
   status check_room(const owner_id& owner) const {
     auto most = owner == owner_id{"local"} ? options.uploads : std::min(options.uploads, options.uploads_of_one);
     auto theirs = static_cast<std::size_t>(
         std::ranges::count_if(uploads, [&](auto& each) { return each.second.owner == owner; }));
-    if (uploads.size() < options.uploads && theirs < most)
-      return {};
-    return fail(errc::overloaded, "Too many uploads are open. Commit or abort some, or try again later.", {},
-                std::to_string(uploads.size() < options.uploads ? most : options.uploads));
+    return accounts::check_place(owner, theirs, uploads.size(), {options.uploads, most},
+                                 "Too many uploads are open. Commit or abort some, or try again later.");
   }
 
   result<upload_id> open(const open_upload& wanted) {
@@ -190,7 +182,6 @@ content_actor::behavior_type content_behavior(self_of<content_actor, content_act
   state.restorer = std::move(restorer);
   state.checker = std::move(checker);
   state.options = options;
-  state.start();
   self->set_down_handler([self](const caf::down_msg& down) { self->state.ended(down); });
   // Uploads end with their parent.
   self->set_exit_handler([self](const caf::exit_msg& e) {
@@ -227,6 +218,11 @@ content_actor::behavior_type content_behavior(self_of<content_actor, content_act
 
 content_actor spawn_content(caf::actor_system& system, domain d, std::shared_ptr<block_ledger> ledger,
                             restorer_actor restorer, copy_checker_actor checker, content_options options) {
+  // This runs before the actors that are spawned later can begin an upload, which would look like an abandoned one. In
+  // a cluster that is behind, the records of the uploads may still arrive, and a later start removes the rest.
+  if (!d.cluster || d.cluster->caught_up)
+    if (auto dropped = ledger->drop_leftovers(*d.look()); !dropped)
+      spdlog::error("cannot remove the blocks of abandoned uploads: {}", to_string(dropped.error()));
   return system.spawn(content_behavior, std::move(d), std::move(ledger), std::move(restorer), std::move(checker),
                       options);
 }

@@ -1,6 +1,7 @@
 #include "actors/queue/job_queue.hpp"
 
 #include "actors/ipfs/routing/due_timer.hpp"
+#include "actors/queue/backups.hpp"
 #include "actors/queue/folder_watcher.hpp"
 #include "actors/queue/job_run.hpp"
 #include "actors/support/prepare.hpp"
@@ -88,7 +89,7 @@ struct queue_state {
       each.events =
           caf::actor_cast<caf::actor>(self->system().spawn(event_watcher, d, job, waker(job, each, job.settings.on)));
     if (job.settings.kind == "folder")
-      each.folder = std::make_unique<folder_watcher>(job.settings.source, waker(job, each, "folder"));
+      each.folder = std::make_unique<folder_watcher>(job.settings.source, services.data, waker(job, each, "folder"));
   }
 
   void on_trigger(const std::string& named, const std::string& trigger) {
@@ -150,7 +151,7 @@ struct queue_state {
     const auto wait = job.due.value - d.world.wall().value;
     if (job.running)
       commit(key, [this, key, number = job.runs](const records::reader& r) {
-        return finish_run(r, key, number, "failed", "The run was interrupted.", d.world.wall());
+        return finish_orphaned_run(r, d.records(), key, number, d.world.wall());
       });
     else if (job.paused || job.due.value == 0)
       return;

@@ -71,9 +71,17 @@ result<std::unique_ptr<block_store>> block_store::open(const std::filesystem::pa
   return open(folder, options{});
 }
 
+const std::filesystem::path& block_store::folder() const {
+  return state_->files->root();
+}
+
 void block_store::on_damage(damage_listener listener) {
   std::lock_guard lock{state_->listener_mutex};
   state_->listener = std::move(listener);
+}
+
+read_leases& block_store::leases() const {
+  return *state_->leases;
 }
 
 std::unique_ptr<block_writer> block_store::writer() {

@@ -65,6 +65,7 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::user_keys, "user-keys"},
     {table_id::invitations, "invitations"},
     {table_id::quota_shares, "quota-shares"},
+    {table_id::pin_claims, "pin-claims"},
     {table_id::serial_numbers, "serial-numbers"},
     {table_id::numbered_objects, "numbered-objects"},
     {table_id::provider_profiles, "provider-profiles"},
@@ -113,6 +114,10 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::auction_jobs, "auction-jobs"},
     {table_id::dataset_publications, "dataset-publications"},
     {table_id::exported_cars, "exported-cars"},
+    {table_id::dataset_options, "dataset-options"},
+    {table_id::user_budgets, "user-budgets"},
+    {table_id::deal_charges, "deal-charges"},
+    {table_id::replication_limits, "replication-limits"},
 });
 
 } // namespace
@@ -138,7 +143,7 @@ std::string printable_key(std::string_view key) {
 }
 
 std::string describe(table_id table, std::string_view key) {
-  return std::string{table_name(table)} + "/" + printable_key(key);
+  return std::string{table == table_id::usage ? "usage" : table_name(table)} + "/" + printable_key(key);
 }
 
 index_keys index_of(const content& c) {

@@ -1,7 +1,10 @@
 #include "node/api/pinning/routes.hpp"
 
 #include "adapters/json/build.hpp"
+#include "messages/types/text.hpp"
+#include "messages/types/user_error.hpp"
 #include "node/api/core/call.hpp"
+#include "node/api/estuary/removal.hpp"
 #include "node/api/pinning/pin_objects.hpp"
 
 #include <algorithm>
@@ -16,7 +19,8 @@ void respond_cross_origin(const call& c, http::response response) {
 }
 
 /// The reason is the status in words, such as NOT_FOUND.
-void respond_failure(const call& c, const error& why) {
+void respond_failure(const call& c, const error& failure) {
+  const auto why = without_server_path(failure);
   const int own = info(why.code).http;
   const int code = own == 413 || own == 422 ? 400 : own;
   std::string reason{http::reason_of(code)};
@@ -65,6 +69,8 @@ status serve_remove(const call& c) {
   const reply<nothing> done{[c](const error* failure, const void*) {
     failure != nullptr ? respond_failure(c, *failure) : respond_cross_origin(c, http::response::empty(202));
   }};
+  if (is_decimal(captured_id(c))) // Estuary's clients remove an upload by its id
+    return estuary::remove_by_number(c, captured_id(c), done);
   return remove_pin_object(c, captured_id(c), done);
 }
 

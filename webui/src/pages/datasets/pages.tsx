@@ -1,6 +1,6 @@
 // Data sets: the list, and one data set with its preparation, replication and files.
 import { useState } from 'preact/hooks'
-import type { Dataset, DatasetDetails, Replication } from '../../api/generated'
+import type { Dataset, DatasetDetails, DatasetWithVerdict, Replication } from '../../api/generated'
 import { at, send, wordsOf } from '../../api/http'
 import { Answer, Crumbs } from '../../parts/answer'
 import { Confirm } from '../../parts/confirm'
@@ -9,6 +9,7 @@ import { useSubmit } from '../../parts/submit'
 import { Bytes, Cid, Command, Facts } from '../../parts/text'
 import { say } from '../../parts/toast'
 import { Empty, ProblemLine, Trouble, Waiting } from '../../parts/trouble'
+import { VerdictWord } from '../../parts/verdict'
 import { go, link } from '../../routes'
 import { bytes, count, plural } from '../../words/amounts'
 import { weir } from '../../words/shell'
@@ -18,8 +19,11 @@ import { useAfterEvents, type Paged } from './live'
 import { ReplicationSection } from './replication'
 
 const kinds = ['dataset.', 'replication.']
+const verdictKinds = [...kinds, 'content.', 'deal.checked']
 
 function stepOf(set: Dataset): string {
+  if (set.state === 'completed' && set.skipped) return `Prepared, ${plural(set.skipped, 'path')} skipped`
+  if (set.state === 'active' && set.problem.code !== 'none') return 'Stalled'
   if (set.state !== 'active') return { paused: 'Paused', failed: 'Failed', completed: 'Prepared', removed: 'Removed' }[set.state]
   return !set.scanned ? 'Scanning' : set.generated < set.generations ? 'Generating CARs' : 'Indexing'
 }
@@ -68,7 +72,7 @@ function NewDataset() {
 }
 
 function List() {
-  const sets = useAfterEvents<Paged<Dataset>>('/datasets', kinds, { limit: 500 })
+  const sets = useAfterEvents<Paged<DatasetWithVerdict>>('/datasets', verdictKinds, { limit: 500 })
   const replications = useAfterEvents<Paged<Replication>>('/replications', kinds).value?.items ?? []
   if (!sets.value) return sets.error ? <Trouble error={sets.error} command="weir prep list" retry={sets.reload} /> : <Waiting />
   const items = [...sets.value.items].sort((a, b) => b.created - a.created)
@@ -83,7 +87,7 @@ function List() {
         </Empty>
       ) : (
         <table class="small stacks datasets" aria-label="Data sets">
-          <thead><tr><th>Name</th><th>Status</th><th>CARs</th><th>Replication</th><th class="right">Files</th><th class="right">Size</th></tr></thead>
+          <thead><tr><th>Name</th><th>Status</th><th>Verdict</th><th>CARs</th><th>Replication</th><th class="right">Files</th><th class="right">Size</th></tr></thead>
           <tbody>
             {items.map((set) => {
               const r = replications.find((each) => each.datasetId === set.id)
@@ -91,6 +95,7 @@ function List() {
                 <tr key={set.id}>
                   <td class="first"><a href={link('datasets', set.id)}>{shown(set.name)}</a></td>
                   <td data-label="Status">{stepOf(set)}</td>
+                  <td data-label="Verdict"><VerdictWord of={set} /></td>
                   <td data-label="CARs"><Progress set={set} /></td>
                   <td data-label="Replication">{r ? `${count(r.completed)} of ${count(r.total)} at ${plural(r.minReplicas, 'replica')}` : <span class="quiet">None</span>}</td>
                   <td class="right" data-label="Files">{count(set.files)}</td>
@@ -110,7 +115,7 @@ function Actions({ set }: { set: Dataset }) {
   const act = (method: 'PATCH' | 'POST', to: string, body = {}) => () => send(method, to, body).catch((problem) => say(wordsOf(problem)))
   const remove = () => ask(
     <Confirm title="Remove this data set?" verb="Remove" name={set.name} command={weir('prep remove', [set.name])} done="The data set is being removed."
-      lost={['Its index, its local CARs and its replication']} kept={['The source', 'Its deals, until they end']}
+      lost={['Its index, its local CARs and its replication']} kept={['What is left of the source', 'Its deals, until they end']}
       run={async () => (await send('DELETE', path), go(link('datasets')))} />,
   )
   return (
@@ -124,13 +129,13 @@ function Actions({ set }: { set: Dataset }) {
 }
 
 function One({ id }: { id: string }) {
-  const { value: set, error, reload } = useAfterEvents<DatasetDetails>(`/datasets/${encodeURIComponent(id)}`, ['dataset.'])
+  const { value: set, error, reload } = useAfterEvents<DatasetDetails>(`/datasets/${encodeURIComponent(id)}`, verdictKinds)
   if (error && (!set || error.status === 404)) return <Trouble error={error} command={weir('prep status', [id])} retry={reload} />
   if (!set) return <Waiting />
   return (
     <div class="datasets">
       <Crumbs trail={[['Data sets', link('datasets')]]} here={set.name} />
-      <Answer big={bytes(set.bytes)} sentence={`in ${plural(set.files, 'file')}`} more={`${stepOf(set)}.`}><Actions set={set} /></Answer>
+      <Answer big={bytes(set.bytes)} sentence={`in ${plural(set.files, 'file')}`} more={<>{stepOf(set)}. <VerdictWord of={set} /></>}><Actions set={set} /></Answer>
       <ProblemLine problem={set.problem} />
       {set.publicationProblem && <p class="problem" role="alert">{set.publicationProblem}</p>}
       <div class="halves">
@@ -144,7 +149,7 @@ function One({ id }: { id: string }) {
               ['Deal size', <Bytes n={set.dealSize} />],
               ['Skipped', set.skipped ? <Command line={weir('prep skipped', [set.name])} /> : 'Nothing'],
               ['Index', set.index ? <Cid cid={set.index} href={link('dag', set.index)} /> : 'Not written yet'],
-              ['IPNS name', set.ipns ? <Cid cid={set.ipns} /> : set.public ? 'Not published yet' : 'None, because the data set is private'],
+              ['IPNS name', set.ipns ? <Cid cid={set.ipns} /> : set.public ? 'Not published yet' : 'None, because the data set is not published. Its deals are public in any case.'],
             ]} />
           </section>
           {set.index && <FileBrowser key={set.index} set={set} />}
