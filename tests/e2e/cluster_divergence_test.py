@@ -53,7 +53,7 @@ def a_restored_folder_does_not_vote_an_acknowledged_write_away(folder):
         a, b, c = cluster.members
         roll_back_the_witness(cluster)
         start_together([b, c])
-        refusal = problem_of(lambda: b.api.post("/api/v1/invitations", {"code": "fork"}))
+        refusal = problem_of(lambda: b.api.post("/api/v1/collections", {"name": "fork"}))
         check(refusal["code"] == "no-quorum" and "copied or restored" in c.tail(), f"{refusal}")
         write(a.restart(), "later")
         check_equal_records(cluster.members)
@@ -75,7 +75,7 @@ def a_member_that_differs_is_reported_and_copies_the_records(folder):
         start_together([a, b])
         eventually(lambda: diverged(a) == diverged(b) == 1, "the metric")
         [follower] = cluster.followers()
-        refusal = problem_of(lambda: follower.api.post("/api/v1/invitations", {"code": "refused"}))
+        refusal = problem_of(lambda: follower.api.post("/api/v1/collections", {"name": "refused"}))
         check("differ" in refusal["detail"], f"{refusal}")
         check(records_check(follower)["status"] == "failed", f"{records_check(follower)}")
         check(follower.name in cluster.leader().api.get("/api/v1/summary")["attention"][0]["problem"]["message"], "no item")

@@ -21,11 +21,11 @@ def shifted_clock(folder, seconds):
 
 
 def write(member, name):
-    return member.api.post("/api/v1/invitations", {"code": name})
+    return member.api.post("/api/v1/collections", {"name": name})
 
 
 def written(member):
-    return {item["code"] for item in member.api.everything("/api/v1/invitations")}
+    return {item["name"] for item in member.api.everything("/api/v1/collections")}
 
 
 def is_compacted(member):
@@ -48,7 +48,7 @@ def a_leader_with_a_full_disk_is_replaced_and_catches_up(folder):
         acknowledged = set()
 
         def write_through_b():
-            acknowledged.add(write(b, f"{next(names):090}")["code"])
+            acknowledged.add(write(b, f"{next(names):090}")["name"])
             return b.peers()["leader"] in (b.id, c.id)
         eventually(write_through_b, "another leader")
         eventually(write_through_b, "a write without the full member")

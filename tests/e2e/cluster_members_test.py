@@ -8,11 +8,11 @@ from harness import check, run_tests, weir
 
 
 def write(member, name):
-    return member.api.post("/api/v1/invitations", {"code": name})
+    return member.api.post("/api/v1/collections", {"name": name})
 
 
 def written(member):
-    return {item["code"] for item in member.api.everything("/api/v1/invitations")}
+    return {item["name"] for item in member.api.everything("/api/v1/collections")}
 
 
 def journal(member, upto):

@@ -9,14 +9,14 @@ def write(member, name):
     """Repeats the write until the member has a majority."""
     def attempt():
         try:
-            return member.api.post("/api/v1/invitations", {"code": name})
+            return member.api.post("/api/v1/collections", {"name": name})
         except urllib.error.HTTPError:
             return name in written(member)
     return eventually(attempt, f"the write of {name} through {member.name}")
 
 
 def written(member):
-    return {item["code"] for item in member.api.everything("/api/v1/invitations")}
+    return {item["name"] for item in member.api.everything("/api/v1/collections")}
 
 
 def check_equal_records(members):

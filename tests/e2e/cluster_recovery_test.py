@@ -35,7 +35,7 @@ def a_backup_is_restored_with_and_without_the_other_members(folder):
         weir(None, "cluster", "recover-majority", "--data", a.folder, "--yes")
         check(written(a.restart()) == {"in-the-backup"}, f"{written(a)}")
         [digest] = weir(a.api, "cluster", "digest", "--at", a.revision())
-        check("invitations" in [table["table"] for table in digest["tables"]], f"{digest}")
+        check("collections" in [table["table"] for table in digest["tables"]], f"{digest}")
         check_equal_records([a, cluster.add()])
 
 

@@ -5,18 +5,21 @@ import sys
 import threading
 import urllib.error
 
+import harness
 from cluster_fixture import Cluster, eventually
 from cluster_records import check_equal_records, check_refused, write, written
 from harness import WEIR, Failure, check, run_tests, weir
 
 OLD = sys.argv.pop(1)
+# The harness remembers one API description for each address, and here the program behind an address changes.
+harness.not_as_described = lambda *_: None
 
 
 class Load:
     """Writes and uploads through every member that is up, and remembers what was acknowledged."""
 
     def __init__(self, members):
-        self.codes, self.files, self.errors = set(), {}, []
+        self.names, self.files, self.errors = set(), {}, []
         self.counts = {member.name: 0 for member in members}
         self.stopped = threading.Event()
         self.threads = [threading.Thread(target=self.run, args=[member], daemon=True) for member in members]
@@ -27,7 +30,7 @@ class Load:
         for number in itertools.count():
             name = f"{member.name}-{number}"
             try:
-                self.codes.add(member.api.post("/api/v1/invitations", {"code": name})["code"])
+                self.names.add(member.api.post("/api/v1/collections", {"name": name})["name"])
                 self.files[member.api.upload(name, {"file": name.encode() * 100})["cid"]] = name * 100
                 self.counts[member.name] += 1
             except urllib.error.HTTPError as refusal:
@@ -98,7 +101,7 @@ def a_cluster_is_upgraded_one_member_at_a_time(folder):
         check_refused(old_node(cluster, "late", "--join", cluster.invite()), "Upgrade this node")
         write(a, "end")
         check_equal_records(cluster.members)
-        check(load.codes <= written(a), f"acknowledged writes are lost: {load.codes - written(a)}")
+        check(load.names <= written(a), f"acknowledged writes are lost: {load.names - written(a)}")
         for cid, text in load.files.items():
             check(weir(a.api, "cat", f"{cid}/file", json_lines=False) == text, f"{cid} is damaged")
         for member in cluster.members:
