@@ -6,7 +6,7 @@ import { shortCid, subjectRoute, withShort, type Tone } from './names'
 import { shortName } from './shown'
 
 /// Named "alerts" by the API.
-export const alertKinds = ['wallet.low', 'deal.failed', 'deal.slashed', 'deal.unhealthy', 'deal.unresolved', 'content.degraded', 'content.lost', 'job.failed', 'job.stuck', 'member.silent', 'member.failed']
+export const alertKinds = ['wallet.low', 'deal.failed', 'deal.slashed', 'deal.unhealthy', 'deal.unresolved', 'content.degraded', 'content.lost', 'job.failed', 'job.stuck', 'member.silent', 'member.failed', 'member.diverged']
 
 /** The alerts of one transaction. The loss of a content hides the loss of its last copy, which would promise a repair. */
 export function alertsAmong(events: WeirEvent[]): WeirEvent[] {
@@ -35,6 +35,7 @@ export function alertWords({ kind, subject, owner, fields = {} }: WeirEvent, nam
     case 'job.stuck': return { what: `${job} has made no progress for a day`, said: fields.step ? `Current step: ${jobSteps[fields.step as JobStep] ?? fields.step}` : said, tone: 'wait' }
     case 'member.silent': return { what: `Member ${fields.name} does not respond`, said: 'It gets no new data.', tone: 'wait' }
     case 'member.failed': return { what: `Member ${fields.name} has failed`, said: 'Its copies are made again on other members.', tone: lost }
+    case 'member.diverged': return { what: `The records of member ${fields.name} differ`, said: 'It accepts no writes until it has copied them again.', tone: 'wait' }
     default: return { what: `${job} failed`, said, tone: 'wait' }
   }
 }
