@@ -146,7 +146,7 @@ export type ClusterHealth = {
   replicating: number
   degraded: number
   failed: number
-  complete: boolean // False if the cluster has more objects than the 20,000 that were counted.
+  complete: boolean // Always true, because all objects are counted.
 }
 
 export type ClusterMember = {
@@ -404,6 +404,12 @@ export type CreatedUser = {
   deleting: boolean // The user's data is being removed.
   hasPassword: boolean
   address: string
+  budget: {
+    limit: string
+    period: number
+    spent: string
+    remaining: string
+  } | null // What the node may pay for the user's data, if that is limited.
   token: string // The user's first API key.
 }
 
@@ -482,6 +488,11 @@ export type DatasetDetails = {
     pieceSize: number
     carSize: number
   }[]
+  preserveMode: boolean
+  preserveMtime: boolean
+  pieceSize: number // Smaller pieces are padded to this size; 0 if none was chosen.
+  earlierIndexes: string[] // The indexes that rescans have replaced, oldest first. Empty during a scan.
+  sourceMissing: boolean // The source folder is gone or empty.
 }
 
 export type DatasetEntry = {
@@ -489,6 +500,9 @@ export type DatasetEntry = {
   type: 'file' | 'dir' | 'symlink'
   size: number // Of a folder: all files below it.
   target?: string // Of a symbolic link.
+  mode?: number // The permission bits, if the data set preserves them.
+  mtime?: number // The modification time in Unix seconds, if the data set preserves it.
+  mtimeNanos?: number
 }
 
 export type DatasetEntryDetails = {
@@ -496,6 +510,9 @@ export type DatasetEntryDetails = {
   type: 'file' | 'dir' | 'symlink'
   size: number // Of a folder: all files below it.
   target?: string // Of a symbolic link.
+  mode?: number // The permission bits, if the data set preserves them.
+  mtime?: number // The modification time in Unix seconds, if the data set preserves it.
+  mtimeNanos?: number
   dataset: string // The data set's name.
   sources: {
     cid: string // The root of a CAR.
@@ -690,7 +707,7 @@ export type Estimate = {
     period: number
     spent: string
     remaining: string
-  } | null
+  } | null // The node's or the caller's, whichever has less left.
   copies: number
   pieces: number
   paddedSize: number
@@ -1009,8 +1026,8 @@ export type MemberHealth = {
   freeBytes: number
   queue: number // Copies that it is fetching or has queued.
   bytesPerSecond: number
-  copies: number // Of the counted objects, those that it holds.
-  master: number // Of the counted objects, those whose master it is.
+  copies: number // The objects that it holds.
+  master: number // The objects whose master it is.
   tags: Record<string, string>
   urls: Record<string, string> // Its listeners.
   addresses: string[] // Of its swarm.
@@ -1338,6 +1355,8 @@ export type QueueJob = {
   running: boolean
   due: number // When the next run starts; 0 if none is planned.
   lastRun: QueueRun | null
+  runsOn?: 'all' | 'leader' | 'member' // In a cluster: the members that run the job.
+  member?: string // The id of the member whose configuration or folder it is.
 }
 
 export type QueueRun = {
@@ -1386,6 +1405,7 @@ export type ReplicatedCar = {
   pieceCid: string
   pieceSize: number
   carSize: number
+  file?: string // The name of its file, if it is from a `path`.
   job?: string // The id of its latest auction.
   deals: Deal[]
 }
@@ -1421,16 +1441,26 @@ export type Replication = {
   startDelay: number // In epochs; 0 is the node's default.
   maxPending: number
   maxBytesPerDay: number
+  maxDeals: number
+  allowedPieces: string[] // Empty if all CARs get deals.
+  allowPadding: boolean
   offline: boolean
   auction: boolean
   urlPrefix: string
+  urlTemplate: string
+  verdict: Verdict | null // Whether all of its data is safe. Absent with `brief`.
   state: 'active' | 'paused' | 'completed' | 'failed' | 'removed' // A completed replication is still repaired and renewed.
   problem: Problem
-  total: number // CARs, with those that are only planned and those of the index.
+  total: number // CARs, with those that are only planned and those of the index, without those that are not allowed.
   completed: number // CARs that have all their replicas.
   inProgress: number // CARs that have some deals, but too few active ones.
   activeDeals: number
   pendingDeals: number
+  skipped: number // Entries of the source or the folder that are in no CAR. 0 with `brief`.
+  skippedPaths: {
+    path: string
+    reason: string
+  }[] // The first 1,000 of them.
 }
 
 export type Retrieval = {
@@ -1667,6 +1697,12 @@ export type User = {
   deleting: boolean // The user's data is being removed.
   hasPassword: boolean
   address: string
+  budget: {
+    limit: string
+    period: number
+    spent: string
+    remaining: string
+  } | null // What the node may pay for the user's data, if that is limited.
 }
 
 export type UserWithUsage = {
@@ -1678,7 +1714,13 @@ export type UserWithUsage = {
   deleting: boolean // The user's data is being removed.
   hasPassword: boolean
   address: string
-  usedBytes: number // Of the user's contents and pins, each CID once.
+  budget: {
+    limit: string
+    period: number
+    spent: string
+    remaining: string
+  } | null // What the node may pay for the user's data, if that is limited.
+  usedBytes: number // Of the user's contents and pins, each CID once, with unfinished uploads and unpinned blocks.
   contents: number
   pins: number
 }
