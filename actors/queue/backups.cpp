@@ -178,7 +178,8 @@ result<written_backup> write_node_backup(const std::shared_ptr<records::record_s
   const auto copied = fill_backup(store, data, partial, stop);
   const auto renamed = copied ? rename_file(partial, whole) : copied.error();
   fs::remove_all(partial, ignored);
-  WEIR_CHECK(renamed);
+  if (!renamed)
+    return renamed.error();
   WEIR_CHECK(sync_folder(folder));
   prune_backups(*store->snapshot(), folder, job);
   return written_backup{whole, *copied};

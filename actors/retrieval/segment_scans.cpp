@@ -68,7 +68,8 @@ scan_ptr segment_scans::open(const records::reader& state, const placement& segm
   std::size_t count = 0, blocks = 0;
   scans_.remove_if([&](const scan_ptr& scan) {
     blocks += scan->blocks.size();
-    return ++count > max_scans || (count > 1 && blocks > max_blocks);
+    ++count;
+    return count > max_scans || (count > 1 && blocks > max_blocks);
   });
   return scans_.front();
 }

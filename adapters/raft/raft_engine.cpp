@@ -200,7 +200,8 @@ status raft_engine::step(raft_event event, const raft_packet* received) {
     written = store_.flush();
   if (has_snapshot && !written)
     raft_configuration_close(&update.snapshot.metadata.configuration);
-  WEIR_CHECK(written);
+  if (!written)
+    return written.error();
 
   // A leader waits longer before it gives up its majority than a follower before it gives up the leader.
   if (was_leader != is_leader())

@@ -14,6 +14,7 @@ import urllib.parse
 
 import datasets
 from accounts_test import PASSWORD, As, create, key_of, login, refused
+from cluster_fixture import eventually
 from estuary_client import Estuary, form
 from harness import DEADLINE, WEIR, Api, Process, check, devnet_node, run_tests, weir, write_tree
 from s3_client import S3, Signer
@@ -98,6 +99,20 @@ def a_request_whose_key_is_revoked_changes_nothing(folder: pathlib.Path) -> None
         check(not events and not alice.get("/api/v1/pins")["items"], f"the requests changed something: {events}")
         for request in valid:
             check(request.succeeds(), f"{request.route} failed with a valid key")
+
+
+def the_open_uploads_of_a_revoked_key_are_aborted(folder: pathlib.Path) -> None:
+    with devnet_node(folder) as (_, api, _w):
+        own = weir(api, "user", "create", "alice", "--quota", "1MiB")[0]["token"]
+        leaked = weir(api, "user", "key", "new", "alice", "--level", "upload")[0]
+        uploads = {}
+        for token, size in ((leaked["token"], 300_000), (own, 200_000)):
+            uploads[token] = api.request("POST", "/api/v1/uploads", {"name": "open"}, bearer(token))["id"]
+            api.request("PUT", f"/api/v1/uploads/{uploads[token]}/files/", LARGE[:size], bearer(token))
+        check(api.get("/api/v1/users/alice")["usedBytes"] >= 500_000, "open uploads do not count")
+        weir(api, "user", "key", "rm", "alice", leaked["id"])
+        eventually(lambda: api.get("/api/v1/users/alice")["usedBytes"] < 300_000, "the quota to be free again")
+        check(api.request("POST", f"/api/v1/uploads/{uploads[own]}/commit", {}, bearer(own))["size"] == 200_000, "the other upload")
 
 
 def downloads_end_with_their_credential(folder: pathlib.Path) -> None:
@@ -321,6 +336,7 @@ def estuary_clients_remove_and_replace_uploads(folder: pathlib.Path) -> None:
 
 if __name__ == "__main__":
     run_tests([a_request_whose_key_is_revoked_changes_nothing, downloads_end_with_their_credential,
+               the_open_uploads_of_a_revoked_key_are_aborted,
                the_download_of_a_car_ends_with_its_token, the_auth_server_ends_downloads_and_knows_sessions,
                a_key_creates_nothing_that_outlives_it, an_upload_key_neither_replaces_nor_publishes,
                registration_refuses_every_owner, logins_are_limited_before_their_body_is_read,

@@ -20,7 +20,8 @@ def a_remote_client_is_itself(folder: pathlib.Path) -> None:
     with cluster(folder, 1) as c, proxy("--tls-in-front", c.members[0].api.base) as (api, _):
         member, nobody = c.members[0].api, Estuary(api.base)
         hiding = {"Connection": "X-Forwarded-For, Via, Weir-Proxy", "X-Forwarded-For": ""}
-        open_to_all = {"/health", "/ready", "/api/v1/openapi.json", "/api/v1/login", "/api/v1/register", "/api/v1/shared/x"}
+        open_to_all = {"/health", "/ready", "/ready/cluster",
+                       "/api/v1/openapi.json", "/api/v1/login", "/api/v1/register", "/api/v1/shared/x"}
         for pattern, verbs in member.get("/api/v1/openapi.json")["paths"].items():
             path = re.sub(r"\{.*?}", "x", pattern)
             for verb in verbs.keys() & {"get", "post", "put", "patch", "delete"}:

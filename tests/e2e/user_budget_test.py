@@ -44,7 +44,7 @@ def removing_data_does_not_refill_a_budget(folder: pathlib.Path) -> None:
 
         check(node.start(), node.process.tail())
         third = close_until(node, add(node, token, 3), "over-budget")
-        check("weir user set alice --budget" in third["problem"]["message"], third)
+        check("weir user set NAME --budget" in third["problem"]["message"], third)
         check(paid(node.api) == 2 * price, "the node paid more than the budget")
         check(node.weir("user", "show", "me", "--token", token)[0]["budget"]["remaining"] == "0", "the user's view")
         check(node.weir("estimate", "--size", "1MiB", "--token", token)[0]["problem"]["code"] == "over-budget", "estimate")
@@ -71,5 +71,20 @@ def a_spent_budget_does_not_hold_up_others_of_the_piece(folder: pathlib.Path) ->
             check((folder / f"out-{seed}").read_bytes() == (node.sources / str(seed)).read_bytes(), "the bytes differ")
 
 
+def a_spent_budget_is_not_shown_to_a_later_owner_of_the_same_data(folder: pathlib.Path) -> None:
+    with running(folder, "--devnet") as node:
+        alice, bob = (node.weir("user", "create", name)[0]["token"] for name in ("alice", "bob"))
+        node.weir("user", "set", "alice", "--budget", "0FIL/30d")
+        close_until(node, add(node, alice, 1), "over-budget")
+        joined = node.weir("add", node.sources / "1", "--copies", 2, "--token", bob)[0]
+        until("the content's place", lambda: current(node, joined)["state"] != "stored", node)
+        if current(node, joined)["state"] == "in_bucket":
+            node.weir("bucket", "close", "global")
+        advance_until("bob's deals", lambda: current(node, joined)["state"] == "active", control(node))
+        events = node.api.request("GET", "/api/v1/events?from=0&limit=500", headers={"Authorization": f"Bearer {bob}"}, raw=True)
+        check(joined["id"].encode() in events and b"alice" not in events, f"bob's events are {events}")
+
+
 if __name__ == "__main__":
-    run_tests([removing_data_does_not_refill_a_budget, a_spent_budget_does_not_hold_up_others_of_the_piece])
+    run_tests([removing_data_does_not_refill_a_budget, a_spent_budget_does_not_hold_up_others_of_the_piece,
+               a_spent_budget_is_not_shown_to_a_later_owner_of_the_same_data])

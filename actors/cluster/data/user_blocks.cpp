@@ -54,8 +54,7 @@ public:
       }
       return is_leaf ? status{} : links_of(id, block, links);
     });
-    WEIR_CHECK(written);
-    return request_.flush();
+    return written ? request_.flush() : written;
   }
 
 private:

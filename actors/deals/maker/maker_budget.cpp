@@ -133,10 +133,12 @@ result<budgets::owner_set> maker_state::keep_to_user_budgets(plan_in_hand& p) {
       if (!shared || i >= p.upkeep) { // the copies of other owners are kept up in any case
         const auto needed = keep_first_intents(p, i, "a user's");
         const auto& owner = *blocking.begin();
-        p.over_budget = payers.size() == 1
+        // The problem of a piece is shown to every owner who has its data, also to one who adds it later.
+        p.over_budget = !p.key.own.value.empty()
                             ? budgets::user_budget_exceeded(limits.at(owner), spent[owner], needed)
-                            : fail(errc::over_budget, "The budget of a user who has data in this piece is spent. The "
-                                                      "operator can raise it with `weir user set NAME --budget`.");
+                            : fail(errc::over_budget,
+                                   "The budget of a user who has data in this piece is spent. `weir user show me` "
+                                   "shows yours, and the operator can raise it with `weir user set NAME --budget`.");
         stalled_upkeep.insert(p.key);
         break;
       }

@@ -68,6 +68,16 @@ void open_requests::end_invalid() {
     if (has_remote_credential(open.who))
       ask_auth_server(x);
   }
+  // An upload that is open between two requests holds quota and one of its owner's places.
+  node_.uploads.forget_if([&](const std::string& upload, const caller& opener) {
+    const auto valid = check_credential(opener, *state, now);
+    const bool ended = !valid && valid.error().code == errc::unauthenticated;
+    if (ended)
+      caf::anon_send(node_.actors.content, atom::abort_v, upload_id{upload});
+    else if (!has_remote_credential(opener))
+      schedule_check(opener);
+    return ended;
+  });
 }
 
 } // namespace weir::api

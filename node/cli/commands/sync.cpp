@@ -219,7 +219,8 @@ private:
         });
     }
     workers.finish();
-    WEIR_CHECK(sent);
+    if (!sent)
+      return sent.error();
     WEIR_CHECK(outcome());
     WEIR_CHECK(file.unchanged());
     WEIR_CHECK(node_.send("POST", upload + "/complete" + at_path,

@@ -47,7 +47,8 @@ public:
         left -= data.size();
         return written = sink(data);
       });
-      WEIR_CHECK(written);
+      if (!written)
+        return written.error();
       if (!copied || left > 0)
         return fail(errc::not_found, "The CAR " + part.car.text() + " is missing or damaged.");
     }

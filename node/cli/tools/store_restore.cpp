@@ -23,6 +23,8 @@ result<int> restore_store(context& c) {
   if (!replaced.empty())
     c.note("The previous records are in " + replaced
            + ". Once it starts, the node can delete the data of contents that were added after the backup.");
+  c.note("Keys that were revoked after the backup work again, and disabled or deleted users are back. Repeat those "
+         "steps.");
   std::error_code ignored;
   if (std::filesystem::is_empty(data / "keys", ignored))
     c.note("A backup has no wallet keys. Start the node and run `weir wallet restore < words`.");

@@ -58,7 +58,8 @@ result<removal_plan> plan_removal(const cluster::cluster_context& cluster, const
       added = add_object(cluster, state, copy.value, plan);
     return added.ok();
   }));
-  WEIR_CHECK(added);
+  if (!added)
+    return added.error();
   return plan;
 }
 

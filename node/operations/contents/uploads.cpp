@@ -57,7 +57,7 @@ namespace upload_ops {
 status open(const context& c, const upload_request& q, const reply<upload_reference>& done) {
   WEIR_TRY(auto request, prepare_upload(c, q));
   auto remember = [c](const upload_id& id) {
-    c.node->uploads.add(id.value, c.who.owner);
+    c.node->uploads.add(id.value, c.who);
     return upload_reference{id.value};
   };
   return c.ask(done.from<upload_id>(remember), ask_time, c.node->actors.content, std::move(request));

@@ -2,7 +2,7 @@
 // Who opened an upload over HTTP: the content actor does not know callers. It
 // ends uploads that nobody sends to; what is left of them here is forgotten
 // some hours later. Loop thread only.
-#include "messages/types/ids.hpp"
+#include "node/operations/core/access.hpp"
 
 #include <map>
 #include <string>
@@ -11,7 +11,7 @@ namespace weir::api {
 
 class upload_owners {
 public:
-  void add(const std::string& upload, owner_id owner) { known_[upload] = {std::move(owner), 0}; }
+  void add(const std::string& upload, caller opener) { known_[upload] = {std::move(opener), 0}; }
   void forget(const std::string& upload) { known_.erase(upload); }
   /// Null when there is no such upload; it counts as used now.
   const owner_id* find(const std::string& upload) {
@@ -19,7 +19,12 @@ public:
     if (found == known_.end())
       return nullptr;
     found->second.idle_hours = 0;
-    return &found->second.owner;
+    return &found->second.opener.owner;
+  }
+  /// Forgets the uploads for which `ended(upload, opener)` returns true.
+  template <class Ended>
+  void forget_if(const Ended& ended) {
+    std::erase_if(known_, [&ended](const auto& item) { return ended(item.first, item.second.opener); });
   }
   /// Called each hour.
   void age() {
@@ -31,7 +36,7 @@ public:
 private:
   static constexpr unsigned most_idle_hours = 3; ///< more than content_options::idle
   struct entry {
-    owner_id owner;
+    caller opener;
     unsigned idle_hours = 0;
   };
   std::map<std::string, entry> known_;

@@ -14,7 +14,7 @@ result<replication_view> replication_view::of(const records::reader& state, cons
     return view;
   WEIR_TRY(auto found, assess(state, r));
   view.verdict = found.verdict;
-  view.problem = r.problem.any() ? r.problem : std::move(found.problem);
+  view.problem = r.problem.any() ? r.problem : found.problem;
   const auto add = [&view](const stored<skipped_path>& row) {
     view.skipped = row.value.number + std::uint64_t{1};
     view.skipped_paths.push_back({row.value.path, row.value.reason});

@@ -114,7 +114,7 @@ status ensure_cluster_key(const context& c, const reply<nothing>& done);
 result<routing_list<key_view>> all_keys(const context& c) {
   WEIR_TRY(auto own, c.node->routing->keys->own_name());
   WEIR_TRY(const auto shared, c.newest()->find<ipns_key>(cluster_key_label));
-  routing_list<key_view> keys{{{"self", c.balanced && shared ? shared->value.name : std::move(own)}}};
+  routing_list<key_view> keys{{{"self", c.balanced && shared ? shared->value.name : own}}};
   WEIR_CHECK(c.newest()->each<ipns_key>([&](const stored<ipns_key>& key) {
     keys.items.push_back({key.value.label, key.value.name});
   }));

@@ -60,7 +60,8 @@ result<bool> repair_records(const data_folder& folder, member_file& file) {
   if (!copied && differs)
     return with_recovery_hint("The records of this member differ from the cluster's, and must be copied again.",
                               copied.error());
-  WEIR_CHECK(copied);
+  if (!copied)
+    return copied.error();
   return true;
 }
 
