@@ -239,6 +239,10 @@ TEST_F(mk12_http, the_status_of_a_deal) {
   EXPECT_EQ(published->status, "Published");
   EXPECT_EQ(published->id, deal_id{12345});
   m.deal->problem = "commP mismatch";
+  EXPECT_FALSE(ask<provider_deal_status>(carrier, status_request())->failed) << "Boost has only paused it";
+  m.deal->status = "Processing"; // Curio
+  EXPECT_TRUE(ask<provider_deal_status>(carrier, status_request())->failed);
+  m.deal->status = "Complete";
   auto failed = ask<provider_deal_status>(carrier, status_request());
   EXPECT_TRUE(failed->failed);
   EXPECT_EQ(failed->message, "commP mismatch");
