@@ -1,4 +1,4 @@
-# `./dev test long`: crash points, random kills, 10,000 random steps of FFS, a rolling upgrade, three years of a node.
+# `./dev test long`: the model test, crash points, random kills, 10,000 random steps of FFS, a rolling upgrade, three years of a node.
 
 # The release from which a cluster is upgraded. WEIR_PREVIOUS_BINARY names a program that is already built.
 previous_release=4f9c1f47
@@ -32,6 +32,7 @@ dev_test_long() {
   for seed in {1..10}; do
     WEIR_SEED=$seed WEIR_OPERATIONS=1000 build/release/actors_test --gtest_filter='ffs_random.*'
   done
+  WEIR_MODEL_SEEDS=1-200 python3 tests/e2e/model_test.py
   python3 tests/e2e/kill_test.py --all --random 200 "$@"
   python3 tests/e2e/ffs_kill_test.py --all --random 200 "$@"
   WEIR_CLUSTER_SEEDS=1000 build/release/node_test --gtest_filter='cluster_simulation.*'
