@@ -29,8 +29,9 @@ TEST(s3_redirect, credentials_stay_in_the_configured_domain) {
 
 TEST(aws_credentials, the_usual_forms_are_read) {
   const aws_credentials lasting{"KEY", "se/cret"}, temporary{"KEY", "se/cret", "to+ken=="};
-  for (const auto* text : {"KEY:se/cret\r\n", "[only]\r\naws_access_key_id=KEY\r\naws_secret_access_key = se/cret # old",
-                           "; keys\n[x]\nregion = y\n[default]\naws_access_key_id: KEY\naws_secret_access_key: se/cret"})
+  for (const auto* text :
+       {"KEY:se/cret\r\n", "[only]\r\naws_access_key_id=KEY\r\naws_secret_access_key = se/cret # old",
+        "; keys\n[x]\nregion = y\n[default]\naws_access_key_id: KEY\naws_secret_access_key: se/cret"})
     EXPECT_EQ(parse_aws_credentials(text, "").value_or({}), lasting) << text;
   EXPECT_EQ(parse_aws_credentials("export AWS_ACCESS_KEY_ID=\"KEY\"\nexport AWS_SECRET_ACCESS_KEY=se/cret\n"
                                   "export AWS_SESSION_TOKEN='to+ken=='",
