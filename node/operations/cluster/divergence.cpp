@@ -71,7 +71,7 @@ result<records_digest> digest_records(const records::reader& state) {
       records::wire_writer row;
       row.string(key);
       row.string(value);
-      row.number(rev.value);
+      row.number(table == table_id::content_order ? 0 : rev.value); // a start may write this index again, at revision 1
       hash.update(as_bytes(row.take()));
       return ++one.count != 0;
     }));
