@@ -41,5 +41,6 @@ dev_test_long() {
   local previous
   previous=${WEIR_PREVIOUS_BINARY:-$(build_previous_release)}
   python3 tests/e2e/cluster_upgrade.py "$previous"
+  WEIR_MODEL_SEEDS=1-50 python3 tests/e2e/model_cluster.py
   WEIR_E2E_DEADLINE=900 python3 tests/e2e/years_test.py
 }
