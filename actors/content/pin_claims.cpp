@@ -79,7 +79,7 @@ void release_pin_claim(caf::scheduled_actor* self, const domain& d, const remove
     transaction_builder t;
     for (const auto& name : names_of(removed.cid)) {
       WEIR_TRY(const auto current, find_local_pin(*store, removed.owner, name));
-      if (!current) // also a claim that is still on its way to the store
+      if (!current) // also a claim that is not committed yet
         t.erase(pin_claiming::claim_of({removed.owner, name}));
     }
     return t;
