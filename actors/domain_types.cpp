@@ -1,5 +1,6 @@
 #include "actors/cluster/consensus/internal_messages.hpp"
 #include "actors/records/record_writer.hpp"
+#include "actors/support/service/directory.hpp"
 #include "actors/support/types.hpp"
 #include "actors/tree.hpp"
 #include "messages/actors/attributes.hpp"
@@ -47,6 +48,7 @@ void add_domain_types(caf::actor_system_config& config) {
   config.add_message_types<caf::id_block::weir_components>();
   config.add_message_types<caf::id_block::weir_replication>();
   config.add_message_types<caf::id_block::weir_support>();
+  config.add_message_types<caf::id_block::weir_services>();
   config.add_message_types<caf::id_block::weir_internal>();
   config.add_message_types<caf::id_block::weir_record_writer>();
 }

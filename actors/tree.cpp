@@ -7,7 +7,9 @@
 #include "actors/cluster/data/replica_registrar.hpp"
 #include "actors/cluster/replication/components.hpp"
 #include "actors/content/pins.hpp"
+#include "actors/credentials/credentials.hpp"
 #include "actors/queue/cluster_jobs.hpp"
+#include "actors/support/service/service.hpp"
 #include "actors/support/supervisor.hpp"
 #include "messages/support/log.hpp"
 
@@ -30,6 +32,8 @@ public:
       : system{system}, parts{std::move(parts)}, options{std::move(options)} {
     actors.clock = std::make_shared<domain_clock>();
     actors.stopping = std::make_shared<std::atomic<bool>>(false);
+    actors.pool = std::make_shared<blocking_pool>(this->parts.detach);
+    actors.directory = std::make_shared<service_directory>();
   }
 
   tree start() {
@@ -44,6 +48,7 @@ public:
       add_replication();
       add_member_jobs();
     }
+    read_service_table();
     auto made = spawn_supervisor(
         system, children_.size(), [this](const auto& relays) { return specs(relays); }, {}, leadership());
     if (clustered())
@@ -71,6 +76,27 @@ private:
     add(#member " " + options.ffs.schedulers[i].name, actor_placement::placement, actors.member[i],                    \
         [this, i] { return __VA_ARGS__; });
 #include "actors/tree_table.hpp"
+  }
+
+  void read_service_table() {
+#define WEIR_SERVICE(id, runs, ...)                                                                                    \
+  if (runs)                                                                                                            \
+    add_service(service_ids::id, [this]() -> std::shared_ptr<service> { return __VA_ARGS__; });
+#include "actors/service_table.hpp"
+  }
+
+  void add_service(const service_id& id, std::function<std::shared_ptr<service>()> make) {
+    auto spawn = [this, id, make = std::move(make)] {
+      service_parts needs{require_credential};
+      if (clustered())
+        needs.consensus = caf::actor_cast<caf::strong_actor_ptr>(parts.cluster->consensus);
+      return caf::actor_cast<caf::strong_actor_ptr>(service::spawn(system, id, env(), needs, make()));
+    };
+    auto enter = [this, id](const caf::strong_actor_ptr& relay) {
+      actors.directory->add(id, caf::actor_cast<service_actor>(relay));
+    };
+    actors.started.push_back({std::string{id.name}, id.placement});
+    children_.push_back({enter, spawn});
   }
 
   /// The components that replicate pins, contents and pieces. Their handles are in the cluster's context.
@@ -200,7 +226,9 @@ private:
             .clock = actors.clock,
             .detach = parts.detach,
             .stopping = spawning_fenced_ ? term_ended_ : actors.stopping,
-            .cluster = parts.cluster};
+            .cluster = parts.cluster,
+            .pool = actors.pool,
+            .directory = actors.directory};
   }
 
   copy_check_options check_options() const {

@@ -15,6 +15,7 @@
 #include "actors/pieces/options.hpp"
 #include "actors/providers/select.hpp"
 #include "actors/support/domain.hpp"
+#include "actors/support/service/service_ids.hpp"
 #include "actors/tree_table.hpp"
 #include "messages/actors/buckets.hpp"
 #include "messages/actors/content.hpp"
@@ -78,13 +79,6 @@ struct tree_parts {
   std::shared_ptr<const dataset_backends> datasets;  ///< null: data sets are only prepared and read
 };
 
-/// Where an actor runs in a cluster. A single node runs all three kinds.
-enum class actor_placement : std::uint8_t {
-  every_node,
-  leader_only,
-  leased, ///< on the node that holds the lease for the work
-};
-
 struct started_actor {
   std::string name;
   actor_placement placement;
@@ -95,12 +89,21 @@ struct tree {
   caf::actor supervisor;
   std::shared_ptr<domain_clock> clock; ///< newest epoch, for reading
   std::shared_ptr<std::atomic<bool>> stopping;
-  std::vector<started_actor> started; ///< in start order
+  std::vector<started_actor> started;  ///< in start order
+  std::shared_ptr<blocking_pool> pool; ///< stop it after the supervisor has ended
+  std::shared_ptr<service_directory> directory;
 
 #define WEIR_ACTOR(name, interface, ...) interface name;
 #define WEIR_ACTOR_PER_SCHEDULER(name, interface, ...) std::vector<interface> name;
 #include "actors/tree_table.hpp"
 };
+
+/// The placement of each actor, for the operations that it owns.
+namespace placement_of {
+#define WEIR_ACTOR(name, interface, placement, ...) inline constexpr auto name = actor_placement::placement;
+#define WEIR_ACTOR_PER_SCHEDULER(name, interface, placement, ...) WEIR_ACTOR(name, interface, placement)
+#include "actors/tree_table.hpp"
+} // namespace placement_of
 
 tree spawn_tree(caf::actor_system& system, tree_parts parts, tree_options options = {});
 

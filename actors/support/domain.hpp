@@ -17,6 +17,9 @@ struct cluster_context;
 
 namespace weir {
 
+class blocking_pool;
+class service_directory;
+
 struct outside_world {
   std::function<unix_ms()> wall;
   std::function<std::string()> uuid;
@@ -49,6 +52,8 @@ struct domain {
   std::shared_ptr<std::atomic<bool>> stopping = std::make_shared<std::atomic<bool>>(false);
   /// Null on a node that is alone. See actors/cluster/context.hpp.
   std::shared_ptr<cluster::cluster_context> cluster = {};
+  std::shared_ptr<blocking_pool> pool = {};
+  std::shared_ptr<service_directory> directory = {};
 
   snapshot look() const { return commits.records->snapshot(); }
   records::record_store& records() const { return *commits.records; }

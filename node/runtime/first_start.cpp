@@ -1,6 +1,6 @@
 #include "node/runtime/first_start.hpp"
 
-#include "node/operations/core/access.hpp"
+#include "actors/credentials/tokens.hpp"
 #include "node/runtime/ask.hpp"
 #include "node/runtime/wall_clock.hpp"
 #include "storage/records/transaction_builder.hpp"
@@ -33,12 +33,12 @@ result<std::string> make_admin_token(caf::actor_system& system, const record_sto
   WEIR_TRY(auto there, has_admin(records));
   if (there)
     return std::string{};
-  auto token = api::make_token();
+  auto token = weir::make_token();
   auto file = data / "admin-token";
   // The file first: a token that nobody was told of would lock everybody out.
   WEIR_CHECK(write_file_durably(file, as_bytes(token + "\n"), 0600));
   records::transaction_builder t;
-  t.create(access_token{api::token_hash(token), "admin", api::operator_owner, true, wall_clock(), unix_ms{0}, false});
+  t.create(access_token{weir::token_hash(token), "admin", weir::operator_owner, true, wall_clock(), unix_ms{0}, false});
   t.say(event_kind::token_created, "admin", {}, {records::fact("admin", true)});
   WEIR_TRY(auto done, ask_and_wait<committed_ptr>(system, answer_time, store, atom::commit_v, std::move(t).take()));
   return file.string();

@@ -16,8 +16,7 @@
 #include "node/api/singularity/listeners.hpp"
 #include "node/api/streams/watch.hpp"
 #include "node/operations/accounts/accounts.hpp"
-#include "node/operations/cluster/forwarding.hpp"
-#include "node/operations/core/read_queue.hpp"
+#include "node/operations/core/forwarding.hpp"
 #include "node/operations/ffs/deal_feed.hpp"
 #include "node/operations/ffs/instance_actors.hpp"
 #include "node/operations/node/devnet.hpp"
@@ -164,7 +163,7 @@ void front::impl::furnish(const node_options& options) {
   if (options.gateway_url.empty() && !options.gateway.empty())
     node.options.gateway_url = doors["gateway"].url();
   node.rules = {needs_token(options, options.api),
-                "weir_session_" + api::token_hash(parts.data.string()).substr(0, 16)};
+                "weir_session_" + weir::token_hash(parts.data.string()).substr(0, 16)};
   node.self = static_cast<caf::event_based_actor*>(caf::actor_cast<caf::abstract_actor*>(gate_handle));
   node.commits.store = parts.store;
   node.commits.records = parts.records;
@@ -175,7 +174,6 @@ void front::impl::furnish(const node_options& options) {
   node.started = wall_clock();
   node.figures = [this] { return figures(); };
   node.tally = std::make_shared<api::tally>();
-  node.reads = std::make_shared<api::read_queue>(loop);
   node.accounts = std::make_shared<api::account_services>(loop, node);
   node.summaries = std::make_shared<api::summary_cache>();
   node.instances = std::make_shared<api::instance_actors>();

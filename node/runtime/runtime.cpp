@@ -1,6 +1,7 @@
 #include "node/runtime/runtime.hpp"
 
 #include "actors/records/record_store.hpp"
+#include "actors/support/service/blocking_pool.hpp"
 #include "messages/support/log.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "node/runtime/ask.hpp"
@@ -221,6 +222,7 @@ void runtime::stop() {
     i.datasets->cancel();
     if (!end_and_wait(*i.system, i.domain.supervisor, domain_end))
       spdlog::warn("some actors did not stop in time; their work resumes at the next start");
+    i.domain.pool->stop();
   }
   if (i.doors)
     i.say(event_kind::node_stopped);

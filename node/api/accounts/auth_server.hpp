@@ -1,6 +1,6 @@
 #pragma once
 // The two ends of decoupled authorization over HTTP.
-#include "node/api/core/call.hpp"
+#include "node/api/core/http_call.hpp"
 
 namespace weir::api {
 

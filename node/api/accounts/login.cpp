@@ -34,7 +34,7 @@ std::string client_network(std::string_view text) {
 
 /// The last address of X-Forwarded-For is the only one that the proxy vouches for. A listener is either behind a proxy
 /// or on loopback, where every client is trusted.
-std::string client_address(const call& c) {
+std::string client_address(const http_call& c) {
   const auto& r = c.x->request();
   const auto forwarded = r.fields.joined("x-forwarded-for");
   auto address = client_network(http::trimmed(std::string_view{forwarded}.substr(forwarded.rfind(',') + 1)));
@@ -79,7 +79,7 @@ status open_session(const context& c, const user& verified, const reply<created_
   return c.commit(done.with<nothing>(key.view()), build, {.patient = false});
 }
 
-status login(const call& c, const login_request& q, const reply<created_key>& done) {
+status login(const http_call& c, const login_request& q, const reply<created_key>& done) {
   WEIR_CHECK(check_accounts_are_local(*c.node));
   const auto name = ascii_lower(q.name.substr(0, 100)), address = client_address(c);
   WEIR_CHECK(c.node->accounts->logins.begin(address, name, c.node->clock()));
@@ -138,7 +138,7 @@ status add_invited_user(const context& c, const user& made, const std::string& c
   return c.commit(done, build, {.patient = false});
 }
 
-status register_user(const call& c, const register_request& q, const reply<created_key>& done) {
+status register_user(const http_call& c, const register_request& q, const reply<created_key>& done) {
   WEIR_CHECK(check_accounts_are_local(*c.node));
   WEIR_TRY(const auto name, accounts::parse_user_name(q.name));
   WEIR_CHECK(check_password(q.password));
@@ -196,7 +196,7 @@ result<checked_token> check(const context& c, const no_request&) {
 
 } // namespace login_ops
 
-status admit_login(const call& c) {
+status admit_login(const http_call& c) {
   return c.node->accounts->logins.begin_request(login_ops::client_address(c), c.node->clock());
 }
 

@@ -45,7 +45,7 @@ http::handler cluster_api_handler(services& node, const access_rules& rules) {
   using namespace cluster_rest;
   auto handler_of = [&node, rules](const route& r) -> http::handler {
     return [&node, rules, r](const http::exchange_ptr& x) {
-      command c{call{{{}, &node, node.self}, x}};
+      command c{http_call{{{}, &node, node.self}, x}};
       c.cluster_errors = c.may_fetch = true;
       if (const auto started = start(c, r, rules); !started)
         c.fail(started.error());

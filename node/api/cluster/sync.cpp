@@ -1,8 +1,8 @@
 #include "node/api/cluster/sync.hpp"
 
 #include "actors/cluster/replication/components.hpp"
-#include "node/operations/cluster/forwarding.hpp"
 #include "node/operations/cluster/pin_requests.hpp"
+#include "node/operations/core/forwarding.hpp"
 
 namespace weir::api {
 

@@ -13,7 +13,7 @@ constexpr std::size_t max_key = 255;
 constexpr const char* kept_answers = "answers"; // a local table
 constexpr std::size_t forgotten_at_once = 10'000;
 
-std::string busy_key(const call& c, const std::string& key) {
+std::string busy_key(const http_call& c, const std::string& key) {
   return c.who.owner.value + '\n' + key;
 }
 
@@ -47,7 +47,7 @@ bool is_old(const idempotent_answer& kept, unix_ms now) {
   return kept.created.value < now.value - answers_kept_ms;
 }
 
-result<std::optional<idempotent_answer>> kept_answer(const call& c, const std::string& key) {
+result<std::optional<idempotent_answer>> kept_answer(const http_call& c, const std::string& key) {
   WEIR_TRY(auto found, c.node->commits.records->local_find(kept_answers, busy_key(c, key)));
   if (!found)
     return std::optional<idempotent_answer>{};
@@ -72,7 +72,7 @@ void forget_hourly(services& node) {
 
 } // namespace
 
-void answer_once(call c, std::string_view body, const std::function<void(call)>& run, bool is_local) {
+void answer_once(http_call c, std::string_view body, const std::function<void(http_call)>& run, bool is_local) {
   auto key = c.x->request().header("idempotency-key");
   if (!key)
     return run(c);
@@ -103,7 +103,7 @@ void answer_once(call c, std::string_view body, const std::function<void(call)>&
                    }});
 }
 
-void forget_write(call& c) {
+void forget_write(http_call& c) {
   const auto write = std::exchange(c.once, nullptr);
   if (!write)
     return;
@@ -112,13 +112,13 @@ void forget_write(call& c) {
     settle_shared_key(c, *write, {}, [] {});
 }
 
-std::string order_of(const call& c) {
+std::string order_of(const http_call& c) {
   if (!c.once)
     return {};
   return to_hex(sha2_256(as_bytes(busy_key(c, c.once->key) + '\n' + c.once->request_hash))).substr(0, 32);
 }
 
-void remember_answer(call c, http::response answer) {
+void remember_answer(http_call c, http::response answer) {
   if (answer.status >= 500 || c.once->secret) {
     forget_write(c);
     return c.x->respond(std::move(answer));

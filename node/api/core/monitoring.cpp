@@ -37,14 +37,14 @@ status ready_for_writes(const context& c, const no_request&, const reply<health_
   return c.ask(done.with<nothing>({"ready"}), ask_time, c.node->cluster->consensus, cluster::wait_for_sync{});
 }
 
-status metrics(const call& c, const no_request&) {
+status metrics(const http_call& c, const no_request&) {
   read_condition(c, [c](const cluster_condition& cluster) {
     c.respond({200, {{"Content-Type", "text/plain; version=0.0.4; charset=utf-8"}}, metrics_text(*c.node, cluster)});
   });
   return {};
 }
 
-status openapi(const call& c, const no_request&) {
+status openapi(const http_call& c, const no_request&) {
   c.respond(http::response::json(200, openapi_document()));
   return {};
 }

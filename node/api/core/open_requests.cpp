@@ -1,9 +1,9 @@
 #include "node/api/core/open_requests.hpp"
 
-#include "node/api/core/call.hpp"
+#include "actors/credentials/credentials.hpp"
+#include "node/api/core/http_call.hpp"
 #include "node/api/streams/watch.hpp"
 #include "node/operations/accounts/remote_auth.hpp"
-#include "node/operations/core/credentials.hpp"
 
 namespace weir::api {
 

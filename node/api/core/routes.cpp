@@ -1,5 +1,6 @@
 #include "node/api/core/routes.hpp"
 
+#include "actors/credentials/credentials.hpp"
 #include "node/api/accounts/login.hpp"
 #include "node/api/core/idempotency.hpp"
 #include "node/api/core/open_requests.hpp"
@@ -7,8 +8,8 @@
 #include "node/api/streams/object_upload.hpp"
 #include "node/api/streams/shared_files.hpp"
 #include "node/api/streams/swarm_watch.hpp"
-#include "node/operations/cluster/forwarding.hpp"
-#include "node/operations/core/credentials.hpp"
+#include "node/operations/core/call.hpp"
+#include "node/operations/core/forwarding.hpp"
 #include "node/operations/schema/json.hpp"
 
 #include <algorithm>
@@ -62,28 +63,29 @@ status read_body(const operation& op, const std::string& text, schema::request_i
   return {};
 }
 
-void run_operation(const operation& op, call c, const void* request) {
+void run_operation(const operation& op, http_call c, std::shared_ptr<void> request) {
   if (c.once)
     c.once->secret = op.secret;
   c.request_id = order_of(c);
   c.cancelled = [x = c.x] { return !x->open(); };
-  const completion done{[&op, c](const error* failure, const void* response) {
-    if (failure != nullptr)
-      return c.fail(*failure);
-    if (op.response == nullptr)
-      return c.respond(http::response::empty(op.status));
-    json::writer w;
-    schema::write_json(w, *op.response, response);
-    c.respond(http::response::json(op.status, w.take()));
-  }};
+  c.has_waited_for_log = true; // before the caller was identified, whose token may be new
   if (op.has_json_body() || (op.produces == event_stream && !has_remote_credential(c.who)))
     requests_of(*c.node).remove(c.x->request()); // a commit checks the credential, and a watch ends in order
-  const auto valid = op.has_json_body() ? c.check_caller() : status{};
-  if (const auto started = valid ? op.run(c, request, done) : valid; !started)
-    c.fail(started.error());
+  if (const auto valid = op.has_json_body() ? c.check_caller() : status{}; !valid)
+    return c.fail(valid.error());
+  const auto kept = std::make_shared<const http_call>(std::move(c));
+  call_operation(kept, op, {op.request, std::move(request)}).then([&op, kept](const result<schema::boxed>& response) {
+    if (!response)
+      return kept->fail(response.error());
+    if (op.response == nullptr)
+      return kept->respond(http::response::empty(op.status));
+    json::writer w;
+    schema::write_json(w, *op.response, response->value.get());
+    kept->respond(http::response::json(op.status, w.take()));
+  });
 }
 
-status start_operation(const operation& op, call c) {
+status start_operation(const operation& op, http_call c) {
   const auto& r = c.x->request();
   WEIR_TRY(c.who, admit(r, *c.node, c.node->rules, op.allowed));
   if (op.allowed.needs == access::role::tenant) {
@@ -105,12 +107,12 @@ status start_operation(const operation& op, call c) {
       if (!request)
         return c.fail(request.error());
       answer_once(
-          c, *body, [&op, request = *request](call ready) { run_operation(op, std::move(ready), request.get()); },
-          is_local_operation(op));
+          c, *body, [&op, request = *request](http_call ready) { run_operation(op, std::move(ready), request); },
+          op.is_local);
     });
   } else {
     WEIR_TRY(const auto request, input.finish());
-    run_operation(op, std::move(c), request.get());
+    run_operation(op, std::move(c), request);
   }
   return {};
 }
@@ -145,17 +147,15 @@ const operations& all_operations() {
 }
 
 void serve_operation(const operation& op, services& node, const http::exchange_ptr& x) {
-  const call c{{{}, &node, node.self}, x};
-  auto start = [&op, c] {
-    if (const auto started = start_operation(op, c); !started)
+  const http_call c{{{}, &node, node.self}, x};
+  auto start = [&op, c](const result<nothing>& waited) {
+    if (const auto started = waited ? start_operation(op, c) : waited.error(); !started)
       c.fail(started.error());
   };
   if (!node.cluster)
-    start();
-  else if (op.verb == "GET")
-    await_revision(c, named_revision(x->request()), start);
+    start(nothing{});
   else
-    before_write(op, c, start, [c](const error& e) { c.fail(e); });
+    (op.verb == "GET" ? await_revision(c, named_revision(x->request())) : before_write(op, c)).then(start);
 }
 
 } // namespace weir::api

@@ -1,6 +1,6 @@
 #pragma once
 // The operations of all HTTP listeners: the core ones, and those that only HTTP has.
-#include "node/api/core/call.hpp"
+#include "node/api/core/http_call.hpp"
 
 namespace weir::api {
 

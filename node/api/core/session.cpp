@@ -29,7 +29,7 @@ result<session_view> session_of(const caller& who, const records::reader& r) {
                       instance ? instance->value.name : ""};
 }
 
-void respond_with_cookie(const call& c, http::response response, const std::string& token, const char* seconds) {
+void respond_with_cookie(const http_call& c, http::response response, const std::string& token, const char* seconds) {
   response.fields.add("Set-Cookie", cookie_name(c.x->request(), c.node->rules) + "=" + token
                                         + "; Path=/; HttpOnly; SameSite=Strict; Max-Age=" + seconds
                                         + (c.node->options.tls_in_front ? "; Secure" : ""));
@@ -45,7 +45,7 @@ struct open_request {
   void describe(schema::builder& f) { f("token", token, "An access token."); }
 };
 
-status open(const call& c, const open_request& q, const reply<session_view>& done) {
+status open(const http_call& c, const open_request& q, const reply<session_view>& done) {
   check_token(*c.node, q.token, [c, token = q.token, done] {
     const auto who =
         token.empty() ? caller_of(token, *c.newest(), {}) : local_or_remote_caller(*c.node, token_hash(token));
@@ -55,7 +55,7 @@ status open(const call& c, const open_request& q, const reply<session_view>& don
   return {};
 }
 
-status close(const call& c, const no_request&) {
+status close(const http_call& c, const no_request&) {
   respond_with_cookie(c, http::response::empty(204), "", "0");
   return {};
 }
@@ -67,9 +67,11 @@ operations session_operations() {
   return {
       define<show>("session.get", "GET /session", access{access::role::user}, "Identify the caller."),
       define<session_ops::open>("session.open", "POST /session", allow::anyone,
-                                "Exchange a token for a session cookie.", {.secret = true}),
+                                "Exchange a token for a session cookie.", {.secret = true})
+          .local(),
       define<session_ops::close>("session.close", "DELETE /session", allow::anyone, "Delete the session cookie.",
-                                 {.secret = true}),
+                                 {.secret = true})
+          .local(),
   };
 }
 

@@ -21,7 +21,7 @@ std::string own_claim(const services& node) {
 
 } // namespace
 
-void claim_shared_key(const call& c, const idempotent_write& write, const reply<std::string>& done) {
+void claim_shared_key(const http_call& c, const idempotent_write& write, const reply<std::string>& done) {
   auto build = [node = c.node, owner = c.who.owner, write](const records::reader& newest,
                                                            std::string& response) -> result<transaction_builder> {
     const auto now = node->clock();
@@ -46,12 +46,13 @@ void claim_shared_key(const call& c, const idempotent_write& write, const reply<
     done(started.error());
 }
 
-bool has_shared_claim(const call& c, const idempotent_write& write) {
+bool has_shared_claim(const http_call& c, const idempotent_write& write) {
   const auto found = c.node->newest()->get<idempotent_answer>({c.who.owner, write.key});
   return found && found->value.answer == own_claim(*c.node);
 }
 
-void settle_shared_key(const call& c, const idempotent_write& write, std::string response, std::function<void()> next) {
+void settle_shared_key(const http_call& c, const idempotent_write& write, std::string response,
+                       std::function<void()> next) {
   const idempotent_answer answer{write.key, c.who.owner, write.request_hash, std::move(response), c.node->clock()};
   auto build = [answer, claim = own_claim(*c.node)](const records::reader& newest) -> result<transaction_builder> {
     WEIR_TRY(const auto found, newest.find<idempotent_answer>({answer.owner, answer.key}));

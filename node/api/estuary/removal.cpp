@@ -23,7 +23,7 @@ result<std::string> request_id_of_content(const context& c, const content_id& id
 
 } // namespace
 
-status remove_by_number(const call& c, const std::string& number, const reply<nothing>& done) {
+status remove_by_number(const http_call& c, const std::string& number, const reply<nothing>& done) {
   const request r{c};
   WEIR_TRY(const auto found, content_by_number(r, *r.newest(), number));
   auto remove = [r, id = found.id, done](const std::string& request_id) {

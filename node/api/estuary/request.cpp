@@ -4,6 +4,7 @@
 #include "node/cli/times.hpp"
 #include "node/cli/units.hpp"
 #include "node/operations/accounts/serial_numbers.hpp"
+#include "node/operations/core/call.hpp"
 #include "node/operations/schema/json.hpp"
 
 #include <algorithm>
@@ -123,7 +124,11 @@ status invoke(const request& r, std::string_view operation, const json::value& a
       if (const auto* f = op->request->find(name); f != nullptr && !value.is_null())
         WEIR_CHECK(schema::read_json(*f, input.receive(*f), value));
     WEIR_TRY(const auto fields, input.finish());
-    return op->run(r, fields.get(), finish);
+    call_operation(std::make_shared<request>(r), *op, {op->request, fields})
+        .then([finish](const result<schema::boxed>& response) {
+          response ? finish.succeed(response->value.get()) : finish(response.error());
+        });
+    return {};
   };
   if (const auto started = start(); !started)
     done(started.error());

@@ -2,14 +2,14 @@
 // One request of the Estuary V1 API, and what its handlers share. A handler maps the request onto an operation, or
 // renders records in Estuary's JSON.
 #include "adapters/json/build.hpp"
-#include "node/api/core/call.hpp"
+#include "node/api/core/http_call.hpp"
 
 namespace weir::api::estuary {
 
 /// No list has more items. Estuary's have no limit.
 inline constexpr std::size_t max_items = 10'000;
 
-struct request : call {
+struct request : http_call {
   json::value body{};
 
   std::string capture(std::string_view name) const { return std::string{x->request().capture(name)}; }

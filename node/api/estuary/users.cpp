@@ -2,9 +2,9 @@
 #include "actors/accounts/users.hpp"
 #include "actors/accounts/provider_choices.hpp"
 #include "actors/accounts/usage.hpp"
+#include "actors/credentials/credentials.hpp"
 #include "messages/types/multibase.hpp"
 #include "node/api/estuary/objects.hpp"
-#include "node/operations/core/credentials.hpp"
 #include "node/runtime/tree_settings.hpp"
 #include "storage/filecoin/address_text.hpp"
 

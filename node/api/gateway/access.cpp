@@ -2,7 +2,7 @@
 
 #include "actors/content/unpinned.hpp"
 #include "actors/retrieval/block_search.hpp"
-#include "node/api/core/call.hpp"
+#include "node/api/core/http_call.hpp"
 #include "node/operations/contents/kept.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
 

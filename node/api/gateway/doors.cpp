@@ -5,7 +5,7 @@
 #include "adapters/http/ranges.hpp"
 #include "adapters/routing/paths.hpp"
 #include "messages/actors/block_reads.hpp"
-#include "node/api/core/call.hpp"
+#include "node/api/core/http_call.hpp"
 #include "node/api/gateway/access.hpp"
 #include "node/api/streams/dataset_downloads.hpp"
 #include "node/operations/core/token_uses.hpp"

@@ -2,6 +2,7 @@
 
 #include "messages/types/text.hpp"
 #include "messages/types/user_error.hpp"
+#include "node/operations/core/call.hpp"
 #include "node/operations/schema/json.hpp"
 
 #include <charconv>
@@ -157,7 +158,11 @@ status command::invoke(std::string_view name, const json::value& request,
     op->response != nullptr ? schema::write_json(w, *op->response, response) : void(w.null());
     self.then<json::value>(next)(json::parse(w.text()));
   }};
-  return op->run(http, input.get(), done);
+  call_operation(std::make_shared<http_call>(http), *op, {op->request, input})
+      .then([done](const result<schema::boxed>& response) {
+        response ? done.succeed(response->value.get()) : done(response.error());
+      });
+  return {};
 }
 
 status command::for_each(std::size_t count, const std::function<status(std::size_t, const continuation&)>& step,

@@ -2,7 +2,7 @@
 // One call of Kubo's RPC (https://docs.ipfs.tech/reference/kubo/rpc/): its arguments, options and response.
 // HTTP thread only.
 #include "adapters/json/build.hpp"
-#include "node/api/core/call.hpp"
+#include "node/api/core/http_call.hpp"
 
 namespace weir::api::kubo {
 
@@ -14,7 +14,7 @@ struct cid_encoder {
 
 /// The option functions take the long name and the one-letter alias, and fail with errc::invalid_argument.
 struct command {
-  call http;
+  http_call http;
   std::vector<std::string> arguments{};
   std::string file{}; ///< the body of a command with `body_use::small_file`
   cid_encoder encode{};

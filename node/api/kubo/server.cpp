@@ -158,7 +158,7 @@ http::handler kubo_handler(services& node, const access_rules& rules) {
 http::handler kubo_handler(services& node, const access_rules& rules, kubo::command_overrides overrides) {
   return [&node, rules, overrides = std::make_shared<const kubo::command_overrides>(std::move(overrides)),
           running = std::make_shared<kubo::server::running_calls>()](const http::exchange_ptr& x) {
-    kubo::command c{call{{{}, &node, node.self}, x}};
+    kubo::command c{http_call{{{}, &node, node.self}, x}};
     if (const auto started = kubo::server::start(c, rules, *overrides, running); !started)
       c.fail(started.error());
   };

@@ -2,8 +2,8 @@
 // Converts between described types and Cap'n Proto structs. A member of the struct maps to the field of the same name.
 // A struct member without such a field maps to the whole object, so `(page :Page)` and `(content :Content)` need no
 // wrappers on our side. In a request, an empty text and a zero in an optional field mean that it is absent.
+#include "actors/support/schema/records.hpp"
 #include "node/operations/schema/input.hpp"
-#include "node/operations/schema/records.hpp"
 
 #include <capnp/dynamic.h>
 #include <map>

@@ -17,7 +17,6 @@
 
 namespace weir::rpc {
 
-using api::caller;
 using api::services;
 
 /// Of a watch: calls to a client that it has not answered.

@@ -8,24 +8,22 @@ namespace weir::rpc {
 
 namespace {
 
-namespace allow = api::allow;
-
 result<caller> identify(const services& node, const std::string& token) {
-  WEIR_TRY(auto who, api::caller_of(token, *node.newest(), node.clock()));
+  WEIR_TRY(auto who, weir::caller_of(token, *node.newest(), node.clock()));
   node.uses->note(who.token_hash, node.clock());
   return who;
 }
 
 /// The capability that `make` creates, or one that refuses every call if the caller lacks the access.
 template <class Interface, class Make>
-typename Interface::Client grant(const session& s, api::access needed, Make make) {
-  const auto allowed = api::authorize(s.who(), needed);
+typename Interface::Client grant(const session& s, weir::access needed, Make make) {
+  const auto allowed = weir::authorize(s.who(), needed);
   return allowed ? typename Interface::Client{make()} : typename Interface::Client{to_exception(allowed.error())};
 }
 
 /// The same for an interface whose methods are all bound to operations.
 template <class Interface>
-typename Interface::Client grant(const session_ptr& s, api::access needed, const instance_id& of = {}) {
+typename Interface::Client grant(const session_ptr& s, weir::access needed, const instance_id& of = {}) {
   return grant<Interface>(*s, needed, [&] { return kj::heap<guarded<Interface>>(s, of); });
 }
 
@@ -54,7 +52,7 @@ public:
 protected:
   kj::Promise<void> open(OpenContext c) override {
     const auto id =
-        api::authorize_instance(session_->who(), text(c.getParams().getId()), *session_->world().commits.records);
+        weir::authorize_instance(session_->who(), text(c.getParams().getId()), *session_->world().commits.records);
     return answered(id ? fill_instance(c.getResults().initInstance(), session_, *id) : id.error());
   }
 };
@@ -87,7 +85,7 @@ kj::Promise<void> entrance::about(AboutContext c) {
 kj::Promise<void> entrance::authenticate(AuthenticateContext c) {
   auto token = text(c.getParams().getToken());
   const auto who =
-      token.empty() && books_->operator_without_token ? api::local_operator : identify(*books_->node.node, token);
+      token.empty() && books_->operator_without_token ? weir::local_operator : identify(*books_->node.node, token);
   if (!who)
     return to_exception(who.error());
   books_->authenticated = true;

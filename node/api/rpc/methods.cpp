@@ -1,7 +1,8 @@
 #include "node/api/rpc/methods.hpp"
 
 #include "messages/rpc/weir.capnp.h"
-#include "node/operations/cluster/forwarding.hpp"
+#include "node/operations/core/call.hpp"
+#include "node/operations/core/forwarding.hpp"
 
 #include <algorithm>
 #include <sstream>
@@ -154,21 +155,18 @@ const bound_method* find_method(std::uint64_t interface_id, std::uint16_t method
 }
 
 status bound_method::run(const api::context& c, capnp::AnyPointer::Reader from, const api::completion& done) const {
-  WEIR_CHECK(api::authorize(c.who, operation->allowed));
-  if (operation->allowed.needs == api::access::role::tenant)
-    WEIR_CHECK(api::authorize_instance(c.who, c.instance.value, *c.node->commits.records));
+  WEIR_CHECK(weir::authorize(c.who, operation->allowed));
+  if (operation->allowed.needs == weir::access::role::tenant)
+    WEIR_CHECK(weir::authorize_instance(c.who, c.instance.value, *c.node->commits.records));
   schema::request_input input{*operation->request};
   for (const auto& [field, value] : presets)
     WEIR_CHECK(input.set(*field, value));
   WEIR_CHECK(params.read(from.getAs<capnp::DynamicStruct>(method.getParamType()), input));
   WEIR_TRY(const auto request, input.finish());
-  if (!c.node->cluster)
-    return operation->run(c, request.get(), done);
-  auto start = [op = operation, c, request, done] {
-    if (const auto started = op->run(c, request.get(), done); !started)
-      done(started.error());
-  };
-  api::before_write(*operation, c, start, [done](const error& e) { done(e); });
+  api::call_operation(std::make_shared<api::context>(c), *operation, {operation->request, request})
+      .then([done](const result<schema::boxed>& response) {
+        response ? done.succeed(response->value.get()) : done(response.error());
+      });
   return {};
 }
 

@@ -121,7 +121,7 @@ protected:
 
 private:
   status check_instance() const {
-    WEIR_CHECK(api::authorize_instance(session_->who(), instance_.value, *session_->world().commits.records));
+    WEIR_CHECK(weir::authorize_instance(session_->who(), instance_.value, *session_->world().commits.records));
     return {};
   }
 };

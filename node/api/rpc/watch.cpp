@@ -1,7 +1,7 @@
 #include "node/api/rpc/watch.hpp"
 
 #include "node/api/rpc/outlet.hpp"
-#include "node/operations/cluster/forwarding.hpp"
+#include "node/operations/core/forwarding.hpp"
 
 #include <algorithm>
 

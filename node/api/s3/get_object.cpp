@@ -49,7 +49,7 @@ status read_file_blocks(const s3_call& c, const collection_entry& entry, const s
     if (failure != nullptr)
       return read->consumer.fail(*failure);
     const auto& ticket = *static_cast<const read_ticket*>(value);
-    read->file = file_read::begin(call{c, c.x}, wanted, ticket);
+    read->file = file_read::begin(http_call{c, c.x}, wanted, ticket);
     if (ticket.entry.type == directory_entry::kind::directory)
       return read->consumer.fail(s3_error("InvalidObjectState", "The content is a folder. Read it with `weir get`."));
     read_next_piece(read);

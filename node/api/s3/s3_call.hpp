@@ -1,7 +1,7 @@
 #pragma once
 // One authenticated S3 request, and the handlers of S3's actions. A handler either returns an error, or returns
 // success and responds exactly once.
-#include "node/api/core/call.hpp"
+#include "node/api/core/http_call.hpp"
 #include "node/api/s3/errors.hpp"
 #include "node/api/s3/payload.hpp"
 #include "node/api/s3/xml_writer.hpp"

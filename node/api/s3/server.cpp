@@ -2,10 +2,10 @@
 #include "node/api/s3/server.hpp"
 
 #include "actors/accounts/users.hpp"
+#include "actors/credentials/credentials.hpp"
 #include "messages/types/text.hpp"
 #include "node/api/core/open_requests.hpp"
 #include "node/api/s3/s3_call.hpp"
-#include "node/operations/core/credentials.hpp"
 
 #include <algorithm>
 

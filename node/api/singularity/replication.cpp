@@ -1,6 +1,6 @@
 // The routes of Singularity's deal making, replication and ranking services, with its JSON.
 #include "adapters/json/build.hpp"
-#include "node/api/core/call.hpp"
+#include "node/api/core/http_call.hpp"
 #include "node/api/core/routes.hpp"
 #include "node/config/singularity.hpp"
 #include "node/operations/replication/replication_view.hpp"
@@ -205,7 +205,7 @@ struct feed_request {
   void describe(schema::builder& f) { f("entry", entry, "`head`, or the CID of an entry."); }
 };
 
-status feed(const call& c, const feed_request& q) {
+status feed(const http_call& c, const feed_request& q) {
   const auto& options = c.node->options;
   if (singularity_setting(options, "ranking_service.publish") != "true"
       || !is_service_enabled(options, "ranking_service"))

@@ -34,7 +34,7 @@ struct stored_block {
   }
 };
 
-status put(const call& c, const put_request& q, const reply<stored_block>& done) {
+status put(const http_call& c, const put_request& q, const reply<stored_block>& done) {
   cid_format format;
   WEIR_TRY(format.codec, parse_codec(q.codec));
   WEIR_TRY(format.hash, parse_hash(q.hash));
@@ -61,7 +61,7 @@ struct imported_car {
   }
 };
 
-status import_car(const call& c, const import_request& q, const reply<imported_car>& done) {
+status import_car(const http_call& c, const import_request& q, const reply<imported_car>& done) {
   auto blocks = std::make_shared<block_import>(c, q.mode());
   auto car = std::make_shared<car_decoder>(blocks->sink());
   auto finish = [car, done](const status& s) {
@@ -76,7 +76,7 @@ struct get_request {
   void describe(schema::builder& f) { f("cid", cid, "The CID of any block that you can read.").required(); }
 };
 
-status get(const call& c, const get_request& q) {
+status get(const http_call& c, const get_request& q) {
   auto block = std::make_shared<bytes>();
   auto send = [c, block](const status& s) {
     if (!s)

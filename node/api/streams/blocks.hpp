@@ -1,6 +1,6 @@
 #pragma once
 // The operations that send and receive single blocks, or a CAR of unpinned ones.
-#include "node/api/core/call.hpp"
+#include "node/api/core/http_call.hpp"
 
 namespace weir::api {
 

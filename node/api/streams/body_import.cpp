@@ -73,7 +73,7 @@ private:
 
 } // namespace
 
-void import_body(const call& c, import_job job) {
+void import_body(const http_call& c, import_job job) {
   std::make_shared<body_importer>(c.x, std::move(job))->start();
 }
 

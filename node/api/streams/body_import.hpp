@@ -1,7 +1,7 @@
 #pragma once
 // Streams a request body into unpinned blocks. One part of the body is hashed and written while the next is received,
 // and no further, so an import holds about 4 MiB.
-#include "node/api/core/call.hpp"
+#include "node/api/core/http_call.hpp"
 #include "node/operations/dag/block_import.hpp"
 #include "storage/car/car_parser.hpp"
 
@@ -24,7 +24,7 @@ struct import_job {
   std::function<void(const status&)> done;
 };
 
-void import_body(const call& c, import_job job);
+void import_body(const http_call& c, import_job job);
 
 /// Writes the verified blocks of one CAR after another.
 class car_decoder : public body_decoder {

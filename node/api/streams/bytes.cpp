@@ -17,7 +17,7 @@ constexpr std::uint32_t chunk_size = 512 * 1024;
 
 class sender : public std::enable_shared_from_this<sender> {
 public:
-  sender(call c, open_read wanted, const read_ticket& t, http::content_plan plan)
+  sender(http_call c, open_read wanted, const read_ticket& t, http::content_plan plan)
       : file_{file_read::begin(c, std::move(wanted), t)}, out_{std::move(c), std::move(plan.first)}, at_{plan.offset},
         end_{plan.offset + plan.length} {}
 
@@ -56,7 +56,7 @@ http::headers safety(const std::string& name, bool as_attachment) {
 
 } // namespace
 
-void send_bytes(const call& c, const open_read& wanted, const read_ticket& ticket, std::string name,
+void send_bytes(const http_call& c, const open_read& wanted, const read_ticket& ticket, std::string name,
                 bool as_attachment) {
   open_ticket until_sent{*c.node, ticket};
   const auto& entry = ticket.entry;
@@ -84,7 +84,7 @@ thread_local std::vector<std::weak_ptr<file_read>> files_on_their_way;
 
 } // namespace
 
-std::shared_ptr<file_read> file_read::begin(const call& c, open_read wanted, const read_ticket& t) {
+std::shared_ptr<file_read> file_read::begin(const http_call& c, open_read wanted, const read_ticket& t) {
   auto made = std::make_shared<file_read>(c, std::move(wanted), t);
   std::erase_if(files_on_their_way, [](const auto& f) { return f.expired(); });
   std::shared_ptr<file_read> slowest;

@@ -1,5 +1,6 @@
 #include "node/api/streams/dataset_downloads.hpp"
 
+#include "actors/credentials/tokens.hpp"
 #include "actors/datasets/car_states.hpp"
 #include "actors/datasets/car_supplier.hpp"
 #include "actors/datasets/dataset_contents.hpp"
@@ -11,7 +12,6 @@
 #include "node/api/core/routes.hpp"
 #include "node/api/streams/streamed_answer.hpp"
 #include "node/config/singularity.hpp"
-#include "node/operations/core/access.hpp"
 #include "node/operations/datasets/index_reads.hpp"
 #include "storage/datasets/part_reader.hpp"
 #include "storage/hash/digest.hpp"
@@ -31,7 +31,7 @@ constexpr std::string_view pad_help =
 /// Sends a range of a file, part after part, with one read in flight.
 class file_sender : public std::enable_shared_from_this<file_sender> {
 public:
-  file_sender(const call& c, resolved_path file, address provider, http::head head, std::uint64_t from,
+  file_sender(const http_call& c, resolved_path file, address provider, http::head head, std::uint64_t from,
               std::uint64_t to)
       : out_{c, std::move(head)}, file_{std::move(file)}, provider_{std::move(provider)}, at_{from}, end_{to} {}
 
@@ -87,7 +87,7 @@ struct data_request : dataset_path_request {
   }
 };
 
-status send_file(const call& c, const data_request& q, const resolved_path& at) {
+status send_file(const http_call& c, const data_request& q, const resolved_path& at) {
   if (at.entry.kind != datasets::entry_kind::file)
     return fail(errc::invalid_path, "The path is not a file. `weir retrieve` downloads folders.", q.path);
   if (q.offset > at.entry.size)
@@ -116,7 +116,7 @@ status send_file(const call& c, const data_request& q, const resolved_path& at) 
   return {};
 }
 
-status data(const call& c, const data_request& q) {
+status data(const http_call& c, const data_request& q) {
   const reply<nothing> failed{[c](const error* failure, const void*) { c.fail(*failure); }};
   return resolve_dataset_path(
       c, q, failed.after<resolved_path>([c, q](const resolved_path& at) { return send_file(c, q, at); }));
@@ -168,7 +168,7 @@ struct car_request : dataset_request {
   }
 };
 
-status car(const call& c, const car_request& q) {
+status car(const http_call& c, const car_request& q) {
   const auto state = c.newest();
   WEIR_TRY(const auto set, visible_dataset(c.who, *state, q.id));
   WEIR_TRY(const auto place, datasets::find_car(*state, set.id, q.cid));

@@ -1,6 +1,6 @@
 #pragma once
 // Downloads of the files and the CARs of data sets.
-#include "node/api/core/call.hpp"
+#include "node/api/core/http_call.hpp"
 
 namespace weir::api {
 

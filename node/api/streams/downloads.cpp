@@ -13,7 +13,7 @@ namespace download_ops {
 
 /// Passes errors to the caller and values to `next`.
 template <class T, class Next>
-reply<T> then(const call& c, Next next) {
+reply<T> then(const http_call& c, Next next) {
   return reply<nothing>{[c](const error* failure, const void*) { c.fail(*failure); }}.template after<T>(next);
 }
 
@@ -25,7 +25,7 @@ struct data_request : file_request {
   }
 };
 
-status data(const call& c, const data_request& q) {
+status data(const http_call& c, const data_request& q) {
   auto trimmed = q;
   trimmed.path.erase(trimmed.path.find_last_not_of('/') + 1);
   return open_path(
@@ -46,7 +46,7 @@ status data(const call& c, const data_request& q) {
 
 class car_sender : public std::enable_shared_from_this<car_sender> {
 public:
-  car_sender(const call& c, const read_ticket& t, bool only_root, http::head head)
+  car_sender(const http_call& c, const read_ticket& t, bool only_root, http::head head)
       : ticket_{*c.node, t}, request_{t.read, true, only_root}, out_{c, std::move(head)} {}
 
   void step() {
@@ -73,7 +73,7 @@ struct car_request : file_request {
   }
 };
 
-status car(const call& c, const car_request& q) {
+status car(const http_call& c, const car_request& q) {
   return open_path(c, q, then<opened_path>(c, [c, only_root = q.scope == "block"](const opened_path& at) {
                      const auto file = at.ticket.entry.cid.text() + ".car";
                      http::head head{
@@ -100,7 +100,7 @@ struct ffs_data_request : cid_request {
   }
 };
 
-status send_ffs_file(const call& c, const ffs_data_request& q, open_read read) {
+status send_ffs_file(const http_call& c, const ffs_data_request& q, open_read read) {
   read.path = q.path;
   auto opened = [c, read, id = q.cid](const read_ticket& t) -> status {
     if (t.entry.type == directory_entry::kind::directory) {
@@ -114,12 +114,12 @@ status send_ffs_file(const call& c, const ffs_data_request& q, open_read read) {
   return c.ask(then<read_ticket>(c, opened), slow_ask_time, c.node->actors.retriever, read);
 }
 
-status hot(const call& c, const ffs_data_request& q) {
+status hot(const http_call& c, const ffs_data_request& q) {
   return prepare_hot_read(c, c.instance, q.cid,
                           then<open_read>(c, [c, q](const open_read& read) { return send_ffs_file(c, q, read); }));
 }
 
-status cold(const call& c, const ffs_data_request& q) {
+status cold(const http_call& c, const ffs_data_request& q) {
   WEIR_TRY(const auto entry, find_cid(*c.newest(), c.instance, q.cid));
   if (entry.cold.content.value.empty())
     return fail(errc::not_found, "The CID is not in cold storage.", q.cid.text());

@@ -48,7 +48,7 @@ struct stream_state {
 
   static constexpr const char* name = "ffs-stream";
   state_listener::pointer self;
-  call c;
+  http_call c;
   record_stream what;
   watch_hub_actor hub;
   bool begun = false; ///< the end of what there was has been told
@@ -103,8 +103,8 @@ void stream_state::take(const state_batch& batch) {
   });
 }
 
-state_listener::behavior_type streaming(state_listener::stateful_pointer<stream_state> self, call c, record_stream what,
-                                        open_state_watch wish) {
+state_listener::behavior_type streaming(state_listener::stateful_pointer<stream_state> self, http_call c,
+                                        record_stream what, open_state_watch wish) {
   auto& s = self->state;
   s.c = std::move(c);
   s.what = std::move(what);
@@ -119,7 +119,7 @@ state_listener::behavior_type streaming(state_listener::stateful_pointer<stream_
   return {[self](const state_batch& batch) { self->state.take(batch); }};
 }
 
-status open_stream(const call& c, std::optional<revision> after, record_stream what) {
+status open_stream(const http_call& c, std::optional<revision> after, record_stream what) {
   if (!c.node->actors.ffs && !c.node->cluster)
     return ffs_unavailable();
   open_state_watch request{what.tables, what.prefix, after};
@@ -136,7 +136,7 @@ struct selected_stream : stream_request {
   }
 };
 
-status watch_jobs(const call& c, const selected_stream<job_selector>& q) {
+status watch_jobs(const http_call& c, const selected_stream<job_selector>& q) {
   WEIR_TRY(const auto after, q.start(c));
   auto show = [filter = q.selector.filter()](table_id, const std::string& encoded, bool initial) {
     const auto job = records::decode<ffs::job>(encoded);
@@ -145,7 +145,7 @@ status watch_jobs(const call& c, const selected_stream<job_selector>& q) {
   return open_stream(c, after, {{table_id::ffs_jobs}, records::encode_prefix(c.instance), show});
 }
 
-status watch_log(const call& c, const selected_stream<log_selector>& q) {
+status watch_log(const http_call& c, const selected_stream<log_selector>& q) {
   WEIR_TRY(const auto after, q.start(c));
   WEIR_TRY(const auto prefix, q.selector.prefix(c));
   auto show = [selector = q.selector](table_id, const std::string& encoded, bool) {
@@ -204,7 +204,7 @@ std::string followed_json(const std::vector<followed>& all, const std::string& e
   return names.empty() ? std::string{} : schema::to_json(followed_record<Record>{std::move(names), *std::move(record)});
 }
 
-status follow(const call& c, const follow_request& q) {
+status follow(const http_call& c, const follow_request& q) {
   WEIR_TRY(const auto jobs, parse_followed(c, q.jobs));
   WEIR_TRY(const auto logs, parse_followed(c, q.logs));
   if (jobs.empty() && logs.empty())

@@ -34,7 +34,7 @@ std::string harmless(std::string name) {
 
 class tar_sender : public std::enable_shared_from_this<tar_sender> {
 public:
-  tar_sender(call c, open_read root, const std::string& name)
+  tar_sender(http_call c, open_read root, const std::string& name)
       : root_{std::move(root)}, now_{c.node->clock()}, out_{std::move(c), tar_head(name)} {}
 
   /// What is open under this name in the archive; first its permissions and time, where any were kept.
@@ -204,7 +204,7 @@ private:
 
 } // namespace
 
-void send_tar(const call& c, const open_read& root, const read_ticket& folder, const std::string& name) {
+void send_tar(const http_call& c, const open_read& root, const read_ticket& folder, const std::string& name) {
   if (c.x->request().verb == http::method::head) {
     open_ticket closes{*c.node, folder};
     c.x->begin(tar_head(name));

@@ -127,7 +127,7 @@ namespace object_stream_ops {
 
 /// Stores the request's body as it is. `finish` takes the upload.
 template <class Finish>
-status receive_plain(const call& c, const owner_id& owner, const completion& done, Finish finish) {
+status receive_plain(const http_call& c, const owner_id& owner, const completion& done, Finish finish) {
   const auto& fields = c.x->request().fields;
   if (fields.has("content-range") || !http::same_name(fields.get("content-encoding").value_or("identity"), "identity"))
     return fail(errc::invalid_argument, "The body is stored as it is sent. Remove Content-Range and Content-Encoding.");
@@ -149,7 +149,7 @@ struct put_request : entry_request, object_metadata {
   }
 };
 
-status put(const call& c, const put_request& q, const reply<collection_entry_view>& done) {
+status put(const http_call& c, const put_request& q, const reply<collection_entry_view>& done) {
   WEIR_TRY(const auto into, find_collection(c.who, *c.newest(), q.id));
   WEIR_TRY(const auto object,
            prepare_object(c, into, q.path, q.headers(), {!q.overwrite}, c.x->request().content_length.value_or(0)));
@@ -166,7 +166,7 @@ struct part_request : multipart_request {
   }
 };
 
-status put_part(const call& c, const part_request& q, const reply<part_view>& done) {
+status put_part(const http_call& c, const part_request& q, const reply<part_view>& done) {
   WEIR_TRY(const auto found, find_multipart(c, q));
   const finish_part part{found.upload, {q.number, {}, {}}};
   return receive_plain(c, found.into.owner, done, [part, done](object_upload& upload) {
@@ -174,7 +174,7 @@ status put_part(const call& c, const part_request& q, const reply<part_view>& do
   });
 }
 
-status download(const call& c, const entry_request& q) {
+status download(const http_call& c, const entry_request& q) {
   const auto r = c.newest();
   WEIR_TRY(const auto parent, find_collection(c.who, *r, q.id));
   WEIR_TRY(const auto entry, collections::get_entry(*r, parent.id, q.path));

@@ -14,7 +14,7 @@ struct download_request {
   void describe(schema::builder& f) { f("token", token, "The last part of the link."); }
 };
 
-status download(const call& c, const download_request& q) {
+status download(const http_call& c, const download_request& q) {
   WEIR_TRY(const auto link, find_share(*c.newest(), q.token, c.node->clock()));
   requests_of(*c.node).add(c.x);
   requests_of(*c.node).set_caller(c.x->request(), visitor_of(link));

@@ -1,15 +1,15 @@
 #pragma once
 // An answer that is sent part by part, the next one asked for only when the
 // last is on its way: memory holds one part, however long the answer.
-#include "node/api/core/call.hpp"
+#include "node/api/core/http_call.hpp"
 
 namespace weir::api {
 
 class streamed_answer {
 public:
-  streamed_answer(call c, http::head head) : call_{std::move(c)}, head_{std::move(head)} {}
+  streamed_answer(http_call c, http::head head) : call_{std::move(c)}, head_{std::move(head)} {}
 
-  const call& asked() const { return call_; }
+  const http_call& asked() const { return call_; }
 
   /// False: who asked has gone, and nothing more is to be read for him.
   bool wanted() const { return !begun_ || call_.x->open(); }
@@ -34,7 +34,7 @@ public:
   void fail(const error& e) { begun_ ? call_.x->abort() : call_.fail(e); }
 
 private:
-  call call_;
+  http_call call_;
   http::head head_;
   bool begun_ = false;
 };

@@ -53,7 +53,7 @@ struct watcher_state {
   std::shared_ptr<bool> congested = std::make_shared<bool>(false);
 };
 
-caf::behavior watcher(caf::stateful_actor<watcher_state>* self, const call& c) {
+caf::behavior watcher(caf::stateful_actor<watcher_state>* self, const http_call& c) {
   auto& state = self->state;
   state.node = c.node;
   state.service = c.node->watches;
@@ -71,7 +71,7 @@ caf::behavior watcher(caf::stateful_actor<watcher_state>* self, const call& c) {
   return {[](atom::wake) {}};
 }
 
-status watch(const call& c, const no_request&) {
+status watch(const http_call& c, const no_request&) {
   c.node->watches->host().spawn(watcher, c);
   return {};
 }

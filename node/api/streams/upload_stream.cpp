@@ -10,7 +10,7 @@ namespace {
 
 class receiver : public std::enable_shared_from_this<receiver> {
 public:
-  receiver(call c, upload_id upload, reply<imported_file> done)
+  receiver(http_call c, upload_id upload, reply<imported_file> done)
       : call_{std::move(c)}, upload_{std::move(upload)}, done_{std::move(done)} {}
 
   void start(std::string path, bool car, const cid& root) {
@@ -93,7 +93,7 @@ private:
         .then([tell](const imported_file&) { tell(); }, [tell](const caf::error&) { tell(); });
   }
 
-  call call_;
+  http_call call_;
   upload_id upload_;
   reply<imported_file> done_;
   std::uint32_t file_ = 0;
@@ -106,7 +106,7 @@ private:
 
 /// What is sent becomes the whole file as it is: a part of one (RFC 9110 14.5), or bytes that
 /// still have to be unpacked, would be stored under the name of something else.
-bool whole_and_plain(const call& c) {
+bool whole_and_plain(const http_call& c) {
   const auto& fields = c.x->request().fields;
   if (auto range = fields.get("content-range")) {
     c.fail(fail(errc::invalid_argument, "An upload cannot be resumed. Send the whole file again.", std::string{*range},
@@ -122,7 +122,7 @@ bool whole_and_plain(const call& c) {
   return false;
 }
 
-status receive(const call& c, const upload_reference& q, std::string path, bool car, const cid& root,
+status receive(const http_call& c, const upload_reference& q, std::string path, bool car, const cid& root,
                const reply<imported_file>& done) {
   WEIR_TRY(const auto upload, find_upload(c, q)); // there is none in a role without the content actor
   if (whole_and_plain(c))
@@ -162,7 +162,7 @@ struct stored_file : imported_file {
   }
 };
 
-status put_file(const call& c, const put_file_request& q, const reply<stored_file>& done) {
+status put_file(const http_call& c, const put_file_request& q, const reply<stored_file>& done) {
   return receive(c, q, q.path, false, {}, done.from<imported_file>([](const auto& f) { return stored_file{f}; }));
 }
 
@@ -183,11 +183,11 @@ struct stored_car : imported_file {
   }
 };
 
-status put_car(const call& c, const put_car_request& q, const reply<stored_car>& done) {
+status put_car(const http_call& c, const put_car_request& q, const reply<stored_car>& done) {
   return receive(c, q, {}, true, q.root, done.from<imported_file>([](const auto& f) { return stored_car{f}; }));
 }
 
-status put_batch(const call& c, const upload_reference& q, const reply<empty_object>& done) {
+status put_batch(const http_call& c, const upload_reference& q, const reply<empty_object>& done) {
   WEIR_TRY(const auto upload, find_upload(c, q));
   if (whole_and_plain(c))
     c.x->read_all(2 * max_chunk, done.after<std::string>([c, upload, done](const std::string& body) -> status {

@@ -1,9 +1,9 @@
 #include "node/api/streams/watch.hpp"
 
+#include "actors/credentials/credentials.hpp"
 #include "messages/support/log.hpp"
 #include "node/api/core/routes.hpp"
 #include "node/cli/units.hpp"
-#include "node/operations/core/credentials.hpp"
 #include "node/operations/node/info.hpp"
 #include "node/operations/schema/json.hpp"
 #include "node/operations/summary/tally.hpp"
@@ -36,7 +36,7 @@ struct watcher_state {
   static constexpr const char* name = "event-stream";
   log_listener::pointer self;
   std::shared_ptr<watch_service> service;
-  call c;
+  http_call c;
   event_filter filter;
   revision told; ///< the last one that went out; where the stream begins, before
   watch_hub_actor hub;
@@ -96,7 +96,7 @@ void watcher_state::finish(const error& why) {
 }
 
 log_listener::behavior_type watcher(log_listener::stateful_pointer<watcher_state> self,
-                                    std::shared_ptr<watch_service> service, call c, event_filter filter,
+                                    std::shared_ptr<watch_service> service, http_call c, event_filter filter,
                                     watch_hub_actor hub, open_log_watch wish) {
   auto& s = self->state;
   s.service = std::move(service);
@@ -162,7 +162,7 @@ struct watch_request : stream_request {
   }
 };
 
-status watch_events(const call& c, const watch_request& q) {
+status watch_events(const http_call& c, const watch_request& q) {
   WEIR_TRY(const auto from, q.start(c));
   WEIR_TRY(auto filter, q.events.filter(c.who));
   filter.with_records = q.records;
@@ -182,7 +182,7 @@ void stream_request::describe(schema::builder& f) {
   f("from", from, "Start after this revision. The header Last-Event-ID takes precedence.");
 }
 
-result<std::optional<revision>> stream_request::start(const call& c) const {
+result<std::optional<revision>> stream_request::start(const http_call& c) const {
   const auto last = c.x->request().header("last-event-id");
   if (!last || last->empty())
     return last ? std::nullopt : from;
@@ -193,7 +193,7 @@ result<std::optional<revision>> stream_request::start(const call& c) const {
 watch_service::watch_service(services& node, loop::host& host, loop::uv_loop& owner)
     : node_{node}, host_{host}, owner_{owner}, requests_{node, owner} {}
 
-void watch_service::open(const call& c, event_filter filter, revision after) {
+void watch_service::open(const http_call& c, event_filter filter, revision after) {
   host_.spawn_patient(watcher, shared_from_this(), c, filter, node_.hub, open_log_watch{after, filter.wanted});
 }
 

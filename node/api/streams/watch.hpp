@@ -13,7 +13,7 @@
 #include "adapters/http/sse.hpp"
 #include "adapters/loop/hosted.hpp"
 #include "messages/actors/records.hpp"
-#include "node/api/core/call.hpp"
+#include "node/api/core/http_call.hpp"
 #include "node/api/core/open_requests.hpp"
 #include "node/operations/events/transactions.hpp"
 
@@ -29,7 +29,7 @@ struct stream_request {
 
   void describe(schema::builder& f);
   /// The revision that the stream starts after. The header Last-Event-ID takes precedence over `from`.
-  result<std::optional<revision>> start(const call& c) const;
+  result<std::optional<revision>> start(const http_call& c) const;
 };
 
 class watch_service : public std::enable_shared_from_this<watch_service> {
@@ -37,7 +37,7 @@ public:
   /// `host` lives on `owner`; both outlive the service's watchers.
   watch_service(services& node, loop::host& host, loop::uv_loop& owner);
 
-  void open(const call& c, event_filter filter, revision after);
+  void open(const http_call& c, event_filter filter, revision after);
   /// Feeds the tally from its revision on.
   void follow_tally();
   /// Ends every stream: before the listener stops.
@@ -63,7 +63,7 @@ private:
   std::unique_ptr<loop::timer> pulse_;
   struct watching {
     caf::actor_addr who;
-    api::caller caller;
+    weir::caller caller;
   };
   std::map<http::sse_stream*, watching> streams_;
   std::string last_told_;

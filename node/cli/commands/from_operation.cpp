@@ -134,7 +134,7 @@ command api_command(std::string_view usage, std::string_view call, std::string e
   const auto* op = api_operation(words[0]);
   command made{usage, "", std::move(example), nullptr, {}};
   if (op != nullptr) {
-    made.summary = std::string{op->summary} + (op->allowed.needs == api::access::role::admin ? " Operator only." : "");
+    made.summary = std::string{op->summary} + (op->allowed.needs == weir::access::role::admin ? " Operator only." : "");
     output = output ? output : default_output(*op);
     if (op->path.find("{instance}") != op->path.npos && usage.find("INSTANCE") == usage.npos)
       made.options.push_back(instance_option);

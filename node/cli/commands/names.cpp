@@ -1,5 +1,6 @@
 #include "node/cli/commands/names.hpp"
 
+#include "messages/types/cid.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "storage/filecoin/address_text.hpp"
 

@@ -1,5 +1,6 @@
 #include "node/cli/commands/placement.hpp"
 
+#include "messages/types/cid.hpp"
 #include "node/cli/tree_walk.hpp"
 #include "node/cli/units.hpp"
 

@@ -1,10 +1,10 @@
 #pragma once
 // What the operations on users, API keys and invitations share.
 #include "actors/accounts/users.hpp"
+#include "actors/credentials/credentials.hpp"
 #include "node/operations/accounts/login_limiter.hpp"
 #include "node/operations/accounts/passwords.hpp"
 #include "node/operations/accounts/remote_auth.hpp"
-#include "node/operations/core/credentials.hpp"
 #include "node/operations/core/pages.hpp"
 
 namespace weir::api {

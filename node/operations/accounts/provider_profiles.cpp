@@ -218,7 +218,8 @@ operations table() {
                               {.description = "While it is paused, deals are neither renewed nor replaced."}),
       define<add_copy>("contents.copy", "POST /contents/{id}/copies", allow::admin,
                        "Add one copy of a content, with a named provider.",
-                       {.status = 202, .description = "Another provider gets the copy if this one rejects the deal."}),
+                       {.status = 202, .description = "Another provider gets the copy if this one rejects the deal."})
+          .owned_by(placement_of::miner_selector),
   };
 }
 

@@ -3,7 +3,7 @@
 #include "actors/cluster/replication/components.hpp"
 #include "actors/content/content.hpp"
 #include "actors/support/request.hpp"
-#include "node/operations/cluster/forwarding.hpp"
+#include "node/operations/core/forwarding.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "node/operations/ipfs/pinning.hpp"
 #include "storage/blocks/block_store.hpp"

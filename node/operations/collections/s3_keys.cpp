@@ -1,8 +1,8 @@
 // Credentials for the S3 API.
 #include "actors/accounts/users.hpp"
+#include "actors/credentials/credentials.hpp"
 #include "messages/types/collections.hpp"
 #include "messages/types/multibase.hpp"
-#include "node/operations/core/credentials.hpp"
 #include "node/operations/core/pages.hpp"
 #include "storage/hash/digest.hpp"
 

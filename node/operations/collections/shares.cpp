@@ -2,8 +2,8 @@
 #include "node/operations/collections/shares.hpp"
 
 #include "actors/accounts/users.hpp"
+#include "actors/credentials/credentials.hpp"
 #include "node/operations/collections/collections.hpp"
-#include "node/operations/core/credentials.hpp"
 
 #include <algorithm>
 

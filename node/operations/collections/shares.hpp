@@ -1,7 +1,7 @@
 #pragma once
 // Share links. A token is the owner's name in hexadecimal, a dot and a random secret; only its SHA-256 is stored.
 #include "actors/collections/tables.hpp"
-#include "node/operations/core/access.hpp"
+#include "actors/credentials/tokens.hpp"
 #include "node/operations/core/context.hpp"
 
 namespace weir::api {

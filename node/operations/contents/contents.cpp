@@ -76,7 +76,8 @@ operations table() {
                                    {.description = "Its deals run to their end and are not renewed."}),
       define<offload>("contents.offload", "POST /contents/{id}/offload", allow::writer,
                       "Delete the local copy of a fully replicated content.",
-                      {.description = "Two operators, or the only one, must pass a retrieval check first."}),
+                      {.description = "Two operators, or the only one, must pass a retrieval check first."})
+          .owned_by(placement_of::copy_checker),
       define<send<restore_content>>("contents.restore", "POST /contents/{id}/restore", allow::writer,
                                     "Retrieve the local copy of a content from a provider."),
   };

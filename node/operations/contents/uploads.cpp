@@ -146,16 +146,20 @@ operations table() {
                             "Add a file that stays in place on the node's machine.",
                             {.status = 201,
                              .description = "A large file is read in parts. While the response has `more`, repeat the "
-                                            "request with only that field."}),
+                                            "request with only that field."})
+          .local(),
       define<symlink>("uploads.symlink", "POST /uploads/{id}/symlinks", allow::uploader, "Add a symbolic link.",
-                      {.status = 201}),
+                      {.status = 201})
+          .local(),
       define<folder>("uploads.folder", "POST /uploads/{id}/folders", allow::uploader, "Add an empty folder.",
-                     {.status = 201}),
+                     {.status = 201})
+          .local(),
       define<finish<atom::commit, content>>(
           "uploads.commit", "POST /uploads/{id}/commit", allow::uploader, "Finish an upload and create its content.",
           {.status = 201, .description = "The response is sent when the data is durable."}),
       define<finish<atom::abort, nothing>>("uploads.abandon", "DELETE /uploads/{id}", allow::uploader,
-                                           "Abandon an upload and discard its data."),
+                                           "Abandon an upload and discard its data.")
+          .local(),
   };
 }
 

@@ -1,7 +1,7 @@
 #pragma once
 // Contents together with their pieces and deals, as far as the caller may see them.
+#include "actors/content/verdict_fields.hpp"
 #include "node/operations/core/pages.hpp"
-#include "node/operations/summary/verdict_fields.hpp"
 #include "storage/records/belongings.hpp"
 
 #include <map>

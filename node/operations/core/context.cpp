@@ -1,8 +1,8 @@
 #include "node/operations/core/context.hpp"
 
-#include "node/operations/cluster/cluster_commit.hpp"
-#include "node/operations/core/credentials.hpp"
-#include "node/operations/core/read_queue.hpp"
+#include "actors/cluster/context.hpp"
+#include "actors/credentials/credentials.hpp"
+#include "actors/support/service/commit_batcher.hpp"
 
 namespace weir::api {
 
@@ -43,19 +43,22 @@ status context::run_commit(build_transaction build, std::shared_ptr<const void> 
         WEIR_CHECK(require_credential(caller, newest, clock(), t));
       return t;
     };
-  if (node->cluster)
-    commit_in_cluster(self, *node, std::move(build), std::move(finish), options.conflicts);
-  else
+  if (node->cluster) {
+    thread_local commit_batcher batcher{self, node->commits.records, node->cluster->consensus};
+    batcher.commit(std::move(build), std::move(finish), options.conflicts);
+  } else {
     node->commits.commit(self, std::move(build), std::move(finish), std::move(options));
+  }
   return {};
 }
 
-status context::queue_read(bool past, std::function<void()> read, std::function<void()> then) const {
-  if (on_http_thread())
-    return node->reads->add(past, {who.owner, cancelled, std::move(read), std::move(then)});
-  read();
-  then();
-  return {};
+status context::check_running() const {
+  return node->actors.directory ? status{} : fail(errc::shutting_down, "The node is stopping.");
+}
+
+status context::check_can_ask() const {
+  WEIR_CHECK(check_running());
+  return check_caller();
 }
 
 } // namespace weir::api

@@ -3,6 +3,9 @@
 //
 // The functions that take a reply follow the rule of handlers: they either return an error, or return success and
 // complete the reply exactly once.
+#include "actors/support/service/ask.hpp"
+#include "actors/support/service/blocking_pool.hpp"
+#include "actors/support/service/directory.hpp"
 #include "messages/actors/roles.hpp"
 #include "node/operations/core/reply.hpp"
 #include "node/operations/core/services.hpp"
@@ -19,6 +22,7 @@ struct context {
   std::string request_id{};               ///< the same for every retry with one Idempotency-Key; else empty
   std::function<bool()> cancelled{};      ///< whether the caller has gone; may be null
   bool balanced = false;                  ///< it came through `weir proxy`, so the next call may reach another member
+  bool has_waited_for_log = false;        ///< the front end has already applied what the cluster had committed
 
   /// Whether the second half of `services` may be used.
   bool on_http_thread() const { return self == node->self; }
@@ -27,9 +31,33 @@ struct context {
   /// The records at a revision, or the newest.
   result<snapshot> view(const std::optional<revision>& at) const;
   epoch current_epoch() const;
+  unix_ms now() const { return node->clock(); }
 
   /// errc::unauthenticated if the caller's credential has ended since the call was admitted.
   status check_caller() const;
+
+  /// Sends a request to the service that owns it, on the caller's behalf.
+  template <class Request>
+  task<typename Request::response> ask(Request request) const {
+    WEIR_CHECK(check_can_ask());
+    return node->actors.directory->ask(self, Request::service, {who, instance, request_id}, std::move(request));
+  }
+
+  /// Sends a request to an actor on the caller's behalf. errc::unsupported when this node's role does not run it. It is
+  /// refused once the caller's credential has ended, so send a message that cleans up with `ask_actor`.
+  template <class Handle, class... Message>
+  task<answer_to<Handle, Message...>> ask(std::chrono::milliseconds timeout, const Handle& to,
+                                          Message... message) const {
+    WEIR_CHECK(check_caller());
+    return ask_actor(self, timeout, to, std::move(message)...);
+  }
+
+  /// Runs `work` on the pool. It must capture by value, and use only the first half of `services`.
+  template <class Work>
+  task<task_value<std::invoke_result_t<Work&>>> run_blocking(pool_lane lane, Work work) const {
+    WEIR_CHECK(check_running());
+    return node->actors.pool->run(self, {lane, who.owner, cancelled}, std::move(work));
+  }
 
   /// Sends a request to an actor on the caller's behalf. errc::unsupported when this node's role does not run it. It is
   /// refused once the caller's credential has ended, so send a message that cleans up in another way.
@@ -55,9 +83,8 @@ struct context {
   /// first half of `services`. Reads of `past` revisions have their own queue. errc::overloaded when too many wait.
   template <class T, class Read>
   status in_background(const reply<T>& done, bool past, Read read) const {
-    auto outcome = std::make_shared<std::optional<result<T>>>();
-    return queue_read(
-        past, [outcome, read] { outcome->emplace(read()); }, [outcome, done] { done(**outcome); });
+    return reply_with(
+        done, run_blocking(past ? pool_lane::history : pool_lane::read, [read]() -> result<T> { return read(); }));
   }
 
 private:
@@ -73,7 +100,8 @@ private:
 
   status run_commit(build_transaction build, std::shared_ptr<const void> value, const completion& done,
                     commit_options options) const;
-  status queue_read(bool past, std::function<void()> read, std::function<void()> then) const;
+  status check_running() const;
+  status check_can_ask() const;
 };
 
 } // namespace weir::api

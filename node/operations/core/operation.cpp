@@ -1,7 +1,5 @@
 #include "node/operations/core/operation.hpp"
 
-#include "node/operations/cluster/forwarding.hpp"
-
 #include <algorithm>
 
 namespace weir::api {
@@ -75,7 +73,6 @@ const operations& core_operations() {
     for (const auto& group : {WEIR_EACH_OPERATION_GROUP(WEIR_GROUP_TABLE_)})
       found.insert(found.end(), group.begin(), group.end());
 #undef WEIR_GROUP_TABLE_
-    forward_leader_operations(found);
     return found;
   }();
   return all;

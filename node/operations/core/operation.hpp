@@ -2,13 +2,14 @@
 // The definition of an operation. Routes, validation, Cap'n Proto conversion, the OpenAPI document, the references,
 // the dashboard's types and simple commands are all derived from it.
 //
-// A handler has one of two forms:
+// An operation that changes something is a request of a service: `define<Request>(...)`. One that reads records, or
+// combines several requests, has a handler of one of these forms: `define<handler>(...)`.
 //   result<Response> handler(const context&, const Request&);
-//   status handler(const context&, const Request&, const reply<Response>&);
-// The second either returns an error, or returns success and completes the reply exactly once. The request lives only
-// until the handler returns.
+//   task<Response> handler(const context&, const Request&);
+// The context and the request live until the task ends.
+#include "actors/support/schema/records.hpp"
 #include "node/operations/core/context.hpp"
-#include "node/operations/schema/records.hpp"
+#include "node/operations/schema/patch.hpp"
 
 namespace weir::api {
 
@@ -17,7 +18,8 @@ struct empty_object {
 };
 using no_request = empty_object;
 
-using operation_function = status (*)(const context&, const void* request, const completion&);
+/// The response is empty for an operation that has none.
+using operation_function = task<schema::boxed> (*)(const context&, const schema::boxed& request);
 
 struct operation_details {
   int status = 200;                    ///< of a success. An operation whose response is `nothing` defaults to 204.
@@ -40,7 +42,21 @@ struct operation : operation_details {
   std::string_view summary;
   const schema::type* request = nullptr;
   const schema::type* response = nullptr; ///< null when there is none, or it is not JSON
-  operation_function run = nullptr;
+  operation_function run = nullptr;       ///< only for `call_operation`
+  actor_placement runs_on = actor_placement::every_node;
+  bool is_local = false;
+
+  /// Makes the handler run where the actor or service runs that it asks.
+  operation owned_by(actor_placement owner) && {
+    runs_on = owner;
+    return *this;
+  }
+  operation owned_by(const service_id& owner) && { return std::move(*this).owned_by(owner.placement); }
+  /// Marks an operation that changes only this member, and so needs no majority.
+  operation local() && {
+    is_local = true;
+    return *this;
+  }
 
   field_place place_of(const schema::field& f) const;
   /// Whether HTTP requests have a JSON body.
@@ -67,26 +83,47 @@ const schema::type* response_type() {
     return &schema::type_of<Response>();
 }
 
+template <class Response>
+schema::boxed box_response(Response response) {
+  if constexpr (std::is_same_v<Response, nothing>)
+    return {};
+  else
+    return schema::boxed::make(std::move(response));
+}
+
+/// `Context` is `context`, or what the only transport that serves the operation derives from it.
 template <auto Handler>
 struct handler_traits;
 
-template <class Request, class Response, result<Response> (*Handler)(const context&, const Request&)>
+template <class Context, class Request, class Response, result<Response> (*Handler)(const Context&, const Request&)>
 struct handler_traits<Handler> {
   using request = Request;
   using response = Response;
-  static status run(const context& c, const void* input, const completion& done) {
-    WEIR_TRY(const auto value, Handler(c, *static_cast<const Request*>(input)));
-    done.succeed(&value);
-    return {};
+  static task<schema::boxed> run(const context& c, const schema::boxed& input) {
+    WEIR_TRY(auto value, Handler(static_cast<const Context&>(c), *input.get<Request>()));
+    return box_response(std::move(value));
   }
 };
 
-template <class Request, class Response, status (*Handler)(const context&, const Request&, const reply<Response>&)>
+template <class Context, class Request, class Response, task<Response> (*Handler)(const Context&, const Request&)>
 struct handler_traits<Handler> {
   using request = Request;
   using response = Response;
-  static status run(const context& c, const void* input, const completion& done) {
-    return Handler(c, *static_cast<const Request*>(input), reply<Response>{done});
+  static task<schema::boxed> run(const context& c, const schema::boxed& input) {
+    return Handler(static_cast<const Context&>(c), *input.get<Request>()).map(&box_response<Response>);
+  }
+};
+
+template <class Context, class Request, class Response,
+          status (*Handler)(const Context&, const Request&, const reply<Response>&)>
+struct handler_traits<Handler> {
+  using request = Request;
+  using response = Response;
+  static task<schema::boxed> run(const context& c, const schema::boxed& input) {
+    return task_of<Response>([&](const reply<Response>& done) {
+             return Handler(static_cast<const Context&>(c), *input.get<Request>(), done);
+           })
+        .map(&box_response<Response>);
   }
 };
 
@@ -94,8 +131,21 @@ template <auto Handler>
 operation define(std::string_view name, std::string_view route, access allowed, std::string_view summary,
                  const operation_details& details = {}) {
   using traits = handler_traits<Handler>;
+  if constexpr (requires { typename traits::request::response; })
+    static_assert(std::is_same_v<typename traits::request::response, typename traits::response>);
   return make_operation(name, route, allowed, summary, details, schema::type_of<typename traits::request>(),
                         response_type<typename traits::response>(), &traits::run);
+}
+
+template <class Request>
+task<typename Request::response> ask_owner(const context& c, const Request& request) {
+  return c.ask(request);
+}
+
+template <class Request>
+operation define(std::string_view name, std::string_view route, access allowed, std::string_view summary,
+                 const operation_details& details = {}) {
+  return define<ask_owner<Request>>(name, route, allowed, summary, details).owned_by(Request::service);
 }
 
 } // namespace weir::api

@@ -76,4 +76,13 @@ status read_page(const context& c, const Request& q, const reply<Response>& done
   return {};
 }
 
+/// Returns `read(context, request)`. It runs at once for the operator's unfiltered pages, which read about as much as
+/// they return, and on the pool otherwise.
+template <class Request, class Read>
+auto read_page(const context& c, const Request& q, bool filtered, Read read) -> task<task_value<decltype(read(c, q))>> {
+  if (filtered || q.at || !c.who.admin)
+    return c.run_blocking(q.at ? pool_lane::history : pool_lane::read, [c, q, read] { return read(c, q); });
+  return read(c, q);
+}
+
 } // namespace weir::api

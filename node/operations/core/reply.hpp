@@ -1,6 +1,6 @@
 #pragma once
 // Where the outcome of asynchronous work goes.
-#include "messages/types/result.hpp"
+#include "actors/support/service/task.hpp"
 
 #include <functional>
 #include <memory>
@@ -53,5 +53,24 @@ public:
     }};
   }
 };
+
+/// The task of a function that takes a reply. `start` runs at once.
+template <class T, class Start>
+task<T> task_of(Start start) {
+  const task_promise<T> done;
+  const reply<T> adapted{[done](const error* failure, const void* value) {
+    failure ? done(*failure) : done(*static_cast<const T*>(value));
+  }};
+  if (const status started = start(adapted); !started)
+    done(started.error());
+  return done.get_task();
+}
+
+/// Completes the reply with the outcome of the task, and returns success.
+template <class T>
+status reply_with(const reply<T>& done, task<T> work) {
+  std::move(work).then([done](const result<T>& outcome) { done(outcome); });
+  return {};
+}
 
 } // namespace weir::api

@@ -1,10 +1,10 @@
 #pragma once
 // The parts of the node that operations use. One object serves all transports.
+#include "actors/credentials/tokens.hpp"
 #include "actors/support/committer.hpp"
 #include "actors/tree.hpp"
 #include "messages/support/latency.hpp"
 #include "node/config/options.hpp"
-#include "node/operations/core/access.hpp"
 #include "node/operations/core/token_uses.hpp"
 #include "node/operations/core/upload_owners.hpp"
 
@@ -25,7 +25,6 @@ class deal_feed;
 namespace weir::api {
 
 class instance_actors;
-class read_queue;
 class summary_cache;
 class tally;
 class watch_service;
@@ -97,7 +96,6 @@ struct services {
   http::client* http_client = nullptr;
   std::function<node_figures()> figures;
   std::shared_ptr<api::tally> tally;
-  std::shared_ptr<read_queue> reads;
   std::shared_ptr<watch_service> watches;
   upload_owners uploads;
   std::set<std::string> busy_keys; ///< idempotency keys whose first request is still running

@@ -2,7 +2,7 @@
 // Who opened an upload over HTTP: the content actor does not know callers. It
 // ends uploads that nobody sends to; what is left of them here is forgotten
 // some hours later. Loop thread only.
-#include "node/operations/core/access.hpp"
+#include "actors/credentials/tokens.hpp"
 
 #include <map>
 #include <string>

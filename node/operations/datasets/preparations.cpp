@@ -248,7 +248,8 @@ operations table() {
       define<generations>("datasets.generations", "GET /datasets/{id}/generations", allow::reader,
                           "List the CARs of a data set."),
       define<files>("datasets.generations.files", "GET /datasets/{id}/generations/{index}/files", allow::reader,
-                    "List the files and parts of files in one CAR."),
+                    "List the files and parts of files in one CAR.")
+          .owned_by(placement_of::dataset_publisher),
       define<skipped>("datasets.skipped", "GET /datasets/{id}/skipped", allow::reader,
                       "List the first 10,000 paths that the current scan left out."),
       define<workers>("datasets.workers", "GET /preparation-workers", allow::admin,

@@ -96,9 +96,11 @@ operations table() {
   return {
       define<list>("buckets.list", "GET /buckets", allow::reader, "List your buckets and the global ones."),
       define<create>("buckets.create", "POST /buckets", allow::writer, "Create a bucket with its own packing rules.",
-                     {.status = 201}),
+                     {.status = 201})
+          .owned_by(placement_of::bucket_creator),
       define<get>("buckets.get", "GET /buckets/{id}", allow::reader, "Show a bucket."),
-      define<close>("buckets.close", "POST /buckets/{id}/close", allow::writer, "Close a bucket and pack it now."),
+      define<close>("buckets.close", "POST /buckets/{id}/close", allow::writer, "Close a bucket and pack it now.")
+          .owned_by(placement_of::bucket_creator),
   };
 }
 

@@ -86,7 +86,8 @@ operations table() {
                    {.description = "A user sees the deals of pieces that hold one of their contents."}),
       define<get>("deals.get", "GET /deals/{uuid}", allow::reader, "Show a deal and its history."),
       define<resolve>("deals.resolve", "POST /deals/{uuid}/resolve", allow::admin,
-                      "Settle a deal whose fate is unknown."),
+                      "Settle a deal whose fate is unknown.")
+          .owned_by(placement_of::deal_maker),
   };
 }
 

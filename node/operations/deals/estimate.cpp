@@ -160,7 +160,8 @@ status estimate(const context& c, const estimate_request& q, const reply<estimat
 operations table() {
   return {define<estimate>("estimate", "GET /estimate", allow::reader,
                            "Estimate the cost, padding and upload volume at today's asks.",
-                           {.description = "Give exactly one of `size`, `cid` and `bucket`."})};
+                           {.description = "Give exactly one of `size`, `cid` and `bucket`."})
+              .owned_by(placement_of::miner_selector)};
 }
 
 } // namespace weir::api::estimate_ops

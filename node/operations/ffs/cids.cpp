@@ -3,8 +3,8 @@
 
 #include "actors/ffs/hot/disowned.hpp"
 #include "actors/ffs/instances/instances.hpp"
-#include "node/operations/cluster/forwarding.hpp"
 #include "node/operations/contents/views.hpp"
+#include "node/operations/core/forwarding.hpp"
 #include "node/operations/ffs/configs.hpp"
 #include "node/operations/ffs/instance_actors.hpp"
 #include "node/operations/ffs/known_cid.hpp"
@@ -32,6 +32,13 @@ status import_hot(const context& c, const cid_request& q, const reply<nothing>& 
   return c.node->instances->ask(c, done, ffs::bring_hot{c.instance, q.cid}, slow_ask_time);
 }
 
+task<nothing> import_on_leader(context c, instance_id of, cid root) {
+  c.instance = std::move(of);
+  const auto request = schema::boxed::make(cid_request{std::move(root)});
+  WEIR_AWAIT_CHECK(run_on_leader(hot_import_operation(), c, request));
+  co_return nothing{};
+}
+
 } // namespace
 
 const operation& hot_import_operation() {
@@ -45,10 +52,7 @@ status prepare_hot_read(const context& c, const instance_id& of, const cid& id, 
   WEIR_TRY(const auto read, hot_read(*r, of, id));
   WEIR_TRY(const auto entry, find_cid(*r, of, id));
   if (entry.hot.layer != ffs::own_layer) {
-    auto as_instance = c;
-    as_instance.instance = of;
-    const cid_request wanted{read.root};
-    return run_on_leader(hot_import_operation(), as_instance, &wanted, done.with<nothing>(read));
+    return reply_with(done.with<nothing>(read), import_on_leader(c, of, read.root));
   }
   done(read);
   return {};
@@ -199,15 +203,19 @@ operations table() {
       define<get>("ffs.cids.get", "GET /ffs/instances/{instance}/cids/{cid}", allow::tenant_reader,
                   "Show the config, storage status and deals of a CID."),
       define<push>("ffs.cids.push", "PUT /ffs/instances/{instance}/cids/{cid}", allow::tenant_writer,
-                   "Set the storage config of a CID and start a job that applies it.", {.status = 202}),
+                   "Set the storage config of a CID and start a job that applies it.", {.status = 202})
+          .owned_by(placement_of::ffs),
       define<remove>("ffs.cids.remove", "DELETE /ffs/instances/{instance}/cids/{cid}", allow::tenant_writer,
-                     "Remove a CID whose hot and cold storage are disabled."),
+                     "Remove a CID whose hot and cold storage are disabled.")
+          .owned_by(placement_of::ffs),
       define<replace>("ffs.cids.replace", "POST /ffs/instances/{instance}/cids/{cid}/replace", allow::tenant_writer,
                       "Replace a CID by another with the same config.",
-                      {.status = 202, .description = "The old CID stays until the job succeeds."}),
+                      {.status = 202, .description = "The old CID stays until the job succeeds."})
+          .owned_by(placement_of::ffs),
       define<stage>("ffs.cids.stage", "POST /ffs/instances/{instance}/stage", allow::tenant_writer,
                     "Fetch a CID through the instance's hot layer and stage it.",
-                    {.status = 201, .description = "This needs an external hot layer."}),
+                    {.status = 201, .description = "This needs an external hot layer."})
+          .owned_by(placement_of::ffs),
   };
 }
 

@@ -80,7 +80,8 @@ operations table() {
       define<set>("ffs.config.set", "PUT /ffs/instances/{instance}/config", allow::tenant_admin,
                   "Change the default storage config of an instance."),
       define<validate>("ffs.config.validate", "POST /ffs/instances/{instance}/config/validate", allow::tenant_reader,
-                       "Check whether a push would accept a storage config."),
+                       "Check whether a push would accept a storage config.")
+          .local(),
   };
 }
 

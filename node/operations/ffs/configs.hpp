@@ -1,6 +1,6 @@
 #pragma once
+#include "actors/support/schema/records.hpp"
 #include "messages/types/ffs_config.hpp"
-#include "node/operations/schema/records.hpp"
 
 namespace weir::api {
 

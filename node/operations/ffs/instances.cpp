@@ -1,13 +1,13 @@
 // FFS instances, their quotas, and the schedulers that they can use.
 #include "actors/ffs/instances/instances.hpp"
 
+#include "actors/credentials/credentials.hpp"
 #include "actors/ffs/instances/deleter.hpp"
 #include "actors/ffs/instances/push_rules.hpp"
 #include "actors/support/quota.hpp"
 #include "actors/wallet/outbox.hpp"
 #include "messages/actors/wallets.hpp"
 #include "node/config/schedulers.hpp"
-#include "node/operations/core/credentials.hpp"
 #include "node/operations/ffs/tokens.hpp"
 #include "node/operations/schema/json.hpp"
 
@@ -289,14 +289,18 @@ operations table() {
       define<list>("ffs.instances.list", "GET /ffs/instances", allow::admin,
                    "List FFS instances with their number of unfinished jobs."),
       define<create>("ffs.instances.create", "POST /ffs/instances", allow::admin, "Create an FFS instance.",
-                     {.status = 201, .secret = true, .description = "Its first token is shown only once."}),
-      define<get>("ffs.instances.get", "GET /ffs/instances/{instance}", allow::tenant_reader, "Show an instance."),
+                     {.status = 201, .secret = true, .description = "Its first token is shown only once."})
+          .owned_by(placement_of::ffs),
+      define<get>("ffs.instances.get", "GET /ffs/instances/{instance}", allow::tenant_reader, "Show an instance.")
+          .owned_by(placement_of::ffs),
       define<change>("ffs.instances.change", "PATCH /ffs/instances/{instance}", allow::admin,
                      "Change the name, quota or scheduler of an instance.",
                      {.description = "On a move, queued jobs and hot data go to the new scheduler. Running jobs finish "
-                                     "on the old one."}),
+                                     "on the old one."})
+          .owned_by(placement_of::ffs),
       define<remove>("ffs.instances.remove", "DELETE /ffs/instances/{instance}", allow::admin,
-                     "Delete an instance with its tokens and contents."),
+                     "Delete an instance with its tokens and contents.")
+          .owned_by(placement_of::ffs),
       define<list_usage>("ffs.usage", "GET /ffs/usage", allow::admin, "List the usage of instances that have a quota."),
       define<list_schedulers>("ffs.schedulers", "GET /ffs/schedulers", allow::admin,
                               "List the schedulers that instances can use."),

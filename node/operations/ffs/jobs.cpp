@@ -140,7 +140,8 @@ operations table() {
                   "Show a job with its config, state and error."),
       define<cancel>("ffs.jobs.cancel", "POST /ffs/instances/{instance}/jobs/{job}/cancel", allow::tenant_writer,
                      "Cancel a queued or running job.",
-                     {.description = "A job that has begun to release data cannot be cancelled."}),
+                     {.description = "A job that has begun to release data cannot be cancelled."})
+          .owned_by(placement_of::ffs),
       define<read_log>("ffs.log", "GET /ffs/instances/{instance}/cids/{cid}/log", allow::tenant_reader,
                        "Show the log of a CID."),
   };

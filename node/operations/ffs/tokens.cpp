@@ -1,8 +1,8 @@
 // The tokens of an FFS instance.
 #include "node/operations/ffs/tokens.hpp"
 
+#include "actors/credentials/credentials.hpp"
 #include "actors/ffs/instances/instances.hpp"
-#include "node/operations/core/credentials.hpp"
 
 namespace weir::api {
 

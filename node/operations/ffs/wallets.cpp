@@ -167,18 +167,24 @@ operations table() {
   return {
       define<list>("ffs.wallets.list", "GET /ffs/instances/{instance}/wallets", allow::tenant_wallet,
                    "List the addresses of an instance and their balances.",
-                   {.description = "The node's default address pays for an instance that has none."}),
+                   {.description = "The node's default address pays for an instance that has none."})
+          .owned_by(placement_of::wallet),
       define<create>("ffs.wallets.create", "POST /ffs/instances/{instance}/wallets", allow::tenant_wallet,
-                     "Create an address for an instance.", {.status = 201}),
+                     "Create an address for an instance.", {.status = 201})
+          .owned_by(placement_of::wallet),
       define<set_default>("ffs.wallets.default", "POST /ffs/instances/{instance}/wallets/{addr}/default",
-                          allow::tenant_wallet, "Make an address the instance's default.", {.status = 201}),
+                          allow::tenant_wallet, "Make an address the instance's default.", {.status = 201})
+          .owned_by(placement_of::wallet),
       define<send>("ffs.wallets.send", "POST /ffs/instances/{instance}/wallets/{addr}/send", allow::tenant_wallet,
-                   "Send FIL from an address of the instance.", {.status = 202}),
+                   "Send FIL from an address of the instance.", {.status = 202})
+          .owned_by(placement_of::wallet),
       define<fund>("ffs.wallets.fund", "POST /ffs/instances/{instance}/wallets/{addr}/fund", allow::admin,
-                   "Send FIL from the node's default address to an address of the instance.", {.status = 202}),
+                   "Send FIL from the node's default address to an address of the instance.", {.status = 202})
+          .owned_by(placement_of::wallet),
       define<sign>("ffs.wallets.sign", "POST /ffs/instances/{instance}/wallets/{addr}/sign", allow::tenant_wallet,
-                   "Sign a message with an address of the instance."),
-      define<verify>("ffs.verify", "POST /ffs/verify", allow::reader, "Verify a signature."),
+                   "Sign a message with an address of the instance.")
+          .owned_by(placement_of::wallet),
+      define<verify>("ffs.verify", "POST /ffs/verify", allow::reader, "Verify a signature.").local(),
   };
 }
 

@@ -148,7 +148,8 @@ operations table() {
       define<remove>("ffs.webhooks.remove", "DELETE /ffs/instances/{instance}/webhooks/{hook}", admin,
                      "Remove a webhook and drop its undelivered events."),
       define<test>("ffs.webhooks.test", "POST /ffs/instances/{instance}/webhooks/{hook}/test", admin,
-                   "Deliver a `webhook.test` event now and report the result."),
+                   "Deliver a `webhook.test` event now and report the result.")
+          .owned_by(placement_of::webhooks),
   };
 }
 

@@ -170,17 +170,22 @@ operations table() {
   return {
       define<identity>("swarm.id", "GET /swarm", allow::admin, "Show the peer id, the addresses and the traffic."),
       define<peers>("swarm.peers", "GET /swarm/peers", allow::admin, "List the connected peers."),
-      define<connect>("swarm.connect", "POST /swarm/peers", allow::admin, "Connect to a peer."),
+      define<connect>("swarm.connect", "POST /swarm/peers", allow::admin, "Connect to a peer.").local(),
       define<disconnect>("swarm.disconnect", "DELETE /swarm/peers/{id}", allow::admin,
-                         "Close the connections to a peer."),
+                         "Close the connections to a peer.")
+          .local(),
       define<list_peering>("peering.list", "GET /peering", allow::admin, "List the peers that are kept connected."),
-      define<add_peering>("peering.add", "POST /peering", allow::admin, "Keep a peer connected, also after a restart."),
+      define<add_peering>("peering.add", "POST /peering", allow::admin, "Keep a peer connected, also after a restart.")
+          .local(),
       define<remove_peering>("peering.remove", "DELETE /peering/{id}", allow::admin,
-                             "Stop keeping a peer connected. Its connection stays open."),
+                             "Stop keeping a peer connected. Its connection stays open.")
+          .local(),
       define<run_peering<true>>("peering.start", "POST /peering/start", allow::admin,
-                                "Resume dialing the peers of the peering list."),
+                                "Resume dialing the peers of the peering list.")
+          .local(),
       define<run_peering<false>>("peering.stop", "POST /peering/stop", allow::admin,
-                                 "Stop dialing the peers of the peering list, and keep the list."),
+                                 "Stop dialing the peers of the peering list, and keep the list.")
+          .local(),
   };
 }
 

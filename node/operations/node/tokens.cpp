@@ -1,6 +1,6 @@
 // The access tokens of users and of the operator. A token is shown once and stored as a hash.
 #include "actors/accounts/users.hpp"
-#include "node/operations/core/credentials.hpp"
+#include "actors/credentials/credentials.hpp"
 #include "node/operations/core/pages.hpp"
 
 namespace weir::api::token_ops {

@@ -1,10 +1,10 @@
 // Looking up providers by their metrics, and the sources of those metrics.
 #include "actors/replication/metric_collector.hpp"
+#include "actors/support/schema/records.hpp"
 #include "adapters/json/build.hpp"
 #include "node/config/singularity.hpp"
 #include "node/operations/core/pages.hpp"
 #include "node/operations/replication/replications.hpp"
-#include "node/operations/schema/records.hpp"
 
 #include <algorithm>
 
@@ -106,7 +106,8 @@ operations table() {
       define<sources>("providers.sources", "GET /metric-sources", allow::admin,
                       "List the sources of provider metrics."),
       define<refresh>("providers.refresh", "POST /metric-sources/refresh", allow::admin,
-                      "Read all sources of provider metrics now, and update this node's feed."),
+                      "Read all sources of provider metrics now, and update this node's feed.")
+          .owned_by(placement_of::miner_selector),
   };
 }
 

@@ -1,8 +1,8 @@
 #pragma once
 // A replication as the API shows it.
 
+#include "actors/content/verdict_fields.hpp"
 #include "actors/replication/replications.hpp"
-#include "node/operations/summary/verdict_fields.hpp"
 
 namespace weir::api {
 

@@ -1,6 +1,7 @@
 // Creating, following and changing replications.
 #include "node/operations/replication/replications.hpp"
 
+#include "actors/support/schema/records.hpp"
 #include "messages/actors/replication.hpp"
 #include "node/cli/units.hpp"
 #include "node/config/singularity.hpp"
@@ -8,7 +9,6 @@
 #include "node/operations/datasets/preparations.hpp"
 #include "node/operations/datasets/sources.hpp"
 #include "node/operations/replication/replication_view.hpp"
-#include "node/operations/schema/records.hpp"
 #include "storage/pieces/piece_cid.hpp"
 
 #include <algorithm>
@@ -162,7 +162,8 @@ status choose_hosting(const context& c, replication& wanted) {
 operations table() {
   return {
       define<create>("replications.create", "POST /replications", allow::writer,
-                     "Keep the CARs of a data set, or CAR files, with several providers.", {.status = 201}),
+                     "Keep the CARs of a data set, or CAR files, with several providers.", {.status = 201})
+          .owned_by(placement_of::replicator),
       define<list>("replications.list", "GET /replications", allow::reader,
                    "List your replications. The operator sees all."),
       define<get>("replications.get", "GET /replications/{id}", allow::reader, "Show a replication and its progress."),

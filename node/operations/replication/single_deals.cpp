@@ -1,5 +1,6 @@
 // One deal with a named provider, and the tracking of any client address.
 #include "actors/datasets/dataset_records.hpp"
+#include "actors/support/schema/records.hpp"
 #include "adapters/http/client.hpp"
 #include "messages/actors/replication.hpp"
 #include "messages/types/text.hpp"
@@ -7,7 +8,6 @@
 #include "node/config/singularity.hpp"
 #include "node/operations/core/pages.hpp"
 #include "node/operations/replication/replications.hpp"
-#include "node/operations/schema/records.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/support/text_file.hpp"
@@ -237,11 +237,13 @@ operations table() {
   return {
       define<propose_deal>("deals.propose", "POST /deals", allow::writer,
                            "Propose one deal to one provider, and follow it on chain.",
-                           {.status = 201, .description = "The deal is neither repeated nor renewed."}),
+                           {.status = 201, .description = "The deal is neither repeated nor renewed."})
+          .owned_by(placement_of::replicator),
       define<list_clients>("clients.list", "GET /tracked-clients", allow::admin,
                            "List the client addresses that are tracked."),
       define<track>("clients.track", "POST /tracked-clients", allow::admin, "Follow the deals of any client address.",
-                    {.status = 201, .description = "Earlier deals are found only through a chain explorer."}),
+                    {.status = 201, .description = "Earlier deals are found only through a chain explorer."})
+          .owned_by(placement_of::client_tracker),
       define<untrack>("clients.untrack", "DELETE /tracked-clients/{client}", allow::admin,
                       "Stop tracking an address, and forget its deals."),
       define<client_deals>("clients.deals", "GET /tracked-clients/{client}/deals", allow::admin,

@@ -86,7 +86,8 @@ operations table() {
                         "Find the providers of a CID."),
       define<provide>(
           "routing.provide", "POST /routing/providers/{cid}", allow::admin, "Announce a public root at once.",
-          {.description = "The node also does this by itself, when a root becomes public and every 22 hours."}),
+          {.description = "The node also does this by itself, when a root becomes public and every 22 hours."})
+          .local(),
       define<peer>("routing.peer", "GET /routing/peers/{id}", allow::admin, "Find the addresses of a peer."),
   };
 }

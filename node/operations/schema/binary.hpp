@@ -1,7 +1,7 @@
 #pragma once
 // Writes and reads described types in a compact form without validation, for members of a cluster that run the same
 // version. Unlike JSON it keeps every field exactly. Boxed values are not supported.
-#include "node/operations/schema/type.hpp"
+#include "node/operations/schema/patch.hpp"
 
 namespace weir::schema {
 

@@ -138,6 +138,35 @@ result<std::shared_ptr<void>> request_input::finish() {
   return std::move(object_);
 }
 
+namespace {
+
+/// `initial` is the default value, or null for an item.
+status validate_value(const field& f, const type& of, const void* value, const void* initial) {
+  if (of.is == type::kind::optional || of.is == type::kind::list) {
+    WEIR_CHECK(check_count(f, of.size(value)));
+    for (std::size_t i = 0; i < of.size(value); ++i)
+      WEIR_CHECK(validate_value(f, *of.item, of.at(value, i), nullptr));
+  } else if (of.is == type::kind::integer && (initial == nullptr || of.get(initial) != of.get(value))) {
+    std::int64_t unused = 0;
+    return f.bounds ? read_number(f, type_of<std::int64_t>(), &unused, of.get(value)) : status{};
+  } else if (&of == &type_of<std::string>()) {
+    std::string text{*static_cast<const std::string*>(value)}, unused;
+    if (text.empty())
+      return f.is_required ? invalid_field(f, {}, "is required.") : status{};
+    return f.choices.empty() ? status{} : read_text(f, of, &unused, text);
+  }
+  return {};
+}
+
+} // namespace
+
+status validate(const boxed& request) {
+  const auto defaults = request.of->create();
+  for (const auto& f : request.of->fields)
+    WEIR_CHECK(validate_value(f, *f.of, f.member(request.value.get()), f.member(defaults.get())));
+  return {};
+}
+
 error invalid_field(const field& f, std::string_view parent, const std::string& rule, std::string value,
                     std::string limit) {
   return fail(errc::invalid_argument, quoted_path(f, parent) + " " + rule, std::move(value), std::move(limit));

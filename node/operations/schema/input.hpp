@@ -1,6 +1,6 @@
 #pragma once
 // Validates the fields of a request, whichever transport delivered them. Every error names the field.
-#include "node/operations/schema/type.hpp"
+#include "node/operations/schema/patch.hpp"
 
 #include <span>
 
@@ -12,6 +12,9 @@ status read_text(const field& f, const type& of, void* into, std::string_view te
 status read_number(const field& f, const type& of, void* into, std::int64_t number, std::string_view parent = {});
 /// errc::too_large for more items than the field takes.
 status check_count(const field& f, std::size_t items);
+
+/// Applies the rules of the fields to a request that was built in C++. A default value counts as not given.
+status validate(const boxed& request);
 
 /// A request while it is being decoded.
 class request_input {

@@ -144,4 +144,6 @@ status read_members(const type& of, void* object, const json::value& from, std::
   return {};
 }
 
+WEIR_DEFINE_SCHEMA_TYPE(json::value, type{})
+
 } // namespace weir::schema

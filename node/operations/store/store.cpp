@@ -106,10 +106,10 @@ status count_garbage(const context& c, const no_request&, const reply<garbage>& 
 operations table() {
   return {
       define<stat>("store.stat", "GET /store", allow::admin, "Show statistics of the block store."),
-      define<check>("store.check", "POST /store/check", allow::admin, "Verify every block and record."),
+      define<check>("store.check", "POST /store/check", allow::admin, "Verify every block and record.").local(),
       define<count_garbage>("store.garbage", "GET /store/garbage", allow::admin,
                             "Show what garbage collection would delete."),
-      define<collect>("store.gc", "POST /store/gc", allow::admin, "Delete blocks that nothing refers to."),
+      define<collect>("store.gc", "POST /store/gc", allow::admin, "Delete blocks that nothing refers to.").local(),
   };
 }
 

@@ -1,7 +1,7 @@
 #pragma once
 // Collections with their verdicts. A verdict reads every entry of its collection, so these run in the background.
+#include "actors/content/verdict_fields.hpp"
 #include "node/operations/collections/collections.hpp"
-#include "node/operations/summary/verdict_fields.hpp"
 
 namespace weir::api {
 

@@ -1,6 +1,6 @@
 #pragma once
 // A data set with its verdict.
-#include "node/operations/summary/verdict_fields.hpp"
+#include "actors/content/verdict_fields.hpp"
 
 namespace weir::schema {
 

@@ -10,9 +10,9 @@
 // contents: *safe* has those whose verdict is safe, *on their way* those in a piece whose deals are being made or
 // replaced, and *none* all others.
 #include "actors/content/verdict.hpp"
+#include "actors/credentials/tokens.hpp"
 #include "messages/types/records.hpp"
 #include "messages/types/transaction.hpp"
-#include "node/operations/core/access.hpp"
 #include "node/operations/summary/deal_counts.hpp"
 #include "node/operations/summary/troubles.hpp"
 #include "node/operations/summary/upkeep.hpp"

@@ -1,8 +1,8 @@
 #pragma once
 // What needs somebody, by cause: a piece that lacks providers holds up hundreds
 // of contents, and is one problem. Kept as it changes; the worst is told first.
+#include "actors/credentials/tokens.hpp"
 #include "messages/types/records.hpp"
-#include "node/operations/core/access.hpp"
 
 #include <map>
 #include <set>

@@ -1,7 +1,7 @@
 #pragma once
 // The responses of GET /summary and GET /flow.
+#include "actors/content/verdict_fields.hpp"
 #include "node/operations/summary/troubles.hpp"
-#include "node/operations/summary/verdict_fields.hpp"
 
 #include <array>
 #include <deque>

@@ -93,13 +93,17 @@ status export_secret(const context& c, const export_request& q, const reply<expo
 
 operations table() {
   return {
-      define<info>("wallets.seed", "GET /wallets/seed", allow::admin, "Describe the node's seed without its words."),
+      define<info>("wallets.seed", "GET /wallets/seed", allow::admin, "Describe the node's seed without its words.")
+          .owned_by(placement_of::wallet),
       define<show_words>("wallets.seed.show", "POST /wallets/seed/show", allow::admin,
-                         "Show the 24 words of the node's seed.", {.secret = true}),
+                         "Show the 24 words of the node's seed.", {.secret = true})
+          .owned_by(placement_of::wallet),
       define<restore>("wallets.restore", "POST /wallets/restore", allow::admin,
-                      "Restore the addresses of a seed from its words.", {.status = 201}),
+                      "Restore the addresses of a seed from its words.", {.status = 201})
+          .owned_by(placement_of::wallet),
       define<export_secret>("wallets.export", "POST /wallets/{addr}/export", allow::admin,
-                            "Export the private key of an address.", {.secret = true}),
+                            "Export the private key of an address.", {.secret = true})
+          .owned_by(placement_of::wallet),
   };
 }
 

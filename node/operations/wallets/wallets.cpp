@@ -104,23 +104,31 @@ status withdraw(const context& c, const withdraw_request& q, const reply<message
 
 operations table() {
   return {
-      define<list>("wallets.list", "GET /wallets", allow::admin, "List the node's addresses and their balances."),
+      define<list>("wallets.list", "GET /wallets", allow::admin, "List the node's addresses and their balances.")
+          .owned_by(placement_of::wallet),
       define<create>("wallets.create", "POST /wallets", allow::admin, "Create the next address of the node's seed.",
-                     {.status = 201}),
+                     {.status = 201})
+          .owned_by(placement_of::wallet),
       define<import_address>("wallets.import", "POST /wallets/import", allow::admin, "Import a private key.",
                              {.status = 201,
                               .description = "For an f3 (BLS) address, the Lotus node of --chain must hold the key "
-                                             "and signs for it."}),
+                                             "and signs for it."})
+          .owned_by(placement_of::wallet),
       define<get>("wallets.get", "GET /wallets/{addr}", allow::admin,
-                  "Show the balances of an address of the node or of an instance."),
+                  "Show the balances of an address of the node or of an instance.")
+          .owned_by(placement_of::wallet),
       define<add_escrow>("wallets.escrow", "POST /wallets/{addr}/escrow", allow::admin,
-                         "Move FIL into the market escrow.", {.status = 202}),
+                         "Move FIL into the market escrow.", {.status = 202})
+          .owned_by(placement_of::wallet),
       define<withdraw>("wallets.withdraw", "POST /wallets/{addr}/withdraw", allow::admin,
-                       "Withdraw FIL that no deal needs from the market escrow.", {.status = 202}),
+                       "Withdraw FIL that no deal needs from the market escrow.", {.status = 202})
+          .owned_by(placement_of::wallet),
       define<set_default>("wallets.default", "POST /wallets/{addr}/default", allow::admin,
-                          "Make an address the one that pays by default."),
+                          "Make an address the one that pays by default.")
+          .owned_by(placement_of::wallet),
       define<send>("wallets.send", "POST /wallets/{addr}/send", allow::admin, "Send FIL from an address.",
-                   {.status = 202}),
+                   {.status = 202})
+          .owned_by(placement_of::wallet),
   };
 }
 

@@ -1,4 +1,4 @@
-#include "node/operations/core/credentials.hpp"
+#include "actors/credentials/credentials.hpp"
 
 #include "tests/support/temp_dir.hpp"
 

@@ -1,5 +1,4 @@
 #include "adapters/loop/uv_loop.hpp"
-#include "node/operations/core/read_queue.hpp"
 #include "tests/node/runtime/node_fixture.hpp"
 
 #include <future>

@@ -1,9 +1,9 @@
 // The table of endpoints against a running node: who may call what, and what
 // comes back. Without a network, so nothing here waits for a chain.
+#include "actors/credentials/tokens.hpp"
 #include "node/api/core/routes.hpp"
 #include "node/cli/context.hpp"
 #include "node/cli/help.hpp"
-#include "node/operations/core/access.hpp"
 #include "node/operations/core/pages.hpp"
 #include "tests/node/runtime/node_fixture.hpp"
 
@@ -16,7 +16,7 @@
 namespace weir {
 namespace {
 
-using role = api::access::role;
+using role = weir::access::role;
 
 api::operations api_operations() {
   auto found = api::all_operations();

@@ -54,7 +54,7 @@ TEST(idempotency_key, gives_the_first_answer_for_a_day) {
   node.clock = [&] { return unix_ms{now}; };
   loop::uv_loop loop{"api"};
   http::server server{loop, {}, [&](http::exchange_ptr x) {
-                        api::answer_once(api::call{{{}, &node}, x}, {}, [&](const api::call& c) {
+                        api::answer_once(api::http_call{{{}, &node}, x}, {}, [&](const api::http_call& c) {
                           c.respond(http::response::json(200, std::to_string(++done)));
                         });
                       }};

@@ -21,7 +21,7 @@ cid piece_number(std::uint64_t number) {
 std::string totals_of(const api::tally& totals) {
   std::string text = std::to_string(totals.local_blocks());
   for (const auto& who :
-       {api::local_operator, api::caller{owners[0]}, api::caller{owners[1]}, api::caller{owners[2]}}) {
+       {weir::local_operator, weir::caller{owners[0]}, weir::caller{owners[1]}, weir::caller{owners[2]}}) {
     auto summary = totals.summary(who);
     std::map<std::string, std::uint64_t> causes;
     for (const auto& cause : std::exchange(summary.attention, {}))

@@ -33,7 +33,7 @@ TEST(tally, what_nothing_is_promised_of_any_more_is_neither_safe_nor_on_its_way)
   ASSERT_TRUE(store->commit(t.take(), unix_ms{1}));
   api::tally sums;
   ASSERT_TRUE(sums.load(*store->snapshot()));
-  api::caller everybodys;
+  weir::caller everybodys;
   everybodys.admin = true;
   auto told = *json::parse(schema::to_json(sums.summary(everybodys)));
   auto count = [&](const char* what) { return told[what]["count"].u64(); };
@@ -81,7 +81,7 @@ json::value told_at(epoch now, records::transaction_builder t) {
   api::tally sums;
   EXPECT_TRUE(sums.load(*store->snapshot()));
   sums.reach(now);
-  api::caller everybodys;
+  weir::caller everybodys;
   everybodys.admin = true;
   return *json::parse(schema::to_json(sums.summary(everybodys)));
 }
@@ -146,7 +146,7 @@ TEST(tally, one_cause_is_told_once_however_much_it_holds_up_and_the_worst_first)
   ASSERT_TRUE(store->commit(t.take(), unix_ms{1}));
   api::tally sums;
   ASSERT_TRUE(sums.load(*store->snapshot()));
-  api::caller who;
+  weir::caller who;
   who.admin = true;
   auto told = *json::parse(schema::to_json(sums.summary(who)));
   ASSERT_EQ(told["needs"].u64(), 2u);

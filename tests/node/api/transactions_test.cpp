@@ -26,7 +26,7 @@ TEST(watched_records, somebody_elses_change_is_no_news) {
   hers.id = content_id{"1"};
   hers.owner = owner_id{"alice"};
   EXPECT_TRUE(with_records(owner_id{"alice"}).view_of(changed(hers)));
-  EXPECT_TRUE(with_records(api::operator_owner, true).view_of(changed(hers)));
+  EXPECT_TRUE(with_records(weir::operator_owner, true).view_of(changed(hers)));
   EXPECT_FALSE(with_records(owner_id{"bob"}).view_of(changed(hers)));
 }
 
@@ -36,7 +36,7 @@ TEST(watched_records, what_is_the_nodes_is_the_operators_also_when_it_goes) {
   auto gone = changed(p);
   for (auto& m : gone.mutations)
     m.value.reset();
-  EXPECT_TRUE(with_records(api::operator_owner, true).view_of(gone));
+  EXPECT_TRUE(with_records(weir::operator_owner, true).view_of(gone));
   EXPECT_FALSE(with_records(owner_id{"bob"}).view_of(gone));
 }
 
@@ -47,7 +47,7 @@ TEST(watched_records, a_strangers_bucket_goes_without_a_word) {
   auto gone = changed(hers);
   for (auto& m : gone.mutations)
     m.value.reset();
-  EXPECT_TRUE(with_records(api::operator_owner, true).view_of(gone));
+  EXPECT_TRUE(with_records(weir::operator_owner, true).view_of(gone));
   EXPECT_FALSE(with_records(owner_id{"bob"}).view_of(gone));
 }
 

@@ -1,6 +1,6 @@
 // What a start does with a data folder that another one left.
+#include "actors/credentials/tokens.hpp"
 #include "adapters/devnet/devnet.hpp"
-#include "node/operations/core/access.hpp"
 #include "node/runtime/listeners.hpp"
 #include "storage/records/store.hpp"
 #include "storage/records/transaction_builder.hpp"
@@ -82,7 +82,7 @@ TEST(a_start, that_finds_only_an_expired_admin_token_makes_another) {
     ASSERT_TRUE(store);
     records::transaction_builder t;
     t.create(
-        access_token{api::token_hash("weir_old"), "boss", api::operator_owner, true, unix_ms{1}, unix_ms{2}, false});
+        access_token{weir::token_hash("weir_old"), "boss", weir::operator_owner, true, unix_ms{1}, unix_ms{2}, false});
     ASSERT_TRUE((*store)->commit(t.take(), unix_ms{1}));
   }
   auto options = on_free_ports(dir / "data");

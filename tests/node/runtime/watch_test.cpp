@@ -1,5 +1,5 @@
 // An event stream and the token that it was opened with.
-#include "node/operations/core/access.hpp"
+#include "actors/credentials/tokens.hpp"
 #include "node/runtime/wall_clock.hpp"
 #include "storage/records/store.hpp"
 #include "storage/records/transaction_builder.hpp"
@@ -16,7 +16,7 @@ void give_token(const std::filesystem::path& data, const std::string& token, std
   auto store = records::record_store::open(folder->records());
   ASSERT_TRUE(store);
   records::transaction_builder t;
-  t.create(access_token{api::token_hash(token), "brief", owner_id{"ann"}, false, wall_clock(),
+  t.create(access_token{weir::token_hash(token), "brief", owner_id{"ann"}, false, wall_clock(),
                         unix_ms{wall_clock().value + life}, false});
   ASSERT_TRUE((*store)->commit(t.take(), wall_clock()));
 }

@@ -1,6 +1,6 @@
-#include "node/operations/schema/records.hpp"
+#include "actors/support/schema/records.hpp"
 
-#include "node/operations/summary/verdict_fields.hpp"
+#include "actors/content/verdict_fields.hpp"
 #include "storage/records/codec.hpp"
 
 namespace weir::schema {

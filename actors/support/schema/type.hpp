@@ -9,7 +9,6 @@
 //       f("name", name, "The new name.").required();
 //     }
 //   };
-#include "adapters/json/value.hpp"
 #include "messages/types/record_states.hpp"
 #include "messages/types/result.hpp"
 
@@ -190,19 +189,16 @@ using map = std::vector<std::pair<std::string, T>>;
 struct boxed {
   const type* of = nullptr;
   std::shared_ptr<const void> value;
-};
 
-/// The part of `patch` that is the same for every type. It has the address of the patch.
-struct patch_members {
-  json::value members;
-};
-
-/// A change to a T. JSON names only the members that change, whereas Cap'n Proto sends the whole value.
-template <class T>
-struct patch : patch_members {
-  std::optional<T> whole;
-
-  bool given() const { return whole || !members.is_null(); }
+  template <class T>
+  static boxed make(T content) {
+    return {&type_of<T>(), std::make_shared<const T>(std::move(content))};
+  }
+  /// Null unless it holds a T.
+  template <class T>
+  const T* get() const {
+    return of == &type_of<T>() ? static_cast<const T*>(value.get()) : nullptr;
+  }
 };
 
 /// Describes an object. A type that cannot have a `describe` member gets an overload `describe(builder&, T&)`.
@@ -287,17 +283,6 @@ struct type_maker<std::optional<T>> {
   }
 };
 
-template <class T>
-struct type_maker<patch<T>> {
-  static type make() {
-    return {.is = type::kind::patch,
-            .item = &type_of<T>(),
-            .size = [](const void* p) -> std::size_t { return static_cast<const patch<T>*>(p)->whole ? 1 : 0; },
-            .at = [](const void* p, std::size_t) -> const void* { return &*static_cast<const patch<T>*>(p)->whole; },
-            .append = [](void* p) -> void* { return &static_cast<patch<T>*>(p)->whole.emplace(); }};
-  }
-};
-
 /// Declares that `type_of<T>` is defined in a source file.
 #define WEIR_SCHEMA_TYPE(T)                                                                                            \
   template <>                                                                                                          \
@@ -315,7 +300,6 @@ WEIR_SCHEMA_TYPE(typed_address)
 WEIR_SCHEMA_TYPE(token_amount)
 WEIR_SCHEMA_TYPE(binary)
 WEIR_SCHEMA_TYPE(errc)
-WEIR_SCHEMA_TYPE(json::value)
 WEIR_SCHEMA_TYPE(boxed)
 WEIR_SCHEMA_TYPE(content_state)
 WEIR_SCHEMA_TYPE(deal_state)

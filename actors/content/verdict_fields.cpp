@@ -1,4 +1,4 @@
-#include "node/operations/summary/verdict_fields.hpp"
+#include "actors/content/verdict_fields.hpp"
 
 namespace weir::schema {
 

@@ -1,4 +1,4 @@
-#include "node/operations/schema/type.hpp"
+#include "actors/support/schema/type.hpp"
 
 #include "storage/filecoin/address_text.hpp"
 
@@ -141,7 +141,6 @@ WEIR_DEFINE_SCHEMA_TYPE(typed_address, text_type<typed_address>())
 WEIR_DEFINE_SCHEMA_TYPE(token_amount, text_type<token_amount>("^-?[0-9]+$"))
 WEIR_DEFINE_SCHEMA_TYPE(binary, text_type<binary>("^([0-9a-fA-F]{2})*$"))
 WEIR_DEFINE_SCHEMA_TYPE(errc, error_code_type())
-WEIR_DEFINE_SCHEMA_TYPE(json::value, type{})
 WEIR_DEFINE_SCHEMA_TYPE(boxed, type{.is = type::kind::boxed})
 
 } // namespace weir::schema

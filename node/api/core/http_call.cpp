@@ -1,4 +1,4 @@
-#include "node/api/core/call.hpp"
+#include "node/api/core/http_call.hpp"
 
 #include "messages/types/user_error.hpp"
 #include "node/api/core/idempotency.hpp"
@@ -32,7 +32,7 @@ std::string cookie_value(std::string_view cookies, std::string_view name) {
 
 } // namespace
 
-void call::fail(const error& e) const {
+void http_call::fail(const error& e) const {
   auto c = *this;
   if (info(e.code).retry)
     forget_write(c);
@@ -44,7 +44,7 @@ void call::fail(const error& e) const {
   c.respond(std::move(response));
 }
 
-void call::respond(http::response response) const {
+void http_call::respond(http::response response) const {
   response.fields.set("Cache-Control", "no-store");
   if (once)
     remember_answer(*this, std::move(response));

@@ -1,16 +1,13 @@
 #pragma once
 // Who is calling, and whether that is enough. Every transport decides access with these functions.
-//
-// A token is "weir_" and 32 random bytes in base64url. Only its SHA-256 is stored.
 #include "messages/types/ffs.hpp"
 #include "messages/types/records.hpp"
 #include "messages/types/result.hpp"
-#include "storage/records/store.hpp"
 
 #include <string>
 #include <string_view>
 
-namespace weir::api {
+namespace weir {
 
 inline const owner_id operator_owner{"local"};
 
@@ -62,17 +59,7 @@ inline constexpr access admin{access::role::admin};
 
 /// errc::forbidden when the caller lacks the role or the scope.
 status authorize(const caller& who, access rule);
-/// Resolves the instance that a call names; "me" is that of the token. Another tenant's instance is errc::not_found.
-/// The instance of the caller's own token is not looked up, because its tokens are revoked when it is deleted.
-result<instance_id> authorize_instance(const caller& who, const std::string& name, const records::record_store& store);
 /// errc::not_found: "There is no such `kind`." Also the answer for what belongs to another owner.
 error no_such(std::string_view kind, std::string id);
 
-std::string make_token();
-/// The key of the tokens table: SHA-256 in hexadecimal.
-std::string token_hash(std::string_view token);
-/// errc::unauthenticated for a token that is unknown, revoked or expired.
-result<caller> caller_of(std::string_view token, const records::reader& records, unix_ms now);
-result<caller> caller_of_hash(const std::string& hash, const records::reader& records, unix_ms now);
-
-} // namespace weir::api
+} // namespace weir

@@ -1,7 +1,7 @@
 #pragma once
 // The field `verdict` of responses.
 #include "actors/content/verdict.hpp"
-#include "node/operations/schema/records.hpp"
+#include "actors/support/schema/records.hpp"
 
 namespace weir::schema {
 

@@ -12,22 +12,18 @@ class host;
 
 namespace weir::api {
 
-/// Wraps the handlers of those operations. Call it once.
-void forward_leader_operations(operations& all);
-/// Runs `op` here if this node leads or is alone, and otherwise on the leader. `op` outlives the call.
-status run_on_leader(const operation& op, const context& c, const void* request, const completion& done);
+/// Runs `op` here if this node leads or is alone, and otherwise on the leader. The arguments outlive the task.
+task<schema::boxed> run_on_leader(const operation& op, const context& c, const schema::boxed& request);
 /// Answers the other members' forwarded calls on the HTTP thread.
 void serve_forwarded_operations(loop::host& http_thread, services& node);
 
 /// Completes when this node has applied `wanted`, or everything that its cluster had committed. It completes at once on
 /// a node that is alone, and also without a majority: the caller then works with what the node has.
+task<nothing> await_revision(const context& c, revision wanted);
 void await_revision(const context& c, revision wanted, std::function<void()> next);
-/// Whether the operation changes only this member, and so needs no majority.
-bool is_local_operation(const operation& op);
-/// Runs `next` when this member has applied everything that the cluster had committed, so that a write is not refused,
-/// or found unnecessary, because of outdated records. Without a majority `refuse` gets the error instead. Reads, byte
-/// streams and operations that concern only this node do not wait.
-void before_write(const operation& op, const context& c, std::function<void()> next,
-                  std::function<void(const error&)> refuse);
+/// Ends when this member has applied everything that the cluster had committed, so that a write is not refused, or
+/// found unnecessary, because of outdated records. It fails without a majority. Reads, byte streams and local
+/// operations do not wait.
+task<nothing> before_write(const operation& op, const context& c);
 
 } // namespace weir::api

@@ -2,8 +2,8 @@
 // Descriptions of the stored records, derived from their `fields` lists. States are names, addresses are text, amounts
 // are decimal attoFIL and times are milliseconds since 1970. A value that is not set is -1 for an epoch, 0 for a time
 // or a deal id, "" for a reference, and the code "none" for a problem.
+#include "actors/support/schema/type.hpp"
 #include "messages/types/ffs_views.hpp"
-#include "node/operations/schema/type.hpp"
 
 namespace weir::schema {
 

@@ -12,7 +12,7 @@ struct idempotent_write {
   bool secret = false; ///< its response must not be stored
 };
 
-struct call : context {
+struct http_call : context {
   http::exchange_ptr x;
   std::shared_ptr<idempotent_write> once{};
 
@@ -21,22 +21,14 @@ struct call : context {
 };
 
 /// A handler that sends its own response.
-template <class Request, status (*Handler)(const call&, const Request&)>
+template <class Request, status (*Handler)(const http_call&, const Request&)>
 struct handler_traits<Handler> {
   using request = Request;
   using response = nothing;
-  static status run(const context& c, const void* input, const completion&) {
-    return Handler(static_cast<const call&>(c), *static_cast<const Request*>(input));
-  }
-};
-
-/// A handler that reads its own request.
-template <class Request, class Response, status (*Handler)(const call&, const Request&, const reply<Response>&)>
-struct handler_traits<Handler> {
-  using request = Request;
-  using response = Response;
-  static status run(const context& c, const void* input, const completion& done) {
-    return Handler(static_cast<const call&>(c), *static_cast<const Request*>(input), reply<Response>{done});
+  /// The task of a success never ends.
+  static task<schema::boxed> run(const context& c, const schema::boxed& input) {
+    WEIR_CHECK(Handler(static_cast<const http_call&>(c), *input.get<Request>()));
+    return task_promise<schema::boxed>{}.get_task();
   }
 };
 

@@ -3,12 +3,12 @@
 //
 // `caller::token_hash` names the credential. It is the hash of a token of this node, or one of the ids below. The kind
 // is part of that text so that it reaches the leader with a forwarded call.
-#include "node/operations/core/access.hpp"
+#include "actors/credentials/tokens.hpp"
 #include "storage/records/transaction_builder.hpp"
 
 #include <optional>
 
-namespace weir::api {
+namespace weir {
 
 std::string s3_key_credential(const std::string& access_key);
 std::string share_link_credential(const std::string& hash);
@@ -44,4 +44,4 @@ void unbind_from_creator(const owner_id& owner, const std::string& id, records::
 /// For the transaction that disables the owner for good.
 status unbind_all_of(const records::reader& state, const owner_id& owner, records::transaction_builder& t);
 
-} // namespace weir::api
+} // namespace weir

@@ -1,9 +1,9 @@
-#include "node/operations/core/credentials.hpp"
+#include "actors/credentials/credentials.hpp"
 
 #include "actors/accounts/users.hpp"
 #include "actors/collections/tables.hpp"
 
-namespace weir::api {
+namespace weir {
 
 namespace {
 
@@ -147,4 +147,4 @@ status unbind_all_of(const records::reader& state, const owner_id& owner, transa
                                         {records::encode_prefix(binding_owner(owner)), {}});
 }
 
-} // namespace weir::api
+} // namespace weir

@@ -1,4 +1,4 @@
-#include "node/operations/core/access.hpp"
+#include "actors/credentials/tokens.hpp"
 
 #include "actors/accounts/users.hpp"
 #include "actors/ffs/instances/instances.hpp"
@@ -8,37 +8,7 @@
 #include <array>
 #include <sys/random.h>
 
-namespace weir::api {
-
-status authorize(const caller& who, access rule) {
-  if (rule.needs == access::role::admin && !who.admin)
-    return fail(errc::forbidden, "Only the operator may do this. Use an admin token.");
-  if (rule.needs == access::role::account && !who.instance.value.empty())
-    return fail(errc::forbidden, "An FFS token has no account. Use a user's API key.");
-  if ((who.scopes & rule.scope) == rule.scope || (rule.is_upload && who.scopes == upload_scope))
-    return {};
-  if (who.instance.value.empty())
-    return fail(errc::forbidden, std::string{"This API key is "} + (who.scopes == upload_scope ? "upload" : "read")
-                                     + "-only. Use a key of the level `user`.");
-  const auto needed = ffs::scopes_text(rule.scope);
-  return fail(errc::forbidden, "This token lacks the scope `" + needed + "`.", ffs::scopes_text(who.scopes), needed);
-}
-
-result<instance_id> authorize_instance(const caller& who, const std::string& name, const records::record_store& store) {
-  if (!who.instance.value.empty() && (name == "me" || name == who.instance.value))
-    return who.instance;
-  if (name == "me")
-    return fail(errc::not_found, "There is no such instance: `me` needs the token of an FFS instance. Give the "
-                                 "instance's id instead.");
-  if (!who.admin)
-    return no_such("instance", name);
-  WEIR_TRY(auto found, ffs::find(*store.snapshot(), instance_id{name}));
-  return std::move(found.id);
-}
-
-error no_such(std::string_view kind, std::string id) {
-  return fail(errc::not_found, "There is no such " + std::string{kind} + ".", std::move(id));
-}
+namespace weir {
 
 std::string make_token() {
   std::array<std::uint8_t, 32> random{};
@@ -75,4 +45,16 @@ result<caller> caller_of_hash(const std::string& hash, const records::reader& re
                 hash,       t.expires};
 }
 
-} // namespace weir::api
+result<instance_id> authorize_instance(const caller& who, const std::string& name, const records::record_store& store) {
+  if (!who.instance.value.empty() && (name == "me" || name == who.instance.value))
+    return who.instance;
+  if (name == "me")
+    return fail(errc::not_found, "There is no such instance: `me` needs the token of an FFS instance. Give the "
+                                 "instance's id instead.");
+  if (!who.admin)
+    return no_such("instance", name);
+  WEIR_TRY(auto found, ffs::find(*store.snapshot(), instance_id{name}));
+  return std::move(found.id);
+}
+
+} // namespace weir

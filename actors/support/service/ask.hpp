@@ -1,0 +1,57 @@
+#pragma once
+// Requests and delays as tasks, for any actor.
+#include "actors/support/request.hpp"
+#include "actors/support/service/task.hpp"
+#include "actors/support/timer.hpp"
+#include "messages/actors/roles.hpp"
+
+#include <caf/response_type.hpp>
+
+namespace weir {
+
+/// What the typed actor answers to this message. It does not compile for a message that the actor does not take.
+template <class Handle, class... Message>
+using answer_to = caf::detail::tl_head_t<typename caf::response_type<typename Handle::signatures, Message...>::type>;
+
+/// Ends a task with the answer to a request. It is compiled once for each type of answer.
+template <class Answer>
+caf::behavior answer_handler(const task_promise<Answer>& done) {
+  return {[done](Answer& answer) { done(std::move(answer)); }, [done](const caf::error& e) { done(from_caf(e)); }};
+}
+
+/// Sends a request whose answer goes to `handler`. A timeout of zero is none.
+void send_request(caf::scheduled_actor* self, caf::abstract_actor* to, std::chrono::milliseconds timeout,
+                  caf::message message, caf::behavior handler);
+
+/// Sends a request. errc::unsupported when `to` is null, because this node's role does not run that actor.
+template <class Handle, class... Message>
+task<answer_to<Handle, Message...>> ask_actor(caf::scheduled_actor* self, std::chrono::milliseconds timeout,
+                                              const Handle& to, Message... message) {
+  if (!to)
+    return not_in_this_role<Handle>();
+  const task_promise<answer_to<Handle, Message...>> done;
+  send_request(self, caf::actor_cast<caf::abstract_actor*>(to), timeout, caf::make_message(std::move(message)...),
+               answer_handler(done));
+  return done.get_task();
+}
+
+/// The timeout for an actor that always answers in time by itself.
+inline constexpr std::chrono::milliseconds own_timeout{0};
+
+/// Ends after the time, for the delay of a retry. It never ends when the node stops first.
+task<nothing> delay(caf::scheduled_actor* self, const timer_actor& timer, std::chrono::milliseconds time);
+
+/// Lets any thread run a function in a turn of the actor. It does not keep the actor's handler alive.
+class actor_wakeup {
+public:
+  /// `self` is the running actor. `next` is dropped if that exits first.
+  actor_wakeup(caf::scheduled_actor* self, std::function<void()> next);
+  /// Call it once.
+  void send() const;
+
+private:
+  caf::strong_actor_ptr actor_;
+  caf::message_id response_;
+};
+
+} // namespace weir

@@ -1,0 +1,113 @@
+#pragma once
+// How requests reach the services. A request is a struct that names its service and its response:
+//
+//   struct revoke_s3_key {
+//     static constexpr auto service = service_ids::credentials;
+//     using response = nothing;
+//     std::string access_key;
+//   };
+//
+// Sender and handler are checked against these at compile time. In between, all requests travel in one kind of CAF
+// message, so that the frame of the services is compiled once.
+#include "actors/support/service/access.hpp"
+#include "actors/support/service/service_ids.hpp"
+#include "actors/support/service/task.hpp"
+
+#include <any>
+#include <mutex>
+
+namespace weir {
+
+/// Whom a request is sent for.
+struct request_origin {
+  caller who = local_operator;
+  instance_id instance{};   ///< authorized, for an operation with the role `tenant`
+  std::string request_id{}; ///< the same for every retry with one Idempotency-Key; else empty
+};
+
+struct service_request {
+  request_origin origin;
+  std::any body;
+};
+
+struct service_response {
+  std::any body;
+};
+
+} // namespace weir
+
+CAF_BEGIN_TYPE_ID_BLOCK(weir_services, WEIR_TYPE_IDS(12))
+WEIR_OWN_MESSAGE(weir_services, (weir::service_request))
+WEIR_OWN_MESSAGE(weir_services, (weir::service_response))
+CAF_END_TYPE_ID_BLOCK(weir_services)
+
+namespace weir {
+
+using service_actor = caf::typed_actor<caf::replies_to<service_request>::with<service_response>>;
+
+/// A request can set another one with a static member `timeout`.
+inline constexpr std::chrono::minutes service_timeout{15};
+
+// Every service answers these two requests.
+
+/// Brings the item `key` up to date. The answer comes after a pass that began after this request.
+struct reconcile_key {
+  using response = nothing;
+  std::string key;
+};
+
+/// Removes everything that the service keeps for an owner who is being deleted. It can be repeated.
+struct remove_owner_data {
+  using response = nothing;
+  owner_id owner;
+};
+
+struct service_status {
+  std::string name;
+  actor_placement placement = actor_placement::every_node;
+  bool running = false;
+  std::uint64_t open_requests = 0, answered_requests = 0;
+  std::uint64_t queued = 0;    ///< items that wait for a pass or are in one
+  std::uint64_t failing = 0;   ///< items whose last pass failed
+  std::uint64_t scheduled = 0; ///< items that have a due time
+  std::string last_error;      ///< of a pass, with the item's key
+  unix_ms last_error_time;
+};
+
+/// The services of a node. It is filled before any actor starts, and then any thread may use it.
+class service_directory {
+public:
+  void add(const service_id& id, service_actor handle);
+  /// Of the services that this node's role runs, in start order.
+  std::vector<service_id> ids() const;
+
+  /// errc::unsupported when this node's role does not run the service, and errc::not_leader when it runs on the leader.
+  template <class Request>
+  task<typename Request::response> ask(caf::scheduled_actor* self, const service_id& to, request_origin origin,
+                                       Request request) const {
+    using response = typename Request::response;
+    std::chrono::milliseconds timeout = service_timeout;
+    if constexpr (requires { Request::timeout; })
+      timeout = Request::timeout;
+    return send(self, to, timeout, {std::move(origin), std::move(request)}).map(&unpack<response>);
+  }
+
+  /// A service reports here, so that it can be listed while it is stuck.
+  void update_status(const service_id& id, const std::function<void(service_status&)>& change);
+  std::vector<service_status> statuses() const;
+
+private:
+  template <class Response>
+  static Response unpack(service_response answer) {
+    return std::any_cast<Response>(std::move(answer.body));
+  }
+  task<service_response> send(caf::scheduled_actor* self, const service_id& to, std::chrono::milliseconds timeout,
+                              service_request request) const;
+  std::size_t index_of(const service_id& id) const;
+
+  std::vector<std::pair<service_id, service_actor>> services_;
+  mutable std::mutex mutex_;
+  std::vector<service_status> statuses_; ///< parallel to `services_`
+};
+
+} // namespace weir

@@ -1,0 +1,46 @@
+#pragma once
+// The services, and where each runs in a cluster. actors/service_table.hpp says how they are made.
+#include <cstdint>
+#include <string_view>
+
+namespace weir {
+
+/// Where an actor runs in a cluster. A single node runs all three kinds.
+enum class actor_placement : std::uint8_t {
+  every_node,
+  leader_only,
+  leased, ///< on the node that holds the lease for the work
+};
+
+struct service_id {
+  std::string_view name;
+  actor_placement placement = actor_placement::every_node;
+};
+
+namespace service_ids {
+
+// Accounts and credentials
+inline constexpr service_id accounts{"accounts"};
+inline constexpr service_id credentials{"credentials"};
+
+// Collections
+inline constexpr service_id collections{"collections"};
+
+// IPFS
+inline constexpr service_id pins{"pins"};
+inline constexpr service_id names{"names"};
+inline constexpr service_id swarm{"swarm"};
+
+// The cluster
+inline constexpr service_id members{"members"};
+
+// Data sets
+inline constexpr service_id datasets{"datasets"};
+inline constexpr service_id replications{"replications", actor_placement::leader_only};
+
+// Jobs, providers and FFS
+inline constexpr service_id jobs{"jobs"};
+
+} // namespace service_ids
+
+} // namespace weir

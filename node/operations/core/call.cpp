@@ -1,0 +1,35 @@
+#include "node/operations/core/call.hpp"
+
+#include "node/operations/core/forwarding.hpp"
+#include "node/operations/schema/input.hpp"
+
+#include <unordered_map>
+
+namespace weir::api {
+
+task<schema::boxed> call_operation(std::shared_ptr<const context> c, const operation& op, schema::boxed request) {
+  WEIR_CO_CHECK(authorize(c->who, op.allowed));
+  if (op.allowed.needs == access::role::tenant)
+    WEIR_CO_CHECK(authorize_instance(c->who, c->instance.value, *c->node->commits.records));
+  if (c->node->cluster && !c->has_waited_for_log)
+    WEIR_AWAIT_CHECK(before_write(op, *c));
+  WEIR_AWAIT_RESULT(auto response,
+                    op.runs_on == actor_placement::leader_only ? run_on_leader(op, *c, request) : op.run(*c, request));
+  co_return response;
+}
+
+task<schema::boxed> call_by_type(const context& c, schema::boxed request) {
+  static const auto by_request = [] {
+    std::unordered_multimap<const schema::type*, const operation*> index;
+    for (const auto& op : core_operations())
+      index.emplace(op.request, &op);
+    return index;
+  }();
+  if (by_request.count(request.of) != 1)
+    return fail(errc::internal, "Exactly one operation must take this type of request.");
+  WEIR_CHECK(schema::validate(request));
+  const auto& op = *by_request.find(request.of)->second;
+  return call_operation(std::make_shared<context>(c), op, std::move(request));
+}
+
+} // namespace weir::api
