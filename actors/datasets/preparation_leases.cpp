@@ -1,6 +1,7 @@
 #include "actors/datasets/preparation_leases.hpp"
 
 #include "actors/cluster/data/data_replicas.hpp"
+#include "actors/cluster/data/piece_copies.hpp"
 #include "actors/support/request.hpp"
 
 namespace weir::datasets {
@@ -96,6 +97,19 @@ void release_when_copied(caf::scheduled_actor* self, const domain& d, piece_shel
         self, d.cluster->replication->waiter, std::chrono::minutes{1}, [finish](nothing) { finish(); }, failed,
         request);
   });
+}
+
+build_transaction with_replicas(const domain& d, std::vector<stored_car> cars, build_transaction step) {
+  if (!d.cluster)
+    return step;
+  return [cluster = d.cluster, cars = std::move(cars),
+          step = std::move(step)](const records::reader& newest) -> result<transaction_builder> {
+    WEIR_TRY(auto t, step(newest));
+    for (std::size_t i = 0; i < cars.size() && !t.empty(); ++i)
+      WEIR_CHECK(
+          cluster::replicate_piece(*cluster, newest, {.cid = cars[i].piece, .padded_size = cars[i].piece_size}, t));
+    return t;
+  };
 }
 
 std::vector<preparation_lease> leases_of(const records::reader& state, const std::string& dataset_id) {

@@ -5,6 +5,7 @@
 // A generation stays leased until enough members have its CAR. The member that takes such a lease over generates the
 // CAR again if no member that is up has it.
 #include "actors/cluster/context.hpp"
+#include "actors/datasets/car_files.hpp"
 #include "actors/pieces/shelf.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/types/datasets.hpp"
@@ -39,6 +40,9 @@ void drop_lease(caf::scheduled_actor* self, const domain& d, const lease_key& ke
 /// Drops the lease of a generation when enough members have its CAR.
 void release_when_copied(caf::scheduled_actor* self, const domain& d, piece_shelf& shelf, const lease_key& key,
                          const std::function<void()>& then);
+/// Adds to a step's transaction that this member has the CARs which it has stored. Without that, the leader could see a
+/// CAR that no member has, and report it as lost. It changes nothing on a node that is alone.
+build_transaction with_replicas(const domain& d, std::vector<stored_car> cars, build_transaction step);
 /// Of all data sets if the id is empty.
 std::vector<preparation_lease> leases_of(const records::reader& state, const std::string& dataset_id);
 

@@ -253,10 +253,11 @@ result<build_transaction> task_runner::generate() {
   done.problem = {};
   WEIR_CHECK(share_list(env_.d, env_.folder, set_.id, done.manifest));
   crash_point("dataset.generated");
-  return build_transaction{[set = set_, done, made, car = output.is_empty ? std::nullopt : std::optional{car},
-                            skipped = std::move(output.skipped)](const records::reader& newest) {
-    return record_car(newest, set, done, made, car, skipped);
-  }};
+  return with_replicas(env_.d, keep ? std::vector{car} : std::vector<stored_car>{},
+                       [set = set_, done, made, car = output.is_empty ? std::nullopt : std::optional{car},
+                        skipped = std::move(output.skipped)](const records::reader& newest) {
+                         return record_car(newest, set, done, made, car, skipped);
+                       });
 }
 
 result<transaction_builder> record_index(const records::reader& state, const dataset& at_start,
@@ -328,9 +329,9 @@ result<build_transaction> task_runner::index() {
   made.size = made.dag_size = index.dag_size;
   made.blocks = index.blocks;
   crash_point("dataset.indexed");
-  return build_transaction{[set = set_, index, made, cars, unused](const records::reader& newest) {
+  return with_replicas(env_.d, cars, [set = set_, index, made, cars, unused](const records::reader& newest) {
     return record_index(newest, set, index, made, cars, unused);
-  }};
+  });
 }
 
 result<build_transaction> task_runner::remove() {
