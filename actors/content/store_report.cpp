@@ -100,14 +100,14 @@ bool store_report::whole() const {
 }
 
 result<store_report> check_whole_store(block_store& blocks, const records::record_store& state,
-                                       const store_check_options& o) {
+                                       const store_check_options& o, const domain* member) {
   store_report out;
   WEIR_TRY(out.blocks, blocks.check_all(o));
   WEIR_TRY(out.records, state.check());
   if (o.repair)
     WEIR_CHECK(compare_pieces(blocks, *state.snapshot(), o, out));
   WEIR_CHECK(find_lost(state, out));
-  if (const auto cars = datasets::check_cars(blocks.folder().parent_path(), state, o, out);
+  if (const auto cars = datasets::check_cars(blocks.folder().parent_path(), state, o, out, member);
       !cars && (cars.error().code == errc::cancelled || out.records.empty()))
     return cars.error();
   status failed;

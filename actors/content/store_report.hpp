@@ -8,6 +8,8 @@
 
 namespace weir {
 
+struct domain;
+
 struct store_report {
   store_check blocks; ///< among the unreadable are files that are not the piece whose name they have
   /// A block that is not here though its content is, or the piece whose file was lost with the content.
@@ -25,7 +27,8 @@ struct store_report {
 
 /// Long; with `repair` the commitments of all pieces are computed, too. Errors: those of the check; a content whose DAG
 /// cannot be read is named by its root among the missing. Contents behind a damaged record are not looked at.
+/// `member` is set on a running member of a cluster.
 result<store_report> check_whole_store(block_store& blocks, const records::record_store& state,
-                                       const store_check_options& o);
+                                       const store_check_options& o, const domain* member = nullptr);
 
 } // namespace weir

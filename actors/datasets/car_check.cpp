@@ -1,10 +1,12 @@
 #include "actors/datasets/car_check.hpp"
 
+#include "actors/cluster/data/data_replicas.hpp"
 #include "actors/cluster/replication/pins.hpp"
 #include "actors/datasets/car_regeneration.hpp"
 #include "actors/datasets/car_states.hpp"
 #include "actors/datasets/dataset_contents.hpp"
 #include "actors/datasets/dataset_records.hpp"
+#include "actors/datasets/list_exchange.hpp"
 #include "actors/pieces/old_place.hpp"
 #include "actors/support/request.hpp"
 #include "messages/support/log.hpp"
@@ -39,6 +41,7 @@ struct car_checker {
   const records::record_store& records;
   const store_check_options& options;
   store_report& report;
+  const domain* member;
 
   status check() const { return options.go_on ? options.go_on() : status{}; }
 
@@ -53,6 +56,26 @@ struct car_checker {
     return made.ok();
   }
 
+  /// A member has only some of the local pieces. One that is stopped does not know which.
+  bool should_be_here(const records::reader& state, const cid& piece_id) const {
+    if (member == nullptr)
+      return !cluster::is_clustered(state).value_or(false);
+    const auto holders = cluster::holders_of(*member->cluster, state, cluster::piece_object(piece_id)).value_or({});
+    return holders.empty() || std::ranges::count(holders, member->cluster->self, &cluster::member::id) != 0;
+  }
+
+  void check_list(const generation& g) {
+    const auto list = list_reader::open(lists / g.dataset, g.manifest);
+    if (list || list.error().code == errc::not_found)
+      return;
+    if (options.repair && member != nullptr && replace_list(*member, lists, g.dataset, g.manifest)) {
+      report.blocks.damaged.push_back(g.manifest);
+      report.blocks.mended.push_back(g.manifest);
+    } else {
+      report.blocks.unreadable.push_back(list_path(lists / g.dataset, g.manifest));
+    }
+  }
+
   /// `g` is null for the CAR of an index and for a CAR file.
   status check_car(const cid& piece_id, const content& owner, const generation* g) {
     const auto file = piece_path(pieces, piece_id);
@@ -60,10 +83,10 @@ struct car_checker {
     const auto intact = verify_car(file, p.value, [this] { return check(); });
     if (intact ? *intact : intact.error().code != errc::not_found)
       return intact ? status{} : intact.error();
-    // A member has only some of the local pieces, and a piece may have been offloaded meanwhile.
+    // The piece may have been offloaded meanwhile.
     const auto state = records.snapshot();
     WEIR_TRY(const auto now, state->get<piece>(piece_id));
-    if (!now.value.local || (!intact && cluster::is_clustered(*state).value_or(false)))
+    if (!now.value.local || (!intact && !should_be_here(*state, piece_id)))
       return {};
     WEIR_TRY(const bool repaired, options.repair&& g != nullptr ? regenerate(*g, p.value) : result<bool>{false});
     if (repaired)
@@ -84,9 +107,7 @@ struct car_checker {
       if (!g.done())
         continue;
       by_content[g.content] = &g;
-      if (const auto list = list_reader::open(lists / g.dataset, g.manifest);
-          !list && list.error().code != errc::not_found)
-        report.blocks.unreadable.push_back(list_path(lists / g.dataset, g.manifest));
+      check_list(g);
     }
     WEIR_TRY(const auto marks, state->list<dataset_content>());
     std::set<cid> seen;
@@ -176,8 +197,9 @@ private:
 } // namespace checking
 
 status check_cars(const std::filesystem::path& data_folder, const records::record_store& records,
-                  const store_check_options& options, store_report& report) {
-  return checking::car_checker{data_folder / "pieces", data_folder / "datasets", records, options, report}.run();
+                  const store_check_options& options, store_report& report, const domain* member) {
+  return checking::car_checker{data_folder / "pieces", data_folder / "datasets", records, options, report, member}
+      .run();
 }
 
 void repair_cars(caf::scheduled_actor* self, const car_repairers& repairers, const records::reader& state,

@@ -133,6 +133,11 @@ status fetch_list(const domain& d, const std::filesystem::path& folder, const st
                   const cid& list) {
   if (std::error_code ignored; !d.cluster || std::filesystem::exists(list_path(folder / dataset_id, list), ignored))
     return {};
+  return replace_list(d, folder, dataset_id, list);
+}
+
+status replace_list(const domain& d, const std::filesystem::path& folder, const std::string& dataset_id,
+                    const cid& list) {
   for (const auto& peer : other_core_members(*d.cluster, *d.look()))
     if (const auto copied = exchange::copy_list(d, folder, peer, {dataset_id, list}, false);
         copied || copied.error().code == errc::cancelled || copied.error().code == errc::disk_full)

@@ -15,6 +15,9 @@ result<std::string> call_member(const domain& d, const cluster::member_id& to, c
 
 /// errc::unreachable if neither this member nor one that is up has the list.
 status fetch_list(const domain& d, const std::filesystem::path& folder, const std::string& dataset_id, const cid& list);
+/// Fetches the list even if this member has a file of it, which is then replaced.
+status replace_list(const domain& d, const std::filesystem::path& folder, const std::string& dataset_id,
+                    const cid& list);
 /// errc::unreachable if fewer than --ack-replicas members have it then, although more are up.
 status share_list(const domain& d, const std::filesystem::path& folder, const std::string& dataset_id, const cid& list);
 /// Fetches the manifests of all completed data sets, and deletes the lists of removed ones.

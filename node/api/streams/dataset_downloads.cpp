@@ -1,5 +1,6 @@
 #include "node/api/streams/dataset_downloads.hpp"
 
+#include "actors/cluster/replication/replicas.hpp"
 #include "actors/credentials/tokens.hpp"
 #include "actors/datasets/car_states.hpp"
 #include "actors/datasets/car_supplier.hpp"
@@ -142,6 +143,7 @@ status send_car_file(http::exchange& x, const std::string& path, const placement
 }
 
 /// The supplier first verifies a CAR that is not known to be intact, and generates one that the node does not keep.
+/// A member of a cluster first copies a CAR that only others have.
 void send_car(services& node, const http::exchange_ptr& x, const placement& place, bool pad,
               const loop::file_observer& observer) {
   const auto send = [x, place, pad, observer](const std::string& path) {
@@ -149,6 +151,13 @@ void send_car(services& node, const http::exchange_ptr& x, const placement& plac
       x->respond(http::response::problem(sent.error()));
   };
   const auto path = piece_path(std::filesystem::path{node.options.data} / "pieces", place.piece);
+  if (std::error_code code;
+      node.cluster && !std::filesystem::exists(path, code)
+      && !cluster::holders_of(*node.cluster, *node.newest(), cluster::piece_object(place.piece)).value_or({}).empty())
+    return ask_actor(node.self, supply_timeout, node.actors.restorer, atom::start_v, place.piece)
+        .then([send, path, x](const result<nothing>& copied) {
+          copied ? send(path.string()) : x->respond(http::response::problem(copied.error()));
+        });
   if (std::error_code code;
       datasets::known_car_state(path) == true || !node.actors.car_supplier
       || (!std::filesystem::exists(path, code) && !datasets::has_car_source(*node.newest(), place.piece)))
