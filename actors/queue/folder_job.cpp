@@ -1,5 +1,6 @@
 // The kind folder: copies the new and changed files of a folder into a collection, one at a time.
 #include "actors/collections/entries.hpp"
+#include "actors/content/verdict.hpp"
 #include "actors/queue/folder_watcher.hpp"
 #include "actors/queue/job_run.hpp"
 #include "storage/hash/md5.hpp"
@@ -60,6 +61,11 @@ private:
     problem_ = path_.string() + ": " + why.message;
   }
 
+  bool is_lost(const collection_entry& entry) const {
+    const auto stored = run_.d.look()->get<content>(entry.content);
+    return stored && verdict_of(stored->value) == data_verdict::lost;
+  }
+
   result<bool> open_if_changed() {
     if (::lstat(path_.c_str(), &facts_) != 0)
       return false;
@@ -73,7 +79,8 @@ private:
     WEIR_CHECK(collections::check_path(entry_.path));
     const auto known = collections::get_entry(*run_.d.look(), into_, entry_.path);
     if (known && known->value.size == static_cast<std::uint64_t>(facts_.st_size)
-        && collections::header_of(known->value.headers, modified_header) == entry_.headers[0].value)
+        && collections::header_of(known->value.headers, modified_header) == entry_.headers[0].value
+        && !is_lost(known->value))
       return false;
     if (time_to_settle(path_).count() > 0) { // the watcher starts another run when it is closed or has settled
       ++unfinished_;

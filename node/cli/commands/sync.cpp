@@ -23,6 +23,7 @@ constexpr std::size_t requests_at_once = 4;
 struct remote_file {
   std::uint64_t size = 0;
   std::string mtime, cid;
+  bool is_lost = false;
 };
 
 struct planned_file {
@@ -102,7 +103,7 @@ result<sync_plan> make_plan(context& c, const std::string& route, const ignore_r
   std::unordered_map<std::string, remote_file> remote;
   auto remember = [&](const json::value& entry) {
     remote[entry["path"].text] = {entry["size"].u64().value_or(0), entry["metadata"]["x-amz-meta-mtime"].text,
-                                  entry["cid"].text};
+                                  entry["cid"].text, entry["verdict"].text == "lost"};
     return true;
   };
   if (!route.empty())
@@ -119,8 +120,9 @@ result<sync_plan> make_plan(context& c, const std::string& route, const ignore_r
       return {};
     planned_file file{f, folder + f.path + (f.type == found_file::kind::empty_folder ? "/" : ""), mtime_of(f)};
     const auto known = remote.find(file.path);
-    const auto same =
-        known == remote.end() ? false : is_unchanged_file(file, known->second, !c.given().has("checksum"));
+    const auto same = known == remote.end() || known->second.is_lost
+                          ? false
+                          : is_unchanged_file(file, known->second, !c.given().has("checksum"));
     if (!same.ok()) {
       plan.failures.push_back(failure_of(f, same.error()));
     } else if (*same) {
