@@ -17,7 +17,6 @@ status block_store::writer_impl::write(const cid& id, bytes_view block) {
       continue;
     if (!**added)
       return {};
-    state_.verified.insert(id, written_here);
     ++new_blocks_;
     new_bytes_ += block.size();
     return {};
@@ -30,7 +29,7 @@ result<std::optional<bool>> block_store::writer_impl::add(const cid& id, bytes_v
   WEIR_TRY(auto packed, state_.packed->look_up(id.multihash()));
   const bool is_packed = state::stays_in(packed.places);
   const bool is_loose = !is_packed && state_.files->has_folders() && state_.files->size_of(id.multihash());
-  if ((is_packed || is_loose) && !compared && !state_.trusts(id, packed.places)) {
+  if ((is_packed || is_loose) && !compared) {
     lock.unlock();
     compared = true;
     WEIR_CHECK(state_.compare(id, block, rotten_));

@@ -11,13 +11,6 @@ bool block_store::state::stays_in(const std::vector<pack_set::found>& places) {
   return std::any_of(places.begin(), places.end(), [](auto& where) { return where.in->relied_on(); });
 }
 
-bool block_store::state::trusts(const cid& id, const std::vector<pack_set::found>& places) const {
-  return verified.contains(id, written_here) || (!stays_in(places) && verified.contains(id))
-         || std::any_of(places.begin(), places.end(), [&](auto& where) {
-              return where.in->relied_on() && verified.contains(id, number_of(where.place));
-            });
-}
-
 void block_store::state::rotten_copies::tell() {
   for (const auto& id : std::exchange(found_, {}))
     (void)state_.damaged(id, {});
@@ -57,7 +50,7 @@ result<bool> block_store::state::stays(const cid& id, std::optional<bytes_view> 
       WEIR_TRY(auto places, packed->places(id.multihash()));
       if (!stays_in(places) && !files->size_of(id.multihash()) && !group.size_of(id.multihash()))
         return false;
-      if (compared || trusts(id, places))
+      if (compared)
         return true;
     }
     WEIR_CHECK(compare(id, block, rotten));

@@ -31,7 +31,6 @@ result<std::uint64_t> block_store::state::measure(const cid& id) const {
 }
 
 error block_store::state::damaged(const cid& id, const status& put_aside, const std::string& source) {
-  verified.erase(id.multihash(), written_here);
   damage_listener tell;
   {
     std::lock_guard lock{listener_mutex};

@@ -67,8 +67,6 @@ struct block_store::state {
 
   /// One of the packs serves the block, and goes on to.
   static bool stays_in(const std::vector<pack_set::found>& places);
-  /// This process wrote or checked the copy that stays.
-  bool trusts(const cid& id, const std::vector<pack_set::found>& places) const;
   /// Looks at the copies that are here until one is good; damaged ones are put
   /// aside. `block`: what the CID says, if it is at hand.
   status compare(const cid& id, std::optional<bytes_view> block, rotten_copies& rotten);
@@ -136,10 +134,6 @@ private:
   state::rotten_copies rotten_{state_};
   std::uint64_t new_blocks_ = 0, new_bytes_ = 0;
 };
-
-/// For `verified_set`: this process wrote the block, wherever it is now. What
-/// it reads is checked nevertheless.
-inline constexpr std::uint64_t written_here = ~std::uint64_t{0};
 
 /// Tells copies of a block apart for `verified_set`.
 inline std::uint64_t number_of(const pack_place& place) {

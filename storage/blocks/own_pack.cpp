@@ -22,7 +22,6 @@ status block_store::pack_writer_impl::write(const cid& id, bytes_view block) {
     return {};
   if (auto added = append(id, block); !added)
     return failed_ = added;
-  state_.verified.insert(id, written_here);
   ++new_blocks_;
   new_bytes_ += block.size();
   return {};
