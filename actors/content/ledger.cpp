@@ -147,6 +147,13 @@ result<bool> holds_block(const records::record_store& records, const content_id&
   return row.has_value();
 }
 
+result<bool> is_block_held(const records::record_store& records, bytes_view multihash) {
+  bool any = false;
+  WEIR_CHECK(records.local_scan(holders_table, {records::encode_prefix(std::string{as_text(multihash)}), {}},
+                                [&any](std::string_view, std::string_view) { return !(any = true); }));
+  return any;
+}
+
 status move_holdings(records::record_store& records, const content_id& from, const content_id& to) {
   for (std::string after;;) {
     std::vector<local_mutation> rows;

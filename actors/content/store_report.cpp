@@ -102,7 +102,9 @@ bool store_report::whole() const {
 result<store_report> check_whole_store(block_store& blocks, const records::record_store& state,
                                        const store_check_options& o, const domain* member) {
   store_report out;
-  WEIR_TRY(out.blocks, blocks.check_all(o));
+  auto of_blocks = o;
+  of_blocks.is_needed = [&state](bytes_view multihash) { return is_block_held(state, multihash).value_or(true); };
+  WEIR_TRY(out.blocks, blocks.check_all(of_blocks));
   WEIR_TRY(out.records, state.check());
   if (o.repair)
     WEIR_CHECK(compare_pieces(blocks, *state.snapshot(), o, out));

@@ -53,6 +53,9 @@ struct store_check {
 struct store_check_options {
   bool repair = false; ///< mend from other copies, write own packs anew, remove doubled ones, complete the index
   std::function<status()> go_on{}; ///< asked now and then; its error stops and is returned
+  /// Whether anything still needs a block of one of the store's own packs. Damage to the others is not reported: they
+  /// only wait for the compaction of their pack. Null means that all are needed.
+  std::function<bool(bytes_view multihash)> is_needed{};
 };
 
 struct store_compaction {

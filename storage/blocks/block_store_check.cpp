@@ -168,6 +168,9 @@ private:
       state_.verified.erase(multihash, number_of(where.place));
       if (where.in->manifest.references && store_.get(id, block_))
         return {}; // the user's file may be gone: another copy is here
+      if (options_.is_needed && state_.packed->is_own(*where.in) && !where.in->manifest.references
+          && !options_.is_needed(multihash))
+        return {};
       auto read = state_.read_place(id, where, block_);
       WEIR_TRY(good, judge(id, read));
       if (!good) {

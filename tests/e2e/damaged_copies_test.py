@@ -1,0 +1,87 @@
+#!/usr/bin/env python3
+"""A node whose only copy of some data is damaged or gone."""
+import random
+import shutil
+
+from cluster_fixture import Cluster, eventually
+from harness import check, run_tests, weir, write_tree
+from model_site import Site
+
+DATA = random.Random(1).randbytes(100_000)
+
+
+def take_backup(site):
+    target = site.folder / "backups"
+    weir(site.api, "queue", "set", "backup", "--target", target)
+    weir(site.api, "queue", "run", "backup")
+    return eventually(lambda: max(target.glob("*Z"), default=None), "the backup")
+
+
+def entry_verdict(site, collection):
+    return site.api.get(f"/api/v1/collections/{collection}/entry?path=a")["verdict"]
+
+
+def an_upload_replaces_a_damaged_block_that_this_process_wrote(folder):
+    with Cluster(folder, 0) as cluster:
+        site = Site(cluster, 1)
+        site.s3("PUT", "/bucket/first", DATA).expect(200)
+        check(site.flip_bit(DATA), "the bytes are not on the disk")
+        site.s3("PUT", "/bucket/second", DATA).expect(200)
+        for name in ("first", "second"):
+            check(site.s3("GET", f"/bucket/{name}").expect(200).body == DATA, f"{name} differs")
+
+
+def the_check_passes_once_a_lost_content_is_removed(folder):
+    with Cluster(folder, 0) as cluster:
+        site = Site(cluster, 1)
+        site.s3("PUT", "/bucket/lost", DATA[:4000]).expect(200)
+        for number in range(8):
+            site.s3("PUT", f"/bucket/{number}", random.Random(number + 2).randbytes(100_000)).expect(200)
+        weir(site.api, "store", "gc")  # after this count, the pack is compacted only when half of it is unused
+        check(site.flip_bit(DATA), "the bytes are not on the disk")
+        check(not site.api.post("/api/v1/store/check", {"repair": True})["whole"], "the check misses the damage")
+        site.s3("DELETE", "/bucket/lost").expect(204)
+        eventually(lambda: site.api.post("/api/v1/store/check", {})["whole"], "the check to pass")
+
+
+def a_content_in_a_damaged_piece_without_deals_is_lost(folder):
+    with Cluster(folder, 0) as cluster:
+        site = Site(cluster, 1)
+        site.api.request("PUT", "/api/v1/deal-making", {"enabled": False})
+        damaged, intact = (site.api.upload(name, {"a": data})["id"] for name, data in (("x", DATA), ("y", DATA[::-1])))
+        path = f"/api/v1/contents/{damaged}"
+        eventually(lambda: site.api.get(f"/api/v1/contents/{intact}")["state"] == "in_bucket", "the bucket")
+        weir(site.api, "bucket", "close", "global")
+        eventually(lambda: site.api.get(path)["state"] == "packed" and not list(site.node.folder.glob("blocks/??/*")), "the piece")
+        check(site.flip_bit(DATA), "the bytes are not on the disk")
+        site.node.restart()
+        site.api.post("/api/v1/store/check", {"repair": True})
+        site.api.request("PUT", "/api/v1/deal-making", {"enabled": True})
+        eventually(lambda: site.api.get(path)["verdict"] == "lost", "the verdict")
+        check(site.api.get(f"/api/v1/contents/{intact}")["verdict"] != "lost", "the intact content is called lost")
+
+
+def sync_and_a_folder_job_store_lost_files_again(folder):
+    with Cluster(folder, 0) as cluster:
+        site = Site(cluster, 1)
+        write_tree(folder / "photos", {"a": DATA})
+        write_tree(site.source, {"a": DATA[::-1]})
+        weir(site.api, "sync", folder / "photos", "photos")
+        weir(site.api, "queue", "set", "inbox", "--kind", "folder", "--source", site.source, "--target", "inbox")
+        eventually(lambda: entry_verdict(site, "inbox"), "the folder job")
+        backup = take_backup(site)
+        site.node.stop()
+        shutil.rmtree(site.node.folder)
+        weir(None, "store", "restore", backup, "--data", site.node.folder)
+        site.node.restart()
+        eventually(lambda: entry_verdict(site, "photos") == "lost", "the verdict")
+        weir(site.api, "sync", folder / "photos", "photos")
+        weir(site.api, "queue", "run", "inbox")
+        for name, data in (("photos", DATA), ("inbox", DATA[::-1])):
+            eventually(lambda name=name: entry_verdict(site, name) != "lost", f"{name} to be stored again")
+            check(site.api.request("GET", f"/api/v1/collections/{name}/data?path=a", raw=True) == data, f"{name} differs")
+
+
+if __name__ == "__main__":
+    run_tests([an_upload_replaces_a_damaged_block_that_this_process_wrote, the_check_passes_once_a_lost_content_is_removed,
+               a_content_in_a_damaged_piece_without_deals_is_lost, sync_and_a_folder_job_store_lost_files_again])
