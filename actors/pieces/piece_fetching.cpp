@@ -11,6 +11,7 @@
 #include "messages/support/log.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/pieces/piece_file.hpp"
+#include "storage/support/sparse_file.hpp"
 
 namespace weir {
 
@@ -198,6 +199,8 @@ void piece_fetching::count(const address& from, const cid& id, const error& e) {
 
 /// Its blocks are served out of it before the record says that it is here.
 void piece_fetching::here(const cid& id, bool fresh) {
+  if (const auto& p = downloads_[id].what; fresh) // a download has written the padding out
+    (void)free_zero_runs(shelf_->path_of(id), p.segments > 1 ? 0 : p.payload_size);
   if (!datasets::is_unindexed_piece(*domain_.look(), id)) {
     if (auto shelved = shelf_->put_up(id, fresh); !shelved)
       return finish(id, shelved);

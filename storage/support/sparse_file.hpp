@@ -1,0 +1,12 @@
+#pragma once
+#include "messages/types/result.hpp"
+
+#include <filesystem>
+
+namespace weir {
+
+/// Gives the disk space of the file's runs of zeros back, from the offset on. The bytes and the size stay the same.
+/// A file system that cannot do this is no error.
+status free_zero_runs(const std::filesystem::path& path, std::uint64_t from);
+
+} // namespace weir
