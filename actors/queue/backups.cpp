@@ -1,5 +1,6 @@
 #include "actors/queue/backups.hpp"
 
+#include "actors/cluster/replication/pins.hpp"
 #include "actors/pieces/block_index.hpp"
 #include "storage/records/backup.hpp"
 #include "storage/support/data_folder.hpp"
@@ -228,7 +229,9 @@ result<restored_backup> restore_backup(const fs::path& backup, const fs::path& d
   }
   WEIR_CHECK(exchange_folders(aside, folder.records()));
   const bool was_empty = fs::is_empty(aside, ignored) && fs::remove(aside, ignored);
-  return restored_backup{*copied, was_empty ? fs::path{} : aside};
+  WEIR_TRY(const auto store, records::record_store::open(folder.records()));
+  WEIR_TRY(const bool is_of_cluster, cluster::is_clustered(*store->snapshot()));
+  return restored_backup{*copied, was_empty ? fs::path{} : aside, is_of_cluster};
 }
 
 } // namespace weir::queue

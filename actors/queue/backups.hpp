@@ -30,6 +30,7 @@ std::filesystem::path find_external_backup(const records::reader& state, const s
 struct restored_backup {
   revision at;
   std::filesystem::path replaced_records; ///< where the previous records are now; empty if there were none
+  bool is_of_cluster = false;
 };
 
 /// Replaces the records of a stopped node with a verified copy of the backup, and creates the data folder if needed.

@@ -64,7 +64,8 @@ status runtime::impl::start_cluster() {
     // One member without the file is an interrupted --cluster.
     if (members.size() > (options.cluster.create ? 1 : 0))
       return fail(errc::corrupt, "The records are those of a cluster, but the file cluster/member is missing. Restore "
-                                 "it, or remove this member and join with a new folder.");
+                                 "it, or remove this member and join with a new folder. If no other member is left, "
+                                 "run `weir cluster recover-majority`.");
     if (!options.cluster.create)
       return {};
     auto own = cluster::describe_member(options);

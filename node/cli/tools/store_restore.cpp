@@ -28,8 +28,12 @@ result<int> restore_store(context& c) {
   std::error_code ignored;
   if (std::filesystem::is_empty(data / "keys", ignored))
     c.note("A backup has no wallet keys. Start the node and run `weir wallet restore < words`.");
-  if (std::filesystem::exists(data / "cluster", ignored))
-    c.note("The folder belongs to a cluster. Run `weir cluster recover-majority` on it before you start the node.");
+  if (restored.is_of_cluster)
+    c.note(std::string{"The records are those of a cluster. If a majority of its members still runs, "}
+           + (std::filesystem::exists(data / "cluster", ignored) ? "start the node." : "join it with a new folder.")
+           + " Otherwise run `weir cluster recover-majority` on this folder first.");
+  else
+    c.note("The node does not know the deals that were made after the backup, and can pay for those copies again.");
   return 0;
 }
 

@@ -84,6 +84,21 @@ result<member_file> require_member_file(const data_folder& folder) {
   return *std::move(file);
 }
 
+/// A backup that was restored on a new disk has no member file. The new one has no secret, so the next start makes
+/// another, as it does after the loss of the key folder.
+result<member_file> member_file_for_recovery(const data_folder& folder) {
+  WEIR_TRY(const auto file, read_member_file(folder.root()));
+  if (std::error_code ignored; file || !std::filesystem::exists(folder.records(), ignored))
+    return require_member_file(folder);
+  WEIR_TRY(const auto store, records::record_store::open(folder.records()));
+  WEIR_TRY(const auto members, store->snapshot()->list<member>(1));
+  if (members.empty())
+    return require_member_file(folder);
+  WEIR_CHECK(make_folder(folder.root() / "cluster", 0700));
+  WEIR_TRY(const auto identity, libp2p::identity::load_or_create(folder.root() / "swarm.key"));
+  return member_file{.self = identity.id().text()};
+}
+
 /// Commits `t` with the removal of all other members, and starts a new log after it.
 result<founding_report> become_only_member(const data_folder& folder, records::record_store& store, member_file& file,
                                            member own, records::transaction_builder t) {
@@ -169,7 +184,7 @@ result<member_file> create_cluster(const data_folder& folder, const std::shared_
 }
 
 result<founding_report> recover_cluster(const data_folder& folder) {
-  WEIR_TRY(auto file, require_member_file(folder));
+  WEIR_TRY(auto file, member_file_for_recovery(folder));
   WEIR_TRY(const std::shared_ptr<records::record_store> store, records::record_store::open(folder.records()));
   WEIR_TRY(const auto lost_until, apply_whole_log(folder, store));
   if (const bool is_backup = store->head() < store->oldest();
