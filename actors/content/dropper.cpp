@@ -41,6 +41,8 @@ void dropper_state::hear(const event& e) {
     drop_contents({content_id{e.subject}});
   else if (e.kind == piece_built || e.kind == piece_restored)
     shelve_piece(cid_of(e.subject));
+  else if (e.kind == member_removed)
+    lose_pieces_without_holder();
   else if (e.kind == content_active)
     give_back(content_id{e.subject});
   else if (e.kind == content_requeued)

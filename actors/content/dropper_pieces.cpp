@@ -1,5 +1,6 @@
 // The files of pieces: they serve blocks as long as somebody needs them here, and are deleted then.
 #include "actors/cluster/data/data_replicas.hpp"
+#include "actors/cluster/data/held_contents.hpp"
 #include "actors/cluster/data/piece_copies.hpp"
 #include "actors/content/dropper_state.hpp"
 #include "actors/content/sparse_pieces.hpp"
@@ -92,6 +93,15 @@ void dropper_state::shelve_piece(const cid& id) {
     spdlog::error("piece {}: cannot delete the loose copies of its blocks: {}", id.text(), to_string(done.error()));
 }
 
+void dropper_state::lose_pieces_without_holder() {
+  const auto state = d.look();
+  (void)state->each<piece>([&](const stored<piece>& p) {
+    if (p.value.local && !shelf->has_whole(p.value)
+        && cluster::has_no_holder(*state, cluster::piece_object(p.value.cid)))
+      lose_piece(p.value.cid);
+  });
+}
+
 void dropper_state::lose_piece(const cid& id) {
   spdlog::error("piece {}: its file is missing or truncated: {}", id.text(), shelf->path_of(id).string());
   auto step = [this, id](const records::reader& newest, bool& more) { return losses->lose(newest, id, more); };
@@ -169,6 +179,12 @@ void dropper_state::delete_file(const cid& id) {
     spdlog::error("piece {}: cannot delete its file or its block index: {}", id.text(), to_string(deleted.error()));
   else if (*deleted)
     spdlog::info("piece {}: its local file was deleted", id.text());
+  if (d.cluster && deleted.value_or(false)) {
+    auto step = [this, id](const records::reader& newest, bool& more) {
+      return cluster::register_held_contents(d, shelf->ledger(), newest, id, more);
+    };
+    commit_steps(self, d.commits, step, [](const status&) {});
+  }
 }
 
 /// Prepares the deletion of the file. Returns false while a read needs it, or if a local content would lose blocks.

@@ -11,9 +11,10 @@ struct dropper_state {
 
   static std::vector<event_kind> kinds() {
     using enum event_kind;
-    return {content_offloaded, content_removed, content_failed, piece_retired, piece_placed,     deal_activated,
-            deal_active,       deal_failed,     deal_rejected,  deal_slashed,  deal_expired,     piece_built,
-            piece_restored,    job_done,        job_failed,     job_cancelled, content_requeued, content_active};
+    return {content_offloaded, content_removed,  content_failed, piece_retired, piece_placed,
+            deal_activated,    deal_active,      deal_failed,    deal_rejected, deal_slashed,
+            deal_expired,      piece_built,      piece_restored, job_done,      job_failed,
+            job_cancelled,     content_requeued, content_active, member_removed};
   }
 
   // dropper.cpp: what it hears, and the blocks of contents
@@ -28,6 +29,7 @@ struct dropper_state {
   void compact();
   // dropper_pieces.cpp: the files of pieces
   void shelve_piece(const cid& id);
+  void lose_pieces_without_holder();
   void lose_piece(const cid& id);
   bool take_back(const cid& id);
   void drop_piece(const cid& id, bool also_if_sparse = true);

@@ -1,5 +1,6 @@
 #include "actors/content/holes.hpp"
 
+#include "actors/cluster/data/data_replicas.hpp"
 #include "actors/pieces/old_place.hpp"
 #include "messages/support/log.hpp"
 
@@ -82,6 +83,16 @@ void content_holes::report_incomplete(const content_id& id, const cid& block) {
     known_[id] = block;
     const records::local_mutation row{incomplete_contents_table, id.value, std::nullopt};
     (void)domain_.records().local_write({&row, 1}, records::durability::lazy);
+  });
+}
+
+void content_holes::report_without_holder() {
+  const auto state = domain_.look();
+  (void)each_waiting(*state, [&](const content& c) {
+    if (waits_for_packing(c) && !has_holes(c) && cluster::has_no_holder(*state, cluster::content_object(c.id)))
+      tell(c.id, {errc::not_found, "No member of the cluster has the content any more, and it has no deals. Add it "
+                                   "again from its source."});
+    return status{};
   });
 }
 

@@ -26,6 +26,8 @@ public:
   void start(const records::reader& state);
   /// Nobody who can be asked has the block.
   void note(const cid& block);
+  /// In a cluster: reports the unpacked contents that no member has any more.
+  void report_without_holder();
   /// Blocks came: what is whole again has no such problem any more.
   void look();
 

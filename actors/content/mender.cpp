@@ -1,5 +1,6 @@
 #include "actors/content/mender.hpp"
 
+#include "actors/cluster/data/data_replicas.hpp"
 #include "actors/cluster/data/member_reads.hpp"
 #include "actors/content/holes.hpp"
 #include "actors/retrieval/sources.hpp"
@@ -218,10 +219,17 @@ mender_impl::behavior_type mender(self_of<mender_impl, mender_state> self, domai
   state.holes = std::make_unique<content_holes>(self, state.d, state.shelf);
   auto now = state.d.look();
   state.holes->start(*now);
-  const std::vector<event_kind> kinds{event_kind::content_stored}; // with blocks that another content may lack
+  if (state.d.cluster)
+    cluster::when_caught_up(self, state.d, [self] { self->state.holes->report_without_holder(); });
+  // A stored content may have blocks that another one lacks.
+  const std::vector<event_kind> kinds{event_kind::content_stored, event_kind::member_removed};
   follow_log(self, state.d, now->at(), kinds);
   return {
-      log_handler(self, state.d, kinds, [self](const event&) { self->state.holes->look(); }),
+      log_handler(self, state.d, kinds,
+                  [self](const event& e) {
+                    auto& holes = *self->state.holes;
+                    e.kind == event_kind::member_removed ? holes.report_without_holder() : holes.look();
+                  }),
       [self](atom::wake, const cid& block, const std::string& file) { self->state.damaged(block, file); },
       [self](atom::commit, const cid& block, const chunk& data) { self->state.received(block, *data); },
   };

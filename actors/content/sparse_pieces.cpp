@@ -1,6 +1,5 @@
 #include "actors/content/sparse_pieces.hpp"
 
-#include "actors/cluster/replication/pins.hpp"
 #include "actors/content/verdict.hpp"
 #include "actors/pieces/block_index.hpp"
 #include "actors/pieces/old_place.hpp"
@@ -47,12 +46,11 @@ result<bool> has_local_contents(const records::reader& state, const cid& piece_i
 
 result<bool> is_needed_locally(const records::reader& state, const cid& piece_id) {
   WEIR_TRY(const auto p, state.get<piece>(piece_id));
-  WEIR_TRY(const bool clustered, cluster::is_clustered(state));
   const auto payload = p.value.payload_size;
   std::set<cid> roots;
   std::uint64_t kept = 0;
   const auto stays_sparse = [&](const content& c, std::uint32_t part) -> result<bool> {
-    if (clustered || c.terms.own || verdict_of(c) != data_verdict::safe)
+    if (c.terms.own || verdict_of(c) != data_verdict::safe)
       return false;
     WEIR_TRY(const auto at, state.get<placement>({c.id, part}));
     kept += roots.insert(c.cid).second ? c.dag_size : 0;

@@ -9,7 +9,7 @@ namespace weir {
 result<bool> has_local_contents(const records::reader& state, const cid& piece_id);
 
 /// Returns whether local contents need the piece's file: there are some, and the piece is not sparse. They always need
-/// it in a cluster, and while one of them is not safe, spans several pieces or has its own deal terms.
+/// it while one of them is not safe, spans several pieces or has its own deal terms.
 result<bool> is_needed_locally(const records::reader& state, const cid& piece_id);
 
 /// Verifies and references every block of the piece's local contents, so that the blocks outlive the file. Returns

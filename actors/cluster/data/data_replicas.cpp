@@ -32,6 +32,14 @@ result<bool> is_holder(const cluster_context& cluster, const records::reader& st
   return own && own->value.state == replica_state::held;
 }
 
+bool has_no_holder(const records::reader& state, const object_id& id) {
+  const auto replicas = replicas_of(state, id);
+  const auto is_copy = [&state](const auto& r) {
+    return r.value.state == replica_state::held && state.get<member>(r.value.member);
+  };
+  return state.get<replicated_object>(id) && replicas && std::ranges::none_of(*replicas, is_copy);
+}
+
 void when_caught_up(caf::scheduled_actor* self, const domain& d, const std::function<void()>& then) {
   if (!d.cluster || d.cluster->caught_up)
     return then();

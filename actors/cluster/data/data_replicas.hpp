@@ -9,6 +9,8 @@ namespace weir::cluster {
 
 bool is_replicated(const records::reader& state, const object_id& id);
 result<bool> is_holder(const cluster_context& cluster, const records::reader& state, const object_id& id);
+/// Whether the object is replicated, and no member has a copy, as after the forced removal of its only holder.
+bool has_no_holder(const records::reader& state, const object_id& id);
 
 /// Runs `then` when this member's records are current, so that a missing record means something. It runs at once on a
 /// node that is alone.
