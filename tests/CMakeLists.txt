@@ -53,7 +53,7 @@ endif()
 if(TARGET weir)
   file(GLOB e2e_tests CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}/e2e" e2e/*_test.py)
   list(TRANSFORM e2e_tests REPLACE "\\.py$" "")
-  list(REMOVE_ITEM e2e_tests kill_test ffs_kill_test years_test model_test) # `./dev test long` runs these in full
+  list(REMOVE_ITEM e2e_tests kill_test ffs_kill_test years_test) # `./dev test long` runs these in full
   foreach(name ${e2e_tests})
     add_test(NAME e2e_${name} COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/e2e/${name}.py")
     set_tests_properties(e2e_${name} PROPERTIES LABELS quick TIMEOUT 1500 SKIP_RETURN_CODE 77

@@ -24,7 +24,8 @@ LARGE = ["packs.written", "packs.compacted", "packs.replaced"]
 
 def crash_points():
     # Loose blocks are not in this flow since uploads have packs of their own: tests/storage/blocks kills at theirs.
-    return [p for p in all_points() if not p.startswith(("ffs.", "fetch.", "blocks.", "dataset."))]
+    areas = "file packs records piece content offload remove restore bucket deal message tracker".split()
+    return [p for p in all_points() if p.partition(".")[0] in areas]
 
 
 class Flow(KilledFlow):

@@ -90,7 +90,7 @@ class ClusterRun(Run):
         super().step(action, *arguments)
 
     def weights(self) -> dict[Callable[[], None], int]:
-        """A member's backup is restored only after the loss of the majority, and a cluster keeps sparse pieces."""
+        """A member's backup is restored only after the loss of the majority, and usage and disk are not modelled for each member."""
         weights = super().weights()
         del weights[self.restore_backup], weights[self.collect_garbage]
         return weights | {self.wipe_disk: 1, self.pause_member: 1, self.drain: 1, self.change_leader: 2}

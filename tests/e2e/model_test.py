@@ -33,7 +33,6 @@ class Run:
     def __init__(self, site: Site, seed: int) -> None:
         self.site, self.random = site, random.Random(seed)
         self.items: dict[str, Item] = {}
-        self.lost: set[str] = set()
         self.history: list[str] = []
         self.names = iter(f"file-{number}" for number in range(1 << 30))
 
@@ -95,7 +94,7 @@ class Run:
         eventually(lambda: self.usage() <= self.stored_by_user() + USAGE_OVERHEAD * len(self.items),
                    "the usage to fall to what the user stores")
         # A piece or pack is kept until most of it is unused, and a data set keeps earlier versions.
-        local = sum(len(item.data) for item in self.items.values() if not item.offloaded)
+        local = sum(len(item.data) for item in self.items.values() if item.may_be_local or not item.offloaded)
         versions = sum(car["carSize"] for data_set in self.site.api.everything("/api/v1/datasets")
                        for car in self.site.api.everything(f"/api/v1/datasets/{data_set['id']}/generations"))
 
@@ -115,12 +114,11 @@ class Run:
             self.settle()
 
     def findings(self, repair: bool = False) -> set[str]:
-        """The damaged bytes of a lost file stay in their pack until that is compacted, and are reported until then."""
         report = self.site.api.post("/api/v1/store/check", {"repair": repair})
         check(not report["records"], f"records are damaged: {report}")
         found = {*report["damaged"], *report["unreadable"], *(missing["cid"] for missing in report["missing"])}
         check(repair or report["whole"] == (not found), f"the report contradicts itself: {report}")
-        return found - self.lost
+        return found
 
     def flip_bit(self) -> None:
         if not (item := self.pick(lambda item: not item.offloaded)):
@@ -144,7 +142,6 @@ class Run:
         except OSError:
             item.way.remove(self.site, item)
             del self.items[item.name]
-            self.lost.add(cid_of(item))
         else:
             raise Failure(f"{item.name} is lost, and a read returned {len(data)} bytes")
 
@@ -191,6 +188,7 @@ class Run:
             self.site.api.post("/api/v1/wallets/restore", {"words": words, "addresses": 4})
             self.items = {name: item for name, item in self.items.items() if item.way.has_deals}
             for item in self.items.values():
+                item.may_be_local = item.may_be_local or not item.offloaded
                 item.offloaded = item.way is not WAYS["dataset"]
             eventually(lambda: not self.findings(repair=True), "the data set's CARs to come back")
             self.settle()

@@ -20,6 +20,7 @@ class Item:
     data: bytes
     ref: Any = None  # how its way finds it
     offloaded: bool = False
+    may_be_local: bool = False  # its piece was lost with the disk, and a repair fetches it again
 
 
 class Way:
