@@ -74,7 +74,7 @@ class Run:
     def close_buckets(self) -> None:
         api = self.site.api
         eventually(lambda: all(c["use"] != "promise" for c in api.everything("/api/v1/contents", state="stored")), "buckets")
-        for bucket in api.everything("/api/v1/buckets", state="init"):
+        for bucket in api.everything("/api/v1/buckets", state="open"):
             if bucket["count"]:
                 api.post(f"/api/v1/buckets/{bucket['id']}/close")
 
@@ -142,6 +142,7 @@ class Run:
         except OSError:
             item.way.remove(self.site, item)
             del self.items[item.name]
+            self.site.api.post("/api/v1/store/gc")  # a block that was put before its pin is the user's until then
         else:
             raise Failure(f"{item.name} is lost, and a read returned {len(data)} bytes")
 

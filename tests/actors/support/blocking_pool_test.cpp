@@ -51,6 +51,18 @@ TEST_F(pool_with_threads, slow_reads_of_one_owner_do_not_delay_another) {
     EXPECT_EQ(job.get(), errc::none);
 }
 
+TEST_F(pool_with_threads, an_owner_at_its_limit_blocks_neither_another_owner_nor_another_lane) {
+  const owner_id busy{"busy"};
+  std::vector<std::future<errc>> slow(513);
+  for (auto& job : slow)
+    job = submit({pool_lane::history, busy}, true);
+  auto last = submit({pool_lane::history, busy}, true);
+  EXPECT_EQ(submit({pool_lane::history, owner_id{"other"}}, false).get(), errc::none);
+  EXPECT_EQ(submit({pool_lane::read, busy}, false).get(), errc::none);
+  release.set_value();
+  EXPECT_TRUE(slow.back().get() == errc::overloaded || last.get() == errc::overloaded);
+}
+
 TEST_F(pool_with_threads, refuses_jobs_beyond_the_limit_and_after_the_stop) {
   std::vector<std::future<errc>> slow(pool.load().at(static_cast<std::size_t>(pool_lane::password)).max_waiting + 1);
   for (auto& job : slow)

@@ -104,7 +104,7 @@ TEST_F(put_again, holds_for_references) {
   EXPECT_TRUE(serves(2));
 }
 
-TEST_F(put_again, looks_at_a_good_copy_once) {
+TEST_F(put_again, replaces_a_copy_that_was_damaged_after_it_was_compared) {
   how = {};
   reopen();
   put(0, 5);
@@ -114,7 +114,9 @@ TEST_F(put_again, looks_at_a_good_copy_once) {
   ASSERT_TRUE(w->put(id_of(2), block(2)));
   damage(file, 2);
   ASSERT_TRUE(w->put(id_of(2), block(2)));
-  EXPECT_EQ(w->new_blocks(), 0u) << "what rots while the process runs is found when it is read";
+  ASSERT_TRUE(w->commit());
+  EXPECT_EQ(w->new_blocks(), 1u);
+  EXPECT_TRUE(serves(2));
 }
 
 } // namespace
