@@ -7,6 +7,11 @@
 #include "actors/support/work_queue.hpp"
 #include "messages/support/log.hpp"
 
+#include <caf/typed_event_based_actor.hpp>
+#include <caf/typed_response_promise.hpp>
+
+#include <bit>
+#include <set>
 #include <unordered_map>
 
 namespace weir {
