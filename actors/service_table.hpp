@@ -10,6 +10,9 @@
 #ifndef WEIR_SERVICE
 
 // Accounts and credentials
+#include "actors/credentials/credential_service.hpp"
+#include "actors/users/account_service.hpp"
+#include "actors/users/deletion_service.hpp"
 
 // Collections
 
@@ -25,6 +28,10 @@
 // clang-format off
 
 // Accounts and credentials
+WEIR_SERVICE(credentials, true, std::make_shared<credentials::credential_service>(options.accounts))
+WEIR_SERVICE(accounts,    true, std::make_shared<accounts::account_service>(
+                                    accounts::account_parts{options.accounts, parts.chain, actors.miner_selector}))
+WEIR_SERVICE(deletions,   options.core, std::make_shared<accounts::deletion_service>(actors.keeper))
 
 // Collections
 

@@ -7,6 +7,7 @@
 // Ending it: `stop(tree)`, then await the DOWN of `tree.supervisor`; every
 // actor has ended then, children before what they use. `store` and `hub` are
 // the node's and outlive the tree.
+#include "actors/accounts/options.hpp"
 #include "actors/buckets/rules.hpp"
 #include "actors/checks/options.hpp"
 #include "actors/content/options.hpp"
@@ -49,6 +50,7 @@ struct tree_options {
   transfer_options transfers;
   selection_limits limits;
   wallet_options wallet;
+  accounts::account_options accounts;
   ffs::ffs_options ffs;
   std::size_t prep_workers = 2;
   queue::configured_jobs jobs;

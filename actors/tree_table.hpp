@@ -15,7 +15,6 @@
 // There is no include guard. This file provides the includes when WEIR_ACTOR is undefined, and the rows otherwise.
 #ifndef WEIR_ACTOR
 
-#include "actors/accounts/user_deleter.hpp"
 #include "actors/buckets/checker.hpp"
 #include "actors/buckets/creator.hpp"
 #include "actors/buckets/gc.hpp"
@@ -135,8 +134,6 @@ WEIR_ACTOR(keeper,           keeper_actor,           every_node,  options.api,
            spawn_keeper(system, env(), ledger, pins, actors.restorer))
 WEIR_ACTOR(content,          content_actor,          every_node,  options.api,
            spawn_content(system, env(), ledger, actors.restorer, actors.copy_checker, options.contents))
-WEIR_ACTOR(user_deleter,     accounts::user_deleter_actor, leader_only, options.core,
-           accounts::spawn_user_deleter(system, env(), actors.keeper))
 WEIR_ACTOR(collection_editor, collection_editor_actor, every_node, true,
            spawn_collection_editor(system, env()))
 WEIR_ACTOR(object_store,     object_store_actor,     every_node,  options.api,

@@ -48,6 +48,15 @@ result<stored<user>> find_user(const records::reader& state, const owner_id& nam
   return *std::move(found);
 }
 
+result<stored<user>> find_account(const caller& who, const records::reader& state, const std::string& name) {
+  const auto owner = name == "me" ? who.owner : owner_id{ascii_lower(name)};
+  auto found = who.sees(owner) ? find_user(state, owner) : no_such("user", owner.value);
+  if (!found && found.error().code == errc::not_found && name == "me")
+    return fail(errc::not_found, "The caller has no account. Name a user, or create one with `weir user create`.",
+                owner.value);
+  return found;
+}
+
 status check_enabled(const records::reader& state, const owner_id& owner) {
   WEIR_TRY(const auto found, state.find<user>(owner));
   if (!found || !found->value.disabled)

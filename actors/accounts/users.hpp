@@ -1,6 +1,7 @@
 #pragma once
 // The rules of users and their API keys, as functions that add to a transaction.
 #include "actors/support/committer.hpp"
+#include "actors/support/service/access.hpp"
 #include "messages/types/accounts.hpp"
 #include "messages/types/records.hpp"
 
@@ -15,6 +16,8 @@ result<owner_id> parse_user_name(std::string_view text);
 
 /// errc::not_found also for a deleted user.
 result<stored<user>> find_user(const records::reader& state, const owner_id& name);
+/// Finds the user that a request names, which may be `me`. Another user is errc::not_found unless `who` is an admin.
+result<stored<user>> find_account(const caller& who, const records::reader& state, const std::string& name);
 /// errc::unauthenticated when the owner is a user who is disabled or deleted. Owners without an account pass.
 status check_enabled(const records::reader& state, const owner_id& owner);
 /// errc::already_exists, also for the name of a deleted user.
@@ -23,7 +26,7 @@ status add_user(const records::reader& state, const user& made, transaction_buil
 /// except the one with the hash `current_token`.
 status change_user(const records::reader& state, const stored<user>& before, const user& after,
                    const std::string& current_token, transaction_builder& t);
-/// Marks the user for the `user_deleter`, and revokes every token of that owner.
+/// Marks the user for the `deletion_service`, and revokes every token of that owner.
 status begin_deletion(const records::reader& state, const stored<user>& before, transaction_builder& t);
 
 struct api_key {

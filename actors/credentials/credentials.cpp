@@ -1,7 +1,7 @@
 #include "actors/credentials/credentials.hpp"
 
 #include "actors/accounts/users.hpp"
-#include "actors/collections/tables.hpp"
+#include "actors/credentials/tables.hpp"
 
 namespace weir {
 

@@ -45,6 +45,18 @@ result<caller> caller_of_hash(const std::string& hash, const records::reader& re
                 hash,       t.expires};
 }
 
+bool is_token_expired(const std::string& hash, const records::reader& records, unix_ms now) {
+  const auto found = records.get<access_token>(hash);
+  return found && !found->value.revoked && found->value.expires.value != 0 && found->value.expires < now;
+}
+
+ffs::made_token new_instance_token(const instance_id& of, const ffs::token_wish& wanted, unix_ms now) {
+  auto text = make_token();
+  access_token record{token_hash(text), wanted.name, ffs::owner_of(of), false, now, wanted.expires, false, of,
+                      wanted.scopes};
+  return {std::move(record), std::move(text)};
+}
+
 result<instance_id> authorize_instance(const caller& who, const std::string& name, const records::record_store& store) {
   if (!who.instance.value.empty() && (name == "me" || name == who.instance.value))
     return who.instance;

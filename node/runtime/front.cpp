@@ -15,7 +15,7 @@
 #include "node/api/s3/server.hpp"
 #include "node/api/singularity/listeners.hpp"
 #include "node/api/streams/watch.hpp"
-#include "node/operations/accounts/accounts.hpp"
+#include "node/operations/accounts/remote_auth.hpp"
 #include "node/operations/core/forwarding.hpp"
 #include "node/operations/ffs/deal_feed.hpp"
 #include "node/operations/ffs/instance_actors.hpp"
@@ -174,7 +174,9 @@ void front::impl::furnish(const node_options& options) {
   node.started = wall_clock();
   node.figures = [this] { return figures(); };
   node.tally = std::make_shared<api::tally>();
-  node.accounts = std::make_shared<api::account_services>(loop, node);
+  node.accounts = std::make_shared<api::account_services>();
+  if (!options.auth_url.empty())
+    node.accounts->remote = std::make_unique<api::remote_auth>(node);
   node.summaries = std::make_shared<api::summary_cache>();
   node.instances = std::make_shared<api::instance_actors>();
   node.deal_feed =

@@ -56,6 +56,20 @@ inline constexpr std::string_view crash_names[] = {
     "restore.before_commit", // blocks are back, not yet committed as local
     "pin.before_claim",      // a pin is made, and not in its owner's account
     "pin.before_unclaim",    // a pin is removed, and still in its owner's account
+    // actors/credentials, actors/users
+    "credential.created",       // a token, key, session or link is committed, its secret was not sent
+    "credential.revoked",       // its removal is committed, the caller was not told
+    "credential.owner_removed", // the S3 keys and share links of a deleted owner are removed
+    "user.created",             // a user is committed, its first key was not sent
+    "user.registered",          // the same, and the invitation is used
+    "user.changed",             // a change of a user is committed, the caller was not told
+    "user.marked",              // a user is marked for deletion, the caller was not told
+    "user.service_cleared",     // one service has removed its data of a deleted owner
+    "user.deleted",             // all data of a deleted owner is removed
+    "account.invited",          // an invitation is committed, its code was not sent
+    "account.numbered",         // serial numbers are committed, no client has seen them
+    "account.profile_changed",  // a provider's profile is committed, the caller was not told
+    "account.copy_added",       // a copy with a named provider is requested, the caller was not told
     // actors/accounts, actors/collections
     "user.deletion_step",     // a part of a deleted user's records is removed
     "user.before_unpinned",   // a user is marked as deleted, its unpinned blocks are still here

@@ -85,6 +85,15 @@ def a_spent_budget_is_not_shown_to_a_later_owner_of_the_same_data(folder: pathli
         check(joined["id"].encode() in events and b"alice" not in events, f"bob's events are {events}")
 
 
+def a_budget_is_printed_with_its_units(folder: pathlib.Path) -> None:
+    with running(folder) as node:
+        node.weir("user", "create", "alice")
+        for command in (("set", "alice", "--budget", "2FIL/30d", "--quota", "1GiB"), ("show", "alice")):
+            printed = weir(node.api, "user", *command, json_lines=False)
+            lines = {" ".join(line.split()) for line in printed.splitlines()}
+            check({"limit 2 FIL", "period 30d", "spent 0 FIL", "remaining 2 FIL", "quota 1.0 GiB"} <= lines, printed)
+
+
 if __name__ == "__main__":
     run_tests([removing_data_does_not_refill_a_budget, a_spent_budget_does_not_hold_up_others_of_the_piece,
-               a_spent_budget_is_not_shown_to_a_later_owner_of_the_same_data])
+               a_spent_budget_is_not_shown_to_a_later_owner_of_the_same_data, a_budget_is_printed_with_its_units])

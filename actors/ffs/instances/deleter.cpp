@@ -1,5 +1,6 @@
 #include "actors/ffs/instances/deleter.hpp"
 
+#include "actors/accounts/deletion.hpp"
 #include "actors/content/pins.hpp"
 #include "actors/ffs/instances/instances.hpp"
 #include "actors/support/prepare.hpp"
@@ -15,6 +16,19 @@ constexpr std::chrono::minutes pin_time{15};
 
 struct deleter_state {
   explicit deleter_state(deleter_actor::pointer self) : self{self} {}
+
+  /// The services remove their data of the instance's owner, which they do only once the instance is closed.
+  void remove_owned() {
+    auto close = [this](const records::reader& newest) {
+      return close_instance(newest, of, d.clock->now(), d.world.wall());
+    };
+    d.commits.commit(self, close, [this](const status& closed) {
+      if (!closed)
+        return end(closed);
+      d.directory->ask(self, service_ids::deletions, {}, accounts::await_deletion{owner_of(of)})
+          .then([this](const result<nothing>& removed) { removed ? slice() : end(removed.error()); });
+    });
+  }
 
   void slice() {
     auto build = [this](const records::reader& newest) {
@@ -87,7 +101,7 @@ deleter_actor::behavior_type deleter(self_of<deleter_actor, deleter_state> self,
     if (auto who = self->current_sender())
       self->monitor(caf::actor_cast<caf::actor>(who));
     self->state.answer = self->make_response_promise<nothing>();
-    self->state.slice();
+    self->state.remove_owned();
     return self->state.answer;
   }};
 }

@@ -1,6 +1,5 @@
 #include "actors/ffs/instances/instances.hpp"
 
-#include "actors/accounts/owned_records.hpp"
 #include "actors/content/content.hpp"
 
 #include <algorithm>
@@ -257,11 +256,9 @@ result<transaction_builder> remove_slice(const records::reader& state, const ins
   WEIR_TRY(auto left, content_left(state, owner_of(id), how.contents));
   if (left) {
     // One content a transaction: two of the same bucket both change its record.
-    return accounts::remove_owned_content(state, owner_of(id), *left, now, time);
+    content gone;
+    return weir::remove(state, remove_content{owner_of(id), *left, true}, now, time, gone);
   }
-  WEIR_TRY(auto owned, accounts::remove_some_owned(state, owner_of(id)));
-  if (!owned.empty())
-    return owned;
   WEIR_TRY(auto names, erase_names(state, owner_of(id), how.names));
   if (!names.empty())
     return names;

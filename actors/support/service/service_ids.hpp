@@ -22,6 +22,7 @@ namespace service_ids {
 // Accounts and credentials
 inline constexpr service_id accounts{"accounts"};
 inline constexpr service_id credentials{"credentials"};
+inline constexpr service_id deletions{"deletions", actor_placement::leader_only};
 
 // Collections
 inline constexpr service_id collections{"collections"};

@@ -91,8 +91,6 @@ status start_operation(const operation& op, http_call c) {
   if (op.allowed.needs == access::role::tenant) {
     WEIR_TRY(c.instance, authorize_instance(c.who, std::string{r.capture("instance")}, *c.node->commits.records));
   }
-  if (op.name == "users.login" || op.name == "users.register")
-    WEIR_CHECK(admit_login(c));
   c.balanced = is_balanced(r);
   schema::request_input input{*op.request};
   WEIR_CHECK(read_url(op, r, input));
@@ -134,6 +132,7 @@ revision named_revision(const http::request& r) {
 const operations& all_operations() {
   static const operations all = [] {
     auto found = core_operations();
+    std::erase_if(found, is_login); // `login_operations` has them, with the client's address
     for (const auto& group :
          {upload_stream_operations(), object_stream_operations(), download_operations(), watch_operations(),
           ffs_watch_operations(), swarm_watch_operations(), session_operations(), login_operations(),
@@ -152,7 +151,9 @@ void serve_operation(const operation& op, services& node, const http::exchange_p
     if (const auto started = waited ? start_operation(op, c) : waited.error(); !started)
       c.fail(started.error());
   };
-  if (!node.cluster)
+  if (is_login(op))
+    before_login(op, c).then(start);
+  else if (!node.cluster)
     start(nothing{});
   else
     (op.verb == "GET" ? await_revision(c, named_revision(x->request())) : before_write(op, c)).then(start);

@@ -45,14 +45,16 @@ struct open_request {
   void describe(schema::builder& f) { f("token", token, "An access token."); }
 };
 
-status open(const http_call& c, const open_request& q, const reply<session_view>& done) {
+/// The task of a success never ends, because the response with the cookie has been sent.
+task<session_view> open(const http_call& c, const open_request& q) {
+  const task_promise<session_view> done;
   check_token(*c.node, q.token, [c, token = q.token, done] {
     const auto who =
         token.empty() ? caller_of(token, *c.newest(), {}) : local_or_remote_caller(*c.node, token_hash(token));
     const auto view = who ? session_of(*who, *c.newest()) : who.error();
     view ? respond_with_cookie(c, http::response::json(200, schema::to_json(*view)), token, "2592000") : done(view);
   });
-  return {};
+  return done.get_task();
 }
 
 status close(const http_call& c, const no_request&) {

@@ -1,9 +1,9 @@
 // /admin: the wallet, totals, users and invitations.
 #include "actors/accounts/usage.hpp"
 #include "actors/ipfs/tables.hpp"
+#include "actors/users/invitations.hpp"
 #include "messages/support/log.hpp"
 #include "node/api/estuary/objects.hpp"
-#include "node/operations/accounts/invitations.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 namespace weir::api::estuary {

@@ -48,9 +48,7 @@ request request_of(services& node, const http::exchange_ptr& x) {
   return r;
 }
 
-void serve_route(const route& chosen, request r) {
-  const bool is_login = chosen.paths == "POST /login" || chosen.paths == "POST /register";
-  const auto admitted = is_login ? admit_login(r) : admit_request(r, chosen.allowed);
+void serve_admitted(const route& chosen, const request& r, const status& admitted) {
   const answer done{[r, code = chosen.status](const error* failure, const void* value) {
     failure != nullptr ? send_error(r, *failure) : send_with_numbers(r, code, *static_cast<const json::value*>(value));
   }};
@@ -69,6 +67,14 @@ void serve_route(const route& chosen, request r) {
   else
     r.x->read_all(chosen.allowed.needs == access::role::anyone ? max_anonymous_body : max_body,
                   done.after<std::string>(start));
+}
+
+void serve_route(const route& chosen, request r) {
+  if (chosen.paths == "POST /login" || chosen.paths == "POST /register")
+    return admit_login(r).then(
+        [chosen, r](const result<nothing>& counted) { serve_admitted(chosen, r, to_status(counted)); });
+  const auto admitted = admit_request(r, chosen.allowed);
+  serve_admitted(chosen, r, admitted);
 }
 
 void refuse_route(request r, int code) {

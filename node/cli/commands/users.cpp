@@ -1,7 +1,8 @@
 // user: accounts, their API keys and invitations.
+#include "actors/users/invitations.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/secret_input.hpp"
-#include "node/operations/accounts/invitations.hpp"
+#include "node/cli/units.hpp"
 
 namespace weir::cli {
 
@@ -60,7 +61,7 @@ result<int> remove_invitation(context& c, const api_request& request) {
   std::size_t others = 0;
   bool exists = false;
   WEIR_CHECK(c.node().each("/invitations", {}, [&](const json::value& item) {
-    const bool is_named = item["code"].text == named || item["code"].text == api::invitation_id(named);
+    const bool is_named = item["code"].text == named || item["code"].text == accounts::invitation_id(named);
     exists = exists || is_named;
     others += is_named ? 0 : 1;
     return true;
@@ -78,6 +79,20 @@ std::string expiry_cell(const json::value& item) {
 
 std::string quota_cell(const json::value& item) {
   return item["quota"].u64() == 0U ? "none" : fill("{quota:size}", item);
+}
+
+/// Prints a user's fields, with the units of the quota and the budget.
+void print_user(context& c, json::value user) {
+  member_at(user, "quota") = json_string(quota_cell(user));
+  if (user.has("usedBytes"))
+    member_at(user, "usedBytes") = json_string(fill("{usedBytes:size}", user));
+  if (user["budget"].is_object()) {
+    auto& budget = member_at(user, "budget");
+    for (const char* amount : {"limit", "spent", "remaining"})
+      member_at(budget, amount) = json_string(fil_of(budget[amount]));
+    member_at(budget, "period") = json_string(epochs_text(budget["period"].i64().value_or(0)));
+  }
+  show_members(c, user);
 }
 
 command set_flag_command(const char* usage, const char* summary, const char* field, bool value) {
@@ -104,9 +119,9 @@ std::vector<command> user_commands() {
                             {"CONTENTS", "{contents}"},
                             {"USED", "{usedBytes:size}"},
                             {"QUOTA", quota_cell}})),
-      api_command("user show NAME", "users.get", "me"),
-      api_command("user set NAME", "users.change admin disabled", "alice --quota 1TiB", with_password(as_fields),
-                  {password_file_option})
+      api_command("user show NAME", "users.get", "me", with_printer(print_user)),
+      api_command("user set NAME", "users.change admin disabled", "alice --quota 1TiB",
+                  with_password(with_printer(print_user)), {password_file_option})
           .with_summary("Change a user's password, address, quota or budget."),
       set_flag_command("user disable NAME", "Refuse a user's keys and logins. Operator only.", "disabled", true),
       set_flag_command("user enable NAME", "Accept a disabled user again. Operator only.", "disabled", false),

@@ -1,8 +1,10 @@
 #include "node/operations/accounts/remote_auth.hpp"
 
+#include "actors/credentials/credentials.hpp"
+#include "actors/users/requests.hpp"
 #include "adapters/http/client.hpp"
 #include "messages/support/log.hpp"
-#include "node/operations/accounts/accounts.hpp"
+#include "node/operations/core/context.hpp"
 
 #include <algorithm>
 
@@ -15,20 +17,6 @@ error auth_server_unavailable() {
               "The token cannot be checked, because the auth server does not answer. Try again later.");
 }
 
-result<transaction_builder> mirror_user(const records::reader& state, const accounts::user& remote) {
-  transaction_builder t;
-  WEIR_TRY(const auto before, state.find<accounts::user>(remote.name));
-  if (!before) {
-    WEIR_CHECK(accounts::add_user(state, remote, t));
-  } else if (!before->value.disabled) {
-    auto after = before->value;
-    after.admin = remote.admin;
-    after.quota = remote.quota;
-    WEIR_CHECK(accounts::change_user(state, *before, after, {}, t));
-  }
-  return t;
-}
-
 } // namespace
 
 void remote_auth::check(const std::string& token, const std::function<void()>& then) {
@@ -38,7 +26,7 @@ void remote_auth::check(const std::string& token, const std::function<void()>& t
       || node_.newest()->get<access_token>(hash))
     return then();
   if (known != answers_.end())
-    answers_.erase(known);
+    known->second.who = auth_server_unavailable();
   if (const auto asked = waiting_.find(hash); asked != waiting_.end())
     return asked->second.size() < max_waiting_per_token ? asked->second.push_back(then) : then();
   if (waiting_.size() >= max_checking)
@@ -75,11 +63,11 @@ void remote_auth::on_response(const std::string& hash, int status_code, const st
                    unix_ms{found["expires"].i64().value_or(0)}};
   if (!found.has("account"))
     return finish(hash, who);
-  const accounts::user account{
-      who.owner, found["account"]["admin"].boolean(), {}, node_.clock(), found["account"]["quota"].u64().value_or(0)};
-  node_.commits.commit(
-      node_.self, [account](const records::reader& newest) { return mirror_user(newest, account); },
-      [this, hash, who](const status& s) { finish(hash, s ? result<caller>{who} : s.error()); }, {.patient = false});
+  const auto& account = found["account"];
+  context{local_operator, &node_, node_.self}
+      .ask(accounts::mirror_user{who.owner, account["admin"].boolean(), account["quota"].u64().value_or(0)})
+      .then(
+          [this, hash, who](const result<nothing>& done) { finish(hash, done ? result<caller>{who} : done.error()); });
 }
 
 void remote_auth::finish(const std::string& hash, result<caller> who) {
@@ -88,7 +76,9 @@ void remote_auth::finish(const std::string& hash, result<caller> who) {
     answers_.clear();
   // A refusal is remembered only for the requests that waited for it.
   const unix_ms until{who ? now.value + cache_ms : now.value};
-  answers_.insert_or_assign(hash, answer{std::move(who), until});
+  const auto earlier = answers_.find(hash);
+  const auto expires = who ? who->expires : earlier != answers_.end() ? earlier->second.expires : unix_ms{};
+  answers_.insert_or_assign(hash, answer{std::move(who), until, expires});
   const auto waiters = waiting_.extract(hash);
   for (const auto& then : waiters.mapped())
     then();
@@ -105,6 +95,11 @@ result<caller> remote_auth::caller_of_hash(const std::string& hash) const {
   return who;
 }
 
+bool remote_auth::is_expired(const std::string& hash) const {
+  const auto known = answers_.find(hash);
+  return known != answers_.end() && known->second.expires.value != 0 && known->second.expires < node_.clock();
+}
+
 result<caller> local_or_remote_caller(const services& node, const std::string& hash) {
   const auto state = node.newest();
   if (node.accounts && node.accounts->remote && !state->get<access_token>(hash))
@@ -116,11 +111,10 @@ void check_token(const services& node, const std::string& token, const std::func
   node.accounts&& node.accounts->remote ? node.accounts->remote->check(token, then) : then();
 }
 
-status check_accounts_are_local(const services& node) {
-  if (node.options.auth_url.empty())
-    return {};
-  return fail(errc::precondition, "This node's accounts are kept by an auth server. Send the request there.",
-              node.options.auth_url);
+bool has_token_expired(const services& node, const std::string& token) {
+  const auto hash = token_hash(token);
+  return is_token_expired(hash, *node.newest(), node.clock())
+         || (node.accounts && node.accounts->remote && node.accounts->remote->is_expired(hash));
 }
 
 } // namespace weir::api

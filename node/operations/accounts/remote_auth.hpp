@@ -1,7 +1,5 @@
 #pragma once
 // Checks tokens at the server that --auth-url names, and remembers its answers briefly. HTTP thread only.
-//
-// An accepted user gets a local account record with the same name, rights and quota, so that quotas apply here too.
 #include "node/operations/core/services.hpp"
 
 namespace weir::api {
@@ -18,11 +16,14 @@ public:
   void check(const std::string& token, const std::function<void()>& then);
   /// errc::unauthenticated, or errc::overloaded if the server gave no answer.
   result<caller> caller_of_hash(const std::string& hash) const;
+  /// Whether the server has accepted the token earlier, with an expiry that has passed.
+  bool is_expired(const std::string& hash) const;
 
 private:
   struct answer {
     result<caller> who;
     unix_ms until;
+    unix_ms expires; ///< the token's expiry when it was last accepted
   };
   void on_response(const std::string& hash, int status_code, const std::string& body);
   void finish(const std::string& hash, result<caller> who);
@@ -32,11 +33,17 @@ private:
   std::map<std::string, std::vector<std::function<void()>>> waiting_;
 };
 
+/// HTTP thread only.
+struct account_services {
+  std::unique_ptr<remote_auth> remote; ///< null without --auth-url
+};
+
 /// The caller of a token of this node, or of the auth server once `check_token` has run.
 result<caller> local_or_remote_caller(const services& node, const std::string& hash);
 /// Calls `then` at once on a node without --auth-url.
 void check_token(const services& node, const std::string& token, const std::function<void()>& then);
-/// errc::precondition on a node with --auth-url, where a local key or password would outlive the server's decision.
-status check_accounts_are_local(const services& node);
+/// Tells why a token was refused with errc::unauthenticated: true if it has expired, and false if it is unknown, was
+/// revoked or belongs to a disabled user. HTTP thread only.
+bool has_token_expired(const services& node, const std::string& token);
 
 } // namespace weir::api

@@ -43,6 +43,7 @@ namespace weir::api {
   X(token)                                                                                                             \
   X(user)                                                                                                              \
   X(api_key)                                                                                                           \
+  X(login)                                                                                                             \
   X(invitation)                                                                                                        \
   X(event)                                                                                                             \
   X(ffs_instance)                                                                                                      \

@@ -8,7 +8,6 @@
 #include "actors/wallet/outbox.hpp"
 #include "messages/actors/wallets.hpp"
 #include "node/config/schedulers.hpp"
-#include "node/operations/ffs/tokens.hpp"
 #include "node/operations/schema/json.hpp"
 
 namespace weir::api::ffs_instance_ops {

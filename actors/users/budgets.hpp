@@ -1,9 +1,10 @@
 #pragma once
-// How the API reads and shows budgets.
+// Reads, changes and shows the budgets of users.
+#include "actors/accounts/options.hpp"
 #include "actors/deals/budget/user_budgets.hpp"
-#include "node/operations/core/operation.hpp"
+#include "actors/support/schema/type.hpp"
 
-namespace weir::api {
+namespace weir {
 
 struct budget_view {
   token_amount limit, spent, remaining;
@@ -16,11 +17,10 @@ struct budget_view {
 /// Nothing for an owner without a budget.
 result<std::optional<budget_view>> user_budget_view(const records::reader& state, const owner_id& owner, epoch now);
 
-status check_may_set_budget(const context& c);
-
 /// Adds the change to `t`, unless `text` is absent. It is AMOUNT/DURATION or `none`. Returns the budget as it will be.
 result<std::optional<budget_view>> change_user_budget(const records::reader& state, const owner_id& owner,
-                                                      const std::optional<std::string>& text, epoch now,
+                                                      const std::optional<std::string>& text,
+                                                      const accounts::account_options& options, epoch now,
                                                       transaction_builder& t);
 
-} // namespace weir::api
+} // namespace weir

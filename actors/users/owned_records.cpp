@@ -1,7 +1,7 @@
-#include "actors/accounts/owned_records.hpp"
+#include "actors/users/owned_records.hpp"
 
 #include "actors/collections/entries.hpp"
-#include "actors/content/content.hpp"
+#include "actors/content/pins.hpp"
 #include "actors/datasets/dataset_records.hpp"
 #include "actors/ipfs/fetches.hpp"
 #include "actors/ipfs/service_pins.hpp"
@@ -37,8 +37,6 @@ result<transaction_builder> remove_dataset_of(const records::reader& state, cons
   return id.empty() ? transaction_builder{} : datasets::change_state(state, id, dataset_state::removed, false, removed);
 }
 
-} // namespace
-
 result<transaction_builder> remove_some_owned(const records::reader& state, const owner_id& owner) {
   for (const auto remove_some : {queue::remove_jobs_of, remove_fetches_of, remove_service_pins_of,
                                  collections::remove_some_of, remove_replications_of, remove_dataset_of}) {
@@ -49,14 +47,22 @@ result<transaction_builder> remove_some_owned(const records::reader& state, cons
   return transaction_builder{};
 }
 
-result<transaction_builder> remove_owned_content(const records::reader& state, const owner_id& owner,
-                                                 const content_id& id, epoch now, unix_ms time) {
-  WEIR_TRY(const auto managed, datasets::managed_content(state, id));
-  if (content removed; !managed)
-    return weir::remove(state, remove_content{owner, id, true}, now, time, removed);
-  transaction_builder t;
-  WEIR_CHECK(datasets::drop_content(state, id, now, time, t));
-  return t;
+} // namespace
+
+task<nothing> remove_owned_records(service& deleter, keeper_actor keeper, owner_id owner) {
+  for (bool removed = true; removed;) {
+    WEIR_CO_TRY(const auto pins, keeper ? pins_in(deleter.env().records(), {owner, {}, {}, 1}) : pin_list{});
+    if (!pins.empty()) {
+      WEIR_AWAIT_CHECK(deleter.ask(service_timeout, keeper, remove_pin{owner, pins.front().cid}));
+      continue;
+    }
+    WEIR_AWAIT_CHECK(deleter.commit([&](const records::reader& newest) {
+      auto t = remove_some_owned(newest, owner);
+      removed = t && !t->empty();
+      return t;
+    }));
+  }
+  co_return nothing{};
 }
 
 } // namespace weir::accounts

@@ -1,8 +1,8 @@
-#include "node/operations/accounts/login_limiter.hpp"
+#include "actors/users/login_limiter.hpp"
 
 #include <algorithm>
 
-namespace weir::api {
+namespace weir::accounts {
 
 std::array<login_limiter::bucket, 3> login_limiter::buckets_of(const std::string& address, const std::string& name) {
   const auto from = address.substr(0, 64), user = name.substr(0, 64);
@@ -46,4 +46,4 @@ void login_limiter::refund(const std::string& address, const std::string& name) 
       found->second -= b.interval_ms;
 }
 
-} // namespace weir::api
+} // namespace weir::accounts

@@ -1,27 +1,23 @@
-#include "node/operations/accounts/passwords.hpp"
-
-#include "adapters/loop/aside.hpp"
-#include "node/runtime/first_start.hpp"
+#include "actors/users/passwords.hpp"
 
 #include <array>
 #include <cstdlib>
-#include <optional>
 #include <set>
 
 #include <argon2.h>
 #include <utf8proc.h>
 
-namespace weir::api {
+namespace weir::accounts {
 
 namespace {
 
 /// Each hash records these parameters, so they can be raised without breaking stored passwords.
 constexpr std::uint32_t argon2_passes = 2, argon2_memory_kib = 19 * 1024, argon2_lanes = 1;
 
-result<std::string> argon2id(const std::string& password) {
+using password_salt = std::array<std::uint8_t, 16>;
+
+result<std::string> argon2id(const std::string& password, const password_salt& salt) {
   constexpr std::size_t digest_size = 32;
-  std::array<std::uint8_t, 16> salt{};
-  fill_random(salt);
   std::array<char, 128> encoded{};
   const int code =
       argon2id_hash_encoded(argon2_passes, argon2_memory_kib, argon2_lanes, password.data(), password.size(),
@@ -40,6 +36,14 @@ std::string normalized_password(const std::string& password, utf8proc_option_t f
   return size < 0 ? password : std::string{as_text(bytes_view{mapped, static_cast<std::size_t>(size)})};
 }
 
+template <class T>
+task<T> run_on_password_lane(const request_context& c, std::function<result<T>()> work) {
+  WEIR_AWAIT_RESULT(auto outcome, c.run_blocking(pool_lane::password, std::move(work)));
+  if (!outcome && outcome.error().code == errc::overloaded)
+    co_return fail(errc::overloaded, "Too many passwords are waiting to be checked. Retry later.");
+  co_return outcome;
+}
+
 } // namespace
 
 status check_password(const std::string& password) {
@@ -48,38 +52,20 @@ status check_password(const std::string& password) {
   return {};
 }
 
-template <class T, class Work>
-status password_hasher::enqueue(const reply<T>& done, Work work) {
-  if (jobs_.size() >= max_waiting)
-    return fail(errc::overloaded, "Too many passwords are waiting to be checked. Retry later.");
-  auto outcome = std::make_shared<std::optional<result<T>>>();
-  jobs_.push_back({[outcome, work] { outcome->emplace(work()); }, [outcome, done] { done(**outcome); }});
-  if (jobs_.size() == 1)
-    run_first();
-  return {};
-}
-
-void password_hasher::run_first() {
-  loop::aside(loop_, jobs_.front().work, [self = shared_from_this()] {
-    const auto then = std::move(self->jobs_.front().then);
-    self->jobs_.pop_front();
-    if (!self->jobs_.empty())
-      self->run_first();
-    then();
-  });
-}
-
-status password_hasher::hash(const std::string& password, const reply<std::string>& done) {
+task<std::string> hash_password(const request_context& c, const std::string& password) {
   WEIR_CHECK(check_password(password));
-  return enqueue(done, [password] { return argon2id(normalized_password(password, UTF8PROC_COMPOSE)); });
+  password_salt salt{};
+  c.env().world.random(salt);
+  return run_on_password_lane<std::string>(
+      c, [password, salt] { return argon2id(normalized_password(password, UTF8PROC_COMPOSE), salt); });
 }
 
-status password_hasher::verify(const std::string& password, const std::string& hash, const reply<bool>& done) {
-  return enqueue(done, [password, hash]() -> result<bool> {
+task<bool> verify_password(const request_context& c, const std::string& password, const std::string& hash) {
+  return run_on_password_lane<bool>(c, [password, hash]() -> result<bool> {
     for (const auto& form : std::set{password, normalized_password(password, UTF8PROC_COMPOSE),
                                      normalized_password(password, UTF8PROC_DECOMPOSE)}) {
       if (hash.empty())
-        WEIR_CHECK(argon2id(form));
+        WEIR_CHECK(argon2id(form, {}));
       else if (argon2id_verify(hash.c_str(), form.data(), form.size()) == ARGON2_OK)
         return true;
     }
@@ -87,4 +73,4 @@ status password_hasher::verify(const std::string& password, const std::string& h
   });
 }
 
-} // namespace weir::api
+} // namespace weir::accounts

@@ -1,20 +1,20 @@
-#include "node/operations/deals/budgets.hpp"
+#include "actors/users/budgets.hpp"
 
 #include "actors/support/schema/records.hpp"
-#include "node/cli/units.hpp"
 
 #include <algorithm>
 
-namespace weir::api {
+namespace weir {
 
 namespace {
 
-result<budgets::user_budget> parse_user_budget(const owner_id& owner, const std::string& text) {
+result<budgets::user_budget> parse_user_budget(const owner_id& owner, const std::string& text,
+                                               const accounts::account_options& options) {
   if (text == "none")
     return budgets::user_budget{owner, {}, 0};
   const auto slash = text.find('/');
   const auto amount = token_amount::parse_fil(text.substr(0, slash));
-  const auto period = cli::parse_duration(slash == std::string::npos ? "" : text.substr(slash + 1));
+  const auto period = options.parse_duration(slash == std::string::npos ? "" : text.substr(slash + 1));
   if (!amount || amount->negative() || amount->decimal().size() > 40 || !period || *period <= 0)
     return fail(errc::invalid_argument, "`budget` must be AMOUNT/DURATION, such as 10FIL/30d, or none.",
                 text.substr(0, 100));
@@ -56,20 +56,13 @@ result<std::optional<budget_view>> user_budget_view(const records::reader& state
   return std::optional{budget_view::of(budget->value.limit, budget->value.period, spent)};
 }
 
-status check_may_set_budget(const context& c) {
-  if (!c.who.admin)
-    return fail(errc::forbidden, "Only the operator may change `budget`.");
-  if (c.node->options.auth_server)
-    return fail(errc::precondition, "An auth server makes no deals. Set `budget` on each node that pays.");
-  return {};
-}
-
 result<std::optional<budget_view>> change_user_budget(const records::reader& state, const owner_id& owner,
-                                                      const std::optional<std::string>& text, epoch now,
+                                                      const std::optional<std::string>& text,
+                                                      const accounts::account_options& options, epoch now,
                                                       transaction_builder& t) {
   if (!text)
     return user_budget_view(state, owner, now);
-  WEIR_TRY(const auto wanted, parse_user_budget(owner, *text));
+  WEIR_TRY(const auto wanted, parse_user_budget(owner, *text, options));
   WEIR_CHECK(budgets::set_user_budget(state, wanted, now, t));
   if (wanted.period == 0)
     return std::optional<budget_view>{};
@@ -78,4 +71,4 @@ result<std::optional<budget_view>> change_user_budget(const records::reader& sta
   return std::optional{budget_view::of(wanted.limit, wanted.period, spent + earlier)};
 }
 
-} // namespace weir::api
+} // namespace weir

@@ -2,14 +2,13 @@
 // An invitation is stored under the hash of its code. One of an earlier release is stored under the code itself.
 #include "actors/accounts/users.hpp"
 
-namespace weir::api {
+namespace weir::accounts {
 
 /// Spaces around the code are ignored. The invitation may be used or expired.
-result<std::optional<stored<accounts::invitation>>> invitation_with_code(const records::reader& state,
-                                                                         std::string_view code);
+result<std::optional<stored<invitation>>> invitation_with_code(const records::reader& state, std::string_view code);
 /// What lists show in place of a code. It is enough to revoke the invitation, but not to register.
 std::string invitation_id(std::string_view code);
 /// The same for a stored invitation. One of an earlier release shows its code.
-std::string listed_code(const accounts::invitation& record);
+std::string listed_code(const invitation& record);
 
-} // namespace weir::api
+} // namespace weir::accounts

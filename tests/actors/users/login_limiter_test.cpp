@@ -1,8 +1,8 @@
-#include "node/operations/accounts/login_limiter.hpp"
+#include "actors/users/login_limiter.hpp"
 
 #include <gtest/gtest.h>
 
-namespace weir::api {
+namespace weir::accounts {
 namespace {
 
 TEST(login_limiter, allows_five_failures_and_then_one_a_minute) {
@@ -39,4 +39,4 @@ TEST(login_limiter, limits_one_address_over_all_names_and_one_name_over_all_addr
 }
 
 } // namespace
-} // namespace weir::api
+} // namespace weir::accounts

@@ -1,4 +1,4 @@
-#include "node/operations/accounts/owners.hpp"
+#include "actors/users/owners.hpp"
 
 #include "actors/cluster/replication/tables.hpp"
 #include "actors/collections/tables.hpp"
@@ -9,7 +9,7 @@
 #include "actors/queue/job_records.hpp"
 #include "actors/replication/tables.hpp"
 
-namespace weir::api {
+namespace weir::accounts {
 
 namespace {
 
@@ -44,9 +44,9 @@ result<bool> owns_anything(const records::record_store& store, const owner_id& n
   const auto state = store.snapshot();
   WEIR_CHECK((find_owned<collection_name, share_link, dag_fetch, service_pin, queue::queue_job>(
       *state, name, records::encode_prefix(name), owned)));
-  WEIR_CHECK((find_owned<access_token, s3_key, bucket, dataset, replication, accounts::provider_profile,
+  WEIR_CHECK((find_owned<access_token, s3_key, bucket, dataset, replication, provider_profile,
                          cluster::replicated_object, content>(*state, name, {}, owned)));
   return owned;
 }
 
-} // namespace weir::api
+} // namespace weir::accounts

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace weir::api {
+namespace weir::test {
 namespace {
 
 /// A transaction that was built while the key was valid must not be applied after `end_access`.
@@ -26,13 +26,13 @@ void expect_commit_refused_after(const std::function<void(records::transaction_b
   EXPECT_EQ(retried.error().code, errc::unauthenticated);
 }
 
-TEST(credentials, a_commit_loses_against_a_revocation) {
+TEST(credential_checks, a_commit_loses_against_a_revocation) {
   expect_commit_refused_after([](auto& t) { t.erase(access_token{"hash"}); });
 }
 
-TEST(credentials, a_commit_loses_against_disabling_the_user) {
+TEST(credential_checks, a_commit_loses_against_disabling_the_user) {
   expect_commit_refused_after([](auto& t) { t.put(accounts::user{.name = owner_id{"alice"}, .disabled = true}); });
 }
 
 } // namespace
-} // namespace weir::api
+} // namespace weir::test

@@ -1,6 +1,6 @@
 #pragma once
 // Limits failed logins and registrations with three token buckets: for the client's address and the name together, for
-// the address, and for the name. The first is the tightest, so one client cannot lock a user out. HTTP thread only.
+// the address, and for the name. The first is the tightest, so one client cannot lock a user out.
 #include "messages/types/ids.hpp"
 #include "messages/types/result.hpp"
 
@@ -9,7 +9,7 @@
 #include <span>
 #include <string>
 
-namespace weir::api {
+namespace weir::accounts {
 
 class login_limiter {
 public:
@@ -35,4 +35,4 @@ private:
   std::map<std::string, std::int64_t> full_at_; ///< when each bucket will have all its tokens again
 };
 
-} // namespace weir::api
+} // namespace weir::accounts

@@ -1,0 +1,262 @@
+#pragma once
+// The requests of the credentials service, and their responses. A secret is in the response that creates it, and
+// nowhere else.
+#include "actors/accounts/users.hpp"
+#include "actors/credentials/tables.hpp"
+#include "actors/support/schema/records.hpp"
+#include "actors/support/service/service_ids.hpp"
+#include "messages/types/collections.hpp"
+
+namespace weir::credentials {
+/// The bit numbers of ffs::scope.
+enum class scope_name : std::uint8_t { read, store, wallet, admin };
+} // namespace weir::credentials
+
+namespace weir::schema {
+WEIR_SCHEMA_TYPE(credentials::scope_name)
+}
+
+namespace weir::credentials {
+
+inline constexpr const char* token_lifetime_help =
+    "How long the token is valid. The default is forever, or as long as the token that creates it.";
+
+// Tokens of the node
+
+struct created_token : access_token {
+  std::string text;
+  void describe(schema::builder& f) {
+    f.named("MadeToken");
+    f.record<access_token>(*this);
+    f("token", text);
+  }
+};
+
+struct create_token {
+  static constexpr auto service = service_ids::credentials;
+  using response = created_token;
+  std::string name;
+  owner_id owner;
+  bool admin = false;
+  std::optional<std::int64_t> lifetime; ///< in milliseconds
+  void describe(schema::builder& f) {
+    f("name", name, "A unique name of at most 100 bytes.").required();
+    f("owner", owner, "The user that the token acts as. The default is its name, or `local` for an admin token.");
+    f("admin", admin, "Give it the operator's rights.");
+    f("expires", lifetime, token_lifetime_help).in(schema::unit::duration_ms);
+  }
+};
+
+struct revoke_token {
+  static constexpr auto service = service_ids::credentials;
+  using response = nothing;
+  std::string name;
+  void describe(schema::builder& f) { f("name", name, "The name of the token."); }
+};
+
+// Tokens of the FFS instance that the call names
+
+struct instance_token_view {
+  access_token record;
+  std::vector<scope_name> scopes;
+  unix_ms last_use;
+
+  static instance_token_view of(const access_token& token, unix_ms last_use = {});
+  void describe(schema::builder& f) {
+    f.named("InstanceToken");
+    f("name", record.name);
+    f("instance", record.instance);
+    f("scopes", scopes);
+    f("created", record.created);
+    f("expires", record.expires, "0 is never.");
+    f("lastUse", last_use, "To the minute; 0 is never.");
+  }
+};
+
+struct created_instance_token : instance_token_view {
+  std::string text;
+  void describe(schema::builder& f) {
+    instance_token_view::describe(f);
+    f.named("MadeInstanceToken");
+    f("token", text);
+  }
+};
+
+struct create_instance_token {
+  static constexpr auto service = service_ids::credentials;
+  using response = created_instance_token;
+  std::string name;
+  std::optional<std::vector<std::string>> scopes;
+  std::optional<std::int64_t> lifetime; ///< in milliseconds
+  std::vector<scope_name> scope_list;
+  unix_ms expires_at;
+  void describe(schema::builder& f) {
+    f("name", name, "A name that is unique in the instance.").required();
+    f("scopes", scopes, "Any of read, store, wallet and admin. The default is all that the caller has.").or_single();
+    f("expires", lifetime, token_lifetime_help).in(schema::unit::duration_ms);
+    f.rpc_only_from_here();
+    f("scopeList", scope_list);
+    f("expiresAt", expires_at);
+  }
+};
+
+struct revoke_instance_token : revoke_token {};
+
+// API keys and sessions of users
+
+struct user_request {
+  std::string name;
+  void describe(schema::builder& f) { f("name", name, "The user's name, or `me`."); }
+};
+
+struct key_view {
+  std::string id, label, level;
+  bool session = false;
+  unix_ms created, expires, last_use;
+  std::string hash; ///< the SHA-256 of the key, which is not a field of the API
+
+  static key_view of(const accounts::api_key& key, unix_ms last_use = {});
+  void describe(schema::builder& f) {
+    f.named("ApiKey");
+    f("id", id);
+    f("label", label);
+    f("level", level).one_of("read upload user admin");
+    f("session", session, "The key was made by a login.");
+    f("created", created);
+    f("expires", expires, "0 is never.");
+    f("lastUse", last_use, "To the minute; 0 is never.");
+  }
+};
+
+struct created_key : key_view {
+  std::string token;
+  owner_id user;
+  void describe(schema::builder& f) {
+    key_view::describe(f);
+    f.named("CreatedApiKey");
+    f("user", user);
+    f("token", token);
+  }
+};
+
+struct create_api_key : user_request {
+  static constexpr auto service = service_ids::credentials;
+  using response = created_key;
+  std::string label, level;
+  std::optional<std::int64_t> seconds;
+  void describe(schema::builder& f) {
+    user_request::describe(f);
+    f("label", label, "What the key is for, in at most 100 bytes.");
+    f("level", level, "What the key may do. The default is `user`.").one_of("read upload user admin");
+    f("expires", seconds, "How long the key is valid. The default is forever, or as long as the key that creates it.")
+        .in(schema::unit::seconds)
+        .range(1, 100LL * 366 * 24 * 3600);
+  }
+};
+
+struct revoke_api_key : user_request {
+  static constexpr auto service = service_ids::credentials;
+  using response = nothing;
+  std::string id;
+  void describe(schema::builder& f) {
+    user_request::describe(f);
+    f("id", id, "The id of the key.");
+  }
+};
+
+/// Is sent by the accounts service, once it has checked the password against this record.
+struct open_session {
+  static constexpr auto service = service_ids::credentials;
+  using response = created_key;
+  accounts::user verified;
+};
+
+// S3 keys
+
+struct s3_key_view : s3_key {
+  void describe(schema::builder& f) {
+    f.named("S3Key");
+    f("accessKey", access_key);
+    f("owner", owner);
+    f("name", name);
+    f("readOnly", read_only);
+    f("created", created);
+    f("expires", expires, "0 is never.");
+  }
+};
+
+struct created_s3_key : s3_key_view {
+  void describe(schema::builder& f) {
+    s3_key_view::describe(f);
+    f.named("NewS3Key");
+    f("secretKey", secret, "Shown only once.");
+  }
+};
+
+struct create_s3_key {
+  static constexpr auto service = service_ids::credentials;
+  using response = created_s3_key;
+  std::string name;
+  owner_id owner;
+  bool read_only = false;
+  std::optional<unix_ms> expires;
+  void describe(schema::builder& f) {
+    f("name", name, "A label for the key.");
+    f("owner", owner, "Create the key for this owner. Operator only.");
+    f("readOnly", read_only, "Allow only listing and reading.");
+    f("expires", expires, "When the key stops working. The default is never, or with the token that creates it.")
+        .in(schema::unit::time_ms);
+  }
+};
+
+struct revoke_s3_key {
+  static constexpr auto service = service_ids::credentials;
+  using response = nothing;
+  std::string access_key;
+  void describe(schema::builder& f) { f("accessKey", access_key, "The access key."); }
+};
+
+// Share links
+
+struct share_view : share_link {
+  static constexpr std::size_t id_size = 16;
+  std::string id;
+
+  static share_view of(const share_link& link) { return {link, link.hash.substr(0, id_size)}; }
+  void describe(schema::builder& f) {
+    f.named("Share");
+    f("id", id);
+    f("owner", owner);
+    f("collection", collection);
+    f("path", path);
+    f("created", created);
+    f("expires", expires);
+  }
+};
+
+struct created_share : share_view {
+  std::string url;
+  void describe(schema::builder& f) {
+    share_view::describe(f);
+    f.named("CreatedShare");
+    f("url", url, "The path of the link on this listener.");
+  }
+};
+
+/// The sender has looked up the entry for the caller.
+struct create_share_link {
+  static constexpr auto service = service_ids::credentials;
+  using response = created_share;
+  owner_id owner;
+  collection_entry entry;
+  std::optional<std::int64_t> seconds;
+};
+
+struct revoke_share_link {
+  static constexpr auto service = service_ids::credentials;
+  using response = nothing;
+  std::string id;
+  void describe(schema::builder& f) { f("id", id, "The id of the link."); }
+};
+
+} // namespace weir::credentials

@@ -1,0 +1,157 @@
+#pragma once
+// The requests of the accounts service about users, logins and invitations, and their responses.
+#include "actors/credentials/requests.hpp"
+#include "actors/users/budgets.hpp"
+
+namespace weir::accounts {
+
+using credentials::user_request;
+
+// Users
+
+struct user_view {
+  user record;
+  bool has_password = false;
+  std::optional<budget_view> budget{};
+
+  static user_view of(const user& u) { return {u, !u.password_hash.empty()}; }
+  void describe(schema::builder& f) {
+    f.named("User");
+    f("name", record.name);
+    f("admin", record.admin);
+    f("created", record.created);
+    f("quota", record.quota, "In bytes; 0 is no limit.");
+    f("disabled", record.disabled);
+    f("deleting", record.deleting, "The user's data is being removed.");
+    f("hasPassword", has_password);
+    f("address", record.address);
+    f("budget", budget, "What the node may pay for the user's data, if that is limited.");
+  }
+};
+
+struct created_user : user_view {
+  std::string token;
+  void describe(schema::builder& f) {
+    user_view::describe(f);
+    f.named("CreatedUser");
+    f("token", token, "The user's first API key.");
+  }
+};
+
+struct create_user {
+  static constexpr auto service = service_ids::accounts;
+  using response = created_user;
+  std::string name;
+  bool admin = false;
+  std::uint64_t quota = 0;
+  std::optional<std::string> password;
+  void describe(schema::builder& f) {
+    f("name", name, "A unique name. It is stored in lower case.").required();
+    f("admin", admin, "Give the user the operator's rights.");
+    f("quota", quota, "How much the user may store. The default is no limit.").in(schema::unit::bytes);
+    f("password", password, "A password of 8 to 1024 bytes. Without one the user cannot log in.");
+  }
+};
+
+struct update_user : user_request {
+  static constexpr auto service = service_ids::accounts;
+  using response = user_view;
+  std::optional<std::string> password, address, budget;
+  std::optional<bool> admin, disabled;
+  std::optional<std::uint64_t> quota;
+  void describe(schema::builder& f) {
+    user_request::describe(f);
+    f("password", password, "A new password. It ends the user's other sessions.");
+    f("address", address, "The user's own Filecoin address, or an empty string for none.");
+    f("admin", admin, "Grant or withdraw the operator's rights. Operator only.");
+    f("disabled", disabled, "Refuse or accept the user's keys and logins. Operator only.");
+    f("quota", quota, "How much the user may store; 0 is no limit. Operator only.").in(schema::unit::bytes);
+    f("budget", budget, "What the node may pay for the user's data, as in 10FIL/30d, or none. Operator only.");
+  }
+};
+
+struct deletion_started {
+  static void describe(schema::builder&) {}
+};
+
+struct delete_user : user_request {
+  static constexpr auto service = service_ids::accounts;
+  using response = deletion_started;
+};
+
+/// Gives a user of the auth server a local record with the same rights and quota, so that quotas apply here too.
+struct mirror_user {
+  static constexpr auto service = service_ids::accounts;
+  using response = nothing;
+  owner_id name;
+  bool admin = false;
+  std::uint64_t quota = 0;
+};
+
+// Logins
+
+/// Counts a login or a registration against its client's address, before its body is read. errc::rate_limited.
+struct count_login_request {
+  static constexpr auto service = service_ids::accounts;
+  using response = nothing;
+  std::string client;
+};
+
+struct log_in {
+  static constexpr auto service = service_ids::accounts;
+  using response = credentials::created_key;
+  std::string name, password;
+  /// The address for which the front end has sent `count_login_request`. It is not a field of the API. Requests
+  /// without one are counted together, as if they came from one address.
+  std::string client;
+  void describe(schema::builder& f) {
+    f("name", name, "The user's name.").required();
+    f("password", password, "The user's password.").required();
+  }
+};
+
+/// errc::not_found for an unknown or expired invitation, errc::precondition for a used one, and errc::already_exists
+/// for a name that is taken.
+struct register_user : log_in {
+  std::string code;
+  void describe(schema::builder& f) {
+    log_in::describe(f);
+    f("invitation", code, "The code of an unused invitation.").required();
+  }
+};
+
+// Invitations
+
+struct invitation_view : invitation {
+  void describe(schema::builder& f) {
+    f.named("Invitation");
+    f.record<invitation>(*this);
+  }
+};
+
+struct create_invitation {
+  static constexpr auto service = service_ids::accounts;
+  using response = invitation_view;
+  std::string code;
+  std::optional<std::int64_t> lifetime; ///< in milliseconds
+  std::uint64_t quota = 0;
+  void describe(schema::builder& f) {
+    f("code", code, "Use this code instead of a random one.");
+    f("expires", lifetime,
+      "How long the code is valid. The default is forever, or as long as the token that creates it.")
+        .in(schema::unit::duration_ms)
+        .range(1, 1LL << 42);
+    f("quota", quota, "The quota of the new user. The default is no limit.").in(schema::unit::bytes);
+  }
+};
+
+struct revoke_invitation {
+  static constexpr auto service = service_ids::accounts;
+  using response = nothing;
+  std::string code;
+  void describe(schema::builder& f) {
+    f("code", code, "The code of the invitation, or the id that the list shows for it.");
+  }
+};
+
+} // namespace weir::accounts
