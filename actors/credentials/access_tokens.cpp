@@ -27,6 +27,21 @@ task<std::optional<access_token>> find_token(const request_context& c, const ins
                         [state = c.newest(), instance, name] { return token_named(*state, instance, name); });
 }
 
+error token_name_taken(const std::string& name) {
+  return fail(errc::already_exists, "A token of this name exists. Revoke it first.", name);
+}
+
+/// No record is keyed by a token's name, so two transactions that take the same name do not conflict.
+template <class View, class Add>
+task<View> store_named_token(const request_context& c, access_token made, View shown, Add add) {
+  auto& pending = credential_service::of(c).pending_names;
+  if (!pending.emplace(made.instance, made.name).second)
+    co_return token_name_taken(made.name);
+  WEIR_AWAIT_RESULT(auto outcome, store_credential(c, made, std::move(shown), add));
+  pending.erase({made.instance, made.name});
+  co_return outcome;
+}
+
 task<created_token> create_node_token(const request_context& c, const create_token& q) {
   if (q.name.size() > max_token_name)
     return fail(errc::invalid_argument, "`name` must have at most 100 bytes.", q.name, "100 characters");
@@ -38,11 +53,11 @@ task<created_token> create_node_token(const request_context& c, const create_tok
   auto add = [made](const records::reader& newest, transaction_builder& t) -> status {
     WEIR_TRY(const auto taken, token_named(newest, {}, made.name));
     if (taken)
-      return fail(errc::already_exists, "A token of this name exists. Revoke it first.", made.name);
+      return token_name_taken(made.name);
     t.create(made).say(event_kind::token_created, made.name, {}, {records::fact("admin", made.admin)});
     return {};
   };
-  return store_credential(c, made, created_token{made, text}, add);
+  return store_named_token(c, made, created_token{made, text}, add);
 }
 
 task<nothing> revoke_node_token(const request_context& c, const revoke_token& q) {
@@ -88,7 +103,8 @@ task<created_instance_token> create_ffs_token(const request_context& c, const cr
     WEIR_TRY(t, ffs::add_token(newest, record));
     return {};
   };
-  return store_credential(c, made.record, created_instance_token{instance_token_view::of(made.record), made.text}, add);
+  return store_named_token(c, made.record, created_instance_token{instance_token_view::of(made.record), made.text},
+                           add);
 }
 
 task<nothing> revoke_ffs_token(const request_context& c, const revoke_instance_token& q) {

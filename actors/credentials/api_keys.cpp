@@ -24,6 +24,25 @@ task<created_key> store_key(const request_context& c, const new_key& key,
   return store_credential(c, key.token, key.view(), add);
 }
 
+task<created_key> create_user_key(const request_context& c, const create_api_key& q) {
+  WEIR_CHECK(credential_service::of(c).options.check_local());
+  if (q.label.size() > max_key_label || !is_utf8(q.label))
+    return fail(errc::invalid_argument, "`label` must be UTF-8 text of at most 100 bytes.", {}, "100");
+  WEIR_TRY(const auto account, accounts::find_account(c.who, *c.newest(), q.name));
+  const auto now = c.now();
+  const auto requested = time_after(now, q.seconds ? std::optional{*q.seconds * 1000} : std::nullopt);
+  WEIR_TRY(const auto expires, expiry_of_new_credential(c.who, *c.newest(), requested));
+  const auto key = new_key::make(account.value.name, q.level, q.label, now, expires);
+  auto check = [admin = key.token.admin, by_admin = c.who.admin](auto&, const accounts::user& owner) -> status {
+    if (owner.deleting)
+      return fail(errc::precondition, "The user is being deleted.", owner.name.value);
+    if (admin && !(by_admin && owner.admin))
+      return fail(errc::forbidden, "An admin key can be made only for an admin, and only with an admin token.");
+    return {};
+  };
+  return store_key(c, key, check);
+}
+
 task<created_key> create_session(const request_context& c, const open_session& q) {
   auto check = [verified = q.verified](const records::reader& newest, const accounts::user& current) -> status {
     if (current.password_hash != verified.password_hash || current.admin != verified.admin)
@@ -81,27 +100,8 @@ new_key new_key::make_session(const accounts::user& of, unix_ms now) {
   return key;
 }
 
-task<created_key> credential_service::create_key(const request_context& c, const create_api_key& q) {
-  WEIR_CHECK(options_.check_local());
-  if (q.label.size() > max_key_label || !is_utf8(q.label))
-    return fail(errc::invalid_argument, "`label` must be UTF-8 text of at most 100 bytes.", {}, "100");
-  WEIR_TRY(const auto account, accounts::find_account(c.who, *c.newest(), q.name));
-  const auto created = now();
-  const auto requested = time_after(created, q.seconds ? std::optional{*q.seconds * 1000} : std::nullopt);
-  WEIR_TRY(const auto expires, expiry_of_new_credential(c.who, *c.newest(), requested));
-  const auto key = new_key::make(account.value.name, q.level, q.label, created, expires);
-  auto check = [admin = key.token.admin, by_admin = c.who.admin](auto&, const accounts::user& owner) -> status {
-    if (owner.deleting)
-      return fail(errc::precondition, "The user is being deleted.", owner.name.value);
-    if (admin && !(by_admin && owner.admin))
-      return fail(errc::forbidden, "An admin key can be made only for an admin, and only with an admin token.");
-    return {};
-  };
-  return store_key(c, key, check);
-}
-
 void credential_service::serve_api_keys() {
-  serve(&credential_service::create_key);
+  serve(create_user_key);
   serve(create_session);
   serve(revoke_user_key);
 }

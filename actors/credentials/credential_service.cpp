@@ -4,7 +4,7 @@
 
 namespace weir::credentials {
 
-credential_service::credential_service(accounts::account_options options) : options_{std::move(options)} {
+credential_service::credential_service(accounts::account_options given) : options{std::move(given)} {
   serve_tokens();
   serve_api_keys();
   serve_bound_credentials();

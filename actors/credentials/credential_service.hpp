@@ -6,11 +6,19 @@
 #include "actors/support/service/service.hpp"
 #include "storage/support/crash_point.hpp"
 
+#include <set>
+
 namespace weir::credentials {
 
 class credential_service : public service {
 public:
-  explicit credential_service(accounts::account_options options);
+  explicit credential_service(accounts::account_options given);
+  /// The service that runs a handler.
+  static credential_service& of(const request_context& c) { return static_cast<credential_service&>(c.owner()); }
+
+  const accounts::account_options options;
+  /// The instances and names of the tokens that are being committed, which the records do not show yet.
+  std::set<std::pair<instance_id, std::string>> pending_names;
 
 private:
   // Each is defined beside the handlers that it registers.
@@ -18,10 +26,7 @@ private:
   void serve_api_keys();
   void serve_bound_credentials();
 
-  task<created_key> create_key(const request_context& c, const create_api_key& q);
   task<nothing> remove_owned(const owner_id& owner) override;
-
-  accounts::account_options options_;
 };
 
 /// Commits what `edit` adds to a transaction, if the credential's record exists or is absent as `exists` says.

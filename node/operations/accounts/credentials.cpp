@@ -148,6 +148,7 @@ operations table() {
 
 namespace share_ops {
 
+using namespace collections;
 using credentials::share_view;
 
 struct create_request : entry_request {
@@ -164,7 +165,7 @@ struct create_request : entry_request {
 task<credentials::created_share> create(const context& c, const create_request& q) {
   const auto r = c.newest();
   WEIR_TRY(const auto parent, find_collection(c.who, *r, q.id));
-  WEIR_TRY(const auto entry, collections::get_entry(*r, parent.id, q.path));
+  WEIR_TRY(const auto entry, get_entry(*r, parent.id, q.path));
   return c.ask(credentials::create_share_link{parent.owner, entry.value, q.seconds});
 }
 
