@@ -218,7 +218,9 @@ def a_deletion_continues_after_a_crash(folder: pathlib.Path) -> None:
     with swarm_node(folder / "node", *LISTENERS) as node:
         for number, point in enumerate(("user.before_unpinned", "user.deletion_step", "multipart.orphaned", "multipart.rows_deleted")):
             name = f"user{number}"
-            fill(User(node, name), 2 * number)
+            user = User(node, name)
+            fill(user, 2 * number)
+            user.api.upload("diary", {"": data(100 + number, 1000)})
             crash(node, point, lambda name=name: node.api.request("DELETE", f"/api/v1/users/{name}"))
             eventually(f"nothing is left after {point}",
                        lambda: stored_blocks(node) == 0 and not node.api.get("/api/v1/users")["items"])
