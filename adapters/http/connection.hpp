@@ -16,27 +16,30 @@
 
 namespace weir::http {
 
-class connection final : public loop::stream_events, public byte_pipe, public std::enable_shared_from_this<connection> {
+class connection final : public loop::stream_events,
+                         public byte_pipe,
+                         public exchange_transport,
+                         public std::enable_shared_from_this<connection> {
 public:
   explicit connection(server::core& core);
   ~connection() override;
   status accept(uv_stream_s* listener);
 
   // For the exchange.
-  void start_body(body_reader reader, std::uint64_t limit);
-  void pause_body(bool on);
-  void respond(response answer);
-  void begin(head what);
-  bool write_body(owned_bytes data);
-  void end();
+  void start_body(body_reader reader, std::uint64_t limit) override;
+  void pause_body(bool on) override;
+  void respond(response answer) override;
+  void begin(head what) override;
+  bool write_body(owned_bytes data) override;
+  void end() override;
   void send_file(head what, loop::owned_fd file, std::uint64_t offset, std::uint64_t length,
-                 loop::file_observer observer = {});
-  void abort(const error& why);
-  void on_drain(std::function<void()> what);
-  void on_close(std::function<void()> what) { closed_ = std::move(what); }
-  void close_on_eof() { close_on_eof_ = true; }
-  void dropped(bool begun);
-  void upgrade(headers fields, std::shared_ptr<upgraded> protocol);
+                 loop::file_observer observer) override;
+  void abort(const error& why) override;
+  void on_drain(std::function<void()> what) override;
+  void on_close(std::function<void()> what) override { closed_ = std::move(what); }
+  void close_on_eof() override { close_on_eof_ = true; }
+  void dropped(bool begun) override;
+  void upgrade(headers fields, std::shared_ptr<upgraded> protocol) override;
   std::uint64_t queued() const override { return stream_.queued(); }
 
   // For the server.

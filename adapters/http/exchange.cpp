@@ -1,12 +1,19 @@
 #include "adapters/http/exchange.hpp"
 
-#include "adapters/http/connection.hpp"
-
 #include <utility>
 
 namespace weir::http {
 
-exchange::exchange(connection& where, http::request what) : connection_{&where}, request_{std::move(what)} {}
+void exchange_transport::mark_begun(exchange& x) {
+  x.begun_ = true;
+}
+
+void exchange_transport::release(exchange& x) {
+  x.connection_ = nullptr;
+  x.attached_ = false;
+}
+
+exchange::exchange(exchange_transport& where, http::request what) : connection_{&where}, request_{std::move(what)} {}
 
 exchange::~exchange() {
   if (connection_ != nullptr)

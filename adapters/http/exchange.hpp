@@ -22,6 +22,7 @@
 namespace weir::http {
 
 class connection;
+class exchange;
 class upgraded;
 
 /// Hears the body of a request. `end` is called exactly once: success, or
@@ -31,9 +32,36 @@ struct body_reader {
   std::function<void(status)> end;
 };
 
+/// What carries an exchange: a connection, or a caller inside the process. `exchange` documents the functions.
+class exchange_transport {
+public:
+  virtual void start_body(body_reader reader, std::uint64_t limit) = 0;
+  virtual void pause_body(bool on) = 0;
+  virtual void respond(response answer) = 0;
+  virtual void begin(head what) = 0;
+  virtual bool write_body(owned_bytes data) = 0;
+  virtual void end() = 0;
+  virtual void send_file(head what, loop::owned_fd file, std::uint64_t offset, std::uint64_t length,
+                         loop::file_observer observer) = 0;
+  virtual void abort(const error& why) = 0;
+  virtual void on_drain(std::function<void()> what) = 0;
+  virtual void on_close(std::function<void()> what) = 0;
+  virtual void close_on_eof() = 0;
+  /// The exchange is being destroyed before its response has ended.
+  virtual void dropped(bool begun) = 0;
+  virtual void upgrade(headers fields, std::shared_ptr<upgraded> protocol) = 0;
+  virtual std::uint64_t queued() const = 0;
+
+protected:
+  ~exchange_transport() = default;
+  static void mark_begun(exchange& x);
+  /// After this the exchange is closed and no longer calls its transport.
+  static void release(exchange& x);
+};
+
 class exchange : public std::enable_shared_from_this<exchange> {
 public:
-  exchange(connection& where, http::request what);
+  exchange(exchange_transport& where, http::request what);
   exchange(const exchange&) = delete;
   exchange& operator=(const exchange&) = delete;
   ~exchange();
@@ -82,10 +110,11 @@ public:
 
 private:
   friend class connection;
+  friend class exchange_transport;
   /// Whether a response can still be started; calls `on_head` if so.
   bool start_response();
 
-  connection* connection_; // null once answered or gone
+  exchange_transport* connection_; // null once answered or gone
   /// As `connection_ != nullptr`, for whoever lets go of it on another thread.
   std::atomic<bool> attached_{true};
   http::request request_;

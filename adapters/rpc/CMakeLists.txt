@@ -3,7 +3,10 @@
 set(CAPNPC_SRC_PREFIX "${PROJECT_SOURCE_DIR}")
 set(CAPNPC_OUTPUT_DIR "${PROJECT_BINARY_DIR}/generated")
 file(MAKE_DIRECTORY "${CAPNPC_OUTPUT_DIR}/messages/rpc")
-capnp_generate_cpp(_schema_sources _schema_headers "${PROJECT_SOURCE_DIR}/messages/rpc/weir.capnp")
+capnp_generate_cpp(_schema_sources _schema_headers "${PROJECT_SOURCE_DIR}/messages/rpc/weir.capnp"
+  "${PROJECT_SOURCE_DIR}/messages/rpc/operations.capnp")
+# This file has only tables and thin stubs, so optimizing it would only cost build time.
+set_source_files_properties("${CAPNPC_OUTPUT_DIR}/messages/rpc/operations.capnp.c++" PROPERTIES COMPILE_OPTIONS "-O0;-g0")
 # With how errors travel, which both ends need.
 add_library(weir_wire STATIC ${_schema_sources} ${_schema_headers} errors.cpp)
 target_include_directories(weir_wire PUBLIC "$<BUILD_INTERFACE:${CAPNPC_OUTPUT_DIR}>")

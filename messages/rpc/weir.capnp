@@ -1,8 +1,8 @@
 @0xd9a1c35e7b40f286;
 # The remote API of a Weir node over Cap'n Proto RPC: on the unix socket
 # DATA/rpc.sock (mode 0600) and on TCP (--rpc HOST:PORT; with TLS when that is
-# not loopback). This file is the reference; docs/remote-clients.md shows it in
-# C++, Python and Node.
+# not loopback). This file and operations.capnp, which has the other operations,
+# are the reference. docs/remote-clients.md shows them in C++, Python and Node.
 #
 # How it is used
 #   bootstrap → Weir.authenticate(token) → Session, which holds one capability
@@ -43,7 +43,7 @@
 using Cxx = import "/capnp/c++.capnp";
 $Cxx.namespace("weir::wire");
 
-const protocol :UInt32 = 7;
+const protocol :UInt32 = 8;
 # What About.protocol says for this file.
 
 const fromNow :UInt64 = 0xffffffffffffffff;
@@ -52,9 +52,10 @@ const fromNow :UInt64 = 0xffffffffffffffff;
 # ------------------------------------------------------------------- entrance
 
 interface Weir {
-  # The bootstrap capability. Whoever does not authenticate within a minute is
-  # disconnected. Until then a connection may send 64 KiB in all, and of those
-  # over TCP the oldest goes when one more comes than the node has places for.
+  # The bootstrap capability; it is also a Bootstrap of operations.capnp. A
+  # client that does not authenticate within a minute is disconnected. Until
+  # then it may send 64 KiB in all. When too many such clients are connected
+  # over TCP, the oldest is disconnected.
 
   about @0 () -> (about :About);
   # Of this node; for anybody.
@@ -203,7 +204,8 @@ struct WatchFilter {
   # At most 1000 names in a list, and 128 KiB of them.
   kinds @0 :List(Text);    # "content.stored", or "content" for all of its kinds; empty: all
   subjects @1 :List(Text); # ids of things; empty: all
-  records @2 :Bool;        # also the records that the transaction wrote
+  records @2 :Bool;        # also the records that Change.record has a member for
+  allRecords @3 :Bool;     # also every record that the caller may see, and deletions
 }
 
 interface Watcher {
@@ -245,7 +247,7 @@ struct Fact {
 }
 
 struct Change {
-  # A record as the transaction left it; deletions are told by their event.
+  # A record as the transaction left it.
   table @0 :Text;
   record :union {
     unknown @1 :Void;
@@ -256,6 +258,9 @@ struct Change {
     deal @6 :Deal;
     provider @7 :Provider;
   }
+  key @8 :Text; # empty where the key is a secret
+  view @9 :AnyPointer;
+  # With allRecords: a Record of operations.capnp, or null for a deletion.
 }
 
 # --------------------------------------------------------------- scope: storing

@@ -21,6 +21,8 @@ FUNCTIONS = ("FunctionDecl", "CXXMethodDecl", "CXXConstructorDecl", "CXXConversi
 WRAPPERS = ("FunctionTemplateDecl", "ClassTemplateDecl", "FriendDecl")
 # The generated code of the schema has a test of its own.
 SKIPPED_SCOPES = ("weir::wire",)
+# The ordinal file fixes these calls, and the syntax tree of their schema would take gigabytes.
+SKIPPED_HEADERS = ("operations.hpp", "operation_session.hpp")
 
 
 class Function(NamedTuple):
@@ -80,7 +82,8 @@ def declared_in(node: dict[str, Any], scope: str) -> Iterator[Function]:
 
 
 def functions_of(include: pathlib.Path) -> set[Function]:
-    source = PRELUDE + "".join(f'#include "{path.relative_to(include)}"\n' for path in sorted(include.rglob("*.hpp")))
+    headers = [path for path in sorted(include.rglob("*.hpp")) if path.name not in SKIPPED_HEADERS]
+    source = PRELUDE + "".join(f'#include "{path.relative_to(include)}"\n' for path in headers)
     done = subprocess.run([CLANG, "-std=c++20", "-w", "-fsyntax-only", "-I.", "-Xclang", "-ast-dump=json",
                            "-Xclang", "-ast-dump-filter=weir", "-x", "c++", "-"],
                           input=source, cwd=include, capture_output=True, text=True, check=False)

@@ -60,15 +60,6 @@ std::string typescript_definitions(std::string_view keyword) {
   return text;
 }
 
-std::string access_text(access rule) {
-  const auto scope = rule.scope == 0 || rule.needs == access::role::account
-                         ? ""
-                         : " An FFS token needs the scope `" + ffs::scopes_text(rule.scope) + "`.";
-  constexpr std::array roles{"No API token is needed.", "For any caller.", "For the instance and the operator.",
-                             "For the operator.", "For a user and the operator."};
-  return roles.at(static_cast<std::size_t>(rule.needs)) + scope;
-}
-
 std::string operation_section(const operation& op) {
   auto text = fmt::format("\n### `{} {}{}`\n\n{}{}{}\n\n`{}`{}. {}\n", op.verb, op.prefix, op.path, op.summary,
                           op.description.empty() ? "" : " ", op.description, op.name,
@@ -103,6 +94,15 @@ std::string operation_section(const operation& op) {
 constexpr std::string_view page_type = "type Page<T> = { items: T[]; next: string | null; revision: number }\n";
 
 } // namespace
+
+std::string access_text(access rule) {
+  const auto scope = rule.scope == 0 || rule.needs == access::role::account
+                         ? ""
+                         : " An FFS token needs the scope `" + ffs::scopes_text(rule.scope) + "`.";
+  constexpr std::array roles{"No API token is needed.", "For any caller.", "For the instance and the operator.",
+                             "For the operator.", "For a user and the operator."};
+  return roles.at(static_cast<std::size_t>(rule.needs)) + scope;
+}
 
 const std::vector<std::string_view>& allowed_values(const schema::field& f, const schema::type& of) {
   return of.is == schema::type::kind::enumeration ? of.values : f.choices;

@@ -16,6 +16,8 @@ std::string error_reference();
 
 /// Every named type that a request or a response can contain.
 std::map<std::string_view, const schema::type*> named_types();
+/// Who may call an operation, as one or two sentences.
+std::string access_text(access rule);
 /// The field's help, followed by its unit, range and limit.
 std::string field_description(const schema::field& f);
 /// The allowed values of a field; empty when any is allowed.

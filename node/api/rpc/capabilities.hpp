@@ -4,6 +4,11 @@
 
 namespace weir::rpc {
 
+/// Finds the caller of the token, at the auth server if need be, and passes the new session to `use`.
+kj::Promise<void> with_session(const books_ptr& books, const std::string& token,
+                               const std::function<status(const session_ptr&)>& use);
+status fill_session(wire::Session::Builder to, const session_ptr& s);
+
 wire::Weir::Client make_entrance(books_ptr books);
 wire::Reading::Client make_reading(session_ptr s);
 wire::Storing::Client make_storing(session_ptr s);

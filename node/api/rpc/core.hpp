@@ -18,6 +18,7 @@
 namespace weir::rpc {
 
 using api::services;
+using any_call = capnp::CallContext<capnp::AnyPointer, capnp::AnyPointer>;
 
 /// Of a watch: calls to a client that it has not answered.
 inline constexpr std::uint32_t max_window = 256;
@@ -103,7 +104,6 @@ public:
     auto go = kj::mv(fulfiller_);
     r ? go->fulfill(*std::move(r)) : go->reject(to_exception(without_server_path(r.error())));
   }
-  bool waiting() { return fulfiller_.get() != nullptr && fulfiller_->isWaiting(); }
   void give_up(const error& why) override {
     node_ = nullptr; // it may outlive the node: CAF keeps what waits for an answer
     set(why);
@@ -128,6 +128,14 @@ kj::Promise<Answer> answer_of(core& node, Begin begin) {
   return kj::mv(pair.promise);
 }
 
+/// The outcome of the task that `start` returns, as a promise.
+template <class Start, class Answer = typename std::invoke_result_t<Start>::value_type>
+kj::Promise<Answer> promise_of(core& node, Start start) {
+  return answer_of<Answer>(node, [&](const std::shared_ptr<answer_slot<Answer>>& slot) {
+    start().then([slot](result<Answer> outcome) { slot->set(std::move(outcome)); });
+  });
+}
+
 inline constexpr std::size_t max_capabilities = 4096; ///< of ours that one connection may hold
 inline constexpr std::size_t max_watches = 2048;      ///< of one connection
 inline constexpr std::size_t max_downloads = 16;      ///< of one connection
@@ -139,7 +147,8 @@ struct connection_books {
   bool authenticated = false;
   std::size_t capabilities = 0;
   std::size_t watches = 0;
-  std::size_t downloads = 0;
+  std::size_t downloads = 0; ///< and uploads from a ByteSource
+  std::size_t calls = 0;     ///< of generated methods
 
   /// errc::overloaded when it would hold more capabilities than it may with `more` of them.
   status room_for(std::size_t more) const {
@@ -171,31 +180,31 @@ inline std::shared_ptr<std::size_t> counter(const books_ptr& books, std::size_t 
 /// by any transaction before is noticed.
 class session {
 public:
-  session(books_ptr books, std::string token, caller who)
-      : books_{std::move(books)}, token_{std::move(token)}, who_{std::move(who)} {}
+  session(books_ptr books, std::string token, caller who);
 
   const caller& who() const { return who_; }
   const books_ptr& books() const { return books_; }
   core& node() const { return books_->node; }
   const services& world() const { return *books_->node.node; }
   api::context context_for(const instance_id& instance) const { return {who_, node().node, node().gate, instance}; }
-  /// Runs an operation by `start`. `write` gets its response, unless the call has ended by then.
-  kj::Promise<void> run(const std::function<status(const api::completion&)>& start,
-                        std::function<void(const void*)> write) const;
   /// errc::unauthenticated once the token is no longer valid.
   status valid();
   /// Resolves when the token has expired; it has an end.
   kj::Promise<void> expiry() const;
 
 private:
+  kj::Promise<void> follow_auth_server();
+
   books_ptr books_;
   std::string token_;
   caller who_;
+  status remote_answer_; ///< the auth server's latest answer about its token
+  kj::Promise<void> remote_checks_ = nullptr;
 };
 using session_ptr = std::shared_ptr<session>;
 
 kj::Promise<void> call_operation(const session& s, const instance_id& instance, const bound_method& method,
-                                 capnp::CallContext<capnp::AnyPointer, capnp::AnyPointer> call);
+                                 any_call call);
 
 /// The base of every capability that needs a token: refuses all calls when it is no longer valid. Methods that
 /// are bound to operations (methods.cpp) need no code in a subclass.

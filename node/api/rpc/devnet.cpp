@@ -93,13 +93,11 @@ protected:
 private:
   kj::Promise<void> call(const std::string& path, const std::optional<std::string>& body,
                          std::function<void(const json::value&)> write = {}) {
-    auto start = [&](const api::completion& done) {
-      return api::call_devnet(session_->context_for({}), path, body, api::reply<json::value>{done});
-    };
-    return session_->run(start, [write = std::move(write)](const void* response) {
-      if (write)
-        write(*static_cast<const json::value*>(response));
-    });
+    return promise_of(session_->node(), [&] { return api::call_devnet(session_->context_for({}), path, body); })
+        .then([write = std::move(write)](const json::value& response) {
+          if (write)
+            write(response);
+        });
   }
 };
 

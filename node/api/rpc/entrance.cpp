@@ -1,5 +1,7 @@
-// The bootstrap capability, and sessions.
+// The bootstrap capability, and the capabilities of a session.
 #include "node/api/rpc/capabilities.hpp"
+#include "node/api/rpc/generated/generated_api.hpp"
+#include "node/api/rpc/generated/generated_schema.hpp"
 #include "node/version.hpp"
 
 #include <bit>
@@ -7,12 +9,6 @@
 namespace weir::rpc {
 
 namespace {
-
-result<caller> identify(const services& node, const std::string& token) {
-  WEIR_TRY(auto who, weir::caller_of(token, *node.newest(), node.clock()));
-  node.uses->note(who.token_hash, node.clock());
-  return who;
-}
 
 /// The capability that `make` creates, or one that refuses every call if the caller lacks the access.
 template <class Interface, class Make>
@@ -61,6 +57,12 @@ class entrance final : public wire::Weir::Server {
 public:
   explicit entrance(books_ptr books) : books_{std::move(books)} {}
 
+  DispatchCallResult dispatchCall(std::uint64_t interface_id, std::uint16_t method, any_call call) override {
+    if (interface_id == bootstrap_schema().getProto().getId() && method == 0)
+      return {open_api(books_, call), false};
+    return wire::Weir::Server::dispatchCall(interface_id, method, call);
+  }
+
 protected:
   kj::Promise<void> ping(PingContext) override { return kj::READY_NOW; }
   kj::Promise<void> about(AboutContext c) override;
@@ -83,21 +85,20 @@ kj::Promise<void> entrance::about(AboutContext c) {
 }
 
 kj::Promise<void> entrance::authenticate(AuthenticateContext c) {
-  auto token = text(c.getParams().getToken());
-  const auto who =
-      token.empty() && books_->operator_without_token ? weir::local_operator : identify(*books_->node.node, token);
-  if (!who)
-    return to_exception(who.error());
-  books_->authenticated = true;
+  return with_session(books_, text(c.getParams().getToken()),
+                      [c](const session_ptr& s) mutable { return fill_session(c.getResults().initSession(), s); });
+}
+
+} // namespace
+
+status fill_session(wire::Session::Builder to, const session_ptr& s) {
+  const auto& who = s->who();
   // A user's token has no wallet and nothing to administer.
   const auto bits =
-      who->admin || !who->instance.value.empty() ? who->scopes : who->scopes & (ffs::scope::read | ffs::scope::store);
-  const auto given = std::popcount(bits & (ffs::scope::read | ffs::scope::store)) + (who->admin ? 4 : 0);
-  if (auto room = books_->room_for(static_cast<std::size_t>(given)); !room)
-    return to_exception(room.error());
-  auto s = std::make_shared<session>(books_, std::move(token), *who);
-  auto to = c.getResults().initSession();
-  to.setOwner(who->owner.value.c_str());
+      who.admin || !who.instance.value.empty() ? who.scopes : who.scopes & (ffs::scope::read | ffs::scope::store);
+  const auto given = std::popcount(bits & (ffs::scope::read | ffs::scope::store)) + (who.admin ? 4 : 0);
+  WEIR_CHECK(s->books()->room_for(static_cast<std::size_t>(given)));
+  to.setOwner(who.owner.value.c_str());
   auto scopes = to.initScopes(static_cast<unsigned>(std::popcount(bits & ffs::scope::all)));
   for (unsigned bit = 0, at = 0; at < scopes.size(); ++bit)
     if ((bits >> bit & 1) != 0)
@@ -109,71 +110,17 @@ kj::Promise<void> entrance::authenticate(AuthenticateContext c) {
   of_node.setWallets(grant<wire::NodeWallets>(s, allow::admin));
   of_node.setStore(grant<wire::NodeStore>(s, allow::admin));
   of_node.setDevnet(grant<wire::Devnet>(*s, allow::admin, [&] { return make_devnet(s); }));
-  return answered(fill_instance(to.initInstance(), s, who->instance));
-}
-
-} // namespace
-
-/// Its last use is noted by whoever identifies it: hence once a second at least.
-status known_tokens::check(const services& node, const std::string& token) {
-  constexpr std::size_t most = 1024;
-  constexpr std::int64_t longest = 1000;  // ms
-  auto at = node.commits.records->head(); // before the token is looked at
-  auto now = node.clock();
-  if (auto known = newest_.find(token); known != newest_.end()) {
-    auto& k = known->second;
-    bool expired = k.expires.value != 0 && k.expires < now;
-    if (k.at == at && !expired && now.value - k.looked.value < longest && now >= k.looked)
-      return {};
-  }
-  auto found = identify(node, token);
-  if (!found) {
-    newest_.erase(token);
-    return found.error();
-  }
-  if (newest_.size() >= most)
-    newest_.clear();
-  newest_.insert_or_assign(token, entry{at, now, found->expires});
-  return {};
-}
-
-status session::valid() {
-  return token_.empty() ? status{} : node().tokens.check(world(), token_);
-}
-
-/// A delay begins at the last turn of the loop, so that it may be over before the token is.
-kj::Promise<void> session::expiry() const {
-  auto left = who_.expires.value - world().clock().value;
-  if (left < 0)
-    return kj::READY_NOW;
-  return node().timer->afterDelay((left + 1) * kj::MILLISECONDS).then([this] { return expiry(); });
+  return fill_instance(to.initInstance(), s, who.instance);
 }
 
 wire::Weir::Client make_entrance(books_ptr books) {
   return kj::heap<entrance>(std::move(books));
 }
 
-kj::Promise<void> session::run(const std::function<status(const api::completion&)>& start,
-                               std::function<void(const void*)> write) const {
-  auto begin = [&](const std::shared_ptr<answer_slot<nothing>>& slot) {
-    const auto started =
-        start(api::completion{[slot, write = std::move(write)](const error* failure, const void* value) {
-          if (failure != nullptr || !slot->waiting())
-            return slot->set(failure != nullptr ? *failure : fail(errc::cancelled));
-          const auto thrown = kj::runCatchingExceptions([&] { write(value); });
-          slot->set(thrown == nullptr ? result<nothing>{nothing{}}
-                                      : fail(errc::internal, "The response cannot be encoded."));
-        }});
-    if (!started)
-      slot->set(started.error());
-  };
-  return answer_of<nothing>(node(), begin).ignoreResult();
-}
-
 kj::Promise<void> call_operation(const session& s, const instance_id& instance, const bound_method& method,
-                                 capnp::CallContext<capnp::AnyPointer, capnp::AnyPointer> call) {
-  return s.run([&](const api::completion& done) { return method.run(s.context_for(instance), call.getParams(), done); },
-               [&method, call](const void* response) { method.write_results(call, response); });
+                                 any_call call) {
+  return promise_of(s.node(), [&] { return method.run(s.context_for(instance), call.getParams()); })
+      .then([&method, call](const schema::boxed& response) { method.write_results(call, response); });
 }
 
 } // namespace weir::rpc

@@ -2,7 +2,6 @@
 
 #include "messages/rpc/weir.capnp.h"
 #include "node/operations/core/call.hpp"
-#include "node/operations/core/forwarding.hpp"
 
 #include <algorithm>
 #include <sstream>
@@ -154,7 +153,7 @@ const bound_method* find_method(std::uint64_t interface_id, std::uint16_t method
   return nullptr;
 }
 
-status bound_method::run(const api::context& c, capnp::AnyPointer::Reader from, const api::completion& done) const {
+task<schema::boxed> bound_method::run(const api::context& c, capnp::AnyPointer::Reader from) const {
   WEIR_CHECK(weir::authorize(c.who, operation->allowed));
   if (operation->allowed.needs == weir::access::role::tenant)
     WEIR_CHECK(weir::authorize_instance(c.who, c.instance.value, *c.node->commits.records));
@@ -163,19 +162,15 @@ status bound_method::run(const api::context& c, capnp::AnyPointer::Reader from, 
     WEIR_CHECK(input.set(*field, value));
   WEIR_CHECK(params.read(from.getAs<capnp::DynamicStruct>(method.getParamType()), input));
   WEIR_TRY(const auto request, input.finish());
-  api::call_operation(std::make_shared<api::context>(c), *operation, {operation->request, request})
-      .then([done](const result<schema::boxed>& response) {
-        response ? done.succeed(response->value.get()) : done(response.error());
-      });
-  return {};
+  return api::call_operation(std::make_shared<api::context>(c), *operation, {operation->request, request});
 }
 
 void bound_method::write_results(capnp::CallContext<capnp::AnyPointer, capnp::AnyPointer> call,
-                                 const void* response) const {
+                                 const schema::boxed& response) const {
   kj::Maybe<capnp::MessageSize> size;
   if (results.is_flat()) // without a size, each response starts with a cleared segment of 8 KiB
     size = capnp::MessageSize{24, 0};
-  results.write(call.getResults(size).initAs<capnp::DynamicStruct>(method.getResultType()), response);
+  results.write(call.getResults(size).initAs<capnp::DynamicStruct>(method.getResultType()), response.value.get());
 }
 
 } // namespace weir::rpc

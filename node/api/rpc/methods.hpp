@@ -16,8 +16,9 @@ struct bound_method {
   bool needs_empty_params = false; ///< applies only to a call that sets no pointer
 
   /// Authorizes the call, decodes its parameters and runs the operation.
-  status run(const api::context& c, capnp::AnyPointer::Reader from, const api::completion& done) const;
-  void write_results(capnp::CallContext<capnp::AnyPointer, capnp::AnyPointer> call, const void* response) const;
+  task<schema::boxed> run(const api::context& c, capnp::AnyPointer::Reader from) const;
+  void write_results(capnp::CallContext<capnp::AnyPointer, capnp::AnyPointer> call,
+                     const schema::boxed& response) const;
 };
 
 const std::vector<bound_method>& bound_methods();

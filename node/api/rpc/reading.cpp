@@ -35,11 +35,12 @@ kj::Promise<void> subscribed(const session& s, Call c, kj::Promise<wire::Subscri
 
 struct event_watch_filter {
   std::vector<std::string> kinds, subjects;
-  bool records = false;
+  bool records = false, all_records = false;
   void describe(schema::builder& f) {
     f("kinds", kinds).at_most(api::max_filter_values);
     f("subjects", subjects).at_most(max_watch_subjects);
     f("records", records);
+    f("allRecords", all_records);
   }
 };
 
@@ -68,11 +69,14 @@ protected:
       WEIR_CHECK(check_watch(*session_, p));
       WEIR_TRY(const auto wanted, decode<event_watch_filter>(p.getFilter()));
       WEIR_TRY(auto kinds, api::parse_event_kinds(wanted.kinds));
-      api::event_filter filter{session_->who(), {std::move(kinds), wanted.subjects, {}}, wanted.records};
+      api::event_filter filter{
+          session_->who(), {std::move(kinds), wanted.subjects, {}}, wanted.records || wanted.all_records};
       filter.newest = [node] { return node->newest(); };
       const auto from = p.getFromRevision();
       const auto after = from == wire::FROM_NOW ? node->commits.records->head() : revision{from};
-      return subscribed(*session_, c, open_watch(session_, {std::move(filter), after, p.getWindow()}, p.getWatcher()));
+      return subscribed(
+          *session_, c,
+          open_watch(session_, {std::move(filter), after, p.getWindow(), wanted.all_records}, p.getWatcher()));
     });
   }
 };

@@ -1,5 +1,8 @@
 #include "node/api/rpc/watch.hpp"
 
+#include "node/api/rpc/generated/generated_schema.hpp"
+#include "node/api/rpc/generated/method_names.hpp"
+#include "node/api/rpc/generated/struct_values.hpp"
 #include "node/api/rpc/outlet.hpp"
 #include "node/operations/core/forwarding.hpp"
 
@@ -41,16 +44,13 @@ private:
   }
 
   void send(const committed& t) {
-    std::vector<const event*> shown;
-    for (const auto& e : t.events)
-      if (wish_.filter.shows(e))
-        shown.push_back(&e);
-    if (shown.empty())
+    const auto view = wish_.filter.view_of(t);
+    if (!view || (view->events.empty() && !wish_.all_records))
       return;
     auto call = client_.changedRequest(small_call);
     auto to = call.initTransaction();
     to.setPrevious(std::exchange(told_, t.rev).value);
-    write(to, t, shown);
+    write(to, *view);
     ++unanswered_;
     tasks_.add(call.send().ignoreResult().then([this] {
       --unanswered_;
@@ -58,7 +58,7 @@ private:
     }));
   }
 
-  void write(wire::Transaction::Builder to, const committed& t, const std::vector<const event*>& shown) const;
+  void write(wire::Transaction::Builder to, const api::transaction_view& t) const;
 
   watch_wish wish_;
   revision told_; ///< the last one that went out; where the watch begins, before
@@ -90,31 +90,43 @@ const change_member* change_member_of(const schema::type* record) {
   return found == members.end() ? nullptr : &found->second;
 }
 
-void outlet::write(wire::Transaction::Builder to, const committed& t, const std::vector<const event*>& shown) const {
+void write_change(wire::Change::Builder to, const api::record_change& change, bool with_view) {
+  to.setTable(change.table.c_str());
+  to.setKey(change.key.c_str());
+  const auto* record = change.record.value.get();
+  if (const auto* member = change_member_of(change.record.of))
+    member->mapping.write(capnp::toDynamic(to.getRecord()).init(member->field).as<capnp::DynamicStruct>(), record);
+  if (!with_view || record == nullptr)
+    return;
+  KJ_IF_MAYBE (member, record_schema().findFieldByName(member_name(change.table).c_str())) {
+    auto view = to.getView().initAs<capnp::DynamicStruct>(record_schema());
+    write_struct(view.init(*member).as<capnp::DynamicStruct>(), *change.record.of, record);
+  }
+}
+
+void outlet::write(wire::Transaction::Builder to, const api::transaction_view& t) const {
   to.setRevision(t.rev.value);
   to.setTime(t.time.value);
-  auto events = to.initEvents(static_cast<unsigned>(shown.size()));
-  for (unsigned i = 0; i < shown.size(); ++i) {
-    events[i].setKind(std::string{to_string(shown[i]->kind)}.c_str());
-    events[i].setSubject(shown[i]->subject.c_str());
-    events[i].setOwner(shown[i]->owner.value.c_str());
-    auto facts = events[i].initFacts(static_cast<unsigned>(shown[i]->fields.size()));
+  auto events = to.initEvents(static_cast<unsigned>(t.events.size()));
+  for (unsigned i = 0; i < events.size(); ++i) {
+    const auto& e = t.events[i];
+    events[i].setKind(std::string{to_string(e.kind)}.c_str());
+    events[i].setSubject(e.subject.c_str());
+    events[i].setOwner(e.owner.value.c_str());
+    auto facts = events[i].initFacts(static_cast<unsigned>(e.fields.size()));
     for (unsigned f = 0; f < facts.size(); ++f) {
-      facts[f].setName(shown[i]->fields[f].first.c_str());
-      facts[f].setValue(shown[i]->fields[f].second.c_str());
+      facts[f].setName(e.fields[f].first.c_str());
+      facts[f].setValue(e.fields[f].second.c_str());
     }
   }
-  if (!wish_.filter.with_records)
+  if (!t.changes)
     return;
-  auto changes = wish_.filter.changes_of(t);
-  std::erase_if(changes, [](const api::record_change& c) { return change_member_of(c.record.of) == nullptr; });
+  auto changes = *t.changes;
+  if (!wish_.all_records)
+    std::erase_if(changes, [](const api::record_change& c) { return change_member_of(c.record.of) == nullptr; });
   auto list = to.initChanges(static_cast<unsigned>(changes.size()));
-  for (unsigned i = 0; i < changes.size(); ++i) {
-    const auto& member = *change_member_of(changes[i].record.of);
-    list[i].setTable(changes[i].table.c_str());
-    member.mapping.write(capnp::toDynamic(list[i].getRecord()).init(member.field).as<capnp::DynamicStruct>(),
-                         changes[i].record.value.get());
-  }
+  for (unsigned i = 0; i < list.size(); ++i)
+    write_change(list[i], changes[i], wish_.all_records);
 }
 
 struct watcher_state {
@@ -133,10 +145,7 @@ log_listener::behavior_type watcher(log_listener::stateful_pointer<watcher_state
 kj::Promise<void> revision_applied(core& node, std::optional<revision> wanted) {
   if (!wanted || !node.node->cluster)
     return kj::READY_NOW;
-  auto begin = [&](const std::shared_ptr<answer_slot<nothing>>& slot) {
-    api::await_revision({{}, node.node, node.gate}, *wanted, [slot] { slot->set(nothing{}); });
-  };
-  return answer_of<nothing>(node, begin).ignoreResult();
+  return promise_of(node, [&] { return api::await_revision({{}, node.node, node.gate}, *wanted); }).ignoreResult();
 }
 
 kj::Promise<wire::Subscription::Client> open_watch(session_ptr s, watch_wish wish, wire::Watcher::Client client) {

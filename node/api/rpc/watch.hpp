@@ -12,6 +12,7 @@ struct watch_wish {
   api::event_filter filter;
   revision after;
   std::uint32_t window = 32;
+  bool all_records = false; ///< otherwise only the records that Change.record has a member for
 };
 
 /// Begins it; the subscription ends it when it is dropped.

@@ -1,6 +1,7 @@
 // weir reference: writes the files that are generated from the program's own tables.
 #include "node/api/reference/reference.hpp"
 #include "node/api/core/metrics.hpp"
+#include "node/api/rpc/generated/generator.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/manual.hpp"
 #include "storage/support/file.hpp"
@@ -20,9 +21,14 @@ const std::map<std::string, std::string (*)()> generated_files{
 
 result<int> write_reference(context& c) {
   auto files = c.given().has("man") ? man_pages() : std::map<std::string, std::string>{};
-  if (files.empty())
+  if (files.empty()) {
+    // The Cap'n Proto files depend on the ordinals that the repository has recorded.
+    if (std::ifstream ordinals{std::filesystem::path{c.argument(0)} / rpc::ordinal_file_path}) {
+      WEIR_TRY(files, rpc::generate_files(std::string{std::istreambuf_iterator<char>{ordinals}, {}}));
+    }
     for (const auto& [path, generate] : generated_files)
       files[path] = generate();
+  }
   for (const auto& [name, text] : files) {
     const auto path = std::filesystem::path{c.argument(0)} / name;
     std::error_code reported_below;

@@ -1,9 +1,8 @@
 #include "node/operations/events/transactions.hpp"
 
 #include "actors/ffs/webhooks/webhook_rules.hpp"
+#include "actors/shown_records.hpp"
 #include "node/operations/schema/input.hpp"
-#include "storage/filecoin/address_text.hpp"
-#include "storage/records/belongings.hpp"
 
 #include <algorithm>
 
@@ -29,76 +28,6 @@ void describe(builder& f, event& e) {
 
 namespace weir::api {
 
-namespace {
-
-std::string key_text(const std::string& key) {
-  return key;
-}
-std::string key_text(std::uint32_t key) {
-  return std::to_string(key);
-}
-std::string key_text(const cid& key) {
-  return key.text();
-}
-std::string key_text(const address& key) {
-  return filecoin::to_text(key);
-}
-template <class Tag>
-std::string key_text(const strong<Tag, std::string>& key) {
-  return key.value;
-}
-template <class First, class Second>
-std::string key_text(const std::tuple<First, Second>& key) {
-  return key_text(std::get<0>(key)) + "/" + key_text(std::get<1>(key));
-}
-
-/// Whether a caller who is not the operator may see the change. `record` is null for a deletion.
-template <class Record, class Key>
-bool visible_to_user(const event_filter& f, const Key& key, const Record* record) {
-  const auto& who = f.who;
-  if constexpr (std::is_same_v<Record, provider>)
-    return true;
-  else if constexpr (std::is_same_v<Record, content>)
-    return record && who.sees(record->owner);
-  else if constexpr (std::is_same_v<Record, bucket>)
-    return record && who.sees(*record);
-  else if constexpr (std::is_same_v<Record, deal>) // the deals of whole pieces are the node's
-    return record && f.newest && records::belongings{*f.newest(), who.owner}.ordered(*record).value_or(false);
-  else if constexpr (std::is_same_v<Record, ffs::instance>)
-    return who.sees(ffs::owner_of(key));
-  else if constexpr (std::is_same_v<Record, ffs::webhook>)
-    return who.sees(ffs::owner_of(std::get<0>(key))) && authorize(who, allow::tenant_admin);
-  else if constexpr (std::is_same_v<Record, ffs::cid_entry> || std::is_same_v<Record, ffs::retrieval>)
-    return who.sees(ffs::owner_of(std::get<0>(key)));
-  else
-    return false;
-}
-
-template <class Record>
-void add_change(const event_filter& f, const mutation& m, std::vector<record_change>& to) {
-  if (m.table != records::table_of<Record>::id)
-    return;
-  const auto key = records::decode_key<typename records::table_of<Record>::key_type>(m.key);
-  std::shared_ptr<const Record> record;
-  if (m.value) {
-    auto decoded = records::decode<Record>(*m.value);
-    if (!decoded)
-      return;
-    record = std::make_shared<const Record>(*std::move(decoded));
-  }
-  if (key && (f.who.admin || visible_to_user(f, *key, record.get())))
-    to.push_back({std::string{records::table_name(m.table)},
-                  key_text(*key),
-                  {record ? &schema::type_of<Record>() : nullptr, record}});
-}
-
-template <class... Records>
-void add_change_of(const event_filter& f, const mutation& m, std::vector<record_change>& to) {
-  (add_change<Records>(f, m, to), ...);
-}
-
-} // namespace
-
 void record_change::describe(schema::builder& f) {
   f.named("Change");
   f("table", table);
@@ -115,12 +44,13 @@ void transaction_view::describe(schema::builder& f) {
   f("changes", changes, "In a stream with `records`.").omit_empty();
 }
 
-/// Jobs and logs have their own watches. Tokens and indexes are never shown.
 std::vector<record_change> event_filter::changes_of(const committed& t) const {
+  const record_viewer viewer{who, t, newest};
   std::vector<record_change> changes;
   for (const auto& m : t.mutations)
-    add_change_of<content, bucket, piece, placement, deal, provider, selection, wallet_address, chain_message,
-                  ffs::instance, ffs::cid_entry, ffs::retrieval, ffs::webhook>(*this, m, changes);
+    if (const auto* row = find_shown_record(m.table))
+      if (auto change = row->show(viewer, m))
+        changes.push_back({std::string{records::table_name(m.table)}, std::move(change->key), change->record});
   return changes;
 }
 

@@ -28,13 +28,12 @@ devnet_control_actor::behavior_type devnet_control(devnet_control_actor::pointer
   }};
 }
 
-status call_devnet(const context& c, const std::string& path, std::optional<std::string> body,
-                   const reply<json::value>& done) {
+task<json::value> call_devnet(const context& c, const std::string& path, const std::optional<std::string>& body) {
   if (!c.node->devnet)
     return fail(errc::precondition, "This node runs no devnet. Start it with --devnet, or reach a standalone devnet "
                                     "with `weir devnet … --control URL`.");
-  return c.ask(done.from<std::string>([](const std::string& text) { return json::parse(text); }),
-               devnet_timeout + ask_time, c.node->devnet, std::string{body ? "POST" : "GET"}, path, body.value_or(""));
+  return c.ask(devnet_timeout + ask_time, c.node->devnet, std::string{body ? "POST" : "GET"}, path, body.value_or(""))
+      .map([](const std::string& text) { return json::parse(text); });
 }
 
 namespace devnet_ops {
@@ -52,16 +51,16 @@ struct write_request : read_request {
   }
 };
 
-status show(const context& c, const no_request&, const reply<json::value>& done) {
-  return call_devnet(c, "status", {}, done);
+task<json::value> show(const context& c, const no_request&) {
+  return call_devnet(c, "status", {});
 }
 
-status read(const context& c, const read_request& q, const reply<json::value>& done) {
-  return call_devnet(c, q.path, {}, done);
+task<json::value> read(const context& c, const read_request& q) {
+  return call_devnet(c, q.path, {});
 }
 
-status write(const context& c, const write_request& q, const reply<json::value>& done) {
-  return call_devnet(c, q.path, q.body.dump(), done);
+task<json::value> write(const context& c, const write_request& q) {
+  return call_devnet(c, q.path, q.body.dump());
 }
 
 operations table() {

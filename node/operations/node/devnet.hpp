@@ -11,7 +11,6 @@ devnet_control_actor::behavior_type devnet_control(devnet_control_actor::pointer
                                                    const std::string& url);
 
 /// Sends a GET, or a POST if there is a body, to a path below /devnet/. errc::precondition without a devnet.
-status call_devnet(const context& c, const std::string& path, std::optional<std::string> body,
-                   const reply<json::value>& done);
+task<json::value> call_devnet(const context& c, const std::string& path, const std::optional<std::string>& body);
 
 } // namespace weir::api

@@ -1,0 +1,734 @@
+// Generated from the operation table by `./dev docs`. Do not edit.
+#pragma once
+// clang-format off
+#include "adapters/rpc/client/operation_session.hpp"
+
+namespace weir::client {
+
+/// A blocking call for each method of messages/rpc/operations.capnp. `fill` gets the builder of the parameters.
+class operations : public operation_session {
+public:
+  static result<operations> open(endpoint where) { return open_as<operations>(std::move(where)); }
+
+  /// Show the node's version, network, resources and settings.
+  template <class Fill = no_parameters>
+  auto node_get(Fill fill = {}) { return call(api().getNode().getRequest(), fill); }
+
+  /// Check whether the node is ready to make deals.
+  template <class Fill = no_parameters>
+  auto node_doctor(Fill fill = {}) { return call(api().getNode().doctorRequest(), fill); }
+
+  /// Summarise the replication status of your contents and what needs attention.
+  template <class Fill = no_parameters>
+  auto node_summary(Fill fill = {}) { return call(api().getNode().summaryRequest(), fill); }
+
+  /// Show the bytes that were added, packed, proposed and activated over time.
+  template <class Fill = no_parameters>
+  auto node_flow(Fill fill = {}) { return call(api().getNode().flowRequest(), fill); }
+
+  /// Get the proofs that a content is included in its pieces.
+  template <class Fill = no_parameters>
+  auto contents_prove(Fill fill = {}) { return call(api().getContents().proveRequest(), fill); }
+
+  /// List a folder inside a content.
+  template <class Fill = no_parameters>
+  auto files_list(Fill fill = {}) { return call(api().getFiles().listRequest(), fill); }
+
+  /// Search for file names inside a content.
+  template <class Fill = no_parameters>
+  auto files_search(Fill fill = {}) { return call(api().getFiles().searchRequest(), fill); }
+
+  /// Count the blocks and bytes of a DAG.
+  template <class Fill = no_parameters>
+  auto files_count(Fill fill = {}) { return call(api().getFiles().countRequest(), fill); }
+
+  /// Open an upload, which becomes one content.
+  template <class Fill = no_parameters>
+  auto uploads_open(Fill fill = {}) { return call(api().getUploads().openRequest(), fill); }
+
+  /// Add a file that stays in place on the node's machine.
+  template <class Fill = no_parameters>
+  auto uploads_reference(Fill fill = {}) { return call(api().getUploads().referenceRequest(), fill); }
+
+  /// Add a symbolic link.
+  template <class Fill = no_parameters>
+  auto uploads_symlink(Fill fill = {}) { return call(api().getUploads().symlinkRequest(), fill); }
+
+  /// Add an empty folder.
+  template <class Fill = no_parameters>
+  auto uploads_folder(Fill fill = {}) { return call(api().getUploads().folderRequest(), fill); }
+
+  /// Finish an upload and create its content.
+  template <class Fill = no_parameters>
+  auto uploads_commit(Fill fill = {}) { return call(api().getUploads().commitRequest(), fill); }
+
+  /// Abandon an upload and discard its data.
+  template <class Fill = no_parameters>
+  auto uploads_abandon(Fill fill = {}) { return call(api().getUploads().abandonRequest(), fill); }
+
+  /// Create a collection.
+  template <class Fill = no_parameters>
+  auto collections_create(Fill fill = {}) { return call(api().getCollections().createRequest(), fill); }
+
+  /// List your collections.
+  template <class Fill = no_parameters>
+  auto collections_list(Fill fill = {}) { return call(api().getCollections().listRequest(), fill); }
+
+  /// Show a collection.
+  template <class Fill = no_parameters>
+  auto collections_get(Fill fill = {}) { return call(api().getCollections().getRequest(), fill); }
+
+  /// Rename a collection or change its description.
+  template <class Fill = no_parameters>
+  auto collections_change(Fill fill = {}) { return call(api().getCollections().changeRequest(), fill); }
+
+  /// Remove a collection.
+  template <class Fill = no_parameters>
+  auto collections_remove(Fill fill = {}) { return call(api().getCollections().removeRequest(), fill); }
+
+  /// Build and pin a UnixFS folder of the collection's entries.
+  template <class Fill = no_parameters>
+  auto collections_commit(Fill fill = {}) { return call(api().getCollections().commitRequest(), fill); }
+
+  /// List a folder of a collection.
+  template <class Fill = no_parameters>
+  auto entries_list(Fill fill = {}) { return call(api().getEntries().listRequest(), fill); }
+
+  /// Show an entry of a collection.
+  template <class Fill = no_parameters>
+  auto entries_get(Fill fill = {}) { return call(api().getEntries().getRequest(), fill); }
+
+  /// Put an existing content at a path of a collection.
+  template <class Fill = no_parameters>
+  auto entries_link(Fill fill = {}) { return call(api().getEntries().linkRequest(), fill); }
+
+  /// Move or rename an entry or a folder.
+  template <class Fill = no_parameters>
+  auto entries_move(Fill fill = {}) { return call(api().getEntries().moveRequest(), fill); }
+
+  /// Copy an entry or a folder. The copy shares the contents.
+  template <class Fill = no_parameters>
+  auto entries_copy(Fill fill = {}) { return call(api().getEntries().copyRequest(), fill); }
+
+  /// Remove an entry or a folder, and the contents that were uploaded there.
+  template <class Fill = no_parameters>
+  auto entries_remove(Fill fill = {}) { return call(api().getEntries().removeRequest(), fill); }
+
+  /// Begin to upload a file in parts.
+  template <class Fill = no_parameters>
+  auto multipart_begin(Fill fill = {}) { return call(api().getMultipart().beginRequest(), fill); }
+
+  /// List the unfinished multipart uploads of a collection.
+  template <class Fill = no_parameters>
+  auto multipart_list(Fill fill = {}) { return call(api().getMultipart().listRequest(), fill); }
+
+  /// Show a multipart upload with the parts that have arrived.
+  template <class Fill = no_parameters>
+  auto multipart_get(Fill fill = {}) { return call(api().getMultipart().getRequest(), fill); }
+
+  /// Join the parts of an upload into a content at its path.
+  template <class Fill = no_parameters>
+  auto multipart_complete(Fill fill = {}) { return call(api().getMultipart().completeRequest(), fill); }
+
+  /// Discard a multipart upload and its parts.
+  template <class Fill = no_parameters>
+  auto multipart_abort(Fill fill = {}) { return call(api().getMultipart().abortRequest(), fill); }
+
+  /// Create credentials for the S3 API.
+  template <class Fill = no_parameters>
+  auto s3_keys_create(Fill fill = {}) { return call(api().getS3().keysCreateRequest(), fill); }
+
+  /// List your S3 keys. The operator sees all.
+  template <class Fill = no_parameters>
+  auto s3_keys_list(Fill fill = {}) { return call(api().getS3().keysListRequest(), fill); }
+
+  /// Revoke an S3 key and the URLs that were signed with it.
+  template <class Fill = no_parameters>
+  auto s3_keys_revoke(Fill fill = {}) { return call(api().getS3().keysRevokeRequest(), fill); }
+
+  /// Create a link with which anyone can download an entry until it expires.
+  template <class Fill = no_parameters>
+  auto shares_create(Fill fill = {}) { return call(api().getShares().createRequest(), fill); }
+
+  /// List your share links that have not expired. The operator sees all.
+  template <class Fill = no_parameters>
+  auto shares_list(Fill fill = {}) { return call(api().getShares().listRequest(), fill); }
+
+  /// Revoke a share link.
+  template <class Fill = no_parameters>
+  auto shares_revoke(Fill fill = {}) { return call(api().getShares().revokeRequest(), fill); }
+
+  /// Estimate the cost, padding and upload volume at today's asks.
+  template <class Fill = no_parameters>
+  auto node_estimate(Fill fill = {}) { return call(api().getNode().estimateRequest(), fill); }
+
+  /// Approve deals for a piece that is mostly padding.
+  template <class Fill = no_parameters>
+  auto pieces_approve(Fill fill = {}) { return call(api().getPieces().approveRequest(), fill); }
+
+  /// Settle a deal whose fate is unknown.
+  template <class Fill = no_parameters>
+  auto deals_resolve(Fill fill = {}) { return call(api().getDeals().resolveRequest(), fill); }
+
+  /// Set the country of a provider, which FFS configs can filter by.
+  template <class Fill = no_parameters>
+  auto providers_change(Fill fill = {}) { return call(api().getProviders().changeRequest(), fill); }
+
+  /// Show a provider's name, and whether it is suspended.
+  template <class Fill = no_parameters>
+  auto providers_profile(Fill fill = {}) { return call(api().getProviders().profileRequest(), fill); }
+
+  /// Name, suspend or resume a provider.
+  template <class Fill = no_parameters>
+  auto providers_profile_change(Fill fill = {}) { return call(api().getProviders().profileChangeRequest(), fill); }
+
+  /// Get the message that a provider's worker key must sign for your claim.
+  template <class Fill = no_parameters>
+  auto providers_challenge(Fill fill = {}) { return call(api().getProviders().challengeRequest(), fill); }
+
+  /// Claim a provider that you operate.
+  template <class Fill = no_parameters>
+  auto providers_claim(Fill fill = {}) { return call(api().getProviders().claimRequest(), fill); }
+
+  /// Pause or resume making new deals.
+  template <class Fill = no_parameters>
+  auto deals_making(Fill fill = {}) { return call(api().getDeals().makingRequest(), fill); }
+
+  /// Add one copy of a content, with a named provider.
+  template <class Fill = no_parameters>
+  auto contents_copy(Fill fill = {}) { return call(api().getContents().copyRequest(), fill); }
+
+  /// Show what garbage collection would delete.
+  template <class Fill = no_parameters>
+  auto store_garbage(Fill fill = {}) { return call(api().getStore().garbageRequest(), fill); }
+
+  /// List your jobs. The operator sees all.
+  template <class Fill = no_parameters>
+  auto queue_list(Fill fill = {}) { return call(api().getQueue().listRequest(), fill); }
+
+  /// Create a job, or replace its settings.
+  template <class Fill = no_parameters>
+  auto queue_set(Fill fill = {}) { return call(api().getQueue().setRequest(), fill); }
+
+  /// Show a job and its last run.
+  template <class Fill = no_parameters>
+  auto queue_get(Fill fill = {}) { return call(api().getQueue().getRequest(), fill); }
+
+  /// Remove a job and its history. What it has stored stays.
+  template <class Fill = no_parameters>
+  auto queue_remove(Fill fill = {}) { return call(api().getQueue().removeRequest(), fill); }
+
+  /// Run a job now.
+  template <class Fill = no_parameters>
+  auto queue_run(Fill fill = {}) { return call(api().getQueue().runRequest(), fill); }
+
+  /// Start no further runs of a job.
+  template <class Fill = no_parameters>
+  auto queue_pause(Fill fill = {}) { return call(api().getQueue().pauseRequest(), fill); }
+
+  /// Resume a paused job.
+  template <class Fill = no_parameters>
+  auto queue_resume(Fill fill = {}) { return call(api().getQueue().resumeRequest(), fill); }
+
+  /// Cancel the current run of a job.
+  template <class Fill = no_parameters>
+  auto queue_cancel(Fill fill = {}) { return call(api().getQueue().cancelRequest(), fill); }
+
+  /// List the last 100 runs of a job, newest first.
+  template <class Fill = no_parameters>
+  auto queue_runs(Fill fill = {}) { return call(api().getQueue().runsRequest(), fill); }
+
+  /// List the local contents whose deals are all active.
+  template <class Fill = no_parameters>
+  auto queue_candidates(Fill fill = {}) { return call(api().getQueue().candidatesRequest(), fill); }
+
+  /// Show one node of a DAG with its links.
+  template <class Fill = no_parameters>
+  auto dag_node(Fill fill = {}) { return call(api().getDag().nodeRequest(), fill); }
+
+  /// Delete one of your unpinned blocks.
+  template <class Fill = no_parameters>
+  auto blocks_remove(Fill fill = {}) { return call(api().getBlocks().removeRequest(), fill); }
+
+  /// Delete all your unpinned blocks.
+  template <class Fill = no_parameters>
+  auto blocks_clear(Fill fill = {}) { return call(api().getBlocks().clearRequest(), fill); }
+
+  /// Fetch a DAG from the IPFS network, and keep it as a pin or a content.
+  template <class Fill = no_parameters>
+  auto fetches_create(Fill fill = {}) { return call(api().getFetches().createRequest(), fill); }
+
+  /// List your queued, running and recent fetches. The operator sees all.
+  template <class Fill = no_parameters>
+  auto fetches_list(Fill fill = {}) { return call(api().getFetches().listRequest(), fill); }
+
+  /// Show a fetch.
+  template <class Fill = no_parameters>
+  auto fetches_get(Fill fill = {}) { return call(api().getFetches().getRequest(), fill); }
+
+  /// Cancel a fetch, or forget a finished one, whose pin or content stays.
+  template <class Fill = no_parameters>
+  auto fetches_remove(Fill fill = {}) { return call(api().getFetches().removeRequest(), fill); }
+
+  /// List your public pins and contents. The operator sees all.
+  template <class Fill = no_parameters>
+  auto public_list(Fill fill = {}) { return call(api().getPublic().listRequest(), fill); }
+
+  /// Make a pin or a content public, so that every peer can fetch it.
+  template <class Fill = no_parameters>
+  auto public_add(Fill fill = {}) { return call(api().getPublic().addRequest(), fill); }
+
+  /// Make your pin and contents of a CID private again.
+  template <class Fill = no_parameters>
+  auto public_remove(Fill fill = {}) { return call(api().getPublic().removeRequest(), fill); }
+
+  /// Show the peer id, the addresses and the traffic.
+  template <class Fill = no_parameters>
+  auto swarm_id(Fill fill = {}) { return call(api().getSwarm().idRequest(), fill); }
+
+  /// List the connected peers.
+  template <class Fill = no_parameters>
+  auto swarm_peers(Fill fill = {}) { return call(api().getSwarm().peersRequest(), fill); }
+
+  /// Connect to a peer.
+  template <class Fill = no_parameters>
+  auto swarm_connect(Fill fill = {}) { return call(api().getSwarm().connectRequest(), fill); }
+
+  /// Close the connections to a peer.
+  template <class Fill = no_parameters>
+  auto swarm_disconnect(Fill fill = {}) { return call(api().getSwarm().disconnectRequest(), fill); }
+
+  /// List the peers that are kept connected.
+  template <class Fill = no_parameters>
+  auto peering_list(Fill fill = {}) { return call(api().getPeering().listRequest(), fill); }
+
+  /// Keep a peer connected, also after a restart.
+  template <class Fill = no_parameters>
+  auto peering_add(Fill fill = {}) { return call(api().getPeering().addRequest(), fill); }
+
+  /// Stop keeping a peer connected. Its connection stays open.
+  template <class Fill = no_parameters>
+  auto peering_remove(Fill fill = {}) { return call(api().getPeering().removeRequest(), fill); }
+
+  /// Resume dialing the peers of the peering list.
+  template <class Fill = no_parameters>
+  auto peering_start(Fill fill = {}) { return call(api().getPeering().startRequest(), fill); }
+
+  /// Stop dialing the peers of the peering list, and keep the list.
+  template <class Fill = no_parameters>
+  auto peering_stop(Fill fill = {}) { return call(api().getPeering().stopRequest(), fill); }
+
+  /// List the IPNS records that this node keeps published.
+  template <class Fill = no_parameters>
+  auto names_list(Fill fill = {}) { return call(api().getNames().listRequest(), fill); }
+
+  /// Point an IPNS name at a path.
+  template <class Fill = no_parameters>
+  auto names_publish(Fill fill = {}) { return call(api().getNames().publishRequest(), fill); }
+
+  /// Resolve an IPNS name or a DNSLink domain.
+  template <class Fill = no_parameters>
+  auto names_resolve(Fill fill = {}) { return call(api().getNames().resolveRequest(), fill); }
+
+  /// Find the newest record of an IPNS name.
+  template <class Fill = no_parameters>
+  auto names_get(Fill fill = {}) { return call(api().getNames().getRequest(), fill); }
+
+  /// Store and publish an IPNS record that is already signed.
+  template <class Fill = no_parameters>
+  auto names_put(Fill fill = {}) { return call(api().getNames().putRequest(), fill); }
+
+  /// Stop publishing an IPNS record.
+  template <class Fill = no_parameters>
+  auto names_remove(Fill fill = {}) { return call(api().getNames().removeRequest(), fill); }
+
+  /// List the IPNS keys.
+  template <class Fill = no_parameters>
+  auto names_keys_list(Fill fill = {}) { return call(api().getNames().keysListRequest(), fill); }
+
+  /// Create an IPNS key.
+  template <class Fill = no_parameters>
+  auto names_keys_create(Fill fill = {}) { return call(api().getNames().keysCreateRequest(), fill); }
+
+  /// Delete an IPNS key and its record. Its name can never be published again.
+  template <class Fill = no_parameters>
+  auto names_keys_remove(Fill fill = {}) { return call(api().getNames().keysRemoveRequest(), fill); }
+
+  /// Show the state of the DHT and the HTTP routers.
+  template <class Fill = no_parameters>
+  auto routing_status(Fill fill = {}) { return call(api().getRouting().statusRequest(), fill); }
+
+  /// Find the providers of a CID.
+  template <class Fill = no_parameters>
+  auto routing_providers(Fill fill = {}) { return call(api().getRouting().providersRequest(), fill); }
+
+  /// Announce a public root at once.
+  template <class Fill = no_parameters>
+  auto routing_provide(Fill fill = {}) { return call(api().getRouting().provideRequest(), fill); }
+
+  /// Find the addresses of a peer.
+  template <class Fill = no_parameters>
+  auto routing_peer(Fill fill = {}) { return call(api().getRouting().peerRequest(), fill); }
+
+  /// List the members of the cluster.
+  template <class Fill = no_parameters>
+  auto cluster_peers(Fill fill = {}) { return call(api().getCluster().peersRequest(), fill); }
+
+  /// Create a token with which one node can join the cluster.
+  template <class Fill = no_parameters>
+  auto cluster_invite(Fill fill = {}) { return call(api().getCluster().inviteRequest(), fill); }
+
+  /// Move a member's data to the other members.
+  template <class Fill = no_parameters>
+  auto cluster_drain(Fill fill = {}) { return call(api().getCluster().drainRequest(), fill); }
+
+  /// Remove a member from the cluster.
+  template <class Fill = no_parameters>
+  auto cluster_remove(Fill fill = {}) { return call(api().getCluster().removeRequest(), fill); }
+
+  /// Make another member the leader.
+  template <class Fill = no_parameters>
+  auto cluster_transfer(Fill fill = {}) { return call(api().getCluster().transferRequest(), fill); }
+
+  /// Allow deals and payments again after a recovery or an import.
+  template <class Fill = no_parameters>
+  auto cluster_resume(Fill fill = {}) { return call(api().getCluster().resumeRequest(), fill); }
+
+  /// Prepare a folder of the node's machine as CARs with an index.
+  template <class Fill = no_parameters>
+  auto datasets_create(Fill fill = {}) { return call(api().getDatasets().createRequest(), fill); }
+
+  /// List your data sets. The operator sees all.
+  template <class Fill = no_parameters>
+  auto datasets_list(Fill fill = {}) { return call(api().getDatasets().listRequest(), fill); }
+
+  /// Show a data set and its progress.
+  template <class Fill = no_parameters>
+  auto datasets_get(Fill fill = {}) { return call(api().getDatasets().getRequest(), fill); }
+
+  /// Pause or resume a preparation.
+  template <class Fill = no_parameters>
+  auto datasets_change(Fill fill = {}) { return call(api().getDatasets().changeRequest(), fill); }
+
+  /// Remove a data set with its CARs and its index.
+  template <class Fill = no_parameters>
+  auto datasets_remove(Fill fill = {}) { return call(api().getDatasets().removeRequest(), fill); }
+
+  /// Add the files that are new or have changed.
+  template <class Fill = no_parameters>
+  auto datasets_rescan(Fill fill = {}) { return call(api().getDatasets().rescanRequest(), fill); }
+
+  /// List the CARs of a data set.
+  template <class Fill = no_parameters>
+  auto datasets_generations(Fill fill = {}) { return call(api().getDatasets().generationsRequest(), fill); }
+
+  /// List the files and parts of files in one CAR.
+  template <class Fill = no_parameters>
+  auto datasets_generations_files(Fill fill = {}) { return call(api().getDatasets().generationsFilesRequest(), fill); }
+
+  /// List the first 10,000 paths that the current scan left out.
+  template <class Fill = no_parameters>
+  auto datasets_skipped(Fill fill = {}) { return call(api().getDatasets().skippedRequest(), fill); }
+
+  /// Show what each preparation worker is doing.
+  template <class Fill = no_parameters>
+  auto datasets_workers(Fill fill = {}) { return call(api().getDatasets().workersRequest(), fill); }
+
+  /// List or search the files of a data set.
+  template <class Fill = no_parameters>
+  auto datasets_files(Fill fill = {}) { return call(api().getDatasets().filesRequest(), fill); }
+
+  /// Show a file or folder of a data set, and the CARs that hold it.
+  template <class Fill = no_parameters>
+  auto datasets_entry(Fill fill = {}) { return call(api().getDatasets().entryRequest(), fill); }
+
+  /// Keep the CARs of a data set, or CAR files, with several providers.
+  template <class Fill = no_parameters>
+  auto replications_create(Fill fill = {}) { return call(api().getReplications().createRequest(), fill); }
+
+  /// List your replications. The operator sees all.
+  template <class Fill = no_parameters>
+  auto replications_list(Fill fill = {}) { return call(api().getReplications().listRequest(), fill); }
+
+  /// Show a replication and its progress.
+  template <class Fill = no_parameters>
+  auto replications_get(Fill fill = {}) { return call(api().getReplications().getRequest(), fill); }
+
+  /// Change, pause or resume a replication.
+  template <class Fill = no_parameters>
+  auto replications_change(Fill fill = {}) { return call(api().getReplications().changeRequest(), fill); }
+
+  /// Remove a replication.
+  template <class Fill = no_parameters>
+  auto replications_remove(Fill fill = {}) { return call(api().getReplications().removeRequest(), fill); }
+
+  /// List the CARs of a replication with their deals.
+  template <class Fill = no_parameters>
+  auto replications_cars(Fill fill = {}) { return call(api().getReplications().carsRequest(), fill); }
+
+  /// Propose one deal to one provider, and follow it on chain.
+  template <class Fill = no_parameters>
+  auto deals_propose(Fill fill = {}) { return call(api().getDeals().proposeRequest(), fill); }
+
+  /// List the client addresses that are tracked.
+  template <class Fill = no_parameters>
+  auto clients_list(Fill fill = {}) { return call(api().getClients().listRequest(), fill); }
+
+  /// Follow the deals of any client address.
+  template <class Fill = no_parameters>
+  auto clients_track(Fill fill = {}) { return call(api().getClients().trackRequest(), fill); }
+
+  /// Stop tracking an address, and forget its deals.
+  template <class Fill = no_parameters>
+  auto clients_untrack(Fill fill = {}) { return call(api().getClients().untrackRequest(), fill); }
+
+  /// List the deals of a tracked address.
+  template <class Fill = no_parameters>
+  auto clients_deals(Fill fill = {}) { return call(api().getClients().dealsRequest(), fill); }
+
+  /// List the providers that meet criteria, with their metrics.
+  template <class Fill = no_parameters>
+  auto providers_lookup(Fill fill = {}) { return call(api().getProviders().lookupRequest(), fill); }
+
+  /// List the sources of provider metrics.
+  template <class Fill = no_parameters>
+  auto providers_sources(Fill fill = {}) { return call(api().getProviders().sourcesRequest(), fill); }
+
+  /// Read all sources of provider metrics now, and update this node's feed.
+  template <class Fill = no_parameters>
+  auto providers_refresh(Fill fill = {}) { return call(api().getProviders().refreshRequest(), fill); }
+
+  /// Show the balances of an address of the node or of an instance.
+  template <class Fill = no_parameters>
+  auto wallets_get(Fill fill = {}) { return call(api().getWallets().getRequest(), fill); }
+
+  /// Describe the node's seed without its words.
+  template <class Fill = no_parameters>
+  auto wallets_seed(Fill fill = {}) { return call(api().getWallets().seedRequest(), fill); }
+
+  /// Show the 24 words of the node's seed.
+  template <class Fill = no_parameters>
+  auto wallets_seed_show(Fill fill = {}) { return call(api().getWallets().seedShowRequest(), fill); }
+
+  /// Restore the addresses of a seed from its words.
+  template <class Fill = no_parameters>
+  auto wallets_restore(Fill fill = {}) { return call(api().getWallets().restoreRequest(), fill); }
+
+  /// Export the private key of an address.
+  template <class Fill = no_parameters>
+  auto wallets_export(Fill fill = {}) { return call(api().getWallets().exportRequest(), fill); }
+
+  /// List access tokens, without their text.
+  template <class Fill = no_parameters>
+  auto tokens_list(Fill fill = {}) { return call(api().getTokens().listRequest(), fill); }
+
+  /// Create an access token.
+  template <class Fill = no_parameters>
+  auto tokens_create(Fill fill = {}) { return call(api().getTokens().createRequest(), fill); }
+
+  /// Revoke a token and end its open requests.
+  template <class Fill = no_parameters>
+  auto tokens_revoke(Fill fill = {}) { return call(api().getTokens().revokeRequest(), fill); }
+
+  /// List users and what they store.
+  template <class Fill = no_parameters>
+  auto users_list(Fill fill = {}) { return call(api().getUsers().listRequest(), fill); }
+
+  /// Create a user and a first API key.
+  template <class Fill = no_parameters>
+  auto users_create(Fill fill = {}) { return call(api().getUsers().createRequest(), fill); }
+
+  /// Show a user's account and storage use.
+  template <class Fill = no_parameters>
+  auto users_get(Fill fill = {}) { return call(api().getUsers().getRequest(), fill); }
+
+  /// Change a user's password, address, rights, quota or budget.
+  template <class Fill = no_parameters>
+  auto users_change(Fill fill = {}) { return call(api().getUsers().changeRequest(), fill); }
+
+  /// Delete a user and all of the user's data.
+  template <class Fill = no_parameters>
+  auto users_delete(Fill fill = {}) { return call(api().getUsers().deleteRequest(), fill); }
+
+  /// Export a user's account, keys and contents with their deals.
+  template <class Fill = no_parameters>
+  auto users_export(Fill fill = {}) { return call(api().getUsers().exportRequest(), fill); }
+
+  /// List a user's API keys and sessions, without their text.
+  template <class Fill = no_parameters>
+  auto users_keys_list(Fill fill = {}) { return call(api().getUsers().keysListRequest(), fill); }
+
+  /// Create an API key.
+  template <class Fill = no_parameters>
+  auto users_keys_create(Fill fill = {}) { return call(api().getUsers().keysCreateRequest(), fill); }
+
+  /// Revoke an API key or end a session.
+  template <class Fill = no_parameters>
+  auto users_keys_revoke(Fill fill = {}) { return call(api().getUsers().keysRevokeRequest(), fill); }
+
+  /// List invitations and who has used them.
+  template <class Fill = no_parameters>
+  auto invitations_list(Fill fill = {}) { return call(api().getInvitations().listRequest(), fill); }
+
+  /// Create a code with which one person can register.
+  template <class Fill = no_parameters>
+  auto invitations_create(Fill fill = {}) { return call(api().getInvitations().createRequest(), fill); }
+
+  /// Revoke an invitation.
+  template <class Fill = no_parameters>
+  auto invitations_revoke(Fill fill = {}) { return call(api().getInvitations().revokeRequest(), fill); }
+
+  /// List transactions and their events, oldest first.
+  template <class Fill = no_parameters>
+  auto events_list(Fill fill = {}) { return call(api().getEvents().listRequest(), fill); }
+
+  /// List the usage of instances that have a quota.
+  template <class Fill = no_parameters>
+  auto ffs_usage(Fill fill = {}) { return call(api().getFfs().usageRequest(), fill); }
+
+  /// Show a webhook.
+  template <class Fill = no_parameters>
+  auto ffs_webhooks_get(Fill fill = {}) { return call(api().getFfs().webhooksGetRequest(), fill); }
+
+  /// Pin a CID on several members of the cluster, which fetch it if need be.
+  template <class Fill = no_parameters>
+  auto cluster_pins_add(Fill fill = {}) { return call(api().getCluster().pinsAddRequest(), fill); }
+
+  /// List your cluster pins. The operator sees all.
+  template <class Fill = no_parameters>
+  auto cluster_pins_list(Fill fill = {}) { return call(api().getCluster().pinsListRequest(), fill); }
+
+  /// Show a cluster pin.
+  template <class Fill = no_parameters>
+  auto cluster_pins_get(Fill fill = {}) { return call(api().getCluster().pinsGetRequest(), fill); }
+
+  /// Remove a cluster pin. Every member then deletes its copy.
+  template <class Fill = no_parameters>
+  auto cluster_pins_remove(Fill fill = {}) { return call(api().getCluster().pinsRemoveRequest(), fill); }
+
+  /// List the copies of your cluster pins. The operator sees all pins, contents and pieces.
+  template <class Fill = no_parameters>
+  auto cluster_status_list(Fill fill = {}) { return call(api().getCluster().statusListRequest(), fill); }
+
+  /// Show which members hold a pin or a content.
+  template <class Fill = no_parameters>
+  auto cluster_status_get(Fill fill = {}) { return call(api().getCluster().statusGetRequest(), fill); }
+
+  /// Make the members check their copies of a CID, and retry failed fetches now.
+  template <class Fill = no_parameters>
+  auto cluster_recover(Fill fill = {}) { return call(api().getCluster().recoverRequest(), fill); }
+
+  /// Make the members check all their copies, and retry failed fetches now.
+  template <class Fill = no_parameters>
+  auto cluster_recover_all(Fill fill = {}) { return call(api().getCluster().recoverAllRequest(), fill); }
+
+  /// Move copies to the members that they would go to today, by tags and free space.
+  template <class Fill = no_parameters>
+  auto cluster_rebalance(Fill fill = {}) { return call(api().getCluster().rebalanceRequest(), fill); }
+
+  /// Show the members' health and disks, and the progress of replication.
+  template <class Fill = no_parameters>
+  auto cluster_health(Fill fill = {}) { return call(api().getCluster().healthRequest(), fill); }
+
+  /// Show which members held a CID at a past time or revision, and why that changed.
+  template <class Fill = no_parameters>
+  auto cluster_audit(Fill fill = {}) { return call(api().getCluster().auditRequest(), fill); }
+
+  /// Hash this member's shared records, to compare them with another member's.
+  template <class Fill = no_parameters>
+  auto cluster_digest(Fill fill = {}) { return call(api().getCluster().digestRequest(), fill); }
+
+  /// Add a file.
+  template <class Fill = no_parameters>
+  auto uploads_file(Fill fill = {}) { return call(api().getUploads().fileRequest(), fill); }
+
+  /// Add many small files at once.
+  template <class Fill = no_parameters>
+  auto uploads_batch(Fill fill = {}) { return call(api().getUploads().batchRequest(), fill); }
+
+  /// Import a CAR of any IPLD DAG as the content.
+  template <class Fill = no_parameters>
+  auto uploads_car(Fill fill = {}) { return call(api().getUploads().carRequest(), fill); }
+
+  /// Upload a file to a path of a collection.
+  template <class Fill = no_parameters>
+  auto entries_put(Fill fill = {}) { return call(api().getEntries().putRequest(), fill); }
+
+  /// Download an entry of a collection.
+  template <class Fill = no_parameters>
+  auto entries_download(Fill fill = {}) { return call(api().getEntries().downloadRequest(), fill); }
+
+  /// Upload or replace one part of a multipart upload.
+  template <class Fill = no_parameters>
+  auto multipart_part(Fill fill = {}) { return call(api().getMultipart().partRequest(), fill); }
+
+  /// Download a file or a folder.
+  template <class Fill = no_parameters>
+  auto files_download(Fill fill = {}) { return call(api().getFiles().downloadRequest(), fill); }
+
+  /// Export a DAG as a CAR.
+  template <class Fill = no_parameters>
+  auto files_export(Fill fill = {}) { return call(api().getFiles().exportRequest(), fill); }
+
+  /// Download a file from hot storage.
+  template <class Fill = no_parameters>
+  auto ffs_cids_download(Fill fill = {}) { return call(api().getFfs().cidsDownloadRequest(), fill); }
+
+  /// Download a file from a provider without storing it.
+  template <class Fill = no_parameters>
+  auto ffs_cids_retrieve(Fill fill = {}) { return call(api().getFfs().cidsRetrieveRequest(), fill); }
+
+  /// Stream the connected peers and their traffic.
+  template <class Fill = no_parameters>
+  auto swarm_watch(Fill fill = {}) { return call(api().getSwarm().watchRequest(), fill); }
+
+  /// Check a token. Nodes with --auth-url call this.
+  template <class Fill = no_parameters>
+  auto users_check(Fill fill = {}) { return call(api().getUsers().checkRequest(), fill); }
+
+  /// Get this API as OpenAPI 3.1.
+  template <class Fill = no_parameters>
+  auto monitoring_openapi(Fill fill = {}) { return call(api().getMonitoring().openapiRequest(), fill); }
+
+  /// Check that the process runs.
+  template <class Fill = no_parameters>
+  auto monitoring_health(Fill fill = {}) { return call(api().getMonitoring().healthRequest(), fill); }
+
+  /// Check that the records can be read and the chain answers.
+  template <class Fill = no_parameters>
+  auto monitoring_ready(Fill fill = {}) { return call(api().getMonitoring().readyRequest(), fill); }
+
+  /// Check that this member reaches a majority of its cluster and is up to date.
+  template <class Fill = no_parameters>
+  auto monitoring_ready_cluster(Fill fill = {}) { return call(api().getMonitoring().readyClusterRequest(), fill); }
+
+  /// Get the metrics in Prometheus' text format.
+  template <class Fill = no_parameters>
+  auto monitoring_metrics(Fill fill = {}) { return call(api().getMonitoring().metricsRequest(), fill); }
+
+  /// Store one block of at most 2 MiB, unpinned.
+  template <class Fill = no_parameters>
+  auto blocks_put(Fill fill = {}) { return call(api().getBlocks().putRequest(), fill); }
+
+  /// Store the blocks of a CAR, unpinned. Its DAGs may be incomplete.
+  template <class Fill = no_parameters>
+  auto blocks_import(Fill fill = {}) { return call(api().getBlocks().importRequest(), fill); }
+
+  /// Download one block.
+  template <class Fill = no_parameters>
+  auto blocks_get(Fill fill = {}) { return call(api().getBlocks().getRequest(), fill); }
+
+  /// Download a file of a data set, verified.
+  template <class Fill = no_parameters>
+  auto datasets_download(Fill fill = {}) { return call(api().getDatasets().downloadRequest(), fill); }
+
+  /// Download a CAR of a data set.
+  template <class Fill = no_parameters>
+  auto datasets_car(Fill fill = {}) { return call(api().getDatasets().carRequest(), fill); }
+
+  /// Download the file of a share link.
+  template <class Fill = no_parameters>
+  auto shares_download(Fill fill = {}) { return call(api().getShares().downloadRequest(), fill); }
+};
+
+} // namespace weir::client

@@ -1,0 +1,3982 @@
+# Generated from the operation table by `./dev docs`. Do not edit.
+#
+# A method for each operation that weir.capnp has none for. The rules at the top of that file apply here too.
+# docs/remote-clients.md explains requests, streams and watches.
+@0xc4f1a7d2953e60b8;
+
+using Cxx = import "/capnp/c++.capnp";
+$Cxx.namespace("weir::wire::ops");
+using Base = import "weir.capnp";
+
+interface Bootstrap @0xe3b76c0d48a1f925 extends(Base.Weir) {
+  # The bootstrap capability.
+  open @0 (token :Text) -> (api :Api);
+  # As Weir.authenticate. A capability of which the token may call no method refuses every call (forbidden).
+}
+
+interface ByteSource @0x9d52e8b1c7046af3 {
+  # The client's. The node reads an upload from it.
+  read @0 () -> (data :Data);
+  # At most 4 MiB. Empty data is the end. An exception cancels the upload.
+}
+
+struct Downloaded @0xb80f3a96d25c174e {
+  contentType @0 :Text;
+  sent @1 :UInt64;
+}
+
+# A value that may be absent. Absent is a null pointer.
+struct OptionalBool @0xa617c4e9305bd82f { value @0 :Bool; }
+struct OptionalInt64 @0xf2490d7ab6e8c351 { value @0 :Int64; }
+struct OptionalUInt64 @0x8ce5b1247f9a06d3 { value @0 :UInt64; }
+
+struct Api @0xaa3c62d65ff55bb5 {
+  session @0 :Base.Session; # What Weir.authenticate returns.
+  node @1 :NodeApi;
+  contents @2 :ContentsApi;
+  files @3 :FilesApi;
+  uploads @4 :UploadsApi;
+  collections @5 :CollectionsApi;
+  entries @6 :EntriesApi;
+  multipart @7 :MultipartApi;
+  s3 @8 :S3Api;
+  shares @9 :SharesApi;
+  pieces @10 :PiecesApi;
+  deals @11 :DealsApi;
+  providers @12 :ProvidersApi;
+  store @13 :StoreApi;
+  queue @14 :QueueApi;
+  dag @15 :DagApi;
+  blocks @16 :BlocksApi;
+  fetches @17 :FetchesApi;
+  public @18 :PublicApi;
+  swarm @19 :SwarmApi;
+  peering @20 :PeeringApi;
+  names @21 :NamesApi;
+  routing @22 :RoutingApi;
+  cluster @23 :ClusterApi;
+  datasets @24 :DatasetsApi;
+  replications @25 :ReplicationsApi;
+  clients @26 :ClientsApi;
+  wallets @27 :WalletsApi;
+  tokens @28 :TokensApi;
+  users @29 :UsersApi;
+  invitations @30 :InvitationsApi;
+  events @31 :EventsApi;
+  ffs @32 :FfsApi;
+  monitoring @33 :MonitoringApi;
+}
+
+interface BlocksApi @0x83b0ee1acfe6c405 {
+  remove @0 (request :BlocksRemoveRequest);
+  # Delete one of your unpinned blocks.
+  # `blocks.remove`. For any caller. An FFS token needs the scope `store`.
+  clear @1 ();
+  # Delete all your unpinned blocks. Nothing is deleted while one of your imports is running.
+  # `blocks.clear`. For any caller. An FFS token needs the scope `store`.
+  put @2 (request :BlocksPutRequest, body :Data, source :ByteSource) -> BlocksPutResult;
+  # Store one block of at most 2 MiB, unpinned. Unpinned blocks stay until the next garbage collection. Pin a root to keep them.
+  # `blocks.put`. For any caller. An FFS token needs the scope `store`.
+  import @3 (request :BlocksImportRequest, body :Data, source :ByteSource) -> BlocksImportResult;
+  # Store the blocks of a CAR, unpinned. Its DAGs may be incomplete. Unpinned blocks stay until the next garbage collection. Pin a root to keep them.
+  # `blocks.import`. For any caller. An FFS token needs the scope `store`.
+  get @4 (request :BlocksGetRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
+  # Download one block.
+  # `blocks.get`. For any caller. An FFS token needs the scope `read`.
+}
+
+interface ClientsApi @0xb7aa71e3c8e1b284 {
+  list @0 () -> ClientsListResult;
+  # List the client addresses that are tracked.
+  # `clients.list`. For the operator.
+  track @1 (request :ClientsTrackRequest) -> TrackedClient;
+  # Follow the deals of any client address. Earlier deals are found only through a chain explorer.
+  # `clients.track`. For the operator.
+  untrack @2 (request :ClientsUntrackRequest);
+  # Stop tracking an address, and forget its deals.
+  # `clients.untrack`. For the operator.
+  deals @3 (request :ClientsDealsRequest) -> ClientsDealsResult;
+  # List the deals of a tracked address.
+  # `clients.deals`. For the operator.
+}
+
+interface ClusterApi @0xd7523751a13e703d {
+  peers @0 () -> ClusterPeersResult;
+  # List the members of the cluster.
+  # `cluster.peers`. For the operator.
+  invite @1 (request :ClusterInviteRequest) -> ClusterInviteResult;
+  # Create a token with which one node can join the cluster.
+  # `cluster.invite`. For the operator.
+  drain @2 (request :ClusterDrainRequest) -> ClusterDrainResult;
+  # Move a member's data to the other members.
+  # `cluster.drain`. For the operator.
+  remove @3 (request :ClusterRemoveRequest);
+  # Remove a member from the cluster. The removed node still has the wallet keys. Drain a member that is up first.
+  # `cluster.remove`. For the operator.
+  transfer @4 (request :ClusterTransferRequest) -> ClusterTransferResult;
+  # Make another member the leader.
+  # `cluster.transfer`. For the operator.
+  resume @5 ();
+  # Allow deals and payments again after a recovery or an import.
+  # `cluster.resume`. For the operator.
+  pinsAdd @6 (request :ClusterPinsAddRequest) -> ClusterPin;
+  # Pin a CID on several members of the cluster, which fetch it if need be. The response comes when the pin is committed. GET /cluster/status/{cid} shows the copies. Pinning a CID again replaces its options.
+  # `cluster.pins.add`. For a user and the operator.
+  pinsList @7 (request :ClusterPinsListRequest) -> ClusterPinsListResult;
+  # List your cluster pins. The operator sees all.
+  # `cluster.pins.list`. For a user and the operator.
+  pinsGet @8 (request :ClusterPinsGetRequest) -> ClusterPin;
+  # Show a cluster pin.
+  # `cluster.pins.get`. For a user and the operator.
+  pinsRemove @9 (request :ClusterPinsRemoveRequest) -> ClusterPin;
+  # Remove a cluster pin. Every member then deletes its copy.
+  # `cluster.pins.remove`. For a user and the operator.
+  statusList @10 (request :ClusterStatusListRequest) -> ClusterStatusListResult;
+  # List the copies of your cluster pins. The operator sees all pins, contents and pieces.
+  # `cluster.status.list`. For a user and the operator.
+  statusGet @11 (request :ClusterStatusGetRequest) -> ClusterStatus;
+  # Show which members hold a pin or a content.
+  # `cluster.status.get`. For a user and the operator.
+  recover @12 (request :ClusterRecoverRequest) -> ClusterStatus;
+  # Make the members check their copies of a CID, and retry failed fetches now.
+  # `cluster.recover`. For a user and the operator.
+  recoverAll @13 ();
+  # Make the members check all their copies, and retry failed fetches now.
+  # `cluster.recoverAll`. For the operator.
+  rebalance @14 ();
+  # Move copies to the members that they would go to today, by tags and free space. The copies move in the background. GET /cluster/health shows the progress.
+  # `cluster.rebalance`. For the operator.
+  health @15 (request :ClusterHealthRequest) -> ClusterHealth;
+  # Show the members' health and disks, and the progress of replication.
+  # `cluster.health`. For the operator.
+  audit @16 (request :ClusterAuditRequest) -> ClusterAudit;
+  # Show which members held a CID at a past time or revision, and why that changed.
+  # `cluster.audit`. For a user and the operator.
+  digest @17 (request :ClusterDigestRequest) -> ClusterDigestResult;
+  # Hash this member's shared records, to compare them with another member's.
+  # `cluster.digest`. For the operator.
+}
+
+interface CollectionsApi @0xf3757a9723f89f9c {
+  create @0 (request :CollectionsCreateRequest) -> Collection;
+  # Create a collection.
+  # `collections.create`. For any caller. An FFS token needs the scope `store`.
+  list @1 (request :CollectionsListRequest) -> CollectionsListResult;
+  # List your collections.
+  # `collections.list`. For any caller. An FFS token needs the scope `read`.
+  get @2 (request :CollectionsGetRequest) -> CollectionWithVerdict;
+  # Show a collection.
+  # `collections.get`. For any caller. An FFS token needs the scope `read`.
+  change @3 (request :CollectionsChangeRequest) -> Collection;
+  # Rename a collection or change its description.
+  # `collections.change`. For any caller. An FFS token needs the scope `store`.
+  remove @4 (request :CollectionsRemoveRequest);
+  # Remove a collection.
+  # `collections.remove`. For any caller. An FFS token needs the scope `store`.
+  commit @5 (request :CollectionsCommitRequest) -> Collection;
+  # Build and pin a UnixFS folder of the collection's entries. The new root replaces the pin of the previous commit. Every entry must be local.
+  # `collections.commit`. For any caller. An FFS token needs the scope `store`.
+}
+
+interface ContentsApi @0xa331cbcb2f5953ac {
+  prove @0 (request :ContentsProveRequest) -> ContentsProveResult;
+  # Get the proofs that a content is included in its pieces.
+  # `contents.prove`. For any caller. An FFS token needs the scope `read`.
+  copy @1 (request :ContentsCopyRequest) -> Content;
+  # Add one copy of a content, with a named provider. Another provider gets the copy if this one rejects the deal.
+  # `contents.copy`. For the operator.
+}
+
+interface DagApi @0xb80806352a116615 {
+  node @0 (request :DagNodeRequest) -> DagNode;
+  # Show one node of a DAG with its links.
+  # `dag.node`. For any caller. An FFS token needs the scope `read`.
+}
+
+interface DatasetsApi @0xb179e3f0706f4b9a {
+  create @0 (request :DatasetsCreateRequest) -> Dataset;
+  # Prepare a folder of the node's machine as CARs with an index.
+  # `datasets.create`. For the operator.
+  list @1 (request :DatasetsListRequest) -> DatasetsListResult;
+  # List your data sets. The operator sees all.
+  # `datasets.list`. For any caller. An FFS token needs the scope `read`.
+  get @2 (request :DatasetsGetRequest) -> DatasetDetails;
+  # Show a data set and its progress.
+  # `datasets.get`. For any caller. An FFS token needs the scope `read`.
+  change @3 (request :DatasetsChangeRequest) -> Dataset;
+  # Pause or resume a preparation.
+  # `datasets.change`. For any caller. An FFS token needs the scope `store`.
+  remove @4 (request :DatasetsRemoveRequest);
+  # Remove a data set with its CARs and its index. The source is not touched. Deals run until they end and are not renewed.
+  # `datasets.remove`. For any caller. An FFS token needs the scope `store`.
+  rescan @5 (request :DatasetsRescanRequest) -> Dataset;
+  # Add the files that are new or have changed.
+  # `datasets.rescan`. For the operator.
+  generations @6 (request :DatasetsGenerationsRequest) -> DatasetsGenerationsResult;
+  # List the CARs of a data set.
+  # `datasets.generations`. For any caller. An FFS token needs the scope `read`.
+  generationsFiles @7 (request :DatasetsGenerationsFilesRequest) -> DatasetsGenerationsFilesResult;
+  # List the files and parts of files in one CAR.
+  # `datasets.generations.files`. For any caller. An FFS token needs the scope `read`.
+  skipped @8 (request :DatasetsSkippedRequest) -> DatasetsSkippedResult;
+  # List the first 10,000 paths that the current scan left out.
+  # `datasets.skipped`. For any caller. An FFS token needs the scope `read`.
+  workers @9 () -> DatasetsWorkersResult;
+  # Show what each preparation worker is doing.
+  # `datasets.workers`. For the operator.
+  files @10 (request :DatasetsFilesRequest) -> DatasetsFilesResult;
+  # List or search the files of a data set. A page of a search can be short or empty and still have a next one.
+  # `datasets.files`. For any caller. An FFS token needs the scope `read`.
+  entry @11 (request :DatasetsEntryRequest) -> DatasetEntryDetails;
+  # Show a file or folder of a data set, and the CARs that hold it.
+  # `datasets.entry`. For any caller. An FFS token needs the scope `read`.
+  download @12 (request :DatasetsDownloadRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
+  # Download a file of a data set, verified. Supports Range and ETag.
+  # `datasets.download`. For any caller. An FFS token needs the scope `read`.
+  car @13 (request :DatasetsCarRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
+  # Download a CAR of a data set. Supports Range and ETag.
+  # `datasets.car`. For any caller. An FFS token needs the scope `read`.
+}
+
+interface DealsApi @0xb76bb125e516f92b {
+  resolve @0 (request :DealsResolveRequest) -> Deal;
+  # Settle a deal whose fate is unknown.
+  # `deals.resolve`. For the operator.
+  making @1 (request :DealsMakingRequest) -> DealsMakingResult;
+  # Pause or resume making new deals. While it is paused, deals are neither renewed nor replaced.
+  # `deals.making`. For the operator.
+  propose @2 (request :DealsProposeRequest) -> Deal;
+  # Propose one deal to one provider, and follow it on chain. The deal is neither repeated nor renewed.
+  # `deals.propose`. For any caller. An FFS token needs the scope `store`.
+}
+
+interface EntriesApi @0xc82234ad74b3bf89 {
+  list @0 (request :EntriesListRequest) -> EntriesListResult;
+  # List a folder of a collection.
+  # `entries.list`. For any caller. An FFS token needs the scope `read`.
+  get @1 (request :EntriesGetRequest) -> CollectionEntry;
+  # Show an entry of a collection.
+  # `entries.get`. For any caller. An FFS token needs the scope `read`.
+  link @2 (request :EntriesLinkRequest) -> CollectionEntry;
+  # Put an existing content at a path of a collection. The content stays when the entry is removed.
+  # `entries.link`. For any caller. An FFS token needs the scope `store`.
+  move @3 (request :EntriesMoveRequest) -> EntriesMoveResult;
+  # Move or rename an entry or a folder. A folder is changed 500 entries at a time. After an error the earlier steps remain.
+  # `entries.move`. For any caller. An FFS token needs the scope `store`.
+  copy @4 (request :EntriesCopyRequest) -> EntriesCopyResult;
+  # Copy an entry or a folder. The copy shares the contents. A folder is changed 500 entries at a time. After an error the earlier steps remain.
+  # `entries.copy`. For any caller. An FFS token needs the scope `store`.
+  remove @5 (request :EntriesRemoveRequest) -> EntriesRemoveResult;
+  # Remove an entry or a folder, and the contents that were uploaded there. A folder is changed 500 entries at a time. After an error the earlier steps remain.
+  # `entries.remove`. For any caller. An FFS token needs the scope `store`.
+  put @6 (request :EntriesPutRequest, body :Data, source :ByteSource) -> CollectionEntry;
+  # Upload a file to a path of a collection. It becomes a content that the entry owns. An empty file whose path ends with `/` marks an empty folder.
+  # `entries.put`. For any caller. An FFS token needs the scope `store`.
+  download @7 (request :EntriesDownloadRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
+  # Download an entry of a collection. Supports Range and ETag. A content that is a folder comes as a tar archive.
+  # `entries.download`. For any caller. An FFS token needs the scope `read`.
+}
+
+interface EventsApi @0x8562e0fb0b2cd8ba {
+  list @0 (request :EventsListRequest) -> EventsListResult;
+  # List transactions and their events, oldest first.
+  # `events.list`. For any caller. An FFS token needs the scope `read`.
+}
+
+interface FetchesApi @0xa48b2ce5f1fe30a9 {
+  create @0 (request :FetchesCreateRequest) -> Fetch;
+  # Fetch a DAG from the IPFS network, and keep it as a pin or a content. The fetch is queued. Follow it with GET /watch?kind=fetch&subject=ID.
+  # `fetches.create`. For any caller. An FFS token needs the scope `store`.
+  list @1 (request :FetchesListRequest) -> FetchesListResult;
+  # List your queued, running and recent fetches. The operator sees all.
+  # `fetches.list`. For any caller. An FFS token needs the scope `read`.
+  get @2 (request :FetchesGetRequest) -> Fetch;
+  # Show a fetch.
+  # `fetches.get`. For any caller. An FFS token needs the scope `read`.
+  remove @3 (request :FetchesRemoveRequest);
+  # Cancel a fetch, or forget a finished one, whose pin or content stays.
+  # `fetches.remove`. For any caller. An FFS token needs the scope `store`.
+}
+
+interface FfsApi @0xa96eb3726cbcf11f {
+  usage @0 (request :FfsUsageRequest) -> FfsUsageResult;
+  # List the usage of instances that have a quota.
+  # `ffs.usage`. For the operator.
+  webhooksGet @1 (request :FfsWebhooksGetRequest, instance :Text) -> Webhook;
+  # Show a webhook.
+  # `ffs.webhooks.get`. For the instance and the operator. An FFS token needs the scope `admin`.
+  cidsDownload @2 (request :FfsCidsDownloadRequest, instance :Text, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
+  # Download a file from hot storage. Supports Range and ETag. The response is always an attachment.
+  # `ffs.cids.download`. For the instance and the operator. An FFS token needs the scope `read`.
+  cidsRetrieve @3 (request :FfsCidsRetrieveRequest, instance :Text, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
+  # Download a file from a provider without storing it. Only the requested range is retrieved. The config must have hot.allowUnfreeze.
+  # `ffs.cids.retrieve`. For the instance and the operator. An FFS token needs the scope `read`.
+}
+
+interface FilesApi @0xf985f6f531a8f8e6 {
+  list @0 (request :FilesListRequest) -> Listing;
+  # List a folder inside a content. Entries are sorted by name, or by the name's hash in a sharded folder.
+  # `files.list`. For any caller. An FFS token needs the scope `read`.
+  search @1 (request :FilesSearchRequest) -> FilesSearchResult;
+  # Search for file names inside a content. Upper folders come first. A search stops after 100,000 names or 5 seconds.
+  # `files.search`. For any caller. An FFS token needs the scope `read`.
+  count @2 (request :FilesCountRequest) -> FilesCountResult;
+  # Count the blocks and bytes of a DAG.
+  # `files.count`. For any caller. An FFS token needs the scope `read`.
+  download @3 (request :FilesDownloadRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
+  # Download a file or a folder. Supports Range and ETag. The response is always an attachment.
+  # `files.download`. For any caller. An FFS token needs the scope `read`.
+  export @4 (request :FilesExportRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
+  # Export a DAG as a CAR.
+  # `files.export`. For any caller. An FFS token needs the scope `read`.
+}
+
+interface InvitationsApi @0xb8bc51d72a1818b2 {
+  list @0 (request :InvitationsListRequest) -> InvitationsListResult;
+  # List invitations and who has used them. Codes are stored as hashes, so `code` has an id in their place.
+  # `invitations.list`. For the operator.
+  create @1 (request :InvitationsCreateRequest) -> Invitation;
+  # Create a code with which one person can register. The code is shown only once.
+  # `invitations.create`. For the operator.
+  revoke @2 (request :InvitationsRevokeRequest);
+  # Revoke an invitation.
+  # `invitations.revoke`. For the operator.
+}
+
+interface MonitoringApi @0xd82eaec63057e5d8 {
+  openapi @0 (sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
+  # Get this API as OpenAPI 3.1.
+  # `monitoring.openapi`. No API token is needed.
+  health @1 () -> MonitoringHealthResult;
+  # Check that the process runs. Every listener has this route.
+  # `monitoring.health`. No API token is needed.
+  ready @2 () -> MonitoringReadyResult;
+  # Check that the records can be read and the chain answers.
+  # `monitoring.ready`. No API token is needed.
+  readyCluster @3 () -> MonitoringReadyClusterResult;
+  # Check that this member reaches a majority of its cluster and is up to date. It succeeds on a node that is alone.
+  # `monitoring.readyCluster`. No API token is needed.
+  metrics @4 (sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
+  # Get the metrics in Prometheus' text format.
+  # `monitoring.metrics`. For the operator.
+}
+
+interface MultipartApi @0xb637452a10eea0d3 {
+  begin @0 (request :MultipartBeginRequest) -> MultipartUpload;
+  # Begin to upload a file in parts. An upload that gets no part for seven days is discarded.
+  # `multipart.begin`. For any caller. An FFS token needs the scope `store`.
+  list @1 (request :MultipartListRequest) -> MultipartListResult;
+  # List the unfinished multipart uploads of a collection.
+  # `multipart.list`. For any caller. An FFS token needs the scope `read`.
+  get @2 (request :MultipartGetRequest) -> MultipartUploadWithParts;
+  # Show a multipart upload with the parts that have arrived.
+  # `multipart.get`. For any caller. An FFS token needs the scope `read`.
+  complete @3 (request :MultipartCompleteRequest) -> CollectionEntry;
+  # Join the parts of an upload into a content at its path.
+  # `multipart.complete`. For any caller. An FFS token needs the scope `store`.
+  abort @4 (request :MultipartAbortRequest);
+  # Discard a multipart upload and its parts.
+  # `multipart.abort`. For any caller. An FFS token needs the scope `store`.
+  part @5 (request :MultipartPartRequest, body :Data, source :ByteSource) -> Part;
+  # Upload or replace one part of a multipart upload. Parts of whole MiBs are joined without being read again.
+  # `multipart.part`. For any caller. An FFS token needs the scope `store`.
+}
+
+interface NamesApi @0x92c17bee09c0bc9e {
+  list @0 () -> NamesListResult;
+  # List the IPNS records that this node keeps published.
+  # `names.list`. For the operator.
+  publish @1 (request :NamesPublishRequest) -> IpnsRecord;
+  # Point an IPNS name at a path. The node renews the record until it is replaced or removed.
+  # `names.publish`. For the operator.
+  resolve @2 (request :NamesResolveRequest) -> NamesResolveResult;
+  # Resolve an IPNS name or a DNSLink domain.
+  # `names.resolve`. For any caller. An FFS token needs the scope `read`.
+  get @3 (request :NamesGetRequest) -> IpnsRecord;
+  # Find the newest record of an IPNS name.
+  # `names.get`. For any caller. An FFS token needs the scope `read`.
+  put @4 (request :NamesPutRequest) -> IpnsRecord;
+  # Store and publish an IPNS record that is already signed.
+  # `names.put`. For the operator.
+  remove @5 (request :NamesRemoveRequest);
+  # Stop publishing an IPNS record. Peers keep their copies until those expire.
+  # `names.remove`. For the operator.
+  keysList @6 () -> NamesKeysListResult;
+  # List the IPNS keys.
+  # `names.keys.list`. For the operator.
+  keysCreate @7 (request :NamesKeysCreateRequest) -> IpnsKey;
+  # Create an IPNS key.
+  # `names.keys.create`. For the operator.
+  keysRemove @8 (request :NamesKeysRemoveRequest);
+  # Delete an IPNS key and its record. Its name can never be published again.
+  # `names.keys.remove`. For the operator.
+}
+
+interface NodeApi @0x815829eb825007ca {
+  get @0 () -> Node;
+  # Show the node's version, network, resources and settings.
+  # `node`. For any caller. An FFS token needs the scope `read`.
+  doctor @1 () -> DoctorResult;
+  # Check whether the node is ready to make deals.
+  # `doctor`. For the operator.
+  summary @2 (request :SummaryRequest) -> Summary;
+  # Summarise the replication status of your contents and what needs attention.
+  # `summary`. For any caller. An FFS token needs the scope `read`.
+  flow @3 (request :FlowRequest) -> Flow;
+  # Show the bytes that were added, packed, proposed and activated over time.
+  # `flow`. For any caller. An FFS token needs the scope `read`.
+  estimate @4 (request :EstimateRequest) -> Estimate;
+  # Estimate the cost, padding and upload volume at today's asks. Give exactly one of `size`, `cid` and `bucket`.
+  # `estimate`. For any caller. An FFS token needs the scope `read`.
+}
+
+interface PeeringApi @0xa6e3f1d91cff59ed {
+  list @0 () -> Peering;
+  # List the peers that are kept connected.
+  # `peering.list`. For the operator.
+  add @1 (request :PeeringAddRequest) -> Peering;
+  # Keep a peer connected, also after a restart.
+  # `peering.add`. For the operator.
+  remove @2 (request :PeeringRemoveRequest);
+  # Stop keeping a peer connected. Its connection stays open.
+  # `peering.remove`. For the operator.
+  start @3 () -> Peering;
+  # Resume dialing the peers of the peering list.
+  # `peering.start`. For the operator.
+  stop @4 () -> Peering;
+  # Stop dialing the peers of the peering list, and keep the list.
+  # `peering.stop`. For the operator.
+}
+
+interface PiecesApi @0xdb04b3cb4a796c93 {
+  approve @0 (request :PiecesApproveRequest) -> PieceWithContents;
+  # Approve deals for a piece that is mostly padding.
+  # `pieces.approve`. For the operator.
+}
+
+interface ProvidersApi @0xc21a989743a16c41 {
+  change @0 (request :ProvidersChangeRequest) -> Provider;
+  # Set the country of a provider, which FFS configs can filter by.
+  # `providers.change`. For the operator.
+  profile @1 (request :ProvidersProfileRequest) -> ProviderProfile;
+  # Show a provider's name, and whether it is suspended.
+  # `providers.profile`. For a user and the operator.
+  profileChange @2 (request :ProvidersProfileChangeRequest) -> ProviderProfile;
+  # Name, suspend or resume a provider. For the operator, and for the user who has claimed the provider.
+  # `providers.profile.change`. For a user and the operator.
+  challenge @3 (request :ProvidersChallengeRequest) -> ProvidersChallengeResult;
+  # Get the message that a provider's worker key must sign for your claim.
+  # `providers.challenge`. For a user and the operator.
+  claim @4 (request :ProvidersClaimRequest) -> ProviderProfile;
+  # Claim a provider that you operate.
+  # `providers.claim`. For a user and the operator.
+  lookup @5 (request :ProvidersLookupRequest) -> ProviderLookup;
+  # List the providers that meet criteria, with their metrics.
+  # `providers.lookup`. For any caller. An FFS token needs the scope `read`.
+  sources @6 () -> ProvidersSourcesResult;
+  # List the sources of provider metrics.
+  # `providers.sources`. For the operator.
+  refresh @7 () -> ProvidersRefreshResult;
+  # Read all sources of provider metrics now, and update this node's feed.
+  # `providers.refresh`. For the operator.
+}
+
+interface PublicApi @0xba7e11a971578b0f {
+  list @0 (request :PublicListRequest) -> PublicListResult;
+  # List your public pins and contents. The operator sees all.
+  # `public.list`. For any caller. An FFS token needs the scope `read`.
+  add @1 (request :PublicAddRequest) -> PublicRoot;
+  # Make a pin or a content public, so that every peer can fetch it.
+  # `public.add`. For any caller. An FFS token needs the scope `store`.
+  remove @2 (request :PublicRemoveRequest);
+  # Make your pin and contents of a CID private again.
+  # `public.remove`. For any caller. An FFS token needs the scope `store`.
+}
+
+interface QueueApi @0x9b6955828a6c22b4 {
+  list @0 () -> QueueListResult;
+  # List your jobs. The operator sees all.
+  # `queue.list`. For a user and the operator.
+  set @1 (request :QueueSetRequest) -> QueueJob;
+  # Create a job, or replace its settings. Users can have the kinds offload and pin.
+  # `queue.set`. For a user and the operator.
+  get @2 (request :QueueGetRequest) -> QueueJob;
+  # Show a job and its last run.
+  # `queue.get`. For a user and the operator.
+  remove @3 (request :QueueRemoveRequest);
+  # Remove a job and its history. What it has stored stays.
+  # `queue.remove`. For a user and the operator.
+  run @4 (request :QueueRunRequest) -> QueueJob;
+  # Run a job now.
+  # `queue.run`. For a user and the operator.
+  pause @5 (request :QueuePauseRequest) -> QueueJob;
+  # Start no further runs of a job.
+  # `queue.pause`. For a user and the operator.
+  resume @6 (request :QueueResumeRequest) -> QueueJob;
+  # Resume a paused job.
+  # `queue.resume`. For a user and the operator.
+  cancel @7 (request :QueueCancelRequest) -> QueueJob;
+  # Cancel the current run of a job.
+  # `queue.cancel`. For a user and the operator.
+  runs @8 (request :QueueRunsRequest) -> QueueRunsResult;
+  # List the last 100 runs of a job, newest first.
+  # `queue.runs`. For a user and the operator.
+  candidates @9 (request :QueueCandidatesRequest) -> QueueCandidatesResult;
+  # List the local contents whose deals are all active.
+  # `queue.candidates`. For a user and the operator.
+}
+
+interface ReplicationsApi @0xcb26de27bdd24bc1 {
+  create @0 (request :ReplicationsCreateRequest) -> Replication;
+  # Keep the CARs of a data set, or CAR files, with several providers.
+  # `replications.create`. For any caller. An FFS token needs the scope `store`.
+  list @1 () -> ReplicationsListResult;
+  # List your replications. The operator sees all.
+  # `replications.list`. For any caller. An FFS token needs the scope `read`.
+  get @2 (request :ReplicationsGetRequest) -> Replication;
+  # Show a replication and its progress.
+  # `replications.get`. For any caller. An FFS token needs the scope `read`.
+  change @3 (request :ReplicationsChangeRequest) -> Replication;
+  # Change, pause or resume a replication. Changes apply to new deals only.
+  # `replications.change`. For any caller. An FFS token needs the scope `store`.
+  remove @4 (request :ReplicationsRemoveRequest);
+  # Remove a replication. Its deals run until they end and are not renewed.
+  # `replications.remove`. For any caller. An FFS token needs the scope `store`.
+  cars @5 (request :ReplicationsCarsRequest) -> ReplicationsCarsResult;
+  # List the CARs of a replication with their deals.
+  # `replications.cars`. For any caller. An FFS token needs the scope `read`.
+}
+
+interface RoutingApi @0xf39118017b677e68 {
+  status @0 () -> RoutingStatusResult;
+  # Show the state of the DHT and the HTTP routers.
+  # `routing.status`. For the operator.
+  providers @1 (request :RoutingProvidersRequest) -> RoutingProvidersResult;
+  # Find the providers of a CID.
+  # `routing.providers`. For the operator.
+  provide @2 (request :RoutingProvideRequest) -> RoutingProvideResult;
+  # Announce a public root at once. The node also does this by itself, when a root becomes public and every 22 hours.
+  # `routing.provide`. For the operator.
+  peer @3 (request :RoutingPeerRequest) -> PeerRoute;
+  # Find the addresses of a peer.
+  # `routing.peer`. For the operator.
+}
+
+interface S3Api @0x99f918b331d90809 {
+  keysCreate @0 (request :S3KeysCreateRequest) -> NewS3Key;
+  # Create credentials for the S3 API. A key that is created with a token or an API key ends when that is revoked.
+  # `s3.keys.create`. For a user and the operator.
+  keysList @1 (request :S3KeysListRequest) -> S3KeysListResult;
+  # List your S3 keys. The operator sees all.
+  # `s3.keys.list`. For a user and the operator.
+  keysRevoke @2 (request :S3KeysRevokeRequest);
+  # Revoke an S3 key and the URLs that were signed with it.
+  # `s3.keys.revoke`. For a user and the operator.
+}
+
+interface SharesApi @0xfc6e59dac9082502 {
+  create @0 (request :SharesCreateRequest) -> CreatedShare;
+  # Create a link with which anyone can download an entry until it expires. The link is shown only once. It keeps serving the bytes that the entry has now.
+  # `shares.create`. For a user and the operator.
+  list @1 () -> SharesListResult;
+  # List your share links that have not expired. The operator sees all.
+  # `shares.list`. For a user and the operator.
+  revoke @2 (request :SharesRevokeRequest);
+  # Revoke a share link.
+  # `shares.revoke`. For a user and the operator.
+  download @3 (request :SharesDownloadRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
+  # Download the file of a share link. Supports Range.
+  # `shares.download`. No API token is needed.
+}
+
+interface StoreApi @0xb4cdc35940782e0f {
+  garbage @0 () -> StoreGarbageResult;
+  # Show what garbage collection would delete.
+  # `store.garbage`. For the operator.
+}
+
+interface SwarmApi @0xb5630377a9a57841 {
+  id @0 () -> Swarm;
+  # Show the peer id, the addresses and the traffic.
+  # `swarm.id`. For the operator.
+  peers @1 () -> SwarmPeersResult;
+  # List the connected peers.
+  # `swarm.peers`. For the operator.
+  connect @2 (request :SwarmConnectRequest) -> SwarmPeer;
+  # Connect to a peer.
+  # `swarm.connect`. For the operator.
+  disconnect @3 (request :SwarmDisconnectRequest);
+  # Close the connections to a peer.
+  # `swarm.disconnect`. For the operator.
+  watch @4 (sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
+  # Stream the connected peers and their traffic. The event `swarm` has the members of GET /swarm, `time`, and the peers as `items`. It comes at most once a second, when something has changed. The event `node` is that of GET /watch.
+  # `swarm.watch`. For the operator.
+}
+
+interface TokensApi @0x93313f98e9f37996 {
+  list @0 () -> TokensListResult;
+  # List access tokens, without their text.
+  # `tokens.list`. For the operator.
+  create @1 (request :TokensCreateRequest) -> MadeToken;
+  # Create an access token. The token is shown only once.
+  # `tokens.create`. For the operator.
+  revoke @2 (request :TokensRevokeRequest);
+  # Revoke a token and end its open requests. The S3 keys and share links that it created end with it. Other tokens and API keys of its owner keep working.
+  # `tokens.revoke`. For the operator.
+}
+
+interface UploadsApi @0xfde894ce5ce2f309 {
+  open @0 (request :UploadsOpenRequest) -> UploadsOpenResult;
+  # Open an upload, which becomes one content.
+  # `uploads.open`. For any caller. An FFS token needs the scope `store`.
+  reference @1 (request :UploadsReferenceRequest) -> UploadsReferenceResult;
+  # Add a file that stays in place on the node's machine. A large file is read in parts. While the response has `more`, repeat the request with only that field.
+  # `uploads.reference`. For the operator.
+  symlink @2 (request :UploadsSymlinkRequest) -> UploadsSymlinkResult;
+  # Add a symbolic link.
+  # `uploads.symlink`. For any caller. An FFS token needs the scope `store`.
+  folder @3 (request :UploadsFolderRequest) -> UploadsFolderResult;
+  # Add an empty folder.
+  # `uploads.folder`. For any caller. An FFS token needs the scope `store`.
+  commit @4 (request :UploadsCommitRequest) -> Content;
+  # Finish an upload and create its content. The response is sent when the data is durable.
+  # `uploads.commit`. For any caller. An FFS token needs the scope `store`.
+  abandon @5 (request :UploadsAbandonRequest);
+  # Abandon an upload and discard its data.
+  # `uploads.abandon`. For any caller. An FFS token needs the scope `store`.
+  file @6 (request :UploadsFileRequest, body :Data, source :ByteSource) -> File;
+  # Add a file.
+  # `uploads.file`. For any caller. An FFS token needs the scope `store`.
+  batch @7 (request :UploadsBatchRequest, body :Data, source :ByteSource) -> UploadsBatchResult;
+  # Add many small files at once. The body is a line such as `[{"path":"a/b","size":3}]`, followed by the bytes of those files: at most 1000 files and 1 MiB.
+  # `uploads.batch`. For any caller. An FFS token needs the scope `store`.
+  car @8 (request :UploadsCarRequest, body :Data, source :ByteSource) -> UploadsCarResult;
+  # Import a CAR of any IPLD DAG as the content. Every block is verified.
+  # `uploads.car`. For any caller. An FFS token needs the scope `store`.
+}
+
+interface UsersApi @0xa08e96b1a242f183 {
+  list @0 (request :UsersListRequest) -> UsersListResult;
+  # List users and what they store.
+  # `users.list`. For the operator.
+  create @1 (request :UsersCreateRequest) -> CreatedUser;
+  # Create a user and a first API key. If tokens or contents already have this owner, they become the user's.
+  # `users.create`. For the operator.
+  get @2 (request :UsersGetRequest) -> UserWithUsage;
+  # Show a user's account and storage use.
+  # `users.get`. For a user and the operator.
+  change @3 (request :UsersChangeRequest) -> User;
+  # Change a user's password, address, rights, quota or budget.
+  # `users.change`. For a user and the operator.
+  delete @4 (request :UsersDeleteRequest) -> UsersDeleteResult;
+  # Delete a user and all of the user's data. The user's tokens stop working at once. The event `user.deleted` follows when the data is removed. Deals run to their end and are not renewed.
+  # `users.delete`. For a user and the operator.
+  export @5 (request :UsersExportRequest) -> UsersExportResult;
+  # Export a user's account, keys and contents with their deals.
+  # `users.export`. For a user and the operator.
+  keysList @6 (request :UsersKeysListRequest) -> UsersKeysListResult;
+  # List a user's API keys and sessions, without their text.
+  # `users.keys.list`. For a user and the operator.
+  keysCreate @7 (request :UsersKeysCreateRequest) -> CreatedApiKey;
+  # Create an API key. The key is shown only once.
+  # `users.keys.create`. For a user and the operator.
+  keysRevoke @8 (request :UsersKeysRevokeRequest);
+  # Revoke an API key or end a session. The S3 keys and share links that an API key created end with it.
+  # `users.keys.revoke`. For a user and the operator.
+  check @9 () -> UsersCheckResult;
+  # Check a token. Nodes with --auth-url call this.
+  # `users.check`. For a user and the operator.
+}
+
+interface WalletsApi @0x9deec89d000b78ef {
+  get @0 (request :WalletsGetRequest) -> Wallet;
+  # Show the balances of an address of the node or of an instance.
+  # `wallets.get`. For the operator.
+  seed @1 () -> Seed;
+  # Describe the node's seed without its words.
+  # `wallets.seed`. For the operator.
+  seedShow @2 (request :WalletsSeedShowRequest) -> SeedWithWords;
+  # Show the 24 words of the node's seed.
+  # `wallets.seed.show`. For the operator.
+  restore @3 (request :WalletsRestoreRequest) -> WalletsRestoreResult;
+  # Restore the addresses of a seed from its words.
+  # `wallets.restore`. For the operator.
+  export @4 (request :WalletsExportRequest) -> WalletsExportResult;
+  # Export the private key of an address.
+  # `wallets.export`. For the operator.
+}
+
+struct Address @0x8d81480d4ea55832 {
+  addr @0 :Text;
+  name @1 :Text;
+  isDefault @2 :Bool;
+  created @3 :Int64;
+  instance @4 :Text;
+}
+
+struct ApiKey @0xec1e93a4157f3e74 {
+  id @0 :Text;
+  label @1 :Text;
+  level @2 :Text; # One of: read, upload, user, admin.
+  session @3 :Bool; # The key was made by a login.
+  created @4 :Int64;
+  expires @5 :Int64; # 0 is never.
+  lastUse @6 :Int64; # To the minute; 0 is never.
+}
+
+struct Attention @0x8304cab33d25d73d {
+  kind @0 :Text;
+  subject @1 :Text;
+  name @2 :Text;
+  owner @3 :Text;
+  count @4 :UInt64; # The contents, buckets or configs that are affected.
+  pieces @5 :UInt64;
+  problem @6 :Problem;
+  action @7 :Text;
+}
+
+struct BlocksGetRequest @0xbef136e812d0d9a0 {
+  cid @0 :Text; # Required. The CID of any block that you can read.
+}
+
+struct BlocksImportRequest @0x8652fc6eaf69ce75 {
+  public @0 :Bool; # Serve the blocks to any peer.
+}
+
+struct BlocksImportResult @0xd4f500b78b978e03 {
+  roots @0 :List(Text); # The roots that the header names.
+  blocks @1 :UInt64;
+  bytes @2 :UInt64;
+}
+
+struct BlocksPutRequest @0xbe1ca292dde624a7 {
+  codec @0 :Text; # The codec of the CID. The default is raw. One of: raw, dag-pb, dag-cbor, dag-json, cbor, json.
+  hash @1 :Text; # The default is sha2-256. One of: sha2-256, sha2-512, sha3-256, blake2b-256.
+  public @2 :Bool; # Serve the blocks to any peer.
+}
+
+struct BlocksPutResult @0x8d8ca30e27093f79 {
+  cid @0 :Text;
+  size @1 :UInt64;
+}
+
+struct BlocksRemoveRequest @0xfe2eaaa155d5ec22 {
+  cid @0 :Text; # Required. The CID of the block.
+}
+
+struct Bucket @0xbf4aeb5d744471be {
+  id @0 :Text;
+  owner @1 :Text;
+  name @2 :Text;
+  state @3 :Text; # One of: init, complete.
+  ready @4 :Text; # One of: open, size, age, schedule, count, closed.
+  threshold @5 :UInt64;
+  maxCount @6 :UInt64;
+  every @7 :Int64;
+  dueAt @8 :Int64 = -1;
+  size @9 :UInt64;
+  count @10 :UInt64;
+  createdAt @11 :Int64 = -1;
+  created @12 :Int64;
+  readyAt @13 :Int64 = -1;
+  completeAt @14 :Int64 = -1;
+  pieces @15 :List(Text);
+  problem @16 :Problem;
+  providers @17 :List(Text);
+  excludeProviders @18 :List(Text);
+  allowPadding @19 :Bool;
+}
+
+struct ChainMessagesRecord @0x9b3bc819a631e76f {
+  id @0 :Text;
+  purpose @1 :Text;
+  from @2 :Text;
+  to @3 :Text;
+  value @4 :Text;
+  method @5 :UInt64;
+  nonce @6 :UInt64;
+  cid @7 :Text;
+  state @8 :Text; # One of: intended, sent, landed, failed.
+  exitCode @9 :Int64;
+  landedAt @10 :Int64 = -1;
+  createdAt @11 :Int64 = -1;
+  problem @12 :Problem;
+}
+
+struct Change @0xa1c9cf87f59be2bf {
+  table @0 :Text;
+  key @1 :Text;
+}
+
+struct CidConfig @0xa8c54e31900d4695 {
+  hot @0 :HotConfig;
+  cold @1 :ColdConfig;
+  repairable @2 :Bool;
+}
+
+struct ClientsDealsRequest @0xbfec82ec0af3d093 {
+  client @0 :Text; # Required. A client address, which need not be the node's.
+  limit @1 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @2 :Text; # The value of `next` from the previous page.
+}
+
+struct ClientsDealsResult @0xcdf8d44a8367b1ff {
+  items @0 :List(TrackedDeal);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct ClientsListResult @0xac8180c0e144864d {
+  items @0 :List(TrackedClient);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct ClientsTrackRequest @0xcb994ffb0e3c10a1 {
+  client @0 :Text; # Required. A client address, which need not be the node's.
+}
+
+struct ClientsUntrackRequest @0xdbf0065eeff119e7 {
+  client @0 :Text; # Required. A client address, which need not be the node's.
+}
+
+struct ClusterAudit @0xc1eea98c44be55dd {
+  cid @0 :Text;
+  holders @1 :List(Text); # The members with a verified copy, without those that have failed.
+  objects @2 :List(ReplicatedObject); # The pins and contents with this CID. A packed content is replicated as its pieces.
+  revision @3 :UInt64;
+  time @4 :Int64; # Of the revision.
+  changes @5 :List(ReplicaChange); # Before and after that revision, oldest first. At most the newest 200.
+}
+
+struct ClusterAuditRequest @0x8ac7e64d2522e0fd {
+  cid @0 :Text; # Required. The CID of a pin, a content or a piece.
+  at @1 :Text; # A revision, or a time: RFC 3339, Unix seconds or milliseconds, or an age. The default is now.
+}
+
+struct ClusterDigestRequest @0xa1c50f169f510321 {
+  at @0 :OptionalUInt64; # Read the state as it was at this revision.
+}
+
+struct ClusterDigestResult @0xd334df463ff4f5f6 {
+  revision @0 :UInt64;
+  featureLevel @1 :UInt64 = 1; # The newest formats that every member supports.
+  digest @2 :Text; # Of all tables. It is the same on every member at the same revision.
+  tables @3 :List(ClusterDigestResultTables); # Those that have records.
+}
+
+struct ClusterDigestResultTables @0xc2c4723f58a85585 {
+  table @0 :Text;
+  records @1 :UInt64;
+  digest @2 :Text; # SHA-256 of the keys, values and revisions of its records.
+}
+
+struct ClusterDrainRequest @0x93b2b0b6fe11508f {
+  member @0 :Text; # The id or the name of the member.
+  cancel @1 :Bool; # Stop draining, so that the member gets data again.
+}
+
+struct ClusterDrainResult @0xd0d6a3603f1ed666 {
+  id @0 :Text;
+  name @1 :Text;
+  draining @2 :Bool;
+  remaining @3 :UInt64; # The copies that the member still has.
+}
+
+struct ClusterHealth @0xc9e3caf97e5463ac {
+  member @0 :Text; # The member that answered.
+  members @1 :List(MemberHealth);
+  replicated @2 :UInt64; # Pins, contents and pieces in each state.
+  replicating @3 :UInt64;
+  degraded @4 :UInt64;
+  failed @5 :UInt64;
+  complete @6 :Bool = true; # Always true, because all objects are counted.
+}
+
+struct ClusterHealthRequest @0xb7e2d4ec3942735f {
+  brief @0 :Bool; # Do not count pins, contents and pieces.
+}
+
+struct ClusterInviteRequest @0xb1dc91ef793b22d1 {
+  expires @0 :Int64 = 86400; # How long the token is valid. The default is 1d. In seconds.
+}
+
+struct ClusterInviteResult @0xd0963c44fa6f673c {
+  token @0 :Text; # For `weir node --join`. It admits one node, which receives the wallet keys.
+  expires @1 :Int64;
+}
+
+struct ClusterLeaderRecord @0xa4ef4ec716b16378 {
+  id @0 :Text;
+  term @1 :UInt64;
+  since @2 :Int64;
+}
+
+struct ClusterMember @0x8e2e8869e05eba42 {
+  id @0 :Text; # Its libp2p peer id.
+  name @1 :Text;
+  leader @2 :Bool;
+  alive @3 :Bool; # The member that answers has heard from it within the last two seconds.
+  voter @4 :Bool; # It counts towards the majority.
+  self @5 :Bool; # It is the member that answers.
+  role @6 :Text; # api, core or both.
+  draining @7 :Bool; # Its data is moving to other members.
+  tags @8 :List(ClusterMemberTags);
+  addresses @9 :List(Text); # Multiaddrs of its swarm.
+  urls @10 :List(ClusterMemberUrls); # Of its listeners, named as in addresses.json.
+  version @11 :Text;
+  joined @12 :Int64;
+}
+
+struct ClusterMemberTags @0xf5aebfe51829c4c9 {
+  name @0 :Text;
+  value @1 :Text;
+}
+
+struct ClusterMemberUrls @0xd84c3afeda8dfadf {
+  name @0 :Text;
+  value @1 :Text;
+}
+
+struct ClusterMembersRecord @0xe53dd4963f31e77f {
+  id @0 :Text;
+  name @1 :Text;
+  addresses @2 :List(Text);
+  api @3 :Bool;
+  core @4 :Bool;
+  tags @5 :List(ClusterMembersRecordTags);
+  draining @6 :Bool;
+  urls @7 :List(ClusterMembersRecordUrls);
+  software @8 :Text;
+  joined @9 :Int64;
+}
+
+struct ClusterMembersRecordTags @0xed582a5b5c983da2 {
+  name @0 :Text;
+  value @1 :Text;
+}
+
+struct ClusterMembersRecordUrls @0xb386c442699fd70d {
+  name @0 :Text;
+  value @1 :Text;
+}
+
+struct ClusterPeersResult @0x8f0721a9dfe36d5d {
+  items @0 :List(ClusterMember);
+  cluster @1 :Text; # The id of the cluster.
+  leader @2 :Text; # Null while the member that answers knows of none.
+  paymentsPaused @3 :Bool; # True from a recovery or an import until the operator resumes payments.
+  revision @4 :UInt64; # How far the member that answers has applied the log.
+}
+
+struct ClusterPin @0x819c36dd8cad5d32 {
+  cid @0 :Text;
+  name @1 :Text;
+  mode @2 :Text; # One of: recursive, direct.
+  owner @3 :Text;
+  replicationMin @4 :Int64; # -1 means every member.
+  replicationMax @5 :Int64;
+  allocations @6 :List(Text); # The members that should hold a copy.
+  master @7 :Text; # The member that repairs and rebalances the pin.
+  members @8 :List(Text); # The preferred members.
+  blocks @9 :UInt64; # 0 until a member has the DAG.
+  bytes @10 :UInt64;
+  metadata @11 :List(ClusterPinMetadata);
+  origins @12 :List(Text);
+  from @13 :Text; # The pin that this one updates.
+  created @14 :Int64;
+  expires @15 :Int64; # 0 means never.
+}
+
+struct ClusterPinMetadata @0x9b7fe44ce3ac90af {
+  name @0 :Text;
+  value @1 :Text;
+}
+
+struct ClusterPinsAddRequest @0x98902ef6ead4b83c {
+  cid @0 :Text; # Required. The root of the DAG.
+  name @1 :Text; # A label for the pin.
+  mode @2 :Text; # Pin the whole DAG (the default), or only this block. Direct is for the operator only. One of: recursive, direct.
+  replication @3 :Int64; # The number of copies, or -1 for one on every member. The default is the node's.
+  replicationMin @4 :Int64; # Repair starts when there are fewer copies.
+  replicationMax @5 :Int64; # The number of copies to make.
+  expires @6 :Int64; # Remove the pin at this time. In milliseconds since 1970.
+  expiresIn @7 :UInt64; # Remove the pin after this time. In seconds.
+  metadata @8 :List(ClusterPinsAddRequestMetadata); # Your own keys and values.
+  members @9 :List(Text); # Names or ids of members that get a copy first.
+  origins @10 :List(Text); # Where to ask first: multiaddrs that end in /p2p/ID, or URLs of trustless gateways.
+  public @11 :Bool; # Serve the DAG to every peer once it is complete.
+  from @12 :Text; # Take over the options and members of this pin, so that only the difference is fetched.
+}
+
+struct ClusterPinsAddRequestMetadata @0xb94a81897a0835cc {
+  name @0 :Text;
+  value @1 :Text;
+}
+
+struct ClusterPinsGetRequest @0x82f8ca1a32e57a50 {
+  cid @0 :Text; # Required. The pinned CID.
+  owner @1 :Text; # The pin belongs to this owner. Operator only.
+}
+
+struct ClusterPinsListRequest @0xd7a5ef3c9d98f3d0 {
+  limit @0 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @1 :Text; # The value of `next` from the previous page.
+  at @2 :OptionalUInt64; # Read the state as it was at this revision.
+}
+
+struct ClusterPinsListResult @0xe864101fb0e23ebf {
+  items @0 :List(ClusterPin);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct ClusterPinsRemoveRequest @0xfff7d1c7d5eb5625 {
+  cid @0 :Text; # Required. The pinned CID.
+  owner @1 :Text; # The pin belongs to this owner. Operator only.
+}
+
+struct ClusterRecoverRequest @0xb320d2e0b0605bcf {
+  cid @0 :Text; # Required. The CID of a pin, a content or a piece.
+}
+
+struct ClusterRemoveRequest @0xd027a767cfabd44c {
+  member @0 :Text; # The id or the name of the member.
+  force @1 :Bool; # Remove it although it has the only verified copy of some data.
+}
+
+struct ClusterStatus @0xb8c3d9f52c9ccfaf {
+  cid @0 :Text;
+  holders @1 :List(Text); # The members with a verified copy, without those that have failed.
+  objects @2 :List(ReplicatedObject); # The pins and contents with this CID. A packed content is replicated as its pieces.
+  revision @3 :UInt64;
+}
+
+struct ClusterStatusGetRequest @0xcb9d2f45a099a83d {
+  cid @0 :Text; # Required. The CID of a pin, a content or a piece.
+}
+
+struct ClusterStatusListRequest @0xeabdc35a10f574e0 {
+  limit @0 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @1 :Text; # The value of `next` from the previous page.
+  state @2 :List(Text); # Only objects in these states. One of: replicated, replicating, degraded, failed.
+}
+
+struct ClusterStatusListResult @0xcf0d2f74a818e55b {
+  items @0 :List(ReplicatedObject);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct ClusterTransferRequest @0xdf76bb630601daaf {
+  member @0 :Text; # The id or the name of the new leader. The default is any voter that is up.
+}
+
+struct ClusterTransferResult @0xbd61dcd3b761e31c {
+  leader @0 :Text;
+  name @1 :Text;
+}
+
+struct ColdConfig @0xe98190527d304d7e {
+  enabled @0 :Bool = true;
+  repFactor @1 :UInt64 = 1;
+  dealMinDuration @2 :Int64 = 518400; # In epochs.
+  excludedMiners @3 :List(Text);
+  trustedMiners @4 :List(Text);
+  countryCodes @5 :List(Text);
+  renew @6 :Bool;
+  renewThreshold @7 :Int64; # In epochs.
+  address @8 :Text;
+  maxPrice @9 :Text;
+  fastRetrieval @10 :Bool = true;
+  dealStartOffset @11 :Int64 = 8640; # In epochs.
+  verifiedDeal @12 :Bool;
+  sharePiece @13 :Bool;
+  dealTimeout @14 :Int64; # In epochs.
+  acceptTimeout @15 :Int64; # In epochs.
+  publishTimeout @16 :Int64; # In epochs.
+  sealTimeout @17 :Int64; # In epochs.
+}
+
+struct Collection @0xe25f17b529caac13 {
+  id @0 :Text;
+  owner @1 :Text;
+  name @2 :Text;
+  description @3 :Text;
+  created @4 :Int64;
+  entries @5 :UInt64;
+  size @6 :UInt64;
+  cid @7 :Text;
+  committed @8 :Int64;
+}
+
+struct CollectionEntriesRecord @0x83c2825cb3d48880 {
+  collection @0 :Text;
+  path @1 :Text;
+  content @2 :Text;
+  cid @3 :Text;
+  size @4 :UInt64;
+  etag @5 :Text;
+  modified @6 :Int64;
+  ownsContent @7 :Bool;
+  headers @8 :List(CollectionEntriesRecordHeaders);
+}
+
+struct CollectionEntriesRecordHeaders @0xf176db3bd0320b2d {
+  name @0 :Text;
+  value @1 :Text;
+}
+
+struct CollectionEntry @0xf7a740a421375b9a {
+  path @0 :Text; # The whole path. That of a folder ends with `/`.
+  type @1 :Text; # One of: file, folder.
+  size @2 :UInt64;
+  cid @3 :Text;
+  content @4 :Text;
+  etag @5 :Text;
+  modified @6 :Int64;
+  ownsContent @7 :Bool; # Removing the entry removes the content, unless another entry has it.
+  metadata @8 :List(CollectionEntryMetadata);
+  verdict @9 :Text; # The verdict of the file's content.
+}
+
+struct CollectionEntryMetadata @0x8c5921844260066c {
+  name @0 :Text;
+  value @1 :Text;
+}
+
+struct CollectionWithVerdict @0xf79f4d77e032d77d {
+  id @0 :Text;
+  owner @1 :Text;
+  name @2 :Text;
+  description @3 :Text;
+  created @4 :Int64;
+  entries @5 :UInt64;
+  size @6 :UInt64;
+  cid @7 :Text;
+  committed @8 :Int64;
+  verdict @9 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  problem @10 :Problem; # Why the data cannot become safe.
+}
+
+struct CollectionsChangeRequest @0x857003583fb6ddc2 {
+  id @0 :Text; # The id or the name of the collection.
+  name @1 :Text; # The new name.
+  description @2 :Text; # The new description.
+}
+
+struct CollectionsCommitRequest @0xb9d51ba85fa8cc81 {
+  id @0 :Text; # The id or the name of the collection.
+}
+
+struct CollectionsCreateRequest @0xa2f9285cc1b4a1c8 {
+  name @0 :Text; # Required. The name of the collection. S3 clients see it as a bucket of this name.
+  description @1 :Text; # What the collection is for.
+  allowDuplicateName @2 :Bool; # Create it even if the name is taken. Only its id will find it.
+}
+
+struct CollectionsGetRequest @0xaac9f335c75eace3 {
+  id @0 :Text; # The id or the name of the collection.
+}
+
+struct CollectionsListRequest @0xe9468d848d95bc0f {
+  limit @0 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @1 :Text; # The value of `next` from the previous page.
+  owner @2 :Text; # List this owner's collections. Operator only.
+}
+
+struct CollectionsListResult @0xc9da5b5badf19362 {
+  items @0 :List(CollectionWithVerdict);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct CollectionsRecord @0xa03fb7a2a01da5e3 {
+  id @0 :Text;
+  owner @1 :Text;
+  name @2 :Text;
+  description @3 :Text;
+  created @4 :Int64;
+  entries @5 :UInt64;
+  size @6 :UInt64;
+  cid @7 :Text;
+  committed @8 :Int64;
+}
+
+struct CollectionsRemoveRequest @0x97ad056435db71c6 {
+  id @0 :Text; # The id or the name of the collection.
+  force @1 :Bool; # Remove its entries first, and the contents that were uploaded into it.
+  keepContents @2 :Bool; # Remove no content.
+}
+
+struct Content @0xf2eef15283df9d76 {
+  id @0 :Text;
+  owner @1 :Text;
+  name @2 :Text;
+  cid @3 :Text;
+  size @4 :UInt64;
+  dagSize @5 :UInt64;
+  blocks @6 :UInt64;
+  files @7 :UInt64;
+  state @8 :Text; # One of: stored, in_bucket, packed, proposed, published, active, degraded, failed, removed.
+  copies @9 :UInt64 = 6;
+  local @10 :Bool = true;
+  bucket @11 :Text;
+  bucketName @12 :Text;
+  createdAt @13 :Int64 = -1;
+  created @14 :Int64;
+  problem @15 :Problem;
+  failingSince @16 :Int64 = -1;
+  mayBeDropped @17 :Bool;
+  life @18 :List(ContentLife);
+  use @19 :Text; # One of: promise, stage.
+  unverified @20 :Bool;
+  lost @21 :Bool;
+  atRisk @22 :Bool;
+  providers @23 :List(Text);
+  excludeProviders @24 :List(Text);
+  allowPadding @25 :Bool;
+  verdict @26 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+}
+
+struct ContentLife @0xf1bffcc56c695eaa {
+  state @0 :Text; # One of: stored, in_bucket, packed, proposed, published, active, degraded, failed, removed.
+  at @1 :Int64;
+  time @2 :Int64;
+}
+
+struct ContentWithDeals @0xdf477917d5398be1 {
+  id @0 :Text;
+  owner @1 :Text;
+  name @2 :Text;
+  cid @3 :Text;
+  size @4 :UInt64;
+  dagSize @5 :UInt64;
+  blocks @6 :UInt64;
+  files @7 :UInt64;
+  state @8 :Text; # One of: stored, in_bucket, packed, proposed, published, active, degraded, failed, removed.
+  copies @9 :UInt64 = 6;
+  local @10 :Bool = true;
+  bucket @11 :Text;
+  bucketName @12 :Text;
+  createdAt @13 :Int64 = -1;
+  created @14 :Int64;
+  problem @15 :Problem;
+  failingSince @16 :Int64 = -1;
+  mayBeDropped @17 :Bool;
+  life @18 :List(ContentWithDealsLife);
+  use @19 :Text; # One of: promise, stage.
+  unverified @20 :Bool;
+  lost @21 :Bool;
+  atRisk @22 :Bool;
+  providers @23 :List(Text);
+  excludeProviders @24 :List(Text);
+  allowPadding @25 :Bool;
+  deals @26 :List(DealBrief);
+  pieces @27 :List(Text);
+  verdict @28 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+}
+
+struct ContentWithDealsLife @0xc4c54a3bf4847292 {
+  state @0 :Text; # One of: stored, in_bucket, packed, proposed, published, active, degraded, failed, removed.
+  at @1 :Int64;
+  time @2 :Int64;
+}
+
+struct ContentsCopyRequest @0xecfad768b85aa783 {
+  id @0 :Text; # Content id.
+  provider @1 :Text; # Required. The provider that gets the copy.
+}
+
+struct ContentsProveRequest @0xd66f1bcefe7882e4 {
+  id @0 :Text; # Content id.
+}
+
+struct ContentsProveResult @0xee030b6b590254cf {
+  content @0 :Text;
+  proofs @1 :List(Proof);
+}
+
+struct Copy @0xd5ca4071a2d71a9e {
+  member @0 :Text;
+  name @1 :Text; # Of the member.
+  state @2 :Text; # A queued copy may be on its way already. One of: queued, held, failed, releasing.
+  allocated @3 :Bool; # False for a copy that is deleted once enough others exist.
+  responsive @4 :Bool;
+  problem @5 :Problem; # Why the last fetch failed.
+  attempts @6 :UInt64;
+  changed @7 :Int64;
+}
+
+struct CreatedApiKey @0xe156139a76dbf3d4 {
+  id @0 :Text;
+  label @1 :Text;
+  level @2 :Text; # One of: read, upload, user, admin.
+  session @3 :Bool; # The key was made by a login.
+  created @4 :Int64;
+  expires @5 :Int64; # 0 is never.
+  lastUse @6 :Int64; # To the minute; 0 is never.
+  user @7 :Text;
+  token @8 :Text;
+}
+
+struct CreatedShare @0xa2f706dbf24b7482 {
+  id @0 :Text;
+  owner @1 :Text;
+  collection @2 :Text;
+  path @3 :Text;
+  created @4 :Int64;
+  expires @5 :Int64;
+  url @6 :Text; # The path of the link on this listener.
+}
+
+struct CreatedUser @0xe7500abf0eed87d7 {
+  name @0 :Text;
+  admin @1 :Bool;
+  created @2 :Int64;
+  quota @3 :UInt64; # In bytes; 0 is no limit.
+  disabled @4 :Bool;
+  deleting @5 :Bool; # The user's data is being removed.
+  hasPassword @6 :Bool;
+  address @7 :Text;
+  budget @8 :CreatedUserBudget; # What the node may pay for the user's data, if that is limited.
+  token @9 :Text; # The user's first API key.
+}
+
+struct CreatedUserBudget @0xa69588e583d3e542 {
+  limit @0 :Text;
+  period @1 :Int64;
+  spent @2 :Text;
+  remaining @3 :Text;
+}
+
+struct DagLink @0xe2062ff70c3cdf44 {
+  name @0 :Text; # In DAG-CBOR and DAG-JSON, the path to the link inside the node.
+  cid @1 :Text;
+  size @2 :OptionalUInt64; # Bytes of the DAG below the link, as a DAG-PB node states them.
+}
+
+struct DagNode @0x98a9522e2ec16a24 {
+  cid @0 :Text;
+  codec @1 :Text;
+  size @2 :UInt64; # Bytes of the block.
+  kind @3 :Text; # `node` is anything that is not UnixFS. One of: file, directory, shard, symlink, raw, node.
+  fileSize @4 :OptionalUInt64;
+  target @5 :Text; # What a symbolic link points to.
+  value @6 :Text; # A CBOR or JSON node as DAG-JSON text, at most 64 KiB of it.
+  truncated @7 :Bool; # `value` is incomplete.
+  linkCount @8 :UInt64;
+  links @9 :List(DagLink);
+}
+
+struct DagNodeRequest @0xfd5ef521d2086069 {
+  cid @0 :Text; # Required. The CID of any block that you can read.
+  path @1 :Text; # A path below it.
+  offset @2 :UInt64; # The number of links to skip.
+  limit @3 :UInt64 = 100; # The most links to return. The default is 100.
+}
+
+struct Dataset @0x81a4965d92a91e38 {
+  id @0 :Text;
+  name @1 :Text;
+  owner @2 :Text;
+  path @3 :Text;
+  dealSize @4 :UInt64;
+  minSize @5 :UInt64;
+  maxSize @6 :UInt64;
+  skipUnreadable @7 :Bool;
+  public @8 :Bool;
+  created @9 :Int64;
+  state @10 :Text; # One of: active, paused, failed, completed, removed.
+  problem @11 :Problem;
+  scan @12 :UInt64 = 1; # 1, and one more for each rescan.
+  scanned @13 :Bool; # Whether the scan is complete, so that the totals are final.
+  generations @14 :UInt64; # CARs planned.
+  generated @15 :UInt64; # CARs written.
+  files @16 :UInt64;
+  bytes @17 :UInt64;
+  bytesGenerated @18 :UInt64;
+  skipped @19 :UInt64; # Paths that the current scan left out.
+  index @20 :Text; # The root of the index; empty until the first preparation completes.
+}
+
+struct DatasetDetails @0xf0e817bb4c3bc642 {
+  id @0 :Text;
+  name @1 :Text;
+  owner @2 :Text;
+  path @3 :Text;
+  dealSize @4 :UInt64;
+  minSize @5 :UInt64;
+  maxSize @6 :UInt64;
+  skipUnreadable @7 :Bool;
+  public @8 :Bool;
+  created @9 :Int64;
+  state @10 :Text; # One of: active, paused, failed, completed, removed.
+  problem @11 :Problem;
+  scan @12 :UInt64 = 1; # 1, and one more for each rescan.
+  scanned @13 :Bool; # Whether the scan is complete, so that the totals are final.
+  generations @14 :UInt64; # CARs planned.
+  generated @15 :UInt64; # CARs written.
+  files @16 :UInt64;
+  bytes @17 :UInt64;
+  bytesGenerated @18 :UInt64;
+  skipped @19 :UInt64; # Paths that the current scan left out.
+  index @20 :Text; # The root of the index; empty until the first preparation completes.
+  verdict @21 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  noStore @22 :Bool;
+  ipns @23 :Text; # The IPNS name of a public data set's index.
+  publicationProblem @24 :Text; # Why exporting a CAR or publishing the index fails.
+  indexCars @25 :List(DatasetDetailsIndexCars);
+  preserveMode @26 :Bool;
+  preserveMtime @27 :Bool;
+  pieceSize @28 :UInt64; # Smaller pieces are padded to this size; 0 if none was chosen.
+  earlierIndexes @29 :List(Text); # The indexes that rescans have replaced, oldest first. Empty during a scan.
+  sourceMissing @30 :Bool; # The source folder is gone or empty.
+}
+
+struct DatasetDetailsIndexCars @0x8efc46efb832826d {
+  dataCid @0 :Text;
+  pieceCid @1 :Text;
+  pieceSize @2 :UInt64;
+  carSize @3 :UInt64;
+}
+
+struct DatasetEntry @0xa7b93c0e53e1085b {
+  path @0 :Text;
+  type @1 :Text; # One of: file, dir, symlink.
+  size @2 :UInt64; # Of a folder: all files below it.
+  target @3 :Text; # Of a symbolic link.
+  mode @4 :OptionalUInt64; # The permission bits, if the data set preserves them.
+  mtime @5 :OptionalInt64; # The modification time in Unix seconds, if the data set preserves it.
+  mtimeNanos @6 :OptionalUInt64;
+}
+
+struct DatasetEntryDetails @0xb76a03b8a2a3846e {
+  path @0 :Text;
+  type @1 :Text; # One of: file, dir, symlink.
+  size @2 :UInt64; # Of a folder: all files below it.
+  target @3 :Text; # Of a symbolic link.
+  mode @4 :OptionalUInt64; # The permission bits, if the data set preserves them.
+  mtime @5 :OptionalInt64; # The modification time in Unix seconds, if the data set preserves it.
+  mtimeNanos @6 :OptionalUInt64;
+  dataset @7 :Text; # The data set's name.
+  sources @8 :List(DatasetEntryDetailsSources);
+}
+
+struct DatasetEntryDetailsSources @0x9fe6d676cc094527 {
+  cid @0 :Text; # The root of a CAR.
+  selector @1 :Text; # The UnixFS path below that root.
+  offset @2 :UInt64;
+  length @3 :UInt64;
+  node @4 :Text; # The CID of this part of a file.
+}
+
+struct DatasetOptionsRecord @0xc68b1d46f79960ca {
+  dataset @0 :Text;
+  preserveMode @1 :Bool;
+  preserveMtime @2 :Bool;
+  pieceSize @3 :UInt64;
+}
+
+struct DatasetPublicationsRecord @0x827389a50f096976 {
+  dataset @0 :Text;
+  noStore @1 :Bool;
+  ipnsName @2 :Text;
+  announced @3 :Text;
+  problem @4 :Problem;
+}
+
+struct DatasetWithVerdict @0xcdb1a596cdbe6918 {
+  id @0 :Text;
+  name @1 :Text;
+  owner @2 :Text;
+  path @3 :Text;
+  dealSize @4 :UInt64;
+  minSize @5 :UInt64;
+  maxSize @6 :UInt64;
+  skipUnreadable @7 :Bool;
+  public @8 :Bool;
+  created @9 :Int64;
+  state @10 :Text; # One of: active, paused, failed, completed, removed.
+  problem @11 :Problem;
+  scan @12 :UInt64 = 1; # 1, and one more for each rescan.
+  scanned @13 :Bool; # Whether the scan is complete, so that the totals are final.
+  generations @14 :UInt64; # CARs planned.
+  generated @15 :UInt64; # CARs written.
+  files @16 :UInt64;
+  bytes @17 :UInt64;
+  bytesGenerated @18 :UInt64;
+  skipped @19 :UInt64; # Paths that the current scan left out.
+  index @20 :Text; # The root of the index; empty until the first preparation completes.
+  verdict @21 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+}
+
+struct DatasetsCarRequest @0x9d3342182f7f4019 {
+  id @0 :Text; # The data set's name or id.
+  cid @1 :Text; # The CAR's data CID or piece CID.
+  pad @2 :Bool; # With 1, a CAR of at most half its piece is followed by zeros, as providers require.
+}
+
+struct DatasetsChangeRequest @0xfcd0b1bcb6e8d87a {
+  id @0 :Text; # The data set's name or id.
+  state @1 :Text; # Required. Pause, or resume after a pause or a failure. One of: active, paused.
+  skipUnreadable @2 :Bool; # From now on, leave out paths that cannot be read.
+}
+
+struct DatasetsCreateRequest @0xa2b60aa30e370aaa {
+  name @0 :Text; # Required. A unique name.
+  path @1 :Text; # Required. A folder under a --reference-root of the node, or s3://BUCKET/PREFIX.
+  dealSize @2 :UInt64; # The largest piece, a power of two. The default is `pieceSize`, or 32GiB. In bytes.
+  minSize @3 :UInt64; # A CAR is closed at this size. The default is 60 % of the deal size. In bytes.
+  maxSize @4 :UInt64; # No CAR is larger. The default is 90 % of the deal size. In bytes.
+  skipUnreadable @5 :Bool; # Leave out paths that cannot be read, instead of stopping.
+  public @6 :Bool; # Announce the data set, and let anyone download its files and their names.
+  noStore @7 :Bool; # Keep no CARs. Generate each again from the source when it is needed.
+  preserveMode @8 :Bool; # Keep the permissions of files and folders in the index.
+  preserveMtime @9 :Bool; # Keep their modification times in the index.
+  pieceSize @10 :UInt64; # Pad smaller pieces to this size, a power of two up to the deal size. In bytes.
+  owner @11 :Text; # The user who gets the data set. The default is the caller.
+}
+
+struct DatasetsDownloadRequest @0xf2b0954a38f03a79 {
+  id @0 :Text; # The data set's name or id.
+  path @1 :Text; # A path inside the data set. The default is its root.
+  provider @2 :Text; # Read only from this provider. The default is the local CAR, else any provider.
+  offset @3 :UInt64; # Begin at this byte. A Range header counts from here. In bytes.
+  length @4 :OptionalUInt64; # Send at most this many bytes. In bytes.
+}
+
+struct DatasetsEntryRequest @0xd8bfc4ff0cf053b1 {
+  id @0 :Text; # The data set's name or id.
+  path @1 :Text; # A path inside the data set. The default is its root.
+}
+
+struct DatasetsFilesRequest @0xaf060cc32dc52698 {
+  id @0 :Text; # The data set's name or id.
+  path @1 :Text; # A path inside the data set. The default is its root.
+  q @2 :Text; # Search below the path: a pattern such as *.fits or 2024/*, or a text that the path contains.
+  recursive @3 :Bool; # Include the entries of all folders below. A search always does.
+  limit @4 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @5 :Text; # The value of `next` from the previous page.
+}
+
+struct DatasetsFilesResult @0x80a754ee0e241a0c {
+  items @0 :List(DatasetEntry);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct DatasetsGenerationsFilesRequest @0xfc6764b19bbadbe4 {
+  id @0 :Text; # The data set's name or id.
+  limit @1 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @2 :Text; # The value of `next` from the previous page.
+  index @3 :UInt64; # The number of the CAR.
+}
+
+struct DatasetsGenerationsFilesResult @0x95fc4069110e52b6 {
+  items @0 :List(DatasetsGenerationsFilesResultItems);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct DatasetsGenerationsFilesResultItems @0x8308b2ff3fe66d30 {
+  path @0 :Text;
+  size @1 :UInt64; # Of the whole file.
+  start @2 :UInt64;
+  end @3 :UInt64; # The byte after the last one in this CAR.
+  cid @4 :Text; # Of this part; empty until the CAR is generated.
+}
+
+struct DatasetsGenerationsRequest @0xa17fe8a326964fb5 {
+  id @0 :Text; # The data set's name or id.
+  limit @1 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @2 :Text; # The value of `next` from the previous page.
+}
+
+struct DatasetsGenerationsResult @0xbbdf1d4dbc773f81 {
+  items @0 :List(Generation);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct DatasetsGetRequest @0xf785e4d319636284 {
+  id @0 :Text; # The data set's name or id.
+}
+
+struct DatasetsListRequest @0xc3adde379d77367f {
+  limit @0 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @1 :Text; # The value of `next` from the previous page.
+}
+
+struct DatasetsListResult @0xc7f19617c7596f8b {
+  items @0 :List(DatasetWithVerdict);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct DatasetsRecord @0xb06ce17998a74610 {
+  id @0 :Text;
+  name @1 :Text;
+  owner @2 :Text;
+  path @3 :Text;
+  dealSize @4 :UInt64;
+  minSize @5 :UInt64;
+  maxSize @6 :UInt64;
+  skipUnreadable @7 :Bool;
+  public @8 :Bool;
+  created @9 :Int64;
+  state @10 :Text; # One of: active, paused, failed, completed, removed.
+  problem @11 :Problem;
+  scan @12 :UInt64;
+  scanned @13 :Bool;
+  generations @14 :UInt64;
+  generated @15 :UInt64;
+  files @16 :UInt64;
+  bytes @17 :UInt64;
+  bytesGenerated @18 :UInt64;
+  skipped @19 :UInt64;
+  index @20 :Text;
+}
+
+struct DatasetsRemoveRequest @0x9a116118bdbe7d18 {
+  id @0 :Text; # The data set's name or id.
+}
+
+struct DatasetsRescanRequest @0xd55b380c4b48e4d3 {
+  id @0 :Text; # The data set's name or id.
+  forgetLost @1 :Bool; # Give up the CARs that are neither intact on the node nor with a provider. Their files leave the index unless the source still has them.
+}
+
+struct DatasetsSkippedRequest @0x862884223b02a1dd {
+  id @0 :Text; # The data set's name or id.
+  limit @1 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @2 :Text; # The value of `next` from the previous page.
+}
+
+struct DatasetsSkippedResult @0x83c6d734e0297118 {
+  items @0 :List(DatasetsSkippedResultItems);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct DatasetsSkippedResultItems @0xa591246e8783873c {
+  path @0 :Text;
+  reason @1 :Text;
+}
+
+struct DatasetsWorkersResult @0xbbe6b2e1dd155645 {
+  items @0 :List(PreparationWorker);
+}
+
+struct Deal @0xa03581f1644c4ad0 {
+  uuid @0 :Text;
+  piece @1 :Text;
+  paddedSize @2 :UInt64;
+  client @3 :Text;
+  provider @4 :Text;
+  label @5 :Text;
+  verified @6 :Bool;
+  start @7 :Int64 = -1;
+  end @8 :Int64 = -1;
+  pricePerEpoch @9 :Text;
+  providerCollateral @10 :Text;
+  clientCollateral @11 :Text;
+  state @12 :Text; # One of: intended, proposed, published, activated, active, rejected, failed, slashed, expired.
+  proposal @13 :Text;
+  id @14 :UInt64;
+  publishMessage @15 :Text;
+  sector @16 :UInt64;
+  sectorStart @17 :Int64 = -1;
+  createdAt @18 :Int64 = -1;
+  created @19 :Int64;
+  problem @20 :Problem;
+  replaces @21 :Text;
+  attempts @22 :UInt64;
+  life @23 :List(DealLife);
+  content @24 :Text;
+  round @25 :Text;
+  keepUnsealed @26 :Bool = true;
+  imported @27 :Bool;
+  replaceable @28 :Bool;
+  checkedAt @29 :Int64 = -1;
+  checkProblem @30 :Problem;
+  checkFailingSince @31 :Int64 = -1;
+  checkFailedFor @32 :Int64;
+  faultySince @33 :Int64 = -1;
+  sameOperatorAs @34 :Text;
+  alert @35 :Problem;
+  writtenOff @36 :Bool;
+  writtenOffAt @37 :Int64 = -1;
+  bytesServed @38 :UInt64;
+  transferStalled @39 :Bool;
+  fateUnknown @40 :Bool;
+}
+
+struct DealBrief @0xba91960e9990666f {
+  uuid @0 :Text;
+  provider @1 :Text;
+  id @2 :UInt64;
+  state @3 :Text; # One of: intended, proposed, published, activated, active, rejected, failed, slashed, expired.
+  piece @4 :Text;
+  start @5 :Int64 = -1;
+  end @6 :Int64 = -1;
+  replaces @7 :Text;
+  problem @8 :Problem;
+  check @9 :Text; # The result of the last retrieval check. One of: unchecked, passed, failed.
+  checkedAt @10 :Int64 = -1;
+  checkProblem @11 :Problem;
+  faultySince @12 :Int64 = -1;
+  sameOperatorAs @13 :Text;
+  writtenOff @14 :Bool; # The deal is active on chain but does not count as a copy.
+  alert @15 :Problem;
+  keepUnsealed @16 :Bool = true;
+  bytesServed @17 :UInt64;
+  fateUnknown @18 :Bool;
+}
+
+struct DealLife @0x98b5f52a8e21efbf {
+  state @0 :Text; # One of: intended, proposed, published, activated, active, rejected, failed, slashed, expired.
+  at @1 :Int64;
+  time @2 :Int64;
+}
+
+struct DealsMakingRequest @0xcdbf59aeb100c79b {
+  enabled @0 :Bool = true; # Required. Whether new deals are made.
+}
+
+struct DealsMakingResult @0xc30041a41cfd6f0c {
+  enabled @0 :Bool = true; # Required. Whether new deals are made.
+}
+
+struct DealsProposeRequest @0xd6f9c2a68b639c0a {
+  provider @0 :Text; # Required. The provider's id, such as f01234.
+  pieceCid @1 :Text; # Required. The piece.
+  pieceSize @2 :UInt64; # Its padded size. Required unless it is a CAR of this node. In bytes.
+  dataCid @3 :Text; # The CAR's root. Required unless it is a CAR of this node.
+  url @4 :Text; # Where the provider downloads the CAR. The default is this node, if it has the CAR.
+  carSize @5 :UInt64; # The size of the file at `url`. For the operator, the node asks that server. In bytes.
+  offline @6 :Bool; # The provider gets the CAR in another way.
+  wallet @7 :Text; # The address that pays. The default is the node's, or that of the FFS instance.
+  keyPath @8 :Text; # A file on the node's machine with the wallet's key, which is imported. Operator only.
+  verified @9 :Bool; # Make a verified deal with the wallet's DataCap.
+  duration @10 :Int64; # The default is 519d. In epochs.
+  startDelay @11 :Int64; # The time for transfer and sealing. The default is 3d. In epochs.
+}
+
+struct DealsResolveRequest @0x94b835d6d7a467cc {
+  uuid @0 :Text; # Deal UUID.
+  dealId @1 :OptionalUInt64; # The deal's id on chain, if it was published.
+  replace @2 :Bool; # The deal is not on chain: fail it, so that it is replaced.
+}
+
+struct DoctorResult @0xaf378dc947df1ead {
+  ok @0 :Bool = true; # No check failed.
+  checks @1 :List(DoctorResultChecks);
+}
+
+struct DoctorResultChecks @0xaf20f20bf27d0bfa {
+  name @0 :Text;
+  status @1 :Text; # One of: ok, warning, failed, skipped.
+  detail @2 :Text;
+  fix @3 :Text;
+}
+
+struct EntriesCopyRequest @0x9952c09e48f2ff89 {
+  id @0 :Text; # The id or the name of the collection.
+  from @1 :Text; # The path of an entry, or with `recursive` of a folder.
+  to @2 :Text; # The new path. An entry keeps its name when this is empty or ends with `/`.
+  into @3 :Text; # The collection that `to` is in. The default is the same one.
+  recursive @4 :Bool; # Treat both paths as folders.
+  overwrite @5 :Bool; # Replace entries at the new paths.
+}
+
+struct EntriesCopyResult @0xe07f4c405f0f51ce {
+  entries @0 :UInt64; # The number of entries that were changed.
+}
+
+struct EntriesDownloadRequest @0xffbd949845ca84fc {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # Required. The path in the collection.
+}
+
+struct EntriesGetRequest @0xe39f9b2640b09697 {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # Required. The path in the collection.
+}
+
+struct EntriesLinkRequest @0xc4f554180fa3312d {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # Required. The path in the collection.
+  content @2 :Text; # Required. The id of a content of the collection's owner.
+  overwrite @3 :Bool; # Replace an entry at the path.
+}
+
+struct EntriesListRequest @0xacd260354cfd5ebd {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # The folder to list. The default is the top of the collection.
+  recursive @2 :Bool; # List every entry below the folder instead of its files and subfolders.
+  q @3 :Text; # Only paths that contain this text, in any case.
+  limit @4 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @5 :Text; # The value of `next` from the previous page.
+}
+
+struct EntriesListResult @0xac93f4a7158b305c {
+  items @0 :List(CollectionEntry);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct EntriesMoveRequest @0x8937536ef7691fa2 {
+  id @0 :Text; # The id or the name of the collection.
+  from @1 :Text; # The path of an entry, or with `recursive` of a folder.
+  to @2 :Text; # The new path. An entry keeps its name when this is empty or ends with `/`.
+  into @3 :Text; # The collection that `to` is in. The default is the same one.
+  recursive @4 :Bool; # Treat both paths as folders.
+  overwrite @5 :Bool; # Replace entries at the new paths.
+}
+
+struct EntriesMoveResult @0x9214b6f491c9954b {
+  entries @0 :UInt64; # The number of entries that were changed.
+}
+
+struct EntriesPutRequest @0xdb04768f65b9bac1 {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # Required. The path in the collection.
+  contentType @2 :Text; # The media type that S3 clients get.
+  mtime @3 :Text; # The file's modification time in seconds since 1970, kept as `x-amz-meta-mtime`.
+  overwrite @4 :Bool; # Replace an entry at the path.
+}
+
+struct EntriesRemoveRequest @0xb4545ae46eb26c6d {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # The path of an entry, or with `recursive` of a folder.
+  content @2 :Text; # Instead of a path: remove every entry that has this content.
+  recursive @3 :Bool; # Remove every entry below the folder.
+  all @4 :Bool; # Instead of a path: remove every entry of the collection.
+  keepContents @5 :Bool; # Keep the contents that were uploaded into the collection.
+}
+
+struct EntriesRemoveResult @0x84452b45bee4b7e6 {
+  entries @0 :UInt64; # The number of entries that were changed.
+}
+
+struct Entry @0x80d390d3d301d7d7 {
+  name @0 :Text;
+  type @1 :Text; # One of: file, dir, symlink.
+  size @2 :UInt64;
+  cid @3 :Text;
+  encodedName @4 :Text; # The percent-encoded name, when it is not valid UTF-8.
+  unixfs @5 :OptionalBool; # False for an IPLD node that is not UnixFS.
+  mode @6 :OptionalUInt64;
+  mtime @7 :FileTime;
+}
+
+struct ErrCause @0xf6973e4d80b38197 {
+  code @0 :Text;
+  message @1 :Text;
+  value @2 :Text;
+  limit @3 :Text;
+}
+
+struct Estimate @0xfbb8b693403a5e94 {
+  size @0 :UInt64;
+  duration @1 :Int64; # Of the deals, in epochs.
+  budget @2 :EstimateBudget; # The node's or the caller's, whichever has less left.
+  copies @3 :UInt64;
+  pieces @4 :UInt64;
+  paddedSize @5 :UInt64;
+  padding @6 :UInt64;
+  paddingPercent @7 :UInt64;
+  uploadBytes @8 :UInt64;
+  cost @9 :Text; # In attoFIL, without gas.
+  needsApproval @10 :Bool;
+  providers @11 :List(EstimateProviders);
+  problem @12 :Problem;
+}
+
+struct EstimateBudget @0xfe2e40251b204cc8 {
+  limit @0 :Text;
+  period @1 :Int64;
+  spent @2 :Text;
+  remaining @3 :Text;
+}
+
+struct EstimateProviders @0x9b365a9b1d521d44 {
+  id @0 :Text;
+  price @1 :Text;
+  cost @2 :Text;
+}
+
+struct EstimateRequest @0xa809a0c96155faad {
+  size @0 :OptionalUInt64; # Estimate for this much data. In bytes.
+  files @1 :UInt64 = 1; # The number of files in that data.
+  cid @2 :Text; # Estimate for the stored content with this CID.
+  bucket @3 :Text; # Estimate for closing the bucket with this id now.
+  copies @4 :OptionalUInt64; # The number of copies.
+  providers @5 :Text; # Use only these providers, separated by commas.
+  excludeProviders @6 :Text; # Never use these providers, separated by commas.
+}
+
+struct Event @0xe4de22ed17fa27e4 {
+  kind @0 :Text;
+  subject @1 :Text;
+  owner @2 :Text;
+  fields @3 :List(EventFields);
+}
+
+struct EventFields @0xdaa67e0400cb82ef {
+  name @0 :Text;
+  value @1 :Text;
+}
+
+struct EventsListRequest @0xbd9f0476eb6114f5 {
+  from @0 :OptionalUInt64; # Start after this revision. The default is the oldest that is kept.
+  limit @1 :UInt64 = 100; # Maximum number of transactions. The default is 100.
+  kind @2 :List(Text); # Only these events (job.done), groups of events (job), or `alerts`.
+  subject @3 :Text; # Only events about the object with this id.
+  instance @4 :Text; # Only events that concern this FFS instance, its deals or its addresses.
+}
+
+struct EventsListResult @0x8f6914cc519a1acc {
+  items @0 :List(Transaction);
+  next @1 :OptionalUInt64; # Pass this as `from` to get the next page. Null on the last page.
+  oldest @2 :UInt64;
+  revision @3 :UInt64;
+}
+
+struct Fetch @0x9d23bc22b40cfe54 {
+  id @0 :Text; # With `asContent`, also the id of the content.
+  owner @1 :Text;
+  cid @2 :Text;
+  name @3 :Text;
+  mode @4 :Text; # One of: recursive, direct.
+  origins @5 :List(Text);
+  public @6 :Bool;
+  asContent @7 :Bool;
+  state @8 :Text; # One of: queued, fetching, done, failed.
+  blocks @9 :UInt64; # Of the DAG so far.
+  bytes @10 :UInt64;
+  problem @11 :Problem; # Why the fetch failed.
+  created @12 :Int64;
+  finished @13 :Int64;
+}
+
+struct FetchesCreateRequest @0xf4592ef62b798c8f {
+  cid @0 :Text; # Required. The root of the DAG.
+  name @1 :Text; # A label for the pin.
+  mode @2 :Text; # Pin the whole DAG (the default), or only this block. Direct is for the operator only. One of: recursive, direct.
+  origins @3 :List(Text); # Where to ask first: multiaddrs that end in /p2p/ID, or URLs of trustless gateways.
+  public @4 :Bool; # Serve the DAG to every peer once it is complete.
+  content @5 :FetchesCreateRequestContent; # Keep the DAG as a content that gets deals, instead of as a pin.
+}
+
+struct FetchesCreateRequestContent @0xbf983f2fbc7588db {
+  name @0 :Text; # Required. The name of the content.
+  bucket @1 :Text; # The name of one of your buckets. The default is the global bucket.
+  copies @2 :OptionalUInt64; # The number of copies to keep with providers. The default is 6.
+  mayBeDropped @3 :Bool; # Allow deleting the data if it cannot be placed for three months.
+  instance @4 :Text; # Stage the content for this FFS instance. Operator only.
+  providers @5 :List(Text); # Use only these providers.
+  excludeProviders @6 :List(Text); # Never use these providers.
+  allowPadding @7 :Bool; # Make deals even for a piece that is over 90% padding. Operator only.
+}
+
+struct FetchesGetRequest @0xb3b20199b063db68 {
+  id @0 :Text; # Fetch id.
+  owner @1 :Text; # The fetch belongs to this owner. Operator only.
+}
+
+struct FetchesListRequest @0xc0af348f119fa192 {
+  limit @0 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @1 :Text; # The value of `next` from the previous page.
+}
+
+struct FetchesListResult @0xaf9087bb8631a8b3 {
+  items @0 :List(Fetch);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct FetchesRecord @0xaee8b519091abee9 {
+  id @0 :Text;
+  owner @1 :Text;
+  cid @2 :Text;
+  name @3 :Text;
+  origins @4 :List(Text);
+  recursive @5 :Bool;
+  public @6 :Bool;
+  asContent @7 :Bool;
+  state @8 :Text; # One of: queued, fetching, done, failed.
+  blocks @9 :UInt64;
+  bytes @10 :UInt64;
+  problem @11 :Problem;
+  created @12 :Int64;
+  finished @13 :Int64;
+}
+
+struct FetchesRemoveRequest @0xb48e4da9b4e187ab {
+  id @0 :Text; # Fetch id.
+  owner @1 :Text; # The fetch belongs to this owner. Operator only.
+}
+
+struct FfsCidsDownloadRequest @0xd453461137a1db74 {
+  cid @0 :Text; # Required. A CID of the instance, in either version.
+  path @1 :Text; # The path of a file inside the CID. Empty if the CID is a file.
+}
+
+struct FfsCidsRecord @0xadcaddc7f4b590ba {
+  instance @0 :Text;
+  cid @1 :Text;
+  config @2 :CidConfig;
+  pushed @3 :Int64;
+  stored @4 :Bool;
+  hot @5 :FfsCidsRecordHot;
+  cold @6 :FfsCidsRecordCold;
+  infoJob @7 :Text;
+  infoTime @8 :Int64;
+  queued @9 :Text;
+  running @10 :Text;
+  latest @11 :Text;
+  renewAt @12 :Int64 = -1;
+  repairAt @13 :Int64 = -1;
+  scheduler @14 :Text;
+  hotLeft @15 :List(Text);
+}
+
+struct FfsCidsRecordCold @0xdea2ed928f5b79ec {
+  enabled @0 :Bool;
+  content @1 :Text;
+  pieceSize @2 :UInt64;
+}
+
+struct FfsCidsRecordHot @0x9e70896562bf389a {
+  enabled @0 :Bool;
+  size @1 :UInt64;
+  layer @2 :Text;
+  since @3 :Int64;
+}
+
+struct FfsCidsRetrieveRequest @0x94bee69c1e439fa6 {
+  cid @0 :Text; # Required. A CID of the instance, in either version.
+  path @1 :Text; # The path of a file inside the CID. Empty if the CID is a file.
+}
+
+struct FfsDefaultsRecord @0x87cdcd1eef0ff9f1 {
+  defaults @0 :CidConfig;
+}
+
+struct FfsInstancesRecord @0xfedc495af21a9052 {
+  id @0 :Text;
+  name @1 :Text;
+  scheduler @2 :Text;
+  created @3 :Int64;
+  createdAt @4 :Int64 = -1;
+  defaults @5 :CidConfig;
+  limits @6 :Quota;
+  wallet @7 :Text;
+  deleting @8 :Bool;
+  movedFrom @9 :Text;
+}
+
+struct FfsUsageRequest @0x98ac8aa91f9b3899 {
+  limit @0 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @1 :Text; # The value of `next` from the previous page.
+}
+
+struct FfsUsageResult @0xaef429b64446e822 {
+  items @0 :List(Usage);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct FfsWebhooksGetRequest @0xdaf170e86aa6d311 {
+  hook @0 :Text; # Webhook id.
+}
+
+struct FfsWebhooksRecord @0xb6fa513707864598 {
+  instance @0 :Text;
+  id @1 :Text;
+  url @2 :Text;
+  events @3 :List(Text);
+  created @4 :Int64;
+  told @5 :UInt64;
+  failures @6 :UInt64;
+  lastTry @7 :Int64;
+  lastSuccess @8 :Int64;
+  err @9 :ErrCause;
+  failingSince @10 :Int64;
+  nextTry @11 :Int64;
+}
+
+struct File @0xbde8bd7a550de601 {
+  cid @0 :Text;
+  size @1 :UInt64;
+}
+
+struct FileTime @0x9c1e08d2e7637629 {
+  seconds @0 :Int64;
+  nanoseconds @1 :UInt64;
+}
+
+struct FilesCountRequest @0xcfa86d9f29dcbe26 {
+  id @0 :Text; # Content id, or a CID that the caller keeps.
+  path @1 :Text; # The path inside the content. The default is its root.
+  from @2 :Text; # Read only from this source. The default is the local copy, else a provider. One of: local, provider.
+}
+
+struct FilesCountResult @0xa4b8ed93ac83cf30 {
+  cid @0 :Text;
+  type @1 :Text; # One of: file, dir, symlink.
+  size @2 :UInt64;
+  blocks @3 :UInt64;
+  dagSize @4 :UInt64; # Bytes of all blocks, each counted once.
+}
+
+struct FilesDownloadRequest @0xcec8e4abf34b6ce9 {
+  id @0 :Text; # Content id, or a CID that the caller keeps.
+  path @1 :Text; # The path inside the content. The default is its root.
+  from @2 :Text; # Read only from this source. The default is the local copy, else a provider. One of: local, provider.
+  folder @3 :Text; # Set to `tar` to get a folder as an archive.
+}
+
+struct FilesExportRequest @0x9ecf51a049987321 {
+  id @0 :Text; # Content id, or a CID that the caller keeps.
+  path @1 :Text; # The path inside the content. The default is its root.
+  from @2 :Text; # Read only from this source. The default is the local copy, else a provider. One of: local, provider.
+  scope @3 :Text; # The whole DAG (the default) or only its root block. One of: all, block.
+}
+
+struct FilesListRequest @0x9ab8878acb5d5e08 {
+  id @0 :Text; # Content id, or a CID that the caller keeps.
+  path @1 :Text; # The path inside the content. The default is its root.
+  from @2 :Text; # Read only from this source. The default is the local copy, else a provider. One of: local, provider.
+  limit @3 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @4 :Text; # The value of `next` from the previous page.
+}
+
+struct FilesSearchRequest @0xcde23216730197a6 {
+  id @0 :Text; # Content id, or a CID that the caller keeps.
+  path @1 :Text; # The path inside the content. The default is its root.
+  from @2 :Text; # Read only from this source. The default is the local copy, else a provider. One of: local, provider.
+  q @3 :Text; # Required. A part of the name. Case is ignored.
+  limit @4 :UInt64 = 100; # Maximum number of matches. The default is 100.
+}
+
+struct FilesSearchResult @0x9cf40224bfbd0073 {
+  entries @0 :List(FoundEntry);
+  names @1 :UInt64; # The number of names examined.
+  whole @2 :Bool = true; # Every name was examined.
+  why @3 :Text; # Why the result is incomplete.
+}
+
+struct Flow @0x866379c049bbe1f4 {
+  step @0 :Int64; # Seconds for each value.
+  from @1 :Int64; # When the first step begins.
+  series @2 :FlowSeries;
+}
+
+struct FlowRequest @0xe4d51c7ca4a411eb {
+  window @0 :Int64 = 3600; # How far to look back. The default is 1h. In seconds.
+}
+
+struct FlowSeries @0x98a46e6701cda411 {
+  in @0 :List(UInt64);
+  packed @1 :List(UInt64);
+  proposed @2 :List(UInt64);
+  active @3 :List(UInt64);
+}
+
+struct FoundEntry @0x985b7a485c3c789d {
+  path @0 :Text;
+  name @1 :Text;
+  type @2 :Text; # One of: file, dir, symlink.
+  size @3 :UInt64;
+  cid @4 :Text;
+  encodedName @5 :Text; # The percent-encoded name, when it is not valid UTF-8.
+  unixfs @6 :OptionalBool; # False for an IPLD node that is not UnixFS.
+  encodedPath @7 :Text;
+}
+
+struct Generation @0xe9112fad83a41c49 {
+  index @0 :UInt64;
+  state @1 :Text; # One of: waiting, generating, paused, failed, completed.
+  worker @2 :Text;
+  scan @3 :UInt64;
+  files @4 :UInt64; # Files that end in this CAR.
+  bytes @5 :UInt64;
+  dataCid @6 :Text;
+  pieceCid @7 :Text;
+  pieceSize @8 :UInt64;
+  carSize @9 :UInt64;
+  content @10 :Text;
+  problem @11 :Problem;
+}
+
+struct GenerationsRecord @0xe065ddc145472031 {
+  dataset @0 :Text;
+  index @1 :UInt64;
+  scan @2 :UInt64;
+  files @3 :UInt64;
+  bytes @4 :UInt64;
+  problem @5 :Problem;
+  root @6 :Text;
+  piece @7 :Text;
+  pieceSize @8 :UInt64;
+  carSize @9 :UInt64;
+}
+
+struct HotConfig @0xca09065442835238 {
+  enabled @0 :Bool = true;
+  allowUnfreeze @1 :Bool;
+  unfreezeMaxPrice @2 :Text;
+  addTimeout @3 :UInt64 = 900; # In seconds.
+}
+
+struct Invitation @0xed4c6657f46b6445 {
+  code @0 :Text;
+  createdBy @1 :Text;
+  created @2 :Int64;
+  expires @3 :Int64;
+  quota @4 :UInt64;
+  claimedBy @5 :Text;
+}
+
+struct InvitationsCreateRequest @0xa2d97f07692c2b48 {
+  code @0 :Text; # Use this code instead of a random one.
+  expires @1 :OptionalInt64; # How long the code is valid. The default is forever, or as long as the token that creates it. In milliseconds.
+  quota @2 :UInt64; # The quota of the new user. The default is no limit. In bytes.
+}
+
+struct InvitationsListRequest @0xf1c391cd03949193 {
+  limit @0 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @1 :Text; # The value of `next` from the previous page.
+}
+
+struct InvitationsListResult @0x90045d2b3729c1ff {
+  items @0 :List(Invitation);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct InvitationsRecord @0x9f5a14417fb90493 {
+  createdBy @0 :Text;
+  created @1 :Int64;
+  expires @2 :Int64;
+  quota @3 :UInt64;
+  claimedBy @4 :Text;
+}
+
+struct InvitationsRevokeRequest @0xf42ac9bdca38cafa {
+  code @0 :Text; # The code of the invitation, or the id that the list shows for it.
+}
+
+struct IpnsKey @0xb249ce14d5605554 {
+  label @0 :Text;
+  name @1 :Text; # The IPNS name that the key signs.
+}
+
+struct IpnsKeysRecord @0x8fdcdde4b68f579c {
+  label @0 :Text;
+  name @1 :Text;
+  created @2 :Int64;
+}
+
+struct IpnsRecord @0x971d94598f66a62b {
+  name @0 :Text;
+  value @1 :Text; # The path that the name points to.
+  sequence @2 :UInt64;
+  expires @3 :Int64;
+  ttl @4 :UInt64; # Seconds for which a resolver may cache the record.
+  renewed @5 :Bool; # Whether this node signs the record again before it expires.
+  record @6 :Data; # The signed record.
+  peers @7 :OptionalUInt64; # After publishing: the DHT peers and HTTP routers that accepted the record.
+}
+
+struct IpnsRecordsRecord @0xebe7ef9c676310f8 {
+  name @0 :Text;
+  value @1 :Text;
+  sequence @2 :UInt64;
+  expires @3 :Int64;
+  ttl @4 :UInt64;
+}
+
+struct Listing @0xd07c50bf150ff39a {
+  name @0 :Text;
+  type @1 :Text; # One of: file, dir, symlink.
+  mode @2 :OptionalUInt64;
+  mtime @3 :FileTime;
+  entries @4 :List(Entry); # The entries of a folder; for a file, the file itself.
+  next @5 :Text;
+  encodedNext @6 :Text;
+}
+
+struct MadeToken @0x9f726eed42c23f7f {
+  name @0 :Text;
+  owner @1 :Text;
+  admin @2 :Bool;
+  created @3 :Int64;
+  expires @4 :Int64;
+  revoked @5 :Bool;
+  instance @6 :Text;
+  scopes @7 :UInt64;
+  token @8 :Text;
+}
+
+struct MemberHealth @0xc74f19652cf21cfe {
+  id @0 :Text;
+  name @1 :Text;
+  leader @2 :Bool;
+  api @3 :Bool; # Whether it has the role api.
+  core @4 :Bool;
+  state @5 :Text; # A silent member has failed after --failure-grace. One of: healthy, draining, silent, failed.
+  silentMs @6 :UInt64; # Since its last heartbeat.
+  usedBytes @7 :UInt64;
+  freeBytes @8 :UInt64;
+  queue @9 :UInt64; # Copies that it is fetching or has queued.
+  bytesPerSecond @10 :UInt64;
+  copies @11 :UInt64; # The objects that it holds.
+  master @12 :UInt64; # The objects whose master it is.
+  tags @13 :List(MemberHealthTags);
+  urls @14 :List(MemberHealthUrls); # Its listeners.
+  addresses @15 :List(Text); # Of its swarm.
+}
+
+struct MemberHealthRecord @0xcbf35a3315eec0f9 {
+  member @0 :Text;
+  silent @1 :Bool;
+  failed @2 :Bool;
+}
+
+struct MemberHealthTags @0xf686aa9e10372ce7 {
+  name @0 :Text;
+  value @1 :Text;
+}
+
+struct MemberHealthUrls @0xb643530360d73a5b {
+  name @0 :Text;
+  value @1 :Text;
+}
+
+struct MetricSource @0xdc9539c96ad96965 {
+  name @0 :Text;
+  providers @1 :UInt64;
+  updated @2 :Int64; # When it was last read successfully.
+  problem @3 :Problem;
+}
+
+struct MetricSourcesRecord @0xc717f3d0a3c43096 {
+  name @0 :Text;
+  heads @1 :List(Text);
+  providers @2 :UInt64;
+  updated @3 :Int64;
+  problem @4 :Problem;
+}
+
+struct MonitoringHealthResult @0x89d335b36bd68d14 {
+  status @0 :Text;
+}
+
+struct MonitoringReadyClusterResult @0xef7da1d4806a8295 {
+  status @0 :Text;
+}
+
+struct MonitoringReadyResult @0xc20ea338da37d6f9 {
+  status @0 :Text;
+}
+
+struct MultipartAbortRequest @0xde1b3bb71803827a {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # Required. The path in the collection.
+  upload @2 :Text; # The id of the multipart upload.
+}
+
+struct MultipartBeginRequest @0xa43edbd0d2f86fc3 {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # Required. The path in the collection.
+  contentType @2 :Text; # The media type that S3 clients get.
+  mtime @3 :Text; # The file's modification time in seconds since 1970, kept as `x-amz-meta-mtime`.
+}
+
+struct MultipartCompleteRequest @0xa0328aecca92b39e {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # Required. The path in the collection.
+  upload @2 :Text; # The id of the multipart upload.
+  parts @3 :UInt64; # Required. The file consists of the parts from 1 to this number.
+  overwrite @4 :Bool; # Replace an entry at the path.
+}
+
+struct MultipartGetRequest @0xfad9ddd4e2a07903 {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # Required. The path in the collection.
+  upload @2 :Text; # The id of the multipart upload.
+}
+
+struct MultipartListRequest @0xe863f1d3a5f9ea1b {
+  id @0 :Text; # The id or the name of the collection.
+  prefix @1 :Text; # Only uploads whose path starts with this text.
+  limit @2 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @3 :Text; # The value of `next` from the previous page.
+}
+
+struct MultipartListResult @0xf9f4d22ea4ed7ad0 {
+  items @0 :List(MultipartUpload);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct MultipartPartRequest @0x80ecef812c1a0768 {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # Required. The path in the collection.
+  upload @2 :Text; # The id of the multipart upload.
+  number @3 :UInt64; # The number of the part.
+}
+
+struct MultipartUpload @0xcb90d87ca13a4598 {
+  id @0 :Text;
+  path @1 :Text;
+  size @2 :UInt64; # The bytes of the parts that have arrived.
+  created @3 :Int64;
+  metadata @4 :List(MultipartUploadMetadata);
+}
+
+struct MultipartUploadMetadata @0x9354c24c8889075b {
+  name @0 :Text;
+  value @1 :Text;
+}
+
+struct MultipartUploadWithParts @0xa6d7ca1f559d8987 {
+  id @0 :Text;
+  path @1 :Text;
+  size @2 :UInt64; # The bytes of the parts that have arrived.
+  created @3 :Int64;
+  metadata @4 :List(MultipartUploadWithPartsMetadata);
+  parts @5 :List(Part);
+}
+
+struct MultipartUploadWithPartsMetadata @0xedee251e02c6765f {
+  name @0 :Text;
+  value @1 :Text;
+}
+
+struct NamesGetRequest @0xe4ff0595c0d06d2b {
+  name @0 :Text; # Required. An IPNS name (k51…) or a peer id.
+}
+
+struct NamesKeysCreateRequest @0xdaa5ef5078c7fc11 {
+  label @0 :Text; # Required. The label of the key.
+}
+
+struct NamesKeysListResult @0x8f5aefc79143d958 {
+  items @0 :List(IpnsKey);
+}
+
+struct NamesKeysRemoveRequest @0xc4c8fe7318c07077 {
+  label @0 :Text; # Required. The label of the key.
+}
+
+struct NamesListResult @0xf62c581e4e0d8a0d {
+  items @0 :List(IpnsRecord);
+}
+
+struct NamesPublishRequest @0x83fe268f2633fe2c {
+  path @0 :Text; # Required. A CID, or a path in /ipfs or /ipns.
+  key @1 :Text; # The label or name of the key. The default is self, the node's own.
+  lifetime @2 :UInt64 = 172800; # How long each record is valid, 48h by default. In seconds.
+  ttl @3 :UInt64 = 300; # How long resolvers may cache it, 5m by default. In seconds.
+}
+
+struct NamesPutRequest @0xeb663b21a12e0b41 {
+  name @0 :Text; # Required. An IPNS name (k51…) or a peer id.
+  record @1 :Data; # Required. The signed record.
+}
+
+struct NamesRemoveRequest @0xf9b344f70c220fdf {
+  name @0 :Text; # Required. An IPNS name (k51…) or a peer id.
+}
+
+struct NamesResolveRequest @0xa38a093d79ad8d01 {
+  path @0 :Text; # Required. An IPNS name or a DNSLink domain, with or without /ipns/ and a path below it.
+  oneStep @1 :Bool; # Do not follow a name that points to another name.
+  noCache @2 :Bool; # Ignore cached answers.
+}
+
+struct NamesResolveResult @0xeb07e893f65b6d50 {
+  path @0 :Text;
+  ttl @1 :UInt64; # Seconds for which the answer may be cached.
+}
+
+struct NewS3Key @0xb8e31640ad2cc43a {
+  accessKey @0 :Text;
+  owner @1 :Text;
+  name @2 :Text;
+  readOnly @3 :Bool;
+  created @4 :Int64;
+  expires @5 :Int64; # 0 is never.
+  secretKey @6 :Text; # Shown only once.
+}
+
+struct Node @0xed9541d15c3c3189 {
+  version @0 :Text;
+  network @1 :Text;
+  role @2 :Text;
+  startedAt @3 :Int64;
+  uptimeSeconds @4 :Int64;
+  revision @5 :UInt64;
+  genesisTime @6 :Int64; # In seconds since 1970.
+  epochSeconds @7 :Int64 = 30;
+  owner @8 :Text; # The caller.
+  epoch @9 :Int64 = -1;
+  finalizedEpoch @10 :Int64 = -1;
+  chain @11 :NodeChain;
+  store @12 :NodeStore;
+  memory @13 :NodeMemory;
+  queues @14 :List(NodeQueues);
+  config @15 :List(NodeConfig); # The settings in force. Only for the operator.
+}
+
+struct NodeChain @0xb162f51a60acc20d {
+  connected @0 :Bool;
+  lagEpochs @1 :Int64;
+  problem @2 :Problem;
+}
+
+struct NodeConfig @0xe0cf40d0b7b4653f {
+  name @0 :Text;
+  value @1 :Text;
+}
+
+struct NodeMemory @0xd36b018675d98a73 {
+  rss @0 :UInt64;
+}
+
+struct NodeQueues @0x8b275e46973b6b93 {
+  name @0 :Text;
+  length @1 :UInt64;
+  limit @2 :UInt64;
+}
+
+struct NodeStore @0xd22bbfcdc0cbbf4c {
+  blocks @0 :UInt64;
+  blockBytes @1 :UInt64;
+  pieceBytes @2 :UInt64;
+  freeBytes @3 :UInt64;
+}
+
+struct Part @0xa8b77379faa12cf1 {
+  number @0 :UInt64;
+  size @1 :UInt64;
+  etag @2 :Text; # The MD5 of the part's bytes.
+  modified @3 :Int64;
+}
+
+struct PeerRoute @0xd8c7c37606a06a90 {
+  id @0 :Text;
+  addresses @1 :List(Text);
+  source @2 :Text; # dht, or the URL of the HTTP router that knew the peer.
+}
+
+struct Peering @0x8266c2cb9f4dee2e {
+  running @0 :Bool; # Whether the peers are dialed.
+  items @1 :List(PeeringEntry);
+}
+
+struct PeeringAddRequest @0xb66ee9c86fd26cd8 {
+  address @0 :Text; # Required. A multiaddr that ends in /p2p/ID.
+}
+
+struct PeeringEntry @0x814f3440db87955c {
+  id @0 :Text;
+  addresses @1 :List(Text);
+  connected @2 :Bool;
+  failures @3 :UInt64; # Failed dials since the last connection.
+  problem @4 :Text; # Why the last dial failed.
+}
+
+struct PeeringRemoveRequest @0x85b6f50967494906 {
+  id @0 :Text; # A peer id, or a multiaddr that ends in one.
+}
+
+struct Piece @0xb8f8144348b84ac0 {
+  cid @0 :Text;
+  paddedSize @1 :UInt64;
+  payloadSize @2 :UInt64;
+  root @3 :Text;
+  state @4 :Text; # One of: built, placed, degraded, retired.
+  bucket @5 :Text;
+  copies @6 :UInt64 = 6;
+  local @7 :Bool = true;
+  segments @8 :UInt64;
+  contents @9 :UInt64;
+  createdAt @10 :Int64 = -1;
+  created @11 :Int64;
+  problem @12 :Problem;
+  failingSince @13 :Int64 = -1;
+  providers @14 :List(Text);
+  excludeProviders @15 :List(Text);
+  awaitsApproval @16 :Bool;
+}
+
+struct PieceWithContents @0xccfd121c9d2a8557 {
+  cid @0 :Text;
+  paddedSize @1 :UInt64;
+  payloadSize @2 :UInt64;
+  root @3 :Text;
+  state @4 :Text; # One of: built, placed, degraded, retired.
+  bucket @5 :Text;
+  copies @6 :UInt64 = 6;
+  local @7 :Bool = true;
+  segments @8 :UInt64;
+  contents @9 :UInt64;
+  createdAt @10 :Int64 = -1;
+  created @11 :Int64;
+  problem @12 :Problem;
+  failingSince @13 :Int64 = -1;
+  providers @14 :List(Text);
+  excludeProviders @15 :List(Text);
+  awaitsApproval @16 :Bool;
+  deals @17 :List(DealBrief);
+  contentList @18 :List(PlacedContent); # The contents in the piece that the caller may see.
+  selection @19 :Selection; # Which providers were last selected, and why the others were not.
+}
+
+struct PiecesApproveRequest @0xe4f3cb7d62c3cae4 {
+  cid @0 :Text; # Required. Piece CID.
+}
+
+struct PlacedContent @0xd2514853c228c5ee {
+  name @0 :Text;
+  size @1 :UInt64;
+  content @2 :Text;
+  part @3 :UInt64;
+  parts @4 :UInt64 = 1;
+  piece @5 :Text;
+  segment @6 :UInt64;
+  offset @7 :UInt64;
+  length @8 :UInt64;
+  root @9 :Text;
+}
+
+struct Placement @0xefc0c37515ffa801 {
+  content @0 :Text;
+  part @1 :UInt64;
+  parts @2 :UInt64 = 1;
+  piece @3 :Text;
+  segment @4 :UInt64;
+  offset @5 :UInt64;
+  length @6 :UInt64;
+  root @7 :Text;
+}
+
+struct PreparationWorker @0xb024358edf33c27a {
+  id @0 :Text;
+  step @1 :Text; # One of: idle, scanning, generating, indexing, removing.
+  dataset @2 :Text;
+  generation @3 :UInt64;
+  bytes @4 :UInt64; # Read so far for that generation.
+  updatedAt @5 :Int64; # When a busy worker last reported progress.
+}
+
+struct Problem @0xa693a941fba7eaf8 {
+  code @0 :Text;
+  message @1 :Text;
+}
+
+struct Proof @0xb413c0d551b1b02a {
+  content @0 :Text;
+  name @1 :Text;
+  cid @2 :Text;
+  part @3 :UInt64;
+  parts @4 :UInt64;
+  pieceCid @5 :Text;
+  pieceSize @6 :UInt64;
+  segmentCid @7 :Text;
+  segmentSize @8 :UInt64;
+  offset @9 :UInt64;
+  subtree @10 :TreePath;
+  entry @11 :TreePath;
+  root @12 :Text;
+  place @13 :ProofPlace;
+}
+
+struct ProofPlace @0x9fa150ec54fc4722 {
+  blocks @0 :List(ProofPlaceBlocks);
+  shown @1 :List(ProofPlaceShown);
+  nodes @2 :List(Text);
+}
+
+struct ProofPlaceBlocks @0xb7168fe36a009cfa {
+  cid @0 :Text;
+  offset @1 :UInt64;
+  length @2 :UInt64;
+}
+
+struct ProofPlaceShown @0x9a638272e9763fb4 {
+  offset @0 :UInt64;
+  data @1 :Text;
+}
+
+struct Provider @0x99509e9df0c6c2a7 {
+  id @0 :Text;
+  multiaddrs @1 :List(Text);
+  peerId @2 :Text;
+  sectorSize @3 :UInt64;
+  reachable @4 :Bool;
+  price @5 :Text;
+  verifiedPrice @6 :Text;
+  minPiece @7 :UInt64;
+  maxPiece @8 :UInt64;
+  askExpiry @9 :Int64 = -1;
+  askedAt @10 :Int64 = -1;
+  dealsMade @11 :UInt64;
+  dealsFailed @12 :UInt64;
+  retrievalsOk @13 :UInt64;
+  retrievalsFailed @14 :UInt64;
+  avoidUntil @15 :Int64 = -1;
+  problem @16 :Problem;
+  country @17 :Text;
+  power @18 :Text;
+  powerShare @19 :UInt64;
+  sectorsLive @20 :UInt64;
+  sectorsActive @21 :UInt64;
+  sectorsFaulty @22 :UInt64;
+  checksFailingSince @23 :Int64 = -1;
+  checkFailedAt @24 :Int64 = -1;
+  owner @25 :Text;
+  worker @26 :Text;
+  operator @27 :Text; # The lowest id among the providers that the same operator runs.
+}
+
+struct ProviderLookup @0x952712d95ed0726a {
+  names @0 :List(Text); # The metrics that the criteria use.
+  providers @1 :List(RankedProvider); # The highest success rate comes first.
+  total @2 :UInt64; # How many match, regardless of the limit.
+}
+
+struct ProviderMetricsRecord @0xe470d9f75ec370fa {
+  source @0 :Text;
+  provider @1 :Text;
+  values @2 :List(ProviderMetricsRecordValues);
+}
+
+struct ProviderMetricsRecordValues @0xb09270754eb2b737 {
+  name @0 :Text;
+  value @1 :Text;
+}
+
+struct ProviderProfile @0xeba3c39f11de0bcc {
+  provider @0 :Text;
+  owner @1 :Text;
+  name @2 :Text;
+  suspended @3 :Bool;
+  reason @4 :Text;
+  byOperator @5 :Bool;
+}
+
+struct ProviderProfilesRecord @0xbe30fe0e4e841365 {
+  provider @0 :Text;
+  name @1 :Text;
+  suspended @2 :Bool;
+  reason @3 :Text;
+  byOperator @4 :Bool;
+}
+
+struct ProvidersChallengeRequest @0xf5bedde23249cc46 {
+  addr @0 :Text; # Required. Provider id, such as f01234.
+}
+
+struct ProvidersChallengeResult @0x8ed36a1149a902c2 {
+  message @0 :Data; # The bytes to sign, in hexadecimal.
+}
+
+struct ProvidersChangeRequest @0x95faf38bd85bafb3 {
+  addr @0 :Text; # Required. Provider id, such as f01234.
+  country @1 :Text; # Required. Two capital letters (ISO 3166-1), or an empty string for none.
+}
+
+struct ProvidersClaimRequest @0xbecc0bd2d355b02f {
+  addr @0 :Text; # Required. Provider id, such as f01234.
+  signature @1 :Data; # Required. The challenge signed by the worker key, as `lotus wallet sign` prints it.
+  name @2 :Text; # A name to show beside the id.
+}
+
+struct ProvidersLookupRequest @0x9d9f9abe74c7ba0c {
+  criteria @0 :Text; # Which providers to list, as in `success_rate > 0.5`. The default is all.
+  limit @1 :UInt64 = 100; # List at most this many. The default is 100.
+}
+
+struct ProvidersProfileChangeRequest @0xb2cc90205ed62f21 {
+  addr @0 :Text; # Required. Provider id, such as f01234.
+  name @1 :Text; # A name to show beside the id.
+  suspended @2 :OptionalBool; # Whether the provider is left out of new deals.
+  reason @3 :Text; # Why it is suspended.
+}
+
+struct ProvidersProfileRequest @0xe37c38f7a5834b52 {
+  addr @0 :Text; # Required. Provider id, such as f01234.
+}
+
+struct ProvidersRecord @0x9aa1f346209c54fb {
+  id @0 :Text;
+  multiaddrs @1 :List(Text);
+  peerId @2 :Text;
+  sectorSize @3 :UInt64;
+  reachable @4 :Bool;
+  price @5 :Text;
+  verifiedPrice @6 :Text;
+  minPiece @7 :UInt64;
+  maxPiece @8 :UInt64;
+  askExpiry @9 :Int64 = -1;
+  askedAt @10 :Int64 = -1;
+  dealsMade @11 :UInt64;
+  dealsFailed @12 :UInt64;
+  retrievalsOk @13 :UInt64;
+  retrievalsFailed @14 :UInt64;
+  avoidUntil @15 :Int64 = -1;
+  problem @16 :Problem;
+  country @17 :Text;
+  power @18 :Text;
+  powerShare @19 :UInt64;
+  sectorsLive @20 :UInt64;
+  sectorsActive @21 :UInt64;
+  sectorsFaulty @22 :UInt64;
+  checksFailingSince @23 :Int64 = -1;
+  checkFailedAt @24 :Int64 = -1;
+  owner @25 :Text;
+  worker @26 :Text;
+}
+
+struct ProvidersRefreshResult @0x8b9a4de1667c04a9 {
+  items @0 :List(MetricSource);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct ProvidersSourcesResult @0xc8928ad4d045c255 {
+  items @0 :List(MetricSource);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct PublicAddRequest @0x9ed2c3fba753beb2 {
+  cid @0 :Text; # Required. The CID of one of your pins or contents.
+  content @1 :Text; # The id of the content. The default is your pin of the CID, or else a content with it.
+}
+
+struct PublicListRequest @0xfa17a7454eff6fee {
+  limit @0 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @1 :Text; # The value of `next` from the previous page.
+}
+
+struct PublicListResult @0x9a5385c0b6261e5b {
+  items @0 :List(PublicRoot);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct PublicRemoveRequest @0xe81518c2af2c6617 {
+  cid @0 :Text; # Required. The public CID.
+  owner @1 :Text; # Withdraw what this owner made public. Operator only.
+}
+
+struct PublicRoot @0xd4ccbb27440e3913 {
+  cid @0 :Text;
+  owner @1 :Text;
+  content @2 :Text; # The id of the content. Empty for a pin.
+  recursive @3 :Bool = true; # False if only the root block is public.
+  created @4 :Int64;
+}
+
+struct PublicRootsRecord @0xb8ed0c6fb25f6634 {
+  cid @0 :Text;
+  owner @1 :Text;
+  content @2 :Text;
+  recursive @3 :Bool;
+  created @4 :Int64;
+}
+
+struct QueueCancelRequest @0xda61b978ed85ee99 {
+  name @0 :Text; # The name of the job.
+  owner @1 :Text; # The job belongs to this owner. Operator only.
+}
+
+struct QueueCandidatesRequest @0xfe02c567f8365f80 {
+  limit @0 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @1 :Text; # The value of `next` from the previous page.
+}
+
+struct QueueCandidatesResult @0xc997d4b6306da9b6 {
+  items @0 :List(Content);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct QueueGetRequest @0xcc6e299fa4351bbe {
+  name @0 :Text; # The name of the job.
+  owner @1 :Text; # The job belongs to this owner. Operator only.
+}
+
+struct QueueJob @0x9376714cdd1a311b {
+  name @0 :Text;
+  owner @1 :Text;
+  origin @2 :Text; # One of: built-in, config, api.
+  kind @3 :Text;
+  every @4 :UInt64;
+  on @5 :Text;
+  retries @6 :UInt64 = 3;
+  source @7 :Text;
+  target @8 :Text;
+  keep @9 :UInt64;
+  olderThan @10 :UInt64;
+  minSize @11 :UInt64;
+  repair @12 :Bool;
+  paused @13 :Bool;
+  running @14 :Bool;
+  due @15 :Int64; # When the next run starts; 0 if none is planned.
+  lastRun @16 :QueueRun;
+  runsOn @17 :Text; # In a cluster: the members that run the job. One of: all, leader, member.
+  member @18 :Text; # The id of the member whose configuration or folder it is.
+}
+
+struct QueueJobsRecord @0xa8cda6380f953d8f {
+  owner @0 :Text;
+  name @1 :Text;
+  settings @2 :QueueJobsRecordSettings;
+  paused @3 :Bool;
+  running @4 :Bool;
+  due @5 :Int64;
+}
+
+struct QueueJobsRecordSettings @0x8b2636fc14df0328 {
+  kind @0 :Text;
+  every @1 :UInt64;
+  on @2 :Text;
+  retries @3 :UInt64;
+  source @4 :Text;
+  target @5 :Text;
+  keep @6 :UInt64;
+  olderThan @7 :UInt64;
+  minSize @8 :UInt64;
+  repair @9 :Bool;
+}
+
+struct QueueListResult @0xa487be47877646d6 {
+  items @0 :List(QueueJob);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct QueuePauseRequest @0xa0fc60f30d1946fb {
+  name @0 :Text; # The name of the job.
+  owner @1 :Text; # The job belongs to this owner. Operator only.
+}
+
+struct QueueRemoveRequest @0x823315aab97ca3b8 {
+  name @0 :Text; # The name of the job.
+  owner @1 :Text; # The job belongs to this owner. Operator only.
+}
+
+struct QueueResumeRequest @0xf4e3b5085898f1f9 {
+  name @0 :Text; # The name of the job.
+  owner @1 :Text; # The job belongs to this owner. Operator only.
+}
+
+struct QueueRun @0xeaaa7b02f812d25c {
+  number @0 :UInt64;
+  trigger @1 :Text; # Why it ran: schedule, request, retry, folder, or the name of an event.
+  state @2 :Text; # One of: running, done, failed, cancelled.
+  started @3 :Int64;
+  finished @4 :Int64;
+  message @5 :Text; # What the run did, or why it failed.
+}
+
+struct QueueRunRequest @0xe6999086290bdbcb {
+  name @0 :Text; # The name of the job.
+  owner @1 :Text; # The job belongs to this owner. Operator only.
+}
+
+struct QueueRunsRecord @0xd5e6be30ed42ff7f {
+  owner @0 :Text;
+  job @1 :Text;
+  number @2 :UInt64;
+  trigger @3 :Text;
+  state @4 :Text;
+  started @5 :Int64;
+  finished @6 :Int64;
+  message @7 :Text;
+}
+
+struct QueueRunsRequest @0xcfaedeaa19c333e4 {
+  name @0 :Text; # The name of the job.
+  owner @1 :Text; # The job belongs to this owner. Operator only.
+}
+
+struct QueueRunsResult @0x96b0124e167e6206 {
+  items @0 :List(QueueRun);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct QueueSetRequest @0x83b8bd60a68a477c {
+  name @0 :Text; # The name of the job.
+  owner @1 :Text; # The job belongs to this owner. Operator only.
+  kind @2 :Text; # What the job does. The default is its name. One of: gc, check, backup, offload, pin, folder.
+  every @3 :UInt64; # The time from the end of one run to the next. In seconds.
+  on @4 :Text; # Run after each event of this name, such as piece.placed.
+  retries @5 :UInt64 = 3; # How often a failed run is repeated. The default is 3.
+  source @6 :Text; # For pin, an IPNS name or a DNSLink domain. For folder, a folder of the node.
+  target @7 :Text; # For backup, a folder of the node. For folder, the name of a collection.
+  keep @8 :UInt64; # The backups (default 7) or pinned versions (default 1) to keep.
+  olderThan @9 :UInt64; # Offload only contents of at least this age. In seconds.
+  minSize @10 :UInt64; # Offload only contents of at least this size. In bytes.
+  repair @11 :Bool; # For check, repair damaged blocks from other copies.
+  member @12 :Text; # For folder in a cluster, the member that has the folder. The default is the one that is asked.
+}
+
+struct Quota @0xc6843c4d00aae592 {
+  bytes @0 :UInt64; # In bytes.
+  jobs @1 :UInt64;
+  spend @2 :Text;
+}
+
+struct RankedProvider @0xb783ec78a249f3fb {
+  id @0 :Text;
+  metrics @1 :Text; # Numbers, booleans and strings by name. JSON.
+}
+
+struct Record @0xd7283f5e91c6b40a {
+  # Change.view of a watch, by table.
+  union {
+    contents @0 :Content;
+    buckets @1 :Bucket;
+    pieces @2 :Piece;
+    placements @3 :Placement;
+    deals @4 :Deal;
+    providers @5 :ProvidersRecord;
+    selections @6 :Selection;
+    wallets @7 :Address;
+    chainMessages @8 :ChainMessagesRecord;
+    userBudgets @9 :UserBudgetsRecord;
+    ffsInstances @10 :FfsInstancesRecord;
+    ffsCids @11 :FfsCidsRecord;
+    ffsRetrievals @12 :Retrieval;
+    ffsWebhooks @13 :FfsWebhooksRecord;
+    ffsDefaults @14 :FfsDefaultsRecord;
+    users @15 :UsersRecord;
+    invitations @16 :InvitationsRecord;
+    providerProfiles @17 :ProviderProfilesRecord;
+    tokens @18 :TokensRecord;
+    s3Keys @19 :S3KeysRecord;
+    fetches @20 :FetchesRecord;
+    publicRoots @21 :PublicRootsRecord;
+    servicePins @22 :ServicePinsRecord;
+    ipnsKeys @23 :IpnsKeysRecord;
+    ipnsRecords @24 :IpnsRecordsRecord;
+    collections @25 :CollectionsRecord;
+    collectionEntries @26 :CollectionEntriesRecord;
+    shareLinks @27 :ShareLinksRecord;
+    clusterMembers @28 :ClusterMembersRecord;
+    clusterLeader @29 :ClusterLeaderRecord;
+    memberHealth @30 :MemberHealthRecord;
+    replicatedObjects @31 :ReplicatedObjectsRecord;
+    replicas @32 :ReplicasRecord;
+    datasets @33 :DatasetsRecord;
+    datasetOptions @34 :DatasetOptionsRecord;
+    generations @35 :GenerationsRecord;
+    skippedPaths @36 :SkippedPathsRecord;
+    replications @37 :ReplicationsRecord;
+    replicationLimits @38 :ReplicationLimitsRecord;
+    replicationCars @39 :ReplicationCarsRecord;
+    datasetPublications @40 :DatasetPublicationsRecord;
+    providerMetrics @41 :ProviderMetricsRecord;
+    metricSources @42 :MetricSourcesRecord;
+    trackedClients @43 :TrackedClientsRecord;
+    trackedDeals @44 :TrackedDealsRecord;
+    queueJobs @45 :QueueJobsRecord;
+    queueRuns @46 :QueueRunsRecord;
+  }
+}
+
+struct Rejection @0xaf048fdd1ea066d1 {
+  provider @0 :Text;
+  code @1 :Text;
+  reason @2 :Text;
+  value @3 :Text;
+  limit @4 :Text;
+}
+
+struct ReplicaChange @0x835c3e8573fdad73 {
+  revision @0 :UInt64;
+  time @1 :Int64;
+  event @2 :Text;
+  object @3 :Text;
+  member @4 :Text; # Whose copy changed; empty for a change of the allocations.
+  name @5 :Text; # Of the member.
+  reason @6 :Text;
+  holders @7 :List(Text); # After the change.
+}
+
+struct ReplicasRecord @0xfa9ac6c44a5b6c0f {
+  object @0 :Text;
+  member @1 :Text;
+  state @2 :Text; # One of: held, failed, releasing.
+  recursive @3 :Bool;
+  problem @4 :Problem;
+  attempts @5 :UInt64;
+  changed @6 :Int64;
+  retryAt @7 :Int64;
+}
+
+struct ReplicatedCar @0xa416b96c189895d1 {
+  index @0 :UInt64;
+  isIndex @1 :Bool; # Whether it holds a part of the data set's index.
+  dataCid @2 :Text;
+  pieceCid @3 :Text;
+  pieceSize @4 :UInt64;
+  carSize @5 :UInt64;
+  file @6 :Text; # The name of its file, if it is from a `path`.
+  job @7 :Text; # The id of its latest auction.
+  deals @8 :List(Deal);
+}
+
+struct ReplicatedObject @0x8c6e436038ba4f4e {
+  id @0 :Text; # The subject of its events.
+  kind @1 :Text; # One of: pin, content, piece.
+  cid @2 :Text;
+  name @3 :Text; # Of a pin.
+  owner @4 :Text;
+  bytes @5 :UInt64;
+  state @6 :Text; # Degraded: too few copies, and no member can take one. Failed: no member has a copy. One of: replicated, replicating, degraded, failed.
+  replicationMin @7 :Int64; # -1 means every member.
+  replicationMax @8 :Int64;
+  holders @9 :List(Text); # The members with a verified copy, without those that have failed.
+  allocations @10 :List(Text); # The members that should hold a copy.
+  master @11 :Text;
+  reason @12 :Text; # Of the last change to its members or options.
+  copies @13 :List(Copy);
+}
+
+struct ReplicatedObjectsRecord @0xd9d2646700752f55 {
+  id @0 :Text;
+  owner @1 :Text;
+  root @2 :Text;
+  size @3 :UInt64;
+  minCopies @4 :UInt64;
+  maxCopies @5 :UInt64;
+  preferred @6 :List(Text);
+  allocations @7 :List(Text);
+  master @8 :Text;
+  reason @9 :Text;
+  created @10 :Int64;
+  pin @11 :ReplicatedObjectsRecordPin;
+}
+
+struct ReplicatedObjectsRecordPin @0xa27dc4b7bd7b86fc {
+  name @0 :Text;
+  recursive @1 :Bool;
+  expires @2 :Int64;
+  metadata @3 :List(ReplicatedObjectsRecordPinMetadata);
+  origins @4 :List(Text);
+  updateOf @5 :Text;
+  byOperator @6 :Bool;
+  public @7 :Bool;
+  external @8 :Bool;
+  blocks @9 :UInt64;
+}
+
+struct ReplicatedObjectsRecordPinMetadata @0xbcf15bc031a50c6a {
+  name @0 :Text;
+  value @1 :Text;
+}
+
+struct Replication @0xfc53fa1126a05f5e {
+  id @0 :Text;
+  owner @1 :Text;
+  created @2 :Int64;
+  datasetId @3 :Text; # Empty for CAR files.
+  path @4 :Text; # Of the CAR files.
+  minReplicas @5 :UInt64 = 1;
+  criteria @6 :Text;
+  client @7 :Text; # Empty for the node's default address.
+  verified @8 :Bool;
+  duration @9 :Int64; # In epochs; 0 is the node's default.
+  startDelay @10 :Int64; # In epochs; 0 is the node's default.
+  maxPending @11 :UInt64 = 10;
+  maxBytesPerDay @12 :UInt64;
+  maxDeals @13 :UInt64;
+  allowedPieces @14 :List(Text); # Empty if all CARs get deals.
+  allowPadding @15 :Bool;
+  offline @16 :Bool;
+  auction @17 :Bool;
+  urlPrefix @18 :Text;
+  urlTemplate @19 :Text;
+  verdict @20 :Text; # Whether all of its data is safe. Absent with `brief`. One of: safe, in-progress, unprotected, at-risk, lost.
+  state @21 :Text; # A completed replication is still repaired and renewed. One of: active, paused, completed, failed, removed.
+  problem @22 :Problem;
+  total @23 :UInt64; # CARs, with those that are only planned and those of the index, without those that are not allowed.
+  completed @24 :UInt64; # CARs that have all their replicas.
+  inProgress @25 :UInt64; # CARs that have some deals, but too few active ones.
+  activeDeals @26 :UInt64;
+  pendingDeals @27 :UInt64;
+  skipped @28 :UInt64; # Entries of the source or the folder that are in no CAR. 0 with `brief`.
+  skippedPaths @29 :List(ReplicationSkippedPaths); # The first 1,000 of them.
+}
+
+struct ReplicationCarsRecord @0xc1e6772b3c8b3f46 {
+  replication @0 :Text;
+  number @1 :UInt64;
+  content @2 :Text;
+  path @3 :Text;
+}
+
+struct ReplicationLimitsRecord @0x91fd8fe38164ae5c {
+  replication @0 :Text;
+  maxDeals @1 :UInt64;
+  pieces @2 :List(Text);
+  allowPadding @3 :Bool;
+}
+
+struct ReplicationSkippedPaths @0xf9f2eb075d71e91f {
+  path @0 :Text;
+  reason @1 :Text;
+}
+
+struct ReplicationsCarsRequest @0xba969312781ffddf {
+  id @0 :Text; # The replication's id, or the name or id of its data set.
+  limit @1 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @2 :Text; # The value of `next` from the previous page.
+}
+
+struct ReplicationsCarsResult @0x8d2260b49a9ca61b {
+  items @0 :List(ReplicatedCar);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct ReplicationsChangeRequest @0xf4f9bf29e19fa6fc {
+  id @0 :Text; # The replication's id, or the name or id of its data set.
+  minReplicas @1 :OptionalUInt64; # Providers that must hold each CAR.
+  criteria @2 :Text; # Which providers may get deals, as in `success_rate > 0.5`. Empty allows all.
+  client @3 :Text; # The address that pays. The default is the node's, or that of the FFS instance.
+  verified @4 :OptionalBool; # Make verified deals with the client's DataCap.
+  duration @5 :OptionalInt64; # Of a deal. The default is 519d. In epochs.
+  startDelay @6 :OptionalInt64; # The time for transfer and sealing. The default is 3d. In epochs.
+  maxPending @7 :OptionalUInt64; # Deals that one provider may have unsealed at once. The default is 10, and 0 is no limit.
+  maxBytesPerDay @8 :OptionalUInt64; # Piece bytes for one provider in any 24 hours. The default is 0, no limit. In bytes.
+  maxDeals @9 :OptionalUInt64; # Live deals of the whole replication. The default is 0, no limit.
+  allowedPieces @10 :List(Text); # Only CARs with these piece CIDs get deals. Empty allows all.
+  allowPadding @11 :OptionalBool; # Make deals without approval for pieces that are mostly padding. Operator only.
+  state @12 :Text; # Pause, resume or remove it. Resuming also retries after a failure. One of: active, paused, removed.
+}
+
+struct ReplicationsCreateRequest @0xcb8d5f0fc3deff13 {
+  datasetId @0 :Text; # The name or id of a data set. It may still be in preparation.
+  path @1 :Text; # Instead of a data set: a CAR file or a folder of them, under a --reference-root.
+  dataCid @2 :Text; # The root of that CAR file. It is checked, or read from the file.
+  pieceCid @3 :Text; # Its piece. It is checked, or computed.
+  pieceSize @4 :UInt64; # Its padded piece size. The default is the smallest that holds it. In bytes.
+  minReplicas @5 :OptionalUInt64; # Providers that must hold each CAR.
+  criteria @6 :Text; # Which providers may get deals, as in `success_rate > 0.5`. Empty allows all.
+  client @7 :Text; # The address that pays. The default is the node's, or that of the FFS instance.
+  verified @8 :OptionalBool; # Make verified deals with the client's DataCap.
+  duration @9 :OptionalInt64; # Of a deal. The default is 519d. In epochs.
+  startDelay @10 :OptionalInt64; # The time for transfer and sealing. The default is 3d. In epochs.
+  maxPending @11 :OptionalUInt64; # Deals that one provider may have unsealed at once. The default is 10, and 0 is no limit.
+  maxBytesPerDay @12 :OptionalUInt64; # Piece bytes for one provider in any 24 hours. The default is 0, no limit. In bytes.
+  maxDeals @13 :OptionalUInt64; # Live deals of the whole replication. The default is 0, no limit.
+  allowedPieces @14 :List(Text); # Only CARs with these piece CIDs get deals. Empty allows all.
+  allowPadding @15 :OptionalBool; # Make deals without approval for pieces that are mostly padding. Operator only.
+  offline @16 :Bool; # The providers get the CARs in another way, such as on disks.
+  urlPrefix @17 :Text; # Providers download PREFIX/DATA_CID.car from another server.
+  urlTemplate @18 :Text; # Providers download this URL, with {PIECE_CID} or {DATA_CID} filled in.
+  auction @19 :Bool; # Hand the CARs to the node's auctioneer, which makes the deals.
+}
+
+struct ReplicationsGetRequest @0xd134743cfc496239 {
+  id @0 :Text; # The replication's id, or the name or id of its data set.
+  brief @1 :Bool; # Leave out the verdict and the skipped entries, for which every CAR is read.
+}
+
+struct ReplicationsListResult @0xaacefe9b78467e85 {
+  items @0 :List(Replication);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct ReplicationsRecord @0xfc5e95ed4a62b237 {
+  id @0 :Text;
+  owner @1 :Text;
+  created @2 :Int64;
+  dataset @3 :Text;
+  path @4 :Text;
+  singleDeal @5 :Bool;
+  minReplicas @6 :UInt64;
+  criteria @7 :Text;
+  client @8 :Text;
+  verified @9 :Bool;
+  duration @10 :Int64;
+  startDelay @11 :Int64;
+  maxPending @12 :UInt64;
+  maxBytesPerDay @13 :UInt64;
+  offline @14 :Bool;
+  auction @15 :Bool;
+  url @16 :Text;
+  urlPrefix @17 :Text;
+  state @18 :Text; # One of: active, paused, completed, failed, removed.
+  problem @19 :Problem;
+  total @20 :UInt64;
+  completed @21 :UInt64;
+  inProgress @22 :UInt64;
+  activeDeals @23 :UInt64;
+  pendingDeals @24 :UInt64;
+}
+
+struct ReplicationsRemoveRequest @0xa26876cddeafa86e {
+  id @0 :Text; # The replication's id, or the name or id of its data set.
+}
+
+struct Retrieval @0xe0376f8fb36b9f9f {
+  instance @0 :Text;
+  id @1 :Text;
+  cid @2 :Text;
+  address @3 :Text;
+  pending @4 :Bool = true;
+  bytesReceived @5 :UInt64;
+  paid @6 :Text;
+  started @7 :Int64;
+  ended @8 :Int64;
+  updated @9 :Int64;
+  err @10 :ErrCause;
+}
+
+struct RoutingPeerRequest @0xae9129edc26254e6 {
+  id @0 :Text; # Required. A peer id.
+}
+
+struct RoutingProvideRequest @0xc2ac50aeff2b2d9c {
+  cid @0 :Text; # Required. A public root.
+}
+
+struct RoutingProvideResult @0xef877e6157894803 {
+  peers @0 :UInt64; # The DHT peers that accepted the announcement.
+}
+
+struct RoutingProvidersRequest @0xcc2ef2b2bb35986c {
+  cid @0 :Text; # Required. The CID to look for.
+  max @1 :UInt64 = 20; # The number of providers to look for, 20 by default.
+}
+
+struct RoutingProvidersResult @0xf1abdd95c73987ba {
+  items @0 :List(PeerRoute);
+}
+
+struct RoutingStatusResult @0xf50048a1be80ebb3 {
+  dht @0 :Text; # The node's role in the public DHT. One of: off, client, server.
+  publicPeers @1 :UInt64; # Peers in the routing table of the public DHT.
+  localPeers @2 :UInt64; # Peers in the routing table of the DHT on private addresses.
+  routers @3 :List(Text);
+  ipni @4 :List(Text);
+}
+
+struct S3Key @0xdf2fdc0d0853a3eb {
+  accessKey @0 :Text;
+  owner @1 :Text;
+  name @2 :Text;
+  readOnly @3 :Bool;
+  created @4 :Int64;
+  expires @5 :Int64; # 0 is never.
+}
+
+struct S3KeysCreateRequest @0xf5a0286a89e075b7 {
+  name @0 :Text; # A label for the key.
+  owner @1 :Text; # Create the key for this owner. Operator only.
+  readOnly @2 :Bool; # Allow only listing and reading.
+  expires @3 :OptionalInt64; # When the key stops working. The default is never, or with the token that creates it. In milliseconds since 1970.
+}
+
+struct S3KeysListRequest @0xd83f739ff08982fd {
+  limit @0 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @1 :Text; # The value of `next` from the previous page.
+}
+
+struct S3KeysListResult @0xa3f618fab96d743d {
+  items @0 :List(S3Key);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct S3KeysRecord @0x81b717401eda47de {
+  accessKey @0 :Text;
+  owner @1 :Text;
+  name @2 :Text;
+  created @3 :Int64;
+  expires @4 :Int64;
+  readOnly @5 :Bool;
+}
+
+struct S3KeysRevokeRequest @0xd0b3dd2dde7063f7 {
+  accessKey @0 :Text; # The access key.
+}
+
+struct Seed @0xa237f49a769ca910 {
+  id @0 :Text; # A fingerprint that reveals nothing about the words.
+  path @1 :Text;
+  next @2 :UInt64; # The index of the next key.
+  notFromSeed @3 :List(Text); # Addresses that the words would not restore.
+}
+
+struct SeedWithWords @0xdcec5c0cab5d5d4e {
+  id @0 :Text; # A fingerprint that reveals nothing about the words.
+  path @1 :Text;
+  next @2 :UInt64; # The index of the next key.
+  notFromSeed @3 :List(Text); # Addresses that the words would not restore.
+  words @4 :Text;
+}
+
+struct Selection @0xc089bb7a80750f08 {
+  piece @0 :Text;
+  at @1 :Int64 = -1;
+  wanted @2 :UInt64;
+  chosen @3 :List(Text);
+  rejections @4 :List(Rejection);
+}
+
+struct ServicePinsRecord @0xcfa88a1185143ce7 {
+  id @0 :Text;
+  owner @1 :Text;
+  created @2 :Int64;
+  cid @3 :Text;
+  name @4 :Text;
+  origins @5 :List(Text);
+  meta @6 :List(ServicePinsRecordMeta);
+}
+
+struct ServicePinsRecordMeta @0xae03919d11c65d15 {
+  key @0 :Text;
+  value @1 :Text;
+}
+
+struct Share @0x8393df4243e21889 {
+  id @0 :Text;
+  owner @1 :Text;
+  collection @2 :Text;
+  path @3 :Text;
+  created @4 :Int64;
+  expires @5 :Int64;
+}
+
+struct ShareLinksRecord @0xf72f7977220e254a {
+  owner @0 :Text;
+  collection @1 :Text;
+  path @2 :Text;
+  content @3 :Text;
+  created @4 :Int64;
+  expires @5 :Int64;
+}
+
+struct SharesCreateRequest @0x9405324a3dd09e49 {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # Required. The path in the collection.
+  expires @2 :OptionalInt64; # How long the link works. The default is 7d, or less if the key that creates it expires sooner. In seconds.
+}
+
+struct SharesDownloadRequest @0xa9ccc4889de02f4d {
+  token @0 :Text; # The last part of the link.
+}
+
+struct SharesListResult @0xbabf775fa40fa76e {
+  items @0 :List(Share);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct SharesRevokeRequest @0xf4f09195f9ef3d10 {
+  id @0 :Text; # The id of the link.
+}
+
+struct SkippedPathsRecord @0x9d17c0a7551ffccc {
+  dataset @0 :Text;
+  path @1 :Text;
+  reason @2 :Text;
+}
+
+struct StoreGarbageResult @0xeee6a5bc1f3712ae {
+  blocks @0 :UInt64;
+  bytes @1 :UInt64;
+  packs @2 :UInt64; # Packs that were shrunk or deleted.
+  packBytes @3 :UInt64;
+}
+
+struct Sum @0xcf850abf306ac7f2 {
+  count @0 :UInt64;
+  bytes @1 :UInt64;
+}
+
+struct Summary @0xadcfdb9147ba6cc8 {
+  contents @0 :Sum;
+  verdict @1 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  safe @2 :Sum; # Contents whose deals are all active and sound.
+  onTheirWay @3 :Sum; # Contents whose deals are being made or replaced.
+  none @4 :Sum; # All other contents.
+  health @5 :SummaryHealth;
+  attention @6 :List(Attention); # The 100 worst causes.
+  needs @7 :UInt64; # The number of causes.
+  unrepaired @8 :UInt64; # Contents that lost copies which nothing replaces.
+  byState @9 :List(SummaryByState);
+  buckets @10 :SummaryBuckets;
+  deals @11 :List(SummaryDeals);
+  revision @12 :UInt64;
+}
+
+struct SummaryBuckets @0xb57ac5d40bf743d2 {
+  open @0 :UInt64;
+  ready @1 :UInt64;
+  complete @2 :UInt64;
+}
+
+struct SummaryByState @0x883c3757dec82eda {
+  name @0 :Text;
+  value @1 :Sum;
+}
+
+struct SummaryDeals @0xb2ce4185c752bc7a {
+  name @0 :Text;
+  value @1 :UInt64;
+}
+
+struct SummaryHealth @0x926334a3ad5669c8 {
+  replicated @0 :Sum;
+  underReplicated @1 :Sum;
+  inProgress @2 :Sum;
+  lost @3 :Sum;
+  unprotected @4 :Sum;
+}
+
+struct SummaryRequest @0xd7aea6c007d7a125 {
+  at @0 :OptionalUInt64; # Read the state as it was at this revision.
+}
+
+struct Swarm @0xe89b451df0cad015 {
+  enabled @0 :Bool; # Whether the node runs with --swarm.
+  id @1 :Text; # The peer id.
+  addresses @2 :List(Text); # Multiaddrs that end in /p2p/ID.
+  share @3 :Text; # The blocks that every peer gets. One of: public, all.
+  peers @4 :UInt64; # The number of connected peers.
+  blocksSent @5 :UInt64; # Over bitswap, since the node started.
+  bytesSent @6 :UInt64;
+  blocksReceived @7 :UInt64;
+  bytesReceived @8 :UInt64;
+}
+
+struct SwarmConnectRequest @0xea0801b692ffb076 {
+  address @0 :Text; # Required. A multiaddr that ends in /p2p/ID.
+}
+
+struct SwarmDisconnectRequest @0xbbd439c8fd808e9f {
+  id @0 :Text; # A peer id, or a multiaddr that ends in one.
+}
+
+struct SwarmPeer @0x9c8cd80b11af6286 {
+  id @0 :Text;
+  address @1 :Text; # The remote multiaddr of the newest connection.
+  direction @2 :Text; # One of: inbound, outbound.
+  security @3 :Text;
+  agent @4 :Text;
+  protocols @5 :List(Text);
+  streams @6 :UInt64;
+  bytesSent @7 :UInt64; # On the open connections.
+  bytesReceived @8 :UInt64;
+  allowed @9 :Bool; # Whether the peer gets private blocks.
+}
+
+struct SwarmPeersResult @0xcb728f7b9be2c5c9 {
+  items @0 :List(SwarmPeer);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct Token @0xe9022eeadba11511 {
+  name @0 :Text;
+  owner @1 :Text;
+  admin @2 :Bool;
+  created @3 :Int64;
+  expires @4 :Int64;
+  revoked @5 :Bool;
+  instance @6 :Text;
+  scopes @7 :UInt64;
+  lastUse @8 :Int64; # To the minute; 0 is never.
+}
+
+struct TokensCreateRequest @0xd2ab1dd2d1dccd57 {
+  name @0 :Text; # Required. A unique name of at most 100 bytes.
+  owner @1 :Text; # The user that the token acts as. The default is its name, or `local` for an admin token.
+  admin @2 :Bool; # Give it the operator's rights.
+  expires @3 :OptionalInt64; # How long the token is valid. The default is forever, or as long as the token that creates it. In milliseconds.
+}
+
+struct TokensListResult @0xef5eb773f162f328 {
+  items @0 :List(Token);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct TokensRecord @0x8d850366f4f6f4ed {
+  name @0 :Text;
+  owner @1 :Text;
+  admin @2 :Bool;
+  created @3 :Int64;
+  expires @4 :Int64;
+  revoked @5 :Bool;
+  instance @6 :Text;
+  scopes @7 :UInt64;
+}
+
+struct TokensRevokeRequest @0xf4376666a77ab247 {
+  name @0 :Text; # The name of the token.
+}
+
+struct TrackedClient @0xe913aef79c934fe2 {
+  client @0 :Text;
+  lastHeight @1 :Int64 = -1; # The market's events were read at least up to this epoch.
+  problem @2 :Problem;
+}
+
+struct TrackedClientsRecord @0xed2e68d28a4fb832 {
+  client @0 :Text;
+  lastHeight @1 :Int64;
+  problem @2 :Problem;
+}
+
+struct TrackedDeal @0x9bb5afe4eabb6f56 {
+  dealId @0 :UInt64;
+  provider @1 :Text;
+  state @2 :Text; # Published, active, failed (never activated), slashed or expired. One of: intended, proposed, published, activated, active, rejected, failed, slashed, expired.
+  sectorId @3 :UInt64;
+  activation @4 :Int64 = -1;
+  expiration @5 :Int64 = -1;
+  client @6 :Text;
+  pieceCid @7 :Text;
+  pieceSize @8 :UInt64;
+  label @9 :Text;
+  verified @10 :Bool;
+  datasetId @11 :Text; # The data set of this node that has the piece.
+}
+
+struct TrackedDealsRecord @0xe575a51aabfc79da {
+  client @0 :Text;
+  id @1 :UInt64;
+  provider @2 :Text;
+  piece @3 :Text;
+  paddedSize @4 :UInt64;
+  label @5 :Text;
+  verified @6 :Bool;
+  sector @7 :UInt64;
+  start @8 :Int64;
+  activation @9 :Int64;
+  expiration @10 :Int64;
+  state @11 :Text; # One of: intended, proposed, published, activated, active, rejected, failed, slashed, expired.
+}
+
+struct Transaction @0xdd622934659c4a69 {
+  revision @0 :UInt64;
+  previous @1 :OptionalUInt64; # In a stream: the revision that was sent before this one.
+  time @2 :Int64;
+  events @3 :List(Event);
+  changes @4 :List(Change); # In a stream with `records`.
+}
+
+struct TreePath @0x8b32a84008756642 {
+  index @0 :UInt64;
+  path @1 :List(Text);
+}
+
+struct UploadsAbandonRequest @0xf815235de18c0f7b {
+  id @0 :Text; # Upload id.
+}
+
+struct UploadsBatchRequest @0x8df2db00440eb7b0 {
+  id @0 :Text; # Upload id.
+}
+
+struct UploadsBatchResult @0xfb605fc0f6b673f8 {
+}
+
+struct UploadsCarRequest @0x8329df4278e6f446 {
+  id @0 :Text; # Upload id.
+  root @1 :Text; # The root to use. By default the blocks determine it.
+}
+
+struct UploadsCarResult @0xe61257a75cc07a22 {
+  cid @0 :Text;
+  size @1 :UInt64;
+  unreachable @2 :UInt64; # Blocks that the root does not reach. They are not stored.
+  warnings @3 :List(Text);
+}
+
+struct UploadsCommitRequest @0xb53606827195fbe4 {
+  id @0 :Text; # Upload id.
+}
+
+struct UploadsFileRequest @0xbb073afb19313186 {
+  id @0 :Text; # Upload id.
+  path @1 :Text; # The path inside the content. An empty path makes the file the whole content.
+}
+
+struct UploadsFolderRequest @0xd999a7bd0fac1751 {
+  id @0 :Text; # Upload id.
+  path @1 :Text; # The path inside the content.
+}
+
+struct UploadsFolderResult @0xddc60a74887c000d {
+}
+
+struct UploadsOpenRequest @0xdf3852b78aba31de {
+  name @0 :Text; # Required. The name of the content.
+  bucket @1 :Text; # The name of one of your buckets. The default is the global bucket.
+  copies @2 :OptionalUInt64; # The number of copies to keep with providers. The default is 6.
+  mayBeDropped @3 :Bool; # Allow deleting the data if it cannot be placed for three months.
+  instance @4 :Text; # Stage the content for this FFS instance. Operator only.
+  providers @5 :List(Text); # Use only these providers.
+  excludeProviders @6 :List(Text); # Never use these providers.
+  allowPadding @7 :Bool; # Make deals even for a piece that is over 90% padding. Operator only.
+}
+
+struct UploadsOpenResult @0xc1d9bc08311d9938 {
+  id @0 :Text; # Upload id.
+}
+
+struct UploadsReferenceRequest @0xf280445ff85feed5 {
+  id @0 :Text; # Upload id.
+  path @1 :Text; # The path inside the content.
+  file @2 :Text; # The absolute path on the node's machine, under --reference-root.
+  size @3 :OptionalUInt64; # The size that the client sees, in bytes. The request fails if the node sees another.
+  more @4 :OptionalUInt64; # Continue the file: `more` from the previous response.
+}
+
+struct UploadsReferenceResult @0xe4605ae37806edec {
+  cid @0 :Text;
+  size @1 :OptionalUInt64;
+  more @2 :OptionalUInt64; # Present until the whole file has been read.
+  done @3 :OptionalUInt64; # Bytes read so far.
+}
+
+struct UploadsSymlinkRequest @0xdef577c954bc26a8 {
+  id @0 :Text; # Upload id.
+  path @1 :Text; # The path inside the content.
+  target @2 :Text; # What the link points to.
+}
+
+struct UploadsSymlinkResult @0xfd71ab2193c03be6 {
+}
+
+struct Usage @0xb5e2645c33173b38 {
+  id @0 :Text;
+  name @1 :Text;
+  limits @2 :Quota;
+  usage @3 :Quota;
+}
+
+struct User @0xfd8269de38d68d70 {
+  name @0 :Text;
+  admin @1 :Bool;
+  created @2 :Int64;
+  quota @3 :UInt64; # In bytes; 0 is no limit.
+  disabled @4 :Bool;
+  deleting @5 :Bool; # The user's data is being removed.
+  hasPassword @6 :Bool;
+  address @7 :Text;
+  budget @8 :UserBudget; # What the node may pay for the user's data, if that is limited.
+}
+
+struct UserBudget @0x8e3f5b3a170d77b5 {
+  limit @0 :Text;
+  period @1 :Int64;
+  spent @2 :Text;
+  remaining @3 :Text;
+}
+
+struct UserBudgetsRecord @0x8b225e4f366ee5f6 {
+  owner @0 :Text;
+  limit @1 :Text;
+  period @2 :Int64;
+}
+
+struct UserWithUsage @0xff4e923b537ce608 {
+  name @0 :Text;
+  admin @1 :Bool;
+  created @2 :Int64;
+  quota @3 :UInt64; # In bytes; 0 is no limit.
+  disabled @4 :Bool;
+  deleting @5 :Bool; # The user's data is being removed.
+  hasPassword @6 :Bool;
+  address @7 :Text;
+  budget @8 :UserWithUsageBudget; # What the node may pay for the user's data, if that is limited.
+  usedBytes @9 :UInt64; # Of the user's contents and pins, each CID once, with unfinished uploads and unpinned blocks.
+  contents @10 :UInt64;
+  pins @11 :UInt64;
+}
+
+struct UserWithUsageBudget @0xba047615a7f066a4 {
+  limit @0 :Text;
+  period @1 :Int64;
+  spent @2 :Text;
+  remaining @3 :Text;
+}
+
+struct UsersChangeRequest @0xbc8d003e3f276cfd {
+  name @0 :Text; # The user's name, or `me`.
+  password @1 :Text; # A new password. It ends the user's other sessions.
+  address @2 :Text; # The user's own Filecoin address, or an empty string for none.
+  admin @3 :OptionalBool; # Grant or withdraw the operator's rights. Operator only.
+  disabled @4 :OptionalBool; # Refuse or accept the user's keys and logins. Operator only.
+  quota @5 :OptionalUInt64; # How much the user may store; 0 is no limit. Operator only. In bytes.
+  budget @6 :Text; # What the node may pay for the user's data, as in 10FIL/30d, or none. Operator only.
+}
+
+struct UsersCheckResult @0xe746f04bedf1de8d {
+  owner @0 :Text;
+  level @1 :Text; # One of: read, upload, user, admin.
+  expires @2 :Int64; # 0 is never.
+  account @3 :UsersCheckResultAccount; # Null for a token whose owner has no account.
+  session @4 :Bool; # The token was made by a login.
+}
+
+struct UsersCheckResultAccount @0xae180f0c84e45431 {
+  admin @0 :Bool;
+  quota @1 :UInt64;
+}
+
+struct UsersCreateRequest @0xcf6e97f8ebcaeb55 {
+  name @0 :Text; # Required. A unique name. It is stored in lower case.
+  admin @1 :Bool; # Give the user the operator's rights.
+  quota @2 :UInt64; # How much the user may store. The default is no limit. In bytes.
+  password @3 :Text; # A password of 8 to 1024 bytes. Without one the user cannot log in.
+}
+
+struct UsersDeleteRequest @0xebfbd120ff13c297 {
+  name @0 :Text; # The user's name, or `me`.
+}
+
+struct UsersDeleteResult @0xfafa486b2b4e2236 {
+}
+
+struct UsersExportRequest @0xed86566dbd27d927 {
+  name @0 :Text; # The user's name, or `me`.
+  limit @1 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @2 :Text; # The value of `next` from the previous page.
+}
+
+struct UsersExportResult @0xced6a92948dcaf52 {
+  user @0 :User;
+  keys @1 :List(ApiKey);
+  items @2 :List(ContentWithDeals);
+  next @3 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @4 :UInt64;
+}
+
+struct UsersGetRequest @0x8fd7113003db60fc {
+  name @0 :Text; # The user's name, or `me`.
+}
+
+struct UsersKeysCreateRequest @0xb77e67c1fab77516 {
+  name @0 :Text; # The user's name, or `me`.
+  label @1 :Text; # What the key is for, in at most 100 bytes.
+  level @2 :Text; # What the key may do. The default is `user`. One of: read, upload, user, admin.
+  expires @3 :OptionalInt64; # How long the key is valid. The default is forever, or as long as the key that creates it. In seconds.
+}
+
+struct UsersKeysListRequest @0xcae233810697e73a {
+  name @0 :Text; # The user's name, or `me`.
+}
+
+struct UsersKeysListResult @0xa976657a97f0a12b {
+  items @0 :List(ApiKey);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct UsersKeysRevokeRequest @0xcc2e08ee275d9650 {
+  name @0 :Text; # The user's name, or `me`.
+  id @1 :Text; # The id of the key.
+}
+
+struct UsersListRequest @0x815038e878265ac5 {
+  limit @0 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @1 :Text; # The value of `next` from the previous page.
+}
+
+struct UsersListResult @0xf1e18730f035aab7 {
+  items @0 :List(UserWithUsage);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct UsersRecord @0xddfb31c78db9b673 {
+  name @0 :Text;
+  admin @1 :Bool;
+  created @2 :Int64;
+  quota @3 :UInt64;
+  disabled @4 :Bool;
+  deleting @5 :Bool;
+  deleted @6 :Bool;
+  address @7 :Text;
+}
+
+struct Wallet @0xf43262cb06ef4a4f {
+  addr @0 :Text;
+  name @1 :Text;
+  isDefault @2 :Bool;
+  created @3 :Int64;
+  instance @4 :Text;
+  balance @5 :Text;
+  escrow @6 :Text; # Held by the storage market.
+  locked @7 :Text; # The part of the escrow that deals need.
+  available @8 :Text; # The rest of the escrow.
+  datacap @9 :Text; # Bytes that the address may still store in verified deals.
+  problem @10 :Problem; # Why a balance is null.
+}
+
+struct WalletsExportRequest @0x9252965fcd1c64eb {
+  addr @0 :Text; # Required. An address whose key the node holds.
+  yes @1 :Bool; # Confirms that the secret may be shown.
+}
+
+struct WalletsExportResult @0xde5a0cb2979557df {
+  secret @0 :Text; # The key as `lotus wallet export` prints it.
+}
+
+struct WalletsGetRequest @0xfc3309b49667f9e9 {
+  addr @0 :Text; # Required. An address whose key the node holds.
+}
+
+struct WalletsRestoreRequest @0x82aee6e30b744c73 {
+  words @0 :Text; # The BIP-39 words.
+  addresses @1 :OptionalUInt64; # Restore this many addresses, without asking the chain.
+  gap @2 :UInt64 = 20; # Otherwise stop after this many unused addresses in a row. The default is 20.
+  replace @3 :Bool; # Replace the seed that is in use.
+}
+
+struct WalletsRestoreResult @0xb112df87898372f2 {
+  id @0 :Text;
+  next @1 :UInt64;
+  addresses @2 :List(Text);
+}
+
+struct WalletsSeedShowRequest @0x8f9a8be4696a73ac {
+  yes @0 :Bool; # Confirms that the secret may be shown.
+}
+
+struct Webhook @0x86af171343a2c4d5 {
+  instance @0 :Text;
+  id @1 :Text;
+  url @2 :Text;
+  events @3 :List(Text);
+  created @4 :Int64;
+  told @5 :UInt64;
+  failures @6 :UInt64;
+  lastTry @7 :Int64;
+  lastSuccess @8 :Int64;
+  err @9 :ErrCause;
+  failingSince @10 :Int64;
+  nextTry @11 :Int64;
+  state @12 :Text; # One of: new, delivering, failing.
+}
