@@ -16,6 +16,10 @@
 // IPFS
 
 // The cluster
+#include "actors/cluster/members/idempotency_keys.hpp"
+#include "actors/cluster/members/member_service.hpp"
+#include "actors/cluster/pins/cluster_pin_service.hpp"
+#include "actors/cluster/replication/allocation_service.hpp"
 
 // Data sets
 
@@ -31,6 +35,10 @@
 // IPFS
 
 // The cluster
+WEIR_SERVICE(members,          true,        cluster::make_member_service())
+WEIR_SERVICE(replicated_pins,  true,        cluster::make_cluster_pin_service(parts.blocks))
+WEIR_SERVICE(allocations,      clustered(), cluster::make_allocation_service())
+WEIR_SERVICE(idempotency_keys, clustered(), cluster::make_idempotency_key_service())
 
 // Data sets
 

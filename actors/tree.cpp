@@ -9,6 +9,7 @@
 #include "actors/content/pins.hpp"
 #include "actors/credentials/credentials.hpp"
 #include "actors/queue/cluster_jobs.hpp"
+#include "actors/service_table.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/supervisor.hpp"
 #include "messages/support/log.hpp"
@@ -120,7 +121,7 @@ private:
       add(std::string{"informer "} + metrics::informed.at(i), everywhere, c.informers.at(i),
           [this, i] { return spawn_informer(system, env(), metrics::informed.at(i)); });
     add("peer_monitor", everywhere, c.monitor, [this] { return spawn_peer_monitor(system, env()); });
-    add("pin_allocator", everywhere, c.allocator, [this] { return spawn_pin_allocator(system, env()); });
+    add("pin_allocator", everywhere, c.allocator, [this] { return spawn_pin_allocator(system); });
     add_data_replication(*replication);
     add("pin_tracker", everywhere, c.tracker, [this] { return spawn_pin_tracker(system, env()); });
   }
@@ -188,6 +189,7 @@ private:
             [self](bool running) {
               self->parts.cluster->leading = running;
               self->term_ended_->store(!running);
+              self->parts.cluster->on_leading_changed();
             }};
   }
 

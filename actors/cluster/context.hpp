@@ -23,6 +23,8 @@ struct cluster_context {
   std::shared_ptr<replication_context> replication; ///< set when the actor tree starts
   /// Whether this member may and can read the source of a data set.
   std::function<bool(const std::string& path)> can_read_source;
+  /// Is called on any thread after `leading` has changed.
+  std::function<void()> on_leading_changed = [] {};
 
   /// Since it started, this member has applied everything that the cluster had committed at some moment after that
   /// start. Until then a missing record proves nothing, and no bytes may be deleted. It never becomes false again.

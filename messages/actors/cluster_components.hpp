@@ -68,6 +68,15 @@ struct pin_info_list {
 struct tracked {
   object_id id;
 };
+struct tracked_list {
+  std::vector<object_id> ids;
+};
+/// At most `limit` objects whose ids have the prefix, in the order of their ids.
+struct list_statuses {
+  std::string prefix;
+  object_id after;
+  std::size_t limit = 250;
+};
 
 /// A member as the allocator sees it.
 struct candidate {
@@ -96,6 +105,8 @@ WEIR_OWN_MESSAGE(weir_components, (weir::cluster::metric_list))
 WEIR_OWN_MESSAGE(weir_components, (weir::cluster::pin_info))
 WEIR_OWN_MESSAGE(weir_components, (weir::cluster::pin_info_list))
 WEIR_OWN_MESSAGE(weir_components, (weir::cluster::tracked))
+WEIR_OWN_MESSAGE(weir_components, (weir::cluster::tracked_list))
+WEIR_OWN_MESSAGE(weir_components, (weir::cluster::list_statuses))
 WEIR_OWN_MESSAGE(weir_components, (weir::cluster::allocation_request))
 WEIR_OWN_MESSAGE(weir_components, (weir::cluster::set_client))
 CAF_ADD_ATOM(weir_components, weir::atom, identify, "identify")
@@ -119,7 +130,8 @@ namespace weir::cluster {
 using api_actor = caf::typed_actor<caf::replies_to<set_client>::with<nothing>,   // SetClient
                                    caf::replies_to<atom::close>::with<nothing>>; // Shutdown
 
-/// Pin, Unpin and PinLsCid are the three methods of a holder.
+/// Pin, Unpin and PinLsCid are the three methods of a holder. FreeSpace and RepoSize cover the node's own store and its
+/// Kubo daemon together.
 using ipfs_connector_actor =
     replica_holder_actor::extend<caf::replies_to<atom::identify>::with<ipfs_identity>,            // ID
                                  caf::replies_to<list_ipfs_pins>::with<text_list>,                // PinLs
@@ -132,17 +144,18 @@ using ipfs_connector_actor =
 using peered_actor = caf::typed_actor<caf::reacts_to<atom::create, member_id>,  // AddPeer
                                       caf::reacts_to<atom::remove, member_id>>; // RmPeer
 
-/// StatusAll returns at most 1,000 objects after the given one. SyncAll and RecoverAll answer when they have begun,
-/// because their results need not fit in memory. Those arrive as the events replica.failed and replica.stored.
+/// Track takes the objects that were allocated to this member, and Untrack those that were allocated to others or
+/// removed. Sync reads and hashes the copy, and fails unless it is intact. SyncAll and RecoverAll answer when they have
+/// begun, because their results need not fit in memory. Those arrive as the events replica.failed and replica.stored.
 using pin_tracker_actor =
-    copy_waiter_actor::extend<caf::reacts_to<atom::track, tracked>,                      // Track
-                              caf::reacts_to<atom::untrack, tracked>,                    // Untrack
-                              caf::replies_to<atom::list, tracked>::with<pin_info_list>, // StatusAll
-                              caf::replies_to<atom::status, tracked>::with<pin_info>,    // Status
-                              caf::replies_to<atom::sync_pins>::with<nothing>,           // SyncAll
-                              caf::replies_to<atom::sync_pins, tracked>::with<pin_info>, // Sync
-                              caf::replies_to<atom::recover>::with<nothing>,             // RecoverAll
-                              caf::replies_to<atom::recover, tracked>::with<pin_info>>;  // Recover
+    copy_waiter_actor::extend<caf::replies_to<atom::track, tracked_list>::with<nothing>,   // Track
+                              caf::replies_to<atom::untrack, tracked_list>::with<nothing>, // Untrack
+                              caf::replies_to<list_statuses>::with<pin_info_list>,         // StatusAll
+                              caf::replies_to<atom::status, tracked>::with<pin_info>,      // Status
+                              caf::replies_to<atom::sync_pins>::with<nothing>,             // SyncAll
+                              caf::replies_to<atom::sync_pins, tracked>::with<pin_info>,   // Sync
+                              caf::replies_to<atom::recover>::with<nothing>,               // RecoverAll
+                              caf::replies_to<atom::recover, tracked>::with<pin_info>>;    // Recover
 
 using informer_actor = caf::typed_actor<caf::replies_to<atom::identify>::with<std::string>, // Name
                                         caf::replies_to<atom::get>::with<metric>>;          // GetMetric
@@ -150,6 +163,7 @@ using informer_actor = caf::typed_actor<caf::replies_to<atom::identify>::with<st
 /// Allocate returns member ids, the best first.
 using pin_allocator_actor = caf::typed_actor<caf::replies_to<allocation_request>::with<text_list>>;
 
+/// LogMetric keeps a metric for the next heartbeat, and PublishMetric sends it to all members at once.
 /// LatestMetrics returns all metrics for an empty name. An alert is the last ping of a member that fell silent.
 using peer_monitor_actor =
     peered_actor::extend<caf::reacts_to<atom::log_metric, metric>,                    // LogMetric

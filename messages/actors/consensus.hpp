@@ -31,17 +31,13 @@ struct watch_leadership {
 
 /// Ready: answers once this member has caught up for the first time.
 struct wait_until_ready {};
-/// LogPin and LogUnpin: commit the transaction that adds or removes pins. Errors as for any commit.
-struct log_pin {
-  transaction change;
-};
-struct log_unpin {
-  transaction change;
-};
 /// Commits each transaction by itself, in order. The answer comes when all have an outcome.
 struct commit_batch {
   std::vector<transaction> items;
 };
+/// LogPin and LogUnpin: batches of the transactions that add pins and that remove them.
+struct log_pin : commit_batch {};
+struct log_unpin : commit_batch {};
 struct batch_outcomes {
   std::vector<status> items;
 };
@@ -142,8 +138,8 @@ CAF_END_TYPE_ID_BLOCK(weir_consensus)
 namespace weir::cluster {
 
 using consensus_actor =
-    caf::typed_actor<caf::replies_to<wait_until_ready>::with<nothing>, caf::replies_to<log_pin>::with<committed_ptr>,
-                     caf::replies_to<log_unpin>::with<committed_ptr>, caf::replies_to<add_peer>::with<nothing>,
+    caf::typed_actor<caf::replies_to<wait_until_ready>::with<nothing>, caf::replies_to<log_pin>::with<batch_outcomes>,
+                     caf::replies_to<log_unpin>::with<batch_outcomes>, caf::replies_to<add_peer>::with<nothing>,
                      caf::replies_to<remove_peer>::with<nothing>, caf::replies_to<get_state>::with<shared_state>,
                      caf::replies_to<get_leader>::with<leadership>, caf::replies_to<wait_for_sync>::with<nothing>,
                      caf::replies_to<clean_log>::with<nothing>, caf::replies_to<get_peers>::with<peer_set>,

@@ -16,7 +16,7 @@ struct fetch_replica {
   replicated_object object;
   std::vector<member> sources; ///< the other members with a verified copy, responsive ones first
   std::stop_token stop;        ///< requested when the copy is no longer wanted here, or the fetch has stalled
-  /// The holder raises it while bytes arrive. A fetch that leaves it unchanged gives way to those that wait.
+  /// The holder raises it while bytes arrive. The fetch of a pin that leaves it unchanged gives way to those that wait.
   std::shared_ptr<std::atomic<std::uint64_t>> progress;
 };
 struct replica_size {

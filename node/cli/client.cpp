@@ -177,13 +177,15 @@ status client::download(const std::string& path, const byte_sink& sink) {
   }
 }
 
-status client::watch(const std::string& path, const event_sink& sink, const std::function<void()>& opened) {
+status client::watch(const std::string& path, const event_sink& sink, const std::function<void()>& opened,
+                     std::chrono::milliseconds timeout) {
   WEIR_CHECK(impl_->token);
   bool enough = false;
   http::sse_reader events{[&](const http::sse_event& e) { enough = enough || !sink(e.event, e.data); }};
   split_answer split;
   auto r = impl_->request("GET", root_ + path);
   r.stall_timeout = event_time;
+  r.timeout = timeout;
   r.max_body = UINT64_MAX;
   auto take = [&](bytes_view data) -> status {
     WEIR_CHECK(events.feed(data));

@@ -6,6 +6,7 @@
 #include "messages/types/bytes.hpp"
 #include "messages/types/result.hpp"
 
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -49,7 +50,9 @@ public:
   /// came of it; if it cannot, the node says then why.
   status download(const std::string& path, const byte_sink& sink);
   /// `opened` is called when the stream begins: it may have no event for long.
-  status watch(const std::string& path, const event_sink& sink, const std::function<void()>& opened = {});
+  /// errc::timeout after `timeout`, unless that is zero.
+  status watch(const std::string& path, const event_sink& sink, const std::function<void()>& opened = {},
+               std::chrono::milliseconds timeout = {});
 
   /// Every item of a list, page by page; `use` returns false to stop.
   status each(const std::string& path, query q, const std::function<bool(const json::value&)>& use);

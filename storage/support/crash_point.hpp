@@ -65,6 +65,17 @@ inline constexpr std::string_view crash_names[] = {
     "fetch.checkpoint", // a part of the DAG is durable
     "fetch.stored",     // all of it is, but it is no pin or content yet
     "fetch.kept",       // it is one, but the fetch has not been recorded as done
+    // actors/cluster
+    "cluster.pinned",            // a pin is committed, the caller was not told
+    "cluster.unpinned",          // its removal is
+    "cluster.reallocated",       // a master has moved some of its objects
+    "cluster.replica_fetched",   // a copy is durable, and not recorded
+    "cluster.replica_releasing", // it is committed as releasing, its bytes are still here
+    "cluster.replica_deleted",   // they are gone, its record is not
+    "cluster.invited",           // an invitation is committed, its token was not sent
+    "cluster.draining",          // the start or the end of a drain is committed
+    "cluster.member_removed",    // a member is removed, its replica records are not
+    "cluster.key_claimed",       // an idempotency key is claimed, its request has not run
     // actors/buckets
     "bucket.assigned", // contents were put in a bucket
     "bucket.ready",    // a bucket was found ready, nothing packed

@@ -6,7 +6,8 @@ import threading
 import urllib.error
 
 import harness
-from cluster_fixture import Cluster, eventually
+from cluster_data_test import await_six_deals, upload
+from cluster_fixture import Cluster, eventually, problem_of
 from cluster_records import check_equal_records, check_refused, write, written
 from harness import WEIR, Failure, check, run_tests, weir
 
@@ -109,4 +110,44 @@ def a_cluster_is_upgraded_one_member_at_a_time(folder):
             check("cannot be decoded" not in log and "newer version" not in log and "differ" not in log, member.tail())
 
 
-run_tests([a_cluster_is_upgraded_one_member_at_a_time])
+def new_dataset(member, name):
+    source = member.folder.parent / "sources" / name
+    harness.write_tree(source, {"file": name.encode() * 100})
+    return member.api.post("/api/v1/datasets", {"name": name, "path": str(source)})["id"]
+
+
+def forward_changed_operations(follower, name, content):
+    """The request or the response of each has more fields than in the old version."""
+    dataset = new_dataset(follower, name)
+    made = follower.api.post("/api/v1/replications", {"datasetId": dataset, "minReplicas": 2, "maxPending": 7})
+    check((made["datasetId"], made["minReplicas"], made["maxPending"]) == (dataset, 2, 7), f"the replication is {made}")
+    offloaded = follower.api.post(f"/api/v1/contents/{content['id']}/offload", {"force": True})
+    check(offloaded["cid"] == content["cid"] and not offloaded["local"], f"the content is {offloaded}")
+
+
+def members_of_both_versions_forward_requests_to_each_other(folder):
+    (folder / "sources").mkdir()
+    with Cluster(folder, 0, "--reference-root", folder / "sources") as cluster:
+        old = old_node(cluster, "a", "--cluster").restart()
+        cluster.members.append(old)
+        new = cluster.add()
+        cluster.fund()
+        content, _ = upload(new, folder, 1)
+        await_six_deals(new, content)
+        forward_changed_operations(new, "to-old", content)
+        dataset = new_dataset(new, "limited")
+        for path, body in (("replications", {"datasetId": dataset, "maxDeals": 1}), ("invitations", {})):
+            refusal = problem_of(lambda path=path, body=body: new.api.post(f"/api/v1/{path}", body))
+            check("Upgrade all members" in refusal["detail"], f"the refusal of {path} is {refusal}")
+        weir(new.api, "cluster", "transfer", new.id)
+        forward_changed_operations(old, "to-new", content)
+
+        upgrade(old)
+        eventually(lambda: level(old) == level(new) == 2, "the new level")
+        follower = cluster.followers()[0]
+        made = follower.api.post("/api/v1/replications", {"datasetId": dataset, "maxDeals": 1})
+        check(made["maxDeals"] == 1, f"the replication is {made}")
+        check(follower.api.post("/api/v1/invitations", {})["code"], "there is no invitation")
+
+
+run_tests([members_of_both_versions_forward_requests_to_each_other, a_cluster_is_upgraded_one_member_at_a_time])

@@ -1,6 +1,7 @@
 #include "actors/cluster/consensus/consensus.hpp"
 
 #include "actors/cluster/consensus/feature_gate.hpp"
+#include "actors/cluster/consensus/peer_rules.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
@@ -165,21 +166,9 @@ public:
     const auto stored = parts.records->snapshot()->get<member>(id);
     if (!stored)
       return to_caf(fail(errc::not_found, "The cluster has no such member.", id));
-    // The transaction requires the other members unchanged, so that two removals cannot both pass this check.
     records::transaction_builder t;
-    std::size_t voters = 0, alive = 0;
-    for (const auto& peer : core->peers())
-      if (peer.member.id != id) {
-        t.must_be_present<member>(peer.member.id);
-        voters += peer.voter ? 1 : 0;
-        alive += peer.voter && peer.alive ? 1 : 0;
-      }
-    if (2 * alive <= voters)
-      return to_caf(fail(errc::precondition,
-                         voters == 0 ? "The last member of a cluster cannot be removed."
-                                     : "Without this member the cluster would have no majority that is up. Remove the "
-                                       "members that are down first.",
-                         id));
+    if (const auto kept = require_majority_without(core->peers(), id, t); !kept)
+      return to_caf(kept.error());
     t.remove(*stored).say(event_kind::member_removed, id, {}, {records::fact("name", stored->value.name)});
     return change_members(t.take(), id, false);
   }
@@ -187,17 +176,10 @@ public:
   caf::result<nothing> transfer(member_id to) {
     if (const auto refused = core->refusal())
       return to_caf(*refused);
-    const auto peers = core->peers();
-    int best = 0;
-    for (const auto& peer : peers)
-      best = std::max(best, peer.voter && peer.alive ? leader_rank(peer.member) : 0);
-    const auto target = std::ranges::find_if(peers, [&](const peer_state& p) {
-      return p.voter && leader_rank(p.member) >= best && (to.empty() ? p.alive && !p.leader : p.member.id == to);
-    });
-    if (target == peers.end())
-      return to_caf(fail(errc::precondition,
-                         "The new leader must be a voter that is up and has the same roles as the present one.", to));
-    to = target->member.id;
+    const auto target = choose_leader(core->peers(), to);
+    if (!target)
+      return to_caf(target.error());
+    to = *target;
     auto answer = self_->make_response_promise<nothing>();
     auto has_moved = [this, to, asked_at = std::uint64_t{0}]() mutable {
       const auto fence = parts.records->snapshot()->get<leader>(records::table_of<leader>::key());
@@ -230,6 +212,13 @@ public:
       answer.deliver(peer_reply{std::string{is_duplicate ? member_check::duplicate : ""}});
       return true;
     });
+    return answer;
+  }
+
+  caf::result<nothing> await(await_peers request) {
+    auto answer = self_->make_response_promise<nothing>();
+    auto holds = [this, request] { return are_peers_ready(core->peers(), parts.options.self, request.max_voters); };
+    answer_when(answer, holds, "The other members did not respond in time.");
     return answer;
   }
 
@@ -376,14 +365,15 @@ consensus_service::behavior_type consensus(self_of<consensus_service, consensus_
       [state](atom::status) { return state->figures(); },
       [state, self](const fold_log& request) { self->send(state->parts.compactor, request); },
       [state](wait_until_ready) { return state->ready(); },
-      [state](log_pin& request) { return state->commit(std::move(request.change)); },
-      [state](log_unpin& request) { return state->commit(std::move(request.change)); },
+      [state](log_pin& request) { return state->commit(std::move(request)); },
+      [state](log_unpin& request) { return state->commit(std::move(request)); },
       [state](const add_peer& request) { return state->add(request.member); },
       [state](const remove_peer& request) { return state->remove(request.id); },
       [state](get_state) { return shared_state{state->parts.records->snapshot()}; },
       [state](get_leader) { return state->core->state(); },
       [state](wait_for_sync) { return state->sync(); },
       [state](clean_log) { return reply(state->clean()); },
+      [state](await_peers request) { return state->await(request); },
       [state](get_peers) { return peer_set{state->core->peers()}; },
       [state](const transfer_leadership& request) { return state->transfer(request.to); },
       [state](const watch_leadership& request) { state->subscribe(request.listener); },

@@ -43,7 +43,8 @@ struct consensus_parts {
 /// `atom::start` opens the log.
 using consensus_service = consensus_actor::extend_with<record_store_actor>::extend<
     caf::replies_to<atom::start>::with<nothing>, caf::reacts_to<peer_frame>, caf::reacts_to<apply_report>,
-    caf::reacts_to<atom::flush>, caf::reacts_to<atom::wake>, caf::replies_to<peer_request>::with<peer_reply>>;
+    caf::reacts_to<atom::flush>, caf::reacts_to<atom::wake>, caf::replies_to<peer_request>::with<peer_reply>,
+    caf::replies_to<await_peers>::with<nothing>>;
 
 consensus_service spawn_consensus(caf::actor_system& system, consensus_parts parts);
 

@@ -65,6 +65,10 @@ bool rewrite_for_level_1(std::string& value) {
   const auto record = records::decode<R>(value);
   if (!record)
     return false;
+  // A member of level 1 looks an invitation up by its code, which has no space. The hash that replaces it has one.
+  if constexpr (std::same_as<R, accounts::invitation>)
+    if (record->code.find(' ') != std::string::npos)
+      return false;
   enumerator_check check{Version};
   R::fields(*record, check);
   if constexpr (R::version > Version) {
@@ -164,6 +168,11 @@ error needs_upgrade(std::string what) {
 }
 
 } // namespace
+
+result<std::uint64_t> feature_level_in(const records::reader& state) {
+  WEIR_TRY(const auto stored, state.find<cluster_level>(cluster_level::key));
+  return stored ? stored->value.level : 1;
+}
 
 status restrict_to_level(transaction& t, std::uint64_t level) {
   if (level >= 2 || (t.mutations.empty() && t.events.empty()))

@@ -6,7 +6,13 @@
 #include "messages/types/result.hpp"
 #include "messages/types/transaction.hpp"
 
+namespace weir::records {
+class reader;
+}
+
 namespace weir::cluster {
+
+result<std::uint64_t> feature_level_in(const records::reader& state);
 
 /// Rewrites `t` in the formats of the feature level. Later events are dropped, and so are deletions in later tables.
 /// A record is written in its older version if that loses nothing. Anything else is errc::no_quorum, so that actors

@@ -12,6 +12,10 @@ struct peer_frame {
 struct copy_job {
   member_id from;
 };
+/// Answers when this member has heard from all others, or with `max_voters` when it votes or so many others do.
+struct await_peers {
+  std::size_t max_voters = 0;
+};
 struct call_outcome {
   std::uint64_t number = 0;
   result<std::string> answer = std::string{};
@@ -26,4 +30,5 @@ WEIR_OWN_MESSAGE(weir_consensus_internal, (weir::cluster::copy_job))
 WEIR_OWN_MESSAGE(weir_consensus_internal, (weir::cluster::apply_report))
 WEIR_OWN_MESSAGE(weir_consensus_internal, (weir::cluster::call_outcome))
 WEIR_OWN_MESSAGE(weir_consensus_internal, (weir::cluster::peer_transport::incoming_call))
+WEIR_OWN_MESSAGE(weir_consensus_internal, (weir::cluster::await_peers))
 CAF_END_TYPE_ID_BLOCK(weir_consensus_internal)

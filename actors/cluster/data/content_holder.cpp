@@ -2,6 +2,7 @@
 #include "actors/cluster/data/data_replicas.hpp"
 #include "actors/cluster/data/holders.hpp"
 #include "actors/cluster/replication/release_check.hpp"
+#include "actors/cluster/replication/respond.hpp"
 #include "actors/support/prepare.hpp"
 
 #include <caf/typed_event_based_actor.hpp>
@@ -39,28 +40,16 @@ status release_content(const domain& d, block_ledger& ledger, const object_id& o
   return {};
 }
 
-/// Serves one request on a thread of its own.
-replica_holder_actor::behavior_type content_worker(replica_holder_actor::pointer self, const domain& d,
-                                                   const std::shared_ptr<block_ledger>& ledger) {
-  auto finish = [self](auto answer) {
-    self->quit();
-    return reply(std::move(answer));
-  };
-  return {
-      [finish, d, ledger](const fetch_replica& request) { return finish(fetch_content(d, *ledger, request)); },
-      [finish, d, ledger](const release_replica& request) { return finish(release_content(d, *ledger, request.id)); },
-      [finish, ledger](const check_replica& request) { return finish(check_content(*ledger, request)); },
-  };
-}
-
 replica_holder_actor::behavior_type content_holder(replica_holder_actor::pointer self, const domain& d,
                                                    const std::shared_ptr<block_ledger>& ledger) {
   prepare(self);
-  auto worker = [self, d, ledger] { return self->spawn<caf::detached>(content_worker, d, ledger); };
+  auto run = [self, pool = d.pool](auto work) { return respond_from_pool(self, *pool, pool_lane::transfer, work); };
   return {
-      [self, worker](const fetch_replica& request) { return self->delegate(worker(), request); },
-      [self, worker](const release_replica& request) { return self->delegate(worker(), request); },
-      [self, worker](const check_replica& request) { return self->delegate(worker(), request); },
+      [run, d, ledger](const fetch_replica& q) { return run([d, ledger, q] { return fetch_content(d, *ledger, q); }); },
+      [run, d, ledger](const release_replica& q) {
+        return run([d, ledger, q] { return release_content(d, *ledger, q.id); });
+      },
+      [run, ledger](const check_replica& q) { return run([ledger, q] { return check_content(*ledger, q); }); },
   };
 }
 

@@ -84,14 +84,14 @@ void release_spare_piece(caf::scheduled_actor* self, const domain& d, const std:
   const auto object = d.look()->get<replicated_object>(piece_object(piece_id));
   if (!object || !is_spare())
     return;
-  auto checked = [self, d, shelf, piece_id, is_spare](const status& verified) {
+  auto checked = [self, d, shelf, piece_id, is_spare](const result<nothing>& verified) {
     if (!verified)
       run_after(self, d.commits.timer, spare_release_retry,
                 [self, d, shelf, piece_id] { release_spare_piece(self, d, shelf, piece_id); });
     else if (is_spare())
       caf::anon_send(d.cluster->replication->pieces, release_replica{piece_object(piece_id)});
   };
-  verify_copies(self, *d.cluster, object->value, object->value.allocations, checked);
+  verify_copies(self, *d.cluster, object->value, object->value.allocations).then(checked);
 }
 
 } // namespace weir::cluster

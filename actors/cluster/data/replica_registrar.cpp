@@ -164,7 +164,7 @@ struct registrar_state {
     for (const auto& m : holders_of(*d.cluster, *state, piece_object(id)).value_or({}))
       holders.push_back(m.id);
     const auto object = state->get<replicated_object>(piece_object(id)).value_or({}).value;
-    verify_copies(self, *d.cluster, object, holders, [this, id](const status& outcome) {
+    verify_copies(self, *d.cluster, object, holders).then([this, id](const result<nothing>& outcome) {
       --verifying;
       if (outcome) {
         verified.insert(id);

@@ -83,7 +83,17 @@ public:
   planner(const replicated_object& object, const roster& members, const std::vector<stored<replica>>& replicas)
       : object_{object}, members_{members}, replicas_{replicas} {}
 
-  std::vector<member_id> plan(revision written, bool fill) {
+  allocation_request request() const {
+    allocation_request made{object_.id, {}, {}, {}};
+    for (const auto* c : select(members_, [this](const candidate& c) { return defect(c).empty(); }))
+      if (holds(*c) || contains(object_.allocations, c->member.id))
+        made.current.push_back(*c);
+      else if (c->responsive)
+        (contains(object_.preferred, c->member.id) ? made.priority : made.candidates).push_back(*c);
+    return made;
+  }
+
+  std::vector<member_id> plan(revision written, bool fill, const std::vector<member_id>* ranking) {
     group unfit;
     for (const auto& id : object_.allocations) {
       const auto* c = find_candidate(members_, id);
@@ -96,7 +106,7 @@ public:
     if (chosen_.size() > object_.max_copies)
       trim();
     if (fill || chosen_.size() < object_.min_copies)
-      add_members();
+      add_members(ranking != nullptr ? *ranking : allocate(request()));
     rebalance(written);
     spread();
     // A member without a replacement stays, so that it catches up when it recovers.
@@ -155,9 +165,12 @@ private:
       choose(object_.id, from, object_.max_copies, chosen_);
   }
 
-  void add_members() {
-    for (const auto& from : {holders(), preferred(), all()})
-      choose(object_.id, from, object_.max_copies, chosen_);
+  void add_members(const std::vector<member_id>& ranking) {
+    choose(object_.id, holders(), object_.max_copies, chosen_);
+    const auto fit = all();
+    for (const auto& id : ranking)
+      if (const auto* c = find_candidate(members_, id); std::ranges::find(fit, c) != fit.end())
+        choose(object_.id, {c}, object_.max_copies, chosen_);
     if (reason.empty())
       reason = "it had too few copies";
   }
@@ -267,14 +280,19 @@ std::vector<member_id> first_allocations(const replicated_object& object, const 
 }
 
 bool reallocate(replicated_object& object, revision written, const roster& members,
-                const std::vector<stored<replica>>& replicas, bool fill) {
+                const std::vector<stored<replica>>& replicas, bool fill, const std::vector<member_id>* ranking) {
   allocating::planner planner{object, members, replicas};
-  auto planned = planner.plan(written, fill);
+  auto planned = planner.plan(written, fill, ranking);
   if (planned.empty() || std::ranges::is_permutation(planned, object.allocations))
     return false;
   object.allocations = std::move(planned);
   object.reason = std::move(planner.reason);
   return true;
+}
+
+allocation_request allocation_request_for(const replicated_object& object, const roster& members,
+                                          const std::vector<stored<replica>>& replicas) {
+  return allocating::planner{object, members, replicas}.request();
 }
 
 bool raise_copies(replicated_object& object, std::uint64_t replication) {

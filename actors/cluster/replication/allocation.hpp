@@ -27,9 +27,14 @@ std::vector<member_id> first_allocations(const replicated_object& object, const 
                                          const member_id& local = {});
 
 /// Brings the allocations in line with the object's terms and the members' health, and sets `reason` if they change.
-/// `written` is the revision of the object's record. With `fill`, it adds members even above the minimum.
+/// `written` is the revision of the object's record. With `fill`, it adds members even above the minimum. Members that
+/// have no copy yet are added in the order of `ranking`, which is the allocator's answer to `allocation_request_for`. A
+/// caller that cannot wait for the allocator passes null.
 bool reallocate(replicated_object& object, revision written, const roster& members,
-                const std::vector<stored<replica>>& replicas, bool fill = false);
+                const std::vector<stored<replica>>& replicas, bool fill = false,
+                const std::vector<member_id>* ranking = nullptr);
+allocation_request allocation_request_for(const replicated_object& object, const roster& members,
+                                          const std::vector<stored<replica>>& replicas);
 
 /// Raises the copies of an object that has no number of its own to `replication`. Returns whether that changed it.
 bool raise_copies(replicated_object& object, std::uint64_t replication);

@@ -110,9 +110,7 @@ inline components& components_of(const cluster_context& cluster) {
 pin_tracker_actor spawn_pin_tracker(caf::actor_system& system, domain d);
 /// Exchanges heartbeats and metrics with every member, and decides which members are responsive.
 peer_monitor_actor spawn_peer_monitor(caf::actor_system& system, domain d);
-/// Repairs and rebalances the objects whose master this member is. The leader's also records failures, reassigns the
-/// share of a master that has failed, and removes expired pins.
-pin_allocator_actor spawn_pin_allocator(caf::actor_system& system, domain d);
+pin_allocator_actor spawn_pin_allocator(caf::actor_system& system);
 ipfs_connector_actor spawn_ipfs_connector(caf::actor_system& system, domain d);
 /// `name` is one of `metrics::informed`.
 informer_actor spawn_informer(caf::actor_system& system, domain d, std::string name);

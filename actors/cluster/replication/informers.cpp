@@ -1,5 +1,6 @@
-// The informers. Each measures one thing about this member when the peer monitor asks.
+// The informers. Each measures one thing about this member when it is asked.
 #include "actors/cluster/replication/components.hpp"
+#include "actors/cluster/replication/respond.hpp"
 #include "actors/support/prepare.hpp"
 
 #include <caf/typed_event_based_actor.hpp>
@@ -8,21 +9,13 @@ namespace weir::cluster {
 
 namespace informing {
 
-using probe = std::function<result<std::string>()>;
+constexpr std::chrono::minutes connector_timeout{1};
 
-/// Contents and pieces are in the node's own store, so a Kubo daemon's disk is a second limit.
-result<repo_usage> usage_of(const components& parts) {
-  WEIR_TRY(auto usage, parts.own_store->usage());
-  if (parts.kubo) {
-    WEIR_TRY(const auto daemon, parts.kubo->usage());
-    usage = {usage.used_bytes + daemon.used_bytes, std::min(usage.free_bytes, daemon.free_bytes)};
-  }
-  return usage;
-}
+using probe = std::function<task<std::string>()>;
 
 probe transfer_rate(const node_probes& probes, caf::actor_clock& clock) {
   return [total_bytes = probes.bytes_transferred, &clock, bytes = std::uint64_t{0},
-          time = clock.now()]() mutable -> result<std::string> {
+          time = clock.now()]() mutable -> task<std::string> {
     const auto total = total_bytes ? total_bytes() : 0;
     const auto now = clock.now();
     const std::chrono::duration<double> elapsed = now - std::exchange(time, now);
@@ -31,46 +24,46 @@ probe transfer_rate(const node_probes& probes, caf::actor_clock& clock) {
   };
 }
 
-result<std::string> measure(const cluster_context& cluster, const components& parts, const std::string& name) {
+std::string addresses_text(const ipfs_identity& identity) {
   std::string text;
+  for (const auto& address : identity.addresses)
+    text.append(text.empty() ? "" : " ").append(address);
+  return text;
+}
+
+task<std::string> measure(caf::scheduled_actor* self, const cluster_context& cluster, const std::string& name) {
+  const auto& parts = components_of(cluster);
+  auto count_text = [](const byte_count& count) { return std::to_string(count.bytes); };
+  if (name == metrics::free_space)
+    return ask_actor(self, connector_timeout, parts.connector, atom::free_space_v).map(count_text);
+  if (name == metrics::repo_size)
+    return ask_actor(self, connector_timeout, parts.connector, atom::repo_size_v).map(count_text);
+  if (name == metrics::ipfs)
+    return ask_actor(self, connector_timeout, parts.connector, atom::identify_v).map(&addresses_text);
   if (name == metrics::queue)
     return std::to_string(parts.queue_length.load());
-  if (name == metrics::tags) {
-    for (const auto& [tag, value] : cluster.settings.tags)
-      text.append(text.empty() ? "" : ",").append(tag).append("=").append(value);
-    return text;
-  }
-  if (name == metrics::ipfs) {
-    WEIR_TRY(const auto identity, parts.ipfs().identity());
-    for (const auto& address : identity.addresses)
-      text.append(text.empty() ? "" : " ").append(address);
-    return text;
-  }
-  WEIR_TRY(const auto usage, usage_of(parts));
-  return std::to_string(name == metrics::free_space ? usage.free_bytes : usage.used_bytes);
+  std::string text;
+  for (const auto& [tag, value] : cluster.settings.tags)
+    text.append(text.empty() ? "" : ",").append(tag).append("=").append(value);
+  return text;
 }
 
 informer_actor::behavior_type informer(informer_actor::pointer self, domain d, std::string name) {
   prepare(self);
-  const auto parts = d.cluster->replication->parts;
-  const auto read = name == metrics::bandwidth ? transfer_rate(parts->probes, self->clock())
-                                               : probe{[d, parts, name] { return measure(*d.cluster, *parts, name); }};
+  const auto read = name == metrics::bandwidth ? transfer_rate(components_of(*d.cluster).probes, self->clock())
+                                               : probe{[self, d, name] { return measure(self, *d.cluster, name); }};
+  auto to_metric = [name, id = d.cluster->self, wall = d.world.wall](std::string value) {
+    return metric{name, id, std::move(value), wall()};
+  };
   return {
       [name](atom::identify) { return name; },
-      [d, name, read](atom::get) -> caf::result<metric> {
-        const auto value = read();
-        if (!value)
-          return to_caf(value.error());
-        return metric{name, d.cluster->self, *value, d.world.wall()};
-      },
+      [self, read, to_metric](atom::get) { return respond_with(self, read().map(to_metric)); },
   };
 }
 
 } // namespace informing
 
 informer_actor spawn_informer(caf::actor_system& system, domain d, std::string name) {
-  if (d.detach && name != metrics::queue && name != metrics::tags) // the others may wait for a disk or a daemon
-    return system.spawn<caf::detached>(informing::informer, std::move(d), std::move(name));
   return system.spawn(informing::informer, std::move(d), std::move(name));
 }
 

@@ -1,4 +1,5 @@
 // The peer monitor. Survives a restart: nothing.
+#include "actors/cluster/replication/allocation_service.hpp"
 #include "actors/cluster/replication/components.hpp"
 #include "actors/cluster/replication/phi_detector.hpp"
 #include "actors/support/prepare.hpp"
@@ -6,7 +7,7 @@
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
 
-#include <set>
+#include <deque>
 
 #include <caf/send.hpp>
 
@@ -63,29 +64,13 @@ struct monitor_state {
     if (const auto late = now - std::exchange(ticked, now) - interval(); late > interval())
       for (auto& [id, p] : peers)
         p.heard = std::min(now, p.heard + late);
-    for (const auto& informer : components_of(*d.cluster).informers)
-      ask(informer);
     for (const auto& [id, p] : peers)
       send_heartbeat(id, true);
     evaluate();
     run_after(self, d.commits.timer, interval(), [this] { tick(); });
   }
 
-  /// Heartbeats carry the last answers, so a slow informer never makes this member look dead.
-  void ask(const informer_actor& informer) {
-    const auto key = informer.id();
-    if (!asked.insert(key).second)
-      return;
-    auto answered = [this, key](const metric& m) {
-      asked.erase(key);
-      value_of(peers[d.cluster->self].report.metrics, m.name).empty() && !m.value.empty() ? publish(m)
-                                                                                          : log(d.cluster->self, m);
-    };
-    request_by(
-        self, informer, std::chrono::minutes{1}, answered, [this, key](const caf::error&) { asked.erase(key); },
-        atom::get_v);
-  }
-
+  /// Heartbeats carry the last values, so a slow informer never makes this member look dead.
   void log(const member_id& from, const metric& m) {
     const auto found = peers.find(from);
     if (found == peers.end())
@@ -131,12 +116,15 @@ struct monitor_state {
     p.heard = now;
     p.report.received = d.world.wall();
     beat.metrics.resize(std::min(beat.metrics.size(), max_metrics));
+    const bool has_moved = value_of(p.report.metrics, metrics::ipfs) != value_of(beat.metrics, metrics::ipfs);
     p.report.metrics = std::move(beat.metrics);
     const auto head = d.records().head().value;
     const auto lag = static_cast<std::int64_t>(head - p.report.number(metrics::revision, head));
     p.report.metrics.push_back({metrics::lag, std::to_string(lag)});
-    if (!p.report.responsive || !beat.regular)
+    if (!p.report.responsive || !beat.regular || has_moved)
       evaluate();
+    if (has_moved) // a fetch dials again if this fails
+      (void)ask_actor(self, std::chrono::minutes{1}, components_of(*d.cluster).connector, atom::dial_v);
     return peer_reply{};
   }
 
@@ -158,9 +146,8 @@ struct monitor_state {
       }
       reports.emplace(id, r);
     }
-    auto& parts = components_of(*d.cluster);
-    parts.publish(std::move(reports));
-    caf::anon_send(caf::actor_cast<caf::actor>(parts.allocator), atom::wake_v);
+    components_of(*d.cluster).publish(std::move(reports));
+    (void)d.directory->ask(self, members_reported::service, {}, members_reported{}); // the next report repeats it
   }
 
   void alert(const member_id& id, const member_report& report) {
@@ -188,7 +175,6 @@ struct monitor_state {
   std::string incarnation;
   time_point ticked;
   std::map<member_id, peer> peers; ///< including this member
-  std::set<caf::actor_id> asked;
   std::deque<metric> alerts;
 };
 
@@ -207,10 +193,7 @@ monitor_impl::behavior_type monitor(self_of<monitor_impl, monitor_state> self, d
   return {
       [self](atom::create, const member_id& id) { self->state.add_peer(id); },
       [self](atom::remove, const member_id& id) { self->state.peers.erase(id); },
-      [self](atom::log_metric, const metric& m) {
-        self->state.log(m.peer, m);
-        self->state.evaluate();
-      },
+      [self](atom::log_metric, const metric& m) { self->state.log(m.peer, m); },
       [self](atom::broadcast, const metric& m) { self->state.publish(m); },
       [self](atom::list, const std::string& wanted) { return self->state.latest(wanted); },
       [self](atom::alerts) {

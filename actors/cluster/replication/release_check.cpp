@@ -2,7 +2,7 @@
 
 #include "actors/cluster/replication/components.hpp"
 #include "actors/pieces/rehashed_blocks.hpp"
-#include "actors/support/request.hpp"
+#include "actors/support/service/ask.hpp"
 #include "storage/ipld/links.hpp"
 
 namespace weir::cluster {
@@ -27,27 +27,25 @@ status check_can_verify(const cluster_context& cluster, const member_id& id) {
 
 } // namespace
 
-void verify_copies(caf::scheduled_actor* self, const cluster_context& cluster, const replicated_object& object,
-                   const std::vector<member_id>& members, const commit_done& done) {
+/// It uses its arguments only before it first waits.
+task<nothing> verify_copies(caf::scheduled_actor* self, const cluster_context& cluster, const replicated_object& object,
+                            const std::vector<member_id>& members) {
   if (members.empty())
-    return done(fail(errc::not_found, "No other member has a copy.", object.id.value));
+    co_return fail(errc::not_found, "No other member has a copy.", object.id.value);
   for (const auto& id : members)
-    if (const auto able = check_can_verify(cluster, id); !able)
-      return done(able);
-  const auto progress = std::make_shared<std::pair<std::size_t, status>>(members.size(), status{});
-  auto answered = [progress, done](const status& outcome) {
-    auto& [waiting, first_error] = *progress;
-    if (first_error)
-      first_error = outcome;
-    if (--waiting == 0)
-      done(first_error);
-  };
+    WEIR_CO_CHECK(check_can_verify(cluster, id));
   const std::chrono::seconds timeout{60 + object.size / min_verified_bytes_per_second};
+  std::vector<task<peer_reply>> calls;
+  calls.reserve(members.size());
   for (const auto& id : members)
-    request_by(
-        self, cluster.peers, 2 * timeout, [answered](const peer_reply&) { answered({}); },
-        [answered](const caf::error& e) { answered(from_caf(e)); },
-        peer_call{id, verify_method, object.id.value, timeout});
+    calls.push_back(
+        ask_actor(self, own_timeout, cluster.peers, peer_call{id, verify_method, object.id.value, timeout}));
+  status first_error;
+  for (auto& call : calls) {
+    WEIR_AWAIT_RESULT(const auto answer, std::move(call));
+    first_error = first_error ? to_status(answer) : first_error;
+  }
+  co_return to_result(first_error);
 }
 
 status verify_dag(block_store& blocks, const cid& root, bool recursive, const read_observer& on_read) {

@@ -126,6 +126,13 @@ void write_replica(const std::optional<stored<replica>>& before, const replica& 
 status replicate(const cluster_context& cluster, const records::reader& state, replicated_object wanted, bool held_here,
                  transaction_builder& t) {
   WEIR_TRY(const auto before, state.find<replicated_object>(wanted.id));
+  WEIR_CHECK(write_terms(cluster, state, before, wanted, held_here, t));
+  return held_here ? record_own_copy(cluster, state, wanted, wanted.reason, t) : status{};
+}
+
+status write_terms(const cluster_context& cluster, const records::reader& state,
+                   const std::optional<stored<replicated_object>>& before, replicated_object& wanted, bool held_here,
+                   transaction_builder& t) {
   WEIR_TRY(const auto cached, current_roster(cluster, state));
   const auto& members = cached->members;
   const auto by_default = static_cast<std::uint32_t>(cluster.settings.replication);
@@ -156,7 +163,7 @@ status replicate(const cluster_context& cluster, const records::reader& state, r
                   wanted.root.text());
   }
   write_object(before, wanted, t);
-  return held_here ? record_own_copy(cluster, state, wanted, wanted.reason, t) : status{};
+  return {};
 }
 
 status stop_replicating(const records::reader& state, const object_id& id, const std::string& reason,
@@ -224,6 +231,18 @@ std::vector<std::string> origins_of(const std::vector<member>& members) {
     for (const auto& address : m.addresses)
       origins.push_back(address + "/p2p/" + m.id);
   return origins;
+}
+
+status require_replication(const cluster_context* cluster) {
+  if (cluster != nullptr && cluster->replication)
+    return {};
+  return fail(errc::precondition, "This node is not a member of a cluster. Start it with --cluster or --join.");
+}
+
+bool hears_majority(const cluster_context& cluster) {
+  const auto reports = components_of(cluster).reports();
+  const auto heard = std::ranges::count_if(*reports, [](const auto& entry) { return entry.second.responsive; });
+  return 2 * heard > std::ssize(*reports);
 }
 
 bool is_responsive(const cluster_context& cluster, const member_id& id) {

@@ -23,6 +23,11 @@ struct replication_context {
   std::shared_ptr<components> parts; ///< see components.hpp
 };
 
+/// errc::precondition if `cluster` is null, because the node is alone.
+status require_replication(const cluster_context* cluster);
+/// Whether the failure detector trusts more than half of the members, this one included.
+bool hears_majority(const cluster_context& cluster);
+
 /// Both versions of a CID name the same pin.
 object_id pin_object(const owner_id& owner, const cid& root);
 object_id content_object(const content_id& id);
@@ -42,6 +47,10 @@ std::vector<named_value> metadata_of(const replicated_object& object);
 /// with the role core. errc::disk_full if no member has room; errc::overloaded while this member releases its copy.
 status replicate(const cluster_context& cluster, const records::reader& state, replicated_object wanted, bool held_here,
                  transaction_builder& t);
+/// The part of `replicate` that completes and writes the object's record, for a caller that needs it as it is written.
+status write_terms(const cluster_context& cluster, const records::reader& state,
+                   const std::optional<stored<replicated_object>>& before, replicated_object& wanted, bool held_here,
+                   transaction_builder& t);
 /// Every member then releases its copy. It does nothing for an object that is not replicated.
 status stop_replicating(const records::reader& state, const object_id& id, const std::string& reason,
                         transaction_builder& t);

@@ -1,26 +1,13 @@
 #include "actors/cluster/replication/pins.hpp"
 #include "actors/cluster/replication/tracker_state.hpp"
-#include "actors/support/prepare.hpp"
-#include "actors/support/request.hpp"
-#include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
 
-#include <caf/send.hpp>
-
-namespace weir::cluster {
-
-namespace tracking {
+namespace weir::cluster::tracking {
 
 constexpr std::size_t max_queued = 4096, max_retries = 4096, scan_slice = 256;
-constexpr std::int64_t min_rescan_delay_ms = 60'000;
-/// Seconds without progress after which a first attempt gives way to pins that wait. They double with each attempt.
-constexpr std::uint32_t search_stall_seconds = 2, copy_stall_seconds = 10;
-
-std::vector<event_kind> followed() {
-  using enum event_kind;
-  return {allocation_changed, allocation_removed, replica_stored, replica_failed,
-          member_changed,     member_removed,     member_seen,    member_failed};
-}
+constexpr std::chrono::milliseconds min_rescan_delay{60'000}, error_retry_delay{5000};
+/// The time without progress after which a first attempt gives way to pins that wait. It doubles with each attempt.
+constexpr std::chrono::seconds search_stall_timeout{2}, copy_stall_timeout{10};
 
 tracker_state::~tracker_state() {
   for (auto& [id, running] : jobs)
@@ -28,38 +15,37 @@ tracker_state::~tracker_state() {
 }
 
 /// Nothing is fetched or deleted until this member has caught up.
-void tracker_state::start() {
-  auto again = [this](const caf::error&) {
-    run_after(self, d.commits.timer, std::chrono::seconds{1}, [this] { start(); });
-  };
-  auto begin = [this](nothing) {
-    // A fetch that a crash interrupted gets a record, so that its bytes are either completed or released.
-    std::vector<object_id> interrupted;
-    (void)d.records().local_scan(fetching_table, {}, [&](std::string_view key, std::string_view) {
-      interrupted.emplace_back(std::string{key});
-      return true;
-    });
-    for (const auto& id : interrupted) {
-      ++lanes[check_lane].running;
-      jobs[id].lane = check_lane;
-      record_failure(id, fail(errc::shutting_down, "The member stopped during the fetch."));
-    }
-    recovered_all = after_recovery();
-    adopt_local_pins({.limit = scan_slice});
-    ready = true;
-    start_scrubbing();
-    wake();
-  };
-  request_by(self, d.cluster->consensus, std::chrono::minutes{10}, begin, again, wait_until_ready{});
+task<nothing> tracker_state::start() {
+  WEIR_AWAIT_CHECK(ask_actor(self, own_timeout, d.cluster->consensus, wait_until_ready{}));
+  // A fetch that a crash interrupted gets a record, so that its bytes are either completed or released.
+  std::vector<object_id> interrupted;
+  (void)d.records().local_scan(fetching_table, {}, [&](std::string_view key, std::string_view) {
+    interrupted.emplace_back(std::string{key});
+    return true;
+  });
+  for (const auto& id : interrupted) {
+    add_job(check_lane, id);
+    finish_after(id, record_failure(id, fail(errc::shutting_down, "The member stopped during the fetch.")));
+  }
+  recovered_all = after_recovery();
+  adopt_local_pins().then([](const result<nothing>& adopted) {
+    if (!adopted)
+      spdlog::error("cannot replicate the local pins; the next start tries again: {}", to_string(adopted.error()));
+  });
+  ready = true;
+  (void)scrub_regularly();
+  (void)check_external_pins_regularly();
+  wake();
+  co_return nothing{};
 }
 
 /// Replicates the pins that the node had before it became a member, or made just before a crash.
-void tracker_state::adopt_local_pins(list_pins page) {
-  auto last = std::make_shared<std::optional<pin>>();
-  auto build = [this, page, last](const records::reader& newest) -> result<transaction_builder> {
+task<nothing> tracker_state::adopt_local_pins() {
+  list_pins page{.limit = scan_slice};
+  pin_list pins;
+  auto build = [&](const records::reader& newest) -> result<transaction_builder> {
     transaction_builder t;
-    WEIR_TRY(const auto pins, local_pins_in(d.records(), page));
-    *last = pins.size() == page.limit ? std::optional{pins.back()} : std::nullopt;
+    WEIR_TRY(pins, local_pins_in(d.records(), page));
     std::set<object_id> adopted; // both versions of a CID may be pinned
     for (const auto& p : pins) {
       const auto id = pin_object(p.owner, p.cid);
@@ -69,23 +55,23 @@ void tracker_state::adopt_local_pins(list_pins page) {
     }
     return t;
   };
-  d.commits.commit(self, build, [this, page, last](const status& s) {
-    if (!s)
-      spdlog::error("cannot replicate the local pins; the next start tries again: {}", to_string(s.error()));
-    else if (*last)
-      run_after(self, d.commits.timer, {}, [this, last] {
-        adopt_local_pins({{}, (*last)->owner, (*last)->cid, scan_slice});
-      });
-  });
+  for (;;) {
+    WEIR_AWAIT_CHECK(commit(build));
+    if (pins.size() < page.limit)
+      co_return nothing{};
+    page = {{}, pins.back().owner, pins.back().cid, scan_slice};
+    WEIR_AWAIT_CHECK(delay({}));
+  }
 }
 
 void tracker_state::on_event(const event& e) {
   const object_id id{e.subject};
   if (to_string(e.kind).starts_with("member.")) {
     lanes[release_lane].scan_wanted = true; // the number of copies that must exist elsewhere may have changed
-    recovered_all = e.kind == event_kind::member_seen ? after_recovery() : recovered_all;
-    for (auto& [waiting, time] : retries)
-      time = std::min(time, e.kind == event_kind::member_seen ? d.world.wall() : time);
+    if (e.kind == event_kind::member_seen) {
+      recovered_all = after_recovery();
+      retries.expire_until(due_timer::time_point::max());
+    }
     for (auto next = waiters.begin(); next != waiters.end();) {
       const auto awaited = next->first;
       next = waiters.upper_bound(awaited);
@@ -116,7 +102,7 @@ std::optional<lane_id> tracker_state::lane_for(const object_id& id, const own_re
   if (!r.allocated || (copy != nullptr && is_copy_of(*copy, r.object->value)))
     return std::nullopt;
   if (!now && copy != nullptr && copy->retry_at > d.world.wall() && copy->changed > recovered_all) {
-    retry_at(id, copy->retry_at);
+    retry_after(id, std::chrono::milliseconds{copy->retry_at.value - d.world.wall().value});
     return std::nullopt;
   }
   if (kind_of(id) == object_kind::pin)
@@ -153,12 +139,16 @@ void tracker_state::enqueue(lane_id to, const object_id& id) {
   }
 }
 
-void tracker_state::retry_at(const object_id& id, unix_ms time) {
-  if (retries.size() < max_retries)
-    retries.insert_or_assign(id, time);
-  else if (rescan_at.value == 0 || time < rescan_at)
-    rescan_at = std::max(time, unix_ms{d.world.wall().value + min_rescan_delay_ms});
-  arm();
+void tracker_state::retry_after(const object_id& id, std::chrono::milliseconds delay) {
+  retries.size() < max_retries ? retries.add(id, delay) : retries.add({}, std::max(delay, min_rescan_delay));
+}
+
+void tracker_state::on_retry(const object_id& id) {
+  if (!id.value.empty())
+    return consider(id, false);
+  for (std::size_t i = 0; i < check_lane; ++i)
+    lanes[i].scan_wanted = true;
+  wake();
 }
 
 status tracker_state::scan(lane_id which) {
@@ -214,150 +204,67 @@ void tracker_state::dispatch() {
           consider(id, true);
         continue;
       }
-      ++l.running;
-      jobs[id].lane = which;
-      if (which == check_lane)
-        check(id, *r, [this, id](const status&) { finish(id); });
-      else
-        which == release_lane ? release(id, *r) : fetch(id, *r);
+      add_job(which, id);
+      finish_after(id, which == check_lane     ? check(id, *r)
+                       : which == release_lane ? release(id, *r)
+                                               : fetch(r->object->value, r->copy ? r->copy->value.attempts : 0));
     }
     if (l.queue.empty() && (l.scanning || l.scan_wanted))
       wake();
     length += which < release_lane ? l.queue.size() + l.running : 0;
   }
   components_of(*d.cluster).queue_length = length;
-  arm();
+  hasten_first_copies();
+  for (const auto& [id, j] : jobs)
+    if (j.stalled && !lanes[j.lane].queue.empty())
+      check_progress(id);
 }
 
-void tracker_state::finish(const object_id& id) {
+job& tracker_state::add_job(lane_id which, const object_id& id) {
+  ++lanes[which].running;
+  return jobs[id] = {.lane = which};
+}
+
+void tracker_state::finish_after(const object_id& id, task<nothing> work) {
+  std::move(work).then([this, id](const result<nothing>& outcome) {
+    if (outcome || jobs.at(id).lane == check_lane)
+      return finish(id, outcome);
+    if (d.stopping->load())
+      return;
+    spdlog::warn("{}: will try again: {}", id.value, to_string(outcome.error()));
+    run_after(self, d.commits.timer, error_retry_delay, [this, id, outcome] {
+      jobs.at(id).changed = true;
+      finish(id, outcome);
+    });
+  });
+}
+
+void tracker_state::finish(const object_id& id, const result<nothing>& outcome) {
   const auto ended = std::move(jobs.extract(id).mapped());
   --lanes[ended.lane].running;
+  stall_timeouts.erase(id);
   if (ended.changed || ended.lane != release_lane)
     consider(id, ended.changed);
-  for (const auto& next : ended.afterwards)
-    next();
+  for (const auto& listener : ended.listeners)
+    listener(outcome);
   wake();
 }
 
-void tracker_state::arm() {
-  const bool idle = jobs.empty() && retries.empty() && waiters.empty() && rescan_at.value == 0;
-  if (!idle && !std::exchange(armed, true))
-    run_after(self, d.commits.timer, std::chrono::seconds{1}, [this] { tick(); });
+void tracker_state::watch_progress(const object_id& id, job& j) {
+  j.seen_progress = *j.progress;
+  j.stalled = false;
+  const auto timeout = j.lane == search_lane ? search_stall_timeout : copy_stall_timeout;
+  stall_timeouts.add(id, timeout * (1U << std::min(j.attempts, 5U)));
 }
 
-void tracker_state::tick() {
-  armed = false;
-  for (auto& [id, j] : jobs) {
-    const auto progress = j.progress->load();
-    j.idle_seconds = std::exchange(j.seen_progress, progress) == progress ? j.idle_seconds + 1 : 0;
-    const auto limit = (j.lane == search_lane ? search_stall_seconds : copy_stall_seconds) << std::min(j.attempts, 5U);
-    if (j.lane <= pin_lane && !lanes[j.lane].queue.empty() && j.idle_seconds > limit)
-      j.stop.request_stop();
-  }
-  const auto now = d.world.wall();
-  std::vector<object_id> due;
-  for (const auto& [id, time] : retries)
-    if (time <= now)
-      due.push_back(id);
-  for (const auto& id : due) {
-    retries.erase(id);
-    consider(id, false);
-  }
-  if (rescan_at.value != 0 && rescan_at <= now) {
-    rescan_at = {};
-    for (std::size_t i = 0; i < check_lane; ++i)
-      lanes[i].scan_wanted = true;
-    wake();
-  }
-  tick_waiters();
-  arm();
+/// A stalled fetch has no timer. It is checked again when another one begins to wait.
+void tracker_state::check_progress(const object_id& id) {
+  auto& j = jobs.at(id);
+  if (*j.progress != j.seen_progress)
+    return watch_progress(id, j);
+  j.stalled = lanes[j.lane].queue.empty();
+  if (!j.stalled)
+    j.stop.request_stop();
 }
 
-result<pin_info_list> list_statuses(const tracker_state& tracker, const object_id& after) {
-  const auto state = tracker.d.look();
-  WEIR_TRY(const auto objects, state->list<replicated_object>(1000, after));
-  pin_info_list found;
-  for (const auto& object : objects) {
-    WEIR_TRY(found.items.emplace_back(), tracker.status_of(*state, object.value.id));
-  }
-  return found;
-}
-
-nothing sync_all(tracker_state& tracker, bool retry) {
-  tracker.recovered_all = retry ? tracker.after_recovery() : tracker.recovered_all;
-  for (std::size_t i = retry ? search_lane : check_lane; i < lane_count; ++i)
-    tracker.lanes[i].scan_wanted = true;
-  tracker.wake();
-  return {};
-}
-
-caf::result<pin_info> sync_one(tracker_state& tracker, const object_id& id, bool retry) {
-  auto promise = tracker.self->make_response_promise<pin_info>();
-  tracker.sync(id, check_depth::presence, [&tracker, id, retry, promise](const status&) mutable {
-    if (retry)
-      tracker.consider(id, true);
-    const auto info = tracker.status_of(*tracker.d.look(), id);
-    info ? promise.deliver(*info) : promise.deliver(to_caf(info.error()));
-  });
-  return promise;
-}
-
-/// Sync and Verify succeed only if this member's copy is intact.
-caf::result<peer_reply> serve_peer(tracker_state& tracker, const peer_request& request) {
-  const object_id id{request.body};
-  const bool recover = request.method == recover_method;
-  if (recover && id.value.empty()) {
-    sync_all(tracker, true);
-    return peer_reply{};
-  }
-  auto promise = tracker.self->make_response_promise<peer_reply>();
-  if (request.method == scrub_method) {
-    const auto pass = std::make_shared<scrub_pass>();
-    pass->depth = check_depth::hash;
-    pass->done = [promise](const result<std::string>& outcome) mutable {
-      outcome ? promise.deliver(peer_reply{*outcome}) : promise.deliver(to_caf(outcome.error()));
-    };
-    tracker.scrub(pass);
-    return promise;
-  }
-  const auto depth = recover ? check_depth::presence : check_depth::hash;
-  tracker.sync(id, depth, [&tracker, id, recover, promise](const status& s) mutable {
-    if (recover)
-      tracker.consider(id, true);
-    s || recover ? promise.deliver(peer_reply{}) : promise.deliver(to_caf(s.error()));
-  });
-  return promise;
-}
-
-tracker_impl::behavior_type tracker(self_of<tracker_impl, tracker_state> self, domain d) {
-  prepare(self);
-  auto& state = self->state;
-  state.d = std::move(d);
-  follow_log(self, state.d, state.d.records().head(), followed());
-  for (const auto* method : {sync_method, recover_method, verify_method, scrub_method})
-    caf::anon_send(state.d.cluster->peers,
-                   register_method{method, call_policy::members, caf::actor_cast<peer_handler>(self)});
-  state.start();
-  return {
-      [self](const await_copies& request) { return self->state.await(request); },
-      [self](atom::track, const tracked& o) { self->state.consider(o.id, true); },
-      [self](atom::untrack, const tracked& o) { self->state.consider(o.id, true); }, // the records decide both
-      [self](atom::list, const tracked& after) { return reply(list_statuses(self->state, after.id)); },
-      [self](atom::status, const tracked& o) { return reply(self->state.status_of(*self->state.d.look(), o.id)); },
-      [self](atom::sync_pins) { return sync_all(self->state, false); },
-      [self](atom::sync_pins, const tracked& o) { return sync_one(self->state, o.id, false); },
-      [self](atom::recover) { return sync_all(self->state, true); },
-      [self](atom::recover, const tracked& o) { return sync_one(self->state, o.id, true); },
-      log_handler(self, state.d, followed(), [self](const event& e) { self->state.on_event(e); }),
-      [self](atom::wake) { self->state.dispatch(); },
-      [self](const peer_request& request) { return serve_peer(self->state, request); },
-  };
-}
-
-} // namespace tracking
-
-pin_tracker_actor spawn_pin_tracker(caf::actor_system& system, domain d) {
-  return system.spawn(tracking::tracker, std::move(d));
-}
-
-} // namespace weir::cluster
+} // namespace weir::cluster::tracking

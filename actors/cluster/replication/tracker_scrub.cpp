@@ -1,5 +1,6 @@
 // Scrubbing: passes over this member's copies, one copy at a time. A copy that fails is recorded as lost, which makes
 // the tracker fetch it again.
+#include "actors/cluster/replication/pins.hpp"
 #include "actors/cluster/replication/tracker_state.hpp"
 #include "messages/support/log.hpp"
 
@@ -12,7 +13,7 @@ constexpr const char* scrub_table = "scrub";
 constexpr const char* scrub_cursor_key = "cursor";     // of the scheduled pass, while it is unfinished
 constexpr const char* scrub_finished_key = "finished"; // when the last one ended, in milliseconds
 constexpr std::uint64_t max_scrub_interval_s = 3650ULL * 86'400;
-constexpr std::size_t scrub_slice = 256;
+constexpr std::size_t scrub_slice = 256, max_listed_external_pins = 100'000;
 constexpr std::chrono::milliseconds scrub_pause{10};
 /// A daemon's garbage collection deletes an unpinned DAG, and listing a pin is cheap.
 constexpr std::chrono::minutes external_pin_check_interval{1};
@@ -39,88 +40,91 @@ void save_scrub_state(const domain& d, const char* key, std::optional<std::strin
     spdlog::warn("scrub: cannot record its progress: {}", to_string(written.error()));
 }
 
-result<std::string> scrub_pass::outcome() const {
-  const auto text = "Verified " + std::to_string(verified) + " copies.";
-  if (damaged + unreadable == 0)
-    return text;
-  return fail(errc::corrupt, text + " " + std::to_string(damaged) + " were damaged and are fetched again, and "
-                                 + std::to_string(unreadable) + " could not be read.");
+std::string load_scrub_state(const domain& d, const char* key) {
+  return d.records().local_find(scrub_table, key).value_or({}).value_or("");
 }
 
-void tracker_state::start_scrubbing() {
-  const auto saved = d.records().local_find(scrub_table, scrub_finished_key).value_or({}).value_or("");
+task<nothing> tracker_state::scrub_regularly() {
+  const auto saved = load_scrub_state(d, scrub_finished_key);
   auto finished = d.world.wall();
   if (std::from_chars(saved.data(), saved.data() + saved.size(), finished.value).ec != std::errc{})
     save_scrub_state(d, scrub_finished_key, std::to_string(finished.value));
-  schedule_scrub(std::min(finished, d.world.wall()));
-  if (components_of(*d.cluster).kubo)
-    schedule_external_pin_check();
-}
-
-void tracker_state::schedule_scrub(unix_ms finished) {
   const auto interval =
       static_cast<std::int64_t>(std::min(d.cluster->settings.scrub_interval_s, max_scrub_interval_s)) * 1000;
-  if (interval == 0)
-    return;
-  const std::chrono::milliseconds wait{std::max<std::int64_t>(finished.value + interval - d.world.wall().value, 0)};
-  run_after(self, d.commits.timer, wait, [this] {
-    const auto pass = std::make_shared<scrub_pass>();
-    pass->cursor = d.records().local_find(scrub_table, scrub_cursor_key).value_or({}).value_or("");
-    pass->done = [this](const result<std::string>& outcome) {
-      outcome ? spdlog::info("scrub: {}", *outcome) : spdlog::warn("scrub: {}", outcome.error().message);
-      const auto now = d.world.wall();
-      save_scrub_state(d, scrub_cursor_key, std::nullopt);
-      save_scrub_state(d, scrub_finished_key, std::to_string(now.value));
-      schedule_scrub(now);
-    };
-    scrub(pass);
-  });
+  while (interval != 0) {
+    const auto wait = std::clamp<std::int64_t>(finished.value + interval - d.world.wall().value, 0, interval);
+    WEIR_AWAIT_CHECK(delay(std::chrono::milliseconds{wait}));
+    WEIR_AWAIT_RESULT(const auto outcome, scrub(check_depth::paced_hash, load_scrub_state(d, scrub_cursor_key)));
+    outcome ? spdlog::info("scrub: {}", *outcome) : spdlog::warn("scrub: {}", outcome.error().message);
+    finished = d.world.wall();
+    save_scrub_state(d, scrub_cursor_key, std::nullopt);
+    save_scrub_state(d, scrub_finished_key, std::to_string(finished.value));
+  }
+  co_return nothing{};
 }
 
-void tracker_state::schedule_external_pin_check() {
-  run_after(self, d.commits.timer, external_pin_check_interval, [this] {
-    const auto pass = std::make_shared<scrub_pass>();
-    pass->depth = check_depth::presence;
-    pass->done = [this](const result<std::string>&) { schedule_external_pin_check(); };
-    scrub(pass);
-  });
+task<nothing> tracker_state::check_external_pins_regularly() {
+  while (components_of(*d.cluster).kubo) {
+    WEIR_AWAIT_CHECK(delay(external_pin_check_interval));
+    WEIR_AWAIT_RESULT(std::ignore, scrub(check_depth::presence)); // each loss is recorded
+  }
+  co_return nothing{};
 }
 
-void tracker_state::scrub(const std::shared_ptr<scrub_pass>& pass) {
+/// Moves the cursor over at most one slice, up to the next copy that must be checked. It is empty at the end.
+result<std::optional<object_id>> next_copy(const domain& d, check_depth depth, const std::set<object_id>& present,
+                                           std::string& cursor) {
   const auto state = d.look();
   std::optional<object_id> next;
   std::size_t seen = 0;
   auto visit = [&](const stored<replica>& copy) {
-    pass->cursor = records::table_of<replica>::encoded_key(copy.value);
-    if (copy.value.member == d.cluster->self && copy.value.state == replica_state::held)
-      if (const auto object = state->get<replicated_object>(copy.value.object);
-          object && (pass->depth != check_depth::presence || object->value.pin.external))
-        next = copy.value.object;
+    const auto& id = copy.value.object;
+    cursor = records::table_of<replica>::encoded_key(copy.value);
+    if (copy.value.member == d.cluster->self && copy.value.state == replica_state::held && !present.contains(id))
+      if (const auto object = state->get<replicated_object>(id);
+          object && (depth != check_depth::presence || object->value.pin.external))
+        next = id;
     return ++seen < scrub_slice && !next;
   };
-  const auto after = pass->cursor;
-  if (const auto scanned = state->each<replica>(visit, {{}, after}); !scanned)
-    return pass->done(scanned.error());
-  if (seen == 0)
-    return pass->done(pass->outcome());
-  auto resume = [this, pass] {
-    if (pass->depth == check_depth::paced_hash)
-      save_scrub_state(d, scrub_cursor_key, pass->cursor);
-    run_after(self, d.commits.timer, pass->depth == check_depth::hash ? std::chrono::milliseconds{0} : scrub_pause,
-              [this, pass] { scrub(pass); });
-  };
-  if (!next)
-    return resume();
-  sync(*next, pass->depth, [this, pass, id = *next, resume](const status& outcome) {
-    const auto copy = d.look()->get<replica>({id, d.cluster->self});
-    if (outcome)
-      ++pass->verified;
-    else if (copy && copy->value.state == replica_state::failed)
-      ++pass->damaged;
-    else if (outcome.error().code != errc::not_found && outcome.error().code != errc::cancelled)
-      ++pass->unreadable; // otherwise it was released, or a more urgent verification has taken over
-    resume();
-  });
+  const auto after = std::exchange(cursor, {});
+  WEIR_CHECK(state->each<replica>(visit, {{}, after}));
+  return next;
+}
+
+task<std::string> tracker_state::scrub(check_depth depth, std::string cursor) {
+  std::set<object_id> present; // one list from the daemon saves a request for each of these pins
+  if (depth == check_depth::presence) {
+    const list_ipfs_pins request{true, max_listed_external_pins};
+    WEIR_AWAIT(const auto listed, ask_actor(self, own_timeout, components_of(*d.cluster).connector, request));
+    for (const auto& text : listed.items)
+      if (const auto root = cid::parse(text))
+        present.insert(pin_object(external_pin_owner, *root));
+  }
+  std::uint64_t verified = 0, damaged = 0, unreadable = 0;
+  for (;;) {
+    WEIR_CO_TRY(const auto next, next_copy(d, depth, present, cursor));
+    if (cursor.empty())
+      break;
+    if (next) {
+      WEIR_AWAIT_RESULT(const auto outcome, sync(*next, depth));
+      const auto copy = d.look()->get<replica>({*next, d.cluster->self});
+      if (outcome)
+        ++verified;
+      else if (copy && copy->value.state == replica_state::failed)
+        ++damaged;
+      else if (outcome.error().code != errc::not_found && outcome.error().code != errc::cancelled)
+        ++unreadable; // otherwise it was released, or a more urgent verification has taken over
+    }
+    if (depth == check_depth::paced_hash)
+      save_scrub_state(d, scrub_cursor_key, cursor);
+    const auto pause = depth == check_depth::hash ? std::chrono::milliseconds{0} : scrub_pause;
+    WEIR_AWAIT_CHECK(delay(pause));
+  }
+  auto text = "Verified " + std::to_string(verified) + " copies.";
+  if (damaged + unreadable == 0)
+    co_return text;
+  co_return fail(errc::corrupt, text + " " + std::to_string(damaged) + " were damaged and are fetched again, and "
+                                    + std::to_string(unreadable) + " could not be read.");
 }
 
 } // namespace weir::cluster::tracking

@@ -7,6 +7,8 @@
 // position of the scrub.
 #include "actors/cluster/replication/allocation.hpp"
 #include "actors/cluster/replication/components.hpp"
+#include "actors/cluster/replication/due_timer.hpp"
+#include "actors/support/service/ask.hpp"
 #include "actors/support/subscription.hpp"
 
 #include <deque>
@@ -55,11 +57,11 @@ struct job {
   std::stop_source stop{};
   std::shared_ptr<std::atomic<std::uint64_t>> progress = std::make_shared<std::atomic<std::uint64_t>>(0);
   std::uint64_t seen_progress = 0;
-  std::uint32_t idle_seconds = 0, attempts = 0;
+  std::uint32_t attempts = 0;
+  bool stalled = false; ///< it made no progress during its last timeout, when no other fetch was waiting
   bool changed = false; ///< the object's records changed while it ran
-  std::vector<std::function<void()>> afterwards{};
   check_depth depth = check_depth::presence;
-  std::vector<commit_done> listeners{}; ///< wait for the outcome of a check
+  std::vector<task_promise<nothing>> listeners{}; ///< get its outcome
 };
 
 struct own_records {
@@ -77,17 +79,8 @@ struct copy_checks {
 struct copy_waiter {
   std::uint32_t copies = 0;
   caf::typed_response_promise<nothing> promise;
-  std::int64_t seconds_left = 0;
+  due_timer::time_point deadline;
   std::shared_ptr<copy_checks> checks = std::make_shared<copy_checks>();
-};
-
-struct scrub_pass {
-  check_depth depth = check_depth::paced_hash; ///< with `presence`, only the pins in a Kubo daemon are checked
-  std::string cursor;
-  std::uint64_t verified = 0, damaged = 0, unreadable = 0;
-  std::function<void(const result<std::string>&)> done;
-
-  result<std::string> outcome() const;
 };
 
 /// Delays the reading thread so that it keeps to the rate; 0 is no limit. errc::cancelled after a stop request.
@@ -100,49 +93,55 @@ struct tracker_state {
   ~tracker_state();
 
   // tracker.cpp: what runs when
-  void start();
-  void adopt_local_pins(list_pins page);
+  task<nothing> start();
+  task<nothing> adopt_local_pins();
   void on_event(const event& e);
   /// With `now`, a failed fetch does not wait for its back-off.
   void consider(const object_id& id, bool now);
   result<own_records> read(const records::reader& state, const object_id& id) const;
   std::optional<lane_id> lane_for(const object_id& id, const own_records& r, bool now);
   void enqueue(lane_id to, const object_id& id);
-  void retry_at(const object_id& id, unix_ms time);
+  void retry_after(const object_id& id, std::chrono::milliseconds delay);
+  void on_retry(const object_id& id);
   status scan(lane_id which);
   void wake();
   void dispatch();
-  void finish(const object_id& id);
-  void arm();
-  void tick();
+  job& add_job(lane_id which, const object_id& id);
+  /// Ends the job with the task. After an error outside the check lane, it ends later and starts again.
+  void finish_after(const object_id& id, task<nothing> work);
+  void finish(const object_id& id, const result<nothing>& outcome);
+  void watch_progress(const object_id& id, job& j);
+  void check_progress(const object_id& id);
 
   // tracker_waiters.cpp: acknowledgements
   caf::result<nothing> await(const await_copies& request);
-  void verify_for(const replicated_object& object, const member_id& holder, const std::shared_ptr<copy_checks>& checks);
+  task<nothing> verify_holder(replicated_object object, member_id holder);
   std::size_t count_verified(const records::reader& state, const stored<replicated_object>& object,
                              const std::vector<member>& holders, const copy_waiter& waiter);
   void answer_waiters(const object_id& id);
-  void tick_waiters();
+  void retry_waiter(const object_id& id, copy_checks& checks);
+  void on_waiter_due(const object_id& id);
+  void hasten_first_copies();
 
   // tracker_scrub.cpp: passes over all copies
-  void start_scrubbing();
-  void schedule_scrub(unix_ms finished);
-  void schedule_external_pin_check();
-  void scrub(const std::shared_ptr<scrub_pass>& pass);
+  task<nothing> scrub_regularly();
+  task<nothing> check_external_pins_regularly();
+  /// Returns a summary. With `presence`, only the pins in a Kubo daemon are checked.
+  task<std::string> scrub(check_depth depth, std::string cursor = {});
 
   // tracker_jobs.cpp: the work on one object
   replica_holder_actor holder_of(const object_id& id) const;
-  void fetch(const object_id& id, const own_records& r);
-  void record_copy(const replicated_object& fetched, const replica_size& size);
-  void record_failure(const object_id& id, const error& why);
-  void release(const object_id& id, const own_records& r);
-  void commit_release(const object_id& id, const std::vector<member_id>& confirmed);
-  void delete_bytes(const object_id& id);
-  void check(const object_id& id, const own_records& r, const commit_done& done);
-  void sync(const object_id& id, check_depth depth, const commit_done& done);
-  void postpone(const object_id& id, const error& why);
+  task<nothing> fetch(replicated_object object, std::uint32_t attempts);
+  task<nothing> fetch_and_record(const replicated_object& object);
+  task<nothing> record_failure(object_id id, error why);
+  task<nothing> release(object_id id, own_records r);
+  task<nothing> delete_bytes(const object_id& id);
+  task<nothing> check(object_id id, own_records r);
+  task<nothing> sync(object_id id, check_depth depth);
   result<pin_info> status_of(const records::reader& state, const object_id& id) const;
   void mark_fetching(const object_id& id, bool fetching) const;
+  task<nothing> commit(build_transaction build, commit_options options = {}) const;
+  task<nothing> delay(std::chrono::milliseconds time) const { return weir::delay(self, d.commits.timer, time); }
   /// The time, but later than `recovered_all` even if the clock has stepped back. A new failure must not count as
   /// recovered, or it would be retried without a pause.
   unix_ms after_recovery() const { return std::max(d.world.wall(), unix_ms{recovered_all.value + 1}); }
@@ -150,13 +149,15 @@ struct tracker_state {
   static constexpr const char* name = "pin_tracker";
   tracker_impl::pointer self;
   domain d;
-  bool ready = false, woken = false, armed = false;
+  bool ready = false, woken = false;
   std::array<lane, lane_count> lanes{{{16, "pin/"}, {16, "pin/"}, {8, "content/"}, {2, "piece/"}, {8}, {2}}};
   std::map<object_id, job> jobs;
-  std::map<object_id, unix_ms> retries;
-  unix_ms rescan_at;     ///< for the retries that did not fit; 0: none
   unix_ms recovered_all; ///< earlier failures do not wait for their back-off
   std::multimap<object_id, copy_waiter> waiters;
+  /// The empty id stands for the retries that did not fit.
+  due_timer retries{self, &d.commits.timer, [this](const object_id& id) { on_retry(id); }};
+  due_timer stall_timeouts{self, &d.commits.timer, [this](const object_id& id) { check_progress(id); }};
+  due_timer waiter_timeouts{self, &d.commits.timer, [this](const object_id& id) { on_waiter_due(id); }};
 };
 
 } // namespace weir::cluster::tracking

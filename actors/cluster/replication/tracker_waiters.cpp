@@ -1,43 +1,38 @@
 // The requests that wait for copies before a write is acknowledged.
 #include "actors/cluster/replication/release_check.hpp"
 #include "actors/cluster/replication/tracker_state.hpp"
-#include "actors/support/request.hpp"
 
 namespace weir::cluster::tracking {
 
 constexpr std::size_t max_waiters = 10'000;
+constexpr std::chrono::seconds waiter_retry_delay{1};
 
 caf::result<nothing> tracker_state::await(const await_copies& request) {
   if (waiters.size() >= max_waiters)
     return to_caf(fail(errc::overloaded, "Too many requests are waiting for copies. Try again later."));
   auto promise = self->make_response_promise<nothing>();
-  waiters.emplace(request.id, copy_waiter{request.copies, promise, (request.timeout.count() + 999) / 1000});
+  waiters.emplace(request.id, copy_waiter{request.copies, promise, self->clock().now() + request.timeout});
+  waiter_timeouts.add(request.id, request.timeout);
   answer_waiters(request.id);
-  arm();
+  wake();
   return promise;
 }
 
 /// A member of an earlier release can only confirm that its blocks are present. That is enough here, because nothing
 /// is deleted, and because writes must go on during an upgrade.
-void tracker_state::verify_for(const replicated_object& object, const member_id& holder,
-                               const std::shared_ptr<copy_checks>& checks) {
-  auto record = [this, id = object.id, holder, checks](const status& outcome) {
-    if (!outcome) {
-      checks->asked.erase(holder);
-      checks->retry = true;
-      return;
-    }
-    checks->verified.insert(holder);
-    answer_waiters(id);
-  };
-  verify_copies(self, *d.cluster, object, {holder}, [this, id = object.id, holder, record](const status& outcome) {
-    if (outcome || outcome.error().code != errc::unsupported)
-      return record(outcome);
-    request_by(
-        self, d.cluster->peers, std::chrono::minutes{2}, [record](const peer_reply&) { record({}); },
-        [record](const caf::error& e) { record(from_caf(e)); },
-        peer_call{holder, sync_method, id.value, std::chrono::minutes{1}});
-  });
+task<nothing> tracker_state::verify_holder(replicated_object object, member_id holder) {
+  const std::vector holders{holder};
+  WEIR_AWAIT_RESULT(auto verified, verify_copies(self, *d.cluster, object, holders));
+  if (verified || verified.error().code != errc::unsupported)
+    co_return verified;
+  const peer_call call{holder, sync_method, object.id.value, std::chrono::minutes{1}};
+  WEIR_AWAIT_CHECK(ask_actor(self, own_timeout, d.cluster->peers, call));
+  co_return nothing{};
+}
+
+void tracker_state::retry_waiter(const object_id& id, copy_checks& checks) {
+  checks.retry = true;
+  waiter_timeouts.add(id, waiter_retry_delay);
 }
 
 /// A write changes the object's record, so a copy that was recorded later has just been verified by its fetch. Any
@@ -49,11 +44,19 @@ std::size_t tracker_state::count_verified(const records::reader& state, const st
   for (const auto& holder : holders) {
     const auto copy = state.get<replica>({id, holder.id});
     if (!copy || !is_responsive(*d.cluster, holder.id))
-      waiter.checks->retry = true;
+      retry_waiter(id, *waiter.checks);
     else if (kind_of(id) == object_kind::piece || copy->rev > object.rev || waiter.checks->verified.contains(holder.id))
       ++count;
     else if (waiter.checks->asked.insert(holder.id).second)
-      verify_for(object.value, holder.id, waiter.checks);
+      verify_holder(object.value, holder.id)
+          .then([this, id, from = holder.id, checks = waiter.checks](const result<nothing>& verified) {
+            if (!verified) {
+              checks->asked.erase(from);
+              return retry_waiter(id, *checks);
+            }
+            checks->verified.insert(from);
+            answer_waiters(id);
+          });
   }
   return count;
 }
@@ -85,6 +88,8 @@ void tracker_state::answer_waiters(const object_id& id) {
                                     name_of(id), std::to_string(needed) + " copies")));
     waiter = done ? waiters.erase(waiter) : std::next(waiter);
   }
+  if (!waiters.contains(id))
+    waiter_timeouts.erase(id);
 }
 
 /// A silent holder is normally replaced only after --failure-grace, which is too long for a write to wait.
@@ -111,39 +116,44 @@ result<transaction_builder> replace_silent_holders(const cluster_context& cluste
 }
 
 /// The first copy of a pin that a write waits for does not queue behind searches of the network.
-void hasten_first_copy(tracker_state& tracker, const object_id& id) {
-  auto& searches = tracker.lanes[search_lane];
-  if (!searches.queued.contains(id.value) || tracker.jobs.contains(id) || searches.running >= 2 * searches.max_running)
+void tracker_state::hasten_first_copies() {
+  const auto& searches = lanes[search_lane];
+  if (searches.queue.empty())
     return;
-  const auto r = tracker.read(*tracker.d.look(), id);
-  if (!r || r->copy || tracker.lane_for(id, *r, true) != search_lane)
-    return;
-  ++searches.running;
-  tracker.jobs[id].lane = search_lane;
-  tracker.fetch(id, *r);
+  for (const auto& [id, waiter] : waiters) {
+    if (!searches.queued.contains(id.value) || jobs.contains(id) || searches.running >= 2 * searches.max_running)
+      continue;
+    const auto r = read(*d.look(), id);
+    if (!r || r->copy || lane_for(id, *r, true) != search_lane)
+      continue;
+    add_job(search_lane, id);
+    finish_after(id, fetch(r->object->value, 0));
+  }
 }
 
-void tracker_state::tick_waiters() {
-  std::map<object_id, std::uint32_t> retried;
-  for (auto waiter = waiters.begin(); waiter != waiters.end();) {
+void tracker_state::on_waiter_due(const object_id& id) {
+  const auto now = self->clock().now();
+  std::uint32_t retried_copies = 0;
+  for (auto [waiter, end] = waiters.equal_range(id); waiter != end;) {
     auto& w = waiter->second;
-    const bool expired = --w.seconds_left < 0;
+    if (std::exchange(w.checks->retry, false))
+      retried_copies = std::max(retried_copies, w.copies);
+    const bool expired = w.deadline <= now;
     if (expired)
       w.promise.deliver(to_caf(
           fail(errc::timeout, "Too few members have a copy yet. The cluster keeps trying: see `weir cluster status`.",
-               name_of(waiter->first), std::to_string(w.copies) + " copies")));
-    hasten_first_copy(*this, waiter->first);
-    if (std::exchange(w.checks->retry, false))
-      retried[waiter->first] = w.copies;
+               name_of(id), std::to_string(w.copies) + " copies")));
+    else
+      waiter_timeouts.add(id, w.deadline - now);
     waiter = expired ? waiters.erase(waiter) : std::next(waiter);
   }
-  for (const auto& [id, copies] : retried) {
-    auto build = [this, id = id, copies = copies](const records::reader& newest) {
-      return replace_silent_holders(*d.cluster, newest, id, copies);
-    };
-    d.commits.commit(self, build, [](const status&) {}, {.patient = false}); // the next tick tries again
-    answer_waiters(id);
-  }
+  if (retried_copies == 0)
+    return;
+  auto build = [this, id, retried_copies](const records::reader& newest) {
+    return replace_silent_holders(*d.cluster, newest, id, retried_copies);
+  };
+  (void)commit(build, {.patient = false}); // the next retry repeats it
+  answer_waiters(id);
 }
 
 } // namespace weir::cluster::tracking

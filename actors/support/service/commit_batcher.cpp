@@ -1,7 +1,5 @@
 #include "actors/support/service/commit_batcher.hpp"
 
-#include "actors/support/service/ask.hpp"
-
 namespace weir {
 
 struct commit_batcher::batch {
@@ -42,7 +40,7 @@ void commit_batcher::send(const std::shared_ptr<batch>& full) {
         entry.done(outcome);
     }
   };
-  ask_actor(self_, own_timeout, consensus_, std::move(full->request)).then(settle);
+  ask_(std::move(full->request)).then(settle);
 }
 
 } // namespace weir

@@ -1,6 +1,7 @@
 #pragma once
 // Commits for callers in a cluster.
 #include "actors/support/committer.hpp"
+#include "actors/support/service/ask.hpp"
 #include "messages/actors/consensus.hpp"
 
 namespace weir {
@@ -12,9 +13,13 @@ namespace weir {
 /// wakes the consensus thread. It belongs to that actor and lives as long.
 class commit_batcher {
 public:
+  /// `Batch` is the message that carries the transactions.
+  template <class Batch = cluster::commit_batch>
   commit_batcher(caf::scheduled_actor* self, std::shared_ptr<records::record_store> records,
-                 cluster::consensus_actor consensus)
-      : self_{self}, records_{std::move(records)}, consensus_{std::move(consensus)} {}
+                 const cluster::consensus_actor& consensus, std::type_identity<Batch> /* message */ = {})
+      : self_{self}, records_{std::move(records)}, ask_{[self, consensus](cluster::commit_batch full) {
+          return ask_actor(self, own_timeout, consensus, Batch{std::move(full)});
+        }} {}
 
   /// A conflict is retried until `tries` are used up.
   void commit(build_transaction build, commit_done done, unsigned tries);
@@ -25,7 +30,7 @@ private:
 
   caf::scheduled_actor* self_;
   std::shared_ptr<records::record_store> records_;
-  cluster::consensus_actor consensus_;
+  std::function<task<cluster::batch_outcomes>(cluster::commit_batch)> ask_;
   std::weak_ptr<batch> filling_;
 };
 

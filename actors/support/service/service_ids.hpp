@@ -33,6 +33,9 @@ inline constexpr service_id swarm{"swarm"};
 
 // The cluster
 inline constexpr service_id members{"members"};
+inline constexpr service_id replicated_pins{"cluster_pins"};
+inline constexpr service_id allocations{"allocations"};
+inline constexpr service_id idempotency_keys{"idempotency_keys"};
 
 // Data sets
 inline constexpr service_id datasets{"datasets"};

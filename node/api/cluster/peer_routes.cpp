@@ -1,8 +1,9 @@
 // /id, /peers, /health, /monitor and /ipfs/gc.
+#include "actors/cluster/members/member_service.hpp"
 #include "actors/cluster/replication/components.hpp"
-#include "actors/support/request.hpp"
 #include "node/api/cluster/rest.hpp"
 #include "node/cli/options.hpp"
+#include "node/operations/core/call.hpp"
 #include "node/version.hpp"
 
 #include <set>
@@ -15,15 +16,6 @@ using cluster::candidate;
 
 /// Clients choose their behaviour by it, so it names the ipfs-cluster whose API this follows.
 constexpr const char* cluster_version = "1.1.6";
-
-template <class Answer, class Handle, class... Message>
-status ask(const command& c, const Handle& to, const std::function<status(const Answer&)>& next, Message... message) {
-  const auto done = c.then<Answer>(next);
-  request_by(
-      c.http.self, to, ask_time, [done](const Answer& answer) { done(answer); },
-      [done](const caf::error& e) { done(from_caf(e)); }, std::move(message)...);
-  return {};
-}
 
 cluster::components& components_of(const command& c) {
   return cluster::components_of(*c.http.node->cluster);
@@ -80,9 +72,11 @@ status no_content(const command& c) {
   return {};
 }
 
-status remove_peer(const command& c) {
-  return c.invoke("cluster.remove", json::object({{"member", std::string{c.http.x->request().capture("peer")}}}),
-                  [c](const json::value&) { return no_content(c); });
+task<nothing> remove_peer(command c) {
+  cluster::remove_member_request request;
+  request.member = c.http.x->request().capture("peer");
+  WEIR_AWAIT_CHECK(call(c.http, request));
+  co_return to_result(no_content(c));
 }
 
 status version(const command& c) {
@@ -103,62 +97,54 @@ json::value metric_object(const command& c, const cluster::metric& m) {
                        {"received_at", m.received.value * 1'000'000}});
 }
 
-status metrics(const command& c) {
+task<nothing> metrics(command c) {
   const std::string name{c.http.x->request().capture("name")};
-  auto respond = [c, name](const cluster::metric_list& found) {
-    std::set<std::string> names;
-    auto list = json::array();
-    for (const auto& m : found.items) {
-      names.insert(m.name);
-      if (m.valid)
-        list.items.push_back(metric_object(c, m));
-    }
-    c.finish(name.empty() ? json::array_of(names) : list);
-    return status{};
-  };
-  return ask<cluster::metric_list>(c, components_of(c).monitor, respond, atom::list_v, name);
+  WEIR_AWAIT(const auto found, c.http.ask(ask_time, components_of(c).monitor, atom::list_v, name));
+  std::set<std::string> names;
+  auto list = json::array();
+  for (const auto& m : found.items) {
+    names.insert(m.name);
+    if (m.valid)
+      list.items.push_back(metric_object(c, m));
+  }
+  c.finish(name.empty() ? json::array_of(names) : list);
+  co_return nothing{};
 }
 
-status alerts(const command& c) {
-  auto respond = [c](const cluster::metric_list& found) {
-    auto list = json::array();
-    for (const auto& m : found.items)
-      list.items.emplace_back(metric_object(c, m))
-          .members.emplace_back("triggered_at", json::scalar(time_text(m.received)));
-    c.finish(list);
-    return status{};
-  };
-  return ask<cluster::metric_list>(c, components_of(c).monitor, respond, atom::alerts_v);
+task<nothing> alerts(command c) {
+  WEIR_AWAIT(const auto found, c.http.ask(ask_time, components_of(c).monitor, atom::alerts_v));
+  auto list = json::array();
+  for (const auto& m : found.items)
+    list.items.emplace_back(metric_object(c, m))
+        .members.emplace_back("triggered_at", json::scalar(time_text(m.received)));
+  c.finish(list);
+  co_return nothing{};
 }
 
 /// Shows the links of this member and of its IPFS node.
-status graph(const command& c) {
-  return ask<cluster::text_list>(
-      c, components_of(c).connector,
-      [c](const cluster::text_list& swarm) -> status {
-        WEIR_TRY(const auto members, roster_of(c));
-        const auto& self = c.http.node->cluster->self;
-        std::map<std::string, json::value> names, trusted, daemons, links, ipfs_links;
-        links[self] = json::array();
-        for (const auto& m : members) {
-          const auto& id = m.member.id;
-          names[id] = json::scalar(m.member.name);
-          trusted[id] = json::scalar(true);
-          daemons[id] = ipfs_of(c.http, m.member)["id"];
-          links.try_emplace(id, json::array());
-          ipfs_links[daemons[id].text] = id == self ? json::array_of(swarm.items) : json::array();
-          if (m.responsive && id != self)
-            links[self].items.push_back(json::scalar(id));
-        }
-        c.finish(json::object({{"cluster_id", self},
-                               {"id_to_peername", json::object_of(names)},
-                               {"ipfs_links", json::object_of(ipfs_links)},
-                               {"cluster_links", json::object_of(links)},
-                               {"cluster_trust_links", json::object_of(trusted)},
-                               {"cluster_to_ipfs", json::object_of(daemons)}}));
-        return {};
-      },
-      atom::swarm_v);
+task<nothing> graph(command c) {
+  WEIR_AWAIT(const auto swarm, c.http.ask(ask_time, components_of(c).connector, atom::swarm_v));
+  WEIR_CO_TRY(const auto members, roster_of(c));
+  const auto& self = c.http.node->cluster->self;
+  std::map<std::string, json::value> names, trusted, daemons, links, ipfs_links;
+  links[self] = json::array();
+  for (const auto& m : members) {
+    const auto& id = m.member.id;
+    names[id] = json::scalar(m.member.name);
+    trusted[id] = json::scalar(true);
+    daemons[id] = ipfs_of(c.http, m.member)["id"];
+    links.try_emplace(id, json::array());
+    ipfs_links[daemons[id].text] = id == self ? json::array_of(swarm.items) : json::array();
+    if (m.responsive && id != self)
+      links[self].items.push_back(json::scalar(id));
+  }
+  c.finish(json::object({{"cluster_id", self},
+                         {"id_to_peername", json::object_of(names)},
+                         {"ipfs_links", json::object_of(ipfs_links)},
+                         {"cluster_links", json::object_of(links)},
+                         {"cluster_trust_links", json::object_of(trusted)},
+                         {"cluster_to_ipfs", json::object_of(daemons)}}));
+  co_return nothing{};
 }
 
 status bandwidth(const command& c) {
@@ -202,13 +188,13 @@ std::vector<route> peer_routes() {
           {"GET", "/version", peering::version, {access::role::user}},
           {"GET", "/peers", peers, allow::admin},
           {"POST", "/peers", add_peer, allow::admin},
-          {"DELETE", "/peers/{peer}", remove_peer, allow::admin},
+          {"DELETE", "/peers/{peer}", task_route<remove_peer>, allow::admin},
           {"GET", "/health", no_content, allow::anyone},
-          {"GET", "/health/graph", graph, allow::admin},
-          {"GET", "/health/alerts", alerts, allow::admin},
+          {"GET", "/health/graph", task_route<graph>, allow::admin},
+          {"GET", "/health/alerts", task_route<alerts>, allow::admin},
           {"GET", "/health/bandwidth", bandwidth, allow::admin},
-          {"GET", "/monitor/metrics", metrics, allow::admin},
-          {"GET", "/monitor/metrics/{name}", metrics, allow::admin},
+          {"GET", "/monitor/metrics", task_route<metrics>, allow::admin},
+          {"GET", "/monitor/metrics/{name}", task_route<metrics>, allow::admin},
           {"POST", "/ipfs/gc", collect_garbage, allow::admin}};
 }
 

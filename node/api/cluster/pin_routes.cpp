@@ -6,6 +6,7 @@
 #include "node/cli/options.hpp"
 #include "node/cli/times.hpp"
 #include "node/cli/units.hpp"
+#include "node/operations/core/call.hpp"
 
 #include <set>
 
@@ -67,25 +68,14 @@ struct status_options {
   std::set<std::string> filter; ///< empty: any
 
   static result<status_options> of(const command& c) {
-    static const std::set<std::string> known{"undefined",
-                                             "cluster_error",
-                                             "pin_error",
-                                             "unpin_error",
-                                             "pinned",
-                                             "pinning",
-                                             "unpinning",
-                                             "unpinned",
-                                             "remote",
-                                             "pin_queued",
-                                             "unpin_queued",
-                                             "sharded",
-                                             "unexpectedly_unpinned",
-                                             "error",
-                                             "queued"};
+    static const auto known = cli::split_at("undefined cluster_error pin_error unpin_error pinned pinning unpinning "
+                                            "unpinned remote pin_queued unpin_queued sharded unexpectedly_unpinned "
+                                            "error queued",
+                                            ' ');
     status_options o;
     WEIR_TRY(o.local, c.flag("local"));
     for (const auto& name : cli::split_at(c.option("filter").value_or(""), ',')) {
-      if (!known.contains(name))
+      if (std::ranges::count(known, name) == 0)
         return fail(errc::invalid_argument, "`filter` names an unknown status.", name);
       if (name != "undefined")
         o.filter.insert(name);
@@ -97,10 +87,15 @@ struct status_options {
   }
 };
 
-/// A GlobalPinInfo as one line, or nothing if no member's status passes the filter.
+/// A GlobalPinInfo as one line, or nothing if no member's status passes the filter. `own` is the tracker's status of
+/// this member's copy, which also knows whether a failed fetch is being repeated.
 result<std::string> status_line(const context& c, const records::reader& state, const cluster::roster& members,
-                                const replicated_object& o, const status_options& options) {
-  WEIR_TRY(const auto view, view_object(state, members, o));
+                                const replicated_object& o, const status_options& options,
+                                const cluster::pin_info* own = nullptr) {
+  WEIR_TRY(auto view, view_object(state, members, o));
+  for (auto& copy : view.copies)
+    if (own != nullptr && copy.member == own->member)
+      static_cast<cluster::pin_info&>(copy) = *own;
   auto peers = json::object();
   bool accepted = false;
   for (const auto& m : members) {
@@ -146,59 +141,136 @@ result<std::string> status_lines(const context& c, const records::reader& state,
   return lines;
 }
 
-/// A CID that is not pinned has the status `unpinned`.
-status send_statuses(const command& c, const std::vector<std::string>& texts) {
-  WEIR_TRY(const auto options, status_options::of(c));
-  if (texts.size() > max_cids)
-    return fail(errc::too_large, "`cids` has too many CIDs.", {}, std::to_string(max_cids));
-  const auto state = c.http.newest();
-  objects page;
-  for (const auto& text : texts) {
-    WEIR_TRY(const auto root, cid::parse(text));
-    const auto id = cluster::pin_object(c.http.who.owner, root);
-    WEIR_TRY(const auto found, state->find<replicated_object>(id));
-    page.push_back(found ? found->value : replicated_object{.id = id, .root = root});
+struct text_page {
+  std::string text;
+  std::string cursor; ///< empty on the last page
+};
+
+/// Sends one page after another, with one in memory, and then the suffix.
+task<nothing> send_pages(command c, std::function<task<text_page>(const std::string& cursor)> read,
+                         std::function<std::string()> suffix = {}) {
+  for (text_page page; c.http.x->open();) {
+    WEIR_AWAIT(page, read(page.cursor));
+    if (page.cursor.empty()) {
+      c.finish(page.text + (suffix ? suffix() : ""));
+      break;
+    }
+    if (page.text.empty())
+      continue;
+    c.send(std::move(page.text));
+    auto drained = [&c] {
+      const task_promise<nothing> done;
+      c.http.x->on_drain([done] { done(nothing{}); });
+      return done.get_task();
+    };
+    WEIR_AWAIT_CHECK(drained());
   }
-  WEIR_TRY(auto lines, status_lines(c.http, *state, page, options));
+  co_return nothing{};
+}
+
+/// A CID that is not pinned has the status `unpinned`.
+result<std::string> status_line_of(const context& c, const cluster::object_id& id, const cid& root,
+                                   const status_options& options, const cluster::pin_info* own) {
+  const auto state = c.newest();
+  WEIR_TRY(const auto members, read_roster(*c.node->cluster, *state));
+  WEIR_TRY(const auto found, state->find<replicated_object>(id));
+  return status_line(c, *state, members, found ? found->value : replicated_object{.id = id, .root = root}, options,
+                     own);
+}
+
+task<nothing> send_statuses(const command& c, std::vector<std::string> texts) {
+  WEIR_CO_TRY(const auto options, status_options::of(c));
+  if (texts.size() > max_cids)
+    co_return fail(errc::too_large, "`cids` has too many CIDs.", {}, std::to_string(max_cids));
+  std::string lines;
+  for (const auto& text : texts) {
+    WEIR_CO_TRY(const auto root, cid::parse(text));
+    const cluster::tracked object{cluster::pin_object(c.http.who.owner, root)};
+    cluster::pin_info own;
+    if (options.local) {
+      WEIR_AWAIT(own, c.http.ask(ask_time, components_of(*c.http.node->cluster).tracker, atom::status_v, object));
+    }
+    WEIR_CO_TRY(const auto line, status_line_of(c.http, object.id, root, options, options.local ? &own : nullptr));
+    lines += line;
+  }
   c.finish(std::move(lines));
-  return {};
+  co_return nothing{};
+}
+
+task<text_page> local_status_page(context c, status_options options, std::string cursor) {
+  const cluster::list_statuses request{cluster::pin_prefix(c.who.owner), cluster::object_id{cursor}, page_size};
+  WEIR_AWAIT(const auto found, c.ask(ask_time, components_of(*c.node->cluster).tracker, request));
+  auto format = [c, options, found]() -> result<text_page> {
+    const auto state = c.newest();
+    WEIR_TRY(const auto members, read_roster(*c.node->cluster, *state));
+    text_page page{{}, found.items.size() == page_size ? found.items.back().object.value : ""};
+    for (const auto& own : found.items)
+      if (const auto o = state->get<replicated_object>(own.object); o && o->value.owner == c.who.owner) {
+        WEIR_TRY(const auto line, status_line(c, *state, members, o->value, options, &own));
+        page.text += line;
+      }
+    return page;
+  };
+  WEIR_AWAIT(auto page, c.run_blocking(pool_lane::read, format));
+  co_return page;
 }
 
 std::string cid_text(const command& c) {
   return std::string{c.http.x->request().capture("cid")};
 }
 
-status status_one(const command& c) {
-  return send_statuses(c, {cid_text(c)});
+task<nothing> status_one(command c) {
+  const std::vector texts{cid_text(c)};
+  WEIR_AWAIT_CHECK(send_statuses(c, texts));
+  co_return nothing{};
 }
 
-status status_all(const command& c) {
-  if (const auto cids = cli::split_at(c.option("cids").value_or(""), ','); !cids.empty())
-    return send_statuses(c, cids);
-  WEIR_TRY(const auto options, status_options::of(c));
-  return send_pins(c, [http = context{c.http.who, c.http.node}, options](const auto& state, const objects& page) {
-    return status_lines(http, state, page, options);
+task<nothing> status_all(command c) {
+  if (const auto cids = cli::split_at(c.option("cids").value_or(""), ','); !cids.empty()) {
+    WEIR_AWAIT_CHECK(send_statuses(c, cids));
+    co_return nothing{};
+  }
+  WEIR_CO_TRY(const auto options, status_options::of(c));
+  const context reader{c.http.who, c.http.node, c.http.self};
+  if (!options.local)
+    co_return to_result(send_pins(c, [reader, options](const records::reader& state, const objects& page) {
+      return status_lines(reader, state, page, options);
+    }));
+  auto read = [reader, options](const std::string& cursor) { return local_status_page(reader, options, cursor); };
+  WEIR_AWAIT_CHECK(send_pages(c, read));
+  co_return nothing{};
+}
+
+task<nothing> recover_one(command c) {
+  recover_cid_request request;
+  WEIR_CO_TRY(request.cid, cid::parse(cid_text(c)));
+  WEIR_CO_TRY(request.only_here, c.flag("local"));
+  WEIR_AWAIT_RESULT(const auto recovered, call(c.http, request));
+  if (!recovered && recovered.error().code != errc::not_found)
+    co_return recovered.error();
+  WEIR_AWAIT_CHECK(status_one(c));
+  co_return nothing{};
+}
+
+task<nothing> recover_all(command c) {
+  recover_all_request request;
+  WEIR_CO_TRY(request.only_here, c.flag("local"));
+  WEIR_AWAIT_CHECK(call(c.http, request));
+  WEIR_AWAIT_CHECK(status_all(c));
+  co_return nothing{};
+}
+
+template <class Request>
+status respond_with_pin(const command& c, Request request) {
+  call(c.http, std::move(request)).then([c](const result<cluster::cluster_pin_view>& pin) {
+    pin ? c.finish(pin_object(*pin)) : c.fail(pin.error());
   });
-}
-
-status recover_one(const command& c) {
-  WEIR_TRY(const auto root, cid::parse(cid_text(c)));
-  WEIR_TRY(const bool local, c.flag("local"));
-  return recover_objects(c.http, {cluster::pin_object(c.http.who.owner, root)}, local,
-                         c.then<nothing>([c](nothing) { return status_one(c); }));
-}
-
-status recover_all(const command& c) {
-  WEIR_TRY(const bool local, c.flag("local"));
-  return recover_objects(c.http, {cluster::object_id{}}, local,
-                         c.then<nothing>([c](nothing) { return status_all(c); }));
+  return {};
 }
 
 status allocation(const command& c) {
   WEIR_TRY(const auto root, cid::parse(cid_text(c)));
-  WEIR_TRY(const auto found, find_cluster_pin(c.http, *c.http.newest(), {}, root));
-  c.finish(pin_object(found.value));
-  return {};
+  return respond_with_pin(c, get_cluster_pin{{root, {}}});
 }
 
 status allocations(const command& c) {
@@ -217,33 +289,30 @@ status allocations(const command& c) {
   });
 }
 
-/// The CID of /pins/CID, or at the end of the path in /pins/ipfs/….
-status with_root(command c, const std::function<status(const cid&)>& next) {
-  const auto path = c.http.x->request().path.substr(std::string_view{"/pins"}.size());
-  const auto root = cid::parse(path.substr(path.starts_with("/ipfs/") ? 6 : 1));
-  if (root || !cid_text(c).empty())
-    return root ? next(*root) : root.error();
-  c.arguments = {path};
-  return kubo::resolve_arguments(c, [next](const std::vector<cid>& ids) { return next(ids.at(0)); });
-}
-
-reply<replicated_object> respond_with_pin(const command& c) {
-  return c.then<replicated_object>([c](const replicated_object& o) {
-    c.finish(pin_object(o));
-    return status{};
+/// Calls the operation for the CID of /pins/CID, or for that at the end of the path in /pins/ipfs/….
+template <class Request>
+status call_for_root(const command& c, Request request) {
+  const auto path = std::string_view{c.http.x->request().path}.substr(std::string_view{"/pins"}.size());
+  if (const auto root = cid::parse(path.substr(path.starts_with("/ipfs/") ? 6 : 1)); root || !cid_text(c).empty()) {
+    WEIR_TRY(request.cid, result<cid>{root});
+    return respond_with_pin(c, std::move(request));
+  }
+  auto resolving = c;
+  resolving.arguments = {std::string{path}};
+  return kubo::resolve_arguments(resolving, [c, request](const std::vector<cid>& ids) {
+    auto resolved = request;
+    resolved.cid = ids.at(0);
+    return respond_with_pin(c, std::move(resolved));
   });
 }
 
 status pin(const command& c) {
   WEIR_TRY(auto request, pin_options_of(c));
-  return with_root(c, [c, request](const cid& root) mutable {
-    request.cid = root;
-    return add_cluster_pin(c.http, request, respond_with_pin(c));
-  });
+  return call_for_root(c, std::move(request));
 }
 
 status unpin(const command& c) {
-  return with_root(c, [c](const cid& root) { return remove_cluster_pin(c.http, {}, root, respond_with_pin(c)); });
+  return call_for_root(c, cluster::cluster_unpin_request{});
 }
 
 } // namespace pinning
@@ -285,34 +354,27 @@ result<cluster_pin_request> pin_options_of(const command& c) {
 status send_pins(const command& c,
                  const std::function<result<std::string>(const records::reader&, const objects&)>& format,
                  const std::function<std::string()>& suffix) {
-  auto cursor = std::make_shared<std::string>();
-  auto read = [node = c.http.node, owner = c.http.who.owner, format, cursor]() -> result<std::string> {
-    const auto state = node->newest();
-    objects page;
-    auto visit = [&](stored<replicated_object> o) {
-      if (o.value.owner == owner)
-        page.push_back(std::move(o.value));
-      return page.size() < pinning::page_size;
-    };
-    WEIR_CHECK(state->each<replicated_object>(visit, {cluster::pin_prefix(owner), *cursor}));
-    *cursor = page.size() == pinning::page_size ? page.back().id.value : "";
-    return format(*state, page);
+  using pinning::text_page;
+  auto read = [http = context{c.http}, format](const std::string& cursor) {
+    return http.run_blocking(
+        pool_lane::read, [node = http.node, owner = http.who.owner, format, cursor]() -> result<text_page> {
+          const auto state = node->newest();
+          objects page;
+          auto visit = [&](stored<replicated_object> o) {
+            if (o.value.owner == owner)
+              page.push_back(std::move(o.value));
+            return page.size() < pinning::page_size;
+          };
+          WEIR_CHECK(state->each<replicated_object>(visit, {cluster::pin_prefix(owner), cursor}));
+          WEIR_TRY(auto text, format(*state, page));
+          return text_page{std::move(text), page.size() == pinning::page_size ? page.back().id.value : ""};
+        });
   };
-  auto step = [c, read, cursor, suffix](std::size_t /*index*/, const command::continuation& next) {
-    auto send = [c, cursor, suffix, next](const std::string& text) {
-      if (cursor->empty()) {
-        c.finish(text + (suffix ? suffix() : ""));
-        return status{};
-      }
-      if (text.empty())
-        return next();
-      c.send(text);
-      c.http.x->on_drain([resume = c.then<nothing>([next](nothing) { return next(); })] { resume(nothing{}); });
-      return status{};
-    };
-    return c.http.in_background(c.then<std::string>(send), false, read);
-  };
-  return c.for_each(SIZE_MAX, step, {});
+  pinning::send_pages(c, read, suffix).then([c](const result<nothing>& sent) {
+    if (!sent)
+      c.fail(sent.error());
+  });
+  return {};
 }
 
 std::vector<route> pin_routes() {
@@ -321,10 +383,10 @@ std::vector<route> pin_routes() {
   std::vector<route> routes{{"POST", "/add", add_files, pin_writer},
                             {"GET", "/allocations", allocations, reader},
                             {"GET", "/allocations/{cid}", allocation, reader},
-                            {"GET", "/pins", status_all, reader},
-                            {"GET", "/pins/{cid}", status_one, reader},
-                            {"POST", "/pins/recover", recover_all, allow::admin},
-                            {"POST", "/pins/{cid}/recover", recover_one, pin_writer}};
+                            {"GET", "/pins", task_route<status_all>, reader},
+                            {"GET", "/pins/{cid}", task_route<status_one>, reader},
+                            {"POST", "/pins/recover", task_route<recover_all>, allow::admin},
+                            {"POST", "/pins/{cid}/recover", task_route<recover_one>, pin_writer}};
   for (const auto* pattern : {"/pins/{cid}", "/pins/ipfs/{path*}", "/pins/ipns/{path*}", "/pins/ipld/{path*}"}) {
     routes.push_back({"POST", pattern, pin, pin_writer});
     routes.push_back({"DELETE", pattern, unpin, pin_writer});

@@ -17,6 +17,16 @@ struct route {
 std::vector<route> pin_routes();
 std::vector<route> peer_routes();
 
+/// Lets a task be a route's handler. The task ends the response, or fails the command.
+template <task<nothing> (*Handler)(command)>
+status task_route(const command& c) {
+  Handler(c).then([c](const result<nothing>& outcome) {
+    if (!outcome)
+      c.fail(outcome.error());
+  });
+  return {};
+}
+
 /// RFC 3339. 0 is Go's zero time.
 std::string time_text(unix_ms time);
 /// The IPFS node of a member: {id, addresses}, from its latest metrics.

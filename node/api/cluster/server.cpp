@@ -29,10 +29,15 @@ status start(command& c, const route& found, const access_rules& rules) {
   WEIR_TRY(c.http.who, admit(request, *c.http.node, rules, found.allowed));
   WEIR_CHECK(require_replication(c.http));
   c.http.cancelled = [x = c.http.x] { return !x->open(); };
-  if (request.verb == http::method::post
-      || !(request.path.starts_with("/pins") || request.path.starts_with("/allocations")))
+  const bool is_about_pins = request.path.starts_with("/pins") || request.path == "/allocations";
+  c.http.has_waited_for_log = is_about_pins; // a new pin needs no earlier write
+  if (!is_about_pins || request.verb == http::method::post)
     return found.run(c);
-  return after_sync(c.http, c.then<nothing>([](nothing) { return status{}; }), [c, found] { return found.run(c); });
+  after_sync(c.http).then([c, found](const result<nothing>& waited) {
+    if (const auto started = waited ? found.run(c) : waited.error(); !started)
+      c.fail(started.error());
+  });
+  return {};
 }
 
 status unknown_route(const command& c) {

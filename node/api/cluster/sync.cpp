@@ -1,7 +1,6 @@
 #include "node/api/cluster/sync.hpp"
 
 #include "actors/cluster/replication/components.hpp"
-#include "node/operations/cluster/pin_requests.hpp"
 #include "node/operations/core/forwarding.hpp"
 
 namespace weir::api {
@@ -12,7 +11,7 @@ http::handler with_cluster_sync(services& node, http::handler next) {
   return [&node, next = std::make_shared<http::handler>(std::move(next))](const http::exchange_ptr& x) {
     if (components_of(*node.cluster).reports()->size() < 2 || !hears_majority(*node.cluster))
       return (*next)(x);
-    await_revision({{}, &node, node.self}, revision{UINT64_MAX}, [next, x] {
+    await_revision({{}, &node, node.self}, revision{UINT64_MAX}).then([next, x](const result<nothing>&) {
       if (x->open())
         (*next)(x);
     });

@@ -1,7 +1,7 @@
 #include "node/api/core/idempotency.hpp"
 
+#include "actors/cluster/members/idempotency_keys.hpp"
 #include "messages/support/log.hpp"
-#include "node/api/core/shared_idempotency.hpp"
 #include "storage/hash/digest.hpp"
 #include "storage/records/codec.hpp"
 
@@ -63,11 +63,18 @@ void forget_hourly(services& node) {
   if (!last || *last == hour)
     return;
   forget_old_answers(node);
-  if (node.cluster)
-    forget_old_shared_keys(node);
   std::vector<records::local_mutation> puts{{swept, "hour", hour}};
   if (auto done = node.commits.records->local_write(puts, records::durability::lazy); !done)
     spdlog::warn("Cannot record the cleanup of idempotency keys: {}", to_string(done.error()));
+}
+
+/// A failure is only logged, because the write has happened.
+task<nothing> settle_shared_key(context c, cluster::settle_key request) {
+  c.who.token_hash.clear(); // the write may have revoked it
+  WEIR_AWAIT_RESULT(const auto settled, c.ask(std::move(request)));
+  if (!settled)
+    spdlog::warn("Cannot store the response for an idempotency key: {}", to_string(settled.error()));
+  co_return nothing{};
 }
 
 } // namespace
@@ -93,14 +100,13 @@ void answer_once(http_call c, std::string_view body, const std::function<void(ht
   c.once = std::make_shared<idempotent_write>(idempotent_write{std::string{*key}, hash, false});
   if (!c.node->cluster || is_local)
     return run(c);
-  claim_shared_key(c, *c.once, reply<std::string>{[c, run](const error* failure, const void* stored) {
-                     if (failure == nullptr && static_cast<const std::string*>(stored)->empty())
-                       return run(c);
-                     auto unclaimed = c;
-                     c.node->busy_keys.erase(busy_key(c, std::exchange(unclaimed.once, nullptr)->key));
-                     failure != nullptr ? unclaimed.fail(*failure)
-                                        : c.x->respond(unpacked(*static_cast<const std::string*>(stored)));
-                   }});
+  c.ask(cluster::claim_key{c.once->key, hash}).then([c, run](const result<std::string>& stored) {
+    if (stored && stored->empty())
+      return run(c);
+    auto unclaimed = c;
+    c.node->busy_keys.erase(busy_key(c, std::exchange(unclaimed.once, nullptr)->key));
+    stored ? c.x->respond(unpacked(*stored)) : unclaimed.fail(stored.error());
+  });
 }
 
 void forget_write(http_call& c) {
@@ -109,7 +115,7 @@ void forget_write(http_call& c) {
     return;
   c.node->busy_keys.erase(busy_key(c, write->key));
   if (c.node->cluster)
-    settle_shared_key(c, *write, {}, [] {});
+    (void)settle_shared_key(c, {write->key, write->request_hash, {}});
 }
 
 std::string order_of(const http_call& c) {
@@ -126,11 +132,12 @@ void remember_answer(http_call c, http::response answer) {
   forget_hourly(*c.node);
   auto write = std::exchange(c.once, nullptr);
   auto key = busy_key(c, write->key);
-  if (c.node->cluster && has_shared_claim(c, *write))
-    return settle_shared_key(c, *write, packed(answer), [c, key, response = std::make_shared<http::response>(answer)] {
-      c.node->busy_keys.erase(key);
-      c.x->respond(std::move(*response));
-    });
+  if (c.node->cluster && cluster::has_claim(*c.node->cluster, *c.newest(), c.who.owner, write->key))
+    return settle_shared_key(c, {write->key, write->request_hash, packed(answer)})
+        .then([c, key, response = std::make_shared<http::response>(answer)](const result<nothing>&) {
+          c.node->busy_keys.erase(key);
+          c.x->respond(std::move(*response));
+        });
   idempotent_answer kept{write->key, c.who.owner, write->request_hash, packed(answer), c.node->clock()};
   // An answer that cannot be kept is given all the same: the write has happened.
   std::vector<records::local_mutation> puts{{kept_answers, key, records::encode(kept)}};

@@ -1,12 +1,12 @@
 #include "node/cli/cluster/pin_commands.hpp"
 
+#include "node/cli/cluster/await_event.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/ipfs.hpp"
 #include "node/cli/patience.hpp"
 #include "node/cli/units.hpp"
 
 #include <algorithm>
-#include <thread>
 
 namespace weir::cli {
 
@@ -55,6 +55,7 @@ result<json::value> wait_for_copies(context& c, const json::value& pin, const js
                                     std::uint64_t seconds) {
   using namespace std::chrono;
   const auto start = steady_clock::now();
+  const duration<double> limit{seconds};
   patience node{[&](const std::string& text) { c.note(text); }};
   auto own = [&pin](const json::value& status) {
     const auto& all = status["objects"].items;
@@ -62,7 +63,7 @@ result<json::value> wait_for_copies(context& c, const json::value& pin, const js
         all, [&](const json::value& o) { return o["kind"].text == "pin" && o["owner"].text == pin["owner"].text; });
     return found == all.end() ? json::value{} : *found;
   };
-  for (milliseconds pause{10};; pause = std::min(2 * pause, milliseconds{500})) {
+  for (;;) {
     const auto status = c.node().get("/cluster/status/" + pin["cid"].text);
     if (!status && node.try_again(status.error()))
       continue;
@@ -75,11 +76,20 @@ result<json::value> wait_for_copies(context& c, const json::value& pin, const js
       return object;
     if (auto problem = wait_problem(object, own(before)); problem.code != errc::none)
       return problem;
-    if (seconds != 0 && duration<double>{steady_clock::now() - start}.count() >= static_cast<double>(seconds))
+    const auto left = seconds == 0 ? max_event_wait : limit - (steady_clock::now() - start);
+    if (left.count() <= 0)
       return fail(errc::timeout,
                   "The pin is committed, but its copies are not complete yet. See `weir cluster status`.",
                   pin["cid"].text);
-    std::this_thread::sleep_for(pause);
+    const query filter{
+        {"kind", "allocation"}, {"kind", "replica"}, {"kind", "member"}, {"from", now["revision"].string()}};
+    auto concerns_pin = [&object](const json::value& event) {
+      return event["subject"].text == object["id"].text || event["kind"].text.starts_with("member.");
+    };
+    const auto timeout = left < max_event_wait ? ceil<milliseconds>(left) : max_event_wait;
+    if (const auto waited = await_event(c.node(), filter, timeout, concerns_pin);
+        !waited && !node.try_again(waited.error()))
+      return waited.error();
   }
 }
 

@@ -2,11 +2,11 @@
 #include "node/cli/commands/cluster.hpp"
 
 #include "adapters/json/writer.hpp"
+#include "messages/support/retry.hpp"
+#include "node/cli/cluster/await_event.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/runtime/cluster/founding.hpp"
 #include "node/runtime/first_start.hpp"
-
-#include <thread>
 
 namespace weir::cli {
 
@@ -35,17 +35,29 @@ result<int> print_members(context& c, const api_request& request) {
   return 0;
 }
 
-/// Repeating the request changes nothing, and counts the copies again.
+/// Repeating the request changes nothing, and counts the copies again. That reads a whole table, so the wait counts the
+/// events of the releases instead, and repeats the request when none should be left.
 result<int> drain_member(context& c, const api_request& request) {
-  if (c.given().has("wait") && c.given().has("cancel"))
+  const bool waits = c.given().has("wait");
+  if (waits && c.given().has("cancel"))
     return fail(errc::usage, "--wait cannot be combined with --cancel.");
-  for (std::optional<std::uint64_t> reported;; std::this_thread::sleep_for(std::chrono::seconds{1})) {
+  retry_schedule deletions{{.first = std::chrono::milliseconds{200}, .max = max_event_wait}};
+  for (std::optional<std::uint64_t> reported;;) {
+    WEIR_TRY(const auto node, waits ? c.node().get("/node") : json::value{});
     WEIR_TRY(const auto answer, request.send(c));
-    const auto remaining = answer["remaining"].u64().value_or(0);
-    if (remaining == 0 || !c.given().has("wait"))
+    auto remaining = answer["remaining"].u64().value_or(0);
+    if (remaining == 0 || !waits)
       return c.print(answer, fill("{name}  draining: {draining:yesno}, copies: {remaining}", answer));
     if (std::exchange(reported, remaining) != remaining)
       c.note(fill("copies left: {remaining}", answer));
+    const query filter{{"kind", "replica.released"}, {"from", node["revision"].string()}};
+    auto is_last = [&](const json::value& event) {
+      return event["fields"]["member"].text == answer["id"].text && --remaining == 0;
+    };
+    // The count includes copies that are released already, and whose deletion has no event.
+    WEIR_CHECK(await_event(c.node(), filter, deletions.next().value_or(max_event_wait), is_last));
+    if (remaining == 0)
+      deletions.reset();
   }
 }
 

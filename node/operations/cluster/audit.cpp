@@ -187,8 +187,10 @@ result<audit_view> read_audit(const context& c, const audit_request& q) {
   return audit;
 }
 
-status audit(const context& c, const audit_request& q, const reply<audit_view>& done) {
-  return after_sync(c, done, [c, q, done] { return c.in_background(done, true, [c, q] { return read_audit(c, q); }); });
+task<audit_view> audit(const context& c, const audit_request& q) {
+  WEIR_AWAIT_CHECK(after_sync(c));
+  WEIR_AWAIT(auto found, c.run_blocking(pool_lane::history, [c, q] { return read_audit(c, q); }));
+  co_return found;
 }
 
 operations table() {

@@ -133,24 +133,18 @@ result<cluster::object_census> take_census(const cluster::cluster_context& clust
   return census;
 }
 
-void read_condition(const context& c, const std::function<void(const cluster_condition&)>& next) {
+task<cluster_condition> read_condition(context c) {
   using namespace cluster_checking;
   if (!require_replication(c))
-    return next({});
-  const auto census = components_of(*c.node->cluster).census.load();
-  const bool is_slow = census && census->cost > max_census_wait;
-  auto report = [node = c.node, next] { next(present_condition(*node)); };
-  if (is_current(census, c.newest()->at()))
-    return report();
-  const reply<nothing> counted{[is_slow, report](const error*, const void*) {
-    if (!is_slow)
-      report();
-  }};
-  auto reader = c;
-  reader.cancelled = {};
-  const auto queued = reader.in_background(counted, false, [node = c.node] { return refresh_census(*node); });
-  if (is_slow || !queued)
-    report();
+    co_return cluster_condition{};
+  if (const auto census = components_of(*c.node->cluster).census.load(); !is_current(census, c.newest()->at())) {
+    c.cancelled = {};
+    auto counting = c.run_blocking(pool_lane::read, [node = c.node] { return refresh_census(*node); });
+    if (!census || census->cost <= max_census_wait) {
+      WEIR_AWAIT_RESULT(std::ignore, std::move(counting)); // the previous census is reported instead
+    }
+  }
+  co_return present_condition(*c.node);
 }
 
 std::vector<cluster_finding> findings_of(const cluster_condition& condition) {

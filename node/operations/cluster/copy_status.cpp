@@ -1,5 +1,6 @@
 #include "node/operations/cluster/copy_status.hpp"
 
+#include "actors/cluster/members/member_service.hpp"
 #include "actors/cluster/replication/components.hpp"
 #include "node/operations/cluster/condition.hpp"
 #include "node/operations/core/pages.hpp"
@@ -90,11 +91,9 @@ result<cid_status> read_status(const context& c, const cid& root) {
   return found;
 }
 
-status get(const context& c, const cid_request& q, const reply<cid_status>& done) {
-  return after_sync(c, done, [c, q, done] {
-    done(read_status(c, q.cid));
-    return status{};
-  });
+task<cid_status> get(const context& c, const cid_request& q) {
+  WEIR_AWAIT_CHECK(after_sync(c));
+  co_return read_status(c, q.cid);
 }
 
 struct list_request : page_request {
@@ -125,38 +124,24 @@ result<page<object_view>> read_objects(const context& c, const list_request& q) 
   return found;
 }
 
-status list(const context& c, const list_request& q, const reply<page<object_view>>& done) {
-  return after_sync(c, done, [c, q, done] { return read_page(c, q, done, true, read_objects); });
+task<page<object_view>> list(const context& c, const list_request& q) {
+  WEIR_AWAIT_CHECK(after_sync(c));
+  WEIR_AWAIT(auto found, read_page(c, q, true, read_objects));
+  co_return found;
 }
 
-status recover(const context& c, const cid_request& q, const reply<cid_status>& done) {
-  WEIR_TRY(const auto found, read_status(c, q.cid));
-  std::vector<object_id> ids;
+task<cid_status> recover(const context& c, const recover_cid_request& q) {
+  WEIR_CO_TRY(const auto found, read_status(c, q.cid));
+  cluster::recover_objects request{{}, q.only_here};
   for (const auto& object : found.objects)
     if (c.who.sees(object.owner))
-      ids.push_back(object.id);
-  return recover_objects(c, ids, false,
-                         done.from<nothing>([c, root = q.cid](nothing) { return read_status(c, root); }));
+      request.ids.push_back(object.id);
+  WEIR_AWAIT_CHECK(c.ask(std::move(request)));
+  co_return read_status(c, q.cid);
 }
 
-status recover_all(const context& c, const no_request& /*unused*/, const reply<nothing>& done) {
-  WEIR_CHECK(require_replication(c));
-  return recover_objects(c, {object_id{}}, false, done);
-}
-
-/// Every member counts as new, so each master moves its objects to where it would put them today.
-status rebalance(const context& c, const no_request& /*unused*/, const reply<nothing>& done) {
-  WEIR_CHECK(require_replication(c));
-  return c.commit(done, [](const records::reader& newest, nothing) -> result<transaction_builder> {
-    transaction_builder t;
-    WEIR_TRY(const auto all, newest.list<cluster::member_health>());
-    for (const auto& before : all) {
-      auto after = before.value;
-      after.first_seen = newest.at();
-      t.update(before, after);
-    }
-    return t;
-  });
+task<nothing> recover_all(const context& c, const recover_all_request& q) {
+  return c.ask(cluster::recover_objects{{object_id{}}, q.only_here});
 }
 
 struct member_view {
@@ -252,12 +237,9 @@ result<health_view> read_health(const context& c, bool brief) {
   return health;
 }
 
-status health(const context& c, const health_request& q, const reply<health_view>& done) {
+task<health_view> health(const context& c, const health_request& q) {
   WEIR_CHECK(require_replication(c));
-  if (!q.brief)
-    return c.in_background(done, false, [c] { return read_health(c, false); });
-  done(read_health(c, true));
-  return {};
+  return q.brief ? read_health(c, true) : c.run_blocking(pool_lane::read, [c] { return read_health(c, false); });
 }
 
 operations table() {
@@ -270,9 +252,10 @@ operations table() {
                       "Make the members check their copies of a CID, and retry failed fetches now."),
       define<recover_all>("cluster.recoverAll", "POST /cluster/recover", allow::admin,
                           "Make the members check all their copies, and retry failed fetches now."),
-      define<rebalance>("cluster.rebalance", "POST /cluster/rebalance", allow::admin,
-                        "Move copies to the members that they would go to today, by tags and free space.",
-                        {.description = "The copies move in the background. GET /cluster/health shows the progress."}),
+      define<cluster::rebalance_request>(
+          "cluster.rebalance", "POST /cluster/rebalance", allow::admin,
+          "Move copies to the members that they would go to today, by tags and free space.",
+          {.description = "The copies move in the background. GET /cluster/health shows the progress."}),
       define<health>("cluster.health", "GET /cluster/health", allow::admin,
                      "Show the members' health and disks, and the progress of replication."),
   };

@@ -30,6 +30,18 @@ struct cid_status {
   void describe(schema::builder& f);
 };
 
+/// `only_here` is not a field of the API. It leaves the other members out.
+struct recover_cid_request {
+  using response = cid_status;
+  weir::cid cid;
+  bool only_here = false;
+  void describe(schema::builder& f) { f("cid", cid, "The CID of a pin, a content or a piece.").required(); }
+};
+struct recover_all_request : no_request {
+  using response = nothing;
+  bool only_here = false;
+};
+
 /// The ids that the caller's pins and contents of this CID, and their pieces, have or would have.
 result<std::vector<cluster::object_id>> objects_of_cid(const context& c, const records::reader& state, const cid& root);
 /// `objects` is empty if the cluster does not replicate the CID for the caller.

@@ -1,5 +1,6 @@
 #include "node/operations/cluster/divergence.hpp"
 
+#include "actors/cluster/consensus/feature_gate.hpp"
 #include "actors/cluster/consensus/hash_comparison.hpp"
 #include "actors/cluster/context.hpp"
 #include "node/operations/core/pages.hpp"
@@ -8,11 +9,6 @@
 namespace weir::api {
 
 namespace {
-
-result<std::uint64_t> feature_level_in(const records::reader& state) {
-  WEIR_TRY(const auto stored, state.find<cluster::cluster_level>(cluster::cluster_level::key));
-  return stored ? stored->value.level : 1;
-}
 
 consensus_check check_cluster_records(const services& node) {
   consensus_check check{"cluster-records", "ok", "No member's records are known to differ.", {}};
@@ -59,7 +55,7 @@ struct digest_request {
 
 result<records_digest> digest_records(const records::reader& state) {
   records_digest all{state.at(), 1, {}, {}};
-  WEIR_TRY(all.level, feature_level_in(state));
+  WEIR_TRY(all.level, cluster::feature_level_in(state));
   WEIR_TRY(auto hash, hash_stream::create(hash_code::sha2_256));
   std::string digests;
   for (unsigned number = 1; number <= UINT8_MAX; ++number) {
@@ -86,10 +82,10 @@ result<records_digest> digest_records(const records::reader& state) {
 }
 
 /// The newest state is read as a past one, which later commits do not change.
-status run_cluster_digest(const context& c, const digest_request& q, const reply<records_digest>& done) {
+task<records_digest> run_cluster_digest(const context& c, const digest_request& q) {
   const auto& store = *c.node->commits.records;
   WEIR_TRY(const auto state, store.view_at(q.at.value_or(store.head())));
-  return c.in_background(done, true, [state] { return digest_records(*state); });
+  return c.run_blocking(pool_lane::history, [state] { return digest_records(*state); });
 }
 
 } // namespace
@@ -108,7 +104,7 @@ std::vector<std::string> diverged_members(const services& node) {
 std::vector<consensus_check> check_consensus(const services& node) {
   if (!node.cluster)
     return {};
-  const auto level = feature_level_in(*node.newest()).value_or(1);
+  const auto level = cluster::feature_level_in(*node.newest()).value_or(1);
   const bool is_behind = level < cluster::supported_feature_level;
   return {check_cluster_records(node),
           {"cluster-level", is_behind ? "warning" : "ok",

@@ -1,56 +1,55 @@
 #pragma once
-// Changes to the cluster's pins, for the API and for ipfs-cluster's. These functions follow the rule of handlers.
-#include "actors/cluster/replication/pins.hpp"
+// The cluster's pins as the front ends see them.
+#include "actors/cluster/pins/pin_requests.hpp"
 #include "node/operations/core/operation.hpp"
 
 namespace weir::api {
 
+using cluster::cluster_pin_request;
+using cluster::shown_copies;
+
 /// Users and the operator. The pins of an FFS instance come from its configs and from POST /pins.
 inline constexpr access pin_writer{access::role::account, ffs::scope::store};
 
-/// errc::precondition on a node that is alone.
-status require_replication(const context& c);
-/// Whether the failure detector trusts more than half of the members, this one included.
-bool hears_majority(const cluster::cluster_context& cluster);
-
-/// Runs `next` once this member has all that the cluster had committed, so that a pin made through one member is found
-/// through the next. Without a majority it runs at once. An error of `next` goes to `done`.
-status after_sync(const context& c, const completion& done, const std::function<status()>& next);
-
-struct cluster_pin_request {
-  weir::cid cid;
-  std::string name, mode;
-  std::int64_t replication = 0, min_copies = 0, max_copies = 0; ///< 0: the default; -1: every member
-  std::int64_t expires = 0;
-  std::uint64_t expires_in = 0;
-  schema::map<std::string> metadata;
-  std::vector<std::string> members, origins;
-  bool is_public = false;
-  weir::cid from;
-
-  void describe(schema::builder& f);
+struct get_cluster_pin : cluster::cluster_pin_reference {
+  using response = cluster::cluster_pin_view;
 };
 
-/// Replies at the commit. A second pin of the CID replaces the options of the first.
-status add_cluster_pin(const context& c, const cluster_pin_request& request,
-                       const reply<cluster::replicated_object>& done);
-/// An empty `owner` is the caller. Only the operator may name another.
-status remove_cluster_pin(const context& c, const owner_id& owner, const cid& root,
-                          const reply<cluster::replicated_object>& done);
+/// errc::precondition on a node that is alone.
+inline status require_replication(const context& c) {
+  return cluster::require_replication(c.node->cluster.get());
+}
+
+/// Ends once this member has all that the cluster had committed, so that a pin made through one member is found through
+/// the next. Without a majority it ends at once.
+task<nothing> after_sync(const context& c);
+
+/// Calls the operation without waiting for the log. A pin needs no earlier write, and the wait is a second round.
+task<cluster::replicated_object> add_cluster_pin(const context& c, cluster_pin_request request);
+/// The same for a removal, so call `after_sync` first.
+task<cluster::replicated_object> remove_cluster_pin(const context& c, const owner_id& owner, const cid& root);
 result<stored<cluster::replicated_object>> find_cluster_pin(const context& c, const records::reader& state,
                                                             const owner_id& owner, const cid& root);
+/// Ends when --ack-replicas members have the object.
+task<nothing> await_acknowledged(const context& c, const cluster::object_id& id);
 
-/// Replies when --ack-replicas members have the object.
-status await_acknowledged(const context& c, const cluster::object_id& id, const reply<nothing>& done);
-
-/// Asks each responsive member, or only this one, to check its copies of these objects and to retry failed fetches.
-/// An empty id means every object. Members that do not answer are skipped.
-status recover_objects(const context& c, const std::vector<cluster::object_id>& ids, bool only_here,
-                       const reply<nothing>& done);
-
-/// A number of copies as the APIs show it: -1 for every member.
-inline std::int64_t shown_copies(std::uint32_t copies) {
-  return copies == cluster::every_member ? std::int64_t{-1} : std::int64_t{copies};
+// LEGACY
+inline status after_sync(const context& c, const completion& done, const std::function<status()>& next) {
+  return reply_with(reply<nothing>{done}.after<nothing>([next](nothing) { return next(); }), after_sync(c));
+}
+// LEGACY
+inline status add_cluster_pin(const context& c, const cluster_pin_request& request,
+                              const reply<cluster::replicated_object>& done) {
+  return reply_with(done, add_cluster_pin(c, request));
+}
+// LEGACY
+inline status remove_cluster_pin(const context& c, const owner_id& owner, const cid& root,
+                                 const reply<cluster::replicated_object>& done) {
+  return reply_with(done, remove_cluster_pin(c, owner, root));
+}
+// LEGACY
+inline status await_acknowledged(const context& c, const cluster::object_id& id, const reply<nothing>& done) {
+  return reply_with(done, await_acknowledged(c, id));
 }
 
 } // namespace weir::api

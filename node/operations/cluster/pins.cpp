@@ -1,67 +1,29 @@
 // The operations on cluster pins.
 #include "node/operations/cluster/pin_requests.hpp"
+#include "node/operations/core/call.hpp"
+#include "node/operations/core/forwarding.hpp"
 #include "node/operations/core/pages.hpp"
+#include "node/operations/ipfs/pinning.hpp"
 
-namespace weir::api::cluster_pin_ops {
+namespace weir::api {
 
 using cluster::replicated_object;
 
-struct pin_view : replicated_object {
-  std::string mode;
-  std::int64_t min = 0, max = 0;
-  schema::map<std::string> metadata;
+namespace cluster_pin_ops {
 
-  static pin_view of(const replicated_object& o) {
-    pin_view view{
-        o, o.pin.recursive ? "recursive" : "direct", shown_copies(o.min_copies), shown_copies(o.max_copies), {}};
-    for (const auto& entry : cluster::metadata_of(o))
-      view.metadata.emplace_back(entry.name, entry.value);
-    return view;
-  }
-  void describe(schema::builder& f) {
-    f.named("ClusterPin");
-    f("cid", root);
-    f("name", pin.name);
-    f("mode", mode).one_of("recursive direct");
-    f("owner", owner);
-    f("replicationMin", min, "-1 means every member.");
-    f("replicationMax", max);
-    f("allocations", allocations, "The members that should hold a copy.");
-    f("master", master, "The member that repairs and rebalances the pin.");
-    f("members", preferred, "The preferred members.");
-    f("blocks", pin.blocks, "0 until a member has the DAG.");
-    f("bytes", size);
-    f("metadata", metadata);
-    f("origins", pin.origins);
-    f("from", pin.update_of, "The pin that this one updates.");
-    f("created", created);
-    f("expires", pin.expires, "0 means never.");
-  }
-};
+using pin_view = cluster::cluster_pin_view;
 
-status add(const context& c, const cluster_pin_request& q, const reply<pin_view>& done) {
-  return add_cluster_pin(c, q, done.from<replicated_object>(pin_view::of));
+/// Only an adapter can parse an origin.
+task<pin_view> add(const context& c, const cluster_pin_request& q) {
+  if (!q.origins.empty() && c.node->cluster)
+    WEIR_CHECK(new_fetch(c, q.cid, q.origins));
+  return c.ask(q);
 }
 
-struct pin_reference {
-  weir::cid cid;
-  owner_id owner;
-  void describe(schema::builder& f) {
-    f("cid", cid, "The pinned CID.").required();
-    f("owner", owner, "The pin belongs to this owner. Operator only.").in_query();
-  }
-};
-
-status get(const context& c, const pin_reference& q, const reply<pin_view>& done) {
-  return after_sync(c, done, [c, q, done]() -> status {
-    WEIR_TRY(const auto found, find_cluster_pin(c, *c.newest(), q.owner, q.cid));
-    done(pin_view::of(found.value));
-    return {};
-  });
-}
-
-status remove(const context& c, const pin_reference& q, const reply<pin_view>& done) {
-  return remove_cluster_pin(c, q.owner, q.cid, done.from<replicated_object>(pin_view::of));
+task<pin_view> get(const context& c, const get_cluster_pin& q) {
+  WEIR_AWAIT_CHECK(after_sync(c));
+  WEIR_CO_TRY(auto found, find_cluster_pin(c, *c.newest(), q.owner, q.cid));
+  co_return pin_view::of(std::move(found.value));
 }
 
 result<page<pin_view>> read_pins(const context& c, const page_request& q) {
@@ -80,8 +42,10 @@ result<page<pin_view>> read_pins(const context& c, const page_request& q) {
   return found;
 }
 
-status list(const context& c, const page_request& q, const reply<page<pin_view>>& done) {
-  return after_sync(c, done, [c, q, done] { return read_page(c, q, done, true, read_pins); });
+task<page<pin_view>> list(const context& c, const page_request& q) {
+  WEIR_AWAIT_CHECK(after_sync(c));
+  WEIR_AWAIT(auto found, read_page(c, q, true, read_pins));
+  co_return found;
 }
 
 operations table() {
@@ -94,9 +58,44 @@ operations table() {
       define<list>("cluster.pins.list", "GET /cluster/pins", allow::account_reader,
                    "List your cluster pins. The operator sees all."),
       define<get>("cluster.pins.get", "GET /cluster/pins/{cid}", allow::account_reader, "Show a cluster pin."),
-      define<remove>("cluster.pins.remove", "DELETE /cluster/pins/{cid}", pin_writer,
-                     "Remove a cluster pin. Every member then deletes its copy."),
+      define<cluster::cluster_unpin_request>("cluster.pins.remove", "DELETE /cluster/pins/{cid}", pin_writer,
+                                             "Remove a cluster pin. Every member then deletes its copy."),
   };
 }
 
-} // namespace weir::api::cluster_pin_ops
+template <class Request>
+task<replicated_object> call_without_wait(context c, Request request) {
+  c.has_waited_for_log = true;
+  return call(c, std::move(request)).map([](pin_view view) -> replicated_object { return view; });
+}
+
+} // namespace cluster_pin_ops
+
+task<nothing> after_sync(const context& c) {
+  WEIR_CHECK(require_replication(c));
+  if (c.node->cluster->leading || !hears_majority(*c.node->cluster))
+    return nothing{};
+  return await_revision(c, revision{UINT64_MAX});
+}
+
+task<replicated_object> add_cluster_pin(const context& c, cluster_pin_request request) {
+  return cluster_pin_ops::call_without_wait(c, std::move(request));
+}
+
+task<replicated_object> remove_cluster_pin(const context& c, const owner_id& owner, const cid& root) {
+  return cluster_pin_ops::call_without_wait(c, cluster::cluster_unpin_request{{root, owner}});
+}
+
+result<stored<replicated_object>> find_cluster_pin(const context& c, const records::reader& state,
+                                                   const owner_id& owner, const cid& root) {
+  WEIR_CHECK(require_replication(c));
+  return cluster::find_pin_of(c.who, state, owner, root);
+}
+
+task<nothing> await_acknowledged(const context& c, const cluster::object_id& id) {
+  const auto& cluster = *c.node->cluster;
+  const cluster::await_copies request{id, static_cast<std::uint32_t>(cluster.settings.ack_replicas), slow_ask_time / 2};
+  return ask_actor(c.self, slow_ask_time, cluster.replication->waiter, request);
+}
+
+} // namespace weir::api

@@ -1,20 +1,47 @@
 #include "node/operations/core/forwarding.hpp"
 
+#include "actors/cluster/consensus/feature_gate.hpp"
+#include "actors/cluster/replication/respond.hpp"
 #include "adapters/loop/hosted.hpp"
 #include "messages/support/retry.hpp"
 #include "node/operations/ffs/cids.hpp"
 #include "node/operations/schema/binary.hpp"
 
 #include <caf/send.hpp>
-#include <caf/typed_response_promise.hpp>
 
 namespace weir::api {
 
 namespace {
 
-constexpr const char* forward_method = "operation";
+/// The method names the layout of the request and the response. That of feature level 1 lacks `later_fields`.
+constexpr const char* level_1_method = "operation";
+constexpr const char* level_2_method = "operation.2";
+/// For a leader that is known, but does not run its actors yet or cannot be reached.
 constexpr retry_policy forward_retries{std::chrono::milliseconds{50}, std::chrono::milliseconds{400}};
 constexpr std::chrono::seconds forward_leader_wait{5};
+
+/// The fields that an operation of level 1 has gained since.
+schema::omitted_fields later_fields(std::string_view operation) {
+  static constexpr auto of_content = std::to_array<std::string_view>({"verdict"});
+  static constexpr auto of_replication = std::to_array<std::string_view>(
+      {"maxDeals", "allowedPieces", "allowPadding", "urlTemplate", "verdict", "skipped", "skippedPaths"});
+  if (operation == "contents.offload" || operation == "contents.copy" || operation == "ffs.cids.stage")
+    return of_content;
+  return operation == "replications.create" ? of_replication : schema::omitted_fields{};
+}
+
+/// A field that cannot be sent must have its default, or the leader would do something else than the caller asked.
+status check_not_used(const schema::boxed& request, schema::omitted_fields omitted) {
+  for (const auto& f : request.of->fields)
+    if (std::ranges::count(omitted, f.name) > 0
+        && schema::to_binary(*f.of, f.member(request.value.get()))
+               != schema::to_binary(*f.of, f.member(request.of->create().get())))
+      return fail(errc::no_quorum,
+                  "This field needs a feature that some members of the cluster lack. Upgrade all members, or remove "
+                  "those that are gone. Nothing was written.",
+                  std::string{f.name});
+  return {};
+}
 
 struct forwarded_call {
   static constexpr std::uint32_t version = 1;
@@ -58,12 +85,37 @@ struct forwarded_outcome {
   }
 };
 
-task<forwarded_outcome> send_to_leader(const operation& op, const context& c, const std::string& call) {
-  auto policy = forward_retries;
-  policy.deadline = forward_leader_wait + std::chrono::milliseconds{5 * c.node->cluster->settings.election_timeout_ms};
-  for (retry_schedule retries{policy};;) {
-    WEIR_AWAIT_RESULT(const auto reply, ask_actor(c.self, own_timeout, c.node->cluster->peers,
-                                                  cluster::peer_call{{}, forward_method, call, slow_ask_time}));
+/// Ends with the next change of the leadership, or after `max_wait`. If there is a leader, `retry_delay` ends it too.
+caf::behavior leadership_waiter(caf::event_based_actor* self, const cluster::consensus_actor& consensus,
+                                const actor_wakeup& wakeup, std::chrono::milliseconds retry_delay,
+                                std::chrono::milliseconds max_wait) {
+  self->attach_functor([wakeup] { wakeup.send(); });
+  self->monitor(consensus);
+  self->set_down_handler([self](const caf::down_msg&) { self->quit(); });
+  caf::anon_send(consensus, cluster::watch_leadership{caf::actor_cast<cluster::leadership_listener>(self)});
+  return {
+      [self, retry_delay, max_wait, is_first = std::make_shared<bool>(true)](const cluster::leadership& now) {
+        if (!std::exchange(*is_first, false))
+          return self->quit();
+        self->delayed_send(self, now.leader.empty() ? max_wait : std::min(retry_delay, max_wait), atom::wake_v);
+      },
+      [self](atom::wake) { self->quit(); },
+  };
+}
+
+task<nothing> await_leader(const context& c, std::chrono::milliseconds retry_delay,
+                           std::chrono::milliseconds max_wait) {
+  const task_promise<nothing> done;
+  const actor_wakeup wakeup{c.self, [done] { done(nothing{}); }};
+  c.self->system().spawn(leadership_waiter, c.node->cluster->consensus, wakeup, retry_delay, max_wait);
+  return done.get_task();
+}
+
+task<forwarded_outcome> send_to_leader(const operation& op, const context& c, const cluster::peer_call& call) {
+  const auto deadline = c.self->clock().now() + forward_leader_wait
+                        + std::chrono::milliseconds{5 * c.node->cluster->settings.election_timeout_ms};
+  for (retry_schedule retries{forward_retries};;) {
+    WEIR_AWAIT_RESULT(const auto reply, ask_actor(c.self, own_timeout, c.node->cluster->peers, call));
     if (reply)
       co_return records::decode<forwarded_outcome>(reply->body);
     const auto code = reply.error().code;
@@ -72,51 +124,59 @@ task<forwarded_outcome> send_to_leader(const operation& op, const context& c, co
     if (!has_not_run && op.verb != "GET")
       co_return fail(errc::outcome_unknown, "The leader of the cluster did not answer, and may have run the request. "
                                             "Read the record, or retry with the same Idempotency-Key.");
-    const auto wait = retries.next();
-    if (!wait || c.is_cancelled())
+    const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - c.self->clock().now());
+    if (left.count() <= 0 || c.is_cancelled())
       co_return fail(errc::no_quorum, "This request needs the leader of the cluster, which this member cannot reach. "
                                       "Use another member, or start the members that are down.");
-    WEIR_AWAIT_CHECK(delay(c.self, c.node->commits.timer, *wait));
+    WEIR_AWAIT_CHECK(await_leader(c, retries.next().value_or(left), left));
   }
 }
 
 task<schema::boxed> forward_to_leader(const operation& op, const context& c, const schema::boxed& request) {
-  const auto call =
-      records::encode(forwarded_call{std::string{op.name}, schema::to_binary(*op.request, request.value.get()), c.who,
-                                     c.instance, c.request_id, c.node->commits.records->head()});
+  WEIR_CO_TRY(const auto level, cluster::feature_level_in(*c.newest()));
+  const auto omitted = level == 1 ? later_fields(op.name) : schema::omitted_fields{};
+  WEIR_CO_CHECK(check_not_used(request, omitted));
+  const forwarded_call body{std::string{op.name},
+                            schema::to_binary(*op.request, request.value.get(), omitted),
+                            c.who,
+                            c.instance,
+                            c.request_id,
+                            c.node->commits.records->head()};
+  const cluster::peer_call call{{}, level == 1 ? level_1_method : level_2_method, records::encode(body), slow_ask_time};
   WEIR_AWAIT(const auto outcome, send_to_leader(op, c, call));
   WEIR_AWAIT_CHECK(await_revision(c, outcome.head));
   if (outcome.failure.code != errc::none)
     co_return outcome.failure;
   if (op.response == nullptr)
     co_return schema::boxed{};
-  WEIR_CO_TRY(auto response, schema::from_binary(*op.response, outcome.response));
+  WEIR_CO_TRY(auto response, schema::from_binary(*op.response, outcome.response, omitted));
   co_return schema::boxed{op.response, std::move(response)};
 }
 
-task<schema::boxed> run_forwarded(const context& c, const forwarded_call& call) {
+task<schema::boxed> run_forwarded(const context& c, const forwarded_call& call, schema::omitted_fields omitted) {
   const auto* listed = find_operation(core_operations(), call.name);
   const auto* op = listed != nullptr ? listed : &hot_import_operation();
   if (op->name != call.name)
     co_return fail(errc::unsupported, "The leader runs another version of Weir.", call.name);
-  WEIR_CO_TRY(auto decoded, schema::from_binary(*op->request, call.request));
+  WEIR_CO_TRY(auto decoded, schema::from_binary(*op->request, call.request, omitted));
   const schema::boxed request{op->request, std::move(decoded)};
   WEIR_AWAIT_RESULT(auto response, op->run(c, request));
   co_return response;
 }
 
-task<cluster::peer_reply> answer_forwarded(services* node, forwarded_call call) {
+task<cluster::peer_reply> answer_forwarded(services* node, forwarded_call call, bool is_level_1) {
+  const auto omitted = is_level_1 ? later_fields(call.name) : schema::omitted_fields{};
   const context c{call.who, node, node->self, call.instance, call.request_id};
   WEIR_AWAIT_CHECK(await_revision(c, call.head));
   if (!node->cluster->leading)
     co_return fail(errc::not_leader, "This member is not the leader.");
-  WEIR_AWAIT_RESULT(const auto response, run_forwarded(c, call));
+  WEIR_AWAIT_RESULT(const auto response, run_forwarded(c, call, omitted));
   forwarded_outcome outcome;
   outcome.head = node->commits.records->head();
   if (!response)
     outcome.failure = response.error();
   else if (response->of != nullptr)
-    outcome.response = schema::to_binary(*response->of, response->value.get());
+    outcome.response = schema::to_binary(*response->of, response->value.get(), omitted);
   co_return cluster::peer_reply{records::encode(outcome)};
 }
 
@@ -125,11 +185,7 @@ cluster::peer_handler::behavior_type forwarding_server(cluster::peer_handler::po
     auto call = records::decode<forwarded_call>(request.body);
     if (!call)
       return to_caf(call.error());
-    auto answer = self->make_response_promise<cluster::peer_reply>();
-    answer_forwarded(node, *std::move(call)).then([answer](const result<cluster::peer_reply>& reply) mutable {
-      reply ? answer.deliver(*reply) : answer.deliver(to_caf(reply.error()));
-    });
-    return answer;
+    return cluster::respond_with(self, answer_forwarded(node, *std::move(call), request.method == level_1_method));
   }};
 }
 
@@ -140,10 +196,12 @@ task<schema::boxed> run_on_leader(const operation& op, const context& c, const s
 }
 
 void serve_forwarded_operations(loop::host& http_thread, services& node) {
-  caf::anon_send(node.cluster->peers, cluster::register_method{forward_method, cluster::call_policy::members,
-                                                               http_thread.spawn(forwarding_server, &node)});
+  const auto server = http_thread.spawn(forwarding_server, &node);
+  for (const auto* method : {level_1_method, level_2_method})
+    caf::anon_send(node.cluster->peers, cluster::register_method{method, cluster::call_policy::members, server});
 }
 
+/// It uses the context only before it waits.
 task<nothing> await_revision(const context& c, revision wanted) {
   if (c.node->cluster && c.node->commits.records->head() < wanted) {
     WEIR_AWAIT_RESULT(std::ignore,

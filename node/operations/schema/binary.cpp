@@ -2,11 +2,13 @@
 
 #include "storage/records/wire.hpp"
 
+#include <algorithm>
+
 namespace weir::schema {
 
 namespace {
 
-void write_binary(records::wire_writer& out, const type& of, const void* value) {
+void write_binary(records::wire_writer& out, const type& of, const void* value, omitted_fields omitted) {
   using enum type::kind;
   std::string buffer;
   if (of.is == boolean || of.is == integer || of.is == enumeration) {
@@ -15,7 +17,8 @@ void write_binary(records::wire_writer& out, const type& of, const void* value) 
     out.string(of.text(value, buffer));
   } else if (of.is == object) {
     for (const auto& f : of.fields)
-      write_binary(out, *f.of, f.member(value));
+      if (std::ranges::count(omitted, f.name) == 0)
+        write_binary(out, *f.of, f.member(value), omitted);
   } else if (of.is == any) {
     out.string(static_cast<const json::value*>(value)->dump());
   } else if (of.is != boxed) {
@@ -23,7 +26,7 @@ void write_binary(records::wire_writer& out, const type& of, const void* value) 
       out.string(static_cast<const patch_members*>(value)->members.dump());
     out.number(of.size(value));
     for (std::size_t i = 0; i < of.size(value); ++i)
-      write_binary(out, *of.item, of.at(value, i));
+      write_binary(out, *of.item, of.at(value, i), omitted);
   }
 }
 
@@ -32,7 +35,7 @@ void read_binary_json(records::wire_reader& in, json::value& into) {
   parsed ? static_cast<void>(into = *std::move(parsed)) : in.fail();
 }
 
-void read_binary(records::wire_reader& in, const type& of, void* value) {
+void read_binary(records::wire_reader& in, const type& of, void* value, omitted_fields omitted) {
   using enum type::kind;
   std::string buffer;
   if (of.is == boolean || of.is == integer || of.is == enumeration) {
@@ -44,7 +47,8 @@ void read_binary(records::wire_reader& in, const type& of, void* value) {
       in.fail();
   } else if (of.is == object) {
     for (const auto& f : of.fields)
-      read_binary(in, *f.of, f.member(value));
+      if (std::ranges::count(omitted, f.name) == 0)
+        read_binary(in, *f.of, f.member(value), omitted);
   } else if (of.is == any) {
     read_binary_json(in, *static_cast<json::value*>(value));
   } else if (of.is != boxed) {
@@ -56,22 +60,22 @@ void read_binary(records::wire_reader& in, const type& of, void* value) {
     if (count > in.left() + 1)
       in.fail();
     for (std::uint64_t i = 0; i < count && !in.failed(); ++i)
-      read_binary(in, *of.item, of.append(value));
+      read_binary(in, *of.item, of.append(value), omitted);
   }
 }
 
 } // namespace
 
-std::string to_binary(const type& of, const void* value) {
+std::string to_binary(const type& of, const void* value, omitted_fields omitted) {
   records::wire_writer out;
-  write_binary(out, of, value);
+  write_binary(out, of, value, omitted);
   return out.take();
 }
 
-result<std::shared_ptr<void>> from_binary(const type& of, std::string_view data) {
+result<std::shared_ptr<void>> from_binary(const type& of, std::string_view data, omitted_fields omitted) {
   auto value = of.create();
   records::wire_reader in{data};
-  read_binary(in, of, value.get());
+  read_binary(in, of, value.get(), omitted);
   if (!in.complete())
     return fail(errc::protocol, "A member's message cannot be decoded. Run the same version of Weir on all members.");
   return value;

@@ -1,12 +1,18 @@
 #pragma once
-// Writes and reads described types in a compact form without validation, for members of a cluster that run the same
-// version. Unlike JSON it keeps every field exactly. Boxed values are not supported.
+// Writes and reads described types in a compact form without validation, for the members of a cluster. Unlike JSON it
+// keeps every field exactly. Fields have no names in it, so both members must agree on them. Boxed values are not
+// supported.
 #include "node/operations/schema/patch.hpp"
+
+#include <span>
 
 namespace weir::schema {
 
-std::string to_binary(const type& of, const void* value);
-/// `of` is an object type. errc::protocol.
-result<std::shared_ptr<void>> from_binary(const type& of, std::string_view data);
+/// The names of fields that are left out, at any depth, because the other member does not have them.
+using omitted_fields = std::span<const std::string_view>;
+
+std::string to_binary(const type& of, const void* value, omitted_fields omitted = {});
+/// `of` is an object type. Omitted fields keep their defaults. errc::protocol.
+result<std::shared_ptr<void>> from_binary(const type& of, std::string_view data, omitted_fields omitted = {});
 
 } // namespace weir::schema

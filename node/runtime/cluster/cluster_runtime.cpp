@@ -15,11 +15,13 @@
 #include "node/runtime/cluster/joining.hpp"
 #include "node/runtime/cluster/member_repair.hpp"
 #include "node/runtime/cluster/shared_keys.hpp"
+#include "node/runtime/cluster/startup_waiter.hpp"
 #include "node/runtime/first_start.hpp"
 #include "node/runtime/wall_clock.hpp"
 
 #include <caf/send.hpp>
 #include <csignal>
+#include <future>
 #include <latch>
 #include <unistd.h>
 
@@ -41,18 +43,6 @@ std::uint64_t random_session() {
   for (const auto byte : data)
     number = number << 8U | byte;
   return number;
-}
-
-/// Only the main thread waits like this, when the node starts or stops.
-void block_until(std::chrono::milliseconds timeout, const std::function<bool()>& holds) {
-  for (const auto end = std::chrono::steady_clock::now() + timeout; !holds() && std::chrono::steady_clock::now() < end;)
-    std::this_thread::sleep_for(10ms);
-}
-
-/// Signals are blocked until the node has started, and a join may take long.
-bool is_stop_pending() {
-  sigset_t pending;
-  return ::sigpending(&pending) == 0 && (::sigismember(&pending, SIGTERM) == 1 || ::sigismember(&pending, SIGINT) == 1);
 }
 
 } // namespace
@@ -148,6 +138,7 @@ struct cluster_runtime::state {
     made.on_caught_up = [this] {
       if (!context->caught_up.exchange(true) && is_copy)
         mark_original();
+      waiter->notify();
     };
     made.retired = given.file.retired;
     made.check_membership = [this, session](const member_id& peer) {
@@ -187,7 +178,10 @@ struct cluster_runtime::state {
   bool is_copy = false; ///< the folder was a copy at the start
   std::shared_ptr<cluster_context> context = std::make_shared<cluster_context>();
   std::optional<shared_keys> keys;
-  std::shared_ptr<peer_transport> transport;
+  std::shared_ptr<startup_waiter> waiter = std::make_shared<startup_waiter>();
+  std::shared_ptr<peer_transport> network;
+  std::shared_ptr<peer_transport> transport; ///< shares `network` with the actors
+  std::future<void> transport_released;
   peer_rpc_service rpc;
   applier_actor applier;
   record_writer_actor compactor;
@@ -201,14 +195,17 @@ cluster_runtime::cluster_runtime(caf::actor_system& system, const node_options& 
 
 cluster_runtime::~cluster_runtime() {
   auto& s = *state_;
+  if (s.consensus && ask_and_wait<nothing>(s.system, 30s, s.consensus, clean_log{})) // a member refuses it
+    spdlog::info("cluster: this node was removed from its cluster, so its Raft log is deleted");
   for (const auto& actor : {caf::actor_cast<caf::actor>(s.admission), caf::actor_cast<caf::actor>(s.consensus),
                             caf::actor_cast<caf::actor>(s.applier), caf::actor_cast<caf::actor>(s.compactor),
                             caf::actor_cast<caf::actor>(s.state_server), caf::actor_cast<caf::actor>(s.rpc)})
     if (!end_and_wait(s.system, actor, 30s))
       spdlog::warn("cluster: an actor did not stop in time");
   // An actor releases its state after its DOWN, and the transport must not outlive the host.
-  block_until(5s, [&] { return s.transport.use_count() <= 1; });
-  s.transport.reset(); // its callbacks use the handles
+  if (std::exchange(s.transport, {}))
+    s.transport_released.wait_for(5s);
+  s.network.reset(); // its callbacks use the handles
   s.context->consensus = consensus_actor{};
   s.context->peers = peer_rpc_actor{};
   s.context->replication.reset();
@@ -222,6 +219,7 @@ status cluster_runtime::start() {
   s.context->can_read_source = [options = s.options](const std::string& path) {
     return api::allowed_dataset_source(options, path).ok();
   };
+  s.context->on_leading_changed = [waiter = s.waiter] { waiter->notify(); };
   if (s.given.ipfs->host->self().id().text() != s.context->self)
     return fail(errc::corrupt, "The file swarm.key is not that of this member. Restore it, or join with a new folder.",
                 s.given.ipfs->identity_file.string());
@@ -243,7 +241,13 @@ status cluster_runtime::start() {
   const auto machine = std::make_shared<state_machine>(store, session);
   auto loaded = machine->load();
   s.context->members_changed = loaded.head.value;
-  s.transport = make_peer_network(*s.given.ipfs->host);
+  s.network = make_peer_network(*s.given.ipfs->host);
+  const auto released = std::make_shared<std::promise<void>>();
+  s.transport_released = released->get_future();
+  s.transport.reset(s.network.get(), [network = s.network, released](peer_transport*) mutable {
+    network.reset();
+    released->set_value();
+  });
   WEIR_CHECK(s.check_membership(session));
   s.context->peers = s.rpc = spawn_peer_rpc(s.system, s.context->self, s.transport);
   s.applier = spawn_applier(s.system, {store, machine, s.given.hub, s.rpc,
@@ -280,8 +284,8 @@ status cluster_runtime::catch_up() {
   // The wait goes on for as long as revisions arrive.
   const auto quiet = s.given.is_joining ? 60s : 3s;
   for (auto head = s.given.records->head();; head = s.given.records->head()) {
-    block_until(quiet, [&] { return s.context->caught_up || is_stop_pending(); });
-    if (s.context->caught_up || is_stop_pending() || head == s.given.records->head())
+    const bool stops = !s.waiter->wait(quiet, [&] { return s.context->caught_up.load(); });
+    if (s.context->caught_up || stops || head == s.given.records->head())
       break;
     spdlog::info("cluster: catching up, now at revision {}", s.given.records->head().value);
   }
@@ -296,7 +300,7 @@ status cluster_runtime::catch_up() {
 void cluster_runtime::wait_for_leader_actors() const {
   auto& s = *state_;
   if (ask_and_wait<leadership>(s.system, 5s, s.consensus, get_leader{}).value_or({}).leading)
-    block_until(5s, [&] { return s.context->leading.load(); });
+    s.waiter->wait(5s, [&] { return s.context->leading.load(); });
 }
 
 void cluster_runtime::announce(const std::map<std::string, std::string>& urls, const std::string& piece_url) {
@@ -319,16 +323,10 @@ void cluster_runtime::announce(const std::map<std::string, std::string>& urls, c
   });
   // The commit goes on after the timeout.
   (void)ask_and_wait<nothing>(s.system, s.context->caught_up ? 5000ms : 1ms, s.admission, add_peer{own});
-  auto peers = [&] { return ask_and_wait<peer_set>(s.system, 5s, s.consensus, get_peers{}).value_or({}).peers; };
   // Otherwise the first requests would see members as down that have not greeted this one yet.
-  block_until(s.given.is_joining ? 3s : 1s, [&] { return std::ranges::all_of(peers(), &peer_state::alive); });
-  if (!s.given.is_joining)
-    return;
-  block_until(5s, [&] {
-    const auto all = peers();
-    return std::ranges::count(all, true, &peer_state::voter) >= std::int64_t{raft_options{}.max_voters}
-           || std::ranges::any_of(all, [&](const peer_state& p) { return p.voter && p.member.id == own.id; });
-  });
+  (void)ask_and_wait<nothing>(s.system, s.given.is_joining ? 3s : 1s, s.consensus, await_peers{});
+  if (s.given.is_joining)
+    (void)ask_and_wait<nothing>(s.system, 5s, s.consensus, await_peers{raft_options{}.max_voters});
 }
 
 record_store_actor cluster_runtime::store() const {

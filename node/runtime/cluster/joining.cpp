@@ -4,14 +4,15 @@
 #include "actors/cluster/consensus/applier.hpp"
 #include "adapters/raft/peer_network.hpp"
 #include "messages/support/log.hpp"
+#include "messages/support/retry.hpp"
 #include "messages/types/text.hpp"
 #include "node/operations/cluster/divergence.hpp"
+#include "node/runtime/cluster/startup_waiter.hpp"
 #include "node/version.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/support/text_file.hpp"
 
 #include <future>
-#include <thread>
 
 namespace weir::cluster {
 
@@ -71,8 +72,7 @@ std::vector<member> members_of(const join_token& token) {
 status try_members(const std::vector<member>& members, const member_id& self,
                    const std::function<status(const member_id&)>& attempt) {
   status outcome = fail(errc::unreachable, "No other member of the cluster is known.");
-  for (int round = 0; round < 3; ++round) {
-    std::this_thread::sleep_for(round * 500ms);
+  for (retry_schedule retries{{.first = 600ms, .attempts = 3}};;) {
     for (const auto& m : members) {
       if (m.id != self)
         outcome = attempt(m.id);
@@ -80,8 +80,9 @@ status try_members(const std::vector<member>& members, const member_id& self,
       if (outcome || code == errc::unauthenticated || code == errc::wrong_network || code == errc::already_exists)
         return outcome;
     }
+    if (const auto delay = retries.next(); !delay || !startup_waiter{}.wait(*delay))
+      return outcome;
   }
-  return outcome;
 }
 
 } // namespace

@@ -1,72 +1,9 @@
-// The methods of the components, on a member whose consensus is the plain record store and whose peers never answer.
-#include "actors/cluster/replication/components.hpp"
-
-#include "actors/cluster/replication/pins.hpp"
-#include "messages/actors/dag_fetcher.hpp"
-#include "tests/actors/support/domain_fixture.hpp"
+// The methods of the components.
+#include "tests/actors/cluster/member_fixture.hpp"
 
 namespace weir::cluster::component_tests {
 
-caf::behavior lone_consensus() {
-  return {[](const register_method&) {}, [](const watch_leadership&) {}, [](wait_until_ready) { return nothing{}; },
-          [](const peer_call&) -> caf::result<peer_reply> { return to_caf(fail(errc::unreachable)); }};
-}
-
-/// Delivers DAGs of one block.
-struct one_block_network : dag_fetcher {
-  result<dag_totals> fetch(const dag_request& request, const std::stop_token& /*stop*/) override {
-    if (!has_block)
-      return fail(errc::not_found, "No peer has it.");
-    WEIR_CHECK(request.sink->put(request.root, as_bytes("block")));
-    return dag_totals{1, 5};
-  }
-  void offer_new_blocks() override {}
-
-  bool has_block = false;
-};
-
-struct cluster_components : test::domain_fixture {
-  void dress(tree_parts& given) override {
-    transaction_builder t;
-    t.put(member{.id = "self", .name = "self", .addresses = {"/ip4/192.0.2.1/tcp/1"}});
-    t.put(member{.id = "other", .name = "other", .draining = true});
-    ASSERT_TRUE(ask<committed_ptr>(store, atom::commit_v, t.take()));
-    stand_in = sys.spawn(lone_consensus);
-    context->self = "self";
-    context->consensus = caf::actor_cast<consensus_actor>(stand_in);
-    context->peers = caf::actor_cast<peer_rpc_actor>(stand_in);
-    context->caught_up = true;
-    context->replication = std::make_shared<replication_context>();
-    context->replication->parts = std::make_shared<components>();
-    parts().probes.usage = [] { return repo_usage{7, 1000}; };
-    parts().probes.swarm_peers = [] { return std::vector<std::string>{"neighbour"}; };
-    parts().probes.settings = {{"replication", "3"}};
-    given.cluster = context;
-    given.ipfs_network = network;
-  }
-  void undress() override {
-    stop(std::exchange(stand_in, {}));
-    context->replication.reset();
-  }
-
-  components& parts() const { return components_of(*context); }
-  std::string state() { return ask<pin_info>(parts().tracker, atom::status_v, tracked{id}).value_or({}).state; }
-  std::vector<std::string> pinned() { return ask<text_list>(parts().connector, list_ipfs_pins{}).value_or({}).items; }
-
-  void commit(const std::function<status(transaction_builder&)>& fill) {
-    transaction_builder t;
-    ASSERT_TRUE(fill(t));
-    ASSERT_TRUE(ask<committed_ptr>(store, atom::commit_v, t.take()));
-    run();
-  }
-
-  caf::actor stand_in;
-  std::shared_ptr<cluster_context> context = std::make_shared<cluster_context>();
-  std::shared_ptr<one_block_network> network = std::make_shared<one_block_network>();
-  const owner_id owner{"local"};
-  const cid root = *cid::parse("bafkreicjnlfibzgy6kp3r2gnqfwdv62i2pyqhfylhixocyambdfgomtn5y");
-  const object_id id = pin_object(owner, root);
-};
+using cluster_components = member_tests::member_fixture;
 
 TEST_F(cluster_components, the_tracker_recovers_syncs_and_untracks_a_pin) {
   start();
@@ -74,10 +11,11 @@ TEST_F(cluster_components, the_tracker_recovers_syncs_and_untracks_a_pin) {
   commit([&](auto& t) { return replicate(*context, *records->snapshot(), {id, owner, root}, false, t); });
   EXPECT_EQ(state(), "failed");
   network->has_block = true;
-  EXPECT_TRUE(ask<pin_info>(parts().tracker, atom::sync_pins_v, tracked{id}));
+  EXPECT_FALSE(ask<pin_info>(parts().tracker, atom::sync_pins_v, tracked{id})) << "there is no copy to verify";
   EXPECT_EQ(state(), "failed") << "it waits for its back-off";
   EXPECT_TRUE(ask<pin_info>(parts().tracker, atom::recover_v, tracked{id}));
-  EXPECT_EQ(ask<pin_info_list>(parts().tracker, atom::list_v, tracked{})->items.at(0).state, "held");
+  EXPECT_EQ(ask<pin_info_list>(parts().tracker, list_statuses{})->items.at(0).state, "held");
+  EXPECT_TRUE(ask<pin_info>(parts().tracker, atom::sync_pins_v, tracked{id}));
   EXPECT_EQ(pinned(), std::vector{root.text()});
 
   network->has_block = false;
@@ -88,7 +26,7 @@ TEST_F(cluster_components, the_tracker_recovers_syncs_and_untracks_a_pin) {
   EXPECT_TRUE(tell(parts().tracker, atom::recover_v));
   EXPECT_EQ(state(), "held");
 
-  caf::anon_send(parts().tracker, atom::untrack_v, tracked{id});
+  EXPECT_TRUE(tell(parts().tracker, atom::untrack_v, tracked_list{{id}}));
   EXPECT_EQ(state(), "held") << "the records still want it";
   commit([&](auto& t) { return remove_pin_object(*records->snapshot(), id, "test", t); });
   EXPECT_EQ(state(), "remote");
@@ -123,6 +61,17 @@ TEST_F(cluster_components, the_monitor_keeps_metrics_of_members_and_the_allocato
   const allocation_request request{
       id, {}, {{.member = {.id = "silent"}}, {.member = {.id = "up"}, .responsive = true}}, {}};
   EXPECT_EQ(ask<text_list>(parts().allocator, request)->items, (std::vector<std::string>{"up", "silent"}));
+}
+
+TEST_F(cluster_components, metrics_reach_the_monitor_and_the_ipfs_nodes_are_connected) {
+  start_healthy();
+  auto free_space = [&] { return ask<metric_list>(parts().monitor, atom::list_v, std::string{"freespace"})->items; };
+  ASSERT_EQ(free_space().size(), 2U) << "the first value is published without a heartbeat";
+  EXPECT_EQ(world.dials, 1U);
+  parts().probes.usage = [] { return repo_usage{8, 999}; };
+  pass_seconds(static_cast<int>(3 * context->settings.metric_interval_ms / 1000));
+  EXPECT_EQ(free_space().at(1).value, "999");
+  EXPECT_EQ(world.dials, 1U) << "the addresses have not changed";
 }
 
 } // namespace weir::cluster::component_tests

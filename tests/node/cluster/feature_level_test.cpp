@@ -40,6 +40,14 @@ TEST(feature_level, a_write_to_a_later_table_waits_for_level_2) {
   EXPECT_EQ(refused.error().code, errc::no_quorum);
 }
 
+TEST(feature_level, a_hashed_invitation_waits_for_level_2) {
+  auto plain = records::transaction_builder{}.put(accounts::invitation{.code = "code"}).take();
+  auto hashed = records::transaction_builder{}.put(accounts::invitation{.code = "sha256 00"}).take();
+  EXPECT_TRUE(restrict_to_level(plain, 1));
+  EXPECT_FALSE(restrict_to_level(hashed, 1));
+  EXPECT_TRUE(restrict_to_level(hashed, 2));
+}
+
 TEST(feature_level, a_transaction_of_later_events_alone_still_commits) {
   const test::temp_dir folder;
   transaction t{{}, {}, {{event_kind::member_diverged, "a", {}, {}}}};
