@@ -12,6 +12,7 @@
 // Accounts and credentials
 
 // Collections
+#include "actors/collections/collection_service.hpp"
 
 // IPFS
 
@@ -27,6 +28,9 @@
 // Accounts and credentials
 
 // Collections
+WEIR_SERVICE(collections, true,
+             std::make_shared<collections::collection_service>(
+                 collections::collection_parts{actors.object_store, actors.keeper, multiparts}))
 
 // IPFS
 

@@ -9,6 +9,7 @@
 #include "actors/content/pins.hpp"
 #include "actors/credentials/credentials.hpp"
 #include "actors/queue/cluster_jobs.hpp"
+#include "actors/service_table.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/supervisor.hpp"
 #include "messages/support/log.hpp"
@@ -141,9 +142,8 @@ private:
 
   void add_member_jobs() {
     auto services = [this] {
-      return queue::job_services{actors.keeper,        actors.content,
-                                 actors.object_store,  actors.collection_editor,
-                                 parts.routing.router, parts.pieces.parent_path()};
+      return queue::job_services{actors.keeper, actors.content, actors.object_store, parts.routing.router,
+                                 parts.pieces.parent_path()};
     };
     add("job_server", actor_placement::every_node, job_server_,
         [this, services] { return queue::spawn_job_server(system, env(), services()); });
@@ -265,6 +265,8 @@ private:
   const tree_options options;
   pin_copy pins{parts.pieces.parent_path() / "pins"};
   std::shared_ptr<block_ledger> ledger = std::make_shared<block_ledger>(parts.records, parts.blocks);
+  std::shared_ptr<collections::multipart_store> multiparts =
+      options.api ? collections::multipart_store::open(parts.records, ledger) : nullptr;
   std::shared_ptr<piece_shelf> shelf = std::make_shared<piece_shelf>(ledger, parts.pieces);
   std::shared_ptr<transfer_meter> meter = std::make_shared<transfer_meter>(parts.records);
   tree actors;

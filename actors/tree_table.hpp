@@ -23,8 +23,6 @@
 #include "actors/checks/alert_log.hpp"
 #include "actors/checks/copy_checker.hpp"
 #include "actors/checks/transfer_monitor.hpp"
-#include "actors/collections/collection_editor.hpp"
-#include "actors/collections/entry_linker.hpp"
 #include "actors/collections/object_store.hpp"
 #include "actors/content/block_importer.hpp"
 #include "actors/content/content.hpp"
@@ -137,12 +135,8 @@ WEIR_ACTOR(content,          content_actor,          every_node,  options.api,
            spawn_content(system, env(), ledger, actors.restorer, actors.copy_checker, options.contents))
 WEIR_ACTOR(user_deleter,     accounts::user_deleter_actor, leader_only, options.core,
            accounts::spawn_user_deleter(system, env(), actors.keeper))
-WEIR_ACTOR(collection_editor, collection_editor_actor, every_node, true,
-           spawn_collection_editor(system, env()))
 WEIR_ACTOR(object_store,     object_store_actor,     every_node,  options.api,
-           spawn_object_store(system, env(), ledger, actors.collection_editor))
-WEIR_ACTOR(entry_linker,     entry_linker_actor,     leader_only, options.api && parts.ipfs_network,
-           spawn_entry_linker(system, env()))
+           spawn_object_store(system, env(), ledger, multiparts))
 
 // IPFS
 WEIR_ACTOR(public_indexer,   public_indexer_actor,   every_node,  parts.ipfs_network,
@@ -163,7 +157,7 @@ WEIR_ACTOR(name_renewer,     routing::name_renewer_actor, every_node, parts.rout
 // The job queue
 WEIR_ACTOR(job_queue,        queue::job_queue_actor, leader_only, options.core,
            queue::spawn_job_queue(system, env(),
-                                  {actors.keeper, actors.content, actors.object_store, actors.collection_editor,
+                                  {actors.keeper, actors.content, actors.object_store,
                                    parts.routing.router, parts.pieces.parent_path()},
                                   options.jobs))
 

@@ -59,6 +59,19 @@ result<std::optional<collection>> find_by_name(const records::reader& state, con
   return std::optional{std::move(found.value)};
 }
 
+result<collection> find_collection(const caller& who, const records::reader& state, const std::string& id) {
+  constexpr std::size_t uuid_size = 36;
+  if (id.size() == uuid_size) {
+    WEIR_TRY(auto by_id, state.find<collection>(collection_id{id}));
+    if (by_id && who.sees(by_id->value.owner))
+      return std::move(by_id->value);
+  }
+  WEIR_TRY(auto by_name, find_by_name(state, who.owner, id));
+  if (!by_name)
+    return no_such("collection", id);
+  return *std::move(by_name);
+}
+
 result<transaction_builder> create_collection(const records::reader& state, const collection& made,
                                               bool allow_duplicate_name) {
   transaction_builder t;

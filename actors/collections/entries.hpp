@@ -2,6 +2,7 @@
 // Reads and transactions of collections, as plain functions of the records. The caller has checked who may use the
 // collection. Every change to entries also rewrites the collection's record, which orders concurrent changes.
 #include "actors/support/committer.hpp"
+#include "actors/support/service/access.hpp"
 #include "messages/actors/collections.hpp"
 #include "messages/types/collections.hpp"
 #include "messages/types/records.hpp"
@@ -29,11 +30,18 @@ result<stored<collection>> get_collection(const records::reader& state, const co
 /// The owner's collection with this name: the first that had it, or else any.
 result<std::optional<collection>> find_by_name(const records::reader& state, const owner_id& owner,
                                                const std::string& name);
+/// The collection with this id, or the caller's with this name. errc::not_found also for another owner's.
+result<collection> find_collection(const caller& who, const records::reader& state, const std::string& id);
 /// errc::not_found.
 result<stored<collection_entry>> get_entry(const records::reader& state, const collection_id& id,
                                            const std::string& path);
 /// Every entry that has this content, in any collection.
 result<std::vector<collection_entry>> entries_of(const records::reader& state, const content_id& id);
+
+/// The prefix of the paths in a folder.
+inline std::string as_folder(const std::string& path) {
+  return path.empty() || path.ends_with('/') ? path : path + "/";
+}
 
 struct list_query {
   std::string prefix;

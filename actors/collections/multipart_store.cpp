@@ -2,6 +2,7 @@
 
 #include "actors/accounts/limits.hpp"
 #include "actors/collections/entries.hpp"
+#include "messages/support/log.hpp"
 #include "storage/records/codec.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -72,19 +73,23 @@ void multipart_store::reserve(const multipart_upload& upload, const owner_id& ow
   reservations_.try_emplace(upload.id, records_, owner, content_id{}).first->second.restore_parts(upload.size);
 }
 
-status multipart_store::restore_reservations() {
-  const auto state = records_->snapshot();
-  const std::lock_guard guard{mutex_};
-  return each_row<multipart_upload>(*records_, multipart_uploads_table, {}, [&](const multipart_upload& upload) {
+std::shared_ptr<multipart_store> multipart_store::open(const std::shared_ptr<records::record_store>& records,
+                                                       const std::shared_ptr<block_ledger>& ledger) {
+  auto store = std::make_shared<multipart_store>(records, ledger);
+  auto restore = [&store, state = records->snapshot()](const multipart_upload& upload) {
     if (const auto parent = get_collection(*state, upload.collection))
-      reserve(upload, parent->value.owner);
+      store->reserve(upload, parent->value.owner);
     return true;
-  });
+  };
+  if (const auto restored = each_row<multipart_upload>(*records, multipart_uploads_table, {}, restore); !restored)
+    spdlog::error("cannot count the parts of multipart uploads: {}", to_string(restored.error()));
+  return store;
 }
 
 status multipart_store::begin(const multipart_upload& upload) {
   WEIR_TRY(const auto parent, get_collection(*records_->snapshot(), upload.collection));
   const auto& owner = parent.value.owner;
+  const std::lock_guard one_at_a_time{begin_mutex_};
   WEIR_CHECK(accounts::check_count(owner, accounts::count_multipart_uploads(*records_, owner) + 1,
                                    accounts::max_multipart_uploads, "unfinished multipart uploads"));
   const auto row = upload_row(upload, records::encode(upload));
@@ -132,6 +137,7 @@ status multipart_store::add_part(const multipart_upload& upload, const multipart
     WEIR_CHECK(ledger_->finish_upload(part.holder));
   }
   WEIR_CHECK(ledger_->sync());
+  crash_point("multipart.part_added");
   return replaced.value.empty() ? status{} : release(replaced);
 }
 

@@ -34,8 +34,9 @@ public:
   multipart_store(std::shared_ptr<records::record_store> records, std::shared_ptr<block_ledger> ledger)
       : records_{std::move(records)}, ledger_{std::move(ledger)} {}
 
-  /// Restores the reservations of the uploads that are on the disk. Call it once, before anything else.
-  status restore_reservations();
+  /// Returns a store that has restored the reservations of the uploads on the disk.
+  static std::shared_ptr<multipart_store> open(const std::shared_ptr<records::record_store>& records,
+                                               const std::shared_ptr<block_ledger>& ledger);
 
   /// errc::not_found without the collection; errc::too_large beyond `accounts::max_multipart_uploads`.
   status begin(const multipart_upload& upload);
@@ -65,6 +66,7 @@ private:
 
   std::shared_ptr<records::record_store> records_;
   std::shared_ptr<block_ledger> ledger_;
+  std::mutex begin_mutex_; ///< makes counting and adding an upload one step
   std::mutex mutex_;
   std::set<std::string> locked_;
   std::map<std::string, accounts::reservation> reservations_; ///< by the id of the upload

@@ -1,12 +1,9 @@
 #include "actors/collections/object_store.hpp"
 
 #include "actors/accounts/limits.hpp"
-#include "actors/cluster/context.hpp"
 #include "actors/collections/object_writer.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
-#include "actors/support/subscription.hpp"
-#include "messages/support/log.hpp"
 #include "storage/hash/digest.hpp"
 
 #include <map>
@@ -15,14 +12,12 @@ namespace weir::collections {
 
 namespace {
 
-using object_store_impl = object_store_actor::extend<follows_log>;
-
 constexpr accounts::place_limits writer_places{.shared = 128, .per_owner = 64};
 /// For small objects that are not committed yet.
 constexpr accounts::place_limits small_object_places{.shared = 4096, .per_owner = 4096};
 
 struct object_store_state {
-  explicit object_store_state(object_store_impl::pointer self) : self{self} {}
+  explicit object_store_state(object_store_actor::pointer self) : self{self} {}
 
   struct small_object {
     put_small_object request;
@@ -45,7 +40,7 @@ struct object_store_state {
     waiting.push_back({request, answer, content_id{services.d.world.uuid()},
                        cid::v1(codec::raw, hash_code::sha2_256, sha2_256(*request.data))});
     if (waiting.size() == 1)
-      self->send(object_store_impl{self}, atom::flush_v); // after the objects that are in the mailbox
+      self->send(object_store_actor{self}, atom::flush_v); // after the objects that are in the mailbox
     return answer;
   }
 
@@ -90,57 +85,18 @@ struct object_store_state {
     return opened_object{std::move(writer)};
   }
 
-  status begin(const multipart_upload& upload) {
-    WEIR_CHECK(services.multiparts->begin(upload));
-    expire_after(max_upload_idle);
-    return {};
-  }
-
-  /// A member that has not caught up with its cluster may lack a collection that exists, so it waits.
-  void discard_orphans(const collection_id& collection) {
-    const bool can_tell = !collection.value.empty() || !services.d.cluster || services.d.cluster->caught_up;
-    const auto discarded = can_tell ? services.multiparts->discard_orphans(collection) : status{};
-    if (!discarded)
-      spdlog::warn("cannot discard the uploads of a removed collection, will retry: {}", to_string(discarded.error()));
-    if (!can_tell || !discarded)
-      run_after(self, services.d.commits.timer, orphan_retry.next(),
-                [this, collection] { discard_orphans(collection); });
-  }
-
-  void expire_after(std::chrono::milliseconds time) {
-    if (!std::exchange(expiry_due, true))
-      run_after(self, services.d.commits.timer, time, [this] { expire(); });
-  }
-
-  void expire() {
-    constexpr std::chrono::milliseconds min_wait = std::chrono::minutes{1};
-    expiry_due = false;
-    const auto now = services.d.world.wall();
-    const auto next = services.multiparts->expire(now);
-    if (!next)
-      spdlog::error("cannot discard abandoned multipart uploads: {}", to_string(next.error()));
-    if (const auto due = next.value_or(unix_ms{now.value + 60 * min_wait.count()}))
-      expire_after(std::max(min_wait, std::chrono::milliseconds{due->value - now.value}));
-  }
-
   static constexpr const char* name = "object_store";
-  object_store_impl::pointer self;
+  object_store_actor::pointer self;
   object_services services;
   std::vector<small_object> waiting;
   std::multiset<owner_id> uncommitted; ///< the owner of each small object
   std::map<object_writer_actor, owner_id> writers;
-  bool expiry_due = false;
-  backoff orphan_retry;
 };
 
-object_store_impl::behavior_type object_store(self_of<object_store_impl, object_store_state> self,
-                                              const object_services& services) {
+object_store_actor::behavior_type object_store(self_of<object_store_actor, object_store_state> self,
+                                               const object_services& services) {
   prepare(self);
   self->state.services = services;
-  const std::vector kinds{event_kind::collection_removed};
-  follow_log(self, services.d, services.d.look()->at(), kinds);
-  self->state.discard_orphans({});
-  self->state.expire();
   self->set_down_handler([self](const caf::down_msg& down) {
     std::erase_if(self->state.writers, [&](const auto& writer) { return writer.first.address() == down.source; });
   });
@@ -152,10 +108,7 @@ object_store_impl::behavior_type object_store(self_of<object_store_impl, object_
   return {
       [self](const put_small_object& request) { return self->state.put(request); },
       [self](const open_object& request) { return reply(self->state.open(request.owner)); },
-      [self](const begin_multipart& request) { return reply(self->state.begin(request.upload)); },
       [self](atom::flush) { self->state.flush(); },
-      log_handler(self, services.d, kinds,
-                  [self](const event& e) { self->state.discard_orphans(collection_id{e.subject}); }),
   };
 }
 
@@ -167,11 +120,8 @@ namespace weir {
 
 object_store_actor spawn_object_store(caf::actor_system& system, const domain& d,
                                       const std::shared_ptr<block_ledger>& ledger,
-                                      const collection_editor_actor& editor) {
-  const collections::object_services services{
-      d, ledger, std::make_shared<collections::multipart_store>(d.commits.records, ledger), editor};
-  if (const auto restored = services.multiparts->restore_reservations(); !restored)
-    spdlog::error("cannot count the parts of multipart uploads: {}", to_string(restored.error()));
+                                      const std::shared_ptr<collections::multipart_store>& multiparts) {
+  const collections::object_services services{d, ledger, multiparts};
   if (d.detach)
     return system.spawn<caf::detached>(collections::object_store, services);
   return system.spawn(collections::object_store, services);

@@ -4,42 +4,26 @@
 #include "actors/cluster/data/data_replicas.hpp"
 #include "actors/collections/entries.hpp"
 #include "actors/collections/object_import.hpp"
-#include "actors/content/content.hpp"
-#include "actors/deals/rollup_rules.hpp"
+#include "actors/collections/objects.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/request.hpp"
 #include "actors/support/self.hpp"
+#include "actors/support/service/directory.hpp"
 #include "messages/support/log.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/support/crash_point.hpp"
 
 namespace weir::collections {
 
 namespace {
 
-constexpr std::chrono::minutes edit_timeout{15};
-
-content content_of_object(const content_id& id, const uploaded& dag, const new_object& object,
-                          const change_time& when) {
-  content made;
-  made.id = id;
-  made.owner = object.owner;
-  made.name = object.entry.path;
-  std::ranges::replace_if(
-      made.name, [](unsigned char c) { return c < 0x20 || c == 0x7f; }, ' ');
-  made.cid = dag.cid;
-  made.size = dag.size;
-  made.dag_size = dag.dag_size;
-  made.blocks = dag.blocks;
-  made.files = 1;
-  made.use = ffs::instance_of(object.owner).value.empty() ? content_use::promise : content_use::stage;
-  made.created_at = when.now;
-  made.created = when.time;
-  reach(made, content_state::stored, when.now, when.time);
-  return made;
-}
-
 struct object_writer_state {
   explicit object_writer_state(object_writer_actor::pointer self) : self{self} {}
+  object_writer_state(const object_writer_state&) = delete;
+  object_writer_state& operator=(const object_writer_state&) = delete;
+  ~object_writer_state() {
+    if (completing) // the store outlives a writer that is stopped
+      services.multiparts->unlock(*completing);
+  }
 
   status write(const chunk& data) {
     if (usable)
@@ -55,12 +39,11 @@ struct object_writer_state {
     return file->finish();
   }
 
-  /// `completes` is the locked upload that the object is made of, if any.
-  caf::typed_response_promise<collection_entry> commit(const new_object& object,
-                                                       const std::optional<multipart_upload>& completes) {
+  caf::typed_response_promise<collection_entry> commit(const new_object& object) {
     auto answer = self->make_response_promise<collection_entry>();
-    auto done = [this, answer, completes](const result<collection_entry>& outcome) {
+    auto done = [this, answer](const result<collection_entry>& outcome) {
       room->release();
+      const auto completes = std::exchange(completing, {});
       const bool ends_upload = completes && (outcome || services.multiparts->is_orphaned(*completes));
       if (completes && !ends_upload)
         services.multiparts->unlock(*completes);
@@ -108,9 +91,10 @@ struct object_writer_state {
       abort();
       return to_caf(locked.error());
     }
+    completing = request.upload;
     if (usable)
       usable = append_parts(request);
-    return commit(request.object, request.upload);
+    return commit(request.object);
   }
 
   status discard(const multipart_upload& upload) const {
@@ -159,7 +143,8 @@ struct object_writer_state {
   content_id id;
   std::optional<accounts::reservation> room;
   std::unique_ptr<object_import> file;
-  status usable; ///< the first error, which every later request gets
+  status usable;                              ///< the first error, which every later request gets
+  std::optional<multipart_upload> completing; ///< the locked upload that the object is made of
   bool committing = false;
 };
 
@@ -177,7 +162,7 @@ object_writer_actor::behavior_type object_writer(self_of<object_writer_actor, ob
   state.file = std::make_unique<object_import>(*services.ledger, state.id, *state.room);
   return {
       [self](const chunk& data) { return reply(self->state.write(data)); },
-      [self](const finish_object& request) { return self->state.commit(request.object, std::nullopt); },
+      [self](const finish_object& request) { return self->state.commit(request.object); },
       [self](const finish_part& request) {
         auto part = self->state.store_part(request);
         part ? self->quit() : self->state.abort();
@@ -198,36 +183,26 @@ object_writer_actor::behavior_type object_writer(self_of<object_writer_actor, ob
 void object_services::commit(caf::scheduled_actor* self, const content_id& id, const uploaded& dag,
                              const new_object& object,
                              const std::function<void(const result<collection_entry>&)>& done) const {
-  const change_time when{d.clock->now(), d.world.wall()};
-  auto entry = std::make_shared<collection_entry>(object.entry);
-  entry->content = id;
-  entry->modified = when.time;
-  entry->owns_content = true;
-  auto build = [d = d, made = content_of_object(id, dag, object, when), entry, when,
-                condition = object.condition](const records::reader& newest) -> result<transaction_builder> {
-    records::transaction_batch batch{newest};
-    WEIR_CHECK(batch.add(create_uncharged(batch, made))); // the editor charges the whole edit
-    if (batch.mutations() == 0)                           // a try with an unknown outcome has committed it
-      return transaction_builder{};
-    WEIR_CHECK(batch.add(put_entry(batch, *entry, condition, when)));
-    transaction_builder replication;
-    WEIR_CHECK(cluster::replicate_content(d, newest, made, replication));
-    batch.add(std::move(replication));
-    return std::move(batch).take();
-  };
-  auto committed = [this, self, id, entry, done](nothing) {
+  crash_point("object.before_commit");
+  open_upload settings{object.owner, object.entry.path};
+  std::ranges::replace_if(
+      settings.name, [](unsigned char c) { return c < 0x20 || c == 0x7f; }, ' ');
+  auto finish = [this, self, id, done](result<commit_object_request::response> answer) {
+    if (!answer) // The content may still be committed. The next start settles that.
+      return done(answer.error());
+    if (!answer->entry) {
+      if (!cluster::may_commit_later(d, answer->entry.error()))
+        release(id);
+      return done(answer->entry);
+    }
     if (const auto finished = ledger->finish_upload(id); !finished)
       spdlog::warn("object {}: cleanup after the commit failed: {}", id.value, to_string(finished.error()));
-    cluster::await_acknowledgement(
-        self, d, id, [entry, done](const status& copied) { copied ? done(*entry) : done(copied.error()); });
+    cluster::await_acknowledgement(self, d, id, [entry = std::move(answer->entry), done](const status& copied) {
+      copied ? done(entry) : done(copied.error());
+    });
   };
-  auto failed = [this, id, done](const caf::error& e) {
-    // Without an answer from the editor the content may still be committed. The next start settles that.
-    if (e.category() == caf::atom("weir") && !cluster::may_commit_later(d, from_caf(e)))
-      release(id);
-    done(from_caf(e));
-  };
-  request_by(self, editor, edit_timeout, committed, failed, edit_collections{build});
+  commit_object_request request{make_content(id, settings, dag, d.clock->now(), d.world.wall()), object};
+  d.directory->ask(self, service_ids::collections, {}, std::move(request)).then(std::move(finish));
 }
 
 void object_services::release(const content_id& id) const {

@@ -13,7 +13,6 @@ struct object_services {
   domain d;
   std::shared_ptr<block_ledger> ledger;
   std::shared_ptr<multipart_store> multiparts;
-  collection_editor_actor editor;
 
   /// Commits the content `id`, whose blocks are durable, together with its entry. Then it calls `done`. The ledger
   /// must list `id` as an unfinished upload.

@@ -1,5 +1,7 @@
 #include "actors/content/upload.hpp"
 
+#include "actors/deals/rollup_rules.hpp"
+#include "messages/types/ffs.hpp"
 #include "storage/ipld/utf8.hpp"
 #include "storage/support/steady_file.hpp"
 
@@ -68,6 +70,28 @@ status check_name(const std::string& name, std::size_t limit) {
   if (std::any_of(name.begin(), name.end(), is_control) || !ipld::valid_utf8(name))
     return fail(errc::invalid_argument, "A name must be valid UTF-8 without control characters.", readable(name));
   return {};
+}
+
+content make_content(const content_id& id, const open_upload& settings, const uploaded& dag, epoch now, unix_ms time) {
+  content c;
+  c.id = id;
+  c.owner = settings.owner;
+  c.name = settings.name;
+  c.cid = dag.cid;
+  c.size = dag.size;
+  c.dag_size = dag.dag_size;
+  c.blocks = dag.blocks;
+  c.files = dag.files;
+  c.copies = settings.copies;
+  c.bucket_name = settings.bucket_name;
+  c.may_be_dropped = settings.may_be_dropped;
+  c.use = ffs::instance_of(settings.owner).value.empty() ? settings.use : content_use::stage;
+  c.providers = settings.providers;
+  c.allow_padding = settings.allow_padding;
+  c.created_at = now;
+  c.created = time;
+  reach(c, content_state::stored, now, time);
+  return c;
 }
 
 upload_session::upload_session(block_ledger& ledger, content_id id, accounts::reservation& room, upload_limits limits)

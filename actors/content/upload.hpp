@@ -31,6 +31,10 @@ struct uploaded {
   std::uint64_t size = 0, dag_size = 0, blocks = 0, files = 0;
 };
 
+/// The record of a new content whose blocks are stored. The content of an FFS instance is staged, whatever `settings`
+/// say, because a storage config decides about its deals.
+content make_content(const content_id& id, const open_upload& settings, const uploaded& dag, epoch now, unix_ms time);
+
 class upload_session {
 public:
   upload_session(block_ledger& ledger, content_id id, accounts::reservation& room, upload_limits limits = {});

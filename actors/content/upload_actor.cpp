@@ -2,7 +2,6 @@
 
 #include "actors/cluster/data/data_replicas.hpp"
 #include "actors/content/content.hpp"
-#include "actors/deals/rollup_rules.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
@@ -48,28 +47,6 @@ struct upload_state {
                    to_string(dropped.error()));
   }
 
-  content make_record(const uploaded& dag) const {
-    content c;
-    c.id = order.id;
-    c.owner = order.what.owner;
-    c.name = order.what.name;
-    c.cid = dag.cid;
-    c.size = dag.size;
-    c.dag_size = dag.dag_size;
-    c.blocks = dag.blocks;
-    c.files = dag.files;
-    c.copies = order.what.copies;
-    c.bucket_name = order.what.bucket_name;
-    c.may_be_dropped = order.what.may_be_dropped;
-    c.use = order.what.use;
-    c.providers = order.what.providers;
-    c.allow_padding = order.what.allow_padding;
-    c.created_at = d.clock->now();
-    c.created = d.world.wall();
-    reach(c, content_state::stored, c.created_at, c.created);
-    return c;
-  }
-
   /// Whoever asks again while it is under way gets the same answer.
   caf::typed_response_promise<content> commit() {
     auto promise = self->make_response_promise<content>();
@@ -83,7 +60,7 @@ struct upload_state {
     }
     committing = true;
     crash_point("content.before_commit");
-    auto record = make_record(*dag);
+    auto record = make_content(order.id, order.what, *dag, d.clock->now(), d.world.wall());
     auto build = [this, record](const records::reader& newest) -> result<transaction_builder> {
       WEIR_TRY(auto t, create(newest, d.records(), record));
       if (!t.empty())

@@ -20,7 +20,6 @@ struct job_services {
   keeper_actor keeper;
   content_actor content;
   object_store_actor objects;
-  collection_editor_actor editor;
   routing::router_actor router;
   std::filesystem::path data; ///< the data folder
 };

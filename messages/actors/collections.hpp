@@ -139,9 +139,6 @@ CAF_END_TYPE_ID_BLOCK(weir_collections)
 
 namespace weir {
 
-using collection_editor_actor =
-    caf::typed_actor<caf::replies_to<edit_collections>::with<nothing>, caf::reacts_to<atom::flush>>;
-
 using object_writer_actor =
     caf::typed_actor<caf::replies_to<chunk>::with<nothing>, caf::replies_to<finish_object>::with<collection_entry>,
                      caf::replies_to<finish_part>::with<multipart_part>,
@@ -155,7 +152,6 @@ struct opened_object {
 
 using object_store_actor =
     caf::typed_actor<caf::replies_to<put_small_object>::with<collection_entry>,
-                     caf::replies_to<open_object>::with<opened_object>, caf::replies_to<begin_multipart>::with<nothing>,
-                     caf::reacts_to<atom::flush>>;
+                     caf::replies_to<open_object>::with<opened_object>, caf::reacts_to<atom::flush>>;
 
 } // namespace weir

@@ -61,6 +61,13 @@ inline constexpr std::string_view crash_names[] = {
     "user.before_unpinned",   // a user is marked as deleted, its unpinned blocks are still here
     "multipart.orphaned",     // a collection is removed, its multipart uploads are still here
     "multipart.rows_deleted", // an upload is gone, the blocks of its parts are still held
+    // actors/collections
+    "collection.edited",      // a group of changes is committed, and no caller has its answer
+    "collection.pinned",      // the new root of a collection is pinned, and not in its record
+    "collection.before_link", // a fetch has ended, and its content is not in the collection
+    "object.before_commit",   // the blocks of an object are durable, without a content or an entry
+    "multipart.begun",        // a multipart upload is durable, and the caller does not have its id
+    "multipart.part_added",   // a part is durable, and the blocks of the part that it replaces are still held
     // actors/ipfs
     "fetch.checkpoint", // a part of the DAG is durable
     "fetch.stored",     // all of it is, but it is no pin or content yet

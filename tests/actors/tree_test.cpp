@@ -39,7 +39,7 @@ TEST_F(actor_table, the_api_role_follows_the_chain_but_has_no_buckets_deals_or_f
   EXPECT_EQ(names(),
             (std::vector<std::string>{"timer", "ticker", "alert_log", "wallet", "restorer", "evictor", "block_repairer",
                                       "copy_checker", "chain_watcher", "retriever", "block_importer", "keeper",
-                                      "content", "collection_editor", "object_store", "dataset_reader", "eraser"}));
+                                      "content", "object_store", "dataset_reader", "eraser", "collections"}));
   EXPECT_FALSE(domain_tree.bucket_creator);
   EXPECT_FALSE(domain_tree.deal_tracker);
   EXPECT_FALSE(domain_tree.ffs);

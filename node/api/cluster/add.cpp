@@ -27,6 +27,23 @@ private:
   car_decoder cars_;
 };
 
+/// The import stays open until the copies exist, which protects its blocks from garbage collection.
+task<nothing> import_and_replicate(command c, std::shared_ptr<block_import> blocks,
+                                   std::shared_ptr<kubo::file_decoder> decoder, bool pin, cluster_pin_request request) {
+  WEIR_AWAIT_CHECK(import_files(c, blocks, decoder, false));
+  for (const auto& root : std::span{decoder->roots}.first(pin ? decoder->roots.size() : 0)) {
+    if (!c.http.x->open())
+      co_return fail(errc::cancelled);
+    request.cid = root;
+    WEIR_AWAIT(const auto added,
+               task_of<replicated_object>([&](const auto& done) { return add_cluster_pin(c.http, request, done); }));
+    WEIR_AWAIT_CHECK(task_of<nothing>([&](const auto& done) { return await_acknowledged(c.http, added.id, done); }));
+  }
+  const auto rest = decoder->output.empty() ? "" : c.rewrite(decoder->output);
+  c.finish(rest + c.rewrite({}));
+  co_return nothing{};
+}
+
 status add_and_pin(const command& given, bool pin, const std::function<std::string(const std::string&)>& format) {
   auto c = given;
   const auto formatter = std::make_shared<std::function<std::string(const std::string&)>>(format);
@@ -50,21 +67,7 @@ status add_and_pin(const command& given, bool pin, const std::function<std::stri
   WEIR_TRY(const auto decoder, kind == "car"
                                    ? std::shared_ptr<kubo::file_decoder>{std::make_shared<car_parts>(blocks->sink())}
                                    : make_adder(c, blocks->sink(), true));
-  // The import stays open until the copies exist, which protects its blocks from garbage collection.
-  auto pin_root = [c, blocks, decoder, request](std::size_t index, const command::continuation& next) mutable {
-    request.cid = decoder->roots[index];
-    return add_cluster_pin(c.http, request, c.then<replicated_object>([c, blocks, next](const replicated_object& o) {
-      return await_acknowledged(c.http, o.id, c.then<nothing>([blocks, next](nothing) { return next(); }));
-    }));
-  };
-  auto respond = [c, decoder] {
-    auto rest = decoder->output.empty() ? "" : c.rewrite(decoder->output);
-    c.finish(rest + c.rewrite({}));
-    return status{};
-  };
-  return import_files(c, blocks, decoder, false, [c, decoder, pin, pin_root, respond] {
-    return c.for_each(pin ? decoder->roots.size() : 0, pin_root, respond);
-  });
+  return run_import(c, import_and_replicate(c, blocks, decoder, pin, std::move(request)));
 }
 
 status add_files(const command& c) {

@@ -5,6 +5,7 @@
 #include "node/cli/times.hpp"
 #include "node/operations/accounts/serial_numbers.hpp"
 #include "node/operations/collections/collections.hpp"
+#include "node/operations/core/call.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/records/transaction_batch.hpp"
@@ -265,24 +266,16 @@ result<collection> collection_by_uuid(const request& r, const records::reader& s
 
 status link_contents(const request& r, const collection& into,
                      const std::vector<std::pair<std::string, content_id>>& entries, bool overwrite,
-                     const reply<nothing>& done, bool owned) {
-  auto build = [id = into.id, entries, overwrite, owned](const records::reader& state,
-                                                         const collections::change_time& when,
-                                                         nothing&) -> result<transaction_builder> {
-    records::transaction_batch batch{state};
-    for (const auto& [path, linked] : entries) {
-      collection_entry entry{id, path, linked};
-      entry.modified = when.time;
-      entry.owns_content = owned;
-      const auto added = batch.add(collections::put_entry(batch, entry, {!overwrite}, when));
-      if (!added && added.error().code == errc::already_exists)
-        return refusal(errc::already_exists, "ERR_CONTENT_IN_COLLECTION", added.error().message);
-      if (!added)
-        return added.error();
-    }
-    return std::move(batch).take();
-  };
-  return edit_collection(r, done, build);
+                     const reply<nothing>& done) {
+  collections::link_many_request link{{into.id.value}, {}, overwrite};
+  for (const auto& [path, linked] : entries)
+    link.entries.push_back({path, linked});
+  call(r, std::move(link)).then([done](const auto& linked) {
+    if (linked || linked.error().code != errc::already_exists)
+      return done(to_result(to_status(linked)));
+    done(refusal(errc::already_exists, "ERR_CONTENT_IN_COLLECTION", linked.error().message));
+  });
+  return {};
 }
 
 } // namespace weir::api::estuary

@@ -48,9 +48,9 @@ result<content> content_of_deal(const request& r, const records::reader& state, 
 result<std::string> entry_path(const std::string& dir, const std::string& name = {});
 /// errc::forbidden for another user's collection.
 result<collection> collection_by_uuid(const request& r, const records::reader& state, const std::string& uuid);
-/// Puts contents at paths of a collection, all or none. With `owned`, a content is removed when its entry is replaced.
+/// Puts contents at paths of a collection, all or none.
 status link_contents(const request& r, const collection& into,
                      const std::vector<std::pair<std::string, content_id>>& entries, bool overwrite,
-                     const reply<nothing>& done, bool owned = false);
+                     const reply<nothing>& done);
 
 } // namespace weir::api::estuary

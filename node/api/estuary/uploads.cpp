@@ -1,14 +1,15 @@
 // The routes that add a content: from a form, a CAR or the IPFS network.
 #include "node/operations/contents/uploads.hpp"
 #include "actors/collections/entries.hpp"
+#include "actors/collections/requests.hpp"
 #include "adapters/http/multipart.hpp"
 #include "node/api/estuary/objects.hpp"
 #include "node/api/pinning/pin_objects.hpp"
+#include "node/api/streams/upload_pump.hpp"
 #include "node/cli/units.hpp"
+#include "node/operations/core/call.hpp"
 #include "node/operations/core/rights.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
-
-#include <caf/send.hpp>
 
 #include <algorithm>
 
@@ -38,29 +39,48 @@ result<json::value> added_json(const request& r, const content& made) {
                        {"providers", json::array_of(self.addresses)}});
 }
 
-/// Streams one file or CAR to the content actor. The socket is read only while fewer than `upload_window` chunks wait.
-class body_upload : public std::enable_shared_from_this<body_upload> {
-public:
-  body_upload(request r, answer done) : r_{std::move(r)}, done_{std::move(done)} {}
+/// An upload with its one file. It is opened while the body arrives, which may fail in the meantime.
+struct opening_upload {
+  upload_file file{};
+  bool abandoned = false;
 
-  status start_form(const std::string& boundary) {
-    form_.emplace(boundary, http::multipart_parser::callbacks{
-                                [this](const http::multipart_part& part) { return begin_part(part); },
-                                [this](bytes_view data) { return take(data); }, [] { return status{}; }});
-    return start();
+  /// If this fails, the content actor ends the upload when it has been idle.
+  void abandon(const context& c) {
+    abandoned = true;
+    if (!file.upload.value.empty())
+      std::ignore = call(c, abandon_upload_request{{file.upload.value}});
   }
+};
 
-  status start() {
-    WEIR_CHECK(target("name")); // refuses a wrong collection before the body is sent
-    if (!form_)
-      WEIR_CHECK(open());
-    const auto me = shared_from_this();
-    r_.x->read({[me](bytes_view data) { me->receive(data); }, [me](const status& s) { me->end(s); }});
-    return {};
+task<chunk_sink> open_single_file(context c, std::shared_ptr<opening_upload> state, open_upload_request settings,
+                                  bool car) {
+  WEIR_AWAIT(const auto opened, call(c, std::move(settings)));
+  state->file.upload = upload_id{opened.id};
+  if (state->abandoned) {
+    state->abandon(c);
+    co_return fail(errc::cancelled);
+  }
+  WEIR_AWAIT(const auto ticket, c.ask(ask_time, c.node->actors.content, open_file{state->file.upload, {}, car, {}}));
+  state->file.file = ticket.file;
+  co_return state->file.sink(c);
+}
+
+/// Streams the file of a form, or a CAR, to the content actor.
+class body_upload {
+public:
+  /// Without a boundary the body is a CAR.
+  static task<json::value> serve(request r, std::optional<std::string> boundary) {
+    body_upload upload{r};
+    WEIR_AWAIT_RESULT(auto added, upload.receive(boundary));
+    if (!upload.committed_)
+      upload.state_->abandon(r);
+    co_return added;
   }
 
 private:
   static constexpr std::size_t max_fields = 32, max_field_size = 4096;
+
+  explicit body_upload(const request& r) : r_{r} {}
 
   struct entry_target {
     std::optional<collection> into;
@@ -72,8 +92,8 @@ private:
     return found == fields_.end() || found->second.empty() ? r_.query(name, legacy_name) : found->second;
   }
 
-  result<open_upload> settings() const {
-    upload_request wanted;
+  result<open_upload_request> settings() const {
+    open_upload_request wanted;
     wanted.name = field("filename").empty() ? sent_name_ : field("filename");
     if (const auto text = field("replication"); !text.empty()) {
       const auto copies = cli::parse_number(text);
@@ -81,7 +101,7 @@ private:
         return fail(errc::invalid_argument, "`replication` must be between 1 and 64.");
       wanted.copies = static_cast<std::uint32_t>(*copies);
     }
-    return prepare_upload(r_, wanted);
+    return wanted;
   }
 
   result<entry_target> target(const std::string& name) const {
@@ -104,147 +124,107 @@ private:
       return fail(errc::invalid_argument, "The form must have exactly one field `data`.");
     if (const auto name = part.filename.value_or(""); !name.empty() && !name.ends_with('/'))
       sent_name_ = name.substr(name.rfind('/') + 1);
-    return open();
+    return open(false);
   }
 
-  /// Runs `next` with the answer of the content actor. An error of either ends the upload.
-  template <class Answer, class Next, class... Message>
-  status ask(Next next, Message... message) {
-    const answer failed{[me = shared_from_this()](const error* failure, const void*) { me->fail_with(*failure); }};
-    auto go_on = [me = shared_from_this(), next](const Answer& value) { return next(*me, value); };
-    return r_.ask(failed.after<Answer>(go_on), slow_ask_time, r_.node->actors.content, std::move(message)...);
-  }
-
-  status open() {
-    WEIR_TRY(opened_, settings());
-    auto open_the_file = [](body_upload& me, const upload_id& id) -> status {
-      me.upload_ = id;
-      if (me.over_)
-        return fail(errc::cancelled);
-      auto begin = [](body_upload& self, const file_ticket& ticket) {
-        self.file_ = ticket.file;
-        return self.pump();
-      };
-      return me.ask<file_ticket>(begin, open_file{id, {}, !me.form_, {}});
-    };
-    return ask<upload_id>(open_the_file, *opened_);
-  }
-
-  status take(bytes_view data) {
-    if (form_ && current_ != "data") {
-      auto& text = fields_[current_];
-      text.append(as_text(data));
-      return text.size() <= max_field_size ? status{} : fail(errc::too_large, "A form field has over 4,096 bytes.");
-    }
-    buffer_.insert(buffer_.end(), data.begin(), data.end());
+  status open(bool car) {
+    WEIR_TRY(auto wanted, settings());
+    opened_ = true;
+    pump_->open(open_single_file(r_, state_, std::move(wanted), car));
     return {};
   }
 
-  void receive(bytes_view data) {
-    if (over_)
-      return;
-    const auto taken = form_ ? form_->feed(data) : take(data);
-    if (const auto sent = taken ? pump() : taken; !sent)
-      fail_with(sent.error());
-  }
-
-  void end(const status& received) {
-    auto outcome = received && form_ ? form_->finish() : received;
-    if (outcome && !opened_)
-      outcome = fail(errc::invalid_argument, "The form must have the file in the field `data`.");
-    ended_ = true;
-    if (const auto sent = outcome ? pump() : outcome; !sent)
-      fail_with(sent.error());
-  }
-
-  status pump() {
-    while (!over_ && file_ && in_flight_ < upload_window && buffer_.size() >= (ended_ ? 1 : max_chunk)) {
-      const auto size = static_cast<std::ptrdiff_t>(std::min(buffer_.size(), max_chunk));
-      auto data = std::make_shared<const bytes>(buffer_.begin(), buffer_.begin() + size);
-      buffer_.erase(buffer_.begin(), buffer_.begin() + size);
-      ++in_flight_;
-      auto written = [](body_upload& me, nothing) {
-        --me.in_flight_;
-        return me.pump();
-      };
-      WEIR_CHECK(ask<nothing>(written, write_file{upload_, *file_, std::move(data)}));
-    }
-    if (const bool full = !ended_ && buffer_.size() >= max_chunk; std::exchange(paused_, full) != full)
-      full ? r_.x->pause() : r_.x->resume();
-    if (over_ || !ended_ || !file_ || in_flight_ > 0 || std::exchange(closing_, true))
+  status take(bytes_view data) {
+    if (current_ == "data") {
+      pump_->write(data);
       return {};
-    return ask<imported_file>([](body_upload& me, const imported_file& file) { return me.commit(file); },
-                              close_file{upload_, *file_, false});
+    }
+    auto& text = fields_[current_];
+    text.append(as_text(data));
+    return text.size() <= max_field_size ? status{} : fail(errc::too_large, "A form field has over 4,096 bytes.");
+  }
+
+  task<nothing> receive_form(const std::string& boundary) {
+    const http::multipart_parser::callbacks handlers{
+        [this](const http::multipart_part& part) { return begin_part(part); },
+        [this](bytes_view data) { return take(data); }, [] { return status{}; }};
+    http::multipart_parser form{boundary, handlers};
+    WEIR_AWAIT_CHECK(pump_->receive(r_.x, [&form](bytes_view data) { return form.feed(data); }));
+    WEIR_CO_CHECK(form.finish());
+    if (!opened_)
+      co_return fail(errc::invalid_argument, "The form must have the file in the field `data`.");
+    co_return nothing{};
+  }
+
+  task<json::value> receive(const std::optional<std::string>& boundary) {
+    WEIR_CO_CHECK(target("name")); // refuses a wrong collection before the body is sent
+    if (!boundary)
+      WEIR_CO_CHECK(open(true));
+    WEIR_AWAIT_CHECK(boundary ? receive_form(*boundary) : pump_->receive(r_.x));
+    WEIR_AWAIT_CHECK(pump_->sent()); // the file has its number from here on
+    WEIR_AWAIT(const auto file, state_->file.close(r_, pump_));
+    WEIR_AWAIT_RESULT(auto added, make_content_of(file));
+    co_return added;
   }
 
   /// Fields can follow the file in a form, so the final name and number of copies are known only now.
-  status commit(const imported_file& file) {
+  task<json::value> make_content_of(const imported_file& file) {
     if (sent_name_ == default_name)
       sent_name_ = file.cid.text();
-    WEIR_TRY(const auto wanted, settings());
-    WEIR_TRY(const auto entry, target(wanted.name));
-    WEIR_TRY(const bool overwrite,
-             entry.into&& field("overwrite") == "true" ? may_replace(r_, entry.into->id, entry.path) : false);
-    if (entry.into && !overwrite && collections::get_entry(*r_.newest(), entry.into->id, entry.path))
-      return refusal(errc::already_exists, "ERR_CONTENT_IN_COLLECTION",
-                     "The collection has a file at this path. Pass overwrite=true to replace it.");
-    WEIR_TRY(const bool duplicate, refuse_duplicate(r_, file.cid, 409));
-    if (duplicate) {
-      abandon();
-      return {};
+    WEIR_CO_TRY(const auto wanted, settings());
+    WEIR_CO_TRY(const auto entry, target(wanted.name));
+    WEIR_CO_TRY(const bool overwrite, may_overwrite(entry));
+    WEIR_CO_TRY(const bool duplicate, refuse_duplicate(r_, file.cid, 409));
+    if (duplicate)
+      co_return json::value{}; // the response has been sent
+    WEIR_AWAIT(auto made, call(r_, commit_upload_request{{state_->file.upload.value}}));
+    committed_ = true;
+    if (const auto copies = wanted.copies.value_or(made.copies); wanted.name != made.name || copies != made.copies) {
+      // This is a part of the upload, so it does not need the rights of `contents.change`.
+      WEIR_AWAIT(made, r_.ask(slow_ask_time, r_.node->actors.content,
+                              change_content{made.owner, made.id, copies, wanted.name}));
     }
-    auto link = [entry, overwrite](body_upload& me, const content& made) -> status {
-      WEIR_TRY(const auto added, added_json(me.r_, made));
-      if (entry.into)
-        return link_contents(me.r_, *entry.into, {{entry.path, made.id}}, overwrite, me.done_.with<nothing>(added),
-                             true);
-      me.done_(added);
-      return {};
-    };
-    auto rename = [wanted, link](body_upload& me, const content& made) {
-      me.upload_ = {};
-      if (wanted.name == made.name && wanted.copies == made.copies)
-        return link(me, made);
-      return me.ask<content>(link, change_content{made.owner, made.id, wanted.copies, wanted.name});
-    };
-    return ask<content>(rename, atom::commit_v, upload_);
+    if (entry.into) {
+      const collections::link_request link{{{entry.into->id.value}, entry.path}, made.id, overwrite};
+      WEIR_AWAIT_RESULT(const auto linked, r_.ask(collections::link_upload_request{link}));
+      if (!linked)
+        co_return linked.error().code == errc::already_exists ? path_taken(linked.error().message) : linked.error();
+    }
+    co_return added_json(r_, made);
   }
 
-  void abandon() {
-    if (!upload_.value.empty())
-      caf::anon_send(r_.node->actors.content, atom::abort_v, std::exchange(upload_, {}));
+  result<bool> may_overwrite(const entry_target& entry) const {
+    if (!entry.into)
+      return false;
+    WEIR_TRY(const bool overwrite, field("overwrite") == "true" ? may_replace(r_, entry.into->id, entry.path) : false);
+    if (!overwrite && collections::get_entry(*r_.newest(), entry.into->id, entry.path))
+      return path_taken("The collection has a file at this path. Pass overwrite=true to replace it.");
+    return overwrite;
   }
 
-  void fail_with(const error& why) {
-    abandon(); // the content actor also ends an idle upload
-    if (!std::exchange(over_, true))
-      done_(why);
+  static error path_taken(const std::string& details) {
+    return refusal(errc::already_exists, "ERR_CONTENT_IN_COLLECTION", details);
   }
 
   static constexpr std::string_view default_name = "unnamed";
-  request r_;
-  answer done_;
-  std::optional<http::multipart_parser> form_;
+  const request& r_;
   std::map<std::string, std::string> fields_;
   std::string current_, sent_name_{default_name};
-  std::optional<open_upload> opened_;
-  upload_id upload_;
-  std::optional<std::uint32_t> file_;
-  bytes buffer_;
-  std::size_t in_flight_ = 0;
-  bool paused_ = false, ended_ = false, closing_ = false, over_ = false;
+  std::shared_ptr<upload_pump> pump_ = std::make_shared<upload_pump>();
+  std::shared_ptr<opening_upload> state_ = std::make_shared<opening_upload>();
+  bool opened_ = false, committed_ = false;
 };
 
 status add_file(const request& r, const answer& done) {
   const auto boundary = http::multipart_boundary(r.x->request().header("content-type").value_or(""));
   if (boundary)
-    return std::make_shared<body_upload>(r, done)->start_form(*boundary);
+    return reply_with(done, body_upload::serve(r, *boundary));
   send_error(r, refusal(errc::invalid_argument, "ERR_UNSUPPORTED_CONTENT_TYPE", boundary.error().message), 415);
   return {};
 }
 
 status add_car(const request& r, const answer& done) {
-  return std::make_shared<body_upload>(r, done)->start();
+  return reply_with(done, body_upload::serve(r, {}));
 }
 
 /// Older clients send `root`, `filename`, `peers`, `coluuid` and `dir` instead of a Pin.

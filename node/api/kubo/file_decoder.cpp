@@ -1,5 +1,7 @@
 #include "node/api/kubo/file_decoder.hpp"
 
+#include "node/api/streams/upload_pump.hpp"
+
 namespace weir::api::kubo {
 
 void file_decoder::set_boundary(std::string_view boundary) {
@@ -30,23 +32,26 @@ status file_decoder::add_root(const cid& root) {
   return {};
 }
 
-status import_files(const command& c, const std::shared_ptr<block_import>& blocks,
-                    const std::shared_ptr<file_decoder>& decoder, bool eager, const command::continuation& done) {
+task<nothing> import_files(const command& c, const std::shared_ptr<block_import>& blocks,
+                           const std::shared_ptr<file_decoder>& decoder, bool eager) {
   constexpr std::size_t max_held_output = 1 << 20;
   WEIR_TRY(const auto boundary, http::multipart_boundary(c.http.x->request().header("Content-Type").value_or("")));
   decoder->set_boundary(boundary);
-  auto between_parts = [c, decoder, eager](const std::function<void()>& resume) {
+  auto between_parts = [c, decoder, eager]() -> task<nothing> {
     if (decoder->output.size() < (eager ? 1 : max_held_output))
-      return resume();
+      return nothing{};
     auto lines = std::exchange(decoder->output, {});
     c.send(c.rewrite ? c.rewrite(lines) : std::move(lines));
-    c.http.x->on_drain(resume);
+    return response_drained(c.http.x);
   };
-  auto finished = [c, done](const status& outcome) {
-    if (const auto started = outcome ? done() : outcome; !started)
-      c.fail(started.error());
-  };
-  import_body(c.http, {blocks, decoder, between_parts, finished});
+  return import_body(c.http.x, blocks, decoder, between_parts);
+}
+
+status run_import(const command& c, task<nothing> work) {
+  std::move(work).then([c](const result<nothing>& outcome) {
+    if (!outcome)
+      c.fail(outcome.error());
+  });
   return {};
 }
 

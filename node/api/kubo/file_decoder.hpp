@@ -32,10 +32,13 @@ private:
 /// The decoder of `add`, with the command's options. `sink` outlives its use.
 result<std::shared_ptr<file_decoder>> make_adder(const command& c, block_sink& sink, bool pin);
 
-/// Decodes the request's body and calls `done` when the blocks are durable. The decoder's output is held back as long
-/// as it is under 1 MiB, so that an error can have its own status and a client need not read while it sends.
-/// With `eager` it is sent as it comes. `done` sends the rest.
-status import_files(const command& c, const std::shared_ptr<block_import>& blocks,
-                    const std::shared_ptr<file_decoder>& decoder, bool eager, const command::continuation& done);
+/// Decodes the request's body and ends when the blocks are durable. The decoder's output is held back as long as it is
+/// under 1 MiB, so that an error can have its own status and a client need not read while it sends. With `eager` it is
+/// sent as it comes. The caller sends the rest.
+task<nothing> import_files(const command& c, const std::shared_ptr<block_import>& blocks,
+                           const std::shared_ptr<file_decoder>& decoder, bool eager);
+
+/// For a handler whose `work` ends the response: an error of it fails the command.
+status run_import(const command& c, task<nothing> work);
 
 } // namespace weir::api::kubo

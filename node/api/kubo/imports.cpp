@@ -9,19 +9,20 @@ namespace weir::api::kubo {
 
 namespace imports {
 
-status import_and_pin(const command& c, const std::shared_ptr<block_import>& blocks,
-                      const std::shared_ptr<file_decoder>& decoder, bool eager = false) {
-  // The import stays open until the last pin is made, which protects the blocks from garbage collection.
-  auto pin = [c, blocks, decoder](std::size_t index, const command::continuation& next) {
-    return pin_publicly(c.http, {decoder->roots[index], c.option("pin-name").value_or("")},
-                        c.then<nothing>([next](nothing) { return next(); }));
-  };
-  auto respond = [c, decoder] {
-    c.finish(std::move(decoder->output));
-    return status{};
-  };
-  return import_files(c, blocks, decoder, eager,
-                      [c, decoder, pin, respond] { return c.for_each(decoder->roots.size(), pin, respond); });
+task<nothing> pin_root(const command& c, const pin_request& request) {
+  if (!c.http.x->open())
+    return fail(errc::cancelled);
+  return task_of<nothing>([&](const reply<nothing>& done) { return pin_publicly(c.http, request, done); });
+}
+
+/// The import stays open until the last pin is made, which protects the blocks from garbage collection.
+task<nothing> import_and_pin(command c, std::shared_ptr<block_import> blocks, std::shared_ptr<file_decoder> decoder,
+                             bool eager = false) {
+  WEIR_AWAIT_CHECK(import_files(c, blocks, decoder, eager));
+  for (const auto& root : decoder->roots)
+    WEIR_AWAIT_CHECK(pin_root(c, {root, c.option("pin-name").value_or("")}));
+  c.finish(std::move(decoder->output));
+  co_return nothing{};
 }
 
 status add(const command& c) {
@@ -31,7 +32,7 @@ status add(const command& c) {
   const auto blocks =
       std::make_shared<block_import>(c.http, only_hash ? import_mode::hash_only : import_mode::public_blocks);
   WEIR_TRY(const auto adder, make_adder(c, blocks->sink(), pin && !only_hash));
-  return import_and_pin(c, blocks, adder, progress);
+  return run_import(c, import_and_pin(c, blocks, adder, progress));
 }
 
 /// Stores each part as one block.
@@ -96,7 +97,7 @@ status block_put(const command& c) {
   WEIR_TRY(decoder->format.hash, parse_hash(c.option("mhtype").value_or("sha2-256")));
   WEIR_TRY(decoder->digest_size, c.number("mhlen", -1));
   WEIR_TRY(decoder->pin, c.flag("pin"));
-  return import_and_pin(c, blocks, decoder);
+  return run_import(c, import_and_pin(c, blocks, decoder));
 }
 
 status dag_put(const command& c) {
@@ -106,7 +107,7 @@ status dag_put(const command& c) {
   WEIR_TRY(decoder->format.codec, parse_codec(c.option("store-codec").value_or("dag-cbor")));
   WEIR_TRY(decoder->format.hash, parse_hash(c.option("hash").value_or("sha2-256")));
   WEIR_TRY(decoder->pin, c.flag("pin"));
-  return import_and_pin(c, blocks, decoder);
+  return run_import(c, import_and_pin(c, blocks, decoder));
 }
 
 class cars_decoder : public file_decoder {
@@ -120,33 +121,34 @@ private:
   status end_part() override { return cars.finish(); }
 };
 
-status dag_import(const command& c) {
-  WEIR_TRY(const bool partial, c.flag("local-only"));
-  WEIR_TRY(const bool pin_roots, c.flag("pin-roots", !partial));
-  WEIR_TRY(const bool stats, c.flag("stats"));
+std::string root_line(const cid& root, const std::string& problem) {
+  return json_line(json::object({{"Root", json::object({{"Cid", json_link(root.text())}, {"PinErrorMsg", problem}})}}));
+}
+
+std::string stats_line(const car_decoder& cars) {
+  const auto counts = json::object({{"BlockCount", cars.blocks}, {"BlockBytesCount", cars.block_bytes}});
+  return json_line(json::object({{"Stats", counts}}));
+}
+
+task<nothing> import_cars(command c) {
+  WEIR_CO_TRY(const bool partial, c.flag("local-only"));
+  WEIR_CO_TRY(const bool pin_roots, c.flag("pin-roots", !partial));
+  WEIR_CO_TRY(const bool stats, c.flag("stats"));
   const auto blocks = std::make_shared<block_import>(c.http, import_mode::public_blocks);
   const auto decoder = std::make_shared<cars_decoder>(blocks->sink());
+  WEIR_AWAIT_CHECK(import_files(c, blocks, decoder, false));
+  const auto& cars = decoder->cars;
   // A root that cannot be pinned is reported in its line, and does not stop the others.
-  auto pin = [c, blocks, decoder](std::size_t index, const command::continuation& next) {
-    const auto& root = decoder->cars.roots[index];
-    const reply<nothing> report{[c, decoder, root, next](const error* failure, const void*) {
-      const auto problem = failure != nullptr ? error_text(*failure) : "";
-      decoder->output += json_line(
-          json::object({{"Root", json::object({{"Cid", json_link(root.text())}, {"PinErrorMsg", problem}})}}));
-      if (const auto continued = next(); !continued)
-        c.fail(continued.error());
-    }};
-    return pin_publicly(c.http, {root}, report);
-  };
-  auto respond = [c, decoder, stats] {
-    const auto& cars = decoder->cars;
-    const auto counts = json::object({{"BlockCount", cars.blocks}, {"BlockBytesCount", cars.block_bytes}});
-    c.finish(decoder->output + (stats ? json_line(json::object({{"Stats", counts}})) : ""));
-    return status{};
-  };
-  return import_files(c, blocks, decoder, false, [c, decoder, pin_roots, pin, respond] {
-    return c.for_each(pin_roots ? decoder->cars.roots.size() : 0, pin, respond);
-  });
+  for (const auto& root : std::span{cars.roots}.first(pin_roots ? cars.roots.size() : 0)) {
+    WEIR_AWAIT_RESULT(const auto pinned, pin_root(c, {root}));
+    decoder->output += root_line(root, pinned ? "" : error_text(pinned.error()));
+  }
+  c.finish(decoder->output + (stats ? stats_line(cars) : ""));
+  co_return nothing{};
+}
+
+status dag_import(const command& c) {
+  return run_import(c, import_cars(c));
 }
 
 } // namespace imports

@@ -1,5 +1,6 @@
 // Uploads as streams.
 #include "node/api/rpc/capabilities.hpp"
+#include "node/api/streams/upload_pump.hpp"
 #include "node/operations/contents/uploads.hpp"
 
 #include <caf/send.hpp>
@@ -8,110 +9,48 @@ namespace weir::rpc {
 
 namespace {
 
-/// One file on its way in: chunks of max_chunk, upload_window of them unanswered.
+/// One file on its way in. A call of `write` returns when the pump has room for more.
 class file_sink final : public guarded<wire::FileSink> {
 public:
   file_sink(session_ptr s, upload_id upload, std::uint32_t file)
-      : guarded{std::move(s)}, upload_{std::move(upload)}, file_{file}, tasks_{errors_} {}
+      : guarded{std::move(s)}, file_{std::move(upload), file} {
+    pump_->open(file_.sink(session_->context_for({})));
+  }
   ~file_sink() {
-    if (!closed_)
-      caf::anon_send(session_->world().actors.content, close_file{upload_, file_, true});
+    if (closed_)
+      return;
+    pump_->stop(fail(errc::cancelled));
+    caf::anon_send(session_->world().actors.content, close_file{file_.upload, file_.file, true});
   }
 
 protected:
-  kj::Promise<void> write(WriteContext c) override;
-  kj::Promise<void> close(CloseContext c) override;
+  kj::Promise<void> write(WriteContext c) override {
+    if (closed_)
+      return to_exception(fail(errc::precondition, "The file is closed."));
+    const auto data = c.getParams().getData();
+    auto begin = [&](const auto& slot) {
+      pump_->write({data.begin(), data.size()});
+      pump_->sent().then([slot](const result<nothing>& sent) { slot->set(sent); });
+    };
+    return answer_of<nothing>(session_->node(), begin).ignoreResult();
+  }
+  kj::Promise<void> close(CloseContext c) override {
+    if (std::exchange(closed_, true))
+      return to_exception(fail(errc::precondition, "The file is closed."));
+    auto begin = [&](const auto& slot) {
+      file_.close(session_->context_for({}), pump_).then([slot](const result<imported_file>& f) { slot->set(f); });
+    };
+    return answer_of<imported_file>(session_->node(), begin).then([c](imported_file f) mutable {
+      c.getResults().setCid(f.cid.text().c_str());
+      c.getResults().setSize(f.size);
+    });
+  }
 
 private:
-  struct keeper final : kj::TaskSet::ErrorHandler {
-    void taskFailed(kj::Exception&& e) override { problem = kj::mv(e); }
-    kj::Maybe<kj::Exception> problem;
-  };
-  void flush();
-  void landed();
-  /// Resolves when fewer than `below` chunks are on their way.
-  kj::Promise<void> room(std::size_t below);
-  kj::Promise<void> outcome();
-
-  upload_id upload_;
-  std::uint32_t file_;
-  bytes buffer_;
-  std::size_t flying_ = 0;
-  std::size_t below_ = 0;
-  bool closing_ = false; ///< somebody called close
-  bool closed_ = false;  ///< the content actor was told
-  kj::Own<kj::PromiseFulfiller<void>> waiting_;
-  keeper errors_;
-  kj::TaskSet tasks_;
+  api::upload_file file_;
+  std::shared_ptr<api::upload_pump> pump_ = std::make_shared<api::upload_pump>();
+  bool closed_ = false;
 };
-
-kj::Promise<void> file_sink::write(WriteContext c) {
-  auto data = c.getParams().getData();
-  if (closing_)
-    return to_exception(fail(errc::precondition, "The file is closed."));
-  for (std::size_t at = 0; at < data.size();) {
-    if (buffer_.empty())
-      buffer_.reserve(max_chunk);
-    auto take = std::min(data.size() - at, max_chunk - buffer_.size());
-    buffer_.insert(buffer_.end(), data.begin() + at, data.begin() + at + take);
-    at += take;
-    if (buffer_.size() == max_chunk)
-      flush();
-  }
-  return room(upload_window);
-}
-
-void file_sink::flush() {
-  auto data = std::make_shared<const bytes>(std::exchange(buffer_, {}));
-  ++flying_;
-  auto done = ask<nothing>(session_->node(), session_->world().actors.content, api::slow_ask_time,
-                           write_file{upload_, file_, std::move(data)});
-  tasks_.add(done.then([this](nothing) { landed(); },
-                       [this](kj::Exception&& e) {
-                         errors_.problem = kj::mv(e);
-                         landed();
-                       }));
-}
-
-void file_sink::landed() {
-  --flying_;
-  if (waiting_.get() != nullptr && flying_ < below_) {
-    auto go = kj::mv(waiting_);
-    go->fulfill();
-  }
-}
-
-kj::Promise<void> file_sink::room(std::size_t below) {
-  if (flying_ < below)
-    return outcome();
-  auto pair = kj::newPromiseAndFulfiller<void>();
-  below_ = below;
-  waiting_ = kj::mv(pair.fulfiller);
-  return pair.promise.then([this] { return outcome(); });
-}
-
-kj::Promise<void> file_sink::outcome() {
-  KJ_IF_MAYBE (e, errors_.problem)
-    return kj::cp(*e);
-  return kj::READY_NOW;
-}
-
-kj::Promise<void> file_sink::close(CloseContext c) {
-  if (std::exchange(closing_, true))
-    return to_exception(fail(errc::precondition, "The file is closed."));
-  if (!buffer_.empty())
-    flush();
-  return room(1)
-      .then([this] {
-        closed_ = true;
-        return ask<imported_file>(session_->node(), session_->world().actors.content, api::slow_ask_time,
-                                  close_file{upload_, file_, false});
-      })
-      .then([c](imported_file f) mutable {
-        c.getResults().setCid(f.cid.text().c_str());
-        c.getResults().setSize(f.size);
-      });
-}
 
 class upload final : public guarded<wire::Upload> {
 public:

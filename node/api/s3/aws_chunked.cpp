@@ -77,7 +77,7 @@ status aws_chunked_decoder::take_line(std::string_view line) {
 status aws_chunked_decoder::verify_chunk() {
   if (chain_
       && !chain_->verify_next("PAYLOAD", std::string{empty_sha256} + "\n" + to_hex(hash_.finish().view()), signature_))
-    return s3_error("SignatureDoesNotMatch", "The signature of a chunk does not match its bytes.");
+    return fail(errc::signature, "The signature of a chunk does not match its bytes.");
   return {};
 }
 
@@ -90,7 +90,7 @@ result<http::headers> aws_chunked_decoder::finish() {
   for (const auto& trailer : trailers_)
     canonical.append(trailer.name).append(":").append(trailer.value).append("\n");
   if (chain_ && !trailers_.empty() && !chain_->verify_next("TRAILER", to_hex(sha2_256(as_bytes(canonical))), signature))
-    return s3_error("SignatureDoesNotMatch", "The signature of the trailers does not match them.");
+    return fail(errc::signature, "The signature of the trailers does not match them.");
   return trailers_;
 }
 

@@ -24,7 +24,7 @@ enum class list_version : std::uint8_t { v1, v2, versions };
 
 result<collections::list_query> list_query_of(const s3_call& c, list_version version) {
   if (c.request().params.get("encoding-type").value_or("url") != "url")
-    return s3_error("InvalidArgument", "encoding-type must be `url`.");
+    return fail(errc::invalid_argument, "encoding-type must be `url`.");
   WEIR_TRY(const auto limit, c.count("max-keys", 1000, 1000));
   auto after = c.parameter(version == list_version::v1   ? "marker"
                            : version == list_version::v2 ? "start-after"
@@ -38,7 +38,7 @@ result<collections::list_query> list_query_of(const s3_call& c, list_version ver
   if (const auto token = c.parameter("continuation-token"); !token.empty()) {
     const auto decoded = base64_decode(token);
     if (!decoded)
-      return s3_error("InvalidArgument", "The continuation token is not one that a listing returned.");
+      return fail(errc::invalid_argument, "The continuation token is not one that a listing returned.");
     after = as_text(*decoded);
   }
   return collections::list_query{c.parameter("prefix"), c.parameter("delimiter"), std::move(after), limit};
@@ -64,7 +64,7 @@ void write_list_position(const s3_call& c, list_version version, const collectio
 } // namespace
 
 /// A collection whose name S3 does not allow is not listed. Clients reach it by its id.
-status list_buckets(const s3_call& c) {
+task<nothing> list_buckets(const s3_call& c) {
   WEIR_TRY(auto left, c.count("max-buckets", 10'000, 10'000));
   const auto r = c.newest();
   const auto prefix = c.parameter("prefix");
@@ -83,57 +83,48 @@ status list_buckets(const s3_call& c) {
     return !truncated;
   };
   WEIR_CHECK(r->each<collection_name>(write, {records::encode_prefix(c.who.owner) + prefix, {}}));
-  c.respond(out.close().optional("Prefix", prefix).optional("ContinuationToken", truncated ? last : ""));
-  return {};
+  return c.respond(out.close().optional("Prefix", prefix).optional("ContinuationToken", truncated ? last : ""));
 }
 
 /// Succeeds for a bucket that the caller already has, as S3 does in us-east-1. A location in the body is ignored.
-status create_bucket(const s3_call& c) {
+task<nothing> create_bucket(const s3_call& c) {
   if (!is_bucket_name(c.bucket))
-    return s3_error("InvalidBucketName",
-                    "A bucket name must have 3 to 63 lower-case letters, digits, dots and hyphens.");
-  const reply<collection_view> created{[c](const error* failure, const void*) {
-    if (failure != nullptr && failure->code != errc::already_exists)
-      c.refuse(*failure);
-    else
-      c.respond(200, {{"Location", "/" + c.bucket}});
-  }};
-  return collection_ops::create(c, {c.bucket, {}}, created);
+    co_return s3_error("InvalidBucketName",
+                       "A bucket name must have 3 to 63 lower-case letters, digits, dots and hyphens.");
+  WEIR_AWAIT_RESULT(const auto created, call(c, collections::create_request{c.bucket}));
+  if (!created && created.error().code != errc::already_exists)
+    co_return created.error();
+  co_return c.respond(200, {{"Location", "/" + c.bucket}});
 }
 
-status head_bucket(const s3_call& c) {
+task<nothing> head_bucket(const s3_call& c) {
   WEIR_CHECK(c.find_bucket());
-  c.respond(200, {{"x-amz-bucket-region", "us-east-1"}});
-  return {};
+  return c.respond(200, {{"x-amz-bucket-region", "us-east-1"}});
 }
 
-status delete_bucket(const s3_call& c) {
-  WEIR_TRY(const auto found, c.find_bucket());
-  const reply<nothing> removed{[c](const error* failure, const void*) {
-    if (failure == nullptr)
-      c.respond(204);
-    else
-      c.refuse(failure->code == errc::precondition ? s3_error("BucketNotEmpty", "The bucket is not empty.") : *failure);
-  }};
-  return collection_ops::remove(c, {{found.id.value}}, removed);
+task<nothing> delete_bucket(const s3_call& c) {
+  WEIR_CO_TRY(const auto found, c.find_bucket());
+  WEIR_AWAIT_RESULT(const auto removed, call(c, collections::remove_request{{found.id.value}}));
+  if (removed)
+    co_return c.respond(204);
+  co_return removed.error().code == errc::precondition ? s3_error("BucketNotEmpty", "The bucket is not empty.")
+                                                       : removed.error();
 }
 
-status get_bucket_location(const s3_call& c) {
+task<nothing> get_bucket_location(const s3_call& c) {
   WEIR_CHECK(c.find_bucket());
   xml_writer us_east_1{"LocationConstraint"};
-  c.respond(us_east_1);
-  return {};
+  return c.respond(us_east_1);
 }
 
-status get_bucket_versioning(const s3_call& c) {
+task<nothing> get_bucket_versioning(const s3_call& c) {
   WEIR_CHECK(c.find_bucket());
   xml_writer never_enabled{"VersioningConfiguration"};
-  c.respond(never_enabled);
-  return {};
+  return c.respond(never_enabled);
 }
 
 /// Every bucket and object is private to its owner.
-status get_acl(const s3_call& c) {
+task<nothing> get_acl(const s3_call& c) {
   WEIR_TRY(const auto found, c.find_bucket());
   if (!c.key.empty())
     WEIR_CHECK(collections::get_entry(*c.newest(), found.id, c.key));
@@ -141,12 +132,11 @@ status get_acl(const s3_call& c) {
   out.owner("Owner", found.owner.value).open("AccessControlList").open("Grant");
   out.open("Grantee", R"( xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:type="CanonicalUser")");
   out.text("ID", found.owner.value).text("DisplayName", found.owner.value).close();
-  c.respond(out.text("Permission", "FULL_CONTROL"));
-  return {};
+  return c.respond(out.text("Permission", "FULL_CONTROL"));
 }
 
 /// ListObjects, ListObjectsV2 and ListObjectVersions, for which each object is its only version.
-status list_objects(const s3_call& c) {
+task<nothing> list_objects(const s3_call& c) {
   const auto version = c.request().params.has("versions") ? list_version::versions
                        : c.parameter("list-type") == "2"  ? list_version::v2
                                                           : list_version::v1;
@@ -172,8 +162,7 @@ status list_objects(const s3_call& c) {
   }
   for (const auto& folder : found.folders)
     out.open("CommonPrefixes").text("Prefix", c.encoded(folder)).close();
-  c.respond(out);
-  return {};
+  return c.respond(out);
 }
 
 } // namespace weir::api::s3

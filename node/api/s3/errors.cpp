@@ -9,59 +9,41 @@ namespace {
 
 constexpr std::string_view s3_error_mark = "s3";
 
-/// Every other code has the status 400.
-constexpr auto error_statuses = std::to_array<error_code>({
+struct error_row {
+  errc code;
+  error_code answer;
+};
+
+/// errc::not_found depends on the request, and other codes on whether a retry can succeed.
+constexpr auto codes_by_errc = std::to_array<error_row>({
+    {errc::invalid_argument, {"InvalidArgument", 400}},
+    {errc::invalid_path, {"InvalidArgument", 400}},
+    {errc::malformed, {"InvalidArgument", 400}},
+    {errc::too_large, {"InvalidRequest", 400}},
+    {errc::unauthenticated, {"AccessDenied", 403}},
+    {errc::forbidden, {"AccessDenied", 403}},
+    {errc::signature, {"SignatureDoesNotMatch", 403}},
+    {errc::disk_full, {"QuotaExceeded", 403}},
+    {errc::conflict, {"OperationAborted", 409}},
+    {errc::already_exists, {"PreconditionFailed", 412}},
+    {errc::precondition, {"PreconditionFailed", 412}},
+    {errc::invalid_range, {"InvalidRange", 416}},
+    {errc::unsupported, {"NotImplemented", 501}},
+    {errc::overloaded, {"SlowDown", 503}},
+});
+
+/// The statuses of the codes that `s3_error` takes. Every other one has the status 400.
+constexpr auto protocol_statuses = std::to_array<error_code>({
     {"AccessDenied", 403},
     {"InvalidAccessKeyId", 403},
     {"InvalidObjectState", 403},
-    {"QuotaExceeded", 403},
     {"RequestTimeTooSkewed", 403},
     {"SignatureDoesNotMatch", 403},
     {"NoSuchBucket", 404},
     {"NoSuchKey", 404},
-    {"NoSuchUpload", 404},
-    {"MethodNotAllowed", 405},
     {"BucketNotEmpty", 409},
-    {"OperationAborted", 409},
     {"MissingContentLength", 411},
-    {"PreconditionFailed", 412},
-    {"InvalidRange", 416},
-    {"InternalError", 500},
-    {"NotImplemented", 501},
-    {"ServiceUnavailable", 503},
-    {"SlowDown", 503},
 });
-
-std::string_view s3_name_of(const error& e, std::string_view missing) {
-  if (e.value == s3_error_mark && e.code == errc::protocol)
-    return e.limit;
-  switch (e.code) {
-  case errc::not_found:
-    return missing;
-  case errc::already_exists:
-  case errc::precondition:
-    return "PreconditionFailed";
-  case errc::unauthenticated:
-  case errc::forbidden:
-    return "AccessDenied";
-  case errc::invalid_argument:
-  case errc::invalid_path:
-  case errc::malformed:
-    return "InvalidArgument";
-  case errc::too_large:
-    return "InvalidRequest";
-  case errc::unsupported:
-    return "NotImplemented";
-  case errc::conflict:
-    return "OperationAborted";
-  case errc::disk_full:
-    return "QuotaExceeded";
-  case errc::overloaded:
-    return "SlowDown";
-  default:
-    return info(e.code).retry ? "ServiceUnavailable" : "InternalError";
-  }
-}
 
 } // namespace
 
@@ -70,9 +52,15 @@ error s3_error(std::string_view code, std::string message) {
 }
 
 error_code code_of(const error& e, std::string_view missing) {
-  const auto name = s3_name_of(e, missing);
-  const auto* known = std::ranges::find(error_statuses, name, &error_code::name);
-  return known == error_statuses.end() ? error_code{name, 400} : *known;
+  if (e.code == errc::protocol && e.value == s3_error_mark) {
+    const auto* known = std::ranges::find(protocol_statuses, e.limit, &error_code::name);
+    return known == protocol_statuses.end() ? error_code{e.limit, 400} : *known;
+  }
+  if (e.code == errc::not_found)
+    return {missing, 404};
+  if (const auto* row = std::ranges::find(codes_by_errc, e.code, &error_row::code); row != codes_by_errc.end())
+    return row->answer;
+  return info(e.code).retry ? error_code{"ServiceUnavailable", 503} : error_code{"InternalError", 500};
 }
 
 } // namespace weir::api::s3

@@ -11,7 +11,8 @@ struct error_code {
   int status;
 };
 
-/// An error with one of S3's own codes, which travels in `limit`.
+/// An error of the S3 protocol that no errc stands for, such as BadDigest. Its code travels in `limit`. All other
+/// errors are plain ones, which a table maps.
 error s3_error(std::string_view code, std::string message);
 /// The code of any error. `missing` is that of errc::not_found.
 error_code code_of(const error& e, std::string_view missing);

@@ -3,6 +3,7 @@
 #include "messages/actors/block_reads.hpp"
 #include "node/api/s3/object_reader.hpp"
 #include "node/api/streams/bytes.hpp"
+#include "node/api/streams/upload_pump.hpp"
 #include "storage/blocks/block_io.hpp"
 
 #include <numeric>
@@ -11,51 +12,45 @@ namespace weir::api::s3 {
 
 namespace {
 
-struct range_read {
-  range_consumer consumer;
-  std::uint64_t at = 0, end = 0;
-  std::shared_ptr<file_read> file{};
-};
-
-void read_next_piece(const std::shared_ptr<range_read>& read) {
-  auto take = [read](const chunk& data) {
-    if (!data || data->empty())
-      return read->consumer.fail(fail(errc::corrupt, "The object has fewer bytes than its recorded size."));
-    read->at += data->size();
-    read->consumer.take(
-        {data, *data}, read->at >= read->end ? std::function<void()>{} : [read] { read_next_piece(read); });
-  };
-  read->file->read(read->at, static_cast<std::uint32_t>(std::min<std::uint64_t>(max_chunk, read->end - read->at)), take,
-                   read->consumer.fail);
+task<chunk> read_chunk(file_read& file, std::uint64_t offset, std::uint64_t length) {
+  const task_promise<chunk> done;
+  file.read(offset, static_cast<std::uint32_t>(length), done, done);
+  return done.get_task();
 }
+
+} // namespace
 
 /// An object of one block takes one message, and leaves nothing to close.
-status read_single_block(const s3_call& c, const cid& id, const std::shared_ptr<range_read>& read) {
+task<http::owned_bytes> object_reader::read_single_block() {
   auto block = std::make_shared<bytes>();
-  const reply<nothing> done{[read, block](const error* failure, const void*) {
-    if (failure != nullptr || block->size() < read->end)
-      return read->consumer.fail(failure != nullptr ? *failure : fail(errc::corrupt));
-    read->consumer.take({block, bytes_view{*block}.subspan(read->at, read->end - read->at)}, {});
-  }};
-  return c.ask(done, slow_ask_time, caf::actor_cast<block_reader_actor>(c.node->actors.retriever),
-               run_read_step{[id, block](block_source& source) { return source.get(id, *block); },
-                             read_from::local_or_provider, std::make_shared<read_session>()});
+  auto cut = [block, from = std::exchange(at_, end_), to = end_](nothing) -> result<http::owned_bytes> {
+    if (block->size() < to)
+      return fail(errc::corrupt);
+    return http::owned_bytes{block, bytes_view{*block}.subspan(from, to - from)};
+  };
+  run_read_step step{[id = root_, block](block_source& source) { return source.get(id, *block); },
+                     read_from::local_or_provider, std::make_shared<read_session>()};
+  return call_.ask(slow_ask_time, caf::actor_cast<block_reader_actor>(call_.node->actors.retriever), std::move(step))
+      .map(std::move(cut));
 }
 
-status read_file_blocks(const s3_call& c, const collection_entry& entry, const std::shared_ptr<range_read>& read) {
-  const auto root = entry.content.value.empty() ? entry.cid : cid{};
-  const open_read wanted{c.who.owner, entry.content, {}, read_from::local_or_provider, root};
-  const reply<read_ticket> opened{[c, wanted, read](const error* failure, const void* value) {
-    if (failure != nullptr)
-      return read->consumer.fail(*failure);
-    const auto& ticket = *static_cast<const read_ticket*>(value);
-    read->file = file_read::begin(http_call{c, c.x}, wanted, ticket);
+task<http::owned_bytes> object_reader::read_file_piece() {
+  if (!file_) {
+    const auto by_cid = content_.value.empty() ? root_ : cid{};
+    const open_read wanted{call_.who.owner, content_, {}, read_from::local_or_provider, by_cid};
+    WEIR_AWAIT(const auto ticket, call_.ask(slow_ask_time, call_.node->actors.retriever, wanted));
+    file_ = file_read::begin(http_call{call_, call_.x}, wanted, ticket);
     if (ticket.entry.type == directory_entry::kind::directory)
-      return read->consumer.fail(s3_error("InvalidObjectState", "The content is a folder. Read it with `weir get`."));
-    read_next_piece(read);
-  }};
-  return c.ask(opened, slow_ask_time, c.node->actors.retriever, wanted);
+      co_return s3_error("InvalidObjectState", "The content is a folder. Read it with `weir get`.");
+  }
+  WEIR_AWAIT(const auto data, read_chunk(*file_, at_, std::min<std::uint64_t>(max_chunk, end_ - at_)));
+  if (!data || data->empty())
+    co_return fail(errc::corrupt, "The object has fewer bytes than its recorded size.");
+  at_ += data->size();
+  co_return http::owned_bytes{data, *data};
 }
+
+namespace {
 
 /// The range that the Range header or the parameter partNumber selects.
 result<http::range_answer> selected_range(const s3_call& c, const collection_entry& entry) {
@@ -74,7 +69,7 @@ result<http::range_answer> selected_range(const s3_call& c, const collection_ent
                                entry.size);
   }
   if (range.what == http::range_answer::kind::unsatisfiable)
-    return s3_error("InvalidRange", "The requested range is outside the object.");
+    return fail(errc::invalid_range, "The requested range is outside the object.");
   return range;
 }
 
@@ -105,66 +100,69 @@ http::headers object_headers(const s3_call& c, const collection_entry& entry, bo
 }
 
 /// The head goes out with the first bytes, so that an error before them has its own status.
-range_consumer response_consumer(const s3_call& c, const collection_entry& entry, http::head head) {
-  auto take = [x = c.x, head = std::move(head)](const http::owned_bytes& piece, const std::function<void()>& more) {
-    if (!x->begun() && !more)
-      return x->respond({head.status, head.fields, piece});
-    if (!x->begun())
-      x->begin(head);
-    const bool has_room = x->write(piece);
-    if (!more)
-      x->end();
-    else if (x->open())
-      has_room ? more() : x->on_drain(more);
-  };
-  auto fail = [c, id = entry.collection, read = entry.content](const error& e) {
-    // The object may have been replaced or deleted since it was looked up.
-    const auto now = collections::get_entry(*c.newest(), id, c.key);
-    const auto again = !c.x->begun() && (!now || now->value.content != read) ? get_object(c) : status{e};
-    if (!again) // a client must not take a missing block for a missing key
-      c.refuse(now && again.error().code == errc::not_found ? s3_error("InternalError", e.message) : again.error());
-  };
-  return {std::move(take), std::move(fail)};
+task<nothing> send_range(const s3_call& c, const collection_entry& entry, std::uint64_t offset, std::uint64_t length,
+                         http::head head) {
+  for (object_reader reader{c, entry, offset, length}; c.x->open();) {
+    WEIR_AWAIT(auto piece, reader.next());
+    if (!c.x->begun() && reader.at_end()) {
+      c.x->respond({head.status, std::move(head.fields), std::move(piece)});
+      break;
+    }
+    if (!c.x->begun())
+      c.x->begin(head);
+    const bool has_room = c.x->write(std::move(piece));
+    if (reader.at_end()) {
+      c.x->end();
+      break;
+    }
+    if (!has_room)
+      WEIR_AWAIT_CHECK(response_drained(c.x));
+  }
+  co_return nothing{};
 }
 
-} // namespace
-
-void read_object_range(const s3_call& c, const collection_entry& entry, std::uint64_t offset, std::uint64_t length,
-                       range_consumer consumer) {
-  const auto read = std::make_shared<range_read>(range_read{std::move(consumer), offset, offset + length});
-  const auto started =
-      entry.cid.codec() == codec::raw ? read_single_block(c, entry.cid, read) : read_file_blocks(c, entry, read);
-  if (!started)
-    read->consumer.fail(started.error());
-}
-
-status get_object(const s3_call& c) {
-  for (const auto& [name, value] : c.request().params)
-    if (name.starts_with("response-") && !http::is_valid_field(name, value))
-      return s3_error("InvalidArgument", "A response- parameter must not contain control characters.");
-  const auto r = c.newest();
-  WEIR_TRY(const auto parent, c.find_bucket(*r, c.bucket));
-  WEIR_TRY(const auto found, collections::get_entry(*r, parent.id, c.key));
-  const auto& entry = found.value;
+task<nothing> send_object(const s3_call& c, const collection_entry& entry) {
   const auto condition = evaluate_conditions(c.request(), {}, entry);
   if (condition == read_condition::failed)
-    return s3_error("PreconditionFailed", "If-Match or If-Unmodified-Since does not hold.");
-  if (condition == read_condition::not_modified) {
-    c.respond(304, object_headers(c, entry, false));
-    return {};
-  }
+    return fail(errc::precondition, "If-Match or If-Unmodified-Since does not hold.");
+  if (condition == read_condition::not_modified)
+    return c.respond(304, object_headers(c, entry, false));
   WEIR_TRY(const auto range, selected_range(c, entry));
   const bool whole = range.what == http::range_answer::kind::whole;
   http::head head{whole ? 200 : 206, object_headers(c, entry, whole), range.length};
   if (!whole)
     head.fields.add("Content-Range", range.field);
-  if (range.length == 0 || c.request().verb == http::method::head) {
-    c.x->begin(std::move(head));
-    c.x->end();
-  } else {
-    read_object_range(c, entry, range.offset, range.length, response_consumer(c, entry, std::move(head)));
+  if (range.length != 0 && c.request().verb != http::method::head)
+    return send_range(c, entry, range.offset, range.length, std::move(head));
+  c.x->begin(std::move(head));
+  c.x->end();
+  return nothing{};
+}
+
+result<stored<collection_entry>> find_object(const s3_call& c) {
+  const auto r = c.newest();
+  WEIR_TRY(const auto parent, c.find_bucket(*r, c.bucket));
+  return collections::get_entry(*r, parent.id, c.key);
+}
+
+} // namespace
+
+task<nothing> get_object(const s3_call& c) {
+  for (const auto& [name, value] : c.request().params)
+    if (name.starts_with("response-") && !http::is_valid_field(name, value))
+      co_return fail(errc::invalid_argument, "A response- parameter must not contain control characters.");
+  auto found = find_object(c);
+  while (found) {
+    WEIR_AWAIT_RESULT(const auto sent, send_object(c, found->value));
+    if (sent || c.x->begun())
+      co_return sent;
+    // The object may have been replaced or deleted since it was looked up.
+    const auto tried = found->value.content;
+    found = find_object(c);
+    if (found && found->value.content == tried) // a client must not take a missing block for a missing key
+      co_return sent.error().code == errc::not_found ? fail(errc::internal, sent.error().message) : sent.error();
   }
-  return {};
+  co_return found.error();
 }
 
 } // namespace weir::api::s3

@@ -1,5 +1,4 @@
 // Multipart uploads.
-#include "actors/collections/multipart_store.hpp"
 #include "adapters/http/ranges.hpp"
 #include "node/api/s3/multipart_checksum.hpp"
 #include "node/api/s3/object_reader.hpp"
@@ -13,9 +12,9 @@ namespace {
 
 constexpr std::uint64_t min_part_size = 5 << 20;
 
-result<found_multipart> find_s3_upload(const s3_call& c) {
+result<collections::multipart_request> named_upload(const s3_call& c) {
   WEIR_TRY(const auto into, c.find_bucket());
-  return find_multipart(c, {{{into.id.value}, c.key}, c.parameter("uploadId")});
+  return collections::multipart_request{{{into.id.value}, c.key}, c.parameter("uploadId")};
 }
 
 /// A part keeps its checksum as "ELEMENT:VALUE".
@@ -32,32 +31,36 @@ result<http::content_range> copied_range(const s3_call& c, std::uint64_t size) {
                          ? http::parse_content_range("bytes " + std::string{text->substr(6)} + "/*")
                          : std::nullopt;
   if (!range)
-    return s3_error("InvalidArgument", "x-amz-copy-source-range must be bytes=FIRST-LAST.");
+    return fail(errc::invalid_argument, "x-amz-copy-source-range must be bytes=FIRST-LAST.");
   if (range->offset >= size || range->length == 0 || range->length > size - range->offset)
-    return s3_error("InvalidRange", "x-amz-copy-source-range is outside the source.");
+    return fail(errc::invalid_range, "x-amz-copy-source-range is outside the source.");
   return *range;
 }
 
-status copy_part(const s3_call& c, const finish_part& part) {
-  WEIR_TRY(const auto source, copy_source(c));
-  WEIR_TRY(const auto range, copied_range(c, source.size));
-  const auto done = c.then<multipart_part>([](const s3_call& call, const multipart_part& made) {
-    xml_writer out{"CopyPartResult"};
-    call.respond(out.text("LastModified", iso_time(made.modified)).text("ETag", http::entity_tag(made.etag)));
-  });
-  auto upload = std::make_shared<object_upload>(c, c.who.owner);
-  auto take = [upload, part, done, x = c.x](const http::owned_bytes& piece, const std::function<void()>& more) {
-    upload->write(piece.view);
-    if (!more)
-      upload->finish(part, done);
-    else if (x->open())
-      upload->when_ready([more, done](const status& ready) { ready ? more() : done(ready.error()); });
-  };
-  if (range.length == 0)
-    take({}, {});
-  else
-    read_object_range(c, source, range.offset, range.length, {take, [done](const error& e) { done(e); }});
-  return {};
+task<nothing> copy_part(const s3_call& c, finish_part part) {
+  WEIR_CO_TRY(const auto source, copy_source(c));
+  WEIR_CO_TRY(const auto range, copied_range(c, source.size));
+  object_upload upload{c, c.who.owner};
+  for (object_reader reader{c, source, range.offset, range.length}; !reader.at_end();) {
+    if (!c.x->open())
+      co_return fail(errc::cancelled);
+    WEIR_AWAIT(const auto piece, reader.next());
+    upload.write(piece.view);
+    if (upload.pump().congested())
+      WEIR_AWAIT_CHECK(upload.pump().sent());
+  }
+  WEIR_AWAIT(const auto made, upload.finish(std::move(part)));
+  xml_writer out{"CopyPartResult"};
+  co_return c.respond(out.text("LastModified", iso_time(made.modified)).text("ETag", http::entity_tag(made.etag)));
+}
+
+task<nothing> store_part(const s3_call& c, finish_part part) {
+  WEIR_CO_TRY(const auto payload, payload_reader::create(c.request(), c.payload_hash, c.chain, true));
+  object_upload upload{c, c.who.owner};
+  WEIR_AWAIT_CHECK(receive_payload(c, *payload, upload));
+  part.part.checksum = part_checksum(payload->checksum());
+  WEIR_AWAIT(const auto made, upload.finish(std::move(part)));
+  co_return c.respond(200, upload_headers(made.etag, payload->checksum()));
 }
 
 /// The numbers, ETags and checksums that the request lists.
@@ -80,7 +83,7 @@ result<std::vector<multipart_part>> listed_parts(const pugi::xml_node& root) {
 }
 
 /// Replaces each listed part with the stored one.
-status match_parts(const std::vector<multipart_part>& stored_parts, std::vector<multipart_part>& listed) {
+status match_parts(const std::vector<part_view>& stored_parts, std::vector<multipart_part>& listed) {
   for (auto& part : listed) {
     const auto found = std::ranges::lower_bound(stored_parts, part.number, {}, &multipart_part::number);
     if (found == stored_parts.end() || found->number != part.number || found->etag != part.etag
@@ -94,82 +97,67 @@ status match_parts(const std::vector<multipart_part>& stored_parts, std::vector<
   return {};
 }
 
-void respond_completed(const s3_call& c, const collection_entry& entry) {
+nothing respond_completed(const s3_call& c, const collection_entry& entry) {
   xml_writer out{"CompleteMultipartUploadResult"};
   out.text("Location", c.request().raw_path).text("Bucket", c.bucket).text("Key", c.key);
-  c.respond(out.text("ETag", http::entity_tag(entry.etag)), {{"x-amz-meta-cid", entry.cid.text()}});
+  return c.respond(out.text("ETag", http::entity_tag(entry.etag)), {{"x-amz-meta-cid", entry.cid.text()}});
 }
 
 } // namespace
 
-status create_multipart(const s3_call& c) {
-  WEIR_TRY(const auto into, c.find_bucket());
-  WEIR_TRY(auto headers, stored_headers(c));
-  auto respond = [](const s3_call& call, const multipart_upload& upload) {
-    xml_writer out{"InitiateMultipartUploadResult"};
-    call.respond(out.text("Bucket", call.bucket).text("Key", call.key).text("UploadId", upload.id));
-  };
-  return begin_multipart_upload(c, into, c.key, std::move(headers), c.then<multipart_upload>(respond));
+task<nothing> create_multipart(const s3_call& c) {
+  WEIR_CO_TRY(const auto into, c.find_bucket());
+  collections::begin_multipart_request begin{{{into.id.value}, c.key}};
+  WEIR_CO_TRY(begin.other_headers, stored_headers(c));
+  WEIR_AWAIT(const auto upload, call(c, std::move(begin)));
+  xml_writer out{"InitiateMultipartUploadResult"};
+  co_return c.respond(out.text("Bucket", c.bucket).text("Key", c.key).text("UploadId", upload.id));
 }
 
-status upload_part(const s3_call& c) {
+task<nothing> upload_part(const s3_call& c) {
   const auto number = parse_unsigned(c.parameter("partNumber")).value_or(0);
   if (number == 0 || number > collections::max_parts)
-    return s3_error("InvalidArgument", "partNumber must be between 1 and 10000.");
-  WEIR_TRY(const auto found, find_s3_upload(c));
+    return fail(errc::invalid_argument, "partNumber must be between 1 and 10000.");
+  WEIR_TRY(const auto named, named_upload(c));
+  WEIR_TRY(const auto found, collections::find_multipart(c.who, *c.node->commits.records, named));
   const finish_part part{found.upload, {static_cast<std::uint32_t>(number), {}, {}}};
-  if (c.request().fields.has("x-amz-copy-source"))
-    return copy_part(c, part);
-  WEIR_TRY(const auto payload, payload_reader::create(c.request(), c.payload_hash, c.chain, true));
-  receive_payload(c, payload, [part](const s3_call& call, object_upload& upload, const entry_header& checksum) {
-    auto verified = part;
-    verified.part.checksum = part_checksum(checksum);
-    upload.finish(std::move(verified),
-                  call.then<multipart_part>([checksum](const s3_call& same, const multipart_part& made) {
-                    same.respond(200, upload_headers(made.etag, checksum));
-                  }));
-  });
-  return {};
+  return c.request().fields.has("x-amz-copy-source") ? copy_part(c, part) : store_part(c, part);
 }
 
-status complete_upload(const s3_call& c) {
-  WEIR_TRY(const auto into, c.find_bucket());
-  WEIR_TRY(const auto condition, write_condition(c));
-  return c.read_xml(
-      "CompleteMultipartUpload", false, [c, id = into.id, condition](const pugi::xml_node& root) -> status {
-        WEIR_TRY(auto parts, listed_parts(root));
-        const auto found = find_s3_upload(c);
-        if (!found) { // a client that lost the response repeats the request
-          const auto entry = collections::get_entry(*c.newest(), id, c.key);
-          if (!entry || entry->value.etag != multipart_etag(parts))
-            return found.error();
-          respond_completed(c, entry->value);
-          return {};
-        }
-        WEIR_TRY(const auto stored_parts, collections::parts_of(*c.node->commits.records, found->upload.id));
-        auto listed = parts;
-        WEIR_CHECK(match_parts(stored_parts, parts));
-        auto complete = [c, target = *found, parts, condition](const std::vector<entry_header>& checksum) mutable {
-          target.upload.headers.insert(target.upload.headers.end(), checksum.begin(), checksum.end());
-          return complete_multipart_upload(c, target, parts, condition, c.then<collection_entry>(respond_completed));
-        };
-        return verify_multipart(c, std::move(listed), parts, complete);
-      });
+task<nothing> complete_upload(const s3_call& c) {
+  WEIR_CO_TRY(const auto named, named_upload(c));
+  WEIR_CO_TRY(const auto condition, write_condition(c));
+  pugi::xml_document body;
+  WEIR_AWAIT_CHECK(c.read_xml("CompleteMultipartUpload", false, body));
+  WEIR_CO_TRY(const auto listed, listed_parts(body.document_element()));
+  WEIR_AWAIT_RESULT(const auto upload, call(c, get_multipart_request{named}));
+  if (!upload) { // a client that lost the response repeats the request
+    const auto entry = collections::get_entry(*c.newest(), collection_id{named.id}, c.key);
+    if (!entry || entry->value.etag != collections::multipart_etag(listed))
+      co_return upload.error();
+    co_return respond_completed(c, entry->value);
+  }
+  collections::complete_multipart_request complete{named, 0, !condition.absent, condition.etag, listed};
+  WEIR_CO_CHECK(match_parts(upload->parts, complete.verified_parts));
+  WEIR_AWAIT(complete.checksum, verify_multipart(c, listed, complete.verified_parts));
+  WEIR_AWAIT(const auto entry, call(c, std::move(complete)));
+  co_return respond_completed(c, entry);
 }
 
-status abort_upload(const s3_call& c) {
-  WEIR_TRY(const auto found, find_s3_upload(c));
-  return abort_multipart_upload(c, found, c.then<nothing>([](const s3_call& call, nothing) { call.respond(204); }));
+task<nothing> abort_upload(const s3_call& c) {
+  WEIR_TRY(const auto named, named_upload(c));
+  return call(c, collections::abort_multipart_request{named}).map([&c](nothing) { return c.respond(204); });
 }
 
-status list_parts(const s3_call& c) {
-  WEIR_TRY(const auto found, find_s3_upload(c));
-  WEIR_TRY(const auto limit, c.count("max-parts", 1000, 1000));
-  WEIR_TRY(const auto after, c.count("part-number-marker", 0, collections::max_parts));
-  WEIR_TRY(auto parts, collections::parts_of(*c.node->commits.records, found.upload.id,
-                                             static_cast<std::uint32_t>(after), limit + 1));
+task<nothing> list_parts(const s3_call& c) {
+  WEIR_CO_TRY(const auto named, named_upload(c));
+  WEIR_AWAIT(auto upload, call(c, get_multipart_request{named}));
+  WEIR_CO_TRY(const auto limit, c.count("max-parts", 1000, 1000));
+  WEIR_CO_TRY(const auto after, c.count("part-number-marker", 0, collections::max_parts));
+  auto& parts = upload.parts;
+  std::erase_if(parts, [after](const multipart_part& part) { return part.number <= after; });
   xml_writer out{"ListPartsResult"};
-  out.text("Bucket", c.bucket).text("Key", c.key).text("UploadId", found.upload.id).text("StorageClass", "STANDARD");
+  out.text("Bucket", c.bucket).text("Key", c.key).text("UploadId", upload.id).text("StorageClass", "STANDARD");
   out.owner("Initiator", c.who.owner.value).owner("Owner", c.who.owner.value).flag("IsTruncated", parts.size() > limit);
   parts.resize(std::min<std::size_t>(parts.size(), limit));
   out.number("MaxParts", limit).number("PartNumberMarker", after);
@@ -181,11 +169,10 @@ status list_parts(const s3_call& c) {
       out.text(part.checksum.substr(0, colon), part.checksum.substr(colon + 1));
     out.close();
   }
-  c.respond(out);
-  return {};
+  co_return c.respond(out);
 }
 
-status list_uploads(const s3_call& c) {
+task<nothing> list_uploads(const s3_call& c) {
   WEIR_TRY(const auto into, c.find_bucket());
   WEIR_TRY(const auto limit, c.count("max-uploads", 1000, 1000));
   const auto prefix = c.parameter("prefix"), delimiter = c.parameter("delimiter"), marker = c.parameter("key-marker");
@@ -223,8 +210,7 @@ status list_uploads(const s3_call& c) {
   out.flag("IsTruncated", listed > limit)
       .text("NextKeyMarker", c.encoded(last_key))
       .text("NextUploadIdMarker", last_id);
-  c.respond(out);
-  return {};
+  return c.respond(out);
 }
 
 } // namespace weir::api::s3

@@ -6,9 +6,9 @@
 namespace weir::api::s3 {
 
 /// `listed` are the parts as the request lists them, and `stored` the same parts as they were received. A part that
-/// was sent without the checksum in question is read again. If everything matches, `next` gets the headers that record
-/// the object's checksum; there are none if the request has no checksum. Follows the rule of handlers.
-status verify_multipart(const s3_call& c, std::vector<multipart_part> listed, std::vector<multipart_part> stored,
-                        std::function<status(const std::vector<entry_header>&)> next);
+/// was sent without the checksum in question is read again. If everything matches, the task has the headers that
+/// record the object's checksum; there are none if the request has no checksum.
+task<std::vector<entry_header>> verify_multipart(const s3_call& c, const std::vector<multipart_part>& listed,
+                                                 std::vector<multipart_part> stored);
 
 } // namespace weir::api::s3

@@ -18,8 +18,9 @@ result<std::shared_ptr<payload_reader>> payload_reader::create(const http::reque
   } else if (hash != unsigned_payload) {
     reader->expected_sha256_ = from_hex(hash).value_or(bytes{});
     if (reader->expected_sha256_.size() != sizeof(sha256_digest))
-      return s3_error("InvalidArgument", "x-amz-content-sha256 must be a SHA-256 in hexadecimal, UNSIGNED-PAYLOAD or a "
-                                         "supported STREAMING- value.");
+      return fail(errc::invalid_argument,
+                  "x-amz-content-sha256 must be a SHA-256 in hexadecimal, UNSIGNED-PAYLOAD or a "
+                  "supported STREAMING- value.");
     reader->sha256_ = start_checksum("x-amz-checksum-sha256");
   }
   reader->declared_size_ =
@@ -31,7 +32,7 @@ result<std::shared_ptr<payload_reader>> payload_reader::create(const http::reque
   }
   for (const auto* name : {"x-amz-checksum-xxhash64", "x-amz-checksum-xxhash3", "x-amz-checksum-xxhash128"})
     if (r.fields.has(name))
-      return s3_error("NotImplemented", "XXHash checksums are not supported. Use a CRC or a SHA checksum.");
+      return fail(errc::unsupported, "XXHash checksums are not supported. Use a CRC or a SHA checksum.");
   if (with_checksum)
     WEIR_CHECK(reader->choose_checksum(r));
   return reader;
@@ -48,7 +49,7 @@ status payload_reader::choose_checksum(const http::request& r) {
     running_ = start_checksum(kind.header);
   }
   if (checksum_.name.empty() && !trailer.empty())
-    return s3_error("NotImplemented", "The checksum in x-amz-trailer is not supported.");
+    return fail(errc::unsupported, "The checksum in x-amz-trailer is not supported.");
   return {};
 }
 

@@ -5,19 +5,10 @@
 
 namespace weir::api::s3 {
 
-/// Calls `finish` with the upload and its checksum header once the whole body is verified, and responds to errors.
-template <class Finish>
-void receive_payload(const s3_call& c, const std::shared_ptr<payload_reader>& payload, Finish finish) {
-  auto upload = std::make_shared<object_upload>(c, c.who.owner);
-  auto feed = [upload, payload](bytes_view data) {
-    return payload->feed(data, [&](bytes_view piece) { upload->write(piece); });
-  };
-  upload->receive(c.x, feed, [c, upload, payload, finish = std::move(finish)](const status& received) {
-    if (const auto verified = received ? payload->finish(upload->md5()) : received)
-      finish(c, *upload, payload->checksum());
-    else
-      c.refuse(verified.error());
-  });
+/// Writes the decoded body to the upload, and ends when all of it is verified.
+inline task<nothing> receive_payload(const s3_call& c, payload_reader& payload, object_upload& upload) {
+  auto feed = [&](bytes_view data) { return payload.feed(data, [&](bytes_view piece) { upload.write(piece); }); };
+  return upload.pump().receive(c.x, feed).map([&](nothing) { return to_result(payload.finish(upload.md5())); });
 }
 
 /// The headers of the response to an upload.

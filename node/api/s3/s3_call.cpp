@@ -2,6 +2,7 @@
 
 #include "adapters/http/retry_after.hpp"
 #include "messages/types/text.hpp"
+#include "node/api/streams/upload_pump.hpp"
 #include "storage/hash/md5.hpp"
 
 #include <pugixml.hpp>
@@ -36,7 +37,7 @@ result<std::uint64_t> s3_call::count(std::string_view name, std::uint64_t otherw
   const auto text = parameter(name);
   const auto number = text.empty() ? otherwise : parse_unsigned(text);
   if (!number)
-    return s3_error("InvalidArgument", std::string{name} + " must be a number that is not negative.");
+    return fail(errc::invalid_argument, std::string{name} + " must be a number that is not negative.");
   return std::min(*number, max);
 }
 
@@ -51,37 +52,29 @@ result<collection> s3_call::find_bucket(const records::reader& r, const std::str
   return found;
 }
 
-status s3_call::read_xml(std::string_view root, bool with_checksum,
-                         const std::function<status(const pugi::xml_node&)>& next) const {
-  WEIR_TRY(const auto payload, payload_reader::create(request(), payload_hash, chain, with_checksum));
-  auto parse = [payload, root, next](const result<std::string>& body) -> status {
-    if (!body)
-      return body.error();
-    std::string text;
-    WEIR_CHECK(payload->feed(as_bytes(*body), [&](bytes_view piece) { text += as_text(piece); }));
-    md5_stream md5;
-    md5.update(as_bytes(text));
-    WEIR_CHECK(payload->finish(md5.current()));
-    pugi::xml_document document;
-    if (!document.load_buffer(text.data(), text.size(), pugi::parse_default | pugi::parse_ws_pcdata_single)
-        || document.document_element().name() != root)
-      return s3_error("MalformedXML", "The body must be an XML document with the root " + std::string{root} + ".");
-    return next(document.document_element());
-  };
-  x->read_all(max_xml_body, [c = *this, parse](const result<std::string>& body) {
-    if (const auto handled = parse(body); !handled)
-      c.refuse(handled.error());
-  });
+task<nothing> s3_call::read_xml(std::string_view root, bool with_checksum, pugi::xml_document& into) const {
+  WEIR_CO_TRY(const auto payload, payload_reader::create(request(), payload_hash, chain, with_checksum));
+  WEIR_AWAIT(const auto body, collect_body(x, max_xml_body));
+  std::string text;
+  WEIR_CO_CHECK(payload->feed(as_bytes(body), [&](bytes_view piece) { text += as_text(piece); }));
+  md5_stream md5;
+  md5.update(as_bytes(text));
+  WEIR_CO_CHECK(payload->finish(md5.current()));
+  if (!into.load_buffer(text.data(), text.size(), pugi::parse_default | pugi::parse_ws_pcdata_single)
+      || into.document_element().name() != root)
+    co_return s3_error("MalformedXML", "The body must be an XML document with the root " + std::string{root} + ".");
+  co_return nothing{};
+}
+
+nothing s3_call::respond(int code, http::headers fields) const {
+  x->respond({code, std::move(fields), {}});
   return {};
 }
 
-void s3_call::respond(int code, http::headers fields) const {
-  x->respond({code, std::move(fields), {}});
-}
-
-void s3_call::respond(xml_writer& document, http::headers fields) const {
+nothing s3_call::respond(xml_writer& document, http::headers fields) const {
   fields.add("Content-Type", "application/xml");
   x->respond({200, std::move(fields), document.take()});
+  return {};
 }
 
 void s3_call::refuse(const error& e) const {
@@ -129,7 +122,7 @@ result<std::vector<entry_header>> stored_headers(const s3_call& c) {
 result<entry_condition> write_condition(const s3_call& c) {
   const auto none_match = c.request().header("if-none-match");
   if (none_match && *none_match != "*")
-    return s3_error("NotImplemented", "If-None-Match must be `*` when an object is written.");
+    return fail(errc::unsupported, "If-None-Match must be `*` when an object is written.");
   return entry_condition{none_match.has_value(), unquoted(c.request().header("if-match").value_or(""))};
 }
 
@@ -152,18 +145,18 @@ result<collection_entry> copy_source(const s3_call& c) {
   named.remove_prefix(named.starts_with('/') ? 1 : 0);
   const auto version = std::min(named.find("?versionId="), named.size());
   if (version < named.size() && named.substr(version) != "?versionId=null")
-    return s3_error("NotImplemented", "Objects have no versions.");
+    return fail(errc::unsupported, "Objects have no versions.");
   WEIR_TRY(const auto path, http::percent_decode(named.substr(0, version), true)); // "+" is a space, as in a query
   const auto slash = path.find('/');
   if (slash == std::string::npos)
-    return s3_error("InvalidArgument", "x-amz-copy-source must be BUCKET/KEY.");
+    return fail(errc::invalid_argument, "x-amz-copy-source must be BUCKET/KEY.");
   const auto r = c.newest();
   WEIR_TRY(const auto from, c.find_bucket(*r, path.substr(0, slash)));
   WEIR_TRY(auto source, r->find<collection_entry>({from.id, path.substr(slash + 1)}));
   if (!source)
     return s3_error("NoSuchKey", "The source of the copy does not exist.");
   if (evaluate_conditions(c.request(), "x-amz-copy-source-", source->value) != read_condition::holds)
-    return s3_error("PreconditionFailed", "A condition on the source of the copy does not hold.");
+    return fail(errc::precondition, "A condition on the source of the copy does not hold.");
   return std::move(source->value);
 }
 

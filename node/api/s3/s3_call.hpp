@@ -1,14 +1,15 @@
 #pragma once
-// One authenticated S3 request, and the handlers of S3's actions. A handler either returns an error, or returns
-// success and responds exactly once.
+// One authenticated S3 request, and the handlers of S3's actions. A handler either responds, or ends with an error
+// that becomes the response. The call lives until its task ends.
 #include "node/api/core/http_call.hpp"
 #include "node/api/s3/errors.hpp"
 #include "node/api/s3/payload.hpp"
 #include "node/api/s3/xml_writer.hpp"
-#include "node/operations/collections/objects.hpp"
+#include "node/operations/collections/collections.hpp"
+#include "node/operations/core/call.hpp"
 
 namespace pugi {
-class xml_node;
+class xml_document;
 }
 
 namespace weir::api::s3 {
@@ -30,21 +31,13 @@ struct s3_call : context {
   result<collection> find_bucket() const { return find_bucket(*newest(), bucket); }
   result<collection> find_bucket(const records::reader& r, const std::string& name) const;
 
-  /// Reads and verifies the body, and passes its root element to `next`.
-  status read_xml(std::string_view root, bool with_checksum,
-                  const std::function<status(const pugi::xml_node&)>& next) const;
+  /// Reads and verifies the body, which must be a document with this root.
+  task<nothing> read_xml(std::string_view root, bool with_checksum, pugi::xml_document& into) const;
 
-  void respond(int code, http::headers fields = {}) const;
-  void respond(xml_writer& document, http::headers fields = {}) const;
+  /// These return the value of a handler that has responded.
+  nothing respond(int code, http::headers fields = {}) const;
+  nothing respond(xml_writer& document, http::headers fields = {}) const;
   void refuse(const error& e) const;
-
-  /// A reply that responds to an error itself, and passes a value to `next`.
-  template <class T, class Next>
-  reply<T> then(Next next) const {
-    return reply<T>{[c = *this, next = std::move(next)](const error* failure, const void* value) {
-      failure != nullptr ? c.refuse(*failure) : next(c, *static_cast<const T*>(value));
-    }};
-  }
 };
 
 /// "2026-12-26T05:00:00.000Z"
@@ -63,27 +56,27 @@ read_condition evaluate_conditions(const http::request& r, const std::string& pr
 result<collection_entry> copy_source(const s3_call& c);
 
 // buckets.cpp
-status list_buckets(const s3_call& c);
-status create_bucket(const s3_call& c);
-status head_bucket(const s3_call& c);
-status delete_bucket(const s3_call& c);
-status get_bucket_location(const s3_call& c);
-status get_bucket_versioning(const s3_call& c);
-status get_acl(const s3_call& c);
-status list_objects(const s3_call& c);
+task<nothing> list_buckets(const s3_call& c);
+task<nothing> create_bucket(const s3_call& c);
+task<nothing> head_bucket(const s3_call& c);
+task<nothing> delete_bucket(const s3_call& c);
+task<nothing> get_bucket_location(const s3_call& c);
+task<nothing> get_bucket_versioning(const s3_call& c);
+task<nothing> get_acl(const s3_call& c);
+task<nothing> list_objects(const s3_call& c);
 // objects.cpp
-status put_object(const s3_call& c);
-status delete_object(const s3_call& c);
-status delete_objects(const s3_call& c);
-status get_object_tagging(const s3_call& c);
+task<nothing> put_object(const s3_call& c);
+task<nothing> delete_object(const s3_call& c);
+task<nothing> delete_objects(const s3_call& c);
+task<nothing> get_object_tagging(const s3_call& c);
 // get_object.cpp
-status get_object(const s3_call& c);
+task<nothing> get_object(const s3_call& c);
 // multipart.cpp
-status create_multipart(const s3_call& c);
-status upload_part(const s3_call& c);
-status complete_upload(const s3_call& c);
-status abort_upload(const s3_call& c);
-status list_parts(const s3_call& c);
-status list_uploads(const s3_call& c);
+task<nothing> create_multipart(const s3_call& c);
+task<nothing> upload_part(const s3_call& c);
+task<nothing> complete_upload(const s3_call& c);
+task<nothing> abort_upload(const s3_call& c);
+task<nothing> list_parts(const s3_call& c);
+task<nothing> list_uploads(const s3_call& c);
 
 } // namespace weir::api::s3

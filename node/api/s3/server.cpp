@@ -5,7 +5,9 @@
 #include "actors/credentials/credentials.hpp"
 #include "messages/types/text.hpp"
 #include "node/api/core/open_requests.hpp"
+#include "node/api/core/routes.hpp"
 #include "node/api/s3/s3_call.hpp"
+#include "node/api/streams/object_upload.hpp"
 
 #include <algorithm>
 
@@ -13,29 +15,45 @@ namespace weir::api::s3 {
 
 namespace {
 
+using schema::type_of;
+
 constexpr auto s3_actions = std::to_array<action>({
-    {resource::service, http::method::get, "", list_buckets},
-    {resource::bucket, http::method::head, "", head_bucket},
-    {resource::bucket, http::method::get, "", list_objects},
-    {resource::bucket, http::method::get, "versions", list_objects},
-    {resource::bucket, http::method::get, "location", get_bucket_location},
-    {resource::bucket, http::method::get, "versioning", get_bucket_versioning},
-    {resource::bucket, http::method::get, "acl", get_acl},
-    {resource::bucket, http::method::get, "uploads", list_uploads},
-    {resource::bucket, http::method::put, "", create_bucket},
-    {resource::bucket, http::method::post, "delete", delete_objects},
-    {resource::bucket, http::method::del, "", delete_bucket},
-    {resource::object, http::method::get, "", get_object},
-    {resource::object, http::method::get, "acl", get_acl},
-    {resource::object, http::method::get, "tagging", get_object_tagging},
-    {resource::object, http::method::get, "uploadId", list_parts},
-    {resource::object, http::method::put, "", put_object},
-    {resource::object, http::method::put, "uploadId", upload_part},
-    {resource::object, http::method::post, "uploads", create_multipart},
-    {resource::object, http::method::post, "uploadId", complete_upload},
-    {resource::object, http::method::del, "", delete_object},
-    {resource::object, http::method::del, "uploadId", abort_upload},
+    {resource::service, http::method::get, "", list_buckets, type_of<collection_ops::list_request>},
+    {resource::bucket, http::method::head, "", head_bucket, type_of<collection_request>},
+    {resource::bucket, http::method::get, "", list_objects, type_of<collection_request>},
+    {resource::bucket, http::method::get, "versions", list_objects, type_of<collection_request>},
+    {resource::bucket, http::method::get, "location", get_bucket_location, type_of<collection_request>},
+    {resource::bucket, http::method::get, "versioning", get_bucket_versioning, type_of<collection_request>},
+    {resource::bucket, http::method::get, "acl", get_acl, type_of<collection_request>},
+    {resource::bucket, http::method::get, "uploads", list_uploads, type_of<collection_request>},
+    {resource::bucket, http::method::put, "", create_bucket, type_of<collections::create_request>},
+    {resource::bucket, http::method::post, "delete", delete_objects, type_of<collections::remove_many_request>},
+    {resource::bucket, http::method::del, "", delete_bucket, type_of<collections::remove_request>},
+    {resource::object, http::method::get, "", get_object, type_of<entry_request>},
+    {resource::object, http::method::get, "acl", get_acl, type_of<entry_request>},
+    {resource::object, http::method::get, "tagging", get_object_tagging, type_of<entry_request>},
+    {resource::object, http::method::get, "uploadId", list_parts, type_of<get_multipart_request>},
+    {resource::object, http::method::put, "", put_object, type_of<put_entry_request>},
+    {resource::object, http::method::put, "uploadId", upload_part, type_of<put_part_request>},
+    {resource::object, http::method::post, "uploads", create_multipart, type_of<collections::begin_multipart_request>},
+    {resource::object, http::method::post, "uploadId", complete_upload,
+     type_of<collections::complete_multipart_request>},
+    {resource::object, http::method::del, "", delete_object, type_of<collections::remove_many_request>},
+    {resource::object, http::method::del, "uploadId", abort_upload, type_of<collections::abort_multipart_request>},
 });
+
+/// It is checked before the body is read, and also for the streams and reads that do not go through `call`.
+access access_rule_of(const action& row) {
+  static const auto rules = [] {
+    std::vector<access> found; // an action without an operation would be the operator's, which no S3 key is
+    for (const auto& each : s3_actions) {
+      const auto op = std::ranges::find(all_operations(), &each.request(), &operation::request);
+      found.push_back(op == all_operations().end() ? allow::admin : op->allowed);
+    }
+    return found;
+  }();
+  return rules.at(static_cast<std::size_t>(&row - s3_actions.data()));
+}
 
 /// Any other parameter selects an action. One that Weir does not know must never fall through to PutObject or
 /// DeleteBucket, which have the same verb and path.
@@ -64,9 +82,9 @@ bool is_unsupported(const http::headers::field& field) {
 result<const action*> find_action(const s3_call& c) {
   const auto& r = c.request();
   if (const auto field = std::ranges::find_if(r.fields, is_unsupported); field != r.fields.end())
-    return s3_error("NotImplemented", "The header " + field->name + " asks for a feature that Weir does not have.");
+    return fail(errc::unsupported, "The header " + field->name + " asks for a feature that Weir does not have.");
   if (r.params.get("versionId").value_or("null") != "null")
-    return s3_error("NotImplemented", "Objects have no versions.");
+    return fail(errc::unsupported, "Objects have no versions.");
   std::string subresource;
   for (const auto& parameter : r.params)
     if (!is_argument(parameter.first))
@@ -76,8 +94,8 @@ result<const action*> find_action(const s3_call& c) {
     if (row.on == on && row.subresource == subresource
         && (row.verb == r.verb || (row.verb == http::method::get && r.verb == http::method::head)))
       return &row;
-  return s3_error("NotImplemented", "Weir does not implement " + r.verb_name + (subresource.empty() ? "" : " ?")
-                                        + subresource + " on this resource.");
+  return fail(errc::unsupported, "Weir does not implement " + r.verb_name + (subresource.empty() ? "" : " ?")
+                                     + subresource + " on this resource.");
 }
 
 /// The bucket in BUCKET.DOMAIN; empty for any other host.
@@ -100,8 +118,6 @@ status authenticate(s3_call& c, const std::string& host_bucket) {
     return s3_error("InvalidAccessKeyId", "The access key is unknown, revoked or expired.");
   WEIR_TRY(c.chain, verify_signature(r, claimed, found->value.secret, now.value / 1000, host_bucket));
   WEIR_CHECK(accounts::check_enabled(*state, found->value.owner));
-  if (found->value.read_only && r.verb != http::method::get && r.verb != http::method::head)
-    return s3_error("AccessDenied", "The access key is read-only.");
   c.who = {found->value.owner,  false, {}, found->value.read_only ? ffs::scope::read : ffs::scope::all, id,
            found->value.expires};
   requests_of(*c.node).add(c.x);
@@ -110,7 +126,7 @@ status authenticate(s3_call& c, const std::string& host_bucket) {
   return {};
 }
 
-status serve_s3(s3_call& c) {
+task<nothing> serve_s3(s3_call& c) {
   const auto host_bucket = bucket_in_host(c.request().host, c.node->options.s3_domain);
   const auto path = host_bucket.empty() ? c.request().path.substr(1) : host_bucket + c.request().path;
   const auto slash = std::min(path.find('/'), path.size());
@@ -122,6 +138,8 @@ status serve_s3(s3_call& c) {
   if (!is_utf8(c.key))
     return s3_error("InvalidURI", "A key must be valid UTF-8.");
   WEIR_TRY(const auto* found, find_action(c));
+  if (!authorize(c.who, access_rule_of(*found)))
+    return fail(errc::forbidden, "The access key is read-only.");
   return found->handler(c);
 }
 
@@ -137,9 +155,11 @@ namespace weir::api {
 
 http::handler s3_handler(services& node) {
   return [&node](const http::exchange_ptr& x) {
-    s3::s3_call c{{{}, &node, node.self}, x};
-    if (const auto served = s3::serve_s3(c); !served)
-      c.refuse(served.error());
+    const auto c = std::make_shared<s3::s3_call>(s3::s3_call{{{}, &node, node.self}, x});
+    s3::serve_s3(*c).then([c](const result<nothing>& served) {
+      if (!served)
+        c->refuse(served.error());
+    });
   };
 }
 

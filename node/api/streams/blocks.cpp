@@ -2,6 +2,7 @@
 
 #include "node/api/core/routes.hpp"
 #include "node/api/streams/body_import.hpp"
+#include "node/api/streams/upload_pump.hpp"
 #include "node/operations/dag/caller_blocks.hpp"
 #include "node/operations/dag/codecs.hpp"
 #include "storage/hash/block_cid.hpp"
@@ -34,21 +35,19 @@ struct stored_block {
   }
 };
 
-status put(const http_call& c, const put_request& q, const reply<stored_block>& done) {
+task<stored_block> put(const http_call& c, const put_request& q) {
   cid_format format;
-  WEIR_TRY(format.codec, parse_codec(q.codec));
-  WEIR_TRY(format.hash, parse_hash(q.hash));
-  auto write = [blocks = std::make_shared<block_import>(c, q.mode()), format, done](const std::string& body) {
-    auto made = std::make_shared<stored_block>(stored_block{{}, body.size()});
-    auto step = [&sink = blocks->sink(), format, body, made]() -> status {
-      WEIR_TRY(made->cid, cid_of(format, as_bytes(body)));
-      return sink.put(made->cid, as_bytes(body));
-    };
-    blocks->run(step, true, [made, done](const status& s) { s ? done(*made) : done(s.error()); });
-    return status{};
+  WEIR_CO_TRY(format.codec, parse_codec(q.codec));
+  WEIR_CO_TRY(format.hash, parse_hash(q.hash));
+  WEIR_AWAIT(auto body, collect_body(c.x, max_block_size));
+  const block_import blocks{c, q.mode()};
+  const auto made = std::make_shared<stored_block>(stored_block{{}, body.size()});
+  auto step = [&sink = blocks.sink(), format, body = std::move(body), made]() -> status {
+    WEIR_TRY(made->cid, cid_of(format, as_bytes(body)));
+    return sink.put(made->cid, as_bytes(body));
   };
-  c.x->read_all(max_block_size, done.after<std::string>(write));
-  return {};
+  WEIR_AWAIT_CHECK(blocks.run(std::move(step), true));
+  co_return *made;
 }
 
 struct imported_car {
@@ -61,14 +60,12 @@ struct imported_car {
   }
 };
 
-status import_car(const http_call& c, const import_request& q, const reply<imported_car>& done) {
-  auto blocks = std::make_shared<block_import>(c, q.mode());
-  auto car = std::make_shared<car_decoder>(blocks->sink());
-  auto finish = [car, done](const status& s) {
-    s ? done(imported_car{car->roots, car->blocks, car->block_bytes}) : done(s.error());
-  };
-  import_body(c, {blocks, car, {}, finish});
-  return {};
+task<imported_car> import_car(const http_call& c, const import_request& q) {
+  const auto blocks = std::make_shared<block_import>(c, q.mode());
+  const auto car = std::make_shared<car_decoder>(blocks->sink());
+  return import_body(c.x, blocks, car).map([car](nothing) {
+    return imported_car{car->roots, car->blocks, car->block_bytes};
+  });
 }
 
 struct get_request {

@@ -15,16 +15,10 @@ public:
   virtual status finish() = 0;
 };
 
-struct import_job {
-  std::shared_ptr<block_import> blocks;
-  std::shared_ptr<body_decoder> decoder; ///< writes to `blocks->sink()`
-  /// Optional. Called between two parts, when the decoder is idle. The import waits until `resume` is called.
-  std::function<void(const std::function<void()>& resume)> between_parts;
-  /// After a success the decoder is idle and the blocks are durable. After an error it may still be running.
-  std::function<void(const status&)> done;
-};
-
-void import_body(const http_call& c, import_job job);
+/// `decoder` writes to `blocks->sink()`. Between two parts it is idle, and the import waits for `between_parts`, which
+/// may be null. After a success it is idle and the blocks are durable. After an error it may still be running.
+task<nothing> import_body(http::exchange_ptr x, std::shared_ptr<block_import> blocks,
+                          std::shared_ptr<body_decoder> decoder, std::function<task<nothing>()> between_parts = {});
 
 /// Writes the verified blocks of one CAR after another.
 class car_decoder : public body_decoder {

@@ -1,177 +1,101 @@
 #include "node/api/streams/object_upload.hpp"
 
-#include "actors/collections/multipart_store.hpp"
 #include "node/api/core/routes.hpp"
 #include "node/api/streams/bytes.hpp"
 #include "node/api/streams/downloads.hpp"
 
 namespace weir::api {
 
-namespace {
-
-/// The number of writers is limited and the number of connections hardly is, so a body gets little memory without one.
-constexpr std::size_t max_small_object = 128 << 10;
-
-} // namespace
-
+/// The number of writers is limited and the number of connections hardly is, so only a larger body gets one.
 void object_upload::write(bytes_view data) {
   md5_.update(data);
-  size_ += data.size();
-  while (!data.empty()) {
-    if (size_ > max_small_object)
-      buffer_.reserve(max_chunk);
-    const auto piece = data.first(std::min(data.size(), max_chunk - buffer_.size()));
-    buffer_.insert(buffer_.end(), piece.begin(), piece.end());
-    data = data.subspan(piece.size());
-    if (buffer_.size() == max_chunk)
-      flush();
-  }
-  if (size_ > max_small_object)
+  pump_->write(data);
+  if (pump_->size() > upload_pump::small_size)
     open_writer();
 }
 
-void object_upload::flush() {
-  if (buffer_.empty())
-    return;
-  const auto data = std::make_shared<const bytes>(std::exchange(buffer_, {}));
-  writer_ ? send(data) : waiting_.push_back(data);
-}
-
 void object_upload::open_writer() {
-  if (std::exchange(opening_, true))
+  if (writer_)
     return;
-  const reply<object_writer_ptr> opened{[me = shared_from_this()](const error* failure, const void* writer) {
-    if (failure == nullptr) {
-      me->writer_ = *static_cast<const object_writer_ptr*>(writer);
-      for (const auto& data : std::exchange(me->waiting_, {}))
-        me->send(data);
-    }
-    me->advance(failure);
-  }};
-  if (const auto asked = open_object_writer(context_, owner_, opened); !asked)
-    advance(&asked.error());
-}
-
-void object_upload::send(const chunk& data) {
-  ++in_flight_;
-  const reply<nothing> written{[me = shared_from_this()](const error* failure, const void*) {
-    --me->in_flight_;
-    me->advance(failure);
-  }};
-  if (const auto asked = context_.ask(written, slow_ask_time, writer_->actor(), data); !asked)
-    written(asked.error());
-}
-
-void object_upload::advance(const error* failure) {
-  if (failure != nullptr && outcome_)
-    outcome_ = *failure;
-  if (ready_ && (!outcome_ || (!congested() && (writer_ || !opening_))))
-    std::exchange(ready_, {})(outcome_);
-}
-
-void object_upload::when_ready(status_handler next) {
-  ready_ = std::move(next);
-  advance(nullptr);
-}
-
-void object_upload::receive(const http::exchange_ptr& x, const std::function<status(bytes_view)>& feed,
-                            status_handler done) {
-  auto pending = std::make_shared<status_handler>(std::move(done));
-  auto end = [me = shared_from_this(), pending, x](const status& outcome) {
-    if (std::exchange(me->ready_, {}) && outcome)
-      x->resume(); // for the connection's next request
-    if (*pending)
-      std::exchange(*pending, {})(outcome);
+  writer_ = std::make_shared<collections::object_writer_ptr>();
+  auto to_sink = [c = context_, slot = writer_](const collections::object_writer_ptr& writer) -> chunk_sink {
+    *slot = writer;
+    return [c, to = writer->actor()](chunk data) { return c.ask(slow_ask_time, to, std::move(data)); };
   };
-  auto data = [me = shared_from_this(), x, feed, pending, end](bytes_view piece) {
-    if (!*pending)
-      return;
-    if (const auto fed = me->outcome_ ? feed(piece) : me->outcome_; !fed)
-      return end(fed);
-    if (!me->congested())
-      return;
-    x->pause();
-    me->when_ready([x, end](const status& outcome) { outcome ? x->resume() : end(outcome); });
-  };
-  x->read({std::move(data), std::move(end)});
+  pump_->open(collections::open_object_writer(context_.self, context_.node->actors.object_store, owner_).map(to_sink));
 }
 
 /// The writer takes its messages in order, so the last one need not wait for the answers to the chunks.
-template <class Answer, class Message>
-void object_upload::finish_with_writer(Message message, const reply<Answer>& done) {
-  flush();
+template <class Message>
+task<answer_to<object_writer_actor, Message>> object_upload::finish_with_writer(Message message) {
+  pump_->flush();
   open_writer();
-  when_ready([me = shared_from_this(), message = std::move(message), done](const status& ready) {
-    const auto asked = ready ? me->context_.ask(done, slow_ask_time, me->writer_->actor(), message) : ready;
-    if (!asked)
-      done(asked.error());
-  });
+  WEIR_AWAIT_CHECK(pump_->sent());
+  WEIR_AWAIT_RESULT(auto answer, context_.ask(slow_ask_time, (*writer_)->actor(), std::move(message)));
+  co_return answer;
 }
 
-void object_upload::finish(new_object object, const reply<collection_entry>& done) {
+task<collection_entry> object_upload::finish(new_object object) {
   object.entry.etag = to_hex(md5());
-  if (opening_)
-    return finish_with_writer(finish_object{std::move(object)}, done);
-  put_small_object request{std::move(object), std::make_shared<const bytes>(std::move(buffer_))};
-  if (const auto asked = context_.ask(done, slow_ask_time, context_.node->actors.object_store, std::move(request));
-      !asked)
-    done(asked.error());
+  if (writer_)
+    return finish_with_writer(finish_object{std::move(object)});
+  return context_.ask(slow_ask_time, context_.node->actors.object_store,
+                      put_small_object{std::move(object), pump_->take_rest()});
 }
 
-void object_upload::finish(finish_part part, const reply<multipart_part>& done) {
+task<multipart_part> object_upload::finish(finish_part part) {
   part.part.etag = to_hex(md5());
-  finish_with_writer(std::move(part), done);
+  return finish_with_writer(std::move(part));
+}
+
+result<new_object> prepare_object(const context& c, const collection& into, const std::string& path,
+                                  std::vector<entry_header> headers, const entry_condition& condition,
+                                  std::uint64_t size) {
+  if (!c.node->actors.object_store)
+    return not_in_this_role<content_actor>();
+  return collections::prepare_object(*c.node->commits.records, into, path, std::move(headers), condition, size);
+}
+
+void put_entry_request::describe(schema::builder& f) {
+  entry_request::describe(f);
+  object_metadata::describe(f);
+  f("overwrite", overwrite, "Replace an entry at the path.");
+}
+
+void put_part_request::describe(schema::builder& f) {
+  multipart_request::describe(f);
+  f("number", number, "The number of the part.").range(1, collections::max_parts);
 }
 
 namespace object_stream_ops {
 
-/// Stores the request's body as it is. `finish` takes the upload.
-template <class Finish>
-status receive_plain(const http_call& c, const owner_id& owner, const completion& done, Finish finish) {
+/// Writes the request's body as it is.
+task<nothing> receive_plain(const http_call& c, object_upload& upload) {
   const auto& fields = c.x->request().fields;
   if (fields.has("content-range") || !http::same_name(fields.get("content-encoding").value_or("identity"), "identity"))
     return fail(errc::invalid_argument, "The body is stored as it is sent. Remove Content-Range and Content-Encoding.");
-  auto upload = std::make_shared<object_upload>(c, owner);
-  auto feed = [upload](bytes_view data) {
-    upload->write(data);
+  return upload.pump().receive(c.x, [&upload](bytes_view data) {
+    upload.write(data);
     return status{};
-  };
-  upload->receive(c.x, feed, [upload, done, finish](const status& s) { s ? finish(*upload) : done(s.error()); });
-  return {};
-}
-
-struct put_request : entry_request, object_metadata {
-  bool overwrite = false;
-  void describe(schema::builder& f) {
-    entry_request::describe(f);
-    object_metadata::describe(f);
-    f("overwrite", overwrite, "Replace an entry at the path.");
-  }
-};
-
-status put(const http_call& c, const put_request& q, const reply<collection_entry_view>& done) {
-  WEIR_TRY(const auto into, find_collection(c.who, *c.newest(), q.id));
-  WEIR_TRY(const auto object,
-           prepare_object(c, into, q.path, q.headers(), {!q.overwrite}, c.x->request().content_length.value_or(0)));
-  return receive_plain(c, into.owner, done, [object, done](object_upload& upload) {
-    upload.finish(object, done.from<collection_entry>(collection_entry_view::of));
   });
 }
 
-struct part_request : multipart_request {
-  std::uint32_t number = 0;
-  void describe(schema::builder& f) {
-    multipart_request::describe(f);
-    f("number", number, "The number of the part.").range(1, collections::max_parts);
-  }
-};
+task<collection_entry_view> put(const http_call& c, const put_entry_request& q) {
+  WEIR_CO_TRY(const auto into, find_collection(c.who, *c.newest(), q.id));
+  WEIR_CO_TRY(auto object,
+              prepare_object(c, into, q.path, q.headers(), {!q.overwrite}, c.x->request().content_length.value_or(0)));
+  object_upload upload{c, into.owner};
+  WEIR_AWAIT_CHECK(receive_plain(c, upload));
+  WEIR_AWAIT(const auto entry, upload.finish(std::move(object)));
+  co_return collection_entry_view::of(entry);
+}
 
-status put_part(const http_call& c, const part_request& q, const reply<part_view>& done) {
-  WEIR_TRY(const auto found, find_multipart(c, q));
-  const finish_part part{found.upload, {q.number, {}, {}}};
-  return receive_plain(c, found.into.owner, done, [part, done](object_upload& upload) {
-    upload.finish(part, done.from<multipart_part>([](const multipart_part& made) { return part_view{made}; }));
-  });
+task<part_view> put_part(const http_call& c, const put_part_request& q) {
+  WEIR_CO_TRY(const auto found, collections::find_multipart(c.who, *c.node->commits.records, q));
+  object_upload upload{c, found.into.owner};
+  WEIR_AWAIT_CHECK(receive_plain(c, upload));
+  WEIR_AWAIT(const auto part, upload.finish(finish_part{found.upload, {q.number}}));
+  co_return part_view{part};
 }
 
 status download(const http_call& c, const entry_request& q) {
@@ -179,15 +103,14 @@ status download(const http_call& c, const entry_request& q) {
   WEIR_TRY(const auto parent, find_collection(c.who, *r, q.id));
   WEIR_TRY(const auto entry, collections::get_entry(*r, parent.id, q.path));
   const open_read read{parent.owner, entry.value.content, {}, read_from::local_or_provider, {}};
-  const reply<read_ticket> opened{
-      [c, read, name = q.path.substr(q.path.rfind('/') + 1)](const error* failure, const void* value) {
-        if (failure != nullptr)
-          return c.fail(*failure);
-        const auto& ticket = *static_cast<const read_ticket*>(value);
-        ticket.entry.type == directory_entry::kind::directory ? send_tar(c, read, ticket, name)
-                                                              : send_bytes(c, read, ticket, name, true);
-      }};
-  return c.ask(opened, slow_ask_time, c.node->actors.retriever, read);
+  auto send = [c, read, name = q.path.substr(q.path.rfind('/') + 1)](const result<read_ticket>& ticket) {
+    if (!ticket)
+      return c.fail(ticket.error());
+    ticket->entry.type == directory_entry::kind::directory ? send_tar(c, read, *ticket, name)
+                                                           : send_bytes(c, read, *ticket, name, true);
+  };
+  c.ask(slow_ask_time, c.node->actors.retriever, read).then(send);
+  return {};
 }
 
 } // namespace object_stream_ops

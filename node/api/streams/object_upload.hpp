@@ -1,52 +1,52 @@
 #pragma once
-// The bytes of one object or part on their way to the object store. A small object goes in one message. A larger one
-// gets a writer, and memory does not depend on its size as long as the source waits while it is `congested`.
-// HTTP thread only.
-#include "adapters/http/exchange.hpp"
-#include "node/operations/collections/objects.hpp"
+// The bytes of one object or part on their way to the object store. A small object goes in one message, and a larger
+// one gets a writer. HTTP thread only.
+#include "actors/collections/objects.hpp"
+#include "node/api/streams/upload_pump.hpp"
+#include "node/operations/collections/collections.hpp"
 #include "storage/hash/md5.hpp"
 
 namespace weir::api {
 
-class object_upload : public std::enable_shared_from_this<object_upload> {
+class object_upload {
 public:
-  using status_handler = std::function<void(const status&)>;
-
-  object_upload(context c, owner_id owner) : context_{std::move(c)}, owner_{std::move(owner)} {}
+  /// `c` outlives the upload, and the upload outlives its tasks.
+  object_upload(const context& c, owner_id owner) : context_{c}, owner_{std::move(owner)} {}
 
   void write(bytes_view data);
-  bool congested() const { return !waiting_.empty() || in_flight_ >= upload_window; }
-  /// Calls `next` once, when the upload is no longer congested or has failed.
-  void when_ready(status_handler next);
-  /// Reads the request's body and passes each piece to `feed`, which calls `write`. Calls `done` once.
-  void receive(const http::exchange_ptr& x, const std::function<status(bytes_view)>& feed, status_handler done);
-
-  std::uint64_t size() const { return size_; }
+  /// The source of the bytes waits for it.
+  upload_pump& pump() const { return *pump_; }
   md5_stream::digest md5() const { return md5_.current(); }
 
   /// These set the ETag.
-  void finish(new_object object, const reply<collection_entry>& done);
-  void finish(finish_part part, const reply<multipart_part>& done);
+  task<collection_entry> finish(new_object object);
+  task<multipart_part> finish(finish_part part);
 
 private:
-  void flush();
   void open_writer();
-  void send(const chunk& data);
-  void advance(const error* failure);
-  template <class Answer, class Message>
-  void finish_with_writer(Message message, const reply<Answer>& done);
+  template <class Message>
+  task<answer_to<object_writer_actor, Message>> finish_with_writer(Message message);
 
-  context context_;
+  const context& context_;
   owner_id owner_;
   md5_stream md5_;
-  std::uint64_t size_ = 0;
-  bytes buffer_;
-  std::vector<chunk> waiting_; ///< for the writer to be opened
-  std::size_t in_flight_ = 0;
-  bool opening_ = false;
-  object_writer_ptr writer_;
-  status outcome_;
-  status_handler ready_;
+  std::shared_ptr<upload_pump> pump_ = std::make_shared<upload_pump>();
+  std::shared_ptr<collections::object_writer_ptr> writer_; ///< null until one is requested, which then appears in it
+};
+
+/// `collections::prepare_object`, and errc::unsupported when this node's role takes no uploads.
+result<new_object> prepare_object(const context& c, const collection& into, const std::string& path,
+                                  std::vector<entry_header> headers, const entry_condition& condition,
+                                  std::uint64_t size);
+
+struct put_entry_request : entry_request, collections::object_metadata {
+  bool overwrite = false;
+  void describe(schema::builder& f);
+};
+
+struct put_part_request : collections::multipart_request {
+  std::uint32_t number = 0;
+  void describe(schema::builder& f);
 };
 
 /// The operations that carry the bytes of entries and parts.

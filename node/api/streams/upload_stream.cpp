@@ -1,133 +1,42 @@
-// The body of a PUT on its way to the content actor, in chunks whose answers
-// are the credit: the socket is read only while fewer than `upload_window`
-// chunks are on their way. Memory does not depend on the file's size.
+// The body of a PUT on its way to the content actor. Memory does not depend on the file's size (upload_pump.hpp).
 #include "node/api/core/routes.hpp"
+#include "node/api/streams/upload_pump.hpp"
 #include "node/operations/contents/uploads.hpp"
 
 namespace weir::api {
 
 namespace {
 
-class receiver : public std::enable_shared_from_this<receiver> {
-public:
-  receiver(http_call c, upload_id upload, reply<imported_file> done)
-      : call_{std::move(c)}, upload_{std::move(upload)}, done_{std::move(done)} {}
-
-  void start(std::string path, bool car, const cid& root) {
-    auto me = shared_from_this();
-    call_.node->self->request(call_.node->actors.content, ask_time, open_file{upload_, std::move(path), car, root})
-        .then([me](const file_ticket& t) { me->opened(t); },
-              [me](const caf::error& e) { me->call_.fail(from_caf(e)); });
-  }
-
-private:
-  void opened(const file_ticket& t) {
-    file_ = t.file;
-    auto me = shared_from_this();
-    call_.x->read({[me](bytes_view data) { me->data(data); }, [me](const status& s) { me->ended(s); }});
-  }
-
-  void data(bytes_view more) {
-    while (!more.empty() && !over_) {
-      auto take = std::min(more.size(), max_chunk - buffer_.size());
-      buffer_.insert(buffer_.end(), more.begin(), more.begin() + static_cast<std::ptrdiff_t>(take));
-      more = more.subspan(take);
-      if (buffer_.size() == max_chunk)
-        flush();
-    }
-    if (flying_ >= upload_window && !paused_) {
-      paused_ = true;
-      call_.x->pause();
-    }
-  }
-
-  void flush() {
-    if (buffer_.empty())
-      return;
-    auto data = std::make_shared<const bytes>(std::exchange(buffer_, {}));
-    buffer_.reserve(max_chunk);
-    ++flying_;
-    auto me = shared_from_this();
-    call_.node->self->request(call_.node->actors.content, slow_ask_time, write_file{upload_, file_, std::move(data)})
-        .then([me](nothing) { me->written(); }, [me](const caf::error& e) { me->broke(from_caf(e)); });
-  }
-
-  void written() {
-    --flying_;
-    call_.node->uploads.find(upload_.value); // still in use
-    if (over_)
-      return;
-    if (paused_ && flying_ < upload_window) {
-      paused_ = false;
-      call_.x->resume();
-    }
-    if (ended_ && flying_ == 0)
-      finish();
-  }
-
-  void ended(const status& s) {
-    if (over_)
-      return;
-    if (!s)
-      return broke(s.error());
-    ended_ = true;
-    flush();
-    if (flying_ == 0)
-      finish();
-  }
-
-  void finish() {
-    over_ = true;
-    auto me = shared_from_this();
-    call_.node->self->request(call_.node->actors.content, slow_ask_time, close_file{upload_, file_, false})
-        .then([me](const imported_file& f) { me->done_(f); },
-              [me](const caf::error& e) { me->call_.fail(from_caf(e)); });
-  }
-
-  void broke(const error& e) {
-    if (std::exchange(over_, true))
-      return;
-    auto me = shared_from_this();
-    auto tell = [me, e] { me->call_.fail(e); };
-    call_.node->self->request(call_.node->actors.content, ask_time, close_file{upload_, file_, true})
-        .then([tell](const imported_file&) { tell(); }, [tell](const caf::error&) { tell(); });
-  }
-
-  http_call call_;
-  upload_id upload_;
-  reply<imported_file> done_;
-  std::uint32_t file_ = 0;
-  bytes buffer_;
-  std::size_t flying_ = 0;
-  bool paused_ = false;
-  bool ended_ = false;
-  bool over_ = false;
-};
-
 /// What is sent becomes the whole file as it is: a part of one (RFC 9110 14.5), or bytes that
 /// still have to be unpacked, would be stored under the name of something else.
-bool whole_and_plain(const http_call& c) {
+status whole_and_plain(const http_call& c) {
   const auto& fields = c.x->request().fields;
-  if (auto range = fields.get("content-range")) {
-    c.fail(fail(errc::invalid_argument, "An upload cannot be resumed. Send the whole file again.", std::string{*range},
-                "no Content-Range"));
-    return false;
-  }
+  if (auto range = fields.get("content-range"))
+    return fail(errc::invalid_argument, "An upload cannot be resumed. Send the whole file again.", std::string{*range},
+                "no Content-Range");
   auto coding = fields.joined("content-encoding");
   if (coding.empty() || http::same_name(coding, "identity"))
-    return true;
-  c.respond(http::response::problem(
-      fail(errc::unsupported, "Files are stored as they are sent. Remove the Content-Encoding.", coding, "identity"),
-      415));
-  return false;
+    return {};
+  auto why =
+      fail(errc::unsupported, "Files are stored as they are sent. Remove the Content-Encoding.", coding, "identity");
+  c.respond(http::response::problem(why, 415)); // the error's own status is 501, and a second response is ignored
+  return why;
 }
 
-status receive(const http_call& c, const upload_reference& q, std::string path, bool car, const cid& root,
-               const reply<imported_file>& done) {
-  WEIR_TRY(const auto upload, find_upload(c, q)); // there is none in a role without the content actor
-  if (whole_and_plain(c))
-    std::make_shared<receiver>(c, upload, done)->start(std::move(path), car, root);
-  return {};
+task<imported_file> receive(const http_call& c, const upload_reference& q, std::string path, bool car, cid root) {
+  const auto& contents = c.node->actors.content;
+  WEIR_CO_TRY(const auto upload, find_upload(c, q)); // there is none in a role without the content actor
+  WEIR_CO_CHECK(whole_and_plain(c));
+  WEIR_AWAIT(const auto ticket, c.ask(ask_time, contents, open_file{upload, std::move(path), car, root}));
+  const upload_file file{upload, ticket.file};
+  const auto pump = std::make_shared<upload_pump>();
+  pump->open(chunk_sink{[node = c.node, id = q.id, write = file.sink(c)](chunk data) {
+    node->uploads.find(id); // still in use
+    return write(std::move(data));
+  }});
+  WEIR_AWAIT_RESULT(std::ignore, pump->receive(c.x)); // the pump keeps its error
+  WEIR_AWAIT_RESULT(auto closed, file.close(c, pump));
+  co_return closed;
 }
 
 result<add_batch> batch_of(const upload_id& upload, std::string_view body) {
@@ -162,8 +71,8 @@ struct stored_file : imported_file {
   }
 };
 
-status put_file(const http_call& c, const put_file_request& q, const reply<stored_file>& done) {
-  return receive(c, q, q.path, false, {}, done.from<imported_file>([](const auto& f) { return stored_file{f}; }));
+task<stored_file> put_file(const http_call& c, const put_file_request& q) {
+  return receive(c, q, q.path, false, {}).map([](const imported_file& f) { return stored_file{f}; });
 }
 
 struct put_car_request : upload_reference {
@@ -183,18 +92,17 @@ struct stored_car : imported_file {
   }
 };
 
-status put_car(const http_call& c, const put_car_request& q, const reply<stored_car>& done) {
-  return receive(c, q, {}, true, q.root, done.from<imported_file>([](const auto& f) { return stored_car{f}; }));
+task<stored_car> put_car(const http_call& c, const put_car_request& q) {
+  return receive(c, q, {}, true, q.root).map([](const imported_file& f) { return stored_car{f}; });
 }
 
-status put_batch(const http_call& c, const upload_reference& q, const reply<empty_object>& done) {
-  WEIR_TRY(const auto upload, find_upload(c, q));
-  if (whole_and_plain(c))
-    c.x->read_all(2 * max_chunk, done.after<std::string>([c, upload, done](const std::string& body) -> status {
-      WEIR_TRY(auto batch, batch_of(upload, body));
-      return c.ask(done.with<nothing>({}), slow_ask_time, c.node->actors.content, std::move(batch));
-    }));
-  return {};
+task<empty_object> put_batch(const http_call& c, const upload_reference& q) {
+  WEIR_CO_TRY(const auto upload, find_upload(c, q));
+  WEIR_CO_CHECK(whole_and_plain(c));
+  WEIR_AWAIT(const auto body, collect_body(c.x, 2 * max_chunk));
+  WEIR_CO_TRY(auto batch, batch_of(upload, body));
+  WEIR_AWAIT_CHECK(c.ask(slow_ask_time, c.node->actors.content, std::move(batch)));
+  co_return empty_object{};
 }
 
 } // namespace

@@ -1,7 +1,6 @@
 #include "node/operations/accounts/serial_numbers.hpp"
 
 #include "node/cli/units.hpp"
-#include "node/operations/collections/collections.hpp"
 #include "storage/records/transaction_batch.hpp"
 
 namespace weir::api {
@@ -25,8 +24,7 @@ result<std::string> id_of_number(const records::reader& r, const std::string& ki
 }
 
 status assign_numbers(const context& c, std::vector<serial_number> objects, const reply<nothing>& done) {
-  auto build = [objects = std::move(objects)](const records::reader& r, const auto&,
-                                              nothing&) -> result<transaction_builder> {
+  auto build = [objects = std::move(objects)](const records::reader& r, nothing&) -> result<transaction_builder> {
     records::transaction_batch batch{r};
     for (auto object : objects) {
       WEIR_TRY(const auto known, number_of(batch, object.kind, object.id));
@@ -40,7 +38,7 @@ status assign_numbers(const context& c, std::vector<serial_number> objects, cons
     }
     return std::move(batch).take();
   };
-  return edit_collection(c, done, build); // the editor joins concurrent requests, which would otherwise conflict
+  return c.commit(done, build);
 }
 
 } // namespace weir::api

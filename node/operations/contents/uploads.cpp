@@ -54,13 +54,13 @@ result<upload_id> find_upload(const context& c, const upload_reference& q) {
 
 namespace upload_ops {
 
-status open(const context& c, const upload_request& q, const reply<upload_reference>& done) {
+task<upload_reference> open(const context& c, const open_upload_request& q) {
   WEIR_TRY(auto request, prepare_upload(c, q));
-  auto remember = [c](const upload_id& id) {
+  auto remember = [&c](const upload_id& id) {
     c.node->uploads.add(id.value, c.who);
     return upload_reference{id.value};
   };
-  return c.ask(done.from<upload_id>(remember), ask_time, c.node->actors.content, std::move(request));
+  return c.ask(ask_time, c.node->actors.content, std::move(request)).map(remember);
 }
 
 struct path_request : upload_reference {
@@ -94,20 +94,24 @@ struct reference_progress {
   }
 };
 
-status add_reference(const context& c, const reference_request& q, const reply<reference_progress>& done) {
-  WEIR_TRY(const auto upload, find_upload(c, q));
+/// Returns the file's whole path. It may block, because the folder can be on a network file system.
+result<std::string> check_reference(const std::string& root, const reference_request& q) {
+  WEIR_TRY(std::string file, allowed_reference(root, q.file));
+  if (std::error_code ignored; q.size && *q.size != std::filesystem::file_size(file, ignored))
+    return fail(errc::changed, "The node sees a file of another size at this path. Is it the same machine?", file);
+  return file;
+}
+
+task<reference_progress> add_reference(const context& c, const reference_request& q) {
+  WEIR_CO_TRY(const auto upload, find_upload(c, q));
   refer_file request{upload, {}, {}, q.more.value_or(0)};
   if (!q.more) {
-    WEIR_TRY(request.file, allowed_reference(c.node->options.reference_root, q.file));
+    auto check = [root = c.node->options.reference_root, q] { return check_reference(root, q); };
+    WEIR_AWAIT(request.file, c.run_blocking(pool_lane::file, check));
     request.path = q.path;
-    if (std::error_code ignored; q.size && *q.size != std::filesystem::file_size(request.file, ignored))
-      return fail(errc::changed, "The node sees a file of another size at this path. Is it the same machine?",
-                  request.file);
   }
-  auto convert = [](const referred_file& f) {
-    return f.more != 0 ? reference_progress{f.more, f.done} : reference_progress{{}, {}, f.made.size, f.made.cid};
-  };
-  return c.ask(done.from<referred_file>(convert), slow_ask_time, c.node->actors.content, std::move(request));
+  WEIR_AWAIT(const auto f, c.ask(slow_ask_time, c.node->actors.content, std::move(request)));
+  co_return f.more != 0 ? reference_progress{f.more, f.done} : reference_progress{{}, {}, f.made.size, f.made.cid};
 }
 
 struct symlink_request : path_request {
@@ -118,24 +122,27 @@ struct symlink_request : path_request {
   }
 };
 
-status symlink(const context& c, const symlink_request& q, const reply<empty_object>& done) {
-  WEIR_TRY(const auto upload, find_upload(c, q));
-  return c.ask(done.with<nothing>({}), ask_time, c.node->actors.content, add_symlink{upload, q.path, q.target});
+empty_object added(nothing /* answer */) {
+  return {};
 }
 
-status folder(const context& c, const path_request& q, const reply<empty_object>& done) {
+task<empty_object> symlink(const context& c, const symlink_request& q) {
   WEIR_TRY(const auto upload, find_upload(c, q));
-  return c.ask(done.with<nothing>({}), ask_time, c.node->actors.content, add_folder{upload, q.path});
+  return c.ask(ask_time, c.node->actors.content, add_symlink{upload, q.path, q.target}).map(added);
 }
 
-template <class Atom, class Response>
-status finish(const context& c, const upload_reference& q, const reply<Response>& done) {
+task<empty_object> folder(const context& c, const path_request& q) {
   WEIR_TRY(const auto upload, find_upload(c, q));
-  auto forget = [node = c.node, upload](const Response& response) {
-    node->uploads.forget(upload.value);
+  return c.ask(ask_time, c.node->actors.content, add_folder{upload, q.path}).map(added);
+}
+
+template <class Atom, class Request>
+task<typename Request::response> finish(const context& c, const Request& q) {
+  WEIR_TRY(const auto upload, find_upload(c, q));
+  return c.ask(slow_ask_time, c.node->actors.content, Atom::value, upload).map([&c, upload](auto response) {
+    c.node->uploads.forget(upload.value);
     return response;
-  };
-  return c.ask(done.template from<Response>(forget), slow_ask_time, c.node->actors.content, Atom::value, upload);
+  });
 }
 
 operations table() {
@@ -154,11 +161,11 @@ operations table() {
       define<folder>("uploads.folder", "POST /uploads/{id}/folders", allow::uploader, "Add an empty folder.",
                      {.status = 201})
           .local(),
-      define<finish<atom::commit, content>>(
+      define<finish<atom::commit, commit_upload_request>>(
           "uploads.commit", "POST /uploads/{id}/commit", allow::uploader, "Finish an upload and create its content.",
           {.status = 201, .description = "The response is sent when the data is durable."}),
-      define<finish<atom::abort, nothing>>("uploads.abandon", "DELETE /uploads/{id}", allow::uploader,
-                                           "Abandon an upload and discard its data.")
+      define<finish<atom::abort, abandon_upload_request>>("uploads.abandon", "DELETE /uploads/{id}", allow::uploader,
+                                                          "Abandon an upload and discard its data.")
           .local(),
   };
 }

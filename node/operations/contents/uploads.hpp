@@ -30,6 +30,16 @@ struct upload_reference {
   void describe(schema::builder& f) { f("id", id, "Upload id."); }
 };
 
+struct open_upload_request : upload_request {
+  using response = upload_reference;
+};
+struct commit_upload_request : upload_reference {
+  using response = content;
+};
+struct abandon_upload_request : upload_reference {
+  using response = nothing;
+};
+
 result<open_upload> prepare_upload(const context& c, const upload_request& q);
 /// errc::not_found also for another owner's upload. HTTP thread only.
 result<upload_id> find_upload(const context& c, const upload_reference& q);

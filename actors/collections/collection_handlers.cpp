@@ -1,0 +1,101 @@
+// The requests that create, change, remove and commit a collection.
+#include "actors/collections/collection_service.hpp"
+#include "actors/collections/objects.hpp"
+#include "actors/content/pins.hpp"
+#include "storage/support/crash_point.hpp"
+
+namespace weir::collections {
+
+namespace {
+
+constexpr std::string_view pin_label = "collection ";
+
+task<collection_view> on_create(const request_context& c, const create_request& q) {
+  const collection made{collection_id{c.env().world.uuid()}, c.who.owner, q.name, q.description, c.now()};
+  return edit<collection_view>(c, [made, &q](const records::reader& r, const change_time&, collection_view& out) {
+    out = {made};
+    return create_collection(r, made, q.allow_duplicate_name);
+  });
+}
+
+task<collection_view> edit_record(const request_context& c, const collection_id& id,
+                                  const std::function<void(collection&)>& apply) {
+  return edit<collection_view>(c, [id, apply](const records::reader& r, const change_time&, collection_view& out) {
+    return change_collection(r, id, [&](collection& changed) {
+      apply(changed);
+      out = {changed};
+    });
+  });
+}
+
+task<collection_view> on_change(const request_context& c, const change_request& q) {
+  WEIR_TRY(const auto found, find_collection(c.who, *c.newest(), q.id));
+  return edit_record(c, found.id, [&q](collection& changed) {
+    changed.name = q.name.empty() ? changed.name : q.name;
+    changed.description = q.description.value_or(changed.description);
+  });
+}
+
+/// Whether a commit has pinned the root of `before`, and no collection of the owner has that root any more.
+result<bool> is_unused_root(const request_context& c, const collection& before) {
+  WEIR_TRY(const auto pinned, find_pin(c.env().records(), pins_as(before.owner), before.cid));
+  bool unused = pinned && pinned->name.starts_with(pin_label);
+  const auto r = c.newest();
+  auto has_other_root = [&](const stored<collection_name>& row) {
+    const auto other = get_collection(*r, row.value.id);
+    unused = other && other->value.cid != before.cid;
+    return unused;
+  };
+  if (unused)
+    WEIR_CHECK(r->each<collection_name>(has_other_root, {records::encode_prefix(before.owner), {}}));
+  return unused;
+}
+
+task<nothing> unpin_root(const request_context& c, const collection& before) {
+  WEIR_CO_TRY(const bool unused, is_unused_root(c, before));
+  if (unused) { // A concurrent commit may have removed the pin already, so an error is ignored.
+    WEIR_AWAIT_RESULT(std::ignore, c.ask(service_timeout, collection_service::of(c).parts.keeper,
+                                         remove_pin{pins_as(before.owner), before.cid}));
+  }
+  co_return nothing{};
+}
+
+task<nothing> on_remove(const request_context& c, const remove_request& q) {
+  WEIR_CO_TRY(const auto found, find_collection(c.who, *c.newest(), q.id));
+  if (q.force)
+    WEIR_AWAIT_CHECK(remove_below(c, found.id, {}, q.keep_contents));
+  WEIR_AWAIT_CHECK(collection_service::of(c).edits.add(
+      c.who, [&found](const records::reader& r) { return remove_collection(r, found.id); }));
+  WEIR_AWAIT_CHECK(unpin_root(c, found));
+  co_return nothing{};
+}
+
+task<collection_view> on_commit(const request_context& c, const commit_request& q) {
+  const auto& parts = collection_service::of(c).parts;
+  WEIR_CO_TRY(const auto found, find_collection(c.who, *c.newest(), q.id));
+  // The writer holds the folders' blocks until the pin does.
+  WEIR_AWAIT(const auto writer, open_object_writer(c.owner().self(), parts.objects, found.owner));
+  WEIR_AWAIT(const auto tree, c.ask(service_timeout, writer->actor(), write_collection_tree{found.id}));
+  WEIR_CO_TRY(const auto pinned, find_pin(c.env().records(), pins_as(found.owner), tree.root));
+  const auto label = pinned ? pinned->name : std::string{pin_label} + found.name;
+  WEIR_AWAIT_CHECK(c.ask(service_timeout, parts.keeper, add_pin{pins_as(found.owner), tree.root, true, label}));
+  crash_point("collection.pinned");
+  auto set_root = [&tree, time = c.now()](collection& changed) {
+    changed.cid = tree.root;
+    changed.committed = time;
+  };
+  WEIR_AWAIT(const auto after, edit_record(c, found.id, set_root));
+  WEIR_AWAIT_CHECK(unpin_root(c, found));
+  co_return after;
+}
+
+} // namespace
+
+void serve_collections(service& s) {
+  s.serve(on_create);
+  s.serve(on_change);
+  s.serve(on_remove);
+  s.serve(on_commit);
+}
+
+} // namespace weir::collections

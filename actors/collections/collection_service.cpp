@@ -1,0 +1,114 @@
+#include "actors/collections/collection_service.hpp"
+
+#include "actors/accounts/usage.hpp"
+#include "actors/cluster/data/data_replicas.hpp"
+#include "actors/collections/tables.hpp"
+#include "actors/ipfs/tables.hpp"
+#include "storage/support/crash_point.hpp"
+
+namespace weir::collections {
+
+namespace {
+
+// The keys of the service's items.
+constexpr const char* expiry_key = "expiry";
+constexpr std::string_view orphans_key = "orphans/"; ///< and a collection id, or nothing for all collections
+constexpr std::string_view link_key = "link/";       ///< and CONTENT/OWNER
+
+std::string link_key_of(const owner_id& owner, const std::string& id) {
+  return std::string{link_key} + id + "/" + owner.value;
+}
+
+/// The content stays outside the collection if that was removed, the path was taken, or the entry exceeds a limit.
+/// Every member of a cluster tries this, and the removal of the pending entry lets only one of them succeed.
+result<transaction_builder> link_fetched(const records::reader& state, const domain& d, const owner_id& owner,
+                                         const content_id& id) {
+  WEIR_TRY(const auto pending, state.find<pending_entry>({owner, id}));
+  WEIR_TRY(const auto fetch, state.find<dag_fetch>({owner, id.value}));
+  if (!pending || (fetch && !fetch->value.is_finished()))
+    return transaction_builder{};
+  crash_point("collection.before_link");
+  collection_entry entry{pending->value.collection, pending->value.path, id};
+  entry.modified = d.world.wall();
+  auto t = put_entry(state, entry, {!pending->value.overwrite}, {d.clock->now(), entry.modified});
+  if (!t && t.error().code != errc::not_found && t.error().code != errc::already_exists)
+    return t;
+  if (!t || !accounts::charge(state, d.records(), *t))
+    t = transaction_builder{};
+  t->remove(*pending);
+  return t;
+}
+
+} // namespace
+
+collection_service::collection_service(collection_parts given)
+    : service{{.events = {event_kind::collection_removed, event_kind::fetch_done, event_kind::fetch_failed,
+                          event_kind::fetch_removed},
+               .parallel = 8}},
+      parts{std::move(given)} {
+  serve_collections(*this);
+  serve_entries(*this);
+  serve_objects(*this);
+}
+
+status collection_service::start(const records::reader& state) {
+  if (parts.multiparts) {
+    mark(expiry_key);
+    // A member that has not caught up with its cluster may lack a collection that exists.
+    cluster::when_caught_up(self(), env(), [this] { mark(std::string{orphans_key}); });
+  }
+  return state.each<pending_entry>(
+      [this](const stored<pending_entry>& found) { mark(link_key_of(found.value.owner, found.value.content.value)); });
+}
+
+void collection_service::on_event(const event& e) {
+  if (e.kind != event_kind::collection_removed) {
+    if (const auto pending = newest()->find<pending_entry>({e.owner, content_id{e.subject}}); !pending || *pending)
+      mark(link_key_of(e.owner, e.subject));
+  } else if (parts.multiparts) {
+    mark(std::string{orphans_key} + e.subject);
+  }
+}
+
+void collection_service::watch_upload(const multipart_upload& upload) {
+  mark_at(expiry_key, unix_ms{upload.touched.value + std::chrono::milliseconds{max_upload_idle}.count()});
+  if (parts.multiparts->is_orphaned(upload)) // the collection was removed while the upload was being written
+    mark(std::string{orphans_key} + upload.collection.value);
+}
+
+task<nothing> collection_service::reconcile(const std::string& key) {
+  const auto name = key.substr(key.find('/') + 1);
+  if (key.starts_with(link_key))
+    return commit([this, id = content_id{name.substr(0, name.find('/'))},
+                   owner = owner_id{name.substr(name.find('/') + 1)}](const records::reader& state) {
+      return link_fetched(state, env(), owner, id);
+    });
+  if (!parts.multiparts)
+    return nothing{};
+  if (key.starts_with(orphans_key))
+    return run_blocking(pool_lane::transfer,
+                        [store = parts.multiparts, id = collection_id{name}] { return store->discard_orphans(id); });
+  return expire_uploads();
+}
+
+task<nothing> collection_service::expire_uploads() {
+  constexpr std::int64_t min_wait_ms = 60'000;
+  WEIR_AWAIT(const auto next, run_blocking(pool_lane::transfer,
+                                           [store = parts.multiparts, time = now()] { return store->expire(time); }));
+  if (next)
+    mark_at(expiry_key, std::max(*next, unix_ms{now().value + min_wait_ms}));
+  co_return nothing{};
+}
+
+/// The event of each removed collection discards its multipart uploads, on the member that has them.
+task<nothing> collection_service::remove_owned(const owner_id& owner) {
+  for (bool removed = true; removed;)
+    WEIR_AWAIT_CHECK(edits.add(local_operator, [&](const records::reader& state) {
+      auto t = remove_some_of(state, owner);
+      removed = t && !t->empty();
+      return t;
+    }));
+  co_return nothing{};
+}
+
+} // namespace weir::collections

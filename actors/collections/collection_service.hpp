@@ -1,0 +1,63 @@
+#pragma once
+// The service that owns collections, their entries and multipart uploads. It runs on every node.
+//
+// in:  the requests of requests.hpp, and finished objects from the object store; collection.removed, which discards
+//      its multipart uploads; the end of a fetch, whose content goes to the path that its request named
+// out: the events of collections and entries; content.stored for an object
+// Survives a restart: the records, including `pending_entry`, and multipart uploads until they expire.
+#include "actors/collections/edit_queue.hpp"
+#include "actors/collections/entries.hpp"
+#include "actors/collections/requests.hpp"
+#include "messages/actors/store.hpp"
+
+namespace weir::collections {
+
+/// All three are null when this node's role takes no uploads.
+struct collection_parts {
+  object_store_actor objects;
+  keeper_actor keeper;
+  std::shared_ptr<multipart_store> multiparts;
+};
+
+class collection_service : public service {
+public:
+  explicit collection_service(collection_parts given);
+  static collection_service& of(const request_context& c) { return static_cast<collection_service&>(c.owner()); }
+
+  /// Schedules the expiry of an upload that has just begun.
+  void watch_upload(const multipart_upload& upload);
+
+  const collection_parts parts;
+  edit_queue edits{*this};
+
+private:
+  status start(const records::reader& state) override;
+  void on_event(const event& e) override;
+  task<nothing> reconcile(const std::string& key) override;
+  task<nothing> remove_owned(const owner_id& owner) override;
+
+  task<nothing> expire_uploads();
+};
+
+/// Commits what `build` makes, together with other edits, and ends with the value that it set. `build` takes the
+/// newest records, the time and a T. It runs again after each conflict.
+template <class T, class Build>
+task<T> edit(const request_context& c, Build build) {
+  auto value = std::make_shared<T>();
+  auto with_value = [build = std::move(build), when = change_time{c.current_epoch(), c.now()},
+                     value](const records::reader& r) { return build(r, when, *value); };
+  return collection_service::of(c).edits.add(c.who, std::move(with_value)).map([value](nothing) {
+    return std::move(*value);
+  });
+}
+
+/// Removes the entries whose path starts with `prefix`, in transactions of 500.
+task<changed_entries> remove_below(const request_context& c, const collection_id& id, const std::string& prefix,
+                                   bool keep_contents);
+
+// Each of these registers the handlers of one file.
+void serve_collections(service& s);
+void serve_entries(service& s);
+void serve_objects(service& s);
+
+} // namespace weir::collections

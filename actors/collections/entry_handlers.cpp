@@ -1,0 +1,213 @@
+// The requests that link, move, copy and remove entries.
+#include "actors/collections/collection_service.hpp"
+#include "storage/records/transaction_batch.hpp"
+
+#include <algorithm>
+
+namespace weir::collections {
+
+namespace {
+
+/// Builds the change to one entry.
+using entry_change =
+    std::function<result<transaction_builder>(const records::reader&, const collection_entry&, const change_time&)>;
+
+result<transaction_builder> change_each(const records::reader& r, const std::vector<collection_entry>& entries,
+                                        const entry_change& apply, const change_time& when) {
+  records::transaction_batch batch{r};
+  for (const auto& entry : entries)
+    WEIR_CHECK(batch.add(apply(batch, entry, when)));
+  return std::move(batch).take();
+}
+
+/// Changes every entry whose path starts with `prefix`, one page in each transaction.
+task<changed_entries> change_folder(const request_context& c, collection_id id, std::string prefix,
+                                    entry_change apply) {
+  constexpr std::size_t entries_per_transaction = 500;
+  list_query query{std::move(prefix), {}, {}, entries_per_transaction};
+  auto build = [&](const records::reader& r, const change_time& when, listing& page) -> result<transaction_builder> {
+    WEIR_TRY(page, list(r, id, query));
+    return change_each(r, page.entries, apply, when);
+  };
+  changed_entries changed;
+  do {
+    WEIR_AWAIT(const auto page, edit<listing>(c, build));
+    changed.entries += page.entries.size();
+    query.after = page.next;
+  } while (!query.after.empty());
+  co_return changed;
+}
+
+task<changed_entries> change_one(const request_context& c, const collection_id& id, const std::string& path,
+                                 const entry_change& apply) {
+  auto build = [id, path, apply](const records::reader& r, const change_time& when,
+                                 changed_entries& out) -> result<transaction_builder> {
+    WEIR_TRY(const auto entry, get_entry(r, id, path));
+    out.entries = 1;
+    return apply(r, entry.value, when);
+  };
+  return edit<changed_entries>(c, build);
+}
+
+entry_change removal(bool keep_contents) {
+  return [keep_contents](const records::reader& r, const collection_entry& entry, const change_time& when) {
+    return remove_entry(r, entry.collection, entry.path, keep_contents, when);
+  };
+}
+
+task<collection_entry_view> link_one(const request_context& c, const link_request& q, bool overwrite, bool owned) {
+  WEIR_TRY(const auto parent, find_collection(c.who, *c.newest(), q.id));
+  auto build = [id = parent.id, &q, overwrite, owned](const records::reader& r, const change_time& when,
+                                                      collection_entry& entry) {
+    entry = {id, q.path, q.content};
+    entry.modified = when.time;
+    entry.owns_content = owned;
+    return put_entry(r, entry, {!overwrite}, when);
+  };
+  return edit<collection_entry>(c, build).map(collection_entry_view::of);
+}
+
+task<collection_entry_view> on_link(const request_context& c, const link_request& q) {
+  return link_one(c, q, q.overwrite, false);
+}
+
+/// An upload-only key cannot replace an entry.
+task<collection_entry_view> on_link_upload(const request_context& c, const link_upload_request& q) {
+  return link_one(c, q, q.overwrite && authorize(c.who, allow::writer), true);
+}
+
+task<changed_entries> on_link_many(const request_context& c, const link_many_request& q) {
+  WEIR_TRY(const auto parent, find_collection(c.who, *c.newest(), q.id));
+  auto build = [id = parent.id, &q](const records::reader& r, const change_time& when,
+                                    changed_entries& out) -> result<transaction_builder> {
+    records::transaction_batch batch{r};
+    for (const auto& item : q.entries) {
+      collection_entry entry{id, item.path, item.content};
+      entry.modified = when.time;
+      WEIR_CHECK(batch.add(put_entry(batch, entry, {!q.overwrite}, when)));
+    }
+    out.entries = q.entries.size();
+    return std::move(batch).take();
+  };
+  return edit<changed_entries>(c, build);
+}
+
+/// Refuses a folder's move if a new path would again be inside the old folder, where it would be moved a second time.
+status check_no_overlap(const records::reader& r, const collection_id& id, const std::string& from,
+                        const std::string& to) {
+  if (to.starts_with(from))
+    return fail(errc::invalid_argument, "A folder cannot be moved or copied into itself.", to);
+  if (!from.starts_with(to))
+    return {};
+  const auto nested = from + from.substr(to.size());
+  WEIR_TRY(const auto found, list(r, id, {nested, {}, {}, 1}));
+  if (!found.entries.empty())
+    return fail(errc::invalid_argument, "A subfolder would take the place of the folder itself. Rename it first.",
+                nested);
+  return {};
+}
+
+template <class Request>
+task<changed_entries> on_relocate(const request_context& c, const Request& q) {
+  const auto r = c.newest();
+  WEIR_TRY(const auto source, find_collection(c.who, *r, q.id));
+  WEIR_TRY(const auto target, q.into.empty() ? result<collection>{source} : find_collection(c.who, *r, q.into));
+  const auto from = q.recursive ? as_folder(q.from) : q.from;
+  auto to = q.recursive ? as_folder(q.to) : q.to;
+  if (!q.recursive && to == as_folder(to))
+    to += from.substr(from.rfind('/') + 1);
+  if (source.id == target.id && q.recursive)
+    WEIR_CHECK(check_no_overlap(*r, source.id, from, to));
+  if (source.id == target.id && from == to)
+    return fail(errc::invalid_argument, "The new path is the same as the old one.", to);
+  auto apply = [from, to, into = target.id,
+                absent = !q.overwrite](const records::reader& state, const collection_entry& entry,
+                                       const change_time& when) -> result<transaction_builder> {
+    auto moved = entry;
+    moved.collection = into;
+    moved.path = to + entry.path.substr(from.size());
+    records::transaction_batch batch{state};
+    if (!moved.path.empty()) // the marker of an empty folder has no place at the top
+      WEIR_CHECK(batch.add(put_entry(batch, moved, {absent}, when)));
+    if (std::is_same_v<Request, move_request>)
+      WEIR_CHECK(batch.add(remove_entry(batch, entry.collection, entry.path, false, when)));
+    return std::move(batch).take();
+  };
+  return q.recursive ? change_folder(c, source.id, from, apply) : change_one(c, source.id, from, apply);
+}
+
+task<collection_entry_view> on_copy_one(const request_context& c, const copy_one_request& q) {
+  const auto r = c.newest();
+  WEIR_TRY(const auto target, find_collection(c.who, *r, q.id));
+  WEIR_TRY(const auto source, find_collection(c.who, *r, q.source_collection.empty() ? q.id : q.source_collection));
+  auto build = [from = source.id, into = target.id, &q](const records::reader& state, const change_time& when,
+                                                        collection_entry& copy) -> result<transaction_builder> {
+    WEIR_CHECK(check_condition(state, from, q.source, {false, q.source_etag}));
+    WEIR_TRY(const auto original, get_entry(state, from, q.source));
+    copy = original.value;
+    copy.collection = into;
+    copy.path = q.path;
+    copy.modified = when.time;
+    if (q.replace_metadata) { // the checksums stay, because the bytes do
+      std::erase_if(copy.headers, [](const entry_header& h) { return !h.name.starts_with("x-amz-checksum-"); });
+      std::ranges::copy(q.headers(), std::back_inserter(copy.headers));
+    }
+    return put_entry(state, copy, q.condition, when);
+  };
+  return edit<collection_entry>(c, build).map(collection_entry_view::of);
+}
+
+task<changed_entries> on_remove_entries(const request_context& c, const remove_entries_request& q) {
+  WEIR_TRY(const auto parent, find_collection(c.who, *c.newest(), q.id));
+  if (std::ranges::count(std::array{!q.path.empty(), !q.content.value.empty(), q.all}, true) != 1)
+    return fail(errc::invalid_argument, "Give exactly one of `path`, `content` and `all`.");
+  if (q.content.value.empty())
+    return q.recursive || q.all ? remove_below(c, parent.id, as_folder(q.path), q.keep_contents)
+                                : change_one(c, parent.id, q.path, removal(q.keep_contents));
+  auto build = [id = parent.id, &q](const records::reader& r, const change_time& when,
+                                    changed_entries& out) -> result<transaction_builder> {
+    WEIR_TRY(auto entries, entries_of(r, q.content));
+    std::erase_if(entries, [&](const collection_entry& entry) { return entry.collection != id; });
+    if (entries.empty())
+      return fail(errc::not_found, "The collection has no entry with this content.", q.content.value);
+    out.entries = entries.size();
+    return change_each(r, entries, removal(q.keep_contents), when);
+  };
+  return edit<changed_entries>(c, build);
+}
+
+task<removal_outcomes> on_remove_many(const request_context& c, const remove_many_request& q) {
+  WEIR_TRY(const auto parent, find_collection(c.who, *c.newest(), q.id));
+  auto build = [id = parent.id, &q](const records::reader& r, const change_time& when, removal_outcomes& out) {
+    out.items.clear();
+    records::transaction_batch batch{r};
+    for (const auto& item : q.entries) {
+      auto outcome = check_condition(batch, id, item.path, {false, item.etag});
+      if (outcome || outcome.error().code == errc::not_found)
+        outcome = batch.add(remove_entry(batch, id, item.path, false, when));
+      out.items.push_back({item.path, outcome.error().code, outcome.error().message});
+    }
+    return std::move(batch).take();
+  };
+  return edit<removal_outcomes>(c, build);
+}
+
+} // namespace
+
+task<changed_entries> remove_below(const request_context& c, const collection_id& id, const std::string& prefix,
+                                   bool keep_contents) {
+  return change_folder(c, id, prefix, removal(keep_contents));
+}
+
+void serve_entries(service& s) {
+  s.serve(on_link);
+  s.serve(on_link_upload);
+  s.serve(on_link_many);
+  s.serve<move_request>(on_relocate<move_request>);
+  s.serve<copy_request>(on_relocate<copy_request>);
+  s.serve(on_copy_one);
+  s.serve(on_remove_entries);
+  s.serve(on_remove_many);
+}
+
+} // namespace weir::collections
