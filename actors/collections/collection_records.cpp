@@ -1,7 +1,6 @@
 // Collections themselves and their names.
 #include "actors/accounts/limits.hpp"
 #include "actors/collections/entries.hpp"
-#include "actors/collections/tables.hpp"
 #include "actors/content/upload.hpp"
 #include "storage/records/transaction_batch.hpp"
 
@@ -114,16 +113,6 @@ result<transaction_builder> remove_collection(const records::reader& state, cons
 
 result<transaction_builder> remove_some_of(const records::reader& state, const owner_id& owner) {
   constexpr std::size_t step = 500;
-  transaction_builder keys;
-  WEIR_CHECK(state.each<s3_key>([&](const stored<s3_key>& key) {
-    if (key.value.owner == owner)
-      keys.erase(key.value);
-    return keys.look().mutations.size() < step;
-  }));
-  WEIR_CHECK(state.each<share_link>([&](const stored<share_link>& link) { keys.erase(link.value); },
-                                    {records::encode_prefix(owner), {}}));
-  if (!keys.empty())
-    return keys;
   collection_id id;
   auto take_first = [&](const stored<collection_name>& row) {
     id = row.value.id;

@@ -86,7 +86,7 @@ result<transaction_builder> remove_entry(const records::reader& state, const col
 /// For the transaction that removes the content.
 status remove_entries_of(const records::reader& state, const content_id& id, transaction_builder& t);
 
-/// One step of deleting an account: removes up to 500 of the owner's entries, collections and S3 keys, and no content.
+/// One step of deleting an account: removes up to 500 of the owner's entries or one collection, and no content.
 /// The transaction is empty when nothing is left.
 result<transaction_builder> remove_some_of(const records::reader& state, const owner_id& owner);
 

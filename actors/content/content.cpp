@@ -41,10 +41,7 @@ struct content_actor_state {
     WEIR_CHECK(check_bucket(wanted));
     content_id id{d.world.uuid()};
     WEIR_CHECK(ledger->start_upload(id));
-    auto order = upload_order{id, wanted, options};
-    if (!ffs::instance_of(wanted.owner).value.empty())
-      order.what.use = content_use::stage; // a config says later what becomes of it
-    auto worker = spawn_upload(self->system(), d, ledger, std::move(order));
+    auto worker = spawn_upload(self->system(), d, ledger, {id, wanted, options});
     self->monitor(worker);
     uploads.emplace(id.value, open_one{worker, wanted.owner, looks});
     look_later();

@@ -1,7 +1,7 @@
 // Blocks that are here without a content become one, so that deals can be made of it.
 #include "actors/content/adopt.hpp"
 #include "actors/content/content.hpp"
-#include "actors/deals/rollup_rules.hpp"
+#include "actors/content/upload.hpp"
 #include "actors/ffs/cold/cold_fil_state.hpp"
 #include "actors/ffs/instances/tenant_access.hpp"
 #include "actors/ffs/patience.hpp"
@@ -54,12 +54,8 @@ void cold_fil_state::adopt_blocks(waiter_ptr w) {
 }
 
 void cold_fil_state::commit_adopted(waiter_ptr w, content made) {
-  made.owner = owner_of(w->wish.instance);
-  made.name = w->wish.cid.text();
-  made.use = content_use::stage;
-  made.created_at = d.clock->now();
-  made.created = d.world.wall();
-  reach(made, content_state::stored, made.created_at, made.created);
+  made = make_content(made.id, {owner_of(w->wish.instance), w->wish.cid.text()},
+                      {made.cid, made.size, made.dag_size, made.blocks, made.files}, d.clock->now(), d.world.wall());
   auto build = [this, made](const records::reader& newest) { return weir::create(newest, d.records(), made); };
   d.commits.commit(self, build, [this, w, id = made.id](const status& s) {
     if (!s) {

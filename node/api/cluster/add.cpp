@@ -8,23 +8,18 @@ namespace weir::api::cluster_rest {
 using cluster::replicated_object;
 using kubo::json_line;
 
-class car_parts : public kubo::file_decoder {
+class car_parts : public kubo::cars_decoder {
 public:
-  explicit car_parts(block_sink& sink) : cars_{sink} {}
+  using cars_decoder::cars_decoder;
 
 private:
-  status begin_part(const http::multipart_part& /*part*/) override { return {}; }
-  status part_data(bytes_view data) override { return cars_.feed(data); }
-  status end_part() override { return cars_.finish(); }
   status end_body() override {
-    if (cars_.roots.size() != 1)
-      return fail(errc::invalid_argument, "The CAR must have exactly one root.", std::to_string(cars_.roots.size()));
-    const auto text = cars_.roots.front().text();
-    output = json_line(json::object({{"Name", text}, {"Hash", text}, {"Size", cars_.block_bytes}}));
-    return add_root(cars_.roots.front());
+    if (cars.roots.size() != 1)
+      return fail(errc::invalid_argument, "The CAR must have exactly one root.", std::to_string(cars.roots.size()));
+    const auto text = cars.roots.front().text();
+    output = json_line(json::object({{"Name", text}, {"Hash", text}, {"Size", cars.block_bytes}}));
+    return add_root(cars.roots.front());
   }
-
-  car_decoder cars_;
 };
 
 /// The import stays open until the copies exist, which protects its blocks from garbage collection.

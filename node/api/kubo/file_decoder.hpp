@@ -29,6 +29,18 @@ private:
   bool has_part_ = false;
 };
 
+/// Each part is a CAR.
+class cars_decoder : public file_decoder {
+public:
+  explicit cars_decoder(block_sink& sink) : cars{sink} {}
+  car_decoder cars;
+
+private:
+  status begin_part(const http::multipart_part& /* part */) override { return {}; }
+  status part_data(bytes_view data) override { return cars.feed(data); }
+  status end_part() override { return cars.finish(); }
+};
+
 /// The decoder of `add`, with the command's options. `sink` outlives its use.
 result<std::shared_ptr<file_decoder>> make_adder(const command& c, block_sink& sink, bool pin);
 

@@ -110,17 +110,6 @@ status dag_put(const command& c) {
   return run_import(c, import_and_pin(c, blocks, decoder));
 }
 
-class cars_decoder : public file_decoder {
-public:
-  explicit cars_decoder(block_sink& sink) : cars{sink} {}
-  car_decoder cars;
-
-private:
-  status begin_part(const http::multipart_part&) override { return {}; }
-  status part_data(bytes_view data) override { return cars.feed(data); }
-  status end_part() override { return cars.finish(); }
-};
-
 std::string root_line(const cid& root, const std::string& problem) {
   return json_line(json::object({{"Root", json::object({{"Cid", json_link(root.text())}, {"PinErrorMsg", problem}})}}));
 }
