@@ -9,6 +9,7 @@
 #include "actors/content/pins.hpp"
 #include "actors/credentials/credentials.hpp"
 #include "actors/queue/cluster_jobs.hpp"
+#include "actors/service_table.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/supervisor.hpp"
 #include "messages/support/log.hpp"
@@ -46,7 +47,8 @@ public:
     read_table();
     if (clustered()) {
       add_replication();
-      add_member_jobs();
+      add("job_server", actor_placement::every_node, job_server_,
+          [this] { return queue::spawn_job_server(system, env(), job_services()); });
     }
     read_service_table();
     auto made = spawn_supervisor(
@@ -139,18 +141,6 @@ private:
         [this] { return spawn_replica_registrar(system, env(), shelf, registrar_role::leader); });
   }
 
-  void add_member_jobs() {
-    auto services = [this] {
-      return queue::job_services{actors.keeper,        actors.content,
-                                 actors.object_store,  actors.collection_editor,
-                                 parts.routing.router, parts.pieces.parent_path()};
-    };
-    add("job_server", actor_placement::every_node, job_server_,
-        [this, services] { return queue::spawn_job_server(system, env(), services()); });
-    add("job_queue of the member", actor_placement::every_node, member_jobs_,
-        [this, services] { return queue::spawn_member_job_queue(system, env(), services(), options.jobs); });
-  }
-
   template <class Handle, class Spawn>
   void add(std::string name, actor_placement placement, Handle& handle, Spawn spawn) {
     static_assert(std::is_same_v<decltype(spawn()), Handle>, "The row's spawn expression must return its interface.");
@@ -231,6 +221,16 @@ private:
             .directory = actors.directory};
   }
 
+  std::shared_ptr<const dataset_backends> backends() const {
+    return parts.datasets ? parts.datasets : std::make_shared<dataset_backends>();
+  }
+
+  queue::job_services job_services() const {
+    return {actors.keeper,        actors.content,
+            actors.object_store,  actors.collection_editor,
+            parts.routing.router, parts.pieces.parent_path()};
+  }
+
   copy_check_options check_options() const {
     auto checks = options.checks;
     checks.scheduled = checks.scheduled && makes_deals();
@@ -273,7 +273,6 @@ private:
   revision fence_;
   std::shared_ptr<std::atomic<bool>> term_ended_ = std::make_shared<std::atomic<bool>>(true);
   cluster::peer_handler data_server_, job_server_;
-  queue::job_queue_actor member_jobs_;
   std::array<cluster::registrar_actor, 2> registrars_;
 };
 

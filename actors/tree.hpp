@@ -14,6 +14,7 @@
 #include "actors/ffs/options.hpp"
 #include "actors/pieces/options.hpp"
 #include "actors/providers/select.hpp"
+#include "actors/queue/job_queue.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/service/service_ids.hpp"
 #include "actors/tree_table.hpp"

@@ -32,9 +32,7 @@
 #include "actors/content/keeper.hpp"
 #include "actors/content/mender.hpp"
 #include "actors/datasets/car_supplier.hpp"
-#include "actors/datasets/dataset_publisher.hpp"
 #include "actors/datasets/dataset_reader.hpp"
-#include "actors/datasets/preparation_service.hpp"
 #include "actors/deals/maker/deal_maker.hpp"
 #include "actors/deals/rollup.hpp"
 #include "actors/deals/tracker/chain_watcher.hpp"
@@ -57,11 +55,6 @@
 #include "actors/pieces/prover.hpp"
 #include "actors/pieces/restorer.hpp"
 #include "actors/providers/selector.hpp"
-#include "actors/queue/job_queue.hpp"
-#include "actors/replication/auction_follower.hpp"
-#include "actors/replication/client_tracker.hpp"
-#include "actors/replication/metric_collector.hpp"
-#include "actors/replication/replicator.hpp"
 #include "actors/retrieval/retriever.hpp"
 #include "actors/support/ticker.hpp"
 #include "actors/support/timer.hpp"
@@ -160,33 +153,10 @@ WEIR_ACTOR(name_announcer,   routing::announcer_actor, leader_only, parts.routin
 WEIR_ACTOR(name_renewer,     routing::name_renewer_actor, every_node, parts.routing.sign,
            routing::spawn_name_renewer(system, env(), parts.routing.sign))
 
-// The job queue
-WEIR_ACTOR(job_queue,        queue::job_queue_actor, leader_only, options.core,
-           queue::spawn_job_queue(system, env(),
-                                  {actors.keeper, actors.content, actors.object_store, actors.collection_editor,
-                                   parts.routing.router, parts.pieces.parent_path()},
-                                  options.jobs))
-
 // Data sets
-WEIR_ACTOR(preparation,      preparation_actor,      leased,      options.core,
-           spawn_preparation_service(system, env(), shelf, parts.pieces.parent_path() / "datasets",
-                                     options.prep_workers, parts.datasets))
 WEIR_ACTOR(dataset_reader,   dataset_reader_actor,   every_node,  options.api,
            spawn_dataset_reader(system, env(), {parts.pieces, parts.pieces.parent_path() / "datasets", parts.fetcher,
                                                 actors.car_supplier}))
-WEIR_ACTOR(dataset_publisher, reconciler_actor,      leader_only, options.core && parts.datasets,
-           spawn_dataset_publisher(system, env(), shelf, actors.car_supplier, parts.routing.sign, parts.datasets))
-WEIR_ACTOR(replicator,       reconciler_actor,       leader_only, makes_deals() && parts.datasets,
-           spawn_replicator(system, env(), actors.car_supplier, options.deals, parts.datasets))
-WEIR_ACTOR(auction_follower, reconciler_actor,       leader_only,
-           makes_deals() && parts.datasets && parts.datasets->submit_auction,
-           spawn_auction_follower(system, env(), parts.chain, options.deals, parts.datasets))
-WEIR_ACTOR(metric_collector, reconciler_actor,       leader_only,
-           options.core && parts.datasets && parts.datasets->ranking,
-           spawn_metric_collector(system, env(), parts.datasets))
-WEIR_ACTOR(client_tracker,   reconciler_actor,       leader_only,
-           makes_deals() && parts.datasets && parts.datasets->tracking,
-           spawn_client_tracker(system, env(), parts.chain, parts.datasets))
 
 // FFS
 WEIR_ACTOR(hot_store,        ffs::hot_layer_actor,   leader_only, runs_ffs(),

@@ -1,6 +1,8 @@
 #pragma once
-// The optional settings of a data set. A data set with the defaults has no such record.
+// The optional settings of a data set, and the tables of its publication. A data set with the defaults has no such
+// record.
 #include "messages/types/datasets.hpp"
+#include "messages/types/replication.hpp"
 #include "storage/records/reader.hpp"
 #include "storage/records/tables.hpp"
 
@@ -29,6 +31,22 @@ struct records::table_of<dataset_options> {
   using key_type = std::string;
   static key_type key(const dataset_options& r) { return r.dataset; }
   static std::string encoded_key(const dataset_options& r) { return encode_key(key(r)); }
+};
+
+template <>
+struct records::table_of<dataset_publication> {
+  static constexpr table_id id = table_id::dataset_publications;
+  using key_type = std::string;
+  static key_type key(const dataset_publication& r) { return r.dataset; }
+  static std::string encoded_key(const dataset_publication& r) { return encode_key(key(r)); }
+};
+
+template <>
+struct records::table_of<exported_car> {
+  static constexpr table_id id = table_id::exported_cars;
+  using key_type = std::tuple<std::string, cid>;
+  static key_type key(const exported_car& r) { return {r.dataset, r.piece}; }
+  static std::string encoded_key(const exported_car& r) { return encode_key(key(r)); }
 };
 
 namespace datasets {

@@ -3,11 +3,15 @@
 #include "actors/datasets/dataset_records.hpp"
 #include "actors/datasets/preparation_leases.hpp"
 #include "actors/support/prepare.hpp"
-#include "messages/support/log.hpp"
+#include "actors/support/service/ask.hpp"
+#include "actors/support/service/blocking_pool.hpp"
 #include "storage/datasets/file_list.hpp"
 
-#include <caf/scoped_actor.hpp>
+#include <caf/event_based_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
+#include <caf/typed_response_promise.hpp>
+
+#include <future>
 
 #include <fcntl.h>
 
@@ -112,7 +116,14 @@ cluster::peer_handler::behavior_type list_server(cluster::peer_handler::pointer 
   for (const auto* method : {get_method, put_method})
     self->send(d.cluster->peers,
                cluster::register_method{method, cluster::call_policy::members, cluster::peer_handler{self}});
-  return {[folder](const cluster::peer_request& call) { return reply(serve_list(folder, call)); }};
+  return {[self, pool = d.pool, folder](const cluster::peer_request& call) {
+    auto answer = self->make_response_promise<cluster::peer_reply>();
+    pool->run(self, {}, [folder, call] { return serve_list(folder, call); })
+        .then([answer](const result<cluster::peer_reply>& served) mutable {
+          served ? answer.deliver(*served) : answer.deliver(to_caf(served.error()));
+        });
+    return answer;
+  }};
 }
 
 } // namespace exchange
@@ -120,13 +131,17 @@ cluster::peer_handler::behavior_type list_server(cluster::peer_handler::pointer 
 result<std::string> call_member(const domain& d, const cluster::member_id& to, const char* method, std::string body) {
   if (*d.stopping)
     return fail(errc::cancelled);
-  result<std::string> answer = std::string{};
-  const caf::scoped_actor self{d.cluster->peers->home_system()};
-  self->request(d.cluster->peers, std::chrono::minutes{1},
-                cluster::peer_call{to, method, std::move(body), std::chrono::seconds{30}})
-      .receive([&](cluster::peer_reply& reply) { answer = std::move(reply.body); },
-               [&](const caf::error& e) { answer = from_caf(e); });
-  return answer;
+  auto answer = std::make_shared<std::promise<result<cluster::peer_reply>>>();
+  auto answered = answer->get_future();
+  const cluster::peer_call call{to, method, std::move(body), std::chrono::seconds{30}};
+  d.cluster->peers->home_system().spawn(
+      [answer = std::move(answer), peers = d.cluster->peers, call](caf::event_based_actor* self) {
+        ask_actor(self, std::chrono::minutes{1}, peers, call).then([answer](result<cluster::peer_reply> reply) {
+          answer->set_value(std::move(reply));
+        });
+      });
+  WEIR_TRY(auto reply, answered.get());
+  return std::move(reply.body);
 }
 
 status fetch_list(const domain& d, const std::filesystem::path& folder, const std::string& dataset_id,
@@ -157,7 +172,7 @@ status share_list(const domain& d, const std::filesystem::path& folder, const st
   return {};
 }
 
-void mirror_lists(const domain& d, const std::filesystem::path& folder) {
+status mirror_lists(const domain& d, const std::filesystem::path& folder) {
   std::error_code code;
   std::vector<std::filesystem::path> present; // listed first, so that the records are at least as new
   for (std::filesystem::directory_iterator it{folder, code}, end; !code && it != end; it.increment(code))
@@ -167,20 +182,22 @@ void mirror_lists(const domain& d, const std::filesystem::path& folder) {
   for (const auto& path : present)
     if (const auto set = find_dataset(*state, path.filename().string()); !set && set.error().code == errc::not_found)
       std::filesystem::remove_all(path, code);
+  status all; // a list that is missing does not hold up other data sets
   for (const auto& [set, written] : state->list<dataset>().value_or({}))
     if (set.state == dataset_state::completed)
       for (const auto& g : generations_of(*state, set.id).value_or({}))
         if (const auto fetched = fetch_list(d, folder, set.id, g.value.manifest); !fetched) {
-          spdlog::debug("data set {}: {}", set.name, to_string(fetched.error()));
+          all = fetched;
           break;
         }
+  return all;
 }
 
 cluster::peer_handler spawn_list_server(caf::actor_system& system, const domain& d,
                                         const std::filesystem::path& folder) {
   std::error_code ignored;
   std::filesystem::remove_all(folder / "incoming", ignored);
-  return system.spawn<caf::detached>(exchange::list_server, d, folder);
+  return system.spawn(exchange::list_server, d, folder);
 }
 
 } // namespace weir::datasets

@@ -10,7 +10,7 @@
 
 namespace weir::datasets {
 
-/// A `peer_call` for a thread that may wait. It needs a cluster.
+/// A `peer_call` for blocking work, so never for a shared thread of actors. It needs a cluster.
 result<std::string> call_member(const domain& d, const cluster::member_id& to, const char* method, std::string body);
 
 /// errc::unreachable if neither this member nor one that is up has the list.
@@ -21,7 +21,7 @@ status replace_list(const domain& d, const std::filesystem::path& folder, const 
 /// errc::unreachable if fewer than --ack-replicas members have it then, although more are up.
 status share_list(const domain& d, const std::filesystem::path& folder, const std::string& dataset_id, const cid& list);
 /// Fetches the manifests of all completed data sets, and deletes the lists of removed ones.
-void mirror_lists(const domain& d, const std::filesystem::path& folder);
+status mirror_lists(const domain& d, const std::filesystem::path& folder);
 
 /// Answers the other members' calls of these functions.
 cluster::peer_handler spawn_list_server(caf::actor_system& system, const domain& d,

@@ -2,13 +2,10 @@
 
 #include "actors/cluster/data/data_replicas.hpp"
 #include "actors/cluster/data/piece_copies.hpp"
-#include "actors/support/request.hpp"
 
 namespace weir::datasets {
 
 using cluster::cluster_context;
-
-namespace {
 
 result<transaction_builder> release_lease(const cluster_context& cluster, const records::reader& state,
                                           const lease_key& key) {
@@ -24,7 +21,6 @@ result<transaction_builder> release_lease(const cluster_context& cluster, const 
   return t;
 }
 
-/// Records this member's file of the CAR as a replica, if it has one.
 result<transaction_builder> register_car(const cluster_context& cluster, const records::reader& state,
                                          piece_shelf& shelf, const cid& piece_id) {
   transaction_builder t;
@@ -42,8 +38,6 @@ result<transaction_builder> register_car(const cluster_context& cluster, const r
                                   true, t));
   return t;
 }
-
-} // namespace
 
 bool is_lease_available(const cluster_context& cluster, const records::reader& state, const lease_key& key) {
   const auto lease = state.get<preparation_lease>(key);
@@ -65,38 +59,6 @@ result<transaction_builder> take_lease(const cluster_context& cluster, const rec
   else if (before->value.member != cluster.self)
     t.update(*before, own);
   return t;
-}
-
-void drop_lease(caf::scheduled_actor* self, const domain& d, const lease_key& key, const std::function<void()>& then) {
-  d.commits.commit(
-      self, [&d, key](const records::reader& newest) { return release_lease(*d.cluster, newest, key); },
-      [then](const status&) { then(); }); // a lease that stays is this member's to take again
-}
-
-void release_when_copied(caf::scheduled_actor* self, const domain& d, piece_shelf& shelf, const lease_key& key,
-                         const std::function<void()>& then) {
-  const auto finish = [self, &d, key, then] { drop_lease(self, d, key, then); };
-  const auto g = d.look()->get<generation>({std::get<0>(key), std::get<1>(key) - 1});
-  if (!g || !g->value.done())
-    return finish();
-  const auto piece_id = g->value.piece;
-  // Each round asks again how many members are up.
-  const auto failed = [self, &d, &shelf, key, then, finish](const caf::error& e) {
-    if (from_caf(e).code == errc::not_found) // the CAR is not stored
-      return finish();
-    run_after(self, d.commits.timer, std::chrono::milliseconds{200},
-              [self, &d, &shelf, key, then] { release_when_copied(self, d, shelf, key, then); });
-  };
-  const auto build = [&d, &shelf, piece_id](const records::reader& newest) {
-    return register_car(*d.cluster, newest, shelf, piece_id);
-  };
-  d.commits.commit(self, build, [self, &d, piece_id, finish, failed](const status&) {
-    const cluster::await_copies request{cluster::piece_object(piece_id), needed_copies(*d.cluster, *d.look()),
-                                        std::chrono::seconds{5}};
-    request_by(
-        self, d.cluster->replication->waiter, std::chrono::minutes{1}, [finish](nothing) { finish(); }, failed,
-        request);
-  });
 }
 
 build_transaction with_replicas(const domain& d, std::vector<stored_car> cars, build_transaction step) {

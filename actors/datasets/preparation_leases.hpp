@@ -35,11 +35,11 @@ bool is_lease_available(const cluster::cluster_context& cluster, const records::
 result<transaction_builder> take_lease(const cluster::cluster_context& cluster, const records::reader& state,
                                        const lease_key& key);
 /// Does nothing unless it is this member's. When the data set is completed or gone, all its leases go.
-/// `d` must live as long as the actor.
-void drop_lease(caf::scheduled_actor* self, const domain& d, const lease_key& key, const std::function<void()>& then);
-/// Drops the lease of a generation when enough members have its CAR.
-void release_when_copied(caf::scheduled_actor* self, const domain& d, piece_shelf& shelf, const lease_key& key,
-                         const std::function<void()>& then);
+result<transaction_builder> release_lease(const cluster::cluster_context& cluster, const records::reader& state,
+                                          const lease_key& key);
+/// Records this member's file of the CAR as a replica, if it has one.
+result<transaction_builder> register_car(const cluster::cluster_context& cluster, const records::reader& state,
+                                         piece_shelf& shelf, const cid& piece_id);
 /// Adds to a step's transaction that this member has the CARs which it has stored. Without that, the leader could see a
 /// CAR that no member has, and report it as lost. It changes nothing on a node that is alone.
 build_transaction with_replicas(const domain& d, std::vector<stored_car> cars, build_transaction step);

@@ -1,10 +1,5 @@
 #pragma once
-// Runs the jobs of the job queue (actors/queue/job_records.hpp) when they are due, and records each run.
-//
-// in:  queue.changed; atom::wake with a job's key and a trigger, from the watchers of events and folders
-// out: queue.started, queue.done, queue.failed, queue.cancelled
-// Survives a restart: the jobs with their due times. A run that was interrupted counts as failed and is repeated.
-#include "actors/support/subscription.hpp"
+// What the actor tree gives the job queue (job_service.hpp).
 #include "messages/actors/collections.hpp"
 #include "messages/actors/routing.hpp"
 #include "messages/actors/store.hpp"
@@ -25,15 +20,7 @@ struct job_services {
   std::filesystem::path data; ///< the data folder
 };
 
-using job_queue_actor = caf::typed_actor<follows_log, caf::reacts_to<atom::wake, std::string, std::string>>;
-
 /// The jobs of the configuration file; null for none.
 using configured_jobs = std::shared_ptr<const std::vector<queue_job>>;
-
-job_queue_actor spawn_job_queue(caf::actor_system& system, const domain& d, const job_services& services,
-                                const configured_jobs& configured);
-/// Every member of a cluster runs this one too. It stores the member's configured jobs and runs its folder jobs.
-job_queue_actor spawn_member_job_queue(caf::actor_system& system, const domain& d, const job_services& services,
-                                       const configured_jobs& configured);
 
 } // namespace weir::queue

@@ -1,5 +1,6 @@
 #include "actors/queue/job_records.hpp"
 
+#include "messages/support/retry.hpp"
 #include "storage/records/transaction_batch.hpp"
 
 #include <algorithm>
@@ -11,6 +12,7 @@ using records::fact;
 namespace {
 
 constexpr std::array built_in_kinds{"backup", "check", "gc"};
+constexpr retry_policy run_retries{std::chrono::seconds{1}, std::chrono::days{4}};
 
 queue_job built_in_job(const std::string& kind) {
   return {node_owner, kind, "built-in", {.kind = kind}, true};
@@ -196,8 +198,8 @@ result<transaction_builder> finish_run(const records::reader& state, const job_k
   run.value.message = message.substr(0, max_message);
   job.running = false;
   job.failures = outcome == "failed" && run.value.trigger == "retry" ? job.failures + 1 : outcome == "failed" ? 1 : 0;
-  if (job.failures > 0 && job.failures <= job.settings.retries) // 1 s, 4 s, 16 s and so on
-    make_due(job, now.value + (std::int64_t{1000} << (2 * (job.failures - 1))), "retry");
+  if (job.failures > 0 && job.failures <= job.settings.retries) // every second delay: 1 s, 4 s, 16 s and so on
+    make_due(job, now.value + run_retries.delay_after(2 * job.failures - 1).count(), "retry");
   schedule_next(job, now);
   t.update(*before, job).put(run.value);
   t.say(outcome == "done"     ? event_kind::queue_done

@@ -5,6 +5,7 @@
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
+#include "storage/support/crash_point.hpp"
 
 #include <map>
 
@@ -15,6 +16,7 @@ void job_run::finish(const result<std::string>& outcome) {
     return self->quit();
   if (report)
     return report(outcome);
+  crash_point("job.finished");
   if (!outcome)
     spdlog::warn("Job {} of {} failed: {}", job.name, job.owner.value, to_string(outcome.error()));
   const auto message = outcome                         ? *outcome

@@ -3,6 +3,7 @@
 #include "actors/queue/job_queue.hpp"
 #include "actors/queue/job_records.hpp"
 #include "actors/support/request.hpp"
+#include "actors/support/subscription.hpp"
 #include "messages/actors/consensus.hpp"
 
 namespace weir::queue {

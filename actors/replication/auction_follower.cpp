@@ -3,28 +3,62 @@
 #include "actors/deals/deal_events.hpp"
 #include "actors/deals/rollup_rules.hpp"
 #include "actors/replication/chain_deals.hpp"
-#include "actors/replication/reconciler.hpp"
 #include "actors/replication/replications.hpp"
 #include "storage/records/codec.hpp"
+#include "storage/support/crash_point.hpp"
 
 #include <algorithm>
+#include <set>
 
-namespace weir {
+namespace weir::datasets {
 
-namespace datasets::auctions {
+namespace auctions {
 
 /// The auctioneer has no way to notify, so its jobs are queried at this interval.
 constexpr epoch_delta query_interval = 10;
 constexpr std::size_t max_open_jobs = 100;
 constexpr std::uint64_t max_auction_piece = std::uint64_t{32} << 30; ///< broker-core refuses larger ones
 
-struct auction_pass {
-  replication of;
-  std::vector<replica> cars; ///< that this pass has yet to visit, the last one first
-  std::size_t open_jobs = 0;
-  reconciler::done_function done;
-  std::string new_token{}; ///< of the job that this pass has just committed
+/// A CAR whose job is open, or that lacks replicas.
+struct auctioned_car : replica {
+  auction_job job;
+  std::vector<deal> deals;
+  std::uint32_t wanted = 0;
 };
+
+bool is_running(const replication& r) {
+  return r.state == replication_state::active || r.state == replication_state::completed;
+}
+
+/// Returns the CARs that need a step. With `needs_export`, those that are not exported yet wait.
+result<std::vector<auctioned_car>> cars_to_visit(const records::reader& state, const replication& r,
+                                                 const deal_policy& policy, bool needs_export, epoch now) {
+  std::size_t open_jobs = 0;
+  WEIR_CHECK(state.each<auction_job>([&](const stored<auction_job>& job) { open_jobs += job.value.finished ? 0 : 1; },
+                                     {records::encode_prefix(r.id), {}}));
+  content terms;
+  terms.copies = r.min_replicas;
+  terms.terms = {.own = true, .open = true, .renew_before = policy.renew_before};
+  WEIR_TRY(const auto cars, replicas_of(state, r));
+  std::vector<auctioned_car> found;
+  for (const auto& car : cars) {
+    WEIR_TRY(const auto row, state.find<auction_job>({r.id, car.place.piece}));
+    const auto job = row ? row->value : auction_job{r.id, car.place.piece, {}, {}, 0, true};
+    if (job.finished && (open_jobs >= max_open_jobs || job.problem.code == errc::too_large))
+      continue;
+    WEIR_TRY(auto deals, deals_of(state, car));
+    WEIR_TRY(const auto c, state.get<content>(car.place.content));
+    WEIR_TRY(const auto exported, state.find<exported_car>({r.dataset, car.place.piece}));
+    const bool left_out = c.value.copies == 0; // also until the replicator has seen it
+    const bool waits = left_out || job.retry_at > now || now == no_epoch || (needs_export && !exported);
+    const auto wanted = waits ? 0 : plan_deals(terms, deals, policy, now).wanted;
+    if (wanted == 0 && (job.finished || job.id.empty()))
+      continue;
+    open_jobs += job.finished ? 1 : 0;
+    found.push_back({car, job, std::move(deals), wanted});
+  }
+  return found;
+}
 
 deal adopted_deal(const chain_deal& d, const replica& car, const std::string& replication_id) {
   deal made;
@@ -46,159 +80,143 @@ deal adopted_deal(const chain_deal& d, const replica& car, const std::string& re
   return made;
 }
 
-class auction_follower : public reconciler {
+class auction_follower : public service {
 public:
   auction_follower(chain_actor chain, deal_policy policy, std::shared_ptr<const dataset_backends> backends)
-      : reconciler{"auction_follower",
-                   {event_kind::replication_created, event_kind::replication_changed,
-                    event_kind::replication_progress}},
+      : service{{.events = {event_kind::replication_created, event_kind::replication_changed,
+                            event_kind::replication_progress}}},
         chain_{std::move(chain)}, policy_{std::move(policy)}, backends_{std::move(backends)} {}
 
 private:
-  using pass_ptr = std::shared_ptr<auction_pass>;
-
   status start(const records::reader& state) override {
     return state.each<replication>([this](const stored<replication>& r) {
       if (r.value.auction)
-        due_[r.value.id] = no_epoch;
+        mark_at(r.value.id, epoch{0});
     });
   }
 
   void on_event(const event& e) override {
-    if (const auto r = domain_.look()->get<replication>(e.subject); r && r->value.auction)
+    if (const auto r = newest()->get<replication>(e.subject); r && r->value.auction)
       mark(e.subject);
   }
 
-  void on_tick(epoch now) override {
-    for (const auto& [id, at] : due_)
-      if (at <= now)
-        mark(id);
-  }
-
-  status reconcile(const std::string& id, const done_function& done) override {
-    const auto state = domain_.look();
-    const auto r = state->get<replication>(id);
-    if (!r || !r->value.auction || r->value.state == replication_state::removed) {
-      due_.erase(id);
-      done({});
-      return {};
+  task<nothing> reconcile(const std::string& id) override {
+    const auto r = newest()->get<replication>(id);
+    if (!r || !r->value.auction || r->value.state == replication_state::removed)
+      co_return nothing{};
+    mark_at(id, current_epoch() + query_interval);
+    const bool needs_export = backends_->export_car && is_hosted_elsewhere(r->value) && !r->value.dataset.empty();
+    const auto choose = [state = newest(), of = r->value, policy = policy_, needs_export, at = current_epoch()] {
+      return cars_to_visit(*state, of, policy, needs_export, at);
+    };
+    WEIR_AWAIT(auto cars, run_blocking(pool_lane::read, choose));
+    std::set<cid> visited; // equal CARs share a job
+    for (auto& car : cars) {
+      if (!visited.insert(car.place.piece).second)
+        continue;
+      WEIR_AWAIT(const bool is_reachable, visit(id, car));
+      if (!is_reachable)
+        break;
     }
-    due_[id] = domain_.clock->now() + query_interval;
-    const auto pass = std::make_shared<auction_pass>(auction_pass{r->value, {}, 0, done});
-    WEIR_TRY(pass->cars, replicas_of(*state, r->value));
-    std::ranges::reverse(pass->cars);
-    WEIR_CHECK(state->each<auction_job>(
-        [&pass](const stored<auction_job>& job) { pass->open_jobs += job.value.finished ? 0 : 1; },
-        {records::encode_prefix(id), {}}));
-    visit(pass);
-    return {};
+    co_return nothing{};
   }
 
-  /// Goes through the CARs until one needs a step that ends later.
-  void visit(const pass_ptr& pass) {
-    while (!pass->cars.empty() && !*domain_.stopping) {
-      const auto car = std::move(pass->cars.back());
-      pass->cars.pop_back();
-      const auto waiting = step(pass, car);
-      if (!waiting)
-        return pass->done(waiting.error());
-      if (*waiting)
-        return;
-    }
-    pass->done({});
-  }
-
-  result<bool> step(const pass_ptr& pass, const replica& car) {
-    const auto state = domain_.look();
-    const auto now = domain_.clock->now();
-    WEIR_TRY(const auto found, state->find<auction_job>({pass->of.id, car.place.piece}));
-    auto job = found ? found->value : auction_job{pass->of.id, car.place.piece, {}, {}, 0, true};
-    WEIR_TRY(const auto deals, deals_of(*state, car));
+  /// This and the steps that it chooses return false if the auctioneer would fail alike for the other CARs.
+  task<bool> visit(const std::string& id, auctioned_car& car) {
+    auto& job = car.job;
+    const auto r = newest()->get<replication>(id);
     if (!job.finished && !job.id.empty())
-      return query(pass, car, job, deals);
-    const auto r = state->get<replication>(pass->of.id);
-    const bool running =
-        r && (r->value.state == replication_state::active || r->value.state == replication_state::completed);
-    if (!running || !backends_->replication || job.retry_at > now || now == no_epoch)
-      return false;
-    if (!job.finished && job.token == pass->new_token)
-      return submit(pass, car, job);
-
-    content wanted;
-    wanted.copies = r->value.min_replicas;
-    wanted.terms = {.own = true, .open = true, .renew_before = policy_.renew_before};
-    job.replicas = plan_deals(wanted, deals, policy_, now).wanted;
-    WEIR_TRY(const auto c, state->get<content>(car.place.content));
-    const bool left_out = c.value.copies == 0; // also until the replicator has seen it
-    if (job.replicas == 0 || left_out || (job.finished && pass->open_jobs >= max_open_jobs)
-        || !is_hosted(*state, pass->of, car))
-      return false;
+      return r ? query(r->value, car) : false;
+    if (!r || !is_running(r->value) || !backends_->replication)
+      return true;
     if (car.piece_size > max_auction_piece) {
-      const bool shown = job.problem.code == errc::too_large;
       job.problem = {errc::too_large, "The auctioneer takes no piece above 32 GiB. Replicate without --auction."};
-      return !shown && record(pass, car, job, {});
+      return record(car);
     }
-    // An earlier request whose answer was lost may have started a job. With a new token it cannot get the CAR.
-    pass->open_jobs += std::exchange(job.finished, false) ? 1 : 0;
-    job.id.clear();
-    job.token = pass->new_token = domain_.world.uuid() + domain_.world.uuid();
-    pass->cars.push_back(car); // it is submitted once its token is committed
-    return record(pass, car, job, {});
+    if (job.finished || !is_hosted_elsewhere(r->value))
+      return submit(r->value, car);
+    if (job.problem.code == errc::outcome_unknown)
+      return true;
+    job.problem = unknown_outcome(job, "The node stopped before it recorded the answer.");
+    return record(car);
   }
 
-  bool is_hosted(const records::reader& state, const replication& r, const replica& car) const {
-    return !backends_->export_car || !is_hosted_elsewhere(r) || r.dataset.empty()
-           || state.find<exported_car>({r.dataset, car.place.piece}).value_or({}).has_value();
+  static problem unknown_outcome(const auction_job& job, const std::string& why) {
+    return {errc::outcome_unknown, "The auctioneer may have started a job for the piece " + job.piece.text() + ". "
+                                       + why + " If it has not, run `weir rep resume` to submit the CAR again."};
   }
+
+  static bool is_unreachable(const error& e) { return e.code == errc::unreachable || e.code == errc::timeout; }
 
   void back_off(auction_job& job, const error& why) const {
     job.problem = {why.code, why.message};
-    job.retry_at = domain_.clock->now() + avoid_time(++job.failures, policy_);
+    job.retry_at = current_epoch() + avoid_time(++job.failures, policy_);
   }
 
-  bool submit(const pass_ptr& pass, const replica& car, auction_job job) {
-    auto url = external_url(pass->of, car.place.root, car.place.piece);
-    if (url.empty())
-      url = backends_->pieces_url + "/" + car.place.piece.text() + ".car?pad=1&token=" + job.token;
-    const auto id = backends_->submit_auction({car.place.root, car.place.piece, car.piece_size, job.replicas, url});
-    if (*domain_.stopping)
-      return true;
+  task<auction_status> ask_status(const std::string& job_id) const {
+    return run_blocking(pool_lane::transfer, std::bind_front(backends_->query_auction, job_id));
+  }
+
+  task<bool> submit(replication r, auctioned_car& car) {
+    auto& job = car.job;
+    if (is_hosted_elsewhere(r)) { // an auctioneer that is down must not leave a job whose outcome is unknown
+      WEIR_AWAIT_RESULT(const auto probe, ask_status(env().world.uuid()));
+      if (!probe && is_unreachable(probe.error())) {
+        back_off(job, probe.error());
+        WEIR_AWAIT_CHECK(record(car));
+        co_return false;
+      }
+    }
+    job.finished = false;
+    job.replicas = car.wanted;
+    job.id.clear();
+    job.token = env().world.uuid() + env().world.uuid();
+    WEIR_AWAIT_CHECK(record(car));
+    if (!newest()->get<auction_job>({r.id, job.piece})) // the replication is gone
+      co_return false;
+    crash_point("auction.intended");
+
+    auction_request request{car.place.root, job.piece, car.piece_size, job.replicas,
+                            external_url(r, car.place.root, job.piece)};
+    if (request.url.empty())
+      request.url = backends_->pieces_url + "/" + job.piece.text() + ".car?pad=1&token=" + job.token;
+    WEIR_AWAIT_RESULT(const auto id,
+                      run_blocking(pool_lane::transfer, std::bind_front(backends_->submit_auction, request)));
+    crash_point("auction.submitted");
     job.id = id.value_or({});
     job.problem = {};
-    if (!id) {
+    if (!id && is_hosted_elsewhere(r))
+      job.problem = unknown_outcome(job, id.error().message);
+    else if (!id)
       back_off(job, id.error());
-      if (id.error().code == errc::unreachable || id.error().code == errc::timeout)
-        pass->cars.clear();
-    }
-    return record(pass, car, job, {});
+    WEIR_AWAIT_CHECK(record(car));
+    co_return id.ok() || !is_unreachable(id.error());
   }
 
-  result<bool> query(const pass_ptr& pass, const replica& car, auction_job job, const std::vector<deal>& deals) {
-    const auto answer = backends_->query_auction(job.id);
-    if (*domain_.stopping)
-      return true;
+  task<bool> query(replication r, auctioned_car& car) {
+    auto& job = car.job;
+    WEIR_AWAIT_RESULT(const auto answer, ask_status(job.id));
     if (!answer && answer.error().code != errc::not_found) {
-      if (answer.error().code != errc::protocol) // the other jobs would fail alike
-        pass->cars.clear();
       job.problem = {answer.error().code, "The auction " + job.id + " cannot be queried. " + answer.error().message};
-      return record(pass, car, job, {});
+      WEIR_AWAIT_CHECK(record(car));
+      co_return answer.error().code == errc::protocol;
     }
     const bool had_problem = std::exchange(job.problem, {}).any();
-    auto [finished, ids] = answer.value_or({true, {}});
-    std::erase_if(ids, [&deals](deal_id id) { return std::ranges::find(deals, id, &deal::id) != deals.end(); });
-    if (ids.empty() && !finished && !had_problem)
-      return false;
-    job.finished = finished;
-    read_chain_deals(self_, chain_, ids, [this, pass, car, job, deals](const result<chain_deals>& found) {
-      found ? adopt(pass, car, job, deals, *found) : pass->done(found.error());
-    });
-    return true;
+    auto claimed = answer.value_or({true, {}});
+    std::erase_if(claimed.deals, [&car](deal_id id) { return std::ranges::count(car.deals, id, &deal::id) > 0; });
+    if (claimed.deals.empty() && !claimed.finished && !had_problem)
+      co_return true;
+    job.finished = claimed.finished;
+    WEIR_AWAIT(const auto found, read_chain_deals(*this, chain_, claimed.deals));
+    WEIR_AWAIT_CHECK(record(car, adopt(r, car, found)));
+    co_return true;
   }
 
   /// Only the chain says whether a deal holds the piece.
-  void adopt(const pass_ptr& pass, const replica& car, auction_job job, std::vector<deal> deals,
-             const chain_deals& found) {
-    const auto now = domain_.clock->now();
+  std::vector<deal> adopt(const replication& r, auctioned_car& car, const chain_deals& found) const {
+    auto& job = car.job;
+    auto& deals = car.deals;
+    const auto now = current_epoch();
     std::vector<deal> adopted;
     for (const auto& [id, d] : found) {
       if (!d || d->piece != car.place.piece || d->padded_size != car.piece_size || d->slashed != no_epoch
@@ -208,29 +226,31 @@ private:
         job.finished = job.finished && now > d->start;
         continue;
       }
-      auto& made = adopted.emplace_back(adopted_deal(*d, car, pass->of.id));
-      made.uuid = deal_uuid{domain_.world.uuid()};
+      auto& made = adopted.emplace_back(adopted_deal(*d, car, r.id));
+      made.uuid = deal_uuid{env().world.uuid()};
       made.sector = d->sector;
       made.sector_start = d->sector_start;
       made.created_at = now;
-      made.created = domain_.world.wall();
+      made.created = env().world.wall();
       reach(made, deal_state::activated, now, made.created);
       deals.push_back(made);
     }
-    if (job.finished && tally(deals).good < pass->of.min_replicas) {
+    if (job.finished && tally(deals).good < r.min_replicas) {
       back_off(job,
                fail(errc::no_providers, "The auction " + job.id + " ended with " + std::to_string(tally(deals).good)
-                                            + " of " + std::to_string(pass->of.min_replicas) + " replicas on chain."));
+                                            + " of " + std::to_string(r.min_replicas) + " replicas on chain."));
     } else if (job.finished) {
       job.failures = 0;
       job.retry_at = now + policy_.avoid_first;
     }
-    record(pass, car, job, std::move(adopted));
+    return adopted;
   }
 
-  /// Commits, and then continues the pass.
-  bool record(const pass_ptr& pass, const replica& car, const auction_job& job, std::vector<deal> adopted) {
-    const auto build = [job, content = car.place.content,
+  /// Commits the job with its deals.
+  task<bool> record(const auctioned_car& car, std::vector<deal> adopted = {}) const {
+    if (*env().stopping)
+      return fail(errc::shutting_down);
+    const auto build = [job = car.job, content = car.place.content,
                         adopted = std::move(adopted)](const records::reader& newest) -> result<transaction_builder> {
       transaction_builder t;
       WEIR_TRY(const auto r, newest.find<replication>(job.replication));
@@ -249,23 +269,28 @@ private:
               {records::fact("message", job.problem.message)});
       return t;
     };
-    (void)commit(build, [this, pass](const status& s) { s ? visit(pass) : pass->done(s); });
-    return true;
+    return commit(build).map([](nothing) { return true; });
   }
 
   chain_actor chain_;
   deal_policy policy_;
   std::shared_ptr<const dataset_backends> backends_;
-  std::map<std::string, epoch> due_;
 };
 
-} // namespace datasets::auctions
+} // namespace auctions
 
-reconciler_actor spawn_auction_follower(caf::actor_system& system, domain d, chain_actor chain, deal_policy policy,
-                                        std::shared_ptr<const dataset_backends> backends) {
-  auto logic =
-      std::make_shared<datasets::auctions::auction_follower>(std::move(chain), std::move(policy), std::move(backends));
-  return datasets::reconciler::spawn(system, std::move(d), std::move(logic), true);
+status resume_auctions(const records::reader& state, const std::string& replication_id, transaction_builder& t) {
+  const auto resume = [&t](const stored<auction_job>& before) {
+    auto job = before.value;
+    if (job.id.empty() && job.problem.code == errc::outcome_unknown && !std::exchange(job.finished, true))
+      t.update(before, job);
+  };
+  return state.each<auction_job>(resume, {records::encode_prefix(replication_id), {}});
 }
 
-} // namespace weir
+std::shared_ptr<service> make_auction_follower(chain_actor chain, deal_policy policy,
+                                               std::shared_ptr<const dataset_backends> backends) {
+  return std::make_shared<auctions::auction_follower>(std::move(chain), std::move(policy), std::move(backends));
+}
+
+} // namespace weir::datasets

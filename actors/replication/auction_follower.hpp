@@ -2,19 +2,23 @@
 // Hands the CARs of replications to an auctioneer, follows its jobs, and adopts each resulting deal once the chain
 // confirms it. The deal tracker follows those deals from then on.
 //
-// in:  events of replications; ticks; reconcile_item with the id of a replication
+// in:  events of replications; ticks; reconcile_key with the id of a replication
 // out: auction_job, deals; replication.progress
-// Survives a restart: the jobs. One whose id was not recorded yet is submitted again.
+// Survives a restart: the jobs. Each is committed before it is submitted, so one without an id may or may not run at
+// the auctioneer, whose API has no idempotency key. If this node hosts the CAR, the job is submitted again with a new
+// token, which locks the first one out. If another server does, it waits until the operator resumes the replication.
 
 #include "actors/deals/maker/plan.hpp"
-#include "actors/support/domain.hpp"
+#include "actors/support/service/service.hpp"
 #include "messages/actors/chain.hpp"
 #include "messages/actors/dataset_backends.hpp"
-#include "messages/actors/replication.hpp"
 
-namespace weir {
+namespace weir::datasets {
 
-reconciler_actor spawn_auction_follower(caf::actor_system& system, domain d, chain_actor chain, deal_policy policy,
-                                        std::shared_ptr<const dataset_backends> backends);
+/// Lets the jobs whose outcome is unknown be submitted again.
+status resume_auctions(const records::reader& state, const std::string& replication_id, transaction_builder& t);
 
-} // namespace weir
+std::shared_ptr<service> make_auction_follower(chain_actor chain, deal_policy policy,
+                                               std::shared_ptr<const dataset_backends> backends);
+
+} // namespace weir::datasets

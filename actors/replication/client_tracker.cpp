@@ -1,16 +1,16 @@
 #include "actors/replication/client_tracker.hpp"
 
 #include "actors/replication/chain_deals.hpp"
-#include "actors/replication/reconciler.hpp"
-#include "actors/support/request.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/records/codec.hpp"
+#include "storage/support/crash_point.hpp"
 
 #include <algorithm>
+#include <mutex>
 
-namespace weir {
+namespace weir::datasets {
 
-namespace datasets::tracking {
+namespace tracking {
 
 constexpr epoch_delta pass_interval = 10, explorer_interval = 120, max_event_range = 720;
 /// Without other changes the height is written this rarely, because the journal keeps every write.
@@ -73,17 +73,14 @@ result<transaction_builder> record_pass(const records::reader& state, const clie
   return t;
 }
 
-class client_tracker : public reconciler {
+class client_tracker : public service {
 public:
   client_tracker(chain_actor chain, std::shared_ptr<const dataset_backends> backends)
-      : reconciler{"client_tracker", {event_kind::client_tracked}}, chain_{std::move(chain)}, backends_{std::move(
-                                                                                                  backends)} {}
+      : service{{.events = {event_kind::client_tracked}}}, chain_{std::move(chain)}, backends_{std::move(backends)} {}
 
 private:
-  using pass_ptr = std::shared_ptr<client_pass>;
-
   struct schedule {
-    epoch next_pass = no_epoch, next_listing = no_epoch, next_review = no_epoch;
+    epoch next_listing = no_epoch, next_review = no_epoch;
     epoch read_until = no_epoch; ///< can be ahead of the record
     std::vector<deal_id> listed; ///< by the explorer and not read yet, the highest first
     problem explorer_problem;
@@ -91,7 +88,7 @@ private:
 
   status start(const records::reader& state) override {
     return state.each<tracked_client>(
-        [this](const stored<tracked_client>& c) { clients_[filecoin::to_text(c.value.client)]; });
+        [this](const stored<tracked_client>& c) { mark(filecoin::to_text(c.value.client)); });
   }
 
   void on_event(const event& e) override {
@@ -99,44 +96,59 @@ private:
     mark(e.subject);
   }
 
-  void on_tick(epoch now) override {
-    for (auto& [key, due] : clients_)
-      if (due.next_pass <= now) {
-        due.next_pass = now + pass_interval;
-        mark(key);
-      }
+  task<nothing> reconcile(const std::string& key) override {
+    WEIR_CO_TRY(const auto client, filecoin::parse_address(key));
+    WEIR_CO_TRY(const auto record, newest()->find<tracked_client>(client));
+    if (!record) {
+      clients_.erase(key);
+      co_return nothing{};
+    }
+    client_pass pass{record->value, {}, env().clock->finalized()};
+    if (pass.finalized == no_epoch) {
+      mark_at(key, current_epoch() + 1);
+      co_return nothing{};
+    }
+    pass.client.last_height = std::max(pass.client.last_height, clients_[key].read_until);
+    const auto began = current_epoch();
+    WEIR_AWAIT_RESULT(const auto outcome, read_pass(key, pass));
+    if (*env().stopping)
+      co_return fail(errc::shutting_down);
+    if (!outcome) { // the cursors stay where they were
+      clients_[key] = {};
+      mark_at(key, began + explorer_interval);
+      pass.client = record->value;
+      pass.client.problem = {outcome.error().code, outcome.error().message};
+    }
+    crash_point("client.read");
+    WEIR_AWAIT_CHECK(commit([&pass](const records::reader& state) { return record_pass(state, pass); }));
+    WEIR_CO_CHECK(outcome);
+    auto& due = clients_[key];
+    due.read_until = pass.client.last_height;
+    const bool is_behind = !due.listed.empty() || due.read_until + pass_interval < pass.finalized;
+    mark_at(key, is_behind ? began : began + pass_interval);
+    co_return nothing{};
   }
 
-  status reconcile(const std::string& key, const done_function& done) override {
-    WEIR_TRY(const auto client, filecoin::parse_address(key));
-    WEIR_TRY(const auto record, domain_.look()->find<tracked_client>(client));
-    if (!record || domain_.clock->finalized() == no_epoch) {
-      if (!record)
-        clients_.erase(key);
-      done({});
-      return {};
-    }
-    const auto pass = std::make_shared<client_pass>(client_pass{record->value, {}, domain_.clock->finalized()});
-    pass->client.last_height = std::max(pass->client.last_height, clients_[key].read_until);
-    const auto resolved = [this, key, pass, done](const address& id) {
-      pass->id = id;
-      list_from_explorer(key, *pass);
-      const auto reviewed = review(key, *pass);
-      reviewed ? read_events(key, pass, done) : done(reviewed);
-    };
-    request_by(
-        self_, chain_, chain_timeout, resolved,
-        [this, key, pass, done](const caf::error& e) { finish_pass(key, pass, from_caf(e), done); },
-        chain::lookup_id{client});
-    return {};
+  task<nothing> read_pass(const std::string& key, client_pass& pass) {
+    WEIR_AWAIT(pass.id, ask(chain_timeout, chain_, chain::lookup_id{pass.client.client}));
+    WEIR_AWAIT_CHECK(list_from_explorer(key, pass));
+    WEIR_CO_CHECK(review(key, pass));
+    WEIR_AWAIT_CHECK(read_events(key, pass));
+    WEIR_AWAIT(pass.found, read_chain_deals(*this, chain_, std::vector<deal_id>(pass.ids.begin(), pass.ids.end())));
+    co_return nothing{};
   }
 
   /// A failing explorer does not stop the tracking of events.
-  void list_from_explorer(const std::string& key, client_pass& pass) {
+  task<nothing> list_from_explorer(const std::string& key, client_pass& pass) {
     auto& due = clients_[key];
     if (backends_->list_deals && due.listed.empty() && due.next_listing <= pass.finalized) {
       due.next_listing = pass.finalized + explorer_interval;
-      const auto ids = backends_->list_deals(pass.id, pass.client.last_listed);
+      const auto list = [backends = backends_, id = pass.id, after = pass.client.last_listed] {
+        static std::mutex explorer; // its client has state, and a call of an earlier term as leader may still run
+        const std::lock_guard lock{explorer};
+        return backends->list_deals(id, after);
+      };
+      WEIR_AWAIT_RESULT(const auto ids, run_blocking(pool_lane::transfer, list));
       due.explorer_problem = ids ? problem{} : problem{ids.error().code, ids.error().message};
       due.listed = ids.value_or({});
       std::ranges::sort(due.listed, std::greater{});
@@ -146,6 +158,7 @@ private:
       pass.client.last_listed = due.listed.back();
       pass.ids.insert(due.listed.back());
     }
+    co_return nothing{};
   }
 
   /// No event announces that a deal missed its start or reached its end.
@@ -160,62 +173,27 @@ private:
       if (is_good(d.state) && (all || pass.finalized >= (d.activation == no_epoch ? d.start : d.expiration)))
         pass.ids.insert(d.id);
     };
-    return domain_.look()->each<tracked_deal>(check, {records::encode_prefix(pass.client.client), {}});
+    return newest()->each<tracked_deal>(check, {records::encode_prefix(pass.client.client), {}});
   }
 
-  void read_events(const std::string& key, const pass_ptr& pass, const done_function& done) {
-    const auto final = std::min(pass->finalized, domain_.clock->now() - 1);
-    auto& height = pass->client.last_height;
+  task<nothing> read_events(const std::string& key, client_pass& pass) {
+    const auto final = std::min(pass.finalized, current_epoch() - 1);
+    auto& height = pass.client.last_height;
     height = height == no_epoch ? final : height;
     const auto to = std::min(final, height + max_event_range);
     if (to <= height)
-      return read_deals(key, pass, done);
-    const auto on_events = [this, key, pass, done, to](const std::vector<market_event>& events) {
-      for (const auto& e : events)
-        if (e.client == 0 || e.client == pass->id.id())
-          pass->ids.insert(e.id);
-      pass->client.last_height = to;
-      read_deals(key, pass, done);
-    };
-    const auto on_error = [this, key, pass, done, to](const caf::error& e) {
-      if (from_caf(e).code != errc::compacted)
-        return finish_pass(key, pass, from_caf(e), done);
+      co_return nothing{};
+    WEIR_AWAIT_RESULT(const auto events,
+                      ask(30 * chain_timeout, chain_, chain::get_market_events{height + 1, to, {pass.id.id()}}));
+    if (!events && events.error().code != errc::compacted)
+      co_return events.error();
+    if (!events)
       clients_[key].next_review = epoch{0}; // the chain node has lost these events: every live deal is read again
-      pass->client.last_height = to;
-      read_deals(key, pass, done);
-    };
-    request_by(self_, chain_, 30 * chain_timeout, on_events, on_error,
-               chain::get_market_events{height + 1, to, {pass->id.id()}});
-  }
-
-  void read_deals(const std::string& key, const pass_ptr& pass, const done_function& done) {
-    read_chain_deals(self_, chain_, {pass->ids.begin(), pass->ids.end()},
-                     [this, key, pass, done](const result<chain_deals>& found) {
-                       pass->found = found.value_or({});
-                       finish_pass(key, pass, found ? status{} : found.error(), done);
-                     });
-  }
-
-  /// After an error the cursors stay where they were.
-  void finish_pass(const std::string& key, const pass_ptr& pass, const status& outcome, const done_function& done) {
-    if (*domain_.stopping)
-      return;
-    if (!outcome) {
-      clients_[key] = {.next_pass = domain_.clock->now() + explorer_interval};
-      if (const auto record = domain_.look()->get<tracked_client>(pass->client.client))
-        pass->client = record->value;
-      pass->client.problem = {outcome.error().code, outcome.error().message};
-    }
-    (void)commit([pass](const records::reader& newest) { return record_pass(newest, *pass); },
-                 [this, key, pass, outcome, done](const status& committed) {
-                   if (outcome && committed) {
-                     auto& due = clients_[key];
-                     due.read_until = pass->client.last_height;
-                     if (!due.listed.empty() || due.read_until + pass_interval < pass->finalized)
-                       mark(key);
-                   }
-                   done(outcome ? committed : outcome);
-                 });
+    for (const auto& e : events.value_or({}))
+      if (e.client == 0 || e.client == pass.id.id())
+        pass.ids.insert(e.id);
+    height = to;
+    co_return nothing{};
   }
 
   chain_actor chain_;
@@ -223,12 +201,10 @@ private:
   std::map<std::string, schedule> clients_;
 };
 
-} // namespace datasets::tracking
+} // namespace tracking
 
-reconciler_actor spawn_client_tracker(caf::actor_system& system, domain d, chain_actor chain,
-                                      std::shared_ptr<const dataset_backends> backends) {
-  auto logic = std::make_shared<datasets::tracking::client_tracker>(std::move(chain), std::move(backends));
-  return datasets::reconciler::spawn(system, std::move(d), std::move(logic), true);
+std::shared_ptr<service> make_client_tracker(chain_actor chain, std::shared_ptr<const dataset_backends> backends) {
+  return std::make_shared<tracking::client_tracker>(std::move(chain), std::move(backends));
 }
 
-} // namespace weir
+} // namespace weir::datasets

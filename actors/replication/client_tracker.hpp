@@ -2,18 +2,16 @@
 // Follows the deals of client addresses, whoever made them. Deal ids come from the market's final events and from a
 // chain explorer. Everything else about a deal is read from the chain.
 //
-// in:  client.tracked; ticks; reconcile_item with the text of an address
+// in:  client.tracked; ticks; reconcile_key with the text of an address
 // out: tracked_client, tracked_deal; client.changed
 // Survives a restart: the deals, and the height up to which events were read.
 
-#include "actors/support/domain.hpp"
+#include "actors/support/service/service.hpp"
 #include "messages/actors/chain.hpp"
 #include "messages/actors/dataset_backends.hpp"
-#include "messages/actors/replication.hpp"
 
-namespace weir {
+namespace weir::datasets {
 
-reconciler_actor spawn_client_tracker(caf::actor_system& system, domain d, chain_actor chain,
-                                      std::shared_ptr<const dataset_backends> backends);
+std::shared_ptr<service> make_client_tracker(chain_actor chain, std::shared_ptr<const dataset_backends> backends);
 
-} // namespace weir
+} // namespace weir::datasets

@@ -1,15 +1,15 @@
 #include "actors/replication/metric_collector.hpp"
 
 #include "actors/replication/ranking.hpp"
-#include "actors/replication/reconciler.hpp"
 #include "storage/hash/digest.hpp"
 #include "storage/records/codec.hpp"
+#include "storage/support/crash_point.hpp"
 
 #include <algorithm>
 
-namespace weir {
+namespace weir::datasets {
 
-namespace datasets::collecting {
+namespace collecting {
 
 constexpr epoch_delta refresh_interval = 720;
 constexpr std::size_t kept_feed_entries = 8, kept_heads = 32, max_metrics = 64;
@@ -71,18 +71,15 @@ result<transaction_builder> record_source(const records::reader& state, const st
   return t;
 }
 
-class metric_collector : public reconciler {
+class metric_collector : public service {
 public:
-  explicit metric_collector(std::shared_ptr<const dataset_backends> backends)
-      : reconciler{"metric_collector", {event_kind::node_started}}, backends_{std::move(backends)} {}
+  explicit metric_collector(std::shared_ptr<const dataset_backends> backends) : backends_{std::move(backends)} {}
 
 private:
   /// Sources that are no longer configured are marked too, so that their metrics are deleted.
   status start(const records::reader& state) override {
     return state.each<metric_source>([this](const stored<metric_source>& source) { mark(source.value.name); });
   }
-
-  void on_event(const event&) override {}
 
   void on_tick(epoch now) override {
     if (now < next_refresh_)
@@ -94,21 +91,29 @@ private:
       mark(own_feed);
   }
 
-  status reconcile(const std::string& name, const done_function& done) override {
+  task<nothing> reconcile(const std::string& name) override {
     if (name == own_feed)
-      return publish(done);
+      return commit([this](const records::reader& state) { return next_feed_entry(state); });
     const auto& readers = backends_->metric_readers;
     const auto reader = std::ranges::find(readers, name, &metric_reader::name);
     if (reader == readers.end())
-      return commit([name](const records::reader& newest) { return forget(newest, name); }, done);
-    WEIR_TRY(const auto source, domain_.look()->find<metric_source>(name));
-    const auto update =
-        std::make_shared<result<metric_update>>(reader->read(source ? source->value.heads : std::vector<cid>{}));
-    if (*domain_.stopping)
-      return fail(errc::shutting_down);
-    return commit([name, update, time = domain_.world.wall()](
-                      const records::reader& newest) { return record_source(newest, name, *update, time); },
-                  [update, done](const status& committed) { done(*update ? committed : update->error()); });
+      return commit([name](const records::reader& state) { return forget(state, name); });
+    return read_source(*reader);
+  }
+
+  task<nothing> read_source(metric_reader reader) {
+    WEIR_CO_TRY(const auto source, newest()->find<metric_source>(reader.name));
+    const auto read = [reader, known = source ? source->value.heads : std::vector<cid>{}] {
+      return reader.read(known);
+    };
+    WEIR_AWAIT_RESULT(const auto update, run_blocking(pool_lane::transfer, read));
+    if (*env().stopping)
+      co_return fail(errc::shutting_down);
+    crash_point("metrics.read");
+    WEIR_AWAIT_CHECK(commit([this, &reader, &update](const records::reader& state) {
+      return record_source(state, reader.name, update, now());
+    }));
+    co_return to_result(to_status(update));
   }
 
   static result<transaction_builder> forget(const records::reader& state, const std::string& name) {
@@ -127,7 +132,7 @@ private:
     std::vector<provider_metrics> results;
     std::string encoded;
     WEIR_CHECK(state.each<provider>([&](const stored<provider>& p) {
-      if (auto values = own_results(p.value, domain_.clock->now()); !values.empty())
+      if (auto values = own_results(p.value, current_epoch()); !values.empty())
         encoded += records::encode(results.emplace_back(provider_metrics{{}, p.value.id, std::move(values)}));
     }));
     const auto digest = to_bytes(sha2_256(as_bytes(encoded)));
@@ -143,20 +148,14 @@ private:
     return t;
   }
 
-  status publish(const done_function& done) const {
-    return commit([this](const records::reader& newest) { return next_feed_entry(newest); }, done);
-  }
-
   std::shared_ptr<const dataset_backends> backends_;
   epoch next_refresh_ = no_epoch;
 };
 
-} // namespace datasets::collecting
+} // namespace collecting
 
-reconciler_actor spawn_metric_collector(caf::actor_system& system, domain d,
-                                        std::shared_ptr<const dataset_backends> backends) {
-  auto logic = std::make_shared<datasets::collecting::metric_collector>(std::move(backends));
-  return datasets::reconciler::spawn(system, std::move(d), std::move(logic), true);
+std::shared_ptr<service> make_metric_collector(std::shared_ptr<const dataset_backends> backends) {
+  return std::make_shared<collecting::metric_collector>(std::move(backends));
 }
 
-} // namespace weir
+} // namespace weir::datasets

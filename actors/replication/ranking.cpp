@@ -140,4 +140,15 @@ result<std::vector<ranked_provider>> rank_providers(const records::reader& state
   return found;
 }
 
+result<std::string> read_own_feed(const records::reader& state, const std::string& entry) {
+  WEIR_TRY(const auto entries, state.list<feed_entry>());
+  if (entry == "head" && !entries.empty())
+    return std::string{as_text(entries.back().value.signed_head)};
+  const auto id = cid::parse(entry).value_or({});
+  for (const auto& kept : entries)
+    if (kept.value.id == id)
+      return std::string{as_text(kept.value.block)};
+  return fail(errc::not_found, "There is no such entry.", entry);
+}
+
 } // namespace weir::datasets

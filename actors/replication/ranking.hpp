@@ -21,6 +21,9 @@ status check_metric_names(const records::reader& state, const criteria& wanted,
 /// The results of this node's deals and retrievals. Empty for a provider that it has never used.
 std::vector<metric> own_results(const provider& p, epoch now);
 
+/// Returns a block of the feed that this node publishes. `entry` is "head" or the CID of an entry. errc::not_found.
+result<std::string> read_own_feed(const records::reader& state, const std::string& entry);
+
 struct ranked_provider {
   provider record; ///< only `id` is set unless it is `known`
   bool known = false;

@@ -1,20 +1,18 @@
 #include "actors/replication/replicator.hpp"
 
 #include "actors/replication/car_folder.hpp"
-#include "actors/replication/reconciler.hpp"
 #include "actors/replication/replication_pass.hpp"
-#include "actors/support/request.hpp"
-#include "actors/support/subscription.hpp"
+#include "storage/support/crash_point.hpp"
 
-namespace weir {
+namespace weir::datasets {
 
-namespace datasets::replicating {
+namespace replicating {
 
-class replicator : public reconciler {
+class replicator : public service {
 public:
   replicator(car_supplier_actor supplier, deal_policy policy, std::shared_ptr<const dataset_backends> backends)
-      : reconciler{"replicator", kinds(), 16}, supplier_{std::move(supplier)}, policy_{std::move(policy)},
-        backends_{std::move(backends)} {}
+      : service{{kinds(), 16}}, supplier_{std::move(supplier)}, policy_{std::move(policy)}, backends_{
+                                                                                                std::move(backends)} {}
 
 private:
   static constexpr std::string_view files_key = "files of ";
@@ -42,7 +40,7 @@ private:
   }
 
   void on_event(const event& e) override {
-    const auto state = domain_.look();
+    const auto state = newest();
     const auto kind = to_string(e.kind);
     std::string id;
     content_id changed;
@@ -61,6 +59,8 @@ private:
     }
     if (const auto known = memory_.find(id); known != memory_.end()) {
       auto& memory = known->second;
+      if (e.kind == event_kind::replication_changed || e.kind == event_kind::replication_removed)
+        memory.settings.clear();
       if (!changed.value.empty())
         memory.marked.insert(changed);
       if (e.kind == event_kind::dataset_published)
@@ -70,72 +70,93 @@ private:
       mark(id);
   }
 
-  status reconcile(const std::string& key, const done_function& done) override {
-    if (key.starts_with(files_key))
-      return inspect_next(key.substr(files_key.size()), done);
-    if (const auto r = domain_.look()->get<replication>(key); r && !r->value.path.empty() && !r->value.inspected)
-      mark(std::string{files_key} + key); // an item of its own, so that deals are counted while a file is read
+  task<nothing> reconcile(const std::string& key) override {
+    return key.starts_with(files_key) ? inspect_next(key.substr(files_key.size())) : update_terms(key);
+  }
+
+  task<nothing> update_terms(std::string id) {
+    const auto r = newest()->get<replication>(id);
+    if (r && !r->value.path.empty() && !r->value.inspected)
+      mark(std::string{files_key} + id); // an item of its own, so that deals are counted while a file is read
     else if (r && !r->value.dataset.empty() && r->value.state != replication_state::removed)
-      by_dataset_[r->value.dataset] = key;
-    const auto build = [this, key](const records::reader& newest) {
-      return run_replication_pass({newest, policy_, *backends_, domain_.clock->now(), domain_.world.wall()}, key,
-                                  memory_[key]);
+      by_dataset_[r->value.dataset] = id;
+    if (r && !r->value.single_deal && memory_[id].settings.empty())
+      WEIR_AWAIT_CHECK(read_all_cars(id));
+    const auto build = [this, id](const records::reader& state) {
+      return run_replication_pass({state, policy_, *backends_, current_epoch(), now()}, id, memory_[id]);
     };
-    return commit(build, [this, key, done](const status& committed) {
-      if (const auto r = domain_.look()->get<replication>(key); !committed || !r || r->value.single_deal)
-        memory_.erase(key);
-      done(committed);
-    });
+    WEIR_AWAIT_RESULT(const auto committed, commit(build));
+    crash_point("replication.passed");
+    if (const auto after = newest()->get<replication>(id); !committed || !after || after->value.single_deal)
+      memory_.erase(id);
+    co_return committed;
+  }
+
+  /// The first pass for some settings reads every CAR, so it runs on the pool, only to fill the memory.
+  task<nothing> read_all_cars(std::string id) {
+    const auto read = [id, state = newest(), policy = policy_, backends = backends_, at = current_epoch(),
+                       time = now()]() -> result<replication_memory> {
+      replication_memory memory;
+      WEIR_CHECK(run_replication_pass({*state, policy, *backends, at, time}, id, memory));
+      return memory;
+    };
+    WEIR_AWAIT(auto memory, run_blocking(pool_lane::read, read));
+    memory.marked.merge(memory_[id].marked); // these have changed meanwhile, and any CAR may have been exported
+    memory.marked.insert(memory.unhosted.begin(), memory.unhosted.end());
+    memory_[id] = std::move(memory);
+    co_return nothing{};
   }
 
   /// The folder is listed at first, and again when those files are recorded, for any that came meanwhile.
-  status list_files(const records::reader& state, const replication& r, const done_function& done) {
-    auto missing = list_car_folder(r);
+  task<nothing> list_files(replication r) {
+    WEIR_AWAIT_RESULT(auto missing, run_blocking(pool_lane::transfer, [r] { return list_car_folder(r); }));
+    if (!missing && is_interruption(missing.error()))
+      co_return missing.error();
     auto& pending = files_[r.id] = {};
     const auto note = [&](const stored<replication_car>& car) {
       pending.number = car.value.number + 1;
       if (missing)
         missing->cars.erase(car.value.path);
     };
-    WEIR_CHECK(state.each<replication_car>(note, {records::encode_prefix(r.id), {}}));
+    WEIR_CO_CHECK(newest()->each<replication_car>(note, {records::encode_prefix(r.id), {}}));
     if (missing)
       pending.paths = missing->cars;
-    return commit([id = r.id, missing](const records::reader& newest) { return record_listing(newest, id, missing); },
-                  done);
+    WEIR_AWAIT_CHECK(
+        commit([id = r.id, missing](const records::reader& state) { return record_listing(state, id, missing); }));
+    co_return nothing{};
   }
 
-  status inspect_next(const std::string& id, const done_function& done) {
-    const auto state = domain_.look();
-    WEIR_TRY(const auto r, state->find<replication>(id));
+  task<nothing> inspect_next(const std::string& id) {
+    WEIR_TRY(const auto r, newest()->find<replication>(id));
     if (!r || r->value.inspected || r->value.state != replication_state::active) {
       files_.erase(id);
-      done({});
-      return {};
+      return nothing{};
     }
     auto& pending = files_[id];
     if (pending.paths.empty())
-      return list_files(*state, r->value, done);
-    const auto path = pending.paths.extract(pending.paths.begin()).value();
-    const auto record = [this, id, number = pending.number++, path, done](const result<inspected_car>& car) {
-      if (*domain_.stopping)
-        return;
-      const auto build = [this, id, number, path, car](const records::reader& newest) {
-        return record_car_file(newest, id, number, path, car, domain_.clock->now());
-      };
-      (void)commit(build, [this, id, number, done](const status& committed) {
-        if (!domain_.look()->get<replication_car>({id, number}))
-          files_.erase(id);
-        done(committed);
-      });
-    };
-    request_by(
-        self_, supplier_, supply_timeout, [record](const inspected_car& car) { record(car); },
-        [record](const caf::error& e) { record(from_caf(e)); }, inspect_car{path, r->value.piece_size});
-    return {};
+      return list_files(r->value);
+    return inspect(r->value, pending.number++, pending.paths.extract(pending.paths.begin()).value());
   }
 
+  task<nothing> inspect(replication r, std::uint32_t number, std::string path) {
+    WEIR_AWAIT_RESULT(const auto car, ask(supply_timeout, supplier_, inspect_car{path, r.piece_size}));
+    if (*env().stopping)
+      co_return fail(errc::shutting_down);
+    crash_point("replication.inspected");
+    const auto build = [this, id = r.id, number, path, car](const records::reader& state) {
+      return record_car_file(state, id, number, path, car, current_epoch());
+    };
+    WEIR_AWAIT_RESULT(const auto committed, commit(build));
+    if (!newest()->get<replication_car>({r.id, number}))
+      files_.erase(r.id);
+    co_return committed;
+  }
+
+  /// Whether the error says nothing about the folder.
+  bool is_interruption(const error& e) const { return *env().stopping || e.code == errc::overloaded; }
+
   bool is_settled(const std::string& key) const override {
-    const auto r = domain_.look()->get<replication>(key);
+    const auto r = newest()->get<replication>(key);
     return !r || !r->value.single_deal || r->value.state != replication_state::active;
   }
 
@@ -147,13 +168,11 @@ private:
   std::map<std::string, pending_files> files_;
 };
 
-} // namespace datasets::replicating
+} // namespace replicating
 
-reconciler_actor spawn_replicator(caf::actor_system& system, domain d, car_supplier_actor supplier, deal_policy policy,
-                                  std::shared_ptr<const dataset_backends> backends) {
-  auto logic =
-      std::make_shared<datasets::replicating::replicator>(std::move(supplier), std::move(policy), std::move(backends));
-  return datasets::reconciler::spawn(system, std::move(d), std::move(logic), true);
+std::shared_ptr<service> make_replicator(car_supplier_actor supplier, deal_policy policy,
+                                         std::shared_ptr<const dataset_backends> backends) {
+  return std::make_shared<replicating::replicator>(std::move(supplier), std::move(policy), std::move(backends));
 }
 
-} // namespace weir
+} // namespace weir::datasets

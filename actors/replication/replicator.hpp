@@ -1,18 +1,18 @@
 #pragma once
 // Keeps the deal terms of each CAR in step with its replication, and counts the progress. The deal maker does the rest.
 //
-// in:  events of replications, data sets and deals; reconcile_item, which for a single deal waits for the outcome
+// in:  events of replications, data sets and deals; reconcile_key, which for a single deal waits for the outcome
 // out: inspect_car; contents and their terms; replication.progress
 // Survives a restart: everything is in the records. A CAR file that was being read is read again.
 
 #include "actors/deals/maker/plan.hpp"
-#include "actors/support/domain.hpp"
+#include "actors/support/service/service.hpp"
 #include "messages/actors/dataset_backends.hpp"
 #include "messages/actors/replication.hpp"
 
-namespace weir {
+namespace weir::datasets {
 
-reconciler_actor spawn_replicator(caf::actor_system& system, domain d, car_supplier_actor supplier, deal_policy policy,
-                                  std::shared_ptr<const dataset_backends> backends);
+std::shared_ptr<service> make_replicator(car_supplier_actor supplier, deal_policy policy,
+                                         std::shared_ptr<const dataset_backends> backends);
 
-} // namespace weir
+} // namespace weir::datasets

@@ -1,6 +1,7 @@
 #pragma once
 // The shared tables of messages/types/replication.hpp and market.hpp.
 
+#include "actors/datasets/dataset_options.hpp"
 #include "messages/types/market.hpp"
 #include "messages/types/replication.hpp"
 #include "storage/records/tables.hpp"
@@ -112,22 +113,6 @@ struct table_of<auction_job> {
   using key_type = std::tuple<std::string, cid>;
   static key_type key(const auction_job& r) { return {r.replication, r.piece}; }
   static std::string encoded_key(const auction_job& r) { return encode_key(key(r)); }
-};
-
-template <>
-struct table_of<dataset_publication> {
-  static constexpr table_id id = table_id::dataset_publications;
-  using key_type = std::string;
-  static key_type key(const dataset_publication& r) { return r.dataset; }
-  static std::string encoded_key(const dataset_publication& r) { return encode_key(key(r)); }
-};
-
-template <>
-struct table_of<exported_car> {
-  static constexpr table_id id = table_id::exported_cars;
-  using key_type = std::tuple<std::string, cid>;
-  static key_type key(const exported_car& r) { return {r.dataset, r.piece}; }
-  static std::string encoded_key(const exported_car& r) { return encode_key(key(r)); }
 };
 
 } // namespace weir::records

@@ -1,12 +1,13 @@
 #pragma once
-// The outside services that data sets use, implemented in adapters/datasets. The functions block, so only detached
-// actors call them. A function is null when its service is not configured.
+// The settings of data sets and the outside services that they use, implemented in adapters/datasets. The functions
+// block, so services call them on the pool. A function is null when its service is not configured.
 
 #include "messages/types/market.hpp"
 #include "messages/types/result.hpp"
 
 #include <functional>
 #include <memory>
+#include <set>
 
 namespace weir {
 
@@ -45,8 +46,19 @@ struct file_prefix {
 };
 
 struct dataset_backends {
-  bool ranking = true, tracking = true, replication = true;
+  bool ranking = true, tracking = true, replication = true, preparation = true, single_deals = true;
   std::string pieces_url; ///< where providers reach this node
+  std::string url_prefix; ///< the default for new replications
+  std::string data_folder;
+  std::vector<std::string> reference_roots; ///< the folders that sources must be in
+  std::set<std::string> feed_publishers;
+
+  // These two do not block.
+  std::function<status(const std::string& url)> check_url;
+  /// Returns the usual spelling of s3://BUCKET/PREFIX.
+  std::function<result<std::string>(const std::string& path)> check_remote_source;
+  /// The size that a HEAD request reports, or 0.
+  std::function<std::uint64_t(const std::string& url)> download_size;
 
   std::vector<metric_reader> metric_readers;
   /// Fills in `id`, `block` and `signed_head`.
@@ -70,5 +82,13 @@ struct dataset_backends {
   /// Ends all running and later calls with errc::cancelled.
   std::function<void()> cancel;
 };
+
+/// errc::unsupported, which names the section of the configuration.
+inline status require_enabled(bool enabled, const std::string& section) {
+  if (enabled)
+    return {};
+  return fail(errc::unsupported,
+              "This service is turned off by `enabled = false` in [" + section + "] of the node's configuration.");
+}
 
 } // namespace weir

@@ -23,7 +23,6 @@ struct worker_status {
   unix_ms updated{};            ///< when the worker last reported progress
 };
 
-struct list_workers {};
 struct worker_list {
   std::vector<worker_status> workers;
 };
@@ -62,17 +61,12 @@ struct generation_files {
 } // namespace weir
 
 CAF_BEGIN_TYPE_ID_BLOCK(weir_datasets, WEIR_TYPE_IDS(50))
-WEIR_OWN_MESSAGE(weir_datasets, (weir::list_workers))
-WEIR_OWN_MESSAGE(weir_datasets, (weir::worker_list))
 WEIR_OWN_MESSAGE(weir_datasets, (weir::read_part))
 WEIR_OWN_MESSAGE(weir_datasets, (weir::list_generation))
 WEIR_OWN_MESSAGE(weir_datasets, (weir::generation_files))
 CAF_END_TYPE_ID_BLOCK(weir_datasets)
 
 namespace weir {
-
-/// Requests to prepare are records, which the service watches.
-using preparation_actor = caf::typed_actor<caf::replies_to<list_workers>::with<worker_list>>;
 
 /// errc::unreachable if neither the local CAR nor a provider has the bytes.
 using dataset_reader_actor =

@@ -1,5 +1,5 @@
 #pragma once
-// The actors that replicate and publish data sets, and the one that produces CARs which the node does not keep.
+// The actor that produces CARs which the node does not keep.
 
 #include "messages/actors/caf.hpp"
 #include "messages/types/cid.hpp"
@@ -7,11 +7,6 @@
 #include <memory>
 
 namespace weir {
-
-/// Brings the item `key` up to date. The answer comes after a pass that began after this request.
-struct reconcile_item {
-  std::string key;
-};
 
 /// Generates the CAR of a piece again from its source, or copies it from its CAR file.
 struct supply_car {
@@ -38,7 +33,6 @@ struct inspected_car {
 } // namespace weir
 
 CAF_BEGIN_TYPE_ID_BLOCK(weir_replication, WEIR_TYPE_IDS(36))
-WEIR_OWN_MESSAGE(weir_replication, (weir::reconcile_item))
 WEIR_OWN_MESSAGE(weir_replication, (weir::supply_car))
 WEIR_OWN_MESSAGE(weir_replication, (weir::supplied_car))
 WEIR_OWN_MESSAGE(weir_replication, (weir::inspect_car))
@@ -46,9 +40,6 @@ WEIR_OWN_MESSAGE(weir_replication, (weir::inspected_car))
 CAF_END_TYPE_ID_BLOCK(weir_replication)
 
 namespace weir {
-
-/// Requests are records, which these actors watch. See actors/replication/reconciler.hpp.
-using reconciler_actor = caf::typed_actor<caf::replies_to<reconcile_item>::with<nothing>>;
 
 /// errc::not_found if the piece has no source, errc::changed if the source no longer gives the same piece.
 using car_supplier_actor = caf::typed_actor<caf::replies_to<supply_car>::with<supplied_car>,

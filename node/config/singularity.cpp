@@ -168,13 +168,6 @@ bool is_service_enabled(const node_options& options, const std::string& section)
   return singularity_setting(options, section + ".enabled") != "false";
 }
 
-status require_service(const node_options& options, const std::string& section) {
-  if (is_service_enabled(options, section))
-    return {};
-  return fail(errc::unsupported,
-              "This service is turned off by `enabled = false` in [" + section + "] of the node's configuration.");
-}
-
 std::set<std::string> feed_publishers(const node_options& options) {
   std::set<std::string> names;
   for (const auto& [name, value] : options.singularity)

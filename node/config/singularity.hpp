@@ -19,8 +19,6 @@ status apply_singularity_setting(node_options& options, std::string_view name, c
 std::string singularity_setting(const node_options& options, const std::string& name);
 /// True unless the section says `enabled = false`.
 bool is_service_enabled(const node_options& options, const std::string& section);
-/// errc::unsupported, which names the section.
-status require_service(const node_options& options, const std::string& section);
 
 /// The names of the sections below `feed_publishers_section`.
 std::set<std::string> feed_publishers(const node_options& options);

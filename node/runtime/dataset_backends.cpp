@@ -6,6 +6,8 @@
 #include "adapters/datasets/s3_store.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/text.hpp"
+#include "node/cli/options.hpp"
+#include "node/cli/units.hpp"
 #include "node/config/singularity.hpp"
 #include "storage/support/text_file.hpp"
 
@@ -20,6 +22,27 @@ struct dataset_backend_builder {
   dataset_backends made{};
 
   std::string get(const std::string& name) const { return singularity_setting(options, name); }
+
+  void add_request_settings() {
+    made.preparation = is_service_enabled(options, "deal_preparation_service");
+    made.single_deals = is_service_enabled(options, "deal_making_service");
+    made.url_prefix = get("replication_service.http_url_prefix");
+    made.data_folder = options.data;
+    made.reference_roots = cli::split_at(options.reference_root, ':');
+    made.feed_publishers = feed_publishers(options);
+    made.check_url = [](std::string url) { return into_http_url(url, url); };
+    made.check_remote_source = [](const std::string& path) -> result<std::string> {
+      WEIR_TRY(const auto at, datasets::s3_location::parse(path));
+      return "s3://" + at.bucket + (at.prefix.empty() ? "" : "/" + at.prefix.substr(0, at.prefix.size() - 1));
+    };
+    made.download_size = [net = net](const std::string& url) -> std::uint64_t {
+      const auto answer = net->client()->fetch(
+          {.verb = "HEAD", .url = url, .max_body = UINT64_MAX, .timeout = std::chrono::seconds{30}});
+      if (!answer || answer->status != 200)
+        return 0;
+      return cli::parse_number(answer->fields.get("Content-Length").value_or("")).value_or(0);
+    };
+  }
 
   status add_publisher(const std::string& name) {
     const auto section = std::string{feed_publishers_section} + name;
@@ -129,6 +152,7 @@ result<std::shared_ptr<const dataset_backends>> open_dataset_backends(const node
   made.create_name = std::bind_front(&routing::keyring::create, parts.keys);
   made.remove_name = std::bind_front(&routing::keyring::remove, parts.keys);
   made.cancel = std::bind_front(&datasets::web::cancel, builder.net);
+  builder.add_request_settings();
   WEIR_CHECK(builder.add_ranking());
   WEIR_CHECK(builder.add_market());
   WEIR_CHECK(builder.add_storage());

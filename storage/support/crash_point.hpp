@@ -102,6 +102,17 @@ inline constexpr std::string_view crash_names[] = {
     "dataset.indexed",   // the same of the index
     "dataset.committed", // one of these steps is committed
     "dataset.removing",  // the file lists are deleted, the records are not
+    // actors/replication
+    "publication.step",      // a CAR is exported, an index pinned or a key made, which is not recorded
+    "replication.inspected", // a CAR file is read, and not recorded
+    "replication.passed",    // a part of a replication's deal terms or of its removal is committed
+    "auction.intended",      // a job is committed without an id, nothing has left the process
+    "auction.submitted",     // the auctioneer has answered, which is not committed
+    "metrics.read",          // a source of metrics is read, and not recorded
+    "client.read",           // the deals of a tracked client are read, and not recorded
+    // actors/queue
+    "job.started",  // a run is committed, its work has not begun
+    "job.finished", // its work is done, its end is not committed
 };
 
 inline constexpr std::size_t crash_index(std::string_view name) {

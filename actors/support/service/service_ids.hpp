@@ -35,11 +35,17 @@ inline constexpr service_id swarm{"swarm"};
 inline constexpr service_id members{"members"};
 
 // Data sets
-inline constexpr service_id datasets{"datasets"};
-inline constexpr service_id replications{"replications", actor_placement::leader_only};
+inline constexpr service_id datasets{"datasets", actor_placement::leased};
+inline constexpr service_id dataset_publisher{"dataset_publisher", actor_placement::leader_only};
+inline constexpr service_id replications{"replications"};
+inline constexpr service_id replicator{"replicator", actor_placement::leader_only};
+inline constexpr service_id auctions{"auctions", actor_placement::leader_only};
+inline constexpr service_id metric_collector{"metric_collector", actor_placement::leader_only};
+inline constexpr service_id client_tracker{"client_tracker", actor_placement::leader_only};
 
 // Jobs, providers and FFS
 inline constexpr service_id jobs{"jobs"};
+inline constexpr service_id leader_jobs{"leader_jobs", actor_placement::leader_only};
 
 } // namespace service_ids
 

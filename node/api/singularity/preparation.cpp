@@ -1,8 +1,8 @@
 // The routes of Singularity's deal preparation service, with its JSON.
-#include "actors/datasets/dataset_records.hpp"
 #include "node/api/core/routes.hpp"
+#include "node/api/singularity/calls.hpp"
 #include "node/cli/units.hpp"
-#include "node/operations/datasets/preparations.hpp"
+#include "node/operations/datasets/dataset_details.hpp"
 #include "storage/datasets/file_list.hpp"
 
 #include <algorithm>
@@ -10,6 +10,8 @@
 namespace weir::api {
 
 namespace singularity_preparation {
+
+using namespace singularity;
 
 constexpr std::uint64_t max_listed_files = 100'000;
 
@@ -21,13 +23,12 @@ std::string short_size(std::uint64_t bytes) {
   return text;
 }
 
-struct created {
-  std::string id;
-  void describe(schema::builder& f) { f("id", id); }
+struct create_request : datasets::new_dataset_request {
+  using response = created;
 };
 
-status create(const context& c, const new_dataset_request& q, const reply<created>& done) {
-  return create_dataset(c, q, done.from<dataset>([](const dataset& made) { return created{made.id}; }));
+task<created> create(const context& c, const create_request& q) {
+  return call_api<datasets::new_dataset_request>(c, q).map([](const dataset& made) { return created{made.id}; });
 }
 
 struct change_request : dataset_request {
@@ -38,8 +39,10 @@ struct change_request : dataset_request {
   }
 };
 
-status change(const context& c, const change_request& q, const reply<empty_object>& done) {
-  return change_dataset(c, q.id, q.state, false, done.with<dataset>({}));
+task<empty_object> change(const context& c, const change_request& q) {
+  if (q.state == "removed")
+    return call_api(c, datasets::remove_dataset_request{q}).map(no_content);
+  return call_api(c, datasets::change_dataset_request{q, q.state}).map(no_content);
 }
 
 struct summary {
@@ -47,11 +50,9 @@ struct summary {
   std::string deal_size, min_size, max_size, status, scanning_status;
   std::uint32_t in_progress = 0;
 
-  static summary of(const dataset& set, const worker_list& running) {
+  static summary of(const dataset& set, const std::vector<generation_view>& generations) {
     const std::string state = set.state == dataset_state::failed ? "error" : to_string(set.state);
-    const auto busy = std::ranges::count_if(running.workers, [&set](const worker_status& w) {
-      return w.step == preparation_step::generating && w.dataset == set.id;
-    });
+    const auto busy = std::ranges::count(generations, "generating", &generation_view::state);
     return {set,   short_size(set.deal_size),         short_size(set.min_size),        short_size(set.max_size),
             state, set.scanned ? "completed" : state, static_cast<std::uint32_t>(busy)};
   }
@@ -73,31 +74,36 @@ struct summary {
   }
 };
 
-status list(const context& c, const no_request&, const reply<std::vector<summary>>& done) {
-  return ask_workers(c, done.from<worker_list>([c](const worker_list& running) -> result<std::vector<summary>> {
-    std::vector<summary> all;
-    WEIR_CHECK(c.newest()->each<dataset>([&](const stored<dataset>& set) {
-      if (c.who.sees(set.value.owner) && set.value.state != dataset_state::removed)
-        all.push_back(summary::of(set.value, running));
-    }));
-    return all;
-  }));
+task<std::vector<summary>> list(const context& c, const no_request& /* q */) {
+  WEIR_AWAIT(const auto sets, all_pages(c, list_datasets_request{}));
+  std::vector<summary> all;
+  for (const auto& set : sets.items) {
+    result<page<generation_view>> generations = page<generation_view>{};
+    if (set.generated < set.generations) {
+      WEIR_AWAIT_RESULT(generations, all_pages(c, generations_request{{{set.id}, {}}}));
+    }
+    if (generations)
+      all.push_back(summary::of(set, generations->items));
+    else if (generations.error().code != errc::not_found) // it may have been removed meanwhile
+      co_return generations.error();
+  }
+  co_return all;
 }
 
 struct generation_summary {
   generation g;
-  std::string id, worker, status;
+  std::string id, status;
 
-  static generation_summary of(const dataset& set, const generation& g, const worker_list& running) {
-    generation_summary made{g, set.id + "." + std::to_string(g.index), {}, {}};
-    const auto state = generation_state(set, g, running, made.worker);
-    made.status = state == "failed" ? "error" : state == "waiting" || state == "generating" ? "active" : state;
-    return made;
+  static generation_summary of(const dataset& set, const generation_view& g) {
+    return {g, set.id + "." + std::to_string(g.index),
+            g.state == "failed"                               ? "error"
+            : g.state == "waiting" || g.state == "generating" ? "active"
+                                                              : g.state};
   }
   void describe(schema::builder& f, std::string_view status_name = "status") {
     f("id", id);
     f("index", g.index);
-    f("workerId", worker);
+    f("workerId", g.worker);
     f(status_name, status).one_of("active paused completed error");
     f("dataCid", g.root);
     f("pieceCid", g.piece);
@@ -113,17 +119,13 @@ struct details : summary {
   }
 };
 
-status get(const context& c, const dataset_request& q, const reply<details>& done) {
-  return ask_workers(c, done.after<worker_list>([c, q, done](const worker_list& running) {
-    return c.in_background(done, false, [who = c.who, state = c.newest(), q, running]() -> result<details> {
-      WEIR_TRY(const auto set, visible_dataset(who, *state, q.id));
-      WEIR_TRY(const auto generations, datasets::generations_of(*state, set.id));
-      details found{summary::of(set, running), {}};
-      for (const auto& g : generations)
-        found.generations.push_back(generation_summary::of(set, g.value, running));
-      return found;
-    });
-  }));
+task<details> get(const context& c, const dataset_request& q) {
+  WEIR_AWAIT(const auto set, call_api(c, get_dataset_request{q}));
+  WEIR_AWAIT(const auto generations, all_pages(c, generations_request{{{set.id}, {}}}));
+  details found{summary::of(set, generations.items), {}};
+  for (const auto& g : generations.items)
+    found.generations.push_back(generation_summary::of(set, g));
+  co_return found;
 }
 
 struct file_item {
@@ -156,32 +158,25 @@ struct generation_request {
   void describe(schema::builder& f) { f("id", id, "The data set's id, a dot and the generation's index."); }
 };
 
-status list_files(const context& c, const dataset& set, const generation_summary& head,
-                  const reply<generation_details>& done) {
-  const auto convert = [set, head](const generation_files& listed) {
-    generation_details found{head, set.name, set.path, {}, listed.more};
-    for (const auto& file : listed.files)
-      found.files.push_back({set.path + "/" + file.path, std::string{datasets::name_of(file.path)}, file.size,
-                             file.start, file.end - file.start == file.size ? 0 : file.end});
-    return found;
-  };
-  return c.ask(done.from<generation_files>(convert), ask_time, c.node->actors.dataset_reader,
-               list_generation{set.id, head.g.done() ? head.g.manifest : head.g.plan, 0, max_listed_files});
-}
-
-status get_generation(const context& c, const generation_request& q, const reply<generation_details>& done) {
-  const auto state = c.newest();
+task<generation_details> get_generation(const context& c, const generation_request& q) {
   const auto dot = q.id.rfind('.');
   const auto index = cli::parse_number(q.id.substr(dot + 1)).value_or(UINT64_MAX);
-  const auto set = visible_dataset(c.who, *state, q.id.substr(0, dot));
+  WEIR_AWAIT_RESULT(const auto set, call_api(c, get_dataset_request{{q.id.substr(0, dot)}}));
+  if (!set && set.error().code != errc::not_found)
+    co_return set.error();
   if (!set || index > UINT32_MAX)
-    return no_such("generation", q.id);
-  WEIR_TRY(const auto g, state->find<generation>({set->id, static_cast<std::uint32_t>(index)}));
-  if (!g)
-    return no_such("generation", q.id);
-  return ask_workers(c, done.after<worker_list>([c, set = *set, g = g->value, done](const worker_list& running) {
-    return list_files(c, set, generation_summary::of(set, g, running), done);
-  }));
+    co_return no_such("generation", q.id);
+  const page_request only_it{.limit = 1, .after = index == 0 ? "" : std::to_string(index - 1)};
+  WEIR_AWAIT(const auto one, call_api(c, generations_request{{{set->id}, only_it}}));
+  if (one.items.empty() || one.items[0].index != index)
+    co_return no_such("generation", q.id);
+  WEIR_AWAIT(const auto files,
+             all_pages(c, generation_files_request{{{set->id}, {}}, one.items[0].index}, max_listed_files));
+  generation_details found{generation_summary::of(*set, one.items[0]), set->name, set->path, {}, !files.next.empty()};
+  for (const auto& file : files.items)
+    found.files.push_back({set->path + "/" + file.path, std::string{datasets::name_of(file.path)}, file.size,
+                           file.start, file.end - file.start == file.size ? 0 : file.end});
+  co_return found;
 }
 
 } // namespace singularity_preparation

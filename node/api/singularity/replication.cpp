@@ -1,9 +1,10 @@
 // The routes of Singularity's deal making, replication and ranking services, with its JSON.
+#include "actors/replication/ranking.hpp"
 #include "adapters/json/build.hpp"
 #include "node/api/core/http_call.hpp"
 #include "node/api/core/routes.hpp"
+#include "node/api/singularity/calls.hpp"
 #include "node/config/singularity.hpp"
-#include "node/operations/replication/replication_view.hpp"
 #include "node/operations/replication/replications.hpp"
 
 #include <algorithm>
@@ -12,18 +13,30 @@ namespace weir::api {
 
 namespace singularity_replication {
 
-struct created {
-  std::string id;
+using namespace singularity;
+using datasets::replication_view;
 
-  void describe(schema::builder& f) { f("id", id); }
+struct create_request : datasets::new_replication_request {
+  using response = created;
 };
 
-status create(const context& c, const new_replication_request& q, const reply<created>& done) {
-  return create_replication(c, q, done.from<replication>([](const replication& made) { return created{made.id}; }));
+task<created> create(const context& c, const create_request& q) {
+  return call_api<datasets::new_replication_request>(c, q).map(
+      [](const replication& made) { return created{made.id}; });
 }
 
-status change(const context& c, const change_replication_request& q, const reply<empty_object>& done) {
-  return change_replication(c, q, done.with<replication>({}));
+struct change_request : datasets::change_replication_request {
+  using response = empty_object;
+};
+
+task<empty_object> change(const context& c, const change_request& q) {
+  return call_api<datasets::change_replication_request>(c, q).map(no_content);
+}
+
+/// Active deals for each CAR.
+json::value replication_factor(const replication& r) {
+  const auto hundredths = r.total == 0 ? 0 : std::uint64_t{r.active_deals} * 100 / r.total;
+  return metric_value(std::to_string(hundredths / 100) + "." + std::to_string(100 + hundredths % 100).substr(1));
 }
 
 struct summary {
@@ -53,14 +66,10 @@ struct summary {
   }
 };
 
-status list(const context& c, const no_request&, const reply<std::vector<summary>>& done) {
-  return c.in_background(done, false, [who = c.who, state = c.newest()]() -> result<std::vector<summary>> {
-    WEIR_TRY(const auto all, visible_replications(who, *state));
+task<std::vector<summary>> list(const context& c, const no_request& /* q */) {
+  return call_api(c, list_replications_request{}).map([](const page<replication_view>& all) {
     std::vector<summary> found;
-    for (const auto& r : all) {
-      WEIR_TRY(const auto view, replication_view::of(*state, r));
-      found.push_back(summary::of(view));
-    }
+    std::ranges::transform(all.items, std::back_inserter(found), &summary::of);
     return found;
   });
 }
@@ -105,26 +114,22 @@ struct details : summary {
   }
 };
 
-status get(const context& c, const replication_request& q, const reply<details>& done) {
-  return c.in_background(done, false, [who = c.who, state = c.newest(), q]() -> result<details> {
-    WEIR_TRY(const auto r, visible_replication(who, *state, q.id));
-    WEIR_TRY(const auto cars, datasets::replicas_of(*state, r));
-    WEIR_TRY(const auto view, replication_view::of(*state, r));
-    details found{summary::of(view), {}};
-    for (const auto& car : cars) {
-      const bool generated = !r.dataset.empty() && !car.is_index;
-      auto& item =
-          found.cars.emplace_back(car_item{car, generated ? r.dataset + "." + std::to_string(car.index) : "", {}});
-      WEIR_TRY(const auto deals, datasets::deals_of(*state, car));
-      for (const auto& d : deals) {
-        const auto shown = d.state == deal_state::intended    ? deal_state::proposed
-                           : d.state == deal_state::activated ? deal_state::published
-                                                              : d.state;
-        item.deals.push_back({d, std::string{to_string(shown)}});
-      }
+task<details> get(const context& c, const datasets::replication_request& q) {
+  WEIR_AWAIT(const auto r, call_api(c, get_replication_request{q}));
+  WEIR_AWAIT(const auto cars, all_pages(c, replicated_cars_request{{r.id}, {}}));
+  details found{summary::of(r), {}};
+  for (const auto& car : cars.items) {
+    const bool generated = !r.dataset.empty() && !car.is_index;
+    auto& item =
+        found.cars.emplace_back(car_item{car, generated ? r.dataset + "." + std::to_string(car.index) : "", {}});
+    for (const auto& d : car.deals) {
+      const auto shown = d.state == deal_state::intended    ? deal_state::proposed
+                         : d.state == deal_state::activated ? deal_state::published
+                                                            : d.state;
+      item.deals.push_back({d, std::string{to_string(shown)}});
     }
-    return found;
-  });
+  }
+  co_return found;
 }
 
 struct proposed {
@@ -137,8 +142,12 @@ struct proposed {
   }
 };
 
-status make_deal(const context& c, const new_deal_request& q, const reply<proposed>& done) {
-  return propose_deal(c, q, done.from<deal>([](const deal& d) { return proposed{d.proposal, d.uuid}; }));
+struct deal_request : datasets::new_deal_request {
+  using response = proposed;
+};
+
+task<proposed> make_deal(const context& c, const deal_request& q) {
+  return call_api<datasets::new_deal_request>(c, q).map([](const deal& d) { return proposed{d.proposal, d.uuid}; });
 }
 
 struct lookup_request {
@@ -177,18 +186,18 @@ result<std::string> condition_text(const json::value& condition) {
 }
 
 /// Each provider has the metrics that the criteria name, or all of them if there are no criteria.
-std::vector<json::value> ranked_items(const provider_lookup& found) {
+std::vector<json::value> ranked_items(const provider_lookup_view& found) {
   std::vector<json::value> items;
   for (const auto& p : found.providers) {
-    auto& item = items.emplace_back(json::object({{"id", p.metrics.at("provider")}}));
-    for (const auto& [name, text] : p.metrics)
+    auto& item = items.emplace_back(json::object({{"id", p.metrics["provider"].text}}));
+    for (const auto& [name, value] : p.metrics.members)
       if (name != "provider" && (found.names.empty() || std::ranges::find(found.names, name) != found.names.end()))
-        item.members.emplace_back(name, metric_value(text));
+        item.members.emplace_back(name, value);
   }
   return items;
 }
 
-status lookup(const context& c, const lookup_request& q, const reply<std::vector<json::value>>& done) {
+task<std::vector<json::value>> lookup(const context& c, const lookup_request& q) {
   if (!q.criteria.is_null() && !q.criteria.is_string() && !q.criteria.is_array())
     return fail(errc::invalid_argument, "`criteria` must be a text or a list of conditions.");
   auto text = q.criteria.text;
@@ -196,7 +205,7 @@ status lookup(const context& c, const lookup_request& q, const reply<std::vector
     WEIR_TRY(const auto part, condition_text(condition));
     text += (text.empty() ? "" : " && ") + part;
   }
-  return look_up_providers(c, text, q.limit, done.from<provider_lookup>(ranked_items));
+  return call_api(c, provider_lookup_request{text, q.limit}).map(&ranked_items);
 }
 
 struct feed_request {
@@ -210,14 +219,12 @@ status feed(const http_call& c, const feed_request& q) {
   if (singularity_setting(options, "ranking_service.publish") != "true"
       || !is_service_enabled(options, "ranking_service"))
     return fail(errc::not_found, "This node publishes no feed.");
-  WEIR_TRY(const auto entries, c.newest()->list<feed_entry>());
-  const auto id = cid::parse(q.entry).value_or({});
-  const auto found = std::ranges::find_if(entries, [&](const auto& entry) { return entry.value.id == id; });
-  if (entries.empty() || (q.entry != "head" && found == entries.end()))
-    return no_such("entry", q.entry);
-  c.respond({200,
-             {{"Content-Type", "application/vnd.ipld.dag-json"}},
-             q.entry == "head" ? entries.back().value.signed_head : found->value.block});
+  auto anonymous = static_cast<const context&>(c);
+  anonymous.who.owner = owner_id{"(feed)"}; // readers need no token, so all of them get the share of one owner
+  anonymous.run_blocking(pool_lane::read, [state = c.newest(), q] { return datasets::read_own_feed(*state, q.entry); })
+      .then([c](const result<std::string>& block) {
+        block ? c.respond({200, {{"Content-Type", "application/vnd.ipld.dag-json"}}, *block}) : c.fail(block.error());
+      });
   return {};
 }
 

@@ -39,15 +39,13 @@ public:
   void step() {
     if (!out_.wanted())
       return;
-    const auto self = shared_from_this();
-    const reply<chunk> received{[self](const error* failure, const void* value) {
-      failure != nullptr ? self->out_.fail(*failure) : self->send(*static_cast<const chunk*>(value));
-    }};
-    auto started = read_ && !read_->reader->done() ? status{} : open_next_part();
-    if (started)
-      started = out_.asked().ask(received, slow_ask_time, out_.asked().node->actors.dataset_reader, read_part{read_});
-    if (!started)
-      out_.fail(started.error());
+    if (const auto opened = read_ && !read_->reader->done() ? status{} : open_next_part(); !opened)
+      return out_.fail(opened.error());
+    const auto& c = out_.asked();
+    c.ask(slow_ask_time, c.node->actors.dataset_reader, read_part{read_})
+        .then([self = shared_from_this()](const result<chunk>& data) {
+          data ? self->send(*data) : self->out_.fail(data.error());
+        });
   }
 
 private:
@@ -118,9 +116,11 @@ status send_file(const http_call& c, const data_request& q, const resolved_path&
 }
 
 status data(const http_call& c, const data_request& q) {
-  const reply<nothing> failed{[c](const error* failure, const void*) { c.fail(*failure); }};
-  return resolve_dataset_path(
-      c, q, failed.after<resolved_path>([c, q](const resolved_path& at) { return send_file(c, q, at); }));
+  resolve_dataset_path(c, q).then([c, q](const result<resolved_path>& at) {
+    if (const auto sent = at ? send_file(c, q, *at) : at.error(); !sent)
+      c.fail(sent.error());
+  });
+  return {};
 }
 
 /// A piece file is the CAR and zeros. With `pad`, the zeros are sent where a provider requires them.
@@ -198,7 +198,7 @@ bool is_auction_token(const records::reader& state, const placement& place, cons
 }
 
 status serve_hosted_car(services& node, const piece_host_actor& host, const http::exchange_ptr& x) {
-  WEIR_CHECK(require_service(node.options, "http_hosting_service"));
+  WEIR_CHECK(require_enabled(is_service_enabled(node.options, "http_hosting_service"), "http_hosting_service"));
   const auto name = x->request().capture("car");
   if (!name.ends_with(".car"))
     return fail(errc::not_found, "There is no such route. This listener serves /piece/CID and /CID.car.");

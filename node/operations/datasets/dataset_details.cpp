@@ -1,27 +1,26 @@
 #include "node/operations/datasets/dataset_details.hpp"
 
-#include "actors/cluster/replication/pins.hpp"
 #include "actors/datasets/dataset_cleanup.hpp"
-#include "actors/datasets/dataset_records.hpp"
-#include "node/operations/datasets/sources.hpp"
-#include "storage/datasets/remote_source.hpp"
-
-#include <filesystem>
 
 namespace weir::api {
 
 namespace {
 
-/// An empty folder counts, because that is what a mount point without its disk looks like. A member cannot tell for a
-/// source that only other members may read.
-bool is_dataset_source_missing(const context& c, const records::reader& state, const dataset& set) {
-  if (datasets::is_remote_source(set.path))
-    return false;
-  if (const auto allowed = allowed_source(c.node->options, set.path);
-      !allowed && allowed.error().code == errc::forbidden && cluster::is_clustered(state).value_or(false))
-    return false;
-  std::error_code code;
-  return !std::filesystem::is_directory(set.path, code) || std::filesystem::is_empty(set.path, code);
+result<dataset_details> read_dataset_details(const snapshot& state, const std::string& id) {
+  WEIR_TRY(const auto set, assessed_dataset::of(*state, id));
+  WEIR_TRY(const auto publication, state->find<dataset_publication>(set.id));
+  WEIR_TRY(const auto options, datasets::options_of(*state, set.id));
+  WEIR_TRY(const auto cars, datasets::index_replicas(*state, set));
+  dataset_details found{set, publication ? publication->value : dataset_publication{}, options};
+  for (const auto& car : cars)
+    found.index_cars.push_back({car});
+  if (set.scan == 1 || set.state == dataset_state::active) // a running preparation is read after every CAR
+    return found;
+  WEIR_TRY(const auto indexes, datasets::indexes_of(*state, set.id));
+  for (const auto& index : indexes)
+    if (index.cid != set.index)
+      found.earlier_indexes.push_back(index.cid);
+  return found;
 }
 
 } // namespace
@@ -48,24 +47,13 @@ void dataset_details::describe(schema::builder& f) {
   f("sourceMissing", source_missing, "The source folder is gone or empty.");
 }
 
-result<dataset_details> get_dataset(const context& c, const dataset_request& q) {
+task<dataset_details> get_dataset(const context& c, const get_dataset_request& q) {
   const auto state = c.newest();
-  WEIR_TRY(const auto named, visible_dataset(c.who, *state, q.id));
-  WEIR_TRY(const auto set, assessed_dataset::of(*state, named.id));
-  WEIR_TRY(const auto publication, state->find<dataset_publication>(set.id));
-  WEIR_TRY(const auto options, datasets::options_of(*state, set.id));
-  WEIR_TRY(const auto cars, datasets::index_replicas(*state, set));
-  dataset_details found{set, publication ? publication->value : dataset_publication{}, options};
-  for (const auto& car : cars)
-    found.index_cars.push_back({car});
-  found.source_missing = is_dataset_source_missing(c, *state, set);
-  if (set.scan == 1 || set.state == dataset_state::active) // a running preparation is read after every CAR
-    return found;
-  WEIR_TRY(const auto indexes, datasets::indexes_of(*state, set.id));
-  for (const auto& index : indexes)
-    if (index.cid != set.index)
-      found.earlier_indexes.push_back(index.cid);
-  return found;
+  WEIR_CO_TRY(const auto set, visible_dataset(c.who, *state, q.id));
+  const auto read = [state, id = set.id] { return read_dataset_details(state, id); };
+  WEIR_AWAIT(auto details, c.run_blocking(pool_lane::read, read));
+  WEIR_AWAIT(details.source_missing, c.ask(datasets::source_missing_request{set.path}));
+  co_return details;
 }
 
 } // namespace weir::api

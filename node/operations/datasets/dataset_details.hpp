@@ -2,7 +2,6 @@
 // One data set with its settings, its publication and its indexes.
 #include "actors/replication/replications.hpp"
 #include "node/operations/datasets/preparations.hpp"
-#include "node/operations/summary/assessed_datasets.hpp"
 
 namespace weir::api {
 
@@ -20,6 +19,10 @@ struct dataset_details : assessed_dataset {
   void describe(schema::builder& f);
 };
 
-result<dataset_details> get_dataset(const context& c, const dataset_request& q);
+struct get_dataset_request : dataset_request {
+  using response = dataset_details;
+};
+
+task<dataset_details> get_dataset(const context& c, const get_dataset_request& q);
 
 } // namespace weir::api

@@ -1,7 +1,6 @@
 #include "node/operations/datasets/index_reads.hpp"
 
 #include "messages/actors/block_reads.hpp"
-#include "node/operations/core/pages.hpp"
 
 namespace weir::api {
 
@@ -10,9 +9,9 @@ namespace dataset_file_ops {
 /// A page ends after this many entries were compared with the pattern, because it delays other reads.
 constexpr std::size_t max_searched = 10'000;
 
-/// Runs `read` with the index and a T, again after each block that had to be retrieved, and replies with the T.
+/// Runs `read` with the index and a T, again after each block that had to be retrieved, and returns the T.
 template <class T, class Read>
-status read_index(const context& c, const dataset& set, const reply<T>& done, Read read) {
+task<T> read_index(const context& c, const dataset& set, Read read) {
   static datasets::index_cache cache;
   if (set.index.empty())
     return fail(errc::precondition, "The data set has no index until its preparation completes.", set.name);
@@ -23,9 +22,10 @@ status read_index(const context& c, const dataset& set, const reply<T>& done, Re
     datasets::index_reader index{blocks, cache, root};
     return read(index, *value);
   };
-  return c.ask(done.template from<nothing>([value](nothing) -> const T& { return *value; }), slow_ask_time,
-               caf::actor_cast<block_reader_actor>(c.node->actors.retriever),
-               run_read_step{step, read_from::local_or_provider, std::make_shared<read_session>()});
+  return c
+      .ask(slow_ask_time, caf::actor_cast<block_reader_actor>(c.node->actors.retriever),
+           run_read_step{step, read_from::local_or_provider, std::make_shared<read_session>()})
+      .map([value](nothing) { return std::move(*value); });
 }
 
 struct entry_view {
@@ -92,7 +92,7 @@ status search_index(datasets::index_reader& index, const list_request& q, search
   return {};
 }
 
-status list(const context& c, const list_request& q, const reply<page<entry_view>>& done) {
+task<page<entry_view>> list(const context& c, const list_request& q) {
   const auto state = c.newest();
   WEIR_TRY(const auto set, visible_dataset(c.who, *state, q.id));
   const auto convert = [at = state->at()](const search_progress& progress) {
@@ -100,8 +100,9 @@ status list(const context& c, const list_request& q, const reply<page<entry_view
     found.at = at;
     return found;
   };
-  return read_index(c, set, done.from<search_progress>(convert),
-                    [q](datasets::index_reader& index, search_progress& p) { return search_index(index, q, p); });
+  return read_index<search_progress>(
+             c, set, [q](datasets::index_reader& index, search_progress& p) { return search_index(index, q, p); })
+      .map(convert);
 }
 
 struct source_view : datasets::index_source {
@@ -125,13 +126,13 @@ struct entry_details : entry_view {
   }
 };
 
-status entry(const context& c, const dataset_path_request& q, const reply<entry_details>& done) {
-  return resolve_dataset_path(c, q, done.from<resolved_path>([](const resolved_path& at) {
+task<entry_details> entry(const context& c, const dataset_path_request& q) {
+  return resolve_dataset_path(c, q).map([](const resolved_path& at) {
     entry_details details{entry_view::of(at.entry), at.set.name, {}};
     for (const auto& source : at.sources)
       details.sources.push_back({source});
     return details;
-  }));
+  });
 }
 
 operations table() {
@@ -146,15 +147,15 @@ operations table() {
 
 } // namespace dataset_file_ops
 
-status resolve_dataset_path(const context& c, const dataset_path_request& q, const reply<resolved_path>& done) {
+task<resolved_path> resolve_dataset_path(const context& c, const dataset_path_request& q) {
   WEIR_TRY(const auto set, visible_dataset(c.who, *c.newest(), q.id));
-  return dataset_file_ops::read_index(c, set, done,
-                                      [set, path = q.path](datasets::index_reader& index, resolved_path& at) -> status {
-                                        at.set = set;
-                                        WEIR_TRY(at.entry, index.find(path));
-                                        WEIR_TRY(at.sources, index.sources(at.entry));
-                                        return {};
-                                      });
+  return dataset_file_ops::read_index<resolved_path>(
+      c, set, [set, path = q.path](datasets::index_reader& index, resolved_path& at) -> status {
+        at.set = set;
+        WEIR_TRY(at.entry, index.find(path));
+        WEIR_TRY(at.sources, index.sources(at.entry));
+        return {};
+      });
 }
 
 } // namespace weir::api

@@ -19,6 +19,6 @@ struct resolved_path {
   std::vector<datasets::index_source> sources;
 };
 
-status resolve_dataset_path(const context& c, const dataset_path_request& q, const reply<resolved_path>& done);
+task<resolved_path> resolve_dataset_path(const context& c, const dataset_path_request& q);
 
 } // namespace weir::api

@@ -1,37 +1,62 @@
 #pragma once
-// The operations on preparations that Singularity's routes share with the API's own.
-#include "actors/datasets/dataset_options.hpp"
-#include "messages/actors/datasets.hpp"
-#include "node/operations/core/operation.hpp"
+// The reads of preparations that front ends call.
+#include "actors/datasets/dataset_requests.hpp"
+#include "node/operations/core/pages.hpp"
+#include "node/operations/summary/assessed_datasets.hpp"
+
+namespace weir::schema {
+void describe(builder& f, listed_file& file);
+} // namespace weir::schema
 
 namespace weir::api {
 
-/// By id, name or the CID of one of its indexes. errc::not_found, also for another owner's. For the CID of an earlier
-/// index, `index` and `index_content` of the result are that one's.
-result<dataset> visible_dataset(const caller& who, const records::reader& state, const std::string& id);
+using datasets::dataset_request;
+using datasets::visible_dataset;
 
-/// The workers that this node runs; none if its role has no preparation service.
-status ask_workers(const context& c, const reply<worker_list>& done);
-
-struct dataset_request {
-  std::string id;
-  void describe(schema::builder& f) { f("id", id, "The data set's name or id."); }
+struct list_datasets_request {
+  using response = api::page<assessed_dataset>;
+  page_request page;
+  void describe(schema::builder& f) { page.describe(f, false); }
 };
 
-struct new_dataset_request {
-  dataset wanted;
-  bool no_store = false;
-  dataset_options options;
-  void describe(schema::builder& f);
+struct dataset_rows_request : dataset_request {
+  page_request page;
+  void describe(schema::builder& f) {
+    dataset_request::describe(f);
+    page.describe(f, false);
+  }
 };
-status create_dataset(const context& c, const new_dataset_request& q, const reply<dataset>& done);
 
-/// `state` is active, paused or removed.
-status change_dataset(const context& c, const std::string& id, std::string_view state, bool skip_unreadable,
-                      const reply<dataset>& done);
+struct generation_view : generation {
+  std::string state;
+  void describe(schema::builder& f) {
+    f.named("Generation");
+    f("index", index);
+    f("state", state).one_of("waiting generating paused failed completed");
+    f("worker", worker);
+    f("scan", scan);
+    f("files", files, "Files that end in this CAR.");
+    f("bytes", bytes);
+    f("dataCid", root);
+    f("pieceCid", piece);
+    f("pieceSize", piece_size);
+    f("carSize", car_size);
+    f("content", content);
+    f("problem", problem);
+  }
+};
 
-/// What a generation is doing: completed, failed, paused, generating or waiting. `worker` is set to the one that has
-/// it.
-std::string generation_state(const dataset& set, const generation& g, const worker_list& running, std::string& worker);
+struct generations_request : dataset_rows_request {
+  using response = api::page<generation_view>;
+};
+
+struct generation_files_request : dataset_rows_request {
+  using response = api::page<listed_file>;
+  std::uint32_t index = 0;
+  void describe(schema::builder& f) {
+    dataset_rows_request::describe(f);
+    f("index", index, "The number of the CAR.");
+  }
+};
 
 } // namespace weir::api

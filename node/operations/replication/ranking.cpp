@@ -1,9 +1,7 @@
 // Looking up providers by their metrics, and the sources of those metrics.
-#include "actors/replication/metric_collector.hpp"
-#include "actors/support/schema/records.hpp"
+#include "actors/replication/ranking.hpp"
 #include "adapters/json/build.hpp"
 #include "node/config/singularity.hpp"
-#include "node/operations/core/pages.hpp"
 #include "node/operations/replication/replications.hpp"
 
 #include <algorithm>
@@ -12,52 +10,21 @@ namespace weir::api {
 
 namespace ranking_ops {
 
-struct lookup_request {
-  std::string criteria;
-  std::uint32_t limit = 100;
-
-  void describe(schema::builder& f) {
-    f("criteria", criteria, "Which providers to list, as in `success_rate > 0.5`. The default is all.");
-    f("limit", limit, "List at most this many. The default is 100.").range(1, 10'000);
-  }
-};
-
-struct ranked_view {
-  address id;
-  json::value metrics;
-
-  void describe(schema::builder& f) {
-    f.named("RankedProvider");
-    f("id", id);
-    f("metrics", metrics, "Numbers, booleans and strings by name.");
-  }
-};
-
-struct lookup_view {
-  std::vector<std::string> names;
-  std::vector<ranked_view> providers;
-  std::uint64_t total = 0;
-
-  static lookup_view of(const provider_lookup& found) {
-    lookup_view view{found.names, {}, found.total};
-    for (const auto& p : found.providers) {
-      auto& item = view.providers.emplace_back(ranked_view{p.record.id, json::object()});
+task<provider_lookup_view> lookup(const context& c, const provider_lookup_request& q) {
+  WEIR_TRY(const auto wanted, datasets::parse_criteria(q.criteria));
+  WEIR_CHECK(datasets::check_metric_names(*c.newest(), wanted, feed_publishers(c.node->options)));
+  const auto read = [wanted, q, state = c.newest(), now = c.current_epoch()]() -> result<provider_lookup_view> {
+    WEIR_TRY(auto ranked, datasets::rank_providers(*state, wanted, now));
+    provider_lookup_view view{wanted.names(), {}, ranked.size()};
+    ranked.resize(std::min<std::size_t>(ranked.size(), q.limit));
+    for (const auto& p : ranked) {
+      auto& item = view.providers.emplace_back(ranked_provider_view{p.record.id, json::object()});
       for (const auto& [name, text] : p.metrics)
         item.metrics.members.emplace_back(name, metric_value(text));
     }
     return view;
-  }
-
-  void describe(schema::builder& f) {
-    f.named("ProviderLookup");
-    f("names", names, "The metrics that the criteria use.");
-    f("providers", providers, "The highest success rate comes first.");
-    f("total", total, "How many match, regardless of the limit.");
-  }
-};
-
-status lookup(const context& c, const lookup_request& q, const reply<lookup_view>& done) {
-  return look_up_providers(c, q.criteria, q.limit, done.from<provider_lookup>(lookup_view::of));
+  };
+  return c.run_blocking(pool_lane::read, read);
 }
 
 struct source_view : metric_source {
@@ -78,25 +45,8 @@ result<page<source_view>> sources(const context& c, const no_request&) {
   return found;
 }
 
-/// The error of a source is in its record.
-status refresh_each(const context& c, std::set<std::string> names, const reply<page<source_view>>& done) {
-  if (names.empty()) {
-    done(sources(c, {}));
-    return {};
-  }
-  const auto name = names.extract(names.begin()).value();
-  const reply<nothing> next{[c, names, done](const error*, const void*) {
-    if (const auto started = refresh_each(c, names, done); !started)
-      done(started.error());
-  }};
-  return c.ask(next, slow_ask_time, c.node->actors.metric_collector, reconcile_item{name});
-}
-
-status refresh(const context& c, const no_request&, const reply<page<source_view>>& done) {
-  WEIR_CHECK(require_service(c.node->options, "ranking_service"));
-  auto names = feed_publishers(c.node->options);
-  names.insert({"filrep", own_feed});
-  return refresh_each(c, std::move(names), done);
+task<page<source_view>> refresh(const context& c, const no_request& q) {
+  return c.ask(datasets::refresh_metrics_request{}).map([&c, &q](nothing) { return sources(c, q); });
 }
 
 operations table() {
@@ -107,7 +57,7 @@ operations table() {
                       "List the sources of provider metrics."),
       define<refresh>("providers.refresh", "POST /metric-sources/refresh", allow::admin,
                       "Read all sources of provider metrics now, and update this node's feed.")
-          .owned_by(placement_of::miner_selector),
+          .owned_by(service_ids::metric_collector),
   };
 }
 
@@ -118,19 +68,6 @@ json::value metric_value(const std::string& text) {
   const bool plain =
       parsed && (parsed->type == json::value::kind::number || parsed->type == json::value::kind::boolean);
   return plain ? *parsed : json::scalar(text);
-}
-
-status look_up_providers(const context& c, const std::string& criteria, std::size_t limit,
-                         const reply<provider_lookup>& done) {
-  WEIR_TRY(const auto wanted, datasets::parse_criteria(criteria));
-  WEIR_CHECK(datasets::check_metric_names(*c.newest(), wanted, feed_publishers(c.node->options)));
-  return c.in_background(done, false,
-                         [wanted, limit, state = c.newest(), now = c.current_epoch()]() -> result<provider_lookup> {
-                           WEIR_TRY(auto ranked, datasets::rank_providers(*state, wanted, now));
-                           const auto total = ranked.size();
-                           ranked.resize(std::min(total, limit));
-                           return provider_lookup{wanted.names(), std::move(ranked), total};
-                         });
 }
 
 } // namespace weir::api

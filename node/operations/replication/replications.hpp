@@ -1,83 +1,90 @@
 #pragma once
-// The operations on replications, deals and ranking that Singularity's routes share with the API's own.
+// The reads of replications and providers that front ends call.
 
-#include "actors/replication/ranking.hpp"
-#include "actors/replication/replications.hpp"
-#include "node/operations/core/operation.hpp"
+#include "actors/replication/replication_requests.hpp"
+#include "adapters/json/value.hpp"
+#include "node/operations/core/pages.hpp"
 
 namespace weir::api {
 
-/// By its id, or by its data set. errc::not_found, also for another owner's.
-result<replication> visible_replication(const caller& who, const records::reader& state, const std::string& id);
 /// Without single deals.
-result<std::vector<replication>> visible_replications(const caller& who, const records::reader& state);
-/// Active deals for each CAR.
-json::value replication_factor(const replication& r);
-/// Checks that the caller may spend from `given`. Without one, returns the address of the FFS instance that `owner`
-/// is, or the empty address for the node's default.
-result<address> paying_address(const context& c, const owner_id& owner, const address& given);
-
-struct replication_request {
-  std::string id;
-
-  void describe(schema::builder& f) { f("id", id, "The replication's id, or the name or id of its data set."); }
+struct list_replications_request : no_request {
+  using response = page<datasets::replication_view>;
 };
 
-/// What can be changed later.
-struct replication_settings {
-  std::optional<std::uint32_t> min_replicas, max_pending;
-  std::optional<std::string> criteria;
-  std::optional<address> client;
-  std::optional<bool> verified;
-  std::optional<std::uint64_t> max_bytes_per_day;
-  std::optional<epoch_delta> duration, start_delay;
-  std::optional<std::uint32_t> max_deals;
-  std::optional<std::vector<cid>> allowed_pieces;
-  std::optional<bool> allow_padding;
+struct get_replication_request : datasets::replication_request {
+  using response = datasets::replication_view;
+  bool brief = false;
 
-  void describe(schema::builder& f);
-  void apply_to(replication& r) const;
-  status apply_limits(const records::reader& state, const replication& r, transaction_builder& t) const;
+  void describe(schema::builder& f) {
+    replication_request::describe(f);
+    f("brief", brief, "Leave out the verdict and the skipped entries, for which every CAR is read.");
+  }
 };
 
-struct new_replication_request {
-  replication wanted;
-  replication_settings settings;
+struct replicated_car_view : datasets::replica {
+  std::vector<deal> deals;
+  std::string job, file;
 
-  void describe(schema::builder& f);
+  void describe(schema::builder& f) {
+    f.named("ReplicatedCar");
+    f("index", index);
+    f("isIndex", is_index, "Whether it holds a part of the data set's index.");
+    f("dataCid", place.root);
+    f("pieceCid", place.piece);
+    f("pieceSize", piece_size);
+    f("carSize", place.length);
+    f("file", file, "The name of its file, if it is from a `path`.").omit_empty();
+    f("job", job, "The id of its latest auction.").omit_empty();
+    f("deals", deals);
+  }
 };
 
-status create_replication(const context& c, const new_replication_request& q, const reply<replication>& done);
+struct replicated_cars_request : datasets::replication_request {
+  using response = api::page<replicated_car_view>;
+  page_request page;
 
-struct change_replication_request : replication_request {
-  replication_settings settings;
-  std::string state;
-
-  void describe(schema::builder& f);
+  void describe(schema::builder& f) {
+    replication_request::describe(f);
+    page.describe(f, false);
+  }
 };
 
-status change_replication(const context& c, const change_replication_request& q, const reply<replication>& done);
+struct ranked_provider_view {
+  address id;
+  json::value metrics;
 
-struct new_deal_request {
-  replication wanted;
-  address provider;
-  std::string key_path;
-  std::uint64_t car_size = 0;
-
-  void describe(schema::builder& f);
+  void describe(schema::builder& f) {
+    f.named("RankedProvider");
+    f("id", id);
+    f("metrics", metrics, "Numbers, booleans and strings by name.");
+  }
 };
 
-/// Replies when the provider has accepted the proposal.
-status propose_deal(const context& c, const new_deal_request& q, const reply<deal>& done);
+struct provider_lookup_view {
+  std::vector<std::string> names;
+  std::vector<ranked_provider_view> providers;
+  std::uint64_t total = 0;
 
-struct provider_lookup {
-  std::vector<std::string> names; ///< of the metrics that the criteria use
-  std::vector<datasets::ranked_provider> providers;
-  std::size_t total = 0; ///< without the limit
+  void describe(schema::builder& f) {
+    f.named("ProviderLookup");
+    f("names", names, "The metrics that the criteria use.");
+    f("providers", providers, "The highest success rate comes first.");
+    f("total", total, "How many match, regardless of the limit.");
+  }
 };
 
-status look_up_providers(const context& c, const std::string& criteria, std::size_t limit,
-                         const reply<provider_lookup>& done);
+struct provider_lookup_request {
+  using response = provider_lookup_view;
+  std::string criteria;
+  std::uint32_t limit = 100;
+
+  void describe(schema::builder& f) {
+    f("criteria", criteria, "Which providers to list, as in `success_rate > 0.5`. The default is all.");
+    f("limit", limit, "List at most this many. The default is 100.").range(1, 10'000);
+  }
+};
+
 /// A number, a boolean or a string.
 json::value metric_value(const std::string& text);
 

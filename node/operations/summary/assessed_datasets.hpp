@@ -1,12 +1,7 @@
 #pragma once
 // A data set with its verdict.
 #include "actors/content/verdict_fields.hpp"
-
-namespace weir::schema {
-
-void describe(builder& f, dataset& d); // in preparations.cpp
-
-} // namespace weir::schema
+#include "actors/datasets/dataset_requests.hpp"
 
 namespace weir::api {
 

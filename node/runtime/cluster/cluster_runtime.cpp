@@ -8,7 +8,6 @@
 #include "adapters/raft/raft_log.hpp"
 #include "messages/support/log.hpp"
 #include "node/operations/cluster/divergence.hpp"
-#include "node/operations/datasets/sources.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "node/runtime/ask.hpp"
 #include "node/runtime/cluster/folder_origin.hpp"
@@ -219,9 +218,6 @@ status cluster_runtime::start() {
   const auto& store = s.given.records;
   s.context->self = s.given.file.self;
   s.context->settings = s.options.cluster;
-  s.context->can_read_source = [options = s.options](const std::string& path) {
-    return api::allowed_dataset_source(options, path).ok();
-  };
   if (s.given.ipfs->host->self().id().text() != s.context->self)
     return fail(errc::corrupt, "The file swarm.key is not that of this member. Restore it, or join with a new folder.",
                 s.given.ipfs->identity_file.string());

@@ -4,7 +4,11 @@
 #include "actors/content/verdict_fields.hpp"
 #include "actors/replication/replications.hpp"
 
-namespace weir::api {
+namespace weir::schema {
+WEIR_SCHEMA_TYPE(replication_state)
+} // namespace weir::schema
+
+namespace weir::datasets {
 
 struct skipped_entry {
   std::string path, reason;
@@ -21,9 +25,9 @@ struct replication_view : replication {
   std::uint64_t skipped = 0;
   std::vector<skipped_entry> skipped_paths{};
 
-  /// With `assessed` it reads every CAR, so call it in the background.
+  /// With `assessed` it reads every CAR, so call it on the pool.
   static result<replication_view> of(const records::reader& state, const replication& r, bool assessed = true);
   void describe(schema::builder& f);
 };
 
-} // namespace weir::api
+} // namespace weir::datasets

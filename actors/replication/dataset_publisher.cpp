@@ -1,14 +1,15 @@
-#include "actors/datasets/dataset_publisher.hpp"
+#include "actors/replication/dataset_publisher.hpp"
 
 #include "actors/ipfs/public_roots.hpp"
 #include "actors/ipfs/routing/name_renewer.hpp"
-#include "actors/replication/reconciler.hpp"
 #include "actors/replication/replications.hpp"
-#include "actors/support/request.hpp"
+#include "storage/support/crash_point.hpp"
 
-namespace weir {
+#include <mutex>
 
-namespace datasets::publishing {
+namespace weir::datasets {
+
+namespace publishing {
 
 constexpr std::uint32_t name_lifetime_s = 48 * 3600, name_ttl_s = 300;
 
@@ -34,12 +35,11 @@ result<transaction_builder> forget(const records::reader& state, const std::stri
 }
 
 /// Each pass does one step, and marks the data set again.
-class dataset_publisher : public reconciler {
+class dataset_publisher : public service {
 public:
   dataset_publisher(std::shared_ptr<piece_shelf> shelf, car_supplier_actor supplier, routing::record_signer sign,
                     std::shared_ptr<const dataset_backends> backends)
-      : reconciler{"dataset_publisher",
-                   {event_kind::dataset_progress, event_kind::dataset_completed, event_kind::dataset_removed}},
+      : service{{.events = {event_kind::dataset_progress, event_kind::dataset_completed, event_kind::dataset_removed}}},
         shelf_{std::move(shelf)}, supplier_{std::move(supplier)}, sign_{std::move(sign)}, backends_{
                                                                                               std::move(backends)} {}
 
@@ -57,34 +57,33 @@ private:
       mark(e.subject);
   }
 
-  status reconcile(const std::string& id, const done_function& done) override {
-    const auto state = domain_.look();
+  task<nothing> reconcile(const std::string& id) override {
+    const auto state = newest();
     WEIR_TRY(const auto found, state->find<dataset>(id));
     WEIR_TRY(const auto row, state->find<dataset_publication>(id));
     const auto publication = row ? row->value : dataset_publication{};
     if (!found || found->value.state == dataset_state::removed)
-      return withdraw(id, publication, done);
+      return withdraw(id, publication);
     const auto& set = found->value;
     if (set.is_public && publication.announced != set.index)
-      return announce(set, publication, done);
+      return announce(set, publication.ipns_name);
     WEIR_TRY(const auto cars, dataset_replicas(*state, set));
     for (std::size_t i = 0; backends_->export_car && i < cars.size(); ++i) {
       WEIR_TRY(const auto exported, state->find<exported_car>({id, cars[i].place.piece}));
       if (!exported)
-        return export_car(set, cars[i], done);
+        return export_car(set, cars[i]);
     }
     if (backends_->pin_index && publication.pinned != set.index)
-      return pin(set, publication.pinned, cars, done);
-    done({});
-    return {};
+      return pin(set, publication.pinned, cars);
+    return nothing{};
   }
 
   /// Commits the outcome of a step. A failure becomes the publication's problem, and the step is tried again.
-  status record(const dataset& set, const status& outcome, change apply, const done_function& done) {
-    if (*domain_.stopping)
-      return fail(errc::shutting_down);
-    const auto build = [set, outcome,
-                        apply = std::move(apply)](const records::reader& newest) -> result<transaction_builder> {
+  task<nothing> record(dataset set, status outcome, change apply) {
+    if (*env().stopping)
+      co_return fail(errc::shutting_down);
+    crash_point("publication.step");
+    const auto build = [&set, &outcome, &apply](const records::reader& newest) -> result<transaction_builder> {
       transaction_builder t;
       WEIR_TRY(const auto before, newest.find<dataset_publication>(set.id));
       auto after = before ? before->value : dataset_publication{};
@@ -100,18 +99,19 @@ private:
       t.put(after).say(event_kind::dataset_published, set.id, set.owner, std::move(facts));
       return t;
     };
-    return commit(build, [this, id = set.id, outcome, done](const status& committed) {
-      if (outcome && committed)
-        mark(id);
-      done(outcome ? committed : outcome);
-    });
+    WEIR_AWAIT_CHECK(commit(build));
+    if (outcome)
+      mark(set.id);
+    co_return to_result(outcome);
   }
 
-  status announce(const dataset& set, const dataset_publication& publication, const done_function& done) {
-    const auto name = publication.ipns_name.empty() ? backends_->create_name() : publication.ipns_name;
+  task<nothing> announce(dataset set, result<std::string> name) {
+    if (name->empty()) {
+      WEIR_AWAIT_RESULT(name, run_blocking(pool_lane::file, backends_->create_name));
+    }
     const auto apply = [this, set, name](const records::reader& state, dataset_publication& p,
                                          transaction_builder& t) -> status {
-      const auto time = domain_.world.wall();
+      const auto time = now();
       WEIR_CHECK(add_public_root(state, {set.index, set.owner, set.index_content, true, time}, t));
       if (std::exchange(p.ipns_name, *name).empty())
         t.put(ipns_key{key_label(set.id), *name, time})
@@ -134,47 +134,52 @@ private:
         p.ipns_name.clear(); // the operator has deleted the key
       return {};
     };
-    return record(set, name ? status{} : name.error(), apply, done);
+    WEIR_AWAIT_CHECK(record(set, to_status(name), apply));
+    co_return nothing{};
   }
 
-  status export_car(const dataset& set, const replica& car, const done_function& done) {
-    const auto write = [this, set, car, done](const result<supplied_car>& file) {
+  task<nothing> export_car(dataset set, replica car) {
+    WEIR_AWAIT_RESULT(const auto file, ask(supply_timeout, supplier_, supply_car{car.place.piece}));
+    const auto write = [backends = backends_, car, file]() -> status {
+      static std::mutex destination; // an export of an earlier term as leader may still write the same file
+      const std::lock_guard lock{destination};
       const auto size = download_size(car.place.length, car.piece_size);
-      const auto written =
-          file ? backends_->export_car(car.place.root.text() + ".car", {file->path, size}) : file.error();
-      const auto apply = [row = exported_car{set.id, car.place.piece}](auto&, auto&, transaction_builder& t) {
-        t.put(row);
-        return status{};
-      };
-      (void)record(set, written, apply, done);
+      return file ? backends->export_car(car.place.root.text() + ".car", {file->path, size}) : file.error();
     };
-    request_by(
-        self_, supplier_, supply_timeout, [write](const supplied_car& file) { write(file); },
-        [write](const caf::error& e) { write(from_caf(e)); }, supply_car{car.place.piece});
-    return {};
+    WEIR_AWAIT_RESULT(const auto written, run_blocking(pool_lane::transfer, write));
+    const auto apply = [row = exported_car{set.id, car.place.piece}](auto&, auto&, transaction_builder& t) {
+      t.put(row);
+      return status{};
+    };
+    WEIR_AWAIT_CHECK(record(set, to_status(written), apply));
+    co_return nothing{};
   }
 
-  status pin(const dataset& set, const cid& previous, const std::vector<replica>& cars, const done_function& done) {
+  task<nothing> pin(dataset set, cid previous, std::vector<replica> cars) {
     std::vector<file_prefix> files;
     for (const auto& car : cars)
       if (car.is_index)
         files.push_back({shelf_->path_of(car.place.piece).string(), car.place.length});
+    WEIR_AWAIT_RESULT(const auto pinned, run_blocking(pool_lane::transfer, std::bind_front(backends_->pin_index, files,
+                                                                                           set.index, previous)));
     const auto apply = [index = set.index](auto&, dataset_publication& p, auto&) {
       p.pinned = index;
       return status{};
     };
-    return record(set, backends_->pin_index(files, set.index, previous), apply, done);
+    WEIR_AWAIT_CHECK(record(set, to_status(pinned), apply));
+    co_return nothing{};
   }
 
-  status withdraw(const std::string& id, const dataset_publication& publication, const done_function& done) {
-    const auto build = [id](const records::reader& newest) { return forget(newest, id); };
-    return commit(build, [this, publication, done](status outcome) {
-      if (outcome && !publication.ipns_name.empty())
-        outcome = backends_->remove_name(publication.ipns_name);
-      if (outcome && !publication.pinned.empty() && backends_->pin_index)
-        outcome = backends_->pin_index({}, {}, publication.pinned);
-      done(outcome);
-    });
+  task<nothing> withdraw(std::string id, dataset_publication publication) {
+    WEIR_AWAIT_CHECK(commit([id](const records::reader& state) { return forget(state, id); }));
+    const auto remove = [backends = backends_, publication]() -> status {
+      if (!publication.ipns_name.empty())
+        WEIR_CHECK(backends->remove_name(publication.ipns_name));
+      return publication.pinned.empty() || !backends->pin_index ? status{}
+                                                                : backends->pin_index({}, {}, publication.pinned);
+    };
+    WEIR_AWAIT_CHECK(run_blocking(pool_lane::transfer, remove));
+    co_return nothing{};
   }
 
   std::shared_ptr<piece_shelf> shelf_;
@@ -183,14 +188,13 @@ private:
   std::shared_ptr<const dataset_backends> backends_;
 };
 
-} // namespace datasets::publishing
+} // namespace publishing
 
-reconciler_actor spawn_dataset_publisher(caf::actor_system& system, domain d, std::shared_ptr<piece_shelf> shelf,
-                                         car_supplier_actor supplier, routing::record_signer sign,
-                                         std::shared_ptr<const dataset_backends> backends) {
-  auto logic = std::make_shared<datasets::publishing::dataset_publisher>(std::move(shelf), std::move(supplier),
-                                                                         std::move(sign), std::move(backends));
-  return datasets::reconciler::spawn(system, std::move(d), std::move(logic), true);
+std::shared_ptr<service> make_dataset_publisher(std::shared_ptr<piece_shelf> shelf, car_supplier_actor supplier,
+                                                routing::record_signer sign,
+                                                std::shared_ptr<const dataset_backends> backends) {
+  return std::make_shared<publishing::dataset_publisher>(std::move(shelf), std::move(supplier), std::move(sign),
+                                                         std::move(backends));
 }
 
-} // namespace weir
+} // namespace weir::datasets

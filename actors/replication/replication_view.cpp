@@ -1,15 +1,15 @@
-#include "node/operations/replication/replication_view.hpp"
+#include "actors/replication/replication_view.hpp"
 
 namespace weir::schema {
 WEIR_DEFINE_SCHEMA_TYPE(replication_state, enumeration("active paused completed failed removed"))
 } // namespace weir::schema
 
-namespace weir::api {
+namespace weir::datasets {
 
 result<replication_view> replication_view::of(const records::reader& state, const replication& r, bool assessed) {
   constexpr std::size_t max_shown_skips = 1000;
   replication_view view{r};
-  WEIR_TRY(view.limits, datasets::limits_of(state, r.id));
+  WEIR_TRY(view.limits, limits_of(state, r.id));
   if (!assessed)
     return view;
   WEIR_TRY(auto found, assess(state, r));
@@ -62,4 +62,4 @@ void replication_view::describe(schema::builder& f) {
   f("skippedPaths", skipped_paths, "The first 1,000 of them.");
 }
 
-} // namespace weir::api
+} // namespace weir::datasets

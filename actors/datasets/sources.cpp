@@ -1,13 +1,11 @@
-#include "node/operations/datasets/sources.hpp"
+#include "actors/datasets/sources.hpp"
 
-#include "adapters/datasets/s3_store.hpp"
-#include "node/cli/options.hpp"
-#include "node/config/singularity.hpp"
+#include "storage/datasets/remote_source.hpp"
 
 #include <algorithm>
 #include <filesystem>
 
-namespace weir::api {
+namespace weir::datasets {
 
 namespace {
 
@@ -19,13 +17,13 @@ bool is_in_folder(const std::filesystem::path& folder, const std::filesystem::pa
 } // namespace
 
 /// A path outside of the roots gets the same error whether or not it exists.
-result<std::string> allowed_source(const node_options& options, const std::string& given, bool or_file) {
+result<std::string> allowed_source(const dataset_backends& backends, const std::string& given, bool or_file) {
   namespace fs = std::filesystem;
   if (!given.starts_with('/') || given.find('\0') != std::string::npos)
     return fail(errc::invalid_argument, "`path` must be an absolute path on the node's machine.", given);
   std::error_code code;
   const auto path = fs::weakly_canonical(given, code);
-  if (code || std::ranges::none_of(cli::split_at(options.reference_root, ':'), [&path](const std::string& root) {
+  if (code || std::ranges::none_of(backends.reference_roots, [&path](const std::string& root) {
         return is_in_folder(root, path);
       }))
     return fail(errc::forbidden,
@@ -40,20 +38,20 @@ result<std::string> allowed_source(const node_options& options, const std::strin
   if (!fs::is_directory(source, code) && !(or_file && fs::is_regular_file(source, code)))
     return fail(errc::invalid_argument,
                 or_file ? "The path must be a file or a folder." : "The source must be a folder.", given);
-  if (const auto data = fs::canonical(options.data, code); is_in_folder(source, data) || is_in_folder(data, source))
+  if (const auto data = fs::canonical(backends.data_folder, code);
+      is_in_folder(source, data) || is_in_folder(data, source))
     return fail(errc::invalid_argument, "The source must neither contain the node's data folder nor be inside it.",
                 given);
   return source.string();
 }
 
-result<std::string> allowed_dataset_source(const node_options& options, const std::string& given) {
-  if (!datasets::is_remote_source(given))
-    return allowed_source(options, given);
-  WEIR_TRY(const auto location, datasets::s3_location::parse(given));
-  if (singularity_setting(options, "dataset_s3.url").empty())
+result<std::string> allowed_dataset_source(const dataset_backends& backends, const std::string& given) {
+  if (!is_remote_source(given))
+    return allowed_source(backends, given);
+  WEIR_TRY(auto path, backends.check_remote_source(given));
+  if (!backends.open_source)
     return fail(errc::precondition, "An S3 source needs `url` in [dataset_s3] of the node's configuration.", given);
-  return "s3://" + location.bucket
-         + (location.prefix.empty() ? "" : "/" + location.prefix.substr(0, location.prefix.size() - 1));
+  return path;
 }
 
-} // namespace weir::api
+} // namespace weir::datasets

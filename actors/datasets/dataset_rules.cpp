@@ -1,0 +1,112 @@
+#include "actors/datasets/dataset_rules.hpp"
+
+#include "actors/datasets/dataset_records.hpp"
+#include "actors/datasets/sources.hpp"
+#include "actors/pieces/options.hpp"
+#include "storage/datasets/remote_source.hpp"
+#include "storage/pieces/piece_tree.hpp"
+
+namespace weir::datasets {
+
+namespace {
+
+task<dataset> commit_dataset_state(const request_context& c, const std::string& name, dataset_state to,
+                                   bool skip_unreadable) {
+  WEIR_TRY(const auto set, visible_dataset(c.who, *c.newest(), name));
+  return c.commit<dataset>([id = set.id, to, skip_unreadable](const records::reader& newest, dataset& after) {
+    return change_state(newest, id, to, skip_unreadable, after);
+  });
+}
+
+task<dataset> change_dataset(const request_context& c, const change_dataset_request& q) {
+  return commit_dataset_state(c, q.id, q.state == "active" ? dataset_state::active : dataset_state::paused,
+                              q.skip_unreadable);
+}
+
+task<nothing> remove_dataset(const request_context& c, const remove_dataset_request& q) {
+  return commit_dataset_state(c, q.id, dataset_state::removed, false).map([](const dataset&) { return nothing{}; });
+}
+
+} // namespace
+
+dataset_rules::dataset_rules(service_options options, std::shared_ptr<const dataset_backends> backends)
+    : service{std::move(options)}, backends_{std::move(backends)} {
+  serve(&dataset_rules::create);
+  serve(&change_dataset);
+  serve(&remove_dataset);
+  serve(&dataset_rules::rescan);
+  serve(&dataset_rules::is_source_missing);
+}
+
+task<std::string> dataset_rules::check_source(const std::string& path) const {
+  return run_blocking(pool_lane::file,
+                      [backends = backends_, path] { return allowed_dataset_source(*backends, path); });
+}
+
+task<dataset> dataset_rules::create(const request_context& c, const new_dataset_request& q) {
+  WEIR_CO_CHECK(require_enabled(backends_->preparation, "deal_preparation_service"));
+  auto wanted = q.wanted;
+  wanted.id = env().world.uuid();
+  wanted.created = now();
+  if (wanted.owner.value.empty())
+    wanted.owner = c.who.owner;
+  auto options = q.options;
+  options.dataset = wanted.id;
+  if (wanted.deal_size == 0)
+    wanted.deal_size = valid_piece_size(options.piece_size) ? options.piece_size : piece_options{}.max_piece;
+  WEIR_CO_CHECK(complete_request(wanted));
+  WEIR_CO_CHECK(check_options(wanted, options));
+  WEIR_AWAIT(wanted.path, check_source(wanted.path));
+  const auto build = [&wanted, &options, &q](const records::reader& state) {
+    auto t = create_dataset(state, wanted);
+    if (t && !t->empty() && q.no_store)
+      t->put(dataset_publication{wanted.id, true, {}, {}, {}, {}});
+    if (t && !t->empty() && !options.is_default())
+      t->put(options);
+    return t;
+  };
+  WEIR_AWAIT_CHECK(c.commit(build));
+  co_return wanted;
+}
+
+task<dataset> dataset_rules::rescan(const request_context& c, const rescan_dataset_request& q) {
+  WEIR_CO_TRY(auto set, visible_dataset(c.who, *newest(), q.id));
+  WEIR_CO_CHECK(require_enabled(backends_->preparation, "deal_preparation_service"));
+  WEIR_AWAIT_CHECK(check_source(set.path));
+  const rescan_request request{set.id, set.scan + 1, q.forget_lost,
+                               std::filesystem::path{backends_->data_folder} / "pieces"};
+  WEIR_AWAIT_CHECK(c.commit([this, &request, &set](const records::reader& state) {
+    return begin_rescan(state, request, current_epoch(), now(), set);
+  }));
+  co_return set;
+}
+
+/// An empty folder counts, because that is what a mount point without its disk looks like. A member cannot tell for a
+/// source that only other members may read.
+task<bool> dataset_rules::is_source_missing(const request_context& c, const source_missing_request& q) {
+  if (is_remote_source(q.path))
+    return false;
+  return c.run_blocking(pool_lane::file, [backends = backends_, path = q.path, clustered = env().cluster != nullptr] {
+    if (const auto allowed = allowed_source(*backends, path);
+        !allowed && allowed.error().code == errc::forbidden && clustered)
+      return false;
+    std::error_code code;
+    return !std::filesystem::is_directory(path, code) || std::filesystem::is_empty(path, code);
+  });
+}
+
+task<nothing> dataset_rules::remove_owned(const owner_id& owner) {
+  WEIR_AWAIT(const auto all, run_blocking(pool_lane::read, [state = newest()] { return state->list<dataset>(); }));
+  for (const auto& set : all) {
+    const auto remove = [&set](const records::reader& state) -> result<transaction_builder> {
+      WEIR_TRY(const auto found, state.find<dataset>(set.value.id));
+      dataset removed;
+      return found ? change_state(state, set.value.id, dataset_state::removed, false, removed) : transaction_builder{};
+    };
+    if (set.value.owner == owner)
+      WEIR_AWAIT_CHECK(commit(remove));
+  }
+  co_return nothing{};
+}
+
+} // namespace weir::datasets

@@ -1,0 +1,27 @@
+#pragma once
+// The part of the service `datasets` that creates, changes and removes data sets. These requests only write records,
+// which the other part (preparation_service.hpp) follows.
+#include "actors/datasets/dataset_requests.hpp"
+#include "actors/support/service/service.hpp"
+#include "messages/actors/dataset_backends.hpp"
+
+namespace weir::datasets {
+
+class dataset_rules : public service {
+protected:
+  dataset_rules(service_options options, std::shared_ptr<const dataset_backends> backends);
+
+  /// `allowed_dataset_source`, on the pool.
+  task<std::string> check_source(const std::string& path) const;
+
+private:
+  task<dataset> create(const request_context& c, const new_dataset_request& q);
+  task<dataset> rescan(const request_context& c, const rescan_dataset_request& q);
+  task<bool> is_source_missing(const request_context& c, const source_missing_request& q);
+  /// Marks the data sets as removed. Workers delete their files and records afterwards, also after a restart.
+  task<nothing> remove_owned(const owner_id& owner) override;
+
+  std::shared_ptr<const dataset_backends> backends_;
+};
+
+} // namespace weir::datasets

@@ -1,0 +1,77 @@
+// The service `datasets`.
+#include "tests/actors/datasets/dataset_fixture.hpp"
+
+namespace weir::test {
+namespace {
+
+using namespace datasets;
+
+struct dataset_service : dataset_fixture {};
+
+TEST_F(dataset_service, prepares_a_folder_and_rescans_it) {
+  start();
+  const auto set = prepare("set", 150'000);
+  EXPECT_EQ(set.state, dataset_state::completed);
+  EXPECT_EQ(set.bytes, 150'000U);
+  EXPECT_EQ(all<generation>().size(), set.generated);
+  std::ofstream{sources / "set" / "later"} << "later";
+  ASSERT_TRUE(request(rescan_dataset_request{{"set"}}));
+  EXPECT_EQ(get<dataset>(set.id).files, 2U);
+  EXPECT_NE(get<dataset>(set.id).index, set.index);
+}
+
+TEST_F(dataset_service, refuses_bad_requests_and_other_owners) {
+  start();
+  prepare("set", 1000, alice.owner);
+  EXPECT_EQ(refusal(source("set", 1000)), errc::already_exists);
+  auto outside = source("outside", 1000);
+  outside.wanted.path = dir.path();
+  EXPECT_EQ(refusal(outside), errc::forbidden);
+  EXPECT_EQ(refusal(change_dataset_request{{"set"}, "paused"}, alice), errc::precondition);
+  EXPECT_EQ(refusal(remove_dataset_request{{"set"}}, bob), errc::not_found);
+  EXPECT_EQ(all<dataset>().size(), 1U);
+  EXPECT_EQ(refusal(remove_dataset_request{{"set"}}, alice), errc::none);
+  EXPECT_TRUE(all<dataset>().empty());
+}
+
+TEST_F(dataset_service, continues_after_a_crash) {
+  start();
+  begin_request(service_ids::datasets, source("set", 400'000));
+  while ((all<dataset>().empty() || all<dataset>()[0].generated < 2) && run_once()) {
+  }
+  crash();
+  start();
+  const auto set = all<dataset>().at(0);
+  EXPECT_EQ(set.state, dataset_state::completed);
+  EXPECT_EQ(set.bytes_generated, 400'000U);
+  EXPECT_EQ(events(event_kind::dataset_completed).size(), 1U);
+}
+
+TEST_F(dataset_service, reports_that_it_has_no_workers_until_it_has_some) {
+  options.prep_workers = 0;
+  start();
+  const auto set = prepare("set", 1000);
+  EXPECT_EQ(set.state, dataset_state::active);
+  EXPECT_EQ(set.problem.code, errc::precondition);
+  EXPECT_TRUE(request(list_workers_request{})->workers.empty());
+  options.prep_workers = 1;
+  restart();
+  EXPECT_EQ(get<dataset>(set.id).state, dataset_state::completed);
+  EXPECT_FALSE(get<dataset>(set.id).problem.any());
+}
+
+TEST_F(dataset_service, deletes_an_owner_even_without_workers) {
+  start();
+  const auto gone = prepare("gone", 100'000, alice.owner);
+  const auto kept = prepare("kept", 1000, bob.owner);
+  options.prep_workers = 0;
+  restart();
+  ASSERT_TRUE(remove_owner(service_ids::datasets, alice));
+  ASSERT_EQ(all<dataset>().size(), 1U);
+  EXPECT_EQ(all<dataset>()[0].id, kept.id);
+  EXPECT_EQ(all<generation>().size(), kept.generated);
+  EXPECT_FALSE(std::filesystem::exists(dir / "datasets" / gone.id));
+}
+
+} // namespace
+} // namespace weir::test
