@@ -20,6 +20,8 @@
 // Data sets
 
 // Jobs, providers and FFS
+#include "actors/ffs_settings/settings_service.hpp"
+#include "actors/providers/provider_service.hpp"
 
 #else
 // clang-format off
@@ -35,6 +37,10 @@
 // Data sets
 
 // Jobs, providers and FFS
+WEIR_SERVICE(provider_settings, true, make_provider_service())
+WEIR_SERVICE(ffs_settings, true,
+             ffs::make_settings_service({caf::actor_cast<tenant_wallet_actor>(actors.wallet), actors.ffs, actors.eraser},
+                                        options.ffs))
 
 // clang-format on
 #undef WEIR_SERVICE

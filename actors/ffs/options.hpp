@@ -36,6 +36,8 @@ struct ffs_options {
   config_limits limits;
   epoch_delta stuck_after = epochs_per_day; ///< without an event of a running job: `job.stuck`
   history_options history;
+  bool share_address = false; ///< new instances get no address, and the node's pays for them
+  token_amount first_funds{}; ///< sent to the address of a new instance
 };
 
 } // namespace weir::ffs

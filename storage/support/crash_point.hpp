@@ -96,6 +96,10 @@ inline constexpr std::string_view crash_names[] = {
     "ffs.cancelled",  // its cancellation is, its actor still runs
     "ffs.brought",    // blocks came out of a hot layer outside, their job does not know
     "ffs.taken_over", // some CIDs of an instance are another scheduler's, not yet in its memory
+    // actors/ffs_settings
+    "instance.addressed",      // the address of a new instance is committed, the instance is not
+    "instance.closed",         // an instance is marked as deleted, its data is not erased
+    "instance.before_default", // a further address is committed, and is not the default yet
     // actors/datasets
     "dataset.planned",   // plans are durable, their generations are not committed
     "dataset.generated", // a CAR and its manifest are durable, and not committed

@@ -24,7 +24,7 @@ LARGE = ["packs.written", "packs.compacted", "packs.replaced"]
 
 def crash_points():
     # Loose blocks are not in this flow since uploads have packs of their own: tests/storage/blocks kills at theirs.
-    return [p for p in all_points() if not p.startswith(("ffs.", "fetch.", "blocks.", "dataset."))]
+    return [p for p in all_points() if not p.startswith(("ffs.", "fetch.", "blocks.", "dataset.", "instance."))]
 
 
 class Flow(KilledFlow):

@@ -40,6 +40,8 @@ inline constexpr service_id replications{"replications", actor_placement::leader
 
 // Jobs, providers and FFS
 inline constexpr service_id jobs{"jobs"};
+inline constexpr service_id provider_settings{"provider_settings"};
+inline constexpr service_id ffs_settings{"ffs_settings"};
 
 } // namespace service_ids
 

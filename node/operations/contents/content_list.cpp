@@ -181,13 +181,13 @@ void content_list_request::describe(schema::builder& f) {
   f("sort", sort, "Newest first, largest first, or by name. The default is by id.").one_of("created size name");
 }
 
-status list_contents(const context& c, const content_list_request& q, const reply<page<content_with_deals>>& done) {
+task<page<content_with_deals>> list_contents(const context& c, const content_list_request& q) {
   auto read = [](const context& c, const content_list_request& q) -> result<page<content_with_deals>> {
     const auto owned = owned_by_caller(c, q);
     WEIR_TRY(const auto r, owned ? result<snapshot>{owned->records} : c.view(q.at));
     return content_lister{c.who, q, *r}.run(owned);
   };
-  return read_page(c, q, done, q.state || !q.search.empty() || !q.bucket.empty(), read);
+  return read_page(c, q, q.state || !q.search.empty() || !q.bucket.empty(), read);
 }
 
 } // namespace weir::api

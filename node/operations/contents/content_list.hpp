@@ -5,6 +5,7 @@
 namespace weir::api {
 
 struct content_list_request : page_request {
+  using response = page<content_with_deals>;
   std::optional<content_state> state;
   std::string bucket, search, sort;
   std::optional<weir::cid> cid;
@@ -13,6 +14,6 @@ struct content_list_request : page_request {
   void describe(schema::builder& f);
 };
 
-status list_contents(const context& c, const content_list_request& q, const reply<page<content_with_deals>>& done);
+task<page<content_with_deals>> list_contents(const context& c, const content_list_request& q);
 
 } // namespace weir::api

@@ -1,26 +1,10 @@
 // Contents: list, read, change, offload, restore, remove.
+#include "node/operations/contents/contents.hpp"
+
 #include "actors/pieces/old_place.hpp"
-#include "node/operations/contents/content_list.hpp"
 #include "node/operations/contents/uploads.hpp"
 
 namespace weir::api::content_ops {
-
-struct get_request : content_request {
-  std::optional<revision> at;
-  void describe(schema::builder& f) {
-    content_request::describe(f);
-    describe_revision(f, at);
-  }
-};
-
-struct content_with_placements : content_with_deals {
-  std::vector<placement> placements;
-  void describe(schema::builder& f) {
-    content_with_deals::describe(f);
-    f.named("ContentWithPlacements");
-    f("placements", placements);
-  }
-};
 
 result<content_with_placements> get(const context& c, const get_request& q) {
   WEIR_TRY(const auto r, c.view(q.at));
@@ -40,29 +24,20 @@ struct change_request : content_request {
   }
 };
 
-status change(const context& c, const change_request& q, const reply<content>& done) {
+task<content> change(const context& c, const change_request& q) {
   WEIR_TRY(const auto found, find_content(c.who, *c.newest(), q.id));
-  return c.ask(done, ask_time, c.node->actors.content,
-               change_content{found.owner, found.id, q.copies.value_or(0), q.name});
+  return c.ask(ask_time, c.node->actors.content, change_content{found.owner, found.id, q.copies.value_or(0), q.name});
 }
 
-struct offload_request : content_request {
-  bool force = false;
-  void describe(schema::builder& f) {
-    content_request::describe(f);
-    f("force", force, "Skip the retrieval check.");
-  }
-};
-
-status offload(const context& c, const offload_request& q, const reply<content>& done) {
+task<content> offload(const context& c, const offload_request& q) {
   WEIR_TRY(const auto found, find_content(c.who, *c.newest(), q.id));
-  return c.ask(done, slow_ask_time, c.node->actors.content, offload_content{found.owner, found.id, q.force});
+  return c.ask(slow_ask_time, c.node->actors.content, offload_content{found.owner, found.id, q.force});
 }
 
-template <class Message>
-status send(const context& c, const content_request& q, const reply<content>& done) {
+template <class Request, class Message>
+task<content> send(const context& c, const Request& q) {
   WEIR_TRY(const auto found, find_content(c.who, *c.newest(), q.id));
-  return c.ask(done, slow_ask_time, c.node->actors.content, Message{found.owner, found.id});
+  return c.ask(slow_ask_time, c.node->actors.content, Message{found.owner, found.id});
 }
 
 operations table() {
@@ -72,14 +47,15 @@ operations table() {
                   "Show a content with its deals, pieces and placements."),
       define<change>("contents.change", "PATCH /contents/{id}", allow::writer,
                      "Rename a content or change its number of copies."),
-      define<send<remove_content>>("contents.remove", "DELETE /contents/{id}", allow::writer, "Remove a content.",
-                                   {.description = "Its deals run to their end and are not renewed."}),
+      define<send<remove_request, remove_content>>("contents.remove", "DELETE /contents/{id}", allow::writer,
+                                                   "Remove a content.",
+                                                   {.description = "Its deals run to their end and are not renewed."}),
       define<offload>("contents.offload", "POST /contents/{id}/offload", allow::writer,
                       "Delete the local copy of a fully replicated content.",
                       {.description = "Two operators, or the only one, must pass a retrieval check first."})
           .owned_by(placement_of::copy_checker),
-      define<send<restore_content>>("contents.restore", "POST /contents/{id}/restore", allow::writer,
-                                    "Retrieve the local copy of a content from a provider."),
+      define<send<restore_request, restore_content>>("contents.restore", "POST /contents/{id}/restore", allow::writer,
+                                                     "Retrieve the local copy of a content from a provider."),
   };
 }
 

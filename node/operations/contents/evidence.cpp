@@ -103,23 +103,21 @@ struct content_proofs {
   }
 };
 
-status prove(const context& c, const content_request& q, const reply<content_proofs>& done) {
-  const auto r = c.newest();
-  WEIR_TRY(const auto found, find_content(c.who, *r, q.id));
-  WEIR_TRY(const auto known, places_of(*r, found.id));
-  auto convert = [c, found, places = known.readable()](const proof_list_ptr& proved) -> result<content_proofs> {
-    if (proved->parts.size() != places.size())
-      return fail(errc::conflict, "The content was repacked during the request. Try again.", found.id.value);
-    content_proofs all{found.id};
-    for (std::size_t i = 0; i < places.size(); ++i) {
-      auto proof = proved->parts[i];
-      if (!c.who.admin)
-        WEIR_CHECK(hide_other_owners(*c.newest(), c.who.owner, proof));
-      all.proofs.push_back({view_of(proof), found.id, found.name, found.cid, places[i].part, places[i].parts});
-    }
-    return all;
-  };
-  return c.ask(done.from<proof_list_ptr>(convert), slow_ask_time, c.node->actors.piece_prover, prove_content{found.id});
+task<content_proofs> prove(const context& c, const content_request& q) {
+  WEIR_CO_TRY(const auto found, find_content(c.who, *c.newest(), q.id));
+  WEIR_CO_TRY(const auto known, places_of(*c.newest(), found.id));
+  WEIR_AWAIT(const auto proved, c.ask(slow_ask_time, c.node->actors.piece_prover, prove_content{found.id}));
+  const auto& places = known.readable();
+  if (proved->parts.size() != places.size())
+    co_return fail(errc::conflict, "The content was repacked during the request. Try again.", found.id.value);
+  content_proofs all{found.id};
+  for (std::size_t i = 0; i < places.size(); ++i) {
+    auto proof = proved->parts[i];
+    if (!c.who.admin)
+      WEIR_CO_CHECK(hide_other_owners(*c.newest(), c.who.owner, proof));
+    all.proofs.push_back({view_of(proof), found.id, found.name, found.cid, places[i].part, places[i].parts});
+  }
+  co_return all;
 }
 
 operations table() {

@@ -44,26 +44,23 @@ void file_request::describe(schema::builder& f) {
       .one_of("local provider");
 }
 
-status open_path(const context& c, const file_request& q, const reply<opened_path>& done) {
-  const auto open = done.after<kept_dag>([c, q, done](kept_dag dag) {
-    const auto mark = datasets::managed_content(*c.newest(), dag.read.content).value_or({});
-    if (mark && !mark->is_index)
-      return status{
-          fail(errc::precondition, "The content is a CAR of a data set. Use `weir retrieve`.", mark->dataset)};
-    dag.read.path = q.path;
-    dag.read.from = q.from.empty()      ? read_from::local_or_provider
-                    : q.from == "local" ? read_from::local
-                                        : read_from::provider;
-    auto attach = [dag](const read_ticket& t) { return opened_path{dag, t}; };
-    return c.ask(done.from<read_ticket>(attach), slow_ask_time, c.node->actors.retriever, dag.read);
-  });
+task<opened_path> open_path(context c, file_request q) {
+  kept_dag dag;
   if (const auto root = cid::parse(q.id)) {
-    find_kept(c, *root, open);
-    return {};
+    WEIR_AWAIT(dag, find_kept(c, *root));
+  } else {
+    WEIR_CO_TRY(const auto found, find_content(c.who, *c.newest(), q.id));
+    dag = kept_dag{{found.owner, found.id, {}, {}, {}}, found.name};
   }
-  WEIR_TRY(const auto found, find_content(c.who, *c.newest(), q.id));
-  open(kept_dag{{found.owner, found.id, {}, {}, {}}, found.name});
-  return {};
+  const auto mark = datasets::managed_content(*c.newest(), dag.read.content).value_or({});
+  if (mark && !mark->is_index)
+    co_return fail(errc::precondition, "The content is a CAR of a data set. Use `weir retrieve`.", mark->dataset);
+  dag.read.path = q.path;
+  dag.read.from = q.from.empty()      ? read_from::local_or_provider
+                  : q.from == "local" ? read_from::local
+                                      : read_from::provider;
+  WEIR_AWAIT(auto ticket, c.ask(slow_ask_time, c.node->actors.retriever, dag.read));
+  co_return opened_path{std::move(dag), std::move(ticket)};
 }
 
 std::string encoded_unless_utf8(std::string_view name) {
@@ -120,72 +117,41 @@ struct listing {
   }
 };
 
-/// Completes the listing with the permissions and times of the folder and its entries.
-status add_attributes(const context& c, const std::shared_ptr<open_ticket>& open, const directory_entry& self,
-                      const std::vector<directory_entry>& entries, bool more, const reply<listing>& done) {
-  read_attributes request{open->number(), {self.cid}};
-  for (const auto& e : entries)
-    request.of.push_back(e.cid);
-  auto convert = [open, self, entries, more](const std::vector<file_attributes>& known) {
-    listing found{self, known.at(0)};
-    for (std::size_t i = 0; i < entries.size(); ++i)
-      found.entries.push_back({entry_view::of(entries[i]), known.at(i + 1)});
-    if (more) {
+task<listing> list(const context& c, const list_request& q) {
+  WEIR_AWAIT(const auto at, open_path(c, q));
+  const open_ticket open{*c.node, at.ticket};
+  listing found{at.ticket.entry};
+  if (found.self.name.empty())
+    found.self.name = at.dag.name;
+  std::vector<directory_entry> entries(1, found.self);
+  if (found.self.type == directory_entry::kind::directory) {
+    WEIR_AWAIT(entries,
+               c.ask(slow_ask_time, c.node->actors.retriever, list_folder{open.number(), q.page.after, q.page.limit}));
+    if (entries.size() == q.page.limit) {
       found.next = entries.back().name;
       found.encoded_next = encoded_unless_utf8(found.next);
     }
-    return found;
-  };
-  return c.ask(done.from<std::vector<file_attributes>>(convert), slow_ask_time,
-               caf::actor_cast<attributes_actor>(c.node->actors.retriever), std::move(request));
-}
-
-status list(const context& c, const list_request& q, const reply<listing>& done) {
-  return open_path(c, q, done.after<opened_path>([c, page = q.page, done](const opened_path& at) {
-    auto open = std::make_shared<open_ticket>(*c.node, at.ticket);
-    auto self = at.ticket.entry;
-    if (self.name.empty())
-      self.name = at.dag.name;
-    if (self.type != directory_entry::kind::directory)
-      return add_attributes(c, open, self, {self}, false, done);
-    auto listed = [c, open, self, limit = page.limit, done](const std::vector<directory_entry>& entries) {
-      return add_attributes(c, open, self, entries, entries.size() == limit, done);
-    };
-    return c.ask(done.after<std::vector<directory_entry>>(listed), slow_ask_time, c.node->actors.retriever,
-                 list_folder{open->number(), page.after, page.limit});
-  }));
-}
-
-struct dag_size {
-  directory_entry root;
-  std::uint64_t blocks = 0, bytes = 0;
-  void describe(schema::builder& f) {
-    f("cid", root.cid);
-    f("type", root.type);
-    f("size", root.size);
-    f("blocks", blocks);
-    f("dagSize", bytes, "Bytes of all blocks, each counted once.");
   }
-};
-
-status continue_count(const context& c, const std::shared_ptr<open_ticket>& open, const directory_entry& root,
-                      const reply<dag_size>& done) {
-  if (c.is_cancelled())
-    return fail(errc::cancelled);
-  auto counted = [c, open, root, done](const dag_part& part) -> status {
-    if (!part.done)
-      return continue_count(c, open, root, done);
-    done(dag_size{root, part.blocks, part.bytes});
-    return {};
-  };
-  return c.ask(done.after<dag_part>(counted), slow_ask_time, c.node->actors.retriever,
-               read_dag{open->number(), false, false});
+  read_attributes request{open.number(), {found.self.cid}};
+  for (const auto& e : entries)
+    request.of.push_back(e.cid);
+  WEIR_AWAIT(const auto known,
+             c.ask(slow_ask_time, caf::actor_cast<attributes_actor>(c.node->actors.retriever), std::move(request)));
+  found.attributes = known.at(0);
+  for (std::size_t i = 0; i < entries.size(); ++i)
+    found.entries.push_back({entry_view::of(entries[i]), known.at(i + 1)});
+  co_return found;
 }
 
-status count(const context& c, const file_request& q, const reply<dag_size>& done) {
-  return open_path(c, q, done.after<opened_path>([c, done](const opened_path& at) {
-    return continue_count(c, std::make_shared<open_ticket>(*c.node, at.ticket), at.ticket.entry, done);
-  }));
+task<dag_size> count(const context& c, const count_request& q) {
+  WEIR_AWAIT(const auto at, open_path(c, q));
+  const open_ticket open{*c.node, at.ticket};
+  while (!c.is_cancelled()) {
+    WEIR_AWAIT(const auto part, c.ask(slow_ask_time, c.node->actors.retriever, read_dag{open.number(), false, false}));
+    if (part.done)
+      co_return dag_size{at.ticket.entry, part.blocks, part.bytes};
+  }
+  co_return fail(errc::cancelled);
 }
 
 operations table() {

@@ -4,6 +4,10 @@
 #include "node/operations/contents/kept.hpp"
 #include "node/operations/core/pages.hpp"
 
+namespace weir::schema {
+WEIR_SCHEMA_TYPE(directory_entry::kind)
+}
+
 namespace weir::api {
 
 /// An open read of the retriever. It is closed when this object is destroyed. HTTP thread only.
@@ -38,9 +42,12 @@ struct opened_path {
   read_ticket ticket;
 };
 
-/// Opens the path in a content that is named by its id, or in anything that the caller keeps by its CID. Whoever gets
-/// the ticket closes it.
-status open_path(const context& c, const file_request& q, const reply<opened_path>& done);
+/// Opens the path in a content that is named by its id, or in anything that the caller keeps by its CID. The caller
+/// closes the ticket.
+task<opened_path> open_path(context c, file_request q);
+inline status open_path(const context& c, const file_request& q, const reply<opened_path>& done) { // LEGACY
+  return reply_with(done, open_path(c, q));
+}
 
 /// A directory entry. JSON cannot hold a name that is not UTF-8, so its exact bytes follow percent-encoded.
 struct entry_view {
@@ -74,10 +81,26 @@ struct search_result {
   void describe(schema::builder& f);
 };
 
-status search_names(const context& c, const search_request& q, const reply<search_result>& done);
+task<search_result> search_names(const context& c, const search_request& q);
+
+namespace file_ops {
+
+struct dag_size {
+  directory_entry root;
+  std::uint64_t blocks = 0, bytes = 0;
+  void describe(schema::builder& f) {
+    f("cid", root.cid);
+    f("type", root.type);
+    f("size", root.size);
+    f("blocks", blocks);
+    f("dagSize", bytes, "Bytes of all blocks, each counted once.");
+  }
+};
+
+struct count_request : file_request {
+  using response = dag_size;
+};
+
+} // namespace file_ops
 
 } // namespace weir::api
-
-namespace weir::schema {
-WEIR_SCHEMA_TYPE(directory_entry::kind)
-}

@@ -45,69 +45,49 @@ std::optional<kept_dag> kept_hot(const context& c, const records::reader& r, con
 
 /// Searches on the retriever's thread. A failed search is not-found too, because its error would reveal that another
 /// owner's block is in the same piece.
-void find_inner_block(const context& c, const cid& block, read_from from, bool caller_checks_links,
-                      const std::function<void(const result<kept_dag>&)>& then) {
+task<kept_dag> find_inner_block(const context& c, cid block, read_from from, bool caller_checks_links) {
   const bool links_are_safe = c.who.admin || block.codec() == codec::raw;
   const search_scope scope{c.who.owner, c.who.instance, c.who.admin, !links_are_safe && !caller_checks_links};
-  auto search = std::make_shared<block_search>(c.node->commits.records, scope, block);
-  auto none = fail(errc::not_found, "None of your contents or pins contains this CID.", block.text());
-  if (!c.node->actors.retriever)
-    return then(none);
-  auto searched = [search, block, then, none, links_are_safe](nothing) {
-    const auto& holder = search->found();
-    if (!holder)
-      return then(none);
-    then(kept_dag{
-        {holder->owner, {}, {}, {}, block}, block.text(), holder->local, links_are_safe || search->found_by_link()});
-  };
-  auto failed = [then, none](const caf::error& e) {
-    auto why = from_caf(e);
-    then(why.code == errc::overloaded || why.code == errc::shutting_down ? why : none);
-  };
+  const auto search = std::make_shared<block_search>(c.node->commits.records, scope, block);
   run_read_step request{[search](block_source& blocks) { return search->run(blocks); }, from,
                         std::make_shared<read_session>()};
-  c.self->request(caf::actor_cast<block_reader_actor>(c.node->actors.retriever), slow_ask_time, std::move(request))
-      .then(searched, failed);
+  WEIR_AWAIT_RESULT(const auto ran,
+                    ask_actor(c.self, slow_ask_time, caf::actor_cast<block_reader_actor>(c.node->actors.retriever),
+                              std::move(request)));
+  if (!ran && (ran.error().code == errc::overloaded || ran.error().code == errc::shutting_down))
+    co_return ran.error();
+  if (!ran || !search->found())
+    co_return fail(errc::not_found, "None of your contents or pins contains this CID.", block.text());
+  const auto& holder = *search->found();
+  co_return kept_dag{
+      {holder.owner, {}, {}, {}, block}, block.text(), holder.local, links_are_safe || search->found_by_link()};
+}
+
+kept_dag kept_content(const content& stored) {
+  return {{stored.owner, stored.id, {}, {}, {}}, stored.name, stored.local};
 }
 
 } // namespace
 
-void find_kept(const context& c, const cid& root, std::function<void(const result<kept_dag>&)> then, read_from from,
-               bool caller_checks_links) {
-  auto r = c.node->newest();
-  auto names = names_of(root);
-  auto stored = content_of(c.who, *r, names);
-  if (!stored)
-    return then(stored.error());
-  auto as_content = [&] {
-    return kept_dag{{(*stored)->owner, (*stored)->id, {}, {}, {}}, (*stored)->name, (*stored)->local};
-  };
-  if (*stored && (*stored)->local)
-    return then(as_content());
-  auto pin = pinned(c, names);
-  if (!pin)
-    return then(pin.error());
-  if (*pin)
-    return then(**pin);
-  auto hot = kept_hot(c, *r, names);
-  if (hot && from == read_from::local)
-    return then(*hot);
-  if (hot) {
-    const reply<open_read> imported{[then, hot](const error* failure, const void*) {
-      then(failure != nullptr ? result<kept_dag>{*failure} : *hot);
-    }};
-    if (const auto started = prepare_hot_read(c, c.who.instance, hot->read.root, imported); !started)
-      then(started.error());
-    return;
+task<kept_dag> find_kept(context c, cid root, read_from from, bool caller_checks_links) {
+  const auto names = names_of(root);
+  WEIR_CO_TRY(const auto stored, content_of(c.who, *c.newest(), names));
+  if (stored && stored->local)
+    co_return kept_content(*stored);
+  WEIR_CO_TRY(const auto pin, pinned(c, names));
+  if (pin)
+    co_return *pin;
+  if (const auto hot = kept_hot(c, *c.newest(), names)) {
+    if (from != read_from::local)
+      WEIR_AWAIT_CHECK(prepare_hot_read(c, c.who.instance, hot->read.root));
+    co_return *hot;
   }
-  if (!*stored)
-    return find_inner_block(c, root, from, caller_checks_links, then);
-  if (!(*stored)->unverified)
-    return then(as_content());
-  auto or_unverified = [then, id = (*stored)->id](const result<kept_dag>& inner) {
-    then(inner || inner.error().code != errc::not_found ? inner : result<kept_dag>{unverified_content(id)});
-  };
-  find_inner_block(c, root, from, caller_checks_links, or_unverified);
+  if (stored && !stored->unverified)
+    co_return kept_content(*stored);
+  WEIR_AWAIT_RESULT(auto inner, find_inner_block(c, root, from, caller_checks_links));
+  if (stored && !inner && inner.error().code == errc::not_found)
+    co_return unverified_content(stored->id);
+  co_return inner;
 }
 
 } // namespace weir::api

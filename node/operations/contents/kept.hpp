@@ -6,7 +6,7 @@
 namespace weir::api {
 
 struct kept_dag {
-  open_read read;    ///< for the retriever; the path, and where from, are up to who reads
+  open_read read;    ///< the retriever's request, without a path and a source
   std::string name;  ///< for people; the CID where it has none
   bool local = true; ///< false if it is offloaded
   /// False if the caller is only known to keep the bytes of this block. They could be a file of the caller's that
@@ -17,7 +17,11 @@ struct kept_dag {
 /// Finds a root that the caller keeps, or any block below one, and fails with errc::not_found otherwise. A root that
 /// only an external hot layer has is imported first. With read_from::local nothing is imported or retrieved.
 /// Only with `caller_checks_links` can the result lack `with_links`, which saves a search by links.
-void find_kept(const context& c, const cid& root, std::function<void(const result<kept_dag>&)> then,
-               read_from from = read_from::local_or_provider, bool caller_checks_links = false);
+task<kept_dag> find_kept(context c, cid root, read_from from = read_from::local_or_provider,
+                         bool caller_checks_links = false);
+inline void find_kept(const context& c, const cid& root, std::function<void(const result<kept_dag>&)> then, // LEGACY
+                      read_from from = read_from::local_or_provider, bool caller_checks_links = false) {
+  find_kept(c, root, from, caller_checks_links).then(std::move(then));
+}
 
 } // namespace weir::api

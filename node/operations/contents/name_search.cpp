@@ -11,86 +11,45 @@ constexpr std::uint32_t search_page_size = 1000;
 constexpr std::uint64_t max_searched_names = 100'000;
 constexpr std::int64_t max_search_ms = 5000;
 
-class name_search : public std::enable_shared_from_this<name_search> {
-public:
-  name_search(context c, const search_request& q, open_read root, reply<search_result> done)
-      : c_{std::move(c)}, done_{std::move(done)}, folder_{std::move(root)}, text_{lower(q.text)}, limit_{q.limit} {}
+struct name_search {
+  std::string text;
+  std::size_t limit = 0;
+  unix_ms started;
+  std::deque<std::string> waiting{}; ///< the paths of the folders that have not been listed
+  search_result found{};             ///< holds one entry more than the limit when there are more
 
-  void opened(const read_ticket& t) {
-    open_ = std::make_unique<open_ticket>(*c_.node, t);
-    if (t.entry.type != directory_entry::kind::directory)
-      return done_(fail(errc::invalid_path, "The path is a file. Name a folder to search in.", folder_.path));
-    request(list_folder{open_->number(), {}, search_page_size}, &name_search::listed);
-  }
-
-private:
-  template <class Answer, class Message>
-  void request(Message message, void (name_search::*then)(const Answer&)) {
-    const reply<Answer> next{[self = shared_from_this(), then](const error* failure, const void* answer) {
-      failure ? self->skip_folder(*failure) : ((*self).*then)(*static_cast<const Answer*>(answer));
-    }};
-    if (const auto sent = c_.ask(next, slow_ask_time, c_.node->actors.retriever, std::move(message)); !sent)
-      done_(sent.error());
-  }
-
-  /// An unreadable folder does not end the search, unless it is the first.
-  void skip_folder(const error& e) {
-    if (found_.examined == 0)
-      return done_(e);
-    ++unreadable_;
-    next_folder();
-  }
-
-  void listed(const std::vector<directory_entry>& entries) {
-    for (std::size_t i = 0; i < entries.size() && found_.entries.size() <= limit_; ++i)
-      examine(entries[i]);
-    const auto names = std::to_string(found_.examined);
-    if (found_.entries.size() > limit_)
-      found_.reason = "There are more than " + std::to_string(limit_) + " matches. Type more of the name.";
-    else if (found_.examined >= max_searched_names || c_.node->clock().value - started_.value >= max_search_ms)
-      found_.reason = "The search stopped after " + names + " names. Search in a subfolder.";
-    else if (entries.size() == search_page_size)
-      return request(list_folder{open_->number(), entries.back().name, search_page_size}, &name_search::listed);
-    next_folder();
-  }
-
-  void examine(const directory_entry& e) {
-    ++found_.examined;
-    const auto path = folder_.path.empty() ? e.name : folder_.path + "/" + e.name;
+  void examine(const std::string& folder, const directory_entry& e) {
+    ++found.examined;
+    const auto path = folder.empty() ? e.name : folder + "/" + e.name;
     if (e.type == directory_entry::kind::directory)
-      waiting_.push_back(path);
-    if (lower(e.name).find(text_) != std::string::npos)
-      found_.entries.push_back({entry_view::of(e), path, encoded_unless_utf8(path)});
+      waiting.push_back(path);
+    if (lower(e.name).find(text) != std::string::npos)
+      found.entries.push_back({entry_view::of(e), path, encoded_unless_utf8(path)});
   }
-
-  void next_folder() {
-    open_.reset();
-    if (waiting_.empty() || !found_.reason.empty() || c_.is_cancelled())
-      return finish();
-    folder_.path = std::move(waiting_.front());
-    waiting_.pop_front();
-    request(folder_, &name_search::opened);
-  }
-
-  void finish() {
-    if (found_.reason.empty() && unreadable_ != 0)
-      found_.reason = std::to_string(unreadable_) + (unreadable_ == 1 ? " folder" : " folders") + " could not be read.";
-    found_.entries.resize(std::min(found_.entries.size(), limit_));
-    found_.complete = found_.reason.empty();
-    done_(found_);
-  }
-
-  context c_;
-  reply<search_result> done_;
-  open_read folder_; ///< that is being listed
-  std::string text_;
-  std::size_t limit_;
-  unix_ms started_ = c_.node->clock();
-  std::deque<std::string> waiting_;
-  std::unique_ptr<open_ticket> open_;
-  search_result found_; ///< holds one entry more than the limit when there are more
-  std::uint64_t unreadable_ = 0;
 };
+
+/// Examines the names of an open folder until it ends or the search reaches a limit, and closes it.
+task<nothing> search_folder(const context& c, name_search& search, std::string path, result<read_ticket> opened) {
+  WEIR_CO_TRY(const auto ticket, std::move(opened));
+  const open_ticket open{*c.node, ticket};
+  if (ticket.entry.type != directory_entry::kind::directory)
+    co_return fail(errc::invalid_path, "The path is a file. Name a folder to search in.", path);
+  auto& found = search.found;
+  for (list_folder request{open.number(), {}, search_page_size}; found.reason.empty();) {
+    WEIR_AWAIT(const auto entries, c.ask(slow_ask_time, c.node->actors.retriever, request));
+    for (std::size_t i = 0; i < entries.size() && found.entries.size() <= search.limit; ++i)
+      search.examine(path, entries[i]);
+    if (found.entries.size() > search.limit)
+      found.reason = "There are more than " + std::to_string(search.limit) + " matches. Type more of the name.";
+    else if (found.examined >= max_searched_names || c.now().value - search.started.value >= max_search_ms)
+      found.reason = "The search stopped after " + std::to_string(found.examined) + " names. Search in a subfolder.";
+    else if (entries.size() < search_page_size)
+      break;
+    else
+      request.after = entries.back().name;
+  }
+  co_return nothing{};
+}
 
 } // namespace
 
@@ -114,11 +73,30 @@ void search_result::describe(schema::builder& f) {
   f("why", reason, "Why the result is incomplete.");
 }
 
-status search_names(const context& c, const search_request& q, const reply<search_result>& done) {
-  return open_path(c, q, done.after<opened_path>([c, q, done](const opened_path& at) {
-    std::make_shared<name_search>(c, q, at.dag.read, done)->opened(at.ticket);
-    return status{};
-  }));
+/// An unreadable folder does not end the search, unless it is the first.
+task<search_result> search_names(const context& c, const search_request& q) {
+  WEIR_AWAIT(const auto root, open_path(c, q));
+  name_search search{lower(q.text), q.limit, c.now()};
+  auto& found = search.found;
+  auto folder = root.dag.read;
+  std::uint64_t unreadable = 0;
+  for (result<read_ticket> ticket = root.ticket;;) {
+    WEIR_AWAIT_RESULT(const auto listed, search_folder(c, search, folder.path, ticket));
+    if (!listed && found.examined == 0)
+      co_return listed.error();
+    WEIR_CO_CHECK(c.check_caller());
+    unreadable += listed ? 0 : 1;
+    if (search.waiting.empty() || !found.reason.empty() || c.is_cancelled())
+      break;
+    folder.path = std::move(search.waiting.front());
+    search.waiting.pop_front();
+    WEIR_AWAIT_RESULT(ticket, c.ask(slow_ask_time, c.node->actors.retriever, folder));
+  }
+  if (found.reason.empty() && unreadable != 0)
+    found.reason = std::to_string(unreadable) + (unreadable == 1 ? " folder" : " folders") + " could not be read.";
+  found.entries.resize(std::min(found.entries.size(), search.limit));
+  found.complete = found.reason.empty();
+  co_return std::move(found);
 }
 
 } // namespace weir::api

@@ -13,15 +13,6 @@ result<bucket> find_bucket(const caller& who, const records::reader& r, const st
 
 namespace bucket_ops {
 
-struct list_request : page_request {
-  std::string state, name;
-  void describe(schema::builder& f) {
-    page_request::describe(f);
-    f("state", state, "Only buckets in this state. Open buckets still take contents.").one_of("open init complete");
-    f("name", name, "Only buckets with this name.");
-  }
-};
-
 result<page<bucket>> read(const context& c, const list_request& q) {
   WEIR_TRY(const auto r, c.view(q.at));
   page<bucket> found;
@@ -36,8 +27,8 @@ result<page<bucket>> read(const context& c, const list_request& q) {
   return found;
 }
 
-status list(const context& c, const list_request& q, const reply<page<bucket>>& done) {
-  return read_page(c, q, done, !q.state.empty() || !q.name.empty(), read);
+task<page<bucket>> list(const context& c, const list_request& q) {
+  return read_page(c, q, !q.state.empty() || !q.name.empty(), read);
 }
 
 struct get_request {
@@ -65,14 +56,14 @@ struct create_request : placement_options {
   }
 };
 
-status create(const context& c, const create_request& q, const reply<bucket>& done) {
+task<bucket> create(const context& c, const create_request& q) {
   if (q.wanted.every < 0)
     return fail(errc::invalid_argument, "`every` must not be negative.", std::to_string(q.wanted.every));
   auto request = q.wanted;
   request.owner = c.who.owner;
   request.allow_padding = q.allow_padding;
   WEIR_TRY(request.providers, q.checked(c.who));
-  return c.ask(done, ask_time, c.node->actors.bucket_creator, std::move(request));
+  return c.ask(ask_time, c.node->actors.bucket_creator, std::move(request));
 }
 
 struct close_request {
@@ -84,12 +75,12 @@ struct close_request {
   }
 };
 
-status close(const context& c, const close_request& q, const reply<bucket>& done) {
+task<bucket> close(const context& c, const close_request& q) {
   WEIR_TRY(const auto found, find_bucket(c.who, *c.newest(), q.id));
   if (found.global() && !c.who.admin)
     return fail(errc::forbidden, "Only the operator may close the global bucket.");
   WEIR_CHECK((placement_options{{}, {}, q.allow_padding}.checked(c.who)));
-  return c.ask(done, ask_time, c.node->actors.bucket_creator, close_bucket{found.owner, found.id, {}, q.allow_padding});
+  return c.ask(ask_time, c.node->actors.bucket_creator, close_bucket{found.owner, found.id, {}, q.allow_padding});
 }
 
 operations table() {

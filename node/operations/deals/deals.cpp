@@ -37,8 +37,8 @@ result<page<deal>> read(const context& c, const list_request& q) {
   return found;
 }
 
-status list(const context& c, const list_request& q, const reply<page<deal>>& done) {
-  return read_page(c, q, done, q.state || q.provider, read);
+task<page<deal>> list(const context& c, const list_request& q) {
+  return read_page(c, q, q.state || q.provider, read);
 }
 
 struct get_request {
@@ -71,13 +71,14 @@ struct resolve_request {
   }
 };
 
-status resolve(const context& c, const resolve_request& q, const reply<deal>& done) {
+task<deal> resolve(const context& c, const resolve_request& q) {
   const auto id = q.id.value_or(deal_id{});
   if (q.replace ? q.id.has_value() : id.value == 0)
-    return fail(errc::invalid_argument,
-                "Give either `dealId`, the deal's id on chain, or `replace`: true if it is not on chain.");
-  return c.ask(done.from<nothing>([c, uuid = q.uuid](nothing) { return get(c, {uuid}); }), ask_time,
-               caf::actor_cast<deal_resolver_actor>(c.node->actors.deal_tracker), resolve_deal{q.uuid, id});
+    co_return fail(errc::invalid_argument,
+                   "Give either `dealId`, the deal's id on chain, or `replace`: true if it is not on chain.");
+  WEIR_AWAIT_CHECK(
+      c.ask(ask_time, caf::actor_cast<deal_resolver_actor>(c.node->actors.deal_tracker), resolve_deal{q.uuid, id}));
+  co_return get(c, {q.uuid});
 }
 
 operations table() {

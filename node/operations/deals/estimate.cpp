@@ -1,12 +1,11 @@
 // What storing would cost at today's asks.
-#include "actors/deals/maker/estimate.hpp"
+#include "node/operations/deals/estimate.hpp"
 
 #include "actors/buckets/processor.hpp"
 #include "actors/deals/maker/budget.hpp"
 #include "actors/pieces/repacker.hpp"
 #include "node/operations/contents/uploads.hpp"
 #include "node/operations/deals/buckets.hpp"
-#include "node/operations/deals/budgets.hpp"
 #include "node/runtime/tree_settings.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
@@ -14,56 +13,6 @@ namespace weir::api::estimate_ops {
 
 /// How long an estimate waits for providers that were never asked.
 constexpr std::chrono::seconds first_ask_timeout{30};
-
-struct estimate_request {
-  std::optional<std::uint64_t> size;
-  std::uint64_t files = 1;
-  std::optional<std::string> cid;
-  std::optional<std::uint32_t> copies;
-  std::string bucket, providers, excluded;
-  void describe(schema::builder& f) {
-    f("size", size, "Estimate for this much data.").in(schema::unit::bytes).range(0, 1LL << 50);
-    f("files", files, "The number of files in that data.").range(1, 1LL << 32);
-    f("cid", cid, "Estimate for the stored content with this CID.");
-    f("bucket", bucket, "Estimate for closing the bucket with this id now.");
-    f("copies", copies, "The number of copies.").range(1, max_content_copies);
-    f("providers", providers, "Use only these providers, separated by commas.");
-    f("excludeProviders", excluded, "Never use these providers, separated by commas.");
-  }
-};
-
-struct provider_cost : cost_estimate::share {
-  address id;
-  void describe(schema::builder& f) {
-    f("id", id);
-    f("price", price);
-    f("cost", cost);
-  }
-};
-
-struct estimate_view : cost_estimate {
-  std::uint64_t size = 0, padding_percent = 0;
-  epoch_delta duration = 0;
-  std::optional<budget_view> budget;
-  std::vector<provider_cost> costs;
-  std::optional<weir::problem> obstacle;
-  void describe(schema::builder& f) {
-    f.named("Estimate");
-    f("size", size);
-    f("duration", duration, "Of the deals, in epochs.");
-    f("budget", budget, "The node's or the caller's, whichever has less left.");
-    f("copies", copies);
-    f("pieces", pieces);
-    f("paddedSize", padded_size);
-    f("padding", padding);
-    f("paddingPercent", padding_percent);
-    f("uploadBytes", upload_bytes);
-    f("cost", cost, "In attoFIL, without gas.");
-    f("needsApproval", needs_approval);
-    f("providers", costs);
-    f("problem", obstacle);
-  }
-};
 
 result<std::vector<content>> by_cid(const caller& who, const records::reader& state, std::string_view text) {
   WEIR_TRY(const auto root, cid::parse(text));
@@ -141,20 +90,16 @@ result<estimate_view> compute(const context& c, const estimate_request& q, const
 }
 
 /// Goes through the selector first, which answers at once unless providers have yet to be asked.
-status estimate(const context& c, const estimate_request& q, const reply<estimate_view>& done) {
+task<estimate_view> estimate(const context& c, const estimate_request& q) {
   if (!c.node->has_network())
-    return fail(errc::no_network, "There are no asks without a network. Start with --chain or --devnet.");
-  WEIR_TRY(const auto contents, contents_of(c.who, q, *c.newest()));
-  const reply<selection_answer> selected{[c, q, done](const error*, const void*) {
-    const auto options = tree_settings(c.node->options, c.node->figures().network);
-    const estimate_settings settings{options.pieces, options.limits, options.deals, c.current_epoch()};
-    if (const auto queued = c.in_background(done, false, [c, q, settings] { return compute(c, q, settings); }); !queued)
-      done(queued.error());
-  }};
+    co_return fail(errc::no_network, "There are no asks without a network. Start with --chain or --devnet.");
+  WEIR_CO_TRY(const auto contents, contents_of(c.who, q, *c.newest()));
   const selection_request request{{}, 0, contents.front().copies, {}, false, terms_for(contents.front().providers)};
-  if (const auto sent = c.ask(selected, first_ask_timeout, c.node->actors.miner_selector, request); !sent)
-    selected(sent.error());
-  return {};
+  WEIR_AWAIT_RESULT(std::ignore, c.ask(first_ask_timeout, c.node->actors.miner_selector, request));
+  const auto options = tree_settings(c.node->options, c.node->figures().network);
+  const estimate_settings settings{options.pieces, options.limits, options.deals, c.current_epoch()};
+  WEIR_AWAIT_RESULT(auto view, c.run_blocking(pool_lane::read, [c, q, settings] { return compute(c, q, settings); }));
+  co_return view;
 }
 
 operations table() {

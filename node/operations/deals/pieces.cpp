@@ -1,5 +1,5 @@
 // Pieces, with their deals, their contents and the last selection of providers.
-#include "actors/deals/maker/approval.hpp"
+#include "actors/providers/provider_service.hpp"
 #include "node/operations/contents/views.hpp"
 #include "storage/pieces/piece_cid.hpp"
 
@@ -53,8 +53,8 @@ result<page<piece_with_deals>> read(const context& c, const list_request& q) {
   return found;
 }
 
-status list(const context& c, const list_request& q, const reply<page<piece_with_deals>>& done) {
-  return read_page(c, q, done, q.state || !q.bucket.empty(), read);
+task<page<piece_with_deals>> list(const context& c, const list_request& q) {
+  return read_page(c, q, q.state || !q.bucket.empty(), read);
 }
 
 struct placed_content : placement {
@@ -117,9 +117,9 @@ result<piece_with_contents> get(const context& c, const get_request& q) {
   return view;
 }
 
-status approve(const context& c, const piece_request& q, const reply<piece_with_contents>& done) {
-  return c.commit(done.from<nothing>([c, q](nothing) { return get(c, {q}); }),
-                  [id = q.key()](const records::reader& newest, nothing) { return approve_piece(newest, id); });
+task<piece_with_contents> approve(const context& c, const piece_request& q) {
+  WEIR_AWAIT_CHECK(c.ask(approve_padding{q.key()}));
+  co_return get(c, {q});
 }
 
 operations table() {

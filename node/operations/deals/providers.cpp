@@ -1,5 +1,6 @@
 // Storage providers, and why they were or were not selected.
 #include "actors/providers/operators.hpp"
+#include "actors/providers/provider_service.hpp"
 #include "messages/types/ask_summary.hpp"
 #include "node/operations/core/pages.hpp"
 #include "storage/filecoin/address_text.hpp"
@@ -9,15 +10,6 @@
 namespace weir::api::provider_ops {
 
 constexpr std::size_t max_selections = 20;
-
-struct provider_view : provider {
-  address operator_id;
-  void describe(schema::builder& f) {
-    f.named("Provider");
-    f.record<provider>(*this);
-    f("operator", operator_id, "The lowest id among the providers that the same operator runs.");
-  }
-};
 
 struct asks_view : ask_summary {
   void describe(schema::builder& f) {
@@ -34,12 +26,6 @@ struct provider_page : page<provider_view> {
     f("asks", asks, "Of all providers that answered. Only on the first page.").omit_empty();
   }
 };
-
-result<std::vector<provider>> all_providers(const records::reader& r) {
-  std::vector<provider> all;
-  WEIR_CHECK(r.each<provider>([&](stored<provider> p) { all.push_back(std::move(p.value)); }));
-  return all;
-}
 
 result<provider_page> read(const context& c, const page_request& q) {
   WEIR_TRY(const auto r, c.view(q.at));
@@ -64,8 +50,8 @@ result<provider_page> read(const context& c, const page_request& q) {
   return found;
 }
 
-status list(const context& c, const page_request& q, const reply<provider_page>& done) {
-  return read_page(c, q, done, false, read);
+task<provider_page> list(const context& c, const page_request& q) {
+  return read_page(c, q, false, read);
 }
 
 struct get_request {
@@ -107,48 +93,13 @@ result<std::vector<selection>> selections_of(const records::reader& r, const add
   return found;
 }
 
-result<provider_view> find(const records::reader& r, const schema::typed_address& id) {
-  WEIR_TRY(const auto all, all_providers(r));
-  const auto found = std::ranges::find(all, id.value, &provider::id);
-  if (found == all.end())
-    return no_such("provider", id.text);
-  return provider_view{*found, operator_groups{all}.of(id.value)};
-}
-
-status get(const context& c, const get_request& q, const reply<provider_with_selections>& done) {
-  return c.in_background(done, q.at.has_value(), [c, q]() -> result<provider_with_selections> {
+task<provider_with_selections> get(const context& c, const get_request& q) {
+  return c.run_blocking(q.at ? pool_lane::history : pool_lane::read, [c, q]() -> result<provider_with_selections> {
     WEIR_TRY(const auto r, c.view(q.at));
-    WEIR_TRY(auto found, find(*r, q.id));
+    WEIR_TRY(auto found, find_provider(*r, q.id));
     WEIR_TRY(auto selections, q.brief ? std::vector<selection>{} : selections_of(*r, q.id.value, c.who));
     return provider_with_selections{std::move(found), std::move(selections)};
   });
-}
-
-struct change_request {
-  schema::typed_address id;
-  std::optional<std::string> country;
-  void describe(schema::builder& f) {
-    f("addr", id, "Provider id, such as f01234.").required();
-    f("country", country, "Two capital letters (ISO 3166-1), or an empty string for none.").required();
-  }
-};
-
-status change(const context& c, const change_request& q, const reply<provider_view>& done) {
-  const auto& country = *q.country;
-  if (!country.empty()
-      && (country.size() != 2 || !std::ranges::all_of(country, [](char x) { return x >= 'A' && x <= 'Z'; })))
-    return fail(errc::invalid_argument, "`country` must be two capital letters (ISO 3166-1) or empty.", country);
-  return c.commit(
-      done, [id = q.id, country](const records::reader& newest, provider_view& changed) -> result<transaction_builder> {
-        WEIR_TRY(changed, find(newest, id));
-        WEIR_TRY(const auto before, newest.get<provider>(id.value));
-        transaction_builder t;
-        if (std::exchange(changed.country, country) != country) {
-          t.update<provider>(before, changed);
-          t.say(event_kind::provider_changed, filecoin::to_text(id.value), {}, {records::fact("country", country)});
-        }
-        return t;
-      });
 }
 
 operations table() {
@@ -157,8 +108,8 @@ operations table() {
                    "List providers with their asks, power, faults and deal results."),
       define<get>("providers.get", "GET /providers/{addr}", allow::reader,
                   "Show a provider and the last selections that considered it."),
-      define<change>("providers.change", "PATCH /providers/{addr}", allow::admin,
-                     "Set the country of a provider, which FFS configs can filter by."),
+      define<set_provider_country>("providers.change", "PATCH /providers/{addr}", allow::admin,
+                                   "Set the country of a provider, which FFS configs can filter by."),
   };
 }
 

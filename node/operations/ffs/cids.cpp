@@ -28,15 +28,8 @@ result<open_read> hot_read(const records::reader& r, const instance_id& of, cons
 
 namespace {
 
-status import_hot(const context& c, const cid_request& q, const reply<nothing>& done) {
-  return c.node->instances->ask(c, done, ffs::bring_hot{c.instance, q.cid}, slow_ask_time);
-}
-
-task<nothing> import_on_leader(context c, instance_id of, cid root) {
-  c.instance = std::move(of);
-  const auto request = schema::boxed::make(cid_request{std::move(root)});
-  WEIR_AWAIT_CHECK(run_on_leader(hot_import_operation(), c, request));
-  co_return nothing{};
+task<nothing> import_hot(const context& c, const cid_request& q) {
+  return c.node->instances->ask(c, ffs::bring_hot{c.instance, q.cid}, slow_ask_time);
 }
 
 } // namespace
@@ -47,15 +40,15 @@ const operation& hot_import_operation() {
   return made;
 }
 
-status prepare_hot_read(const context& c, const instance_id& of, const cid& id, const reply<open_read>& done) {
-  const auto r = c.newest();
-  WEIR_TRY(const auto read, hot_read(*r, of, id));
-  WEIR_TRY(const auto entry, find_cid(*r, of, id));
+task<open_read> prepare_hot_read(context c, instance_id of, cid id) {
+  WEIR_CO_TRY(auto read, hot_read(*c.newest(), of, id));
+  WEIR_CO_TRY(const auto entry, find_cid(*c.newest(), of, id));
   if (entry.hot.layer != ffs::own_layer) {
-    return reply_with(done.with<nothing>(read), import_on_leader(c, of, read.root));
+    c.instance = std::move(of);
+    const auto request = schema::boxed::make(cid_request{read.root});
+    WEIR_AWAIT_CHECK(run_on_leader(hot_import_operation(), c, request));
   }
-  done(read);
-  return {};
+  co_return read;
 }
 
 namespace ffs_cid_ops {
@@ -133,8 +126,8 @@ struct job_reference : ffs::push_answer {
   void describe(schema::builder& f) { f("job", job, "The id of the job; null when none was created.").nullable(); }
 };
 
-reply<ffs::push_answer> with_job(const reply<job_reference>& done) {
-  return done.from<ffs::push_answer>([](const ffs::push_answer& a) { return job_reference{a}; });
+job_reference job_reference_of(const ffs::push_answer& answer) {
+  return {answer};
 }
 
 struct push_request : cid_request {
@@ -150,7 +143,7 @@ struct push_request : cid_request {
   }
 };
 
-status push(const context& c, const push_request& q, const reply<job_reference>& done) {
+task<job_reference> push(const context& c, const push_request& q) {
   ffs::push_config request{c.instance, q.cid, q.config.whole, q.overrides, q.no_exec, q.imports};
   if (!q.config.members.is_null()) {
     WEIR_TRY(const auto instance, ffs::find(*c.newest(), c.instance));
@@ -159,7 +152,7 @@ status push(const context& c, const push_request& q, const reply<job_reference>&
   if (q.cid.codec() == codec::dag_pb) { // only these CIDs have a second version
     WEIR_TRY(request.cid, ffs::known_as(*c.newest(), c.instance, q.cid));
   }
-  return c.node->instances->ask(c, with_job(done), std::move(request));
+  return c.node->instances->ask(c, std::move(request)).map(job_reference_of);
 }
 
 struct replace_request : cid_request {
@@ -170,16 +163,16 @@ struct replace_request : cid_request {
   }
 };
 
-status replace(const context& c, const replace_request& q, const reply<job_reference>& done) {
+task<job_reference> replace(const context& c, const replace_request& q) {
   const auto r = c.newest();
   WEIR_TRY(const auto from, ffs::known_as(*r, c.instance, q.cid));
   WEIR_TRY(const auto to, ffs::known_as(*r, c.instance, q.by));
-  return c.node->instances->ask(c, with_job(done), ffs::replace_cid{c.instance, from, to});
+  return c.node->instances->ask(c, ffs::replace_cid{c.instance, from, to}).map(job_reference_of);
 }
 
-status remove(const context& c, const cid_request& q, const reply<nothing>& done) {
+task<nothing> remove(const context& c, const cid_request& q) {
   WEIR_TRY(const auto known, ffs::known_as(*c.newest(), c.instance, q.cid));
-  return c.node->instances->ask(c, done, ffs::remove_cid{c.instance, known});
+  return c.node->instances->ask(c, ffs::remove_cid{c.instance, known});
 }
 
 struct stage_request {
@@ -191,9 +184,9 @@ struct stage_request {
   }
 };
 
-status stage(const context& c, const stage_request& q, const reply<content>& done) {
+task<content> stage(const context& c, const stage_request& q) {
   WEIR_TRY(const auto known, ffs::known_as(*c.newest(), c.instance, q.cid));
-  return c.node->instances->ask(c, done, ffs::stage_cid{c.instance, known, q.timeout}, slow_ask_time);
+  return c.node->instances->ask(c, ffs::stage_cid{c.instance, known, q.timeout}, slow_ask_time);
 }
 
 operations table() {

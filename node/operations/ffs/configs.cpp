@@ -3,6 +3,7 @@
 
 #include "actors/ffs/instances/instances.hpp"
 #include "actors/ffs/instances/push_rules.hpp"
+#include "actors/ffs_settings/requests.hpp"
 #include "node/operations/core/operation.hpp"
 #include "node/operations/ffs/powergate_config.hpp"
 #include "node/operations/schema/json.hpp"
@@ -29,18 +30,8 @@ result<ffs::cid_config> get_node(const context& c, const no_request&) {
   return ffs::node_default(*c.newest());
 }
 
-status set_node(const context& c, const config_request& q, const reply<ffs::cid_config>& done) {
-  return c.commit(done,
-                  [q, limits = c.node->config_limits](const records::reader& newest,
-                                                      ffs::cid_config& changed) -> result<transaction_builder> {
-                    WEIR_TRY(const auto before, ffs::node_default(newest));
-                    WEIR_TRY(changed, patched_config(before, q.config));
-                    WEIR_CHECK(ffs::check(changed, limits));
-                    transaction_builder t;
-                    if (changed != before)
-                      t.put(ffs::node_defaults{changed}).say(event_kind::instance_changed, "default");
-                    return t;
-                  });
+task<ffs::cid_config> set_node(const context& c, const config_request& q) {
+  return c.ask(ffs::change_node_config{[q](const ffs::cid_config& base) { return patched_config(base, q.config); }});
 }
 
 result<ffs::cid_config> get(const context& c, const no_request&) {
@@ -48,18 +39,9 @@ result<ffs::cid_config> get(const context& c, const no_request&) {
   return std::move(found.defaults);
 }
 
-status set(const context& c, const config_request& q, const reply<ffs::cid_config>& done) {
-  return c.commit(done,
-                  [q, id = c.instance, limits = c.node->config_limits](
-                      const records::reader& newest, ffs::cid_config& changed) -> result<transaction_builder> {
-                    WEIR_TRY(const auto before, newest.get<ffs::instance>(id));
-                    WEIR_TRY(changed, patched_config(before.value.defaults, q.config));
-                    WEIR_CHECK(ffs::check(changed, limits));
-                    transaction_builder t;
-                    if (auto after = before.value; std::exchange(after.defaults, changed) != changed)
-                      t.update(before, after).say(event_kind::instance_changed, id.value, ffs::owner_of(id));
-                    return t;
-                  });
+task<ffs::cid_config> set(const context& c, const config_request& q) {
+  return c.ask(
+      ffs::change_instance_config{[q](const ffs::cid_config& base) { return patched_config(base, q.config); }});
 }
 
 result<nothing> validate(const context& c, const config_request& q) {

@@ -12,14 +12,14 @@ ffs::powergate_actor instance_actors::cached(const instance_id& id) {
   return found == cache_.end() ? ffs::powergate_actor{} : found->second;
 }
 
-void instance_actors::forget(const instance_id& id) {
-  const std::lock_guard lock{mutex_};
-  cache_.erase(id);
-}
-
-status instance_actors::open(const context& c, const instance_id& id, const reply<ffs::powergate_actor>& done) {
-  if (!c.node->actors.ffs)
+task<ffs::powergate_actor> instance_actors::open(const services& node, caf::scheduled_actor* self,
+                                                 const instance_id& id) {
+  if (!node.actors.ffs)
     return ffs_unavailable();
+  {
+    const std::lock_guard lock{mutex_};
+    cache_.erase(id);
+  }
   auto remember = [this, id](const ffs::powergate_actor& opened) {
     const std::lock_guard lock{mutex_};
     if (cache_.size() >= max_cached)
@@ -27,7 +27,7 @@ status instance_actors::open(const context& c, const instance_id& id, const repl
     cache_.insert_or_assign(id, opened);
     return opened;
   };
-  return c.ask(done.from<ffs::powergate_actor>(remember), ask_time, c.node->actors.ffs, ffs::open_instance{id});
+  return ask_actor(self, ask_time, node.actors.ffs, ffs::open_instance{id}).map(remember);
 }
 
 } // namespace weir::api

@@ -10,16 +10,24 @@ namespace weir::api {
 class instance_actors {
 public:
   /// `message.instance` names the instance. errc::unsupported in a role without FFS.
-  template <class Answer, class Message>
-  status ask(const context& c, const reply<Answer>& done, Message message,
-             std::chrono::milliseconds timeout = ask_time);
+  template <class Message>
+  task<answer_to<ffs::powergate_actor, Message>> ask(const context& c, Message message,
+                                                     std::chrono::milliseconds timeout = ask_time);
 
 private:
   static constexpr std::size_t max_cached = 1024;
 
   ffs::powergate_actor cached(const instance_id& id);
-  void forget(const instance_id& id);
-  status open(const context& c, const instance_id& id, const reply<ffs::powergate_actor>& done);
+  /// Asks the manager for the instance's actor, which replaces the cached one.
+  task<ffs::powergate_actor> open(const services& node, caf::scheduled_actor* self, const instance_id& id);
+
+  template <class Message>
+  task<answer_to<ffs::powergate_actor, Message>> open_and_ask(const services* node, caf::scheduled_actor* self,
+                                                              Message message, std::chrono::milliseconds timeout) {
+    WEIR_AWAIT(const auto actor, open(*node, self, message.instance));
+    WEIR_AWAIT_RESULT(auto answer, ask_actor(self, timeout, actor, std::move(message)));
+    co_return answer;
+  }
 
   std::mutex mutex_;
   std::map<instance_id, ffs::powergate_actor> cache_;
@@ -28,27 +36,20 @@ private:
 /// errc::unsupported, for a node whose role does not run FFS.
 error ffs_unavailable();
 
-template <class Answer, class Message>
-status instance_actors::ask(const context& c, const reply<Answer>& done, Message message,
-                            std::chrono::milliseconds timeout) {
+template <class Message>
+task<answer_to<ffs::powergate_actor, Message>> instance_actors::ask(const context& c, Message message,
+                                                                    std::chrono::milliseconds timeout) {
+  using answer = answer_to<ffs::powergate_actor, Message>;
   const auto actor = cached(message.instance);
-  auto reopen = [this, node = c.node, self = c.self, done, message, timeout] {
-    const context again{{}, node, self};
-    auto send = [again, done, message, timeout](const ffs::powergate_actor& opened) {
-      return again.ask(done, timeout, opened, message);
-    };
-    forget(message.instance);
-    return open(again, message.instance, done.template after<ffs::powergate_actor>(send));
-  };
   if (!actor)
-    return reopen();
-  auto failed = [done, reopen = std::make_shared<decltype(reopen)>(std::move(reopen))](const caf::error& e) {
+    return open_and_ask(c.node, c.self, std::move(message), timeout);
+  const task_promise<answer> done;
+  auto failed = [this, node = c.node, self = c.self, done, message, timeout](const caf::error& e) {
     // The cached actor may have stopped before it took the message.
-    if (const auto sent = e == caf::sec::request_receiver_down ? (*reopen)() : status{from_caf(e)}; !sent)
-      done(sent.error());
+    e == caf::sec::request_receiver_down ? open_and_ask(node, self, message, timeout).then(done) : done(from_caf(e));
   };
-  c.self->request(actor, timeout, std::move(message)).then([done](const Answer& a) { done(a); }, std::move(failed));
-  return {};
+  c.self->request(actor, timeout, std::move(message)).then([done](const answer& a) { done(a); }, std::move(failed));
+  return done.get_task();
 }
 
 } // namespace weir::api

@@ -101,8 +101,8 @@ result<ffs::job> get(const context& c, const job_request& q) {
   return std::move(found->value);
 }
 
-status cancel(const context& c, const job_request& q, const reply<ffs::job>& done) {
-  return c.node->instances->ask(c, done, ffs::cancel_job{c.instance, q.id});
+task<ffs::job> cancel(const context& c, const job_request& q) {
+  return c.node->instances->ask(c, ffs::cancel_job{c.instance, q.id});
 }
 
 struct log_request : page_request {

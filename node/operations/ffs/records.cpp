@@ -54,10 +54,11 @@ struct deals_request : record_request {
 };
 
 /// Without an instance in the context, these two list the records of all instances.
-status list_deals(const context& c, const deals_request& q, const reply<page<ffs::deal_record>>& done) {
+task<page<ffs::deal_record>> list_deals(const context& c, const deals_request& q) {
   WEIR_TRY(auto filter, q.filter<ffs::deal_filter>());
   filter.wallets = q.clients;
-  return c.in_background(done, false, [c, filter] { return c.node->deal_feed->page(*c.newest(), c.instance, filter); });
+  return c.run_blocking(pool_lane::read,
+                        [c, filter] { return c.node->deal_feed->page(*c.newest(), c.instance, filter); });
 }
 
 struct retrievals_request : record_request {
@@ -68,9 +69,9 @@ struct retrievals_request : record_request {
   }
 };
 
-status list_retrievals(const context& c, const retrievals_request& q, const reply<page<ffs::retrieval>>& done) {
+task<page<ffs::retrieval>> list_retrievals(const context& c, const retrievals_request& q) {
   WEIR_TRY(const auto filter, q.filter<ffs::retrieval_filter>());
-  return c.in_background(done, false, [c, filter, unpaged = q.unpaged]() -> result<page<ffs::retrieval>> {
+  return c.run_blocking(pool_lane::read, [c, filter, unpaged = q.unpaged]() -> result<page<ffs::retrieval>> {
     const auto r = c.newest();
     if (!unpaged)
       return ffs::retrieval_page(*r, c.instance, filter);

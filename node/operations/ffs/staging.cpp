@@ -14,49 +14,23 @@ void describe(builder& f, ffs::pinned& p) {
 
 namespace weir::api::ffs_staging_ops {
 
-constexpr std::size_t records_per_turn = 2000;
-
-/// Visits a whole table a part at a time, so that the calling thread serves others in between.
-template <class Record>
-status scan_in_turns(const context& c, const std::function<status(const records::reader&, const Record&)>& visit,
-                     const reply<nothing>& done,
-                     const std::optional<typename records::table_of<Record>::key_type>& after = {}) {
-  const auto r = c.newest();
-  WEIR_TRY(const auto some, r->list<Record>(records_per_turn, after));
-  for (const auto& record : some)
-    WEIR_CHECK(visit(*r, record.value));
-  if (some.size() < records_per_turn) {
-    done(nothing{});
-    return {};
-  }
-  run_after(c.self, c.node->commits.timer, {},
-            [c, visit, done, last = records::table_of<Record>::key(some.back().value)] {
-              if (const auto continued = scan_in_turns<Record>(c, visit, done, last); !continued)
-                done(continued.error());
-            });
-  return {};
-}
-
 bool is_staged(const content& x) {
   return x.use == content_use::stage && x.state == content_state::stored;
 }
 
-status list_pinned(const context& c, const no_request&, const reply<page<ffs::pinned>>& done) {
-  auto found = std::make_shared<page<ffs::pinned>>();
-  found->at = c.newest()->at();
-  auto add_hot = [found](const records::reader&, const ffs::cid_entry& e) {
-    if (e.hot.enabled)
-      found->items.push_back({e.cid, e.instance, false, e.hot.since});
-    return status{};
-  };
-  auto add_staged = [found](const records::reader&, const content& x) {
-    if (is_staged(x))
-      found->items.push_back({x.cid, ffs::instance_of(x.owner), true, x.created});
-    return status{};
-  };
-  return scan_in_turns<ffs::cid_entry>(c, add_hot, done.after<nothing>([c, add_staged, found, done](nothing) {
-    return scan_in_turns<content>(c, add_staged, done.from<nothing>([found](nothing) { return std::move(*found); }));
-  }));
+task<page<ffs::pinned>> list_pinned(const context& c, const no_request&) {
+  return c.run_blocking(pool_lane::read, [r = c.newest()]() -> result<page<ffs::pinned>> {
+    page<ffs::pinned> found{{}, {}, r->at()};
+    WEIR_CHECK(r->each<ffs::cid_entry>([&](const stored<ffs::cid_entry>& e) {
+      if (e.value.hot.enabled)
+        found.items.push_back({e.value.cid, e.value.instance, false, e.value.hot.since});
+    }));
+    WEIR_CHECK(r->each<content>([&](const stored<content>& x) {
+      if (is_staged(x.value))
+        found.items.push_back({x.value.cid, ffs::instance_of(x.value.owner), true, x.value.created});
+    }));
+    return found;
+  });
 }
 
 struct collect_request {
@@ -67,43 +41,37 @@ struct collect_request {
   }
 };
 
-struct collection {
-  std::vector<content> stale;
-  page<cid> removed;
-};
-
-/// Checks right before each removal that no job needs the content.
-status remove_next(const context& c, const std::shared_ptr<collection>& work, const reply<page<cid>>& done) {
-  for (const auto r = c.newest(); !work->stale.empty();) {
-    const auto next = std::move(work->stale.back());
-    work->stale.pop_back();
-    WEIR_TRY(const auto current, r->find<content>(next.id));
-    WEIR_TRY(const auto entry, r->find<ffs::cid_entry>({ffs::instance_of(next.owner), next.cid}));
-    const bool needed = entry && !(entry->value.queued.value.empty() && entry->value.running.value.empty());
-    if (needed || !current || !is_staged(current->value))
-      continue;
-    auto removed = [c, work, done](const content& gone) {
-      work->removed.items.push_back(gone.cid);
-      return remove_next(c, work, done);
-    };
-    return c.ask(done.after<content>(removed), ask_time, c.node->actors.content,
-                 remove_content{next.owner, next.id, true});
-  }
-  work->removed.at = c.newest()->at();
-  done(work->removed);
-  return {};
+result<std::vector<content>> staged_before(const records::reader& r, unix_ms cutoff) {
+  std::vector<content> found;
+  WEIR_CHECK(r.each<content>([&](stored<content> x) {
+    if (is_staged(x.value) && x.value.created < cutoff && !ffs::instance_of(x.value.owner).value.empty())
+      found.push_back(std::move(x.value));
+  }));
+  return found;
 }
 
-status collect(const context& c, const collect_request& q, const reply<page<cid>>& done) {
-  const unix_ms cutoff{c.node->clock().value - q.older_than + (q.older_than == 0 ? 1 : 0)};
-  auto work = std::make_shared<collection>();
-  auto add_stale = [work, cutoff](const records::reader&, const content& x) {
-    if (is_staged(x) && x.created < cutoff && !ffs::instance_of(x.owner).value.empty())
-      work->stale.push_back(x);
-    return status{};
-  };
-  return scan_in_turns<content>(c, add_stale,
-                                done.after<nothing>([c, work, done](nothing) { return remove_next(c, work, done); }));
+result<bool> is_unused_stage(const records::reader& r, const content& x) {
+  WEIR_TRY(const auto current, r.find<content>(x.id));
+  WEIR_TRY(const auto entry, r.find<ffs::cid_entry>({ffs::instance_of(x.owner), x.cid}));
+  const bool needed = entry && !(entry->value.queued.value.empty() && entry->value.running.value.empty());
+  return !needed && current && is_staged(current->value);
+}
+
+/// Checks right before each removal that no job needs the content.
+task<page<cid>> collect(const context& c, const collect_request& q) {
+  const unix_ms cutoff{c.now().value - q.older_than + (q.older_than == 0 ? 1 : 0)};
+  WEIR_AWAIT(const auto stale,
+             c.run_blocking(pool_lane::read, [r = c.newest(), cutoff] { return staged_before(*r, cutoff); }));
+  page<cid> removed;
+  for (const auto& x : stale) {
+    WEIR_CO_TRY(const bool unused, is_unused_stage(*c.newest(), x));
+    if (!unused)
+      continue;
+    WEIR_AWAIT_CHECK(c.ask(ask_time, c.node->actors.content, remove_content{x.owner, x.id, true}));
+    removed.items.push_back(x.cid);
+  }
+  removed.at = c.newest()->at();
+  co_return removed;
 }
 
 operations table() {

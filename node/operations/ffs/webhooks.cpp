@@ -1,5 +1,6 @@
 // Webhooks deliver the events of an FFS instance by HTTP POST.
 #include "actors/ffs/webhooks/webhook_rules.hpp"
+#include "actors/ffs_settings/requests.hpp"
 #include "adapters/http/url.hpp"
 #include "adapters/webhooks/poster.hpp"
 #include "node/operations/core/pages.hpp"
@@ -34,14 +35,12 @@ struct webhook_settings : ffs::webhook_change {
     f("events", events, "Event names (job.done), groups (job) or `alerts`. An empty list means all.");
     f("url", url, "An http or https URL.");
   }
-  status check() const {
+  status check_url() const {
     const auto parsed = http::parse_url(url.value_or(""));
     if (url
         && (!parsed || (parsed->scheme != "http" && parsed->scheme != "https") || url->size() > ffs::max_webhook_url))
       return fail(errc::invalid_argument, "`url` must start with http:// or https:// and have at most 2000 bytes.",
                   url->substr(0, 100), std::to_string(ffs::max_webhook_url));
-    if (events)
-      WEIR_CHECK(ffs::webhook_kinds(*events));
     return {};
   }
 };
@@ -76,17 +75,11 @@ struct created_webhook : webhook_view {
   }
 };
 
-status create(const context& c, const create_request& q, const reply<created_webhook>& done) {
-  WEIR_CHECK(q.check());
-  const ffs::webhook made{.instance = c.instance,
-                          .id = make_uuid(),
-                          .url = *q.url,
-                          .secret = webhooks::secret_text(sha2_256(as_bytes(make_token()))),
-                          .events = q.events.value_or(std::vector<std::string>{}),
-                          .created = c.node->clock(),
-                          .told = c.newest()->at()};
-  return c.commit(done.with<nothing>({webhook_view::of(made)}),
-                  [made](const records::reader& newest, nothing) { return ffs::create_webhook(newest, made); });
+task<created_webhook> create(const context& c, const create_request& q) {
+  WEIR_CHECK(q.check_url());
+  const auto secret = webhooks::secret_text(sha2_256(as_bytes(make_token())));
+  return c.ask(ffs::add_instance_webhook{*q.url, secret, q.events.value_or(std::vector<std::string>{})})
+      .map([](const ffs::webhook& made) { return created_webhook{webhook_view::of(made)}; });
 }
 
 struct change_request : webhook_request {
@@ -97,18 +90,9 @@ struct change_request : webhook_request {
   }
 };
 
-status change(const context& c, const change_request& q, const reply<webhook_view>& done) {
-  WEIR_CHECK(q.settings.check());
-  return c.commit(done.from<ffs::webhook>(webhook_view::of),
-                  [instance = c.instance, q](const records::reader& newest, ffs::webhook& changed) {
-                    return ffs::change_webhook(newest, instance, q.id, q.settings, changed);
-                  });
-}
-
-status remove(const context& c, const webhook_request& q, const reply<nothing>& done) {
-  return c.commit(done, [instance = c.instance, q](const records::reader& newest, nothing) {
-    return ffs::remove_webhook(newest, instance, q.id);
-  });
+task<webhook_view> change(const context& c, const change_request& q) {
+  WEIR_CHECK(q.settings.check_url());
+  return c.ask(ffs::change_instance_webhook{q.id, q.settings}).map(webhook_view::of);
 }
 
 struct test_result {
@@ -121,15 +105,16 @@ struct test_result {
 };
 
 /// A failed delivery is the response, not an error of the call.
-status test(const context& c, const webhook_request& q, const reply<test_result>& done) {
+task<test_result> test(const context& c, const webhook_request& q) {
   if (!c.node->actors.webhooks)
-    return ffs_unavailable();
-  const reply<nothing> attempted{[done](const error* failure, const void*) {
-    if (failure != nullptr && (failure->code == errc::not_found || failure->code == errc::unsupported))
-      return done(*failure);
-    done(failure != nullptr ? test_result{false, ffs::cause_of(*failure)} : test_result{});
-  }};
-  return c.ask(attempted, test_timeout, c.node->actors.webhooks, ffs::test_webhook{c.instance, q.id});
+    co_return ffs_unavailable();
+  WEIR_CO_CHECK(c.check_caller());
+  WEIR_AWAIT_RESULT(const auto sent, c.ask(test_timeout, c.node->actors.webhooks, ffs::test_webhook{c.instance, q.id}));
+  if (sent)
+    co_return test_result{};
+  if (sent.error().code == errc::not_found || sent.error().code == errc::unsupported)
+    co_return sent.error();
+  co_return test_result{false, ffs::cause_of(sent.error())};
 }
 
 operations table() {
@@ -145,8 +130,8 @@ operations table() {
       define<get>("ffs.webhooks.get", "GET /ffs/instances/{instance}/webhooks/{hook}", admin, "Show a webhook."),
       define<change>("ffs.webhooks.change", "PATCH /ffs/instances/{instance}/webhooks/{hook}", admin,
                      "Change the URL or the events of a webhook."),
-      define<remove>("ffs.webhooks.remove", "DELETE /ffs/instances/{instance}/webhooks/{hook}", admin,
-                     "Remove a webhook and drop its undelivered events."),
+      define<ffs::remove_instance_webhook>("ffs.webhooks.remove", "DELETE /ffs/instances/{instance}/webhooks/{hook}",
+                                           admin, "Remove a webhook and drop its undelivered events."),
       define<test>("ffs.webhooks.test", "POST /ffs/instances/{instance}/webhooks/{hook}/test", admin,
                    "Deliver a `webhook.test` event now and report the result.")
           .owned_by(placement_of::webhooks),

@@ -1,7 +1,6 @@
 #include "node/operations/wallets/payments.hpp"
 
 #include "messages/actors/balances.hpp"
-#include "messages/actors/payments.hpp"
 #include "messages/actors/purse.hpp"
 #include "storage/hash/digest.hpp"
 
@@ -27,30 +26,6 @@ wallet_view balance_view(const context& c, const wallet_balance& b) {
   return view;
 }
 
-/// Asks for all addresses at once. A DataCap that cannot be read stays null.
-status add_datacap(const context& c, const std::vector<wallet_balance>& balances,
-                   const reply<std::vector<wallet_view>>& done) {
-  auto views = std::make_shared<std::vector<wallet_view>>();
-  for (const auto& b : balances)
-    views->push_back(balance_view(c, b));
-  auto pending = std::make_shared<std::size_t>(views->size() + 1);
-  auto finish_one = [views, pending, done] {
-    if (--*pending == 0)
-      done(*views);
-  };
-  for (auto& view : *views) {
-    const reply<token_amount> keep{[&view, finish_one](const error* failure, const void* bytes) {
-      if (failure == nullptr)
-        view.datacap = *static_cast<const token_amount*>(bytes);
-      finish_one();
-    }};
-    if (!c.ask(keep, ask_time, caf::actor_cast<datacap_chain_actor>(c.node->chain), chain::get_datacap{view.addr}))
-      finish_one();
-  }
-  finish_one();
-  return {};
-}
-
 } // namespace
 
 void wallet_view::describe(schema::builder& f) {
@@ -64,13 +39,24 @@ void wallet_view::describe(schema::builder& f) {
   f("problem", problem, "Why a balance is null.");
 }
 
-status read_balances(const context& c, const std::optional<std::vector<address>>& addresses,
-                     const reply<std::vector<wallet_view>>& done) {
-  const auto next = done.after<std::vector<wallet_balance>>(
-      [c, done](const std::vector<wallet_balance>& balances) { return add_datacap(c, balances, done); });
+task<std::vector<wallet_view>> read_balances(const context& c, std::optional<std::vector<address>> addresses) {
   const auto& wallet = c.node->actors.wallet;
-  return addresses ? c.ask(next, ask_time, caf::actor_cast<counting_wallet_actor>(wallet), *addresses)
-                   : c.ask(next, ask_time, wallet, atom::list_v);
+  auto asked = addresses ? c.ask(ask_time, caf::actor_cast<counting_wallet_actor>(wallet), *addresses)
+                         : c.ask(ask_time, wallet, atom::list_v);
+  WEIR_AWAIT(const auto balances, std::move(asked));
+  std::vector<wallet_view> views;
+  std::vector<task<token_amount>> datacaps; // the chain is asked for all addresses at once
+  for (const auto& b : balances) {
+    views.push_back(balance_view(c, b));
+    datacaps.push_back(
+        c.ask(ask_time, caf::actor_cast<datacap_chain_actor>(c.node->chain), chain::get_datacap{b.wallet.addr}));
+  }
+  for (std::size_t i = 0; i < views.size(); ++i) {
+    WEIR_AWAIT_RESULT(const auto datacap, std::move(datacaps[i]));
+    if (datacap)
+      views[i].datacap = *datacap;
+  }
+  co_return views;
 }
 
 result<std::vector<address>> held_addresses(const records::reader& r, const std::optional<instance_id>& of) {
@@ -108,11 +94,9 @@ status check_amount(const token_amount& amount) {
   return {};
 }
 
-status send_payment(const context& c, std::string id, send_fil payment, const reply<message_view>& done) {
+task<message_view> send_payment(const context& c, std::string id, send_fil payment) {
   WEIR_CHECK(check_amount(payment.amount));
-  return c.ask(done.from<cid>([](const cid& message) { return message_view{message}; }), payment_timeout,
-               caf::actor_cast<payment_wallet_actor>(c.node->actors.wallet),
-               send_once{std::move(id), std::move(payment)});
+  return pay(c, send_once{std::move(id), std::move(payment)});
 }
 
 } // namespace weir::api

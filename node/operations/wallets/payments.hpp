@@ -1,5 +1,6 @@
 #pragma once
 // What the node's wallets and those of FFS instances share: balances and payments.
+#include "messages/actors/payments.hpp"
 #include "node/operations/core/pages.hpp"
 
 namespace weir::api {
@@ -12,8 +13,7 @@ struct wallet_view : wallet_address {
 };
 
 /// Asks the wallet for the balances, then the chain for the DataCap. Without `addresses`: those of the node itself.
-status read_balances(const context& c, const std::optional<std::vector<address>>& addresses,
-                     const reply<std::vector<wallet_view>>& done);
+task<std::vector<wallet_view>> read_balances(const context& c, std::optional<std::vector<address>> addresses);
 /// The addresses of one instance. Without one: every address whose key the node holds.
 result<std::vector<address>> held_addresses(const records::reader& r, const std::optional<instance_id>& of);
 
@@ -46,6 +46,26 @@ status check_amount(const token_amount& amount);
 
 /// The wallet reports within this time that nothing was sent, or the outcome. Giving up sooner could pay twice.
 inline constexpr std::chrono::minutes payment_timeout{10};
-status send_payment(const context& c, std::string id, send_fil payment, const reply<message_view>& done);
+
+template <class Message>
+task<message_view> pay(const context& c, Message message) {
+  return c.ask(payment_timeout, caf::actor_cast<payment_wallet_actor>(c.node->actors.wallet), std::move(message))
+      .map([](const cid& sent) { return message_view{sent}; });
+}
+task<message_view> send_payment(const context& c, std::string id, send_fil payment);
+
+namespace wallet_ops {
+
+struct list_request {
+  using response = page<wallet_view>;
+  bool all = false;
+  void describe(schema::builder& f) { f("all", all, "Include the addresses of FFS instances, also deleted ones."); }
+};
+
+struct escrow_request : payment_request {
+  using response = message_view;
+};
+
+} // namespace wallet_ops
 
 } // namespace weir::api

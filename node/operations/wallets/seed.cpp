@@ -43,9 +43,8 @@ struct seed_with_words : seed_view {
   }
 };
 
-status info(const context& c, const no_request&, const reply<seed_view>& done) {
-  return c.ask(done.from<seed_answer>([](const seed_answer& s) { return seed_view{s}; }), ask_time, wallet_of(c),
-               show_seed{});
+task<seed_view> info(const context& c, const no_request&) {
+  return c.ask(ask_time, wallet_of(c), show_seed{}).map([](const seed_answer& s) { return seed_view{s}; });
 }
 
 struct confirmation {
@@ -58,10 +57,9 @@ struct confirmation {
   }
 };
 
-status show_words(const context& c, const confirmation& q, const reply<seed_with_words>& done) {
+task<seed_with_words> show_words(const context& c, const confirmation& q) {
   WEIR_CHECK(q.check());
-  return c.ask(done.from<seed_answer>([](const seed_answer& s) { return seed_with_words{{s}}; }), ask_time,
-               wallet_of(c), show_seed{true});
+  return c.ask(ask_time, wallet_of(c), show_seed{true}).map([](const seed_answer& s) { return seed_with_words{{s}}; });
 }
 
 struct restore_request {
@@ -74,8 +72,8 @@ struct restore_request {
   }
 };
 
-status restore(const context& c, const restore_request& q, const reply<restored_seed>& done) {
-  return c.ask(done, restore_timeout, wallet_of(c), q.seed);
+task<restored_seed> restore(const context& c, const restore_request& q) {
+  return c.ask(restore_timeout, wallet_of(c), q.seed);
 }
 
 struct export_request : address_request {
@@ -86,9 +84,9 @@ struct export_request : address_request {
   }
 };
 
-status export_secret(const context& c, const export_request& q, const reply<exported_key>& done) {
+task<exported_key> export_secret(const context& c, const export_request& q) {
   WEIR_CHECK(q.confirmed.check());
-  return c.ask(done, ask_time, wallet_of(c), export_key{q.addr.value});
+  return c.ask(ask_time, wallet_of(c), export_key{q.addr.value});
 }
 
 operations table() {

@@ -1,32 +1,25 @@
 // The addresses whose keys the node holds.
-#include "messages/actors/payments.hpp"
 #include "messages/actors/purse.hpp"
 #include "node/operations/wallets/payments.hpp"
 
 namespace weir::api::wallet_ops {
 
-struct list_request {
-  bool all = false;
-  void describe(schema::builder& f) { f("all", all, "Include the addresses of FFS instances, also deleted ones."); }
-};
-
-status list(const context& c, const list_request& q, const reply<page<wallet_view>>& done) {
+task<page<wallet_view>> list(const context& c, const list_request& q) {
   const auto r = c.newest();
   std::optional<std::vector<address>> addresses;
   if (q.all) {
     WEIR_TRY(addresses, held_addresses(*r, {}));
   }
-  auto convert = [at = r->at()](const std::vector<wallet_view>& found) { return page<wallet_view>{found, {}, at}; };
-  return read_balances(c, addresses, done.from<std::vector<wallet_view>>(convert));
+  return read_balances(c, addresses).map([at = r->at()](std::vector<wallet_view> found) {
+    return page<wallet_view>{std::move(found), {}, at};
+  });
 }
 
-status get(const context& c, const address_request& q, const reply<wallet_view>& done) {
-  auto convert = [q](const std::vector<wallet_view>& found) -> result<wallet_view> {
-    if (found.empty())
-      return fail(errc::not_found, "The node has no key for this address.", q.addr.text);
-    return found.front();
-  };
-  return read_balances(c, std::vector{q.addr.value}, done.from<std::vector<wallet_view>>(convert));
+task<wallet_view> get(const context& c, const address_request& q) {
+  WEIR_AWAIT(const auto found, read_balances(c, std::vector<address>(1, q.addr.value)));
+  if (found.empty())
+    co_return fail(errc::not_found, "The node has no key for this address.", q.addr.text);
+  co_return found.front();
 }
 
 struct create_request {
@@ -34,8 +27,8 @@ struct create_request {
   void describe(schema::builder& f) { f("name", name, "A label for the address."); }
 };
 
-status create(const context& c, const create_request& q, const reply<wallet_address>& done) {
-  return c.ask(done, ask_time, c.node->actors.wallet, atom::create_v, q.name);
+task<wallet_address> create(const context& c, const create_request& q) {
+  return c.ask(ask_time, c.node->actors.wallet, atom::create_v, q.name);
 }
 
 struct import_request : import_key {
@@ -45,13 +38,12 @@ struct import_request : import_key {
   }
 };
 
-status import_address(const context& c, const import_request& q, const reply<wallet_address>& done) {
-  return c.ask(done, ask_time, c.node->actors.wallet, import_key{q.name, q.secret});
+task<wallet_address> import_address(const context& c, const import_request& q) {
+  return c.ask(ask_time, c.node->actors.wallet, import_key{q.name, q.secret});
 }
 
-status set_default(const context& c, const address_request& q, const reply<wallet_address>& done) {
-  return c.ask(done, ask_time, caf::actor_cast<paying_wallet_actor>(c.node->actors.wallet), atom::start_v,
-               q.addr.value);
+task<wallet_address> set_default(const context& c, const address_request& q) {
+  return c.ask(ask_time, caf::actor_cast<paying_wallet_actor>(c.node->actors.wallet), atom::start_v, q.addr.value);
 }
 
 std::string id_of(const context& c, const std::string& order, const std::string& terms) {
@@ -66,21 +58,15 @@ struct node_send_request : send_request {
   }
 };
 
-status send(const context& c, const node_send_request& q, const reply<message_view>& done) {
+task<message_view> send(const context& c, const node_send_request& q) {
   return send_payment(c, id_of(c, q.order, q.addr.text + ' ' + q.to.text + ' ' + q.amount.decimal()),
-                      {"send", q.addr.value, q.to.value, q.amount}, done);
+                      {"send", q.addr.value, q.to.value, q.amount});
 }
 
-template <class Message>
-status pay(const context& c, Message message, const reply<message_view>& done) {
-  return c.ask(done.from<cid>([](const cid& sent) { return message_view{sent}; }), payment_timeout,
-               caf::actor_cast<payment_wallet_actor>(c.node->actors.wallet), std::move(message));
-}
-
-status add_escrow(const context& c, const payment_request& q, const reply<message_view>& done) {
+task<message_view> add_escrow(const context& c, const escrow_request& q) {
   WEIR_CHECK(check_amount(q.amount));
   auto id = id_of(c, q.order, "escrow " + q.addr.text + ' ' + q.amount.decimal());
-  return pay(c, escrow_once{std::move(id), {q.addr.value, q.amount}}, done);
+  return pay(c, escrow_once{std::move(id), {q.addr.value, q.amount}});
 }
 
 struct withdraw_request : address_request {
@@ -92,14 +78,14 @@ struct withdraw_request : address_request {
   }
 };
 
-status withdraw(const context& c, const withdraw_request& q, const reply<message_view>& done) {
+task<message_view> withdraw(const context& c, const withdraw_request& q) {
   std::optional<token_amount> amount;
   if (q.amount != "all") {
     WEIR_TRY(amount, token_amount::parse_fil(q.amount));
     WEIR_CHECK(check_amount(*amount));
   }
   auto id = id_of(c, q.order, "withdraw " + q.addr.text + ' ' + (amount ? amount->decimal() : "all"));
-  return pay(c, withdraw_escrow{q.addr.value, amount, std::move(id)}, done);
+  return pay(c, withdraw_escrow{q.addr.value, amount, std::move(id)});
 }
 
 operations table() {

@@ -1,0 +1,59 @@
+#pragma once
+// The request for an estimate of what storing would cost, and its response.
+#include "actors/deals/maker/estimate.hpp"
+#include "node/operations/deals/budgets.hpp"
+
+namespace weir::api::estimate_ops {
+
+struct provider_cost : cost_estimate::share {
+  address id;
+  void describe(schema::builder& f) {
+    f("id", id);
+    f("price", price);
+    f("cost", cost);
+  }
+};
+
+struct estimate_view : cost_estimate {
+  std::uint64_t size = 0, padding_percent = 0;
+  epoch_delta duration = 0;
+  std::optional<budget_view> budget;
+  std::vector<provider_cost> costs;
+  std::optional<weir::problem> obstacle;
+  void describe(schema::builder& f) {
+    f.named("Estimate");
+    f("size", size);
+    f("duration", duration, "Of the deals, in epochs.");
+    f("budget", budget, "The node's or the caller's, whichever has less left.");
+    f("copies", copies);
+    f("pieces", pieces);
+    f("paddedSize", padded_size);
+    f("padding", padding);
+    f("paddingPercent", padding_percent);
+    f("uploadBytes", upload_bytes);
+    f("cost", cost, "In attoFIL, without gas.");
+    f("needsApproval", needs_approval);
+    f("providers", costs);
+    f("problem", obstacle);
+  }
+};
+
+struct estimate_request {
+  using response = estimate_view;
+  std::optional<std::uint64_t> size;
+  std::uint64_t files = 1;
+  std::optional<std::string> cid;
+  std::optional<std::uint32_t> copies;
+  std::string bucket, providers, excluded;
+  void describe(schema::builder& f) {
+    f("size", size, "Estimate for this much data.").in(schema::unit::bytes).range(0, 1LL << 50);
+    f("files", files, "The number of files in that data.").range(1, 1LL << 32);
+    f("cid", cid, "Estimate for the stored content with this CID.");
+    f("bucket", bucket, "Estimate for closing the bucket with this id now.");
+    f("copies", copies, "The number of copies.").range(1, max_content_copies);
+    f("providers", providers, "Use only these providers, separated by commas.");
+    f("excludeProviders", excluded, "Never use these providers, separated by commas.");
+  }
+};
+
+} // namespace weir::api::estimate_ops
