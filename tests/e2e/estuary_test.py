@@ -2,6 +2,7 @@
 """The Estuary V1 API: every route with its status and shape, and who may call it."""
 import base64
 import random
+import time
 import urllib.parse
 import urllib.request
 
@@ -91,6 +92,11 @@ def collections(alice, watch, peer):
     one, two = alice.add("one", b"1", f"coluuid={uuid}&dir=/a")["estuaryId"], alice.add("two", b"2")["estuaryId"]
     check(alice.add("one", b"9", f"coluuid={uuid}&dir=/a", 400)["error"]["reason"] == "ERR_CONTENT_IN_COLLECTION", "taken")
     alice(f"POST /collections/{uuid}?dir=/ab", [two])
+    alice.refused(400, "ERR_CONTENT_IN_COLLECTION", f"POST /collections/{uuid}?dir=/ab", [two])
+    alice.refused(400, "ERR_CONTENT_IN_COLLECTION", f"POST /collections/fs/add?coluuid={uuid}&content={two}&dir=/ab")
+    alice.refused(404, "ERR_CONTENT_NOT_FOUND", f"POST /collections/{uuid}", [999])
+    alice.refused(404, "ERR_RECORD_NOT_FOUND", "POST /collections/unknown", [two])
+    alice.refused(400, "ERR_BAD_REQUEST", f"GET /collections/{uuid}?dir=/ab/two")
     alice(f"POST /collections/fs/add?coluuid={uuid}&content={two}&dir=/a/../../b/c")
     alice("POST /collections/add-content", {"coluuid": other, "contents": [one], "cids": [FOO]})
     alice(f"POST /collections/fs/add?col={other}&content={two}&path=/d/renamed")
@@ -244,6 +250,8 @@ def administration(admin, big):
     admin("GET /admin/cm/all-deals", has="Miner Cid DealID")
     check(admin("GET /admin/cm/offload/candidates", has=CONTENT + " totalDeals")[0]["activeDeals"] == 3, "candidates")
     plan = admin("POST /admin/cm/offload/collect", {"spaceRequested": 1})
+    check(admin("POST /admin/cm/offload/collect", {"spaceRequested": 1, "users": [admin("GET /viewer")["id"]]})["spaceFreed"] == 0,
+          "the plan has a content of another user")
     check(plan["dryRun"] and not admin(f"GET /content/{number}")["offloaded"] and plan["spaceFreed"] > len(DATA), plan)
     check(admin(f"GET /admin/cm/health/{number}", has="user content deals")["foundBlocks"] == 7, "health")
     check(admin(f"GET /admin/cm/health-by-cid/{big['cid']}", has="contents cid")["traverseError"] == "", "health by CID")
@@ -333,6 +341,14 @@ def every_route_checks_its_caller_and_its_input(folder):
                      "/deals/query/x", "/get/x", "/gw/ipfs/x", "/content/99999999999999999999999"):
             alice.refused(400, "ERR_INVALID_INPUT", "GET " + path)
         alice.refused(404, "ERR_CONTENT_NOT_FOUND", "GET /content/7")
+        alice.refused(404, "ERR_CONTENT_NOT_FOUND", "DELETE /content/7")
+        alice.refused(404, "ERR_CONTENT_NOT_FOUND", f"GET /content/ensure-replication/{FOO}")
+        alice.refused(400, "ERR_INVALID_QUERY_PARAM_VALUE", "GET /content/list?limit=x")
+        alice.refused(401, "ERR_NOT_AUTHORIZED", "POST /autoretrieve/heartbeat")
+        brief, end = Estuary(api.base, alice("POST /user/api-keys?expiry=1s")["token"]), time.monotonic() + DEADLINE
+        while brief.send("GET /viewer")[0] == 200:
+            check(time.monotonic() < end, "the key does not expire")
+        brief.refused(401, "ERR_TOKEN_EXPIRED", "GET /viewer")
         alice.refused(404, "Not Found", "GET /user/unknown")
         alice.refused(405, "Method Not Allowed", "PUT /viewer")
         nobody = Estuary(api.base)
