@@ -15,6 +15,7 @@
 #include "actors/users/deletion_service.hpp"
 
 // Collections
+#include "actors/collections/collection_service.hpp"
 
 // IPFS
 
@@ -34,6 +35,9 @@ WEIR_SERVICE(accounts,    true, std::make_shared<accounts::account_service>(
 WEIR_SERVICE(deletions,   options.core, std::make_shared<accounts::deletion_service>(actors.keeper))
 
 // Collections
+WEIR_SERVICE(collections, true,
+             std::make_shared<collections::collection_service>(
+                 collections::collection_parts{actors.object_store, actors.keeper, multiparts}))
 
 // IPFS
 
