@@ -14,6 +14,14 @@
 // Collections
 
 // IPFS
+#include "actors/cluster/data/data_replicas.hpp"
+#include "actors/cluster/data/user_blocks.hpp"
+#include "actors/collections/pending_entries.hpp"
+#include "actors/ipfs/pins/pin_queue.hpp"
+#include "actors/ipfs/pins/pin_service.hpp"
+#include "actors/ipfs/routing/announcer.hpp"
+#include "actors/ipfs/routing/name_service.hpp"
+#include "actors/ipfs/swarm/swarm_service.hpp"
 
 // The cluster
 
@@ -29,6 +37,22 @@
 // Collections
 
 // IPFS
+WEIR_SERVICE(swarm,          parts.swarm,
+             ipfs::make_swarm_service(parts.swarm))
+WEIR_SERVICE(pins,           true,
+             std::make_shared<ipfs::pin_service>(
+                 ipfs::pin_service_parts{{parts.records, ledger, parts.ipfs_network}, actors.keeper,
+                                         actors.public_indexer, parts.swarm, collections::add_pending_entry}))
+WEIR_SERVICE(pin_queue,      options.api && parts.ipfs_network,
+             ipfs::make_pin_queue({{parts.records, ledger, parts.ipfs_network}, actors.keeper, actors.public_indexer,
+                                   cluster::with_user_blocks, cluster::replicate_content,
+                                   cluster::await_acknowledgement}))
+WEIR_SERVICE(names,          parts.routing.sign,
+             routing::make_name_service(parts.routing))
+WEIR_SERVICE(root_announcer, parts.routing.announces_roots,
+             routing::make_root_announcer(parts.routing.router))
+WEIR_SERVICE(name_announcer, parts.routing.announces_names,
+             routing::make_name_announcer(parts.routing.router))
 
 // The cluster
 

@@ -9,6 +9,7 @@
 #include "actors/content/pins.hpp"
 #include "actors/credentials/credentials.hpp"
 #include "actors/queue/cluster_jobs.hpp"
+#include "actors/service_table.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/supervisor.hpp"
 #include "messages/support/log.hpp"

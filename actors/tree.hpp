@@ -12,6 +12,7 @@
 #include "actors/content/options.hpp"
 #include "actors/deals/maker/plan.hpp"
 #include "actors/ffs/options.hpp"
+#include "actors/ipfs/routing/routing_parts.hpp"
 #include "actors/pieces/options.hpp"
 #include "actors/providers/select.hpp"
 #include "actors/support/domain.hpp"
@@ -36,6 +37,9 @@ namespace weir {
 
 class block_store;
 struct dataset_backends;
+namespace ipfs {
+class swarm_host;
+}
 
 /// What the operator sets; the defaults are those of a real network.
 struct tree_options {
@@ -74,6 +78,7 @@ struct tree_parts {
   outside_world world;
   bool detach = true; ///< false: everything inline, for deterministic tests
   std::shared_ptr<dag_fetcher> ipfs_network;
+  std::shared_ptr<ipfs::swarm_host> swarm; ///< set together with `ipfs_network`
   routing::routing_parts routing;
   std::shared_ptr<cluster::cluster_context> cluster; ///< null on a node that is alone
   std::shared_ptr<const dataset_backends> datasets;  ///< null: data sets are only prepared and read

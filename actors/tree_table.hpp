@@ -47,11 +47,7 @@
 #include "actors/ffs/jobs/job_alarm.hpp"
 #include "actors/ffs/scheduler/scheduler.hpp"
 #include "actors/ffs/webhooks/webhooks.hpp"
-#include "actors/ipfs/pin_queue.hpp"
-#include "actors/ipfs/pin_replacer.hpp"
 #include "actors/ipfs/public_indexer.hpp"
-#include "actors/ipfs/routing/announcer.hpp"
-#include "actors/ipfs/routing/name_renewer.hpp"
 #include "actors/pieces/builder.hpp"
 #include "actors/pieces/host.hpp"
 #include "actors/pieces/prover.hpp"
@@ -147,18 +143,6 @@ WEIR_ACTOR(entry_linker,     entry_linker_actor,     leader_only, options.api &&
 // IPFS
 WEIR_ACTOR(public_indexer,   public_indexer_actor,   every_node,  parts.ipfs_network,
            spawn_public_indexer(system, env(), parts.blocks, parts.ipfs_network))
-WEIR_ACTOR(pin_queue,        pin_queue_actor,        leader_only, options.api && parts.ipfs_network,
-           spawn_pin_queue(system, env(), {ledger, parts.ipfs_network, actors.keeper, actors.public_indexer}))
-WEIR_ACTOR(block_fetcher,    pin_queue_actor,        every_node,  options.api && parts.ipfs_network && clustered(),
-           spawn_block_fetcher(system, env(), {ledger, parts.ipfs_network, actors.keeper, actors.public_indexer}))
-WEIR_ACTOR(pin_replacer,     pin_replacer_actor,     leader_only, options.api && parts.ipfs_network,
-           spawn_pin_replacer(system, env()))
-WEIR_ACTOR(root_announcer,   routing::announcer_actor, every_node, parts.routing.announces_roots,
-           routing::spawn_root_announcer(system, env(), parts.routing.router))
-WEIR_ACTOR(name_announcer,   routing::announcer_actor, leader_only, parts.routing.announces_names,
-           routing::spawn_name_announcer(system, env(), parts.routing.router))
-WEIR_ACTOR(name_renewer,     routing::name_renewer_actor, every_node, parts.routing.sign,
-           routing::spawn_name_renewer(system, env(), parts.routing.sign))
 
 // The job queue
 WEIR_ACTOR(job_queue,        queue::job_queue_actor, leader_only, options.core,

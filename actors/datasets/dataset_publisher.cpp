@@ -1,7 +1,7 @@
 #include "actors/datasets/dataset_publisher.hpp"
 
 #include "actors/ipfs/public_roots.hpp"
-#include "actors/ipfs/routing/name_renewer.hpp"
+#include "actors/ipfs/routing/name_service.hpp"
 #include "actors/replication/reconciler.hpp"
 #include "actors/replication/replications.hpp"
 #include "actors/support/request.hpp"

@@ -26,7 +26,18 @@ struct fetch_worker {
   /// The owners and ids of the fetches that have not been released.
   result<std::vector<std::pair<owner_id, std::string>>> unreleased() const;
 
-  result<chunk> fetch_one(const fetch_block& request, const std::stop_token& stop) const;
+  /// Returns one block that the owner may read here, or else from the network. Nothing is stored.
+  result<chunk> fetch_one(const cid& id, const owner_id& owner, bool by_operator, const std::stop_token& stop) const;
+};
+
+/// Stops the work of a coroutine when that is destroyed, as it is when its service exits.
+struct scoped_stop {
+  scoped_stop() = default;
+  scoped_stop(const scoped_stop&) = delete;
+  scoped_stop& operator=(const scoped_stop&) = delete;
+  ~scoped_stop() { source.request_stop(); }
+
+  std::stop_source source;
 };
 
 } // namespace weir

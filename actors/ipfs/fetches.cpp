@@ -1,6 +1,7 @@
 #include "actors/ipfs/fetches.hpp"
 
 #include "actors/ffs/instances/instances.hpp"
+#include "actors/ipfs/swarm/swarm_host.hpp"
 #include "storage/records/usage.hpp"
 
 namespace weir {
@@ -21,6 +22,26 @@ status check_fetch_bucket(const records::reader& state, const dag_fetch& fetch) 
 }
 
 } // namespace
+
+result<dag_fetch> new_fetch(const caller& who, const outside_world& world, const ipfs::swarm_host& swarm,
+                            const cid& root, const std::vector<std::string>& origins, bool skip_unusable) {
+  dag_fetch fetch;
+  fetch.id = world.uuid();
+  fetch.owner = who.owner;
+  fetch.cid = root;
+  fetch.by_operator = who.admin;
+  fetch.created = world.wall();
+  for (const auto& text : origins) {
+    const auto usable = fetch.origins.size() < max_origins
+                            ? swarm.check_origin(text, who.admin)
+                            : fail(errc::too_large, "A fetch has too many origins.", {}, std::to_string(max_origins));
+    if (usable)
+      fetch.origins.push_back(text);
+    else if (!skip_unusable)
+      return usable.error();
+  }
+  return fetch;
+}
 
 status add_fetch(const records::reader& state, const dag_fetch& fetch, transaction_builder& t) {
   WEIR_TRY(const auto existing, state.find<dag_fetch>({fetch.owner, fetch.id}));

@@ -1,13 +1,25 @@
 #pragma once
-// Transactions on the pin queue. Committing one is enough, because the queue's actor follows their events.
+// Transactions on the pin queue. Committing one is enough, because the queue follows their events.
 #include "actors/ipfs/tables.hpp"
-#include "actors/support/committer.hpp"
+#include "actors/support/domain.hpp"
+#include "actors/support/service/access.hpp"
 
 namespace weir {
 
+namespace ipfs {
+class swarm_host;
+}
+
+inline constexpr std::size_t max_origins = 20;
 inline constexpr std::size_t max_fetches_per_owner = 10'000;
 /// Of these, the newest finished ones that are kept. Older ones are deleted.
 inline constexpr std::size_t max_finished_fetches_per_owner = 1'000;
+
+/// Returns a fetch for the caller with a new id and checked origins. Set its other fields, and queue it.
+/// An origin is a multiaddr that ends in /p2p/ID, or the URL or multiaddr of a trustless gateway. An unusable one is
+/// an error, or is left out with `skip_unusable`.
+result<dag_fetch> new_fetch(const caller& who, const outside_world& world, const ipfs::swarm_host& swarm,
+                            const cid& root, const std::vector<std::string>& origins, bool skip_unusable = false);
 
 /// Adds a queued fetch to `t`, unless its id exists. The caller sets the request's fields, `id` and `created`.
 /// Errors: overloaded, not_found (the bucket or the instance), forbidden (a user's direct pin).

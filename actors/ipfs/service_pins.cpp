@@ -3,9 +3,29 @@
 #include "actors/accounts/usage.hpp"
 #include "actors/content/content.hpp"
 #include "actors/ipfs/fetches.hpp"
+#include "messages/types/text.hpp"
 #include "storage/records/transaction_batch.hpp"
 
+#include <charconv>
+
 namespace weir {
+
+namespace {
+
+/// Removes the content and the record. A content that is gone, or that FFS keeps, is left alone.
+result<transaction_builder> remove_replaced_content(const records::reader& state,
+                                                    const stored<replaced_content>& replaced, epoch now, unix_ms time) {
+  content removed;
+  auto t = remove(state, remove_content{replaced.value.owner, replaced.value.content}, now, time, removed);
+  if (!t && t.error().code != errc::not_found && t.error().code != errc::precondition)
+    return t;
+  if (!t)
+    t = transaction_builder{};
+  t->remove(replaced);
+  return t;
+}
+
+} // namespace
 
 result<service_pin_status> status_of(const records::reader& state, const service_pin& pin) {
   WEIR_TRY(const auto fetch, state.find<dag_fetch>({pin.owner, pin.id}));
@@ -16,6 +36,32 @@ result<service_pin_status> status_of(const records::reader& state, const service
     return service_pin_status{fetch_state::done, {}, made->value.dag_size};
   return service_pin_status{fetch_state::failed,
                             made ? "The content was removed." : "The fetch failed or was cancelled."};
+}
+
+std::string_view status_name(fetch_state state) {
+  constexpr std::string_view names[] = {"queued", "pinning", "pinned", "failed"};
+  return names[static_cast<std::size_t>(state)];
+}
+
+std::string request_id_of(const service_pin& pin) {
+  return std::to_string(pin.created.value) + "-" + pin.id;
+}
+
+result<stored<service_pin>> find_service_pin(const records::reader& state, const owner_id& owner,
+                                             const std::string& request_id) {
+  unix_ms created;
+  std::from_chars(request_id.data(), request_id.data() + request_id.size(), created.value);
+  WEIR_TRY(auto found, state.find<service_pin>(records::table_of<service_pin>::key(owner, created)));
+  if (!found || request_id_of(found->value) != request_id)
+    return no_such("pin object", request_id.substr(0, 100));
+  return *std::move(found);
+}
+
+status check_pin_name(std::string_view name) {
+  constexpr std::size_t max_characters = 255;
+  for (std::size_t count = 0; count < max_characters && !name.empty(); ++count)
+    name.remove_prefix(std::max<std::size_t>(utf8_length(name), 1));
+  return name.empty() ? status{} : fail(errc::invalid_argument, "`name` must be at most 255 characters long.");
 }
 
 status add_service_pin(const records::reader& state, service_pin& pin, const dag_fetch& fetch, transaction_builder& t) {
@@ -64,16 +110,16 @@ result<std::vector<stored<replaced_content>>> replaced_by(const records::reader&
   return found;
 }
 
-result<transaction_builder> remove_replaced(const records::reader& state, const stored<replaced_content>& replaced,
-                                            epoch now, unix_ms time) {
-  content removed;
-  auto t = remove(state, remove_content{replaced.value.owner, replaced.value.content}, now, time, removed);
-  if (!t && t.error().code != errc::not_found && t.error().code != errc::precondition)
-    return t;
-  if (!t)
-    t = transaction_builder{};
-  t->remove(replaced);
-  return t;
+result<transaction_builder> remove_next_replaced(const records::reader& state, const owner_id& owner, epoch now,
+                                                 unix_ms time) {
+  std::optional<stored<replaced_content>> due;
+  auto visit = [&](const stored<replaced_content>& replaced) {
+    if (replaced.value.successor.value.empty() || state.get<content>(replaced.value.successor))
+      due = replaced;
+    return !due;
+  };
+  WEIR_CHECK(state.each<replaced_content>(visit, {records::encode_prefix(owner), {}}));
+  return due ? remove_replaced_content(state, *due, now, time) : transaction_builder{};
 }
 
 result<transaction_builder> create_fetched(const records::reader& state, const records::record_store& local,
@@ -82,7 +128,7 @@ result<transaction_builder> create_fetched(const records::reader& state, const r
   WEIR_CHECK(batch.add(create_uncharged(batch, made)));
   WEIR_TRY(const auto replaced, replaced_by(state, made.owner, made.id));
   for (const auto& each : replaced)
-    WEIR_CHECK(batch.add(remove_replaced(batch, each, made.created_at, made.created)));
+    WEIR_CHECK(batch.add(remove_replaced_content(batch, each, made.created_at, made.created)));
   auto t = std::move(batch).take();
   WEIR_CHECK(accounts::charge(state, local, t));
   return t;

@@ -19,6 +19,7 @@ struct service_pin {
   };
 
   static constexpr std::uint32_t version = 1;
+  static constexpr std::size_t max_meta_entries = 1000;
   owner_id owner;
   unix_ms created; ///< unique for the owner, because clients page by it
   std::string id;
@@ -84,20 +85,29 @@ struct service_pin_status {
   std::uint64_t dag_size = 0;
 };
 result<service_pin_status> status_of(const records::reader& state, const service_pin& pin);
+/// "queued", "pinning", "pinned" or "failed".
+std::string_view status_name(fetch_state state);
+
+/// The time of creation, which is the record's key, and the id.
+std::string request_id_of(const service_pin& pin);
+result<stored<service_pin>> find_service_pin(const records::reader& state, const owner_id& owner,
+                                             const std::string& request_id);
+status check_pin_name(std::string_view name);
 
 /// Adds the pin object and its fetch to `t`. Moves `created` later if the owner has a pin object that is not older.
 status add_service_pin(const records::reader& state, service_pin& pin, const dag_fetch& fetch, transaction_builder& t);
 
 /// Deletes a pin object and cancels its fetch. Its content is removed too: at once, or if there is a `successor`, by
-/// the pin replacer when that has been fetched.
+/// the pin queue when that has been fetched.
 result<transaction_builder> remove_service_pin(const records::reader& state, const stored<service_pin>& pin,
                                                const content_id& successor, epoch now, unix_ms time);
 
 result<std::vector<stored<replaced_content>>> replaced_by(const records::reader& state, const owner_id& owner,
                                                           const content_id& successor);
-/// Removes the content and the record. A content that is gone, or that FFS keeps, is left alone.
-result<transaction_builder> remove_replaced(const records::reader& state, const stored<replaced_content>& replaced,
-                                            epoch now, unix_ms time);
+/// Removes one replaced content of the owner whose successor has been fetched or deleted. The transaction is empty when
+/// there is none.
+result<transaction_builder> remove_next_replaced(const records::reader& state, const owner_id& owner, epoch now,
+                                                 unix_ms time);
 /// Creates a fetched content and removes those that it replaces, so that its owner is charged the difference.
 result<transaction_builder> create_fetched(const records::reader& state, const records::record_store& local,
                                            const content& made);

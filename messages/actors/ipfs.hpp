@@ -48,10 +48,6 @@ namespace weir {
 /// precondition (the content is not local).
 using public_indexer_actor = caf::typed_actor<caf::replies_to<publish_root>::with<nothing>>;
 
-/// The queue follows the table of fetches, so a fetch needs no message: see actors/ipfs/fetches.hpp.
-/// Errors of `fetch_block`: those of `dag_fetcher`, and overloaded.
-using pin_queue_actor = caf::typed_actor<caf::replies_to<fetch_block>::with<chunk>>;
-
 /// Implemented by the keeper. The errors are those of `add_pin`.
 using pin_adder_actor =
     caf::typed_actor<caf::replies_to<add_user_pin>::with<pin>, caf::replies_to<add_fetched_pin>::with<pin>>;

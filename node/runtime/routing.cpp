@@ -1,6 +1,7 @@
 #include "node/runtime/routing.hpp"
 
 #include "adapters/libp2p/routing/dns_txt.hpp"
+#include "adapters/routing/paths.hpp"
 #include "adapters/routing/router.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "node/runtime/wall_clock.hpp"
@@ -34,6 +35,11 @@ result<routing::router_options> router_settings(const node_options& options, con
   return chosen;
 }
 
+result<std::string> canonical_content_path(std::string_view text) {
+  WEIR_TRY(const auto path, routing::content_path::parse(text, "/ipfs/"));
+  return path.text();
+}
+
 } // namespace
 
 routing_runtime::routing_runtime(api::ipfs_services& ipfs) : ipfs_{ipfs} {}
@@ -56,6 +62,12 @@ result<std::unique_ptr<routing_runtime>> routing_runtime::start(caf::actor_syste
   parts.announces_names = parts.announces_roots || !settings.routers.empty();
   keys = std::make_shared<routing::keyring>(data / "ipns", ipfs.identity_file);
   parts.sign = std::bind_front(&routing::keyring::sign, keys);
+  parts.names = {.own_name = std::bind_front(&routing::keyring::own_name, keys),
+                 .create_key = std::bind_front(&routing::keyring::create, keys),
+                 .remove_key = std::bind_front(&routing::keyring::remove, keys),
+                 .canonical_name = routing::canonical_name,
+                 .canonical_path = canonical_content_path,
+                 .read_record = routing::read_record};
   WEIR_TRY(started->router_, routing::router::start(system, std::move(settings)));
   parts.router = started->router_->actor();
   ipfs.fetcher->set_provider_finder(std::bind_front(&routing::router::find_origins, started->router_.get()));

@@ -146,6 +146,7 @@ tree_parts runtime::impl::parts_of_tree() const {
   parts.hot_layers = layers->all();
   parts.world = world;
   parts.ipfs_network = ipfs->fetcher;
+  parts.swarm = ipfs;
   parts.routing = routing->services->parts;
   parts.cluster = member ? member->context() : nullptr;
   parts.datasets = datasets;

@@ -62,9 +62,16 @@ inline constexpr std::string_view crash_names[] = {
     "multipart.orphaned",     // a collection is removed, its multipart uploads are still here
     "multipart.rows_deleted", // an upload is gone, the blocks of its parts are still held
     // actors/ipfs
-    "fetch.checkpoint", // a part of the DAG is durable
-    "fetch.stored",     // all of it is, but it is no pin or content yet
-    "fetch.kept",       // it is one, but the fetch has not been recorded as done
+    "fetch.checkpoint",    // a part of the DAG is durable
+    "fetch.stored",        // all of it is, but it is no pin or content yet
+    "fetch.kept",          // it is one, but the fetch has not been recorded as done
+    "fetch.queued",        // a fetch is committed, its caller has no answer
+    "pin.fetches_removed", // the fetches of a CID are cancelled, its pin is still there
+    "pins.owner_step",     // a part of a deleted owner's fetches, pin objects and pins is removed
+    "peering.stored",      // a change of the peering list is stored, and not in effect
+    "name.stored",         // an IPNS record is committed, and not announced
+    "name.key_written",    // the file of an IPNS key is durable, no record names it
+    "name.key_unlisted",   // the record of a key is removed, its file is still there
     // actors/buckets
     "bucket.assigned", // contents were put in a bucket
     "bucket.ready",    // a bucket was found ready, nothing packed

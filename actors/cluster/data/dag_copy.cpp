@@ -2,6 +2,7 @@
 
 #include "actors/cluster/data/data_replicas.hpp"
 #include "actors/content/holdings.hpp"
+#include "actors/ipfs/fetched_blocks.hpp"
 #include "actors/pieces/old_place.hpp"
 #include "actors/pieces/rehashed_blocks.hpp"
 #include "messages/actors/dag_fetcher.hpp"
@@ -10,33 +11,6 @@
 namespace weir::cluster {
 
 namespace {
-
-/// A local block that the fetch reads is held and written like a fetched one, so that a concurrent removal cannot take
-/// it.
-class copied_blocks : public block_source, public block_sink {
-public:
-  copied_blocks(block_ledger& ledger, const content_id& holder) : ledger_{ledger}, sink_{ledger, holder} {}
-
-  status flush() {
-    const std::lock_guard lock{mutex_};
-    return sink_.commit();
-  }
-
-private:
-  status write(const cid& id, bytes_view block) override {
-    const std::lock_guard lock{mutex_};
-    return sink_.put(id, block);
-  }
-  status read(const cid& id, bytes& out) override {
-    if (!rehashed_blocks{ledger_.blocks()}.get(id, out)) // a damaged block is fetched too
-      return block_not_found(id);
-    return write(id, out);
-  }
-
-  block_ledger& ledger_;
-  std::mutex mutex_;
-  held_sink sink_;
-};
 
 /// The other members that have the content's blocks or one of its pieces. None if this member has all of it.
 result<std::vector<member>> sources_of_content(const cluster_context& cluster, const records::reader& state,
@@ -71,18 +45,13 @@ status temporary_blocks::copy(const cid& root, const std::vector<member>& source
     holder_ = content_id{d_.world.uuid()};
     WEIR_CHECK(ledger_.start_upload(holder_));
   }
-  const auto blocks = std::make_shared<copied_blocks>(ledger_, holder_);
-  dag_request request{.root = root,
-                      .origins = origins_of(sources),
-                      .by_operator = true,
-                      .local = blocks,
-                      .sink = blocks,
-                      .flush = [blocks] { return blocks->flush(); }};
+  const auto blocks = std::make_shared<fetched_blocks>(d_.records(), ledger_, holder_,
+                                                       std::make_unique<rehashed_blocks>(ledger_.blocks()));
+  dag_request request{.root = root, .origins = origins_of(sources), .by_operator = true};
   request.origins_only = true;
   if (progress)
     request.on_progress = [progress](const dag_totals&) { ++*progress; };
-  const auto fetched = d_.cluster->replication->network->fetch(request, stop);
-  WEIR_CHECK(blocks->flush());
+  const auto fetched = fetched_blocks::fetch(*d_.cluster->replication->network, request, stop, blocks);
   return fetched ? status{} : status{fetched.error()};
 }
 

@@ -1,12 +1,9 @@
 #include "actors/ipfs/routing/announcer.hpp"
 
 #include "actors/ipfs/public_roots.hpp"
-#include "actors/ipfs/routing/due_timer.hpp"
-#include "actors/support/prepare.hpp"
-#include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
 
-#include <deque>
+#include <set>
 
 namespace weir::routing {
 
@@ -14,6 +11,7 @@ namespace {
 
 /// A table whose items are announced. An item is named by the subject of its event.
 struct announced_table {
+  service_id announcer;
   event_kind added;
   std::chrono::hours interval; ///< DHT servers drop a record after 48 hours
   /// Returns the item after `cursor` and advances it. Nothing at the end.
@@ -51,135 +49,113 @@ result<std::optional<announce>> find_name_announcement(const records::reader& st
   return found ? std::optional{announce{{}, found->value}} : std::nullopt;
 }
 
-struct announcer_state {
-  static constexpr std::size_t max_running = 8, max_queued = 4096;
+/// The key of the pass over the whole table.
+constexpr const char* all_announced_items = "*";
+
+join_listener::behavior_type announce_after_joins(join_listener::pointer self,
+                                                  const std::shared_ptr<service_directory>& directory, service_id to) {
+  return {[self, directory, to](atom::wake) {
+    std::ignore = directory->ask(self, to, {}, reconcile_key{all_announced_items});
+  }};
+}
+
+class announcer : public service {
+public:
+  announcer(router_actor router, const announced_table& table)
+      : service{{.events = {table.added}, .parallel = max_running + 1}}, router_{std::move(router)}, table_{table} {}
+
+private:
+  static constexpr std::size_t max_running = 8, max_queued = 4096, batch_size = 32;
   /// A pass over the table ends after this many failures in a row, because the network is probably unreachable.
   static constexpr std::size_t max_failures = 16;
 
-  explicit announcer_state(announcer_actor::pointer self) : self{self} {}
-
-  /// A pass that is running is completed first, so that frequent restarts cannot starve the last items.
-  void start_pass() {
-    pass_wanted = true;
-    fill();
+  status start(const records::reader& /* state */) override {
+    const auto listener = self()->spawn(announce_after_joins, env().directory, table_.announcer);
+    self()->attach_functor([listener] { caf::anon_send_exit(listener, caf::exit_reason::user_shutdown); });
+    caf::anon_send(router_, watch_joins{listener});
+    mark(all_announced_items);
+    return {};
   }
 
-  void on_added(const event& e) {
-    if (queue.size() >= max_queued)
-      return start_pass();
-    queue.push_back(e.subject);
-    fill();
+  void on_event(const event& e) override {
+    if (queued_.size() >= max_queued)
+      return mark(all_announced_items);
+    queued_.insert(e.subject);
+    mark(e.subject);
   }
 
-  /// New items come before those of the pass.
-  std::optional<std::string> take(const records::reader& state) {
-    if (!queue.empty()) {
-      auto item = std::move(queue.front());
-      queue.pop_front();
-      return item;
-    }
-    while (cursor || std::exchange(pass_wanted, false)) {
-      if (!cursor) {
-        cursor.emplace();
-        failures = 0;
-        next_pass.set(self, d, table.interval, [this] { start_pass(); });
+  /// A failure leads to an early pass over the table, so that a node without peers does not retry each item.
+  task<nothing> reconcile(const std::string& key) override {
+    queued_.erase(key);
+    auto work = key == all_announced_items ? announce_all() : announce_item(key);
+    WEIR_AWAIT_RESULT(const auto done, std::move(work));
+    if (!done) {
+      spdlog::debug("announcer: {}", to_string(done.error()));
+      ++failures_;
+      if (!std::exchange(has_failed_, true)) {
+        const retry_policy retries{std::chrono::minutes{1}, table_.interval};
+        announce_all_after(retries.delay_after(++failed_passes_));
       }
-      const auto item = failures < max_failures ? table.next(state, *cursor) : std::optional<std::string>{};
-      if (item && *item)
-        return *item;
-      if (!item)
-        on_failure(item.error());
-      cursor.reset();
     }
-    return std::nullopt;
+    co_return nothing{};
   }
 
-  void fill() {
-    const auto state = d.look();
-    while (running < max_running) {
-      const auto item = take(*state);
-      if (!item)
-        return;
-      const auto found = table.find(*state, *item);
-      if (!found)
-        on_failure(found.error());
-      else if (const auto& what = *found)
-        send(*what);
-    }
-  }
-
-  void send(const announce& what) {
-    ++running;
-    self->request(router, request_timeout, what)
-        .then(
-            [this](announced) {
-              failures = 0;
-              on_answer();
-            },
-            [this](const caf::error& e) {
-              on_failure(from_caf(e));
-              on_answer();
-            });
-  }
-
-  void on_answer() {
-    --running;
-    fill();
-    if (running == 0 && !retry_due)
-      retry.reset();
-  }
-
-  void on_failure(const error& why) {
-    spdlog::debug("announcer: {}", to_string(why));
-    ++failures;
-    if (std::exchange(retry_due, true))
-      return;
-    next_retry.set(self, d, retry.next(), [this] {
-      retry_due = false;
-      start_pass();
+  task<nothing> announce_item(const std::string& item) {
+    WEIR_TRY(const auto what, table_.find(*newest(), item));
+    if (!what)
+      return nothing{};
+    return ask(request_timeout, router_, *what).map([this](announced) {
+      failures_ = 0;
+      return nothing{};
     });
   }
 
-  static constexpr const char* name = "announcer";
-  announcer_actor::pointer self;
-  domain d;
-  router_actor router;
-  announced_table table{};
-  std::deque<std::string> queue;
-  std::optional<std::string> cursor; ///< set during a pass
-  bool pass_wanted = false, retry_due = false;
-  std::size_t running = 0, failures = 0;
-  backoff retry;
-  due_timer next_pass, next_retry;
-};
+  /// It queues one batch at a time, so that new items do not wait for the whole table.
+  task<nothing> announce_all() {
+    announce_all_after(table_.interval);
+    failures_ = 0;
+    has_failed_ = false;
+    std::string cursor;
+    for (bool more = true; more && failures_ < max_failures;) {
+      std::vector<task<nothing>> batch;
+      while (more && batch.size() < batch_size) {
+        WEIR_CO_TRY(const auto item, table_.next(*newest(), cursor));
+        more = item.has_value();
+        if (more)
+          batch.push_back(await_pass(*item));
+      }
+      for (auto& announced_item : batch)
+        WEIR_AWAIT_CHECK(std::move(announced_item));
+    }
+    if (!has_failed_)
+      failed_passes_ = 0;
+    co_return nothing{};
+  }
 
-announcer_actor::behavior_type announcer(self_of<announcer_actor, announcer_state> self, const domain& d,
-                                         const router_actor& router, const announced_table& table) {
-  prepare(self);
-  auto& state = self->state;
-  state.d = d;
-  state.router = router;
-  state.table = table;
-  state.retry = {std::chrono::minutes{1}, table.interval};
-  self->send(router, watch_joins{caf::actor_cast<join_listener>(self)});
-  follow_log(self, d, d.look()->at(), {table.added});
-  state.start_pass();
-  return {log_handler(self, d, {table.added}, [self](const event& e) { self->state.on_added(e); }),
-          [self](atom::wake) { self->state.start_pass(); }};
-}
+  void announce_all_after(std::chrono::milliseconds time) {
+    mark_at(all_announced_items, unix_ms{now().value + time.count()});
+  }
+
+  router_actor router_;
+  announced_table table_;
+  std::set<std::string> queued_; ///< new items that wait for their pass
+  std::size_t failures_ = 0;     ///< in a row
+  bool has_failed_ = false;      ///< since the last pass over the table began
+  unsigned failed_passes_ = 0;
+};
 
 } // namespace
 
-announcer_actor spawn_root_announcer(caf::actor_system& system, const domain& d, const router_actor& router) {
-  return system.spawn(
-      announcer, d, router,
-      announced_table{event_kind::public_added, std::chrono::hours{22}, next_public_root, find_root_announcement});
+std::shared_ptr<service> make_root_announcer(const router_actor& router) {
+  return std::make_shared<announcer>(router,
+                                     announced_table{service_ids::root_announcer, event_kind::public_added,
+                                                     std::chrono::hours{22}, next_public_root, find_root_announcement});
 }
 
-announcer_actor spawn_name_announcer(caf::actor_system& system, const domain& d, const router_actor& router) {
-  return system.spawn(
-      announcer, d, router,
-      announced_table{event_kind::name_published, std::chrono::hours{4}, next_stored_name, find_name_announcement});
+std::shared_ptr<service> make_name_announcer(const router_actor& router) {
+  return std::make_shared<announcer>(router,
+                                     announced_table{service_ids::name_announcer, event_kind::name_published,
+                                                     std::chrono::hours{4}, next_stored_name, find_name_announcement});
 }
 
 } // namespace weir::routing

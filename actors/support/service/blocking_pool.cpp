@@ -23,7 +23,7 @@ constexpr auto limits_by_lane = std::to_array<lane_limits>({
     {"history", 2, 1, 2048, 512},
     {"file", 8, 4, 4096, 1024},
     {"password", 1, 1, 64, 64},
-    {"transfer", 64, 32, 4096, 1024},
+    {"transfer", 192, 32, 4096, 1024},
 });
 
 /// The actor's handler owns it, so that the captures of `work` are normally destroyed on the actor.

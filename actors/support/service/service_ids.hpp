@@ -28,7 +28,10 @@ inline constexpr service_id collections{"collections"};
 
 // IPFS
 inline constexpr service_id pins{"pins"};
+inline constexpr service_id pin_queue{"pin_queue", actor_placement::leader_only};
 inline constexpr service_id names{"names"};
+inline constexpr service_id root_announcer{"root_announcer"};
+inline constexpr service_id name_announcer{"name_announcer", actor_placement::leader_only};
 inline constexpr service_id swarm{"swarm"};
 
 // The cluster

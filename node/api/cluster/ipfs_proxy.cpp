@@ -2,10 +2,10 @@
 // The other commands go to the member's Kubo daemon if it has one, and otherwise to its own implementation of the RPC.
 #include "actors/cluster/replication/components.hpp"
 #include "adapters/cluster/forward.hpp"
-#include "adapters/json/writer.hpp"
 #include "node/api/cluster/rest.hpp"
 #include "node/api/cluster/server.hpp"
 #include "node/api/kubo/block_output.hpp"
+#include "node/api/kubo/pin_output.hpp"
 #include "node/api/kubo/server.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "storage/blocks/block_store.hpp"
@@ -16,112 +16,98 @@ namespace cluster_rest::proxying {
 
 using cluster::replicated_object;
 using cids = std::vector<cid>;
-using pin_step = std::function<status(const cid&, const reply<replicated_object>&)>;
 
 /// A bare CID is not looked up, because the cluster may not have its block yet.
-status with_roots(const command& c, const std::function<status(const cids&)>& next) {
+task<cids> roots_of(const command& c) {
+  WEIR_CHECK(require_replication(c.http));
   cids roots;
   for (const auto& argument : c.arguments)
     if (const auto root = cid::parse(argument.substr(argument.starts_with("/ipfs/") ? 6 : 0)))
       roots.push_back(*root);
-  return after_sync(c.http, c.then<nothing>([](nothing) { return status{}; }), [c, roots, next] {
-    return roots.size() == c.arguments.size() ? next(roots) : kubo::resolve_arguments(c, next);
-  });
+  if (roots.size() == c.arguments.size())
+    return roots;
+  return kubo::resolve_arguments(c);
 }
 
-status respond_with_pins(const command& c, const cids& roots) {
-  std::vector<std::string> texts;
-  std::ranges::transform(roots, std::back_inserter(texts), c.encode);
-  c.finish(json::object({{"Pins", json::array_of(texts)}}));
-  return {};
+task<replicated_object> pin_root(const command& c, const cluster_pin_request& request) {
+  return task_of<replicated_object>([&](const auto& done) { return add_cluster_pin(c.http, request, done); });
 }
 
-status for_each_root(const command& c, const pin_step& step) {
-  return with_roots(c, [c, step](const cids& roots) {
-    auto one = [c, step, roots](std::size_t index, const command::continuation& next) {
-      return step(roots[index], c.then<replicated_object>([next](const replicated_object&) { return next(); }));
-    };
-    return c.for_each(roots.size(), one, [c, roots] { return respond_with_pins(c, roots); });
-  });
+task<replicated_object> unpin_root(const command& c, const cid& root) {
+  return task_of<replicated_object>([&](const auto& done) { return remove_cluster_pin(c.http, {}, root, done); });
+}
+
+task<nothing> await_copies(const command& c, const replicated_object& object) {
+  return task_of<nothing>([&](const auto& done) { return await_acknowledged(c.http, object.id, done); });
 }
 
 /// A pin of a DAG that is here is a write, and waits for its copies. Any other is a request to search the network,
 /// which ipfs-cluster answers at once. A user must not learn whether a block is here.
-status pin_add(const command& c) {
-  WEIR_TRY(auto request, pin_options_of(c));
-  WEIR_TRY(const bool recursive, c.flag("recursive", true, "r"));
+task<nothing> pin_add(const command& c) {
+  WEIR_CO_TRY(auto request, pin_options_of(c));
+  WEIR_CO_TRY(const bool recursive, c.flag("recursive", true, "r"));
   request.mode = recursive ? request.mode : "direct";
-  return for_each_root(c, [c, request](const cid& root, const reply<replicated_object>& done) mutable {
+  WEIR_AWAIT(const auto roots, roots_of(c));
+  for (const auto& root : roots) {
+    WEIR_CO_CHECK(c.check_open());
     request.cid = root;
-    if (!c.http.who.admin || !c.http.node->ipfs->blocks->has(root))
-      return add_cluster_pin(c.http, request, done);
-    return add_cluster_pin(c.http, request, done.after<replicated_object>([c, done](const replicated_object& o) {
-      return await_acknowledged(c.http, o.id, done.with<nothing>(o));
-    }));
-  });
+    const bool is_write = c.http.who.admin && c.http.node->ipfs->blocks->has(root);
+    WEIR_AWAIT(const auto object, pin_root(c, request));
+    if (is_write)
+      WEIR_AWAIT_CHECK(await_copies(c, object));
+  }
+  co_return kubo::respond_with_pins(c, roots);
 }
 
-status pin_remove(const command& c) {
-  return for_each_root(c, [c](const cid& root, const reply<replicated_object>& done) -> status {
+task<nothing> pin_remove(const command& c) {
+  WEIR_AWAIT(const auto roots, roots_of(c));
+  for (const auto& root : roots) {
+    WEIR_CO_CHECK(c.check_open());
     if (!find_cluster_pin(c.http, *c.http.newest(), {}, root))
-      return fail(errc::not_found, "not pinned or pinned indirectly"); // clients look for Kubo's words
-    return remove_cluster_pin(c.http, {}, root, done);
-  });
+      co_return kubo::not_pinned();
+    WEIR_AWAIT_CHECK(unpin_root(c, root));
+  }
+  co_return kubo::respond_with_pins(c, roots);
 }
 
 /// The old pin goes only when the new one has its copies.
-status pin_update(const command& c) {
-  WEIR_TRY(auto request, pin_options_of(c));
-  WEIR_TRY(const bool unpin, c.flag("unpin", true));
-  return with_roots(c, [c, request, unpin](const cids& roots) mutable {
-    request.from = roots[0];
-    request.cid = roots[1];
-    auto respond = [c, roots](const replicated_object&) { return respond_with_pins(c, roots); };
-    auto remove_old = [c, roots, respond](nothing) {
-      return remove_cluster_pin(c.http, {}, roots[0], c.then<replicated_object>(respond));
-    };
-    auto added = [c, roots, unpin, respond, remove_old](const replicated_object& o) {
-      const bool same = cluster::pin_object(o.owner, roots[0]) == o.id;
-      return unpin && !same ? await_acknowledged(c.http, o.id, c.then<nothing>(remove_old)) : respond(o);
-    };
-    return add_cluster_pin(c.http, request, c.then<replicated_object>(added));
-  });
+task<nothing> pin_update(const command& c) {
+  WEIR_CO_TRY(auto request, pin_options_of(c));
+  WEIR_CO_TRY(const bool unpin, c.flag("unpin", true));
+  WEIR_AWAIT(const auto roots, roots_of(c));
+  request.from = roots[0];
+  request.cid = roots[1];
+  WEIR_AWAIT(const auto object, pin_root(c, request));
+  if (unpin && cluster::pin_object(object.owner, roots[0]) != object.id) {
+    WEIR_AWAIT_CHECK(await_copies(c, object));
+    WEIR_AWAIT_CHECK(unpin_root(c, roots[0]));
+  }
+  co_return kubo::respond_with_pins(c, roots);
 }
 
-status pin_list(const command& c) {
-  WEIR_TRY(const bool stream, c.flag("stream", false, "s"));
-  const auto started = std::make_shared<bool>(false);
-  auto format = [stream, started, encode = c.encode, type = c.option("type", "t").value_or("all")](
-                    const records::reader&, const std::vector<replicated_object>& page) -> result<std::string> {
+task<nothing> pin_list(const command& c) {
+  WEIR_CO_TRY(const auto writer, kubo::pin_list_writer::of(c));
+  const auto out = std::make_shared<kubo::pin_list_writer>(writer);
+  auto format = [out](const records::reader&, const std::vector<replicated_object>& page) {
     std::string text;
-    for (const auto& o : page) {
-      const std::string mode = o.pin.recursive ? "recursive" : "direct";
-      if (type != "all" && type != mode)
-        continue;
-      if (stream)
-        text += kubo::json_line(json::object({{"Cid", encode(o.root)}, {"Type", mode}, {"Name", o.pin.name}}));
-      else
-        text += (std::exchange(*started, true) ? "," : R"({"Keys":{)") + json::quoted(encode(o.root)) + ":"
-                + json::object({{"Type", mode}, {"Name", o.pin.name}}).dump();
-    }
+    for (const auto& o : page)
+      if (const auto type = kubo::pin_type(o.pin.recursive); out->wants(type))
+        text += out->entry(o.root, type, o.pin.name);
     return text;
   };
-  auto suffix = [stream, started]() -> std::string { return stream ? "" : *started ? "}}\n" : "{\"Keys\":{}}\n"; };
-  return with_roots(c, [c, format, suffix](const cids& roots) -> status {
-    if (roots.empty())
-      return send_pins(c, format, suffix);
-    const auto state = c.http.newest();
-    std::vector<replicated_object> found;
-    for (const auto& root : roots) {
-      const auto one = find_cluster_pin(c.http, *state, {}, root);
-      if (!one)
-        return fail(errc::not_found, "path '" + root.text() + "' is not pinned");
-      found.push_back(one->value);
-    }
-    WEIR_TRY(const auto text, format(*state, found));
-    c.finish(text + suffix());
-    return {};
-  });
+  WEIR_AWAIT(const auto roots, roots_of(c));
+  if (roots.empty())
+    co_return to_result(send_pins(c, format, [out] { return out->end(); }));
+  const auto state = c.http.newest();
+  std::string text;
+  for (const auto& root : roots) {
+    const auto found = find_cluster_pin(c.http, *state, {}, root);
+    if (!found)
+      co_return kubo::path_not_pinned(root.text());
+    text += format(*state, {found->value});
+  }
+  c.finish(text + out->end());
+  co_return nothing{};
 }
 
 status add(const command& c) {
@@ -166,10 +152,10 @@ kubo::command_overrides ipfs_proxy_commands(const services& node) {
   using namespace cluster_rest::proxying;
   using kubo::many_arguments;
   kubo::command_overrides overrides{
-      {{"pin/add", pin_add, pin_writer, 1, many_arguments},
-       {"pin/rm", pin_remove, pin_writer, 1, many_arguments},
-       {"pin/update", pin_update, pin_writer, 2, 2},
-       {"pin/ls", cluster_rest::proxying::pin_list, allow::account_reader, 0, many_arguments},
+      {{"pin/add", kubo::run_task<pin_add>, pin_writer, 1, many_arguments},
+       {"pin/rm", kubo::run_task<pin_remove>, pin_writer, 1, many_arguments},
+       {"pin/update", kubo::run_task<pin_update>, pin_writer, 2, 2},
+       {"pin/ls", kubo::run_task<cluster_rest::proxying::pin_list>, allow::account_reader, 0, many_arguments},
        {"add", add, pin_writer, 0, many_arguments, kubo::body_use::stream},
        {"repo/stat", repository_statistics, allow::admin}},
       {}};

@@ -1,5 +1,7 @@
 #include "node/api/kubo/block_output.hpp"
 
+#include "node/operations/core/call.hpp"
+#include "node/operations/routing/names.hpp"
 #include "storage/ipld/path.hpp"
 
 namespace weir::api::kubo {
@@ -28,9 +30,10 @@ void read_part(const command& c, const std::shared_ptr<caller_blocks>& blocks,
     else if (c.http.x->open())
       read_part(c, blocks, state);
   };
-  blocks->run(
-      c.http, [state](caller_blocks& from) { return state->produce(from, state->part, state->fields); },
-      [c, write](const status& outcome) { outcome ? c.http.x->on_drain(write) : c.fail(outcome.error()); });
+  blocks->run(c.http, [state](caller_blocks& from) { return state->produce(from, state->part, state->fields); })
+      .then([c, write](const result<nothing>& outcome) {
+        outcome ? c.http.x->on_drain(write) : c.fail(outcome.error());
+      });
 }
 
 struct rooted_path {
@@ -49,21 +52,17 @@ result<rooted_path> parse_path(std::string_view text) {
 }
 
 /// Resolves IPNS and DNSLink names on the way.
-status parse_arguments(const command& c, const std::function<status(const rooted_paths&)>& done) {
-  auto paths = std::make_shared<rooted_paths>();
-  auto parse = [c, paths](std::size_t index, const command::continuation& next) {
-    auto add = [paths, next](const std::string& text) -> status {
-      WEIR_TRY(auto path, parse_path(text));
-      paths->push_back(std::move(path));
-      return next();
-    };
-    const auto& text = c.arguments[index];
-    if (!text.starts_with("/ipns/"))
-      return add(text);
-    return c.invoke("names.resolve", json::object({{"path", text}}),
-                    [add](const json::value& resolved) { return add(resolved["path"].text); });
-  };
-  return c.for_each(c.arguments.size(), parse, [paths, done] { return done(*paths); });
+task<rooted_paths> parse_arguments(command c) {
+  rooted_paths paths;
+  for (auto text : c.arguments) {
+    WEIR_CO_CHECK(c.check_open());
+    if (text.starts_with("/ipns/")) {
+      WEIR_AWAIT(const auto resolved, call(c.http, name_ops::resolve_request{text}));
+      text = resolved.path;
+    }
+    WEIR_CO_TRY(paths.emplace_back(), parse_path(text));
+  }
+  co_return paths;
 }
 
 struct path_producer {
@@ -113,29 +112,32 @@ status path_argument::require_link() const {
 }
 
 status send_paths(const command& c, const path_output& output) {
-  return block_output::parse_arguments(c, [c, output](const block_output::rooted_paths& paths) {
-    send_blocks(c, block_output::path_producer{output, c.arguments, paths});
-    return status{};
+  block_output::parse_arguments(c).then([c, output](const result<block_output::rooted_paths>& paths) {
+    paths ? send_blocks(c, block_output::path_producer{output, c.arguments, *paths}) : c.fail(paths.error());
   });
+  return {};
 }
 
+task<std::vector<cid>> resolve_arguments(const command& c) {
+  WEIR_AWAIT(const auto paths, block_output::parse_arguments(c));
+  const auto ids = std::make_shared<std::vector<cid>>();
+  auto step = [ids, paths](caller_blocks& blocks) -> status {
+    while (ids->size() < paths.size()) {
+      const auto& path = paths[ids->size()];
+      WEIR_TRY(const auto end, path.below.empty() ? dag_position{path.root} : blocks.resolve(path.root, path.below));
+      ids->push_back(end.id);
+    }
+    return {};
+  };
+  WEIR_AWAIT_CHECK(std::make_shared<caller_blocks>(c.http, c.may_fetch)->run(c.http, step));
+  co_return *ids;
+}
+
+// LEGACY
 status resolve_arguments(const command& c, const std::function<status(const std::vector<cid>&)>& next) {
-  return block_output::parse_arguments(c, [c, next](const block_output::rooted_paths& paths) {
-    auto ids = std::make_shared<std::vector<cid>>();
-    auto step = [ids, paths](caller_blocks& blocks) -> status {
-      while (ids->size() < paths.size()) {
-        const auto& path = paths[ids->size()];
-        WEIR_TRY(const auto end, path.below.empty() ? dag_position{path.root} : blocks.resolve(path.root, path.below));
-        ids->push_back(end.id);
-      }
-      return {};
-    };
-    const auto resolved = c.then<nothing>([ids, next](nothing) { return next(*ids); });
-    std::make_shared<caller_blocks>(c.http, c.may_fetch)->run(c.http, step, [resolved](const status& s) {
-      s ? resolved(nothing{}) : resolved(s.error());
-    });
-    return status{};
-  });
+  const auto kept = std::make_shared<const command>(c);
+  return reply_with(c.then<std::vector<cid>>([kept, next](const auto& ids) { return next(ids); }),
+                    resolve_arguments(*kept));
 }
 
 body_producer whole_output(http::owned_bytes data) {

@@ -39,7 +39,9 @@ struct path_output {
 
 /// Sends the output for each argument: a CID, or a path that may start with /ipfs or /ipns.
 status send_paths(const command& c, const path_output& output);
-/// Calls `next` with the CID at the end of each argument's path.
+/// Returns the CID at the end of each argument's path. `c` must live until the task ends.
+task<std::vector<cid>> resolve_arguments(const command& c);
+// LEGACY
 status resolve_arguments(const command& c, const std::function<status(const std::vector<cid>&)>& next);
 
 /// A producer of one part.

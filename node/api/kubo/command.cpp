@@ -143,6 +143,10 @@ void command::fail(const error& why, int status) const {
   http.x->on_drain([x = http.x] { x->abort(); });
 }
 
+status command::check_open() const {
+  return http.x->open() ? status{} : weir::fail(errc::cancelled);
+}
+
 status command::invoke(std::string_view name, const json::value& request,
                        const std::function<status(const json::value&)>& next) const {
   const auto* op = find_operation(core_operations(), name);

@@ -37,6 +37,11 @@ struct command {
   /// Sends Kubo's error object. After a part was sent, it also breaks the connection so that no client misses it.
   void fail(const error& why, int status = 0) const;
 
+  /// errc::cancelled once the client has gone.
+  status check_open() const;
+
+  // LEGACY: the rest of this struct.
+
   /// Returns a reply that passes a value to `next`, which returns a status. Any error fails the command.
   template <class T, class Next>
   reply<T> then(Next next) const {
@@ -75,6 +80,21 @@ struct command_definition {
   body_use body = body_use::arguments;
   bool sends_bytes = false;
 };
+
+/// The handler of a definition, made from a function that returns a task. The command lives until that ends. Its value
+/// is the response: a JSON object, the bytes of a string, or `nothing` from a function that responds itself.
+template <auto Handler>
+status run_task(const command& c) {
+  const auto kept = std::make_shared<const command>(c);
+  Handler(*kept).then([kept]<class Response>(result<Response> response) {
+    if (!response)
+      kept->fail(response.error());
+    else if constexpr (!std::is_same_v<Response, nothing>)
+      kept->finish(*std::move(response));
+  });
+  return {};
+}
+
 using command_table = std::vector<command_definition>;
 
 /// Commands that replace the node's own, on one listener.
@@ -86,7 +106,7 @@ struct command_overrides {
 inline constexpr std::size_t many_arguments = 10'000;
 
 /// `name resolve`
-status resolve_name(const command& c);
+task<json::value> resolve_name(const command& c);
 
 /// The groups below together.
 const command_table& all_commands();

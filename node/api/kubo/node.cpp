@@ -1,8 +1,11 @@
 // The commands that describe the node: id, version, config show, repo stat and repo version.
 #include "messages/types/base64.hpp"
 #include "node/api/kubo/command.hpp"
+#include "node/operations/core/call.hpp"
+#include "node/operations/core/pages.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
+#include "node/operations/store/requests.hpp"
 #include "node/version.hpp"
 
 namespace weir::api::kubo {
@@ -28,32 +31,33 @@ status repository_version(const command& c) {
   return {};
 }
 
-status id_of_other(const command& c) {
-  const auto& ipfs = *c.http.node->ipfs;
-  WEIR_CHECK(authorize(c.http.who, allow::admin));
-  WEIR_CHECK(ipfs.require_swarm());
-  WEIR_TRY(const auto id, libp2p::peer_id::parse(c.arguments[0]));
-  const auto peer = ipfs.host->status_of(id);
-  if (!peer)
-    return no_such("connected peer", c.arguments[0]);
-  c.finish(json::object({{"ID", id.text()},
-                         {"PublicKey", ""},
-                         {"Addresses", json::array_of(peer->info.texts())},
-                         {"AgentVersion", peer->agent},
-                         {"Protocols", json::array_of(peer->protocols)}}));
-  return {};
+task<json::value> id_of_other(const command& c) {
+  WEIR_AWAIT(auto connected, call(c.http, ipfs::list_swarm_peers_request{}));
+  WEIR_CO_CHECK(c.http.node->ipfs->require_swarm());
+  WEIR_CO_TRY(const auto id, c.http.node->ipfs->parse_peer_id(c.arguments[0]));
+  const auto peer = std::ranges::find(connected.items, id, &ipfs::swarm_peer_view::id);
+  if (peer == connected.items.end())
+    co_return no_such("connected peer", c.arguments[0]);
+  for (auto& address : peer->listen_addresses)
+    address.append("/p2p/").append(id);
+  co_return json::object({{"ID", id},
+                          {"PublicKey", ""},
+                          {"Addresses", json::array_of(peer->listen_addresses)},
+                          {"AgentVersion", peer->agent},
+                          {"Protocols", json::array_of(peer->protocols)}});
 }
 
-status id(const command& c) {
-  WEIR_TRY(const auto self, own_peer::of(*c.http.node));
-  if (!c.arguments.empty() && c.arguments[0] != self.id)
-    return id_of_other(c);
-  c.finish(json::object({{"ID", self.id},
-                         {"PublicKey", base64_encode(self.public_key)},
-                         {"Addresses", json::array_of(self.addresses)},
-                         {"AgentVersion", agent()},
-                         {"Protocols", nullptr}}));
-  return {};
+task<json::value> id(const command& c) {
+  WEIR_AWAIT(const auto self, own_peer::load(c.http));
+  if (!c.arguments.empty() && c.arguments[0] != self.id) {
+    WEIR_AWAIT(auto other, id_of_other(c));
+    co_return other;
+  }
+  co_return json::object({{"ID", self.id},
+                          {"PublicKey", base64_encode(self.public_key)},
+                          {"Addresses", json::array_of(self.addresses)},
+                          {"AgentVersion", agent()},
+                          {"Protocols", nullptr}});
 }
 
 struct disk_use {
@@ -66,45 +70,43 @@ disk_use disk_use_of(const services& node) {
   return {used, used + figures.free_bytes};
 }
 
-status repository_statistics(const command& c) {
-  WEIR_TRY(const bool size_only, c.flag("size-only", false, "s"));
-  auto respond = [c](const json::value& store) {
-    const auto disk = disk_use_of(*c.http.node);
-    const auto blocks = store["loose"]["blocks"].u64().value_or(0) + store["packed"]["blocks"].u64().value_or(0);
-    c.finish(json::object({{"RepoSize", disk.used},
-                           {"StorageMax", disk.limit},
-                           {"NumObjects", blocks},
-                           {"RepoPath", c.http.node->options.data},
-                           {"Version", std::string{"fs-repo@"} + repo_version}}));
-    return status{};
-  };
-  return size_only ? respond({}) : c.invoke("store.stat", json::object(), respond);
+task<json::value> repository_statistics(const command& c) {
+  WEIR_CO_TRY(const bool size_only, c.flag("size-only", false, "s"));
+  store_stat store;
+  if (!size_only) {
+    WEIR_AWAIT(store, call(c.http, store_stat_request{}));
+  }
+  const auto disk = disk_use_of(*c.http.node);
+  co_return json::object({{"RepoSize", disk.used},
+                          {"StorageMax", disk.limit},
+                          {"NumObjects", store.loose_blocks + store.packed_blocks},
+                          {"RepoPath", c.http.node->options.data},
+                          {"Version", std::string{"fs-repo@"} + repo_version}});
 }
 
 /// The settings that have a counterpart in Kubo's configuration. None is a secret.
-status show_config(const command& c) {
+task<json::value> show_config(const command& c) {
   const auto& node = *c.http.node;
-  WEIR_TRY(const auto self, own_peer::of(node));
+  WEIR_AWAIT(const auto self, own_peer::load(c.http));
   std::vector<std::string> bootstrap;
   for (const auto& peer : node.ipfs->bootstrap_peers)
     std::ranges::copy(peer.texts(), std::back_inserter(bootstrap));
-  c.finish(
-      json::object({{"Identity", json::object({{"PeerID", self.id}})},
-                    {"Addresses", json::object({{"Swarm", json::array_of(self.listen_addresses())}})},
-                    {"Bootstrap", json::array_of(bootstrap)},
-                    {"Datastore", json::object({{"StorageMax", std::to_string(disk_use_of(node).limit) + "B"}})}}));
-  return {};
+  co_return json::object(
+      {{"Identity", json::object({{"PeerID", self.id}})},
+       {"Addresses", json::object({{"Swarm", json::array_of(self.listen_addresses())}})},
+       {"Bootstrap", json::array_of(bootstrap)},
+       {"Datastore", json::object({{"StorageMax", std::to_string(disk_use_of(node).limit) + "B"}})}});
 }
 
 } // namespace node_info
 
 command_table node_commands() {
   return {
-      {"id", node_info::id, allow::reader, 0, 1},
+      {"id", run_task<node_info::id>, allow::reader, 0, 1},
       {"version", node_info::version, {access::role::user}},
       {"repo/version", node_info::repository_version, allow::reader},
-      {"repo/stat", node_info::repository_statistics, allow::admin},
-      {"config/show", node_info::show_config, allow::admin, 0, 0, body_use::arguments, true},
+      {"repo/stat", run_task<node_info::repository_statistics>, allow::admin},
+      {"config/show", run_task<node_info::show_config>, allow::admin, 0, 0, body_use::arguments, true},
   };
 }
 

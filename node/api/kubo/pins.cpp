@@ -3,10 +3,13 @@
 #include "actors/content/pins.hpp"
 
 #include "actors/content/pin_claims.hpp"
-#include "adapters/json/writer.hpp"
+#include "actors/ipfs/pins/requests.hpp"
 #include "node/api/kubo/block_output.hpp"
+#include "node/api/kubo/pin_output.hpp"
 #include "node/api/kubo/public_pins.hpp"
+#include "node/operations/core/call.hpp"
 #include "node/operations/dag/block_import.hpp"
+#include "node/operations/store/requests.hpp"
 #include "storage/ipld/links.hpp"
 
 #include <algorithm>
@@ -18,15 +21,6 @@ namespace pin_rpc {
 
 using cids = std::vector<cid>;
 
-command::continuation respond_with_pins(const command& c, const cids& ids) {
-  return [c, ids] {
-    std::vector<std::string> texts;
-    std::ranges::transform(ids, std::back_inserter(texts), c.encode);
-    c.finish(json::object({{"Pins", json::array_of(texts)}}));
-    return status{};
-  };
-}
-
 bool is_root_of(const pin& p, const cid& id) {
   return std::ranges::equal(p.cid.multihash(), id.multihash());
 }
@@ -35,53 +29,46 @@ result<std::optional<pin>> own_pin(const command& c, const cid& id) {
   return pin_containing(*c.http.node->commits.records, c.http.who.owner, id);
 }
 
-status add(const command& c) {
-  WEIR_TRY(const bool recursive, c.flag("recursive", true, "r"));
-  WEIR_TRY(const bool progress, c.flag("progress"));
-  return resolve_arguments(c, [c, recursive, progress](const cids& ids) {
-    auto add_one = [c, ids, recursive, progress](std::size_t index, const command::continuation& next) {
-      return fetch_and_pin(c, {ids[index], c.option("name", "n").value_or(""), recursive}, progress,
-                           c.then<nothing>([next](nothing) { return next(); }));
-    };
-    return c.for_each(ids.size(), add_one, respond_with_pins(c, ids));
-  });
+task<nothing> add(const command& c) {
+  WEIR_CO_TRY(const bool recursive, c.flag("recursive", true, "r"));
+  WEIR_CO_TRY(const bool progress, c.flag("progress"));
+  WEIR_AWAIT(const auto ids, resolve_arguments(c));
+  for (const auto& id : ids) {
+    WEIR_CO_CHECK(c.check_open());
+    WEIR_AWAIT_CHECK(fetch_and_pin(c, {id, c.option("name", "n").value_or(""), recursive}, progress));
+  }
+  co_return respond_with_pins(c, ids);
 }
 
-status unpin(const command& c, const cid& id, const command::continuation& next) {
-  return c.invoke("pins.remove", json::object({{"cid", id.text()}}), [next](const json::value&) { return next(); });
+task<nothing> remove(const command& c) {
+  WEIR_CO_TRY(const bool recursive, c.flag("recursive", true, "r"));
+  WEIR_AWAIT(const auto ids, resolve_arguments(c));
+  for (const auto& id : ids) {
+    WEIR_CO_CHECK(c.check_open());
+    WEIR_CO_TRY(const auto found, own_pin(c, id));
+    if (!found || !is_root_of(*found, id))
+      co_return not_pinned();
+    if (found->recursive && !recursive)
+      co_return fail(errc::precondition, id.text() + " is pinned recursively");
+    WEIR_AWAIT_CHECK(call(c.http, ipfs::remove_pin_request{id}));
+  }
+  co_return respond_with_pins(c, ids);
 }
 
-status remove(const command& c) {
-  WEIR_TRY(const bool recursive, c.flag("recursive", true, "r"));
-  return resolve_arguments(c, [c, recursive](const cids& ids) {
-    auto remove_one = [c, ids, recursive](std::size_t index, const command::continuation& next) -> status {
-      WEIR_TRY(const auto found, own_pin(c, ids[index]));
-      if (!found || !is_root_of(*found, ids[index]))
-        return fail(errc::not_found, "not pinned or pinned indirectly");
-      if (found->recursive && !recursive)
-        return fail(errc::precondition, ids[index].text() + " is pinned recursively");
-      return unpin(c, ids[index], next);
-    };
-    return c.for_each(ids.size(), remove_one, respond_with_pins(c, ids));
-  });
-}
-
-status update(const command& c) {
-  WEIR_TRY(const bool remove_old, c.flag("unpin", true));
-  return resolve_arguments(c, [c, remove_old](const cids& ids) -> status {
-    WEIR_TRY(const auto old, own_pin(c, ids[0]));
-    if (!old || !old->recursive || !is_root_of(*old, ids[0]))
-      return fail(errc::precondition, "'from' cid was not recursively pinned already");
-    std::shared_ptr<accounts::reservation> replacement;
-    if (remove_old) {
-      WEIR_TRY(replacement, begin_pin_replacement(c.http.node->commits.records, *old, ids[1]));
-    }
-    auto pinned = [c, ids, remove_old, replacement, same = is_root_of(*old, ids[1]),
-                   respond = respond_with_pins(c, ids)](nothing) {
-      return remove_old && !same ? unpin(c, ids[0], respond) : respond();
-    };
-    return fetch_and_pin(c, {ids[1], old->name}, false, c.then<nothing>(pinned));
-  });
+task<nothing> update(const command& c) {
+  WEIR_CO_TRY(const bool remove_old, c.flag("unpin", true));
+  WEIR_AWAIT(const auto ids, resolve_arguments(c));
+  WEIR_CO_TRY(const auto old, own_pin(c, ids[0]));
+  if (!old || !old->recursive || !is_root_of(*old, ids[0]))
+    co_return fail(errc::precondition, "'from' cid was not recursively pinned already");
+  std::shared_ptr<accounts::reservation> replacement;
+  if (remove_old) {
+    WEIR_CO_TRY(replacement, begin_pin_replacement(c.http.node->commits.records, *old, ids[1]));
+  }
+  WEIR_AWAIT_CHECK(fetch_and_pin(c, {ids[1], old->name}, false));
+  if (remove_old && !is_root_of(*old, ids[1]))
+    WEIR_AWAIT_CHECK(call(c.http, ipfs::remove_pin_request{ids[0]}));
+  co_return respond_with_pins(c, ids);
 }
 
 /// Iterates over an owner's pins with one page of them in memory.
@@ -113,32 +100,11 @@ private:
   std::size_t next_ = 0;
 };
 
-/// Writes pins as lines, or as the members of one object.
-struct pin_writer {
-  cid_encoder encode;
-  std::string type, name_part;
-  bool stream = false, names = false, started = false;
-
-  bool wants(std::string_view kind) const { return type == "all" || type == kind; }
-
-  std::string entry(const cid& id, const std::string& kind, const std::string& name = {}) {
-    const auto shown = names || !name_part.empty() ? name : "";
-    if (stream)
-      return json_line(json::object({{"Cid", encode(id)}, {"Type", kind}, {"Name", shown}}));
-    return (std::exchange(started, true) ? "," : R"({"Keys":{)") + json::quoted(encode(id)) + ":"
-           + json::object({{"Type", kind}, {"Name", shown}}).dump();
-  }
-  std::string end() const { return stream ? "" : started ? "}}\n" : "{\"Keys\":{}}\n"; }
-};
-
-std::string kind_of(const pin& p) {
-  return p.recursive ? "recursive" : "direct";
-}
-
 /// Lists each pin, and after a recursive one the blocks below it that no earlier entry has named.
 struct pin_lister {
   pin_cursor pins;
-  pin_writer out;
+  pin_list_writer out;
+  std::string name_part;
   std::shared_ptr<dag_walk> walk{};
   std::unordered_set<std::size_t> listed{}; ///< hashes of the CIDs of indirect pins
 
@@ -149,12 +115,12 @@ struct pin_lister {
       append(part, out.end());
       return {};
     }
-    if (p->recursive && out.wants("indirect") && out.name_part.empty()) {
+    if (p->recursive && out.wants("indirect") && name_part.empty()) {
       WEIR_CHECK(blocks.resolve(p->cid, {}));
       walk = std::make_shared<dag_walk>(p->cid);
     }
-    if (out.wants(kind_of(*p)) && p->name.find(out.name_part) != std::string::npos)
-      append(part, out.entry(p->cid, kind_of(*p), p->name));
+    if (out.wants(pin_type(p->recursive)) && p->name.find(name_part) != std::string::npos)
+      append(part, out.entry(p->cid, pin_type(p->recursive), p->name));
     pins.advance();
     return {};
   }
@@ -182,30 +148,29 @@ struct pin_lister {
   }
 };
 
-status list_arguments(const command& c, pin_writer out, const cids& ids) {
+task<nothing> list(const command& c) {
+  const auto name_part = c.option("name", "n").value_or("");
+  WEIR_CO_TRY(auto out, pin_list_writer::of(c));
+  WEIR_CO_TRY(const bool names, c.flag("names"));
+  out.names = names || !name_part.empty();
+  if (!out.wants("direct") && !out.wants("recursive") && !out.wants("indirect"))
+    co_return fail(errc::invalid_argument, "The option `type` must be direct, indirect, recursive or all.", out.type);
+  if (c.arguments.empty()) {
+    send_blocks(c, pin_lister{pin_cursor{c}, out, name_part});
+    co_return nothing{};
+  }
+  WEIR_AWAIT(const auto ids, resolve_arguments(c));
   std::string text;
   for (std::size_t i = 0; i < ids.size(); ++i) {
-    WEIR_TRY(const auto found, own_pin(c, ids[i]));
+    WEIR_CO_TRY(const auto found, own_pin(c, ids[i]));
     const bool is_root = found && is_root_of(*found, ids[i]);
-    if (!found || !out.wants(is_root ? kind_of(*found) : "indirect"))
-      return fail(errc::not_found, "path '" + c.arguments[i] + "' is not pinned");
-    text += is_root ? out.entry(ids[i], kind_of(*found), found->name)
+    if (!found || !out.wants(is_root ? pin_type(found->recursive) : "indirect"))
+      co_return path_not_pinned(c.arguments[i]);
+    text += is_root ? out.entry(ids[i], pin_type(found->recursive), found->name)
                     : out.entry(ids[i], "indirect through " + c.encode(found->cid));
   }
   c.finish(text + out.end());
-  return {};
-}
-
-status list(const command& c) {
-  pin_writer out{c.encode, c.option("type", "t").value_or("all"), c.option("name", "n").value_or("")};
-  WEIR_TRY(out.stream, c.flag("stream", false, "s"));
-  WEIR_TRY(out.names, c.flag("names"));
-  if (!out.wants("direct") && !out.wants("recursive") && !out.wants("indirect"))
-    return fail(errc::invalid_argument, "The option `type` must be direct, indirect, recursive or all.", out.type);
-  if (!c.arguments.empty())
-    return resolve_arguments(c, [c, out](const cids& ids) { return list_arguments(c, out, ids); });
-  send_blocks(c, pin_lister{pin_cursor{c}, out});
-  return {};
+  co_return nothing{};
 }
 
 /// Reads every block of each recursive pin, and reports the first that is missing or damaged.
@@ -257,50 +222,44 @@ status verify(const command& c) {
   return {};
 }
 
-status remove_blocks(const command& c) {
-  WEIR_TRY(const bool force, c.flag("force", false, "f"));
-  WEIR_TRY(const bool quiet, c.flag("quiet", false, "q"));
-  return resolve_arguments(c, [c, force, quiet](const cids& ids) {
-    return delete_unpinned(c.http, ids, c.then<cids>([c, ids, force, quiet](const cids& deleted) -> status {
-      std::string lines;
-      for (const auto& id : ids) {
-        WEIR_TRY(const auto pinned, own_pin(c, id));
-        const bool gone = force || std::ranges::binary_search(deleted, cid::v1(codec::raw, id.multihash()));
-        const auto problem = pinned ? "pinned via " + pinned->cid.text() : gone ? "" : "unpinned block not found";
-        if (!quiet || !problem.empty())
-          lines += json_line(json::object({{"Hash", c.encode(id)}, {"Error", problem}}));
-      }
-      c.finish(std::move(lines));
-      return {};
-    }));
-  });
+task<std::string> remove_blocks(const command& c) {
+  WEIR_CO_TRY(const bool force, c.flag("force", false, "f"));
+  WEIR_CO_TRY(const bool quiet, c.flag("quiet", false, "q"));
+  WEIR_AWAIT(const auto ids, resolve_arguments(c));
+  WEIR_AWAIT(const auto deleted, task_of<cids>([&](const auto& done) { return delete_unpinned(c.http, ids, done); }));
+  std::string lines;
+  for (const auto& id : ids) {
+    WEIR_CO_TRY(const auto pinned, own_pin(c, id));
+    const bool gone = force || std::ranges::binary_search(deleted, cid::v1(codec::raw, id.multihash()));
+    const auto problem = pinned ? "pinned via " + pinned->cid.text() : gone ? "" : "unpinned block not found";
+    if (!quiet || !problem.empty())
+      lines += json_line(json::object({{"Hash", c.encode(id)}, {"Error", problem}}));
+  }
+  co_return lines;
 }
 
-status collect_garbage(const command& c) {
-  WEIR_TRY(const bool silent, c.flag("silent"));
-  return delete_unpinned(c.http, {}, c.then<cids>([c, silent](const cids& deleted) {
-    std::string lines;
-    for (std::size_t i = 0; i < deleted.size() && !silent; ++i)
-      lines += json_line(json::object({{"Key", json_link(deleted[i].text())}}));
-    auto respond = [c, lines](const json::value&) {
-      c.finish(lines);
-      return status{};
-    };
-    return c.http.who.admin ? c.invoke("store.gc", json::object(), respond) : respond({});
-  }));
+task<std::string> collect_garbage(const command& c) {
+  WEIR_CO_TRY(const bool silent, c.flag("silent"));
+  WEIR_AWAIT(const auto deleted, task_of<cids>([&](const auto& done) { return delete_unpinned(c.http, {}, done); }));
+  if (c.http.who.admin)
+    WEIR_AWAIT_CHECK(call(c.http, collect_garbage_request{}));
+  std::string lines;
+  for (std::size_t i = 0; i < deleted.size() && !silent; ++i)
+    lines += json_line(json::object({{"Key", json_link(deleted[i].text())}}));
+  co_return lines;
 }
 
 } // namespace pin_rpc
 
 command_table pin_commands() {
   return {
-      {"pin/add", pin_rpc::add, allow::writer, 1, many_arguments},
-      {"pin/rm", pin_rpc::remove, allow::writer, 1, many_arguments},
-      {"pin/update", pin_rpc::update, allow::writer, 2, 2},
-      {"pin/ls", pin_rpc::list, allow::reader, 0, many_arguments},
+      {"pin/add", run_task<pin_rpc::add>, allow::writer, 1, many_arguments},
+      {"pin/rm", run_task<pin_rpc::remove>, allow::writer, 1, many_arguments},
+      {"pin/update", run_task<pin_rpc::update>, allow::writer, 2, 2},
+      {"pin/ls", run_task<pin_rpc::list>, allow::reader, 0, many_arguments},
       {"pin/verify", pin_rpc::verify, allow::reader},
-      {"block/rm", pin_rpc::remove_blocks, allow::writer, 1, many_arguments},
-      {"repo/gc", pin_rpc::collect_garbage, allow::writer},
+      {"block/rm", run_task<pin_rpc::remove_blocks>, allow::writer, 1, many_arguments},
+      {"repo/gc", run_task<pin_rpc::collect_garbage>, allow::writer},
   };
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// Pins as Kubo makes them: public, and fetched if need be. These functions follow the rule of handlers.
+// Pins as Kubo makes them: public, and fetched if need be.
 #include "node/api/kubo/command.hpp"
 
 namespace weir::api::kubo {
@@ -11,10 +11,14 @@ struct pin_request {
 };
 
 /// Pins blocks that the node has. errc::not_found names one that it lacks.
-status pin_publicly(const context& c, const pin_request& request, const reply<nothing>& done);
+task<nothing> pin_publicly(context c, pin_request request);
+// LEGACY
+inline status pin_publicly(const context& c, const pin_request& request, const reply<nothing>& done) {
+  return reply_with(done, pin_publicly(c, request));
+}
 
 /// Also fetches missing blocks through the pin queue. The fetch is cancelled if the client disconnects.
 /// With `progress` it sends a line whenever the queue reports progress.
-status fetch_and_pin(const command& c, const pin_request& request, bool progress, const reply<nothing>& done);
+task<nothing> fetch_and_pin(const command& c, pin_request request, bool progress);
 
 } // namespace weir::api::kubo

@@ -173,7 +173,7 @@ status ls(const command& c) {
 status resolve(const command& c) {
   WEIR_TRY(const bool recursive, c.flag("recursive", true, "r"));
   if (!recursive && c.arguments[0].starts_with("/ipns/"))
-    return resolve_name(c);
+    return run_task<resolve_name>(c);
   auto open = [encode = c.encode](caller_blocks&, const path_argument& at) -> result<body_producer> {
     const auto path = "/ipfs/" + encode(at.id) + (at.rest.empty() ? "" : "/") + at.rest;
     return whole_output(json_line(json::object({{"Path", path}})));

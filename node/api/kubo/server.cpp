@@ -136,6 +136,7 @@ status start(command& c, const access_rules& rules, const command_overrides& ove
   c.may_fetch = !offline && (c.http.node->ipfs->host || !c.http.node->options.fetch_gateways.empty());
   c.http.cancelled = [x = c.http.x] { return !x->open(); };
   c.http.balanced = is_balanced(request);
+  c.http.has_waited_for_log = true; // in `with_cluster_sync`
   c.sends_bytes = definition->sends_bytes;
   std::ranges::copy(request.params.all("arg"), std::back_inserter(c.arguments));
   const auto boundary = http::multipart_boundary(request.header("Content-Type").value_or(""));
@@ -143,9 +144,10 @@ status start(command& c, const access_rules& rules, const command_overrides& ove
     return boundary.error();
   if (!boundary || !request.has_body || definition->body == body_use::stream)
     return run_checked(*definition, c);
-  c.http.x->read_all(max_small_body, c.then<std::string>([c, definition, boundary](const std::string& body) {
-    return run_with_body(*definition, c, files_in(body, *boundary));
-  }));
+  c.http.x->read_all(max_small_body, [c, definition, boundary](const result<std::string>& body) {
+    if (const auto started = run_with_body(*definition, c, body ? files_in(*body, *boundary) : body); !started)
+      c.fail(started.error());
+  });
   return {};
 }
 

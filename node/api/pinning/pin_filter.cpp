@@ -71,7 +71,7 @@ status read_selection(const http::query& query, pin_filter& f) {
   f.request_ids = list_items(query, "requestid"); // an extension of Estuary
   if (const auto name = query.get("name")) {
     f.name = *name;
-    WEIR_CHECK(check_pin_name(std::string{*name}));
+    WEIR_CHECK(check_pin_name(*name));
   }
   const auto match = query.get("match").value_or("exact");
   f.ignore_case = match == "iexact" || match == "ipartial";
@@ -86,26 +86,10 @@ status read_selection(const http::query& query, pin_filter& f) {
 
 } // namespace
 
-std::string_view status_name(fetch_state state) {
-  constexpr std::string_view names[] = {"queued", "pinning", "pinned", "failed"};
-  return names[static_cast<std::size_t>(state)];
-}
-
-std::string request_id_of(const service_pin& pin) {
-  return std::to_string(pin.created.value) + "-" + pin.id;
-}
-
-status check_pin_name(const std::string& name) {
-  constexpr std::size_t max_characters = 255;
-  if (code_points(name, false).size() > max_characters)
-    return invalid_parameter("name", "at most 255 characters long");
-  return {};
-}
-
 result<std::vector<service_pin::meta_entry>> parse_meta(const json::value& object) {
-  constexpr std::size_t max_entries = 1000;
   const auto is_text = [](const auto& member) { return member.second.is_string(); };
-  if (!object.is_object() || object.members.size() > max_entries || !std::ranges::all_of(object.members, is_text))
+  if (!object.is_object() || object.members.size() > service_pin::max_meta_entries
+      || !std::ranges::all_of(object.members, is_text))
     return invalid_parameter("meta", "a JSON object with at most 1000 strings");
   std::vector<service_pin::meta_entry> entries;
   entries.reserve(object.members.size());

@@ -8,12 +8,8 @@
 
 namespace weir::api::pinning {
 
-/// "queued", "pinning", "pinned" or "failed".
-std::string_view status_name(fetch_state state);
-/// The time of creation, which is the record's key, and the id.
-std::string request_id_of(const service_pin& pin);
+using weir::request_id_of; // LEGACY
 
-status check_pin_name(const std::string& name);
 result<std::vector<service_pin::meta_entry>> parse_meta(const json::value& object);
 
 struct pin_filter {

@@ -1,23 +1,33 @@
 #pragma once
 // The calls of the Pinning Service API 1.0 (https://ipfs.github.io/pinning-services-api-spec/), with its JSON in and
-// out. They follow the rule of handlers, and see only the caller's own pin objects. HTTP thread only.
+// out. They see only the caller's own pin objects. HTTP thread only.
 #include "adapters/http/url.hpp"
 #include "adapters/json/value.hpp"
 #include "node/operations/core/context.hpp"
 
 namespace weir::api::pinning {
 
-/// Takes a Pin and replies with its PinStatus. `replaces` is a request id, or empty. If `meta.collection` is
-/// the id of one of the caller's collections, the content is put there at `meta.dir`, as in Estuary.
-status add_pin_object(const context& c, const json::value& body, const std::string& replaces,
-                      const reply<json::value>& done, bool overwrite = false);
+/// Takes a Pin and returns its PinStatus. `replaces` is a request id, or empty. If `meta.collection` is the id of one
+/// of the caller's collections, the content is put there at `meta.dir`, as in Estuary.
+task<json::value> add_pin_object(const context& c, const json::value& body, const std::string& replaces,
+                                 bool overwrite);
 /// The id that the content of a pin object has.
 inline std::string content_of_request(const std::string& request_id) {
   return request_id.substr(request_id.find('-') + 1);
 }
-result<json::value> get_pin_object(const context& c, const std::string& request_id);
-status remove_pin_object(const context& c, const std::string& request_id, const reply<nothing>& done);
-/// Replies with PinResults.
-status list_pin_objects(const context& c, const http::query& query, const reply<json::value>& done);
+task<json::value> get_pin_object(const context& c, const std::string& request_id);
+task<nothing> remove_pin_object(const context& c, const std::string& request_id);
+/// Returns PinResults.
+task<json::value> list_pin_objects(context c, http::query query);
+
+// LEGACY
+inline status add_pin_object(const context& c, const json::value& body, const std::string& replaces,
+                             const reply<json::value>& done, bool overwrite = false) {
+  return reply_with(done, add_pin_object(c, body, replaces, overwrite));
+}
+// LEGACY
+inline status remove_pin_object(const context& c, const std::string& request_id, const reply<nothing>& done) {
+  return reply_with(done, remove_pin_object(c, request_id));
+}
 
 } // namespace weir::api::pinning

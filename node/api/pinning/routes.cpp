@@ -34,47 +34,51 @@ void respond_failure(const http_call& c, const error& failure) {
   respond_cross_origin(c, std::move(response));
 }
 
-reply<json::value> json_reply(const http_call& c, int code) {
-  return reply<json::value>{[c, code](const error* failure, const void* value) {
-    if (failure != nullptr)
-      return respond_failure(c, *failure);
-    respond_cross_origin(c, http::response::json(code, static_cast<const json::value*>(value)->dump()));
-  }};
-}
-
 std::string captured_id(const http_call& c) {
   return std::string{c.x->request().capture("id")};
 }
 
-status serve_list(const http_call& c) {
-  return list_pin_objects(c, c.x->request().params, json_reply(c, 200));
+task<http::response> json_response(int code, task<json::value> body) {
+  return std::move(body).map([code](const json::value& value) { return http::response::json(code, value.dump()); });
 }
 
-status serve_get(const http_call& c) {
-  json_reply(c, 200)(get_pin_object(c, captured_id(c)));
-  return {};
+task<http::response> serve_list(const http_call& c) {
+  return json_response(200, list_pin_objects(c, c.x->request().params));
 }
 
-status serve_add(const http_call& c) {
+task<http::response> serve_get(const http_call& c) {
+  return json_response(200, get_pin_object(c, captured_id(c)));
+}
+
+task<std::string> read_pin_body(const http_call& c) {
   constexpr std::size_t max_body = 64 << 10;
-  const auto done = json_reply(c, 202);
-  c.x->read_all(max_body, done.after<std::string>([c, done](const std::string& text) -> status {
-    WEIR_TRY(const auto body, json::parse(text));
-    return add_pin_object(c, body, captured_id(c), done, c.x->request().params.get("overwrite") == "true");
-  }));
-  return {};
+  const task_promise<std::string> done;
+  c.x->read_all(max_body, done);
+  return done.get_task();
 }
 
-status serve_remove(const http_call& c) {
-  const reply<nothing> done{[c](const error* failure, const void*) {
-    failure != nullptr ? respond_failure(c, *failure) : respond_cross_origin(c, http::response::empty(202));
-  }};
-  if (is_decimal(captured_id(c))) // Estuary's clients remove an upload by its id
-    return estuary::remove_by_number(c, captured_id(c), done);
-  return remove_pin_object(c, captured_id(c), done);
+task<json::value> add_from_body(http_call c) {
+  WEIR_AWAIT(const auto text, read_pin_body(c));
+  WEIR_CO_TRY(const auto body, json::parse(text));
+  WEIR_AWAIT(auto added, add_pin_object(c, body, captured_id(c), c.x->request().params.get("overwrite") == "true"));
+  co_return added;
 }
 
-status authorize_and_serve(http_call& c, access needed, status (*serve)(const http_call&)) {
+task<http::response> serve_add(const http_call& c) {
+  return json_response(202, add_from_body(c));
+}
+
+task<http::response> serve_remove(const http_call& c) {
+  const auto id = captured_id(c);
+  auto removed = is_decimal(id) // Estuary's clients remove an upload by its id
+                     ? task_of<nothing>([&](const auto& done) { return estuary::remove_by_number(c, id, done); })
+                     : remove_pin_object(c, id);
+  return std::move(removed).map([](nothing) { return http::response::empty(202); });
+}
+
+using pin_route_handler = task<http::response> (*)(const http_call&);
+
+task<http::response> authorize_and_serve(http_call& c, access needed, pin_route_handler serve) {
   if (bearer_of(c.x->request()).empty())
     return fail(errc::unauthenticated, "The Pinning Service API requires `Authorization: Bearer TOKEN`. Create a token "
                                        "with `weir token new NAME`.");
@@ -85,12 +89,14 @@ status authorize_and_serve(http_call& c, access needed, status (*serve)(const ht
 } // namespace
 
 void add_routes(http::router& routes, services& node) {
-  auto add = [&](std::string_view verb, std::string_view path, access needed, status (*serve)(const http_call&)) {
+  auto add = [&](std::string_view verb, std::string_view path, access needed, pin_route_handler serve) {
     routes.add(verb, path, [&node, needed, serve](const http::exchange_ptr& x) {
       http_call c{{{}, &node, node.self}, x};
       c.cancelled = [x] { return !x->open(); };
-      if (const auto started = authorize_and_serve(c, needed, serve); !started)
-        respond_failure(c, started.error());
+      c.has_waited_for_log = true; // in `with_cluster_sync`
+      authorize_and_serve(c, needed, serve).then([c](result<http::response> response) {
+        response ? respond_cross_origin(c, *std::move(response)) : respond_failure(c, response.error());
+      });
     });
   };
   add("GET", "/pinning/pins", allow::reader, serve_list);

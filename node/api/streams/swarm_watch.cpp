@@ -1,26 +1,35 @@
 #include "node/api/streams/swarm_watch.hpp"
 
+#include "actors/ipfs/swarm/requests.hpp"
 #include "node/api/core/routes.hpp"
 #include "node/api/streams/watch.hpp"
-#include "node/operations/ipfs/swarm.hpp"
 #include "node/operations/schema/json.hpp"
 
 namespace weir::api {
 
 namespace swarm_watch {
 
-constexpr loop::milliseconds sample_interval{1000};
+/// Ends when the stream can take another event. errc::cancelled once the client has gone.
+task<nothing> send(const std::weak_ptr<http::sse_stream>& to, const ipfs::swarm_sample& sample) {
+  const auto stream = to.lock();
+  if (!stream || !stream->is_open())
+    return fail(errc::cancelled);
+  if (stream->send({"", "swarm", schema::to_json(sample)}))
+    return nothing{};
+  const task_promise<nothing> drained;
+  stream->on_drain([drained] { drained(nothing{}); });
+  return drained.get_task();
+}
 
-struct sample : swarm_view {
-  unix_ms time;
-  std::vector<swarm_peer_view> items;
-  void describe(schema::builder& f) {
-    swarm_view::describe(f);
-    f.named("SwarmSample");
-    f("time", time);
-    f("items", items);
+task<nothing> send_changes(context c, std::weak_ptr<http::sse_stream> to) {
+  for (ipfs::await_swarm_change_request next;;) {
+    WEIR_AWAIT(const auto sample, c.ask(next));
+    if (std::exchange(next.version, sample.version) != sample.version)
+      WEIR_AWAIT_CHECK(send(to, sample));
+    else if (to.expired())
+      co_return nothing{};
   }
-};
+}
 
 /// An actor, so that the watch service ends it with its token and when the node stops.
 struct watcher_state {
@@ -32,30 +41,13 @@ struct watcher_state {
       service->left(stream.get());
   }
 
-  void send() {
-    if (*congested)
-      return;
-    sample now{swarm_view::of(*node), {}, swarm_peer_view::list(*node)};
-    if (const auto text = schema::to_json(now); std::exchange(last_sent, text) == text)
-      return;
-    now.time = node->clock();
-    *congested = !stream->send({"", "swarm", schema::to_json(now)});
-    if (*congested)
-      stream->on_drain([flag = congested] { *flag = false; });
-  }
-
   static constexpr const char* name = "swarm-watch";
-  const services* node = nullptr;
   std::shared_ptr<watch_service> service;
   std::shared_ptr<http::sse_stream> stream;
-  std::unique_ptr<loop::timer> ticker;
-  std::string last_sent; ///< without its time
-  std::shared_ptr<bool> congested = std::make_shared<bool>(false);
 };
 
 caf::behavior watcher(caf::stateful_actor<watcher_state>* self, const http_call& c) {
   auto& state = self->state;
-  state.node = c.node;
   state.service = c.node->watches;
   if (!c.x->open())
     return {};
@@ -65,9 +57,11 @@ caf::behavior watcher(caf::stateful_actor<watcher_state>* self, const http_call&
     if (const auto alive = caf::actor_cast<caf::actor>(me))
       caf::anon_send_exit(alive, caf::exit_reason::user_shutdown);
   });
-  state.ticker = std::make_unique<loop::timer>(state.service->owner());
-  state.ticker->start(
-      loop::milliseconds{0}, [self] { self->state.send(); }, sample_interval);
+  const std::weak_ptr stream = state.stream;
+  send_changes({c.who, c.node, c.self}, stream).then([stream](const result<nothing>&) {
+    if (const auto alive = stream.lock(); alive && alive->is_open())
+      alive->close();
+  });
   return {[](atom::wake) {}};
 }
 

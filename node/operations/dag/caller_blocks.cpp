@@ -2,7 +2,7 @@
 
 #include "actors/content/pins.hpp"
 #include "actors/content/unpinned.hpp"
-#include "messages/actors/ipfs.hpp"
+#include "actors/ipfs/pins/requests.hpp"
 #include "node/operations/dag/codecs.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "storage/hash/cid_names.hpp"
@@ -34,47 +34,28 @@ caller_blocks::caller_blocks(const context& c, bool may_fetch)
     : records_{c.node->commits.records}, ipfs_{c.node->ipfs}, scope_{c.who.owner, c.who.instance, c.who.admin},
       may_fetch_{may_fetch} {}
 
-void caller_blocks::run(const context& c, const step& work, const finisher& done) {
-  requested_.clear();
-  c.node->actors.retriever ? attempt(c, work, done) : done(not_in_this_role<retriever_actor>());
-}
-
-void caller_blocks::attempt(const context& c, const step& work, const finisher& done) {
-  const auto me = shared_from_this();
-  auto with_source = [me, work](block_source& source) {
+task<nothing> caller_blocks::run(context c, step work) {
+  if (!c.node->actors.retriever)
+    co_return not_in_this_role<retriever_actor>();
+  const auto with_source = [me = shared_from_this(), work](block_source& source) {
     me->source_ = &source;
     me->step_bytes_ = 0;
     me->missing_ = {};
     return work(*me);
   };
-  auto failed = [me, c, work, done](const caf::error& e) {
-    const auto why = from_caf(e);
-    if (why.code == errc::timeout) // The step may still be running.
-      return done(why);
-    if (me->search_failed_) // Its error would reveal that the block exists.
-      return done(block_not_found(me->searched_));
-    if (!me->may_fetch_ || me->missing_.empty() || c.is_cancelled() || !me->requested_.insert(me->missing_).second)
-      return done(why);
-    me->fetch_and_retry(c, work, done);
-  };
-  c.self
-      ->request(caf::actor_cast<block_reader_actor>(c.node->actors.retriever), slow_ask_time,
-                run_read_step{std::move(with_source), read_from::local_or_provider, session_})
-      .then([done](nothing) { done({}); }, std::move(failed));
-}
-
-void caller_blocks::fetch_and_retry(const context& c, const step& work, const finisher& done) {
-  const reply<chunk> received{[me = shared_from_this(), c, work, done](const error* failure, const void* block) {
-    if (failure != nullptr)
-      return done(*failure);
-    me->fetched_.put(me->missing_, **static_cast<const chunk*>(block));
-    me->attempt(c, work, done);
-  }};
-  if (const auto sent =
-          c.ask(received, slow_ask_time, c.node->cluster ? c.node->actors.block_fetcher : c.node->actors.pin_queue,
-                fetch_block{scope_.owner, scope_.all, missing_});
-      !sent)
-    done(sent);
+  for (requested_.clear();;) {
+    WEIR_AWAIT_RESULT(const auto outcome,
+                      ask_actor(c.self, slow_ask_time, caf::actor_cast<block_reader_actor>(c.node->actors.retriever),
+                                run_read_step{with_source, read_from::local_or_provider, session_}));
+    if (outcome || outcome.error().code == errc::timeout) // After a timeout the step may still be running.
+      co_return outcome;
+    if (search_failed_) // Its error would reveal that the block exists.
+      co_return block_not_found(searched_);
+    if (!may_fetch_ || missing_.empty() || c.is_cancelled() || !requested_.insert(missing_).second)
+      co_return outcome;
+    WEIR_AWAIT(const auto block, c.ask(ipfs::fetch_block_request{missing_}));
+    fetched_.put(missing_, *block);
+  }
 }
 
 result<dag_position> caller_blocks::resolve(const cid& root, std::string_view path) {

@@ -24,9 +24,13 @@ public:
   /// With `may_fetch`, any other block is requested from the network. It is not stored.
   explicit caller_blocks(const context& c, bool may_fetch = false);
 
-  /// Runs `work` on the retriever's thread and then calls `done` on the caller's. If a block has to be retrieved
-  /// first, `work` runs again, so it must be able to continue after an error.
-  void run(const context& c, const step& work, const std::function<void(const status&)>& done);
+  /// Runs `work` on the retriever's thread. If a block has to be retrieved first, `work` runs again, so it must be able
+  /// to continue after an error.
+  task<nothing> run(context c, step work);
+  // LEGACY
+  void run(const context& c, const step& work, const std::function<void(const status&)>& done) {
+    run(c, work).then([done](const result<nothing>& outcome) { done(to_status(outcome)); });
+  }
 
   // The rest may be used only inside a step.
 
@@ -38,9 +42,6 @@ public:
   void expect(std::span<const cid> ids) override;
 
 private:
-  using finisher = std::function<void(const status&)>;
-  void attempt(const context& c, const step& work, const finisher& done);
-  void fetch_and_retry(const context& c, const step& work, const finisher& done);
   status read(const cid& id, bytes& out) override;
   result<bool> is_own_root(const cid& id) const;
   result<bool> is_kept(const cid& id);

@@ -96,15 +96,13 @@ result<node_view> read_node(caller_blocks& blocks, const node_request& q) {
   return view;
 }
 
-status show(const context& c, const node_request& q, const reply<node_view>& done) {
+task<node_view> show(const context& c, const node_request& q) {
   auto view = std::make_shared<node_view>();
   auto step = [view, q](caller_blocks& blocks) -> status {
     WEIR_TRY(*view, read_node(blocks, q));
     return {};
   };
-  std::make_shared<caller_blocks>(c)->run(c, step,
-                                          [view, done](const status& s) { s ? done(*view) : done(s.error()); });
-  return {};
+  return std::make_shared<caller_blocks>(c)->run(c, step).map([view](nothing) { return *view; });
 }
 
 struct remove_request {
@@ -112,15 +110,17 @@ struct remove_request {
   void describe(schema::builder& f) { f("cid", cid, "The CID of the block.").required(); }
 };
 
-status remove(const context& c, const remove_request& q, const reply<nothing>& done) {
-  auto check = [id = q.cid](const std::vector<cid>& deleted) -> result<nothing> {
-    return deleted.empty() ? result<nothing>{no_such("unpinned block", id.text())} : nothing{};
-  };
-  return delete_unpinned(c, {q.cid}, done.from<std::vector<cid>>(check));
+task<nothing> remove(const context& c, const remove_request& q) {
+  WEIR_AWAIT(const auto deleted,
+             task_of<std::vector<cid>>([&](const auto& done) { return delete_unpinned(c, {q.cid}, done); }));
+  if (deleted.empty())
+    co_return no_such("unpinned block", q.cid.text());
+  co_return nothing{};
 }
 
-status clear(const context& c, const no_request&, const reply<nothing>& done) {
-  return delete_unpinned(c, {}, done.with<std::vector<cid>>({}));
+task<nothing> clear(const context& c, const no_request&) {
+  WEIR_AWAIT_CHECK(task_of<std::vector<cid>>([&](const auto& done) { return delete_unpinned(c, {}, done); }));
+  co_return nothing{};
 }
 
 operations table() {

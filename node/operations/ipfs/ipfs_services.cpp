@@ -2,7 +2,7 @@
 
 #include "actors/content/unpinned.hpp"
 #include "messages/support/log.hpp"
-#include "node/cli/options.hpp"
+#include "node/runtime/listeners.hpp"
 #include "node/version.hpp"
 #include "storage/blocks/block_store.hpp"
 
@@ -11,11 +11,6 @@
 namespace weir::api {
 
 namespace {
-
-constexpr const char* peering_table = "peering";             // peer id → its multiaddrs, separated by spaces
-constexpr const char* peering_state_table = "peering-state"; // `peering_stopped` → nothing
-constexpr const char* peering_stopped = "stopped";
-constexpr std::size_t max_peering_entries = 256;
 
 /// The bootstrap peers of the public IPFS network that speak TCP, as Kubo 0.40 lists them.
 constexpr std::array public_bootstrap_peers{
@@ -51,6 +46,19 @@ result<libp2p::host_options> host_options_of(const node_options& options) {
   return chosen;
 }
 
+template <class Value>
+std::vector<std::string> text_of_each(const std::vector<Value>& values) {
+  std::vector<std::string> texts;
+  std::ranges::transform(values, std::back_inserter(texts), [](const Value& value) { return value.text(); });
+  return texts;
+}
+
+result<libp2p::peer_info> peer_info_of(const ipfs::peer_address& peer) {
+  WEIR_TRY(auto id, libp2p::peer_id::parse(peer.id));
+  WEIR_TRY(auto addresses, parse_each<libp2p::multiaddr>(peer.addresses));
+  return libp2p::peer_info{std::move(id), std::move(addresses)};
+}
+
 } // namespace
 
 result<std::shared_ptr<ipfs_services>> ipfs_services::start(const node_options& options,
@@ -60,6 +68,7 @@ result<std::shared_ptr<ipfs_services>> ipfs_services::start(const node_options& 
   auto self = std::make_shared<ipfs_services>();
   self->identity_file = data / "swarm.key";
   self->share_all = options.share == "all";
+  self->private_origins_ = options.private_origins;
   self->blocks = std::move(blocks);
   self->published = std::make_unique<public_blocks>(records);
   self->records_ = std::move(records);
@@ -97,8 +106,12 @@ status ipfs_services::start_host(const node_options& options) {
   serving.may_serve = std::bind_front(&ipfs_services::may_serve, this);
   WEIR_TRY(bitswap, libp2p::bitswap::start(*host, std::move(serving)));
   peering = std::make_unique<libp2p::peering>(*host);
-  if (const auto restored = restore_peering(); !restored)
-    spdlog::error("cannot read the peering list: {}", to_string(restored.error()));
+  self_.store(
+      std::make_shared<own_peer>(own_peer{identity.id().text(), identity.key().encoded(), host->info().texts()}));
+  host->subscribe([this](libp2p::peer_event, const libp2p::peer_id&) {
+    if (const auto listener = peer_listener_.exchange({}))
+      (*listener)();
+  });
   for (const auto& peer : bootstrap_peers)
     host->connect(peer, libp2p::address_scope::any, [id = peer.id](const status& connected) {
       if (!connected && connected.error().code != errc::shutting_down)
@@ -113,14 +126,16 @@ void ipfs_services::stop() {
   peering.reset();
   bitswap.reset();
   host.reset();
+  peer_listener_.store({});
 }
 
-result<libp2p::peer_id> ipfs_services::id() const {
-  if (host)
-    return host->self().id();
+result<own_peer> ipfs_services::load_self() const {
   const std::lock_guard lock{identity_mutex_};
-  WEIR_TRY(const auto identity, libp2p::identity::load_or_create(identity_file));
-  return identity.id();
+  if (!known_self()) {
+    WEIR_TRY(const auto identity, libp2p::identity::load_or_create(identity_file));
+    self_.store(std::make_shared<own_peer>(own_peer{identity.id().text(), identity.key().encoded(), {}}));
+  }
+  return *known_self();
 }
 
 status ipfs_services::require_swarm() const {
@@ -135,94 +150,96 @@ bool ipfs_services::may_serve(const libp2p::peer_id& peer, const cid& block) con
 }
 
 void ipfs_services::set_cluster_members(std::set<libp2p::peer_id> members) {
-  {
-    const std::lock_guard lock{members_mutex_};
-    members_ = std::move(members);
-  }
+  members_.store(std::make_shared<std::set<libp2p::peer_id>>(std::move(members)));
   fetcher->offer_new_blocks();
 }
 
 bool ipfs_services::is_cluster_member(const libp2p::peer_id& peer) const {
-  const std::lock_guard lock{members_mutex_};
-  return members_.contains(peer);
+  const auto members = members_.load();
+  return members && members->contains(peer);
 }
 
 bool ipfs_services::is_allowed(const libp2p::peer_id& peer) const {
   return allowed_.contains(peer) || is_cluster_member(peer);
 }
 
-status ipfs_services::restore_peering() {
-  WEIR_TRY(const bool running, is_peering_running());
-  peering->set_running(running);
-  return records_->local_scan(peering_table, {}, [this](std::string_view id, std::string_view addresses) {
-    const auto peer = libp2p::peer_id::parse(id);
-    auto parsed = parse_each<libp2p::multiaddr>(cli::split_at(addresses, ' '));
-    if (peer && parsed)
-      peering->add({*peer, *std::move(parsed)});
-    return true;
-  });
-}
-
-status ipfs_services::add_peering(const libp2p::peer_info& peer) {
-  WEIR_CHECK(require_swarm());
-  if (peer.addresses.empty() || peer.id == host->info().id)
-    return fail(errc::invalid_argument,
-                "A peering entry needs the address of another peer, as in /ip4/192.0.2.1/tcp/4001/p2p/ID.",
-                peer.id.text());
-  const std::lock_guard lock{peering_mutex_};
-  const auto listed = peering->list();
-  const auto known = std::ranges::find(listed, peer.id, [](const auto& entry) { return entry.info.id; });
-  if (known == listed.end() && listed.size() >= max_peering_entries)
-    return fail(errc::too_large, "The peering list is full. Remove a peer first.", {},
-                std::to_string(max_peering_entries));
-  auto merged = peer;
-  if (known != listed.end())
-    for (const auto& address : known->info.addresses)
-      merged.add(address);
-  std::string addresses;
-  for (const auto& address : merged.addresses)
-    addresses += address.text() + " ";
-  const records::local_mutation row{peering_table, peer.id.text(), addresses};
-  WEIR_CHECK(records_->local_write({&row, 1}, records::durability::synced));
-  peering->add(merged);
-  return {};
-}
-
-status ipfs_services::remove_peering(const libp2p::peer_id& peer) {
-  WEIR_CHECK(require_swarm());
-  const std::lock_guard lock{peering_mutex_};
-  const records::local_mutation row{peering_table, peer.text(), std::nullopt};
-  WEIR_CHECK(records_->local_write({&row, 1}, records::durability::synced));
-  return peering->remove(peer) ? status{} : no_such("peer in the peering list", peer.text());
-}
-
-status ipfs_services::set_peering_running(bool running) {
-  WEIR_CHECK(require_swarm());
-  const std::lock_guard lock{peering_mutex_};
-  const records::local_mutation row{peering_state_table, peering_stopped,
-                                    running ? std::nullopt : std::optional{std::string{}}};
-  WEIR_CHECK(records_->local_write({&row, 1}, records::durability::synced));
-  peering->set_running(running);
-  return {};
-}
-
-result<bool> ipfs_services::is_peering_running() const {
-  WEIR_TRY(const auto stopped, records_->local_find(peering_state_table, peering_stopped));
-  return !stopped;
-}
-
-std::function<void(const status&)> reply_from_any_thread(const context& c, const reply<nothing>& done,
-                                                         std::chrono::milliseconds timeout) {
-  const auto request = c.self->new_request_id(caf::message_priority::normal);
-  c.self->request_response_timeout(caf::duration{timeout}, request);
-  c.self->add_multiplexed_response_handler(
-      request.response_id(),
-      caf::behavior{[done](nothing) { done(nothing{}); }, [done](const caf::error& e) { done(from_caf(e)); }});
-  return [to = caf::weak_actor_ptr{c.self->ctrl()}, response = request.response_id()](const status& outcome) {
-    if (const auto alive = to.lock())
-      alive->enqueue(nullptr, response,
-                     outcome ? caf::make_message(nothing{}) : caf::make_message(to_caf(outcome.error())), nullptr);
+/// Names are checked when they are resolved, so this only reports early what is known already.
+status ipfs_services::check_origin(const std::string& text, bool by_operator) const {
+  WEIR_TRY(const auto origin, ipfs::origin::parse(text));
+  const auto is_private = [](const libp2p::multiaddr& address) {
+    return !libp2p::in_scope(address, libp2p::address_scope::public_only);
   };
+  if (!by_operator && !private_origins_
+      && (origin.peer ? std::ranges::any_of(origin.peer->addresses, is_private) : is_local_url(origin.gateway)))
+    return fail(errc::forbidden, "An origin must have a public address, unless the node runs with --private-origins.",
+                text);
+  return origin.peer ? require_swarm() : status{};
+}
+
+result<ipfs::peer_address> ipfs_services::parse_peer(const std::string& text) const {
+  WEIR_TRY(const auto peer, libp2p::peer_info::parse(text));
+  return ipfs::peer_address{peer.id.text(), text_of_each(peer.addresses)};
+}
+
+result<std::string> ipfs_services::parse_peer_id(const std::string& text) const {
+  WEIR_TRY(const auto id, libp2p::peer_id::parse(text));
+  return id.text();
+}
+
+void ipfs_services::on_next_peer_event(std::function<void()> listener) {
+  peer_listener_.store(std::make_shared<std::function<void()>>(std::move(listener)));
+}
+
+ipfs::swarm_sample ipfs_services::sample() {
+  ipfs::swarm_sample taken;
+  taken.share = share_all ? "all" : "public";
+  if (!host)
+    return taken;
+  for (const auto& p : host->peers())
+    taken.items.push_back({p.info.id.text(), p.remote.text(), p.outbound ? "outbound" : "inbound", p.security, p.agent,
+                           p.protocols, p.streams, p.bytes_sent, p.bytes_received, is_allowed(p.info.id),
+                           text_of_each(p.info.addresses)});
+  const auto traffic = bitswap->stats();
+  taken.enabled = true;
+  taken.id = host->info().id.text();
+  taken.addresses = host->info().texts();
+  taken.peers = taken.items.size();
+  taken.blocks_sent = traffic.blocks_sent;
+  taken.bytes_sent = traffic.bytes_sent;
+  taken.blocks_received = traffic.blocks_received;
+  taken.bytes_received = traffic.bytes_received;
+  return taken;
+}
+
+void ipfs_services::connect(const ipfs::peer_address& peer, std::function<void(const status&)> done) {
+  const auto info = peer_info_of(peer);
+  info ? host->connect(*info, libp2p::address_scope::any, std::move(done)) : done(info.error());
+}
+
+bool ipfs_services::disconnect(const std::string& id) {
+  const auto peer = libp2p::peer_id::parse(id);
+  const bool is_connected = peer && host->status_of(*peer);
+  if (is_connected)
+    host->disconnect(*peer);
+  return is_connected;
+}
+
+std::vector<ipfs::peering_entry> ipfs_services::peering_entries() {
+  std::vector<ipfs::peering_entry> entries;
+  for (const auto& entry : peering->list())
+    entries.push_back({entry.info.id.text(), entry.info.texts(), entry.connected, entry.failures,
+                       entry.last_error ? entry.last_error->message : ""});
+  return entries;
+}
+
+void ipfs_services::start_peering(const ipfs::peer_address& peer) {
+  if (const auto info = peer_info_of(peer))
+    peering->add(*info);
+}
+
+void ipfs_services::stop_peering(const std::string& id) {
+  if (const auto peer = libp2p::peer_id::parse(id))
+    peering->remove(*peer);
 }
 
 } // namespace weir::api

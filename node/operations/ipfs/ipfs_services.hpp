@@ -1,12 +1,15 @@
 #pragma once
 // The IPFS side of a node: its libp2p host with bitswap and peering, and the fetcher. Any thread may use it.
+// The `swarm` service decides about connections and peering, and sees it as a `swarm_host`.
 // Every node has one. Without --swarm the members that need the network are null.
 #include "actors/ipfs/public_blocks.hpp"
+#include "actors/ipfs/swarm/swarm_host.hpp"
 #include "adapters/ipfs/network_fetcher.hpp"
 #include "adapters/libp2p/bitswap/bitswap.hpp"
 #include "adapters/libp2p/host/peering.hpp"
-#include "node/operations/core/context.hpp"
+#include "node/operations/ipfs/own_peer.hpp"
 
+#include <atomic>
 #include <filesystem>
 #include <mutex>
 #include <set>
@@ -17,7 +20,7 @@ class block_store;
 
 namespace weir::api {
 
-struct ipfs_services {
+struct ipfs_services final : ipfs::swarm_host {
   /// `data` is the data folder. Errors: the identity file is damaged, or an address cannot be bound.
   static result<std::shared_ptr<ipfs_services>> start(const node_options& options, const std::filesystem::path& data,
                                                       std::shared_ptr<records::record_store> records,
@@ -25,15 +28,14 @@ struct ipfs_services {
   ipfs_services() = default;
   ipfs_services(const ipfs_services&) = delete;
   ipfs_services& operator=(const ipfs_services&) = delete;
-  ~ipfs_services() { stop(); }
+  ~ipfs_services() override { stop(); }
 
   /// Ends all fetches and closes the host. Stop other users of the host first.
   void stop();
 
-  /// The node's peer id, also without a swarm. The first call creates the identity file.
-  result<libp2p::peer_id> id() const;
-  /// errc::precondition, which names --swarm, when there is no host.
-  status require_swarm() const;
+  /// Without a host, the first call reads or creates the identity file. `known_self` is null until then.
+  result<own_peer> load_self() const;
+  std::shared_ptr<const own_peer> known_self() const { return self_.load(); }
   /// Whether anyone may read the DAG below this block: it is below a public root, or the node has --share all.
   bool is_public(const cid& block) const { return share_all || published->contains_dag(block); }
   /// Replaces the set of cluster members. They get every block, and users' fetches never ask them.
@@ -42,11 +44,18 @@ struct ipfs_services {
   /// Whether the peer gets private blocks: --allow-peers, or a cluster member.
   bool is_allowed(const libp2p::peer_id& peer) const;
 
-  // The peering list and whether it runs are stored, and are in force again after a restart.
-  status add_peering(const libp2p::peer_info& peer);
-  status remove_peering(const libp2p::peer_id& peer);
-  status set_peering_running(bool running);
-  result<bool> is_peering_running() const;
+  status require_swarm() const override;
+  status check_origin(const std::string& text, bool by_operator) const override;
+  result<ipfs::peer_address> parse_peer(const std::string& text) const override;
+  result<std::string> parse_peer_id(const std::string& text) const override;
+  void on_next_peer_event(std::function<void()> listener) override;
+  ipfs::swarm_sample sample() override;
+  void connect(const ipfs::peer_address& peer, std::function<void(const status&)> done) override;
+  bool disconnect(const std::string& id) override;
+  std::vector<ipfs::peering_entry> peering_entries() override;
+  void start_peering(const ipfs::peer_address& peer) override;
+  void stop_peering(const std::string& id) override;
+  void set_peering_running(bool running) override { peering->set_running(running); }
 
   std::filesystem::path identity_file; ///< for identity::load_or_create; it exists once there has been a host
   std::vector<libp2p::peer_info> bootstrap_peers;
@@ -61,20 +70,15 @@ struct ipfs_services {
 
 private:
   status start_host(const node_options& options);
-  status restore_peering();
   bool may_serve(const libp2p::peer_id& peer, const cid& block) const;
 
   std::shared_ptr<records::record_store> records_;
   std::set<libp2p::peer_id> allowed_;
-  mutable std::mutex identity_mutex_;
-  mutable std::mutex members_mutex_;
-  std::set<libp2p::peer_id> members_;
-  std::mutex peering_mutex_; ///< keeps the stored list and the running one in step
+  bool private_origins_ = false;
+  mutable std::mutex identity_mutex_; ///< keeps two threads from creating the identity file
+  mutable std::atomic<std::shared_ptr<const own_peer>> self_;
+  std::atomic<std::shared_ptr<const std::set<libp2p::peer_id>>> members_;
+  std::atomic<std::shared_ptr<std::function<void()>>> peer_listener_;
 };
-
-/// Returns a function that any thread may call once. `done` then runs on the thread of the operation; if the
-/// function is not called within `timeout`, `done` gets errc::timeout. Use it as the handler of a libp2p call.
-std::function<void(const status&)> reply_from_any_thread(const context& c, const reply<nothing>& done,
-                                                         std::chrono::milliseconds timeout);
 
 } // namespace weir::api

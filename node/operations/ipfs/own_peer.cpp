@@ -4,11 +4,14 @@
 
 namespace weir::api {
 
+task<own_peer> own_peer::load(const context& c) {
+  if (const auto known = c.node->ipfs->known_self())
+    return *known;
+  return c.run_blocking(pool_lane::file, [ipfs = c.node->ipfs] { return ipfs->load_self(); });
+}
+
 result<own_peer> own_peer::of(const services& node) {
-  if (const auto& host = node.ipfs->host)
-    return own_peer{host->self().id().text(), host->self().key().encoded(), host->info().texts()};
-  WEIR_TRY(const auto stored, libp2p::identity::load_or_create(node.ipfs->identity_file));
-  return own_peer{stored.id().text(), stored.key().encoded(), {}};
+  return node.ipfs->load_self();
 }
 
 std::vector<std::string> own_peer::listen_addresses() const {

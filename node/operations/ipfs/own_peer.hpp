@@ -1,6 +1,6 @@
 #pragma once
 // This node as a libp2p peer. The compatibility APIs must name a peer id even without --swarm.
-#include "node/operations/core/services.hpp"
+#include "node/operations/core/context.hpp"
 
 namespace weir::api {
 
@@ -9,7 +9,9 @@ struct own_peer {
   bytes public_key;                   ///< in libp2p's protobuf encoding
   std::vector<std::string> addresses; ///< each ends in /p2p/ID; none without --swarm
 
-  /// Without a host, reads the identity file, and creates it the first time. A later host has the same id.
+  /// Without a host, the first call reads or creates the identity file, on the pool. A later host has the same id.
+  static task<own_peer> load(const context& c);
+  /// The same on the caller's thread, so the first call may block.
   static result<own_peer> of(const services& node);
   /// The addresses without /p2p/ID.
   std::vector<std::string> listen_addresses() const;

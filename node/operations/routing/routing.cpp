@@ -1,12 +1,11 @@
 // Finding providers and peers, and announcing public roots.
 #include "actors/ipfs/public_roots.hpp"
-#include "node/operations/core/operation.hpp"
+#include "actors/ipfs/routing/name_requests.hpp"
 #include "node/operations/routing/routing_services.hpp"
 
 namespace weir::api::routing_ops {
 
 struct route_view : routing::peer_route {
-  static route_view of(const routing::peer_route& route) { return {route}; }
   void describe(schema::builder& f) {
     f.named("PeerRoute");
     f("id", id);
@@ -25,10 +24,8 @@ struct status_view : routing::router_status {
   }
 };
 
-status show(const context& c, const no_request&, const reply<status_view>& done) {
-  const auto convert = [](const routing::router_status& s) { return status_view{s}; };
-  return c.ask(done.from<routing::router_status>(convert), ask_time, c.node->routing->parts.router,
-               routing::get_status{});
+task<status_view> show(const context& c, const no_request&) {
+  return c.node->routing->ask(c, routing::get_status{}).map(as_view<status_view>{});
 }
 
 struct providers_request {
@@ -40,14 +37,11 @@ struct providers_request {
   }
 };
 
-status providers(const context& c, const providers_request& q, const reply<routing_list<route_view>>& done) {
-  const auto convert = [](const routing::peer_routes& routes) {
-    routing_list<route_view> found;
-    std::ranges::transform(routes, std::back_inserter(found.items), route_view::of);
-    return found;
-  };
-  return c.ask(done.from<routing::peer_routes>(convert), routing::request_timeout, c.node->routing->parts.router,
-               routing::find_providers{q.cid, q.max});
+task<routing::routing_list<route_view>> providers(const context& c, const providers_request& q) {
+  WEIR_AWAIT(const auto routes, c.node->routing->ask(c, routing::find_providers{q.cid, q.max}));
+  routing::routing_list<route_view> found;
+  std::ranges::transform(routes, std::back_inserter(found.items), as_view<route_view>{});
+  co_return found;
 }
 
 struct peer_request {
@@ -55,9 +49,8 @@ struct peer_request {
   void describe(schema::builder& f) { f("id", id, "A peer id.").required(); }
 };
 
-status peer(const context& c, const peer_request& q, const reply<route_view>& done) {
-  return c.ask(done.from<routing::peer_route>(route_view::of), routing::request_timeout, c.node->routing->parts.router,
-               routing::find_peer{q.id});
+task<route_view> peer(const context& c, const peer_request& q) {
+  return c.node->routing->ask(c, routing::find_peer{q.id}).map(as_view<route_view>{});
 }
 
 struct provide_request {
@@ -69,14 +62,13 @@ struct provided_view : routing::announced {
   void describe(schema::builder& f) { f("peers", peers, "The DHT peers that accepted the announcement."); }
 };
 
-status provide(const context& c, const provide_request& q, const reply<provided_view>& done) {
+task<provided_view> provide(const context& c, const provide_request& q) {
   if (!c.node->routing->parts.announces_roots)
     return fail(errc::precondition, "This node has no DHT. Start it with --swarm, and without --dht off.");
   WEIR_TRY(const auto declarations, find_public_roots(*c.newest(), q.cid));
   if (declarations.empty())
     return fail(errc::precondition, "Only a public root can be announced. Add or pin it with --public.", q.cid.text());
-  return c.ask(done.from<routing::announced>([](const routing::announced& sent) { return provided_view{sent}; }),
-               routing::request_timeout, c.node->routing->parts.router, routing::announce{q.cid, {}});
+  return c.node->routing->ask(c, routing::announce{q.cid, {}}).map(as_view<provided_view>{});
 }
 
 operations table() {

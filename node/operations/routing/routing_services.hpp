@@ -9,13 +9,17 @@ namespace weir::api {
 struct routing_services {
   routing::routing_parts parts;
   std::shared_ptr<routing::keyring> keys;
+
+  template <class Message>
+  auto ask(const context& c, Message message) const {
+    return c.ask(routing::request_timeout, parts.router, std::move(message));
+  }
 };
 
-/// A list that is short enough to need no pages.
-template <class T>
-struct routing_list {
-  std::vector<T> items;
-  void describe(schema::builder& f) { f("items", items); }
+/// Converts an answer of the router into the view that derives from it.
+template <class View>
+struct as_view {
+  View operator()(const auto& answer) const { return {answer}; }
 };
 
 } // namespace weir::api

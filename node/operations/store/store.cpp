@@ -3,6 +3,7 @@
 #include "node/operations/core/operation.hpp"
 #include "node/operations/schema/json.hpp"
 #include "node/operations/store/report.hpp"
+#include "node/operations/store/requests.hpp"
 
 namespace weir::schema {
 
@@ -69,9 +70,8 @@ struct check_view : store_report {
   }
 };
 
-status stat(const context& c, const no_request&, const reply<store_stat>& done) {
-  return c.ask(done.from<store_stat_ptr>([](const store_stat_ptr& s) { return *s; }), slow_ask_time,
-               c.node->actors.keeper, atom::status_v);
+task<store_stat> stat(const context& c, const store_stat_request&) {
+  return c.ask(slow_ask_time, c.node->actors.keeper, atom::status_v).map([](const store_stat_ptr& s) { return *s; });
 }
 
 /// A check reads every CAR of every data set, which can take days.
@@ -82,25 +82,26 @@ struct check_request {
   void describe(schema::builder& f) { f("repair", repair, "Repair damaged blocks from other copies."); }
 };
 
-status check(const context& c, const check_request& q, const reply<check_view>& done) {
-  const auto checked = done.after<store_report_ptr>([c, q, done](const store_report_ptr& found) {
-    const auto answer = [done](const store_report& r) { done(check_view::of(r)); };
-    if (q.repair)
-      datasets::repair_cars(c.self, {c.node->actors.restorer, c.node->actors.car_supplier}, *c.newest(), *found,
-                            answer);
-    else
-      answer(*found);
-    return status{};
-  });
-  return c.ask(checked, check_timeout, c.node->actors.keeper, check_store{q.repair});
+task<store_report> repair_cars(const context& c, const store_report& found) {
+  const task_promise<store_report> done;
+  datasets::repair_cars(c.self, {c.node->actors.restorer, c.node->actors.car_supplier}, *c.newest(), found, done);
+  return done.get_task();
 }
 
-status collect(const context& c, const no_request&, const reply<garbage>& done) {
-  return c.ask(done, slow_ask_time, c.node->actors.keeper, collect_garbage{});
+task<check_view> check(const context& c, const check_request& q) {
+  WEIR_AWAIT(const auto found, c.ask(check_timeout, c.node->actors.keeper, check_store{q.repair}));
+  if (!q.repair)
+    co_return check_view::of(*found);
+  WEIR_AWAIT(const auto left, repair_cars(c, *found));
+  co_return check_view::of(left);
 }
 
-status count_garbage(const context& c, const no_request&, const reply<garbage>& done) {
-  return c.ask(done, slow_ask_time, c.node->actors.keeper, collect_garbage{.dry_run = true});
+task<garbage> collect(const context& c, const collect_garbage_request&) {
+  return c.ask(slow_ask_time, c.node->actors.keeper, collect_garbage{});
+}
+
+task<garbage> count_garbage(const context& c, const no_request&) {
+  return c.ask(slow_ask_time, c.node->actors.keeper, collect_garbage{.dry_run = true});
 }
 
 operations table() {

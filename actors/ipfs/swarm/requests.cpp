@@ -1,0 +1,54 @@
+#include "actors/ipfs/swarm/requests.hpp"
+
+namespace weir::ipfs {
+
+void swarm_view::describe(schema::builder& f) {
+  f.named("Swarm");
+  f("enabled", enabled, "Whether the node runs with --swarm.");
+  f("id", id, "The peer id.");
+  f("addresses", addresses, "Multiaddrs that end in /p2p/ID.");
+  f("share", share, "The blocks that every peer gets.").one_of("public all");
+  f("peers", peers, "The number of connected peers.");
+  f("blocksSent", blocks_sent, "Over bitswap, since the node started.");
+  f("bytesSent", bytes_sent);
+  f("blocksReceived", blocks_received);
+  f("bytesReceived", bytes_received);
+}
+
+void swarm_peer_view::describe(schema::builder& f) {
+  f.named("SwarmPeer");
+  f("id", id);
+  f("address", address, "The remote multiaddr of the newest connection.");
+  f("direction", direction).one_of("inbound outbound");
+  f("security", security);
+  f("agent", agent);
+  f("protocols", protocols);
+  f("streams", streams);
+  f("bytesSent", bytes_sent, "On the open connections.");
+  f("bytesReceived", bytes_received);
+  f("allowed", allowed, "Whether the peer gets private blocks.");
+}
+
+void swarm_sample::describe(schema::builder& f) {
+  swarm_view::describe(f);
+  f.named("SwarmSample");
+  f("time", time);
+  f("items", items);
+}
+
+void peering_entry::describe(schema::builder& f) {
+  f.named("PeeringEntry");
+  f("id", id);
+  f("addresses", addresses);
+  f("connected", connected);
+  f("failures", failures, "Failed dials since the last connection.");
+  f("problem", problem, "Why the last dial failed.");
+}
+
+void peering_view::describe(schema::builder& f) {
+  f.named("Peering");
+  f("running", running, "Whether the peers are dialed.");
+  f("items", items);
+}
+
+} // namespace weir::ipfs
