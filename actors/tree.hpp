@@ -7,11 +7,13 @@
 // Ending it: `stop(tree)`, then await the DOWN of `tree.supervisor`; every
 // actor has ended then, children before what they use. `store` and `hub` are
 // the node's and outlive the tree.
+#include "actors/accounts/options.hpp"
 #include "actors/buckets/rules.hpp"
 #include "actors/checks/options.hpp"
 #include "actors/content/options.hpp"
 #include "actors/deals/maker/plan.hpp"
 #include "actors/ffs/options.hpp"
+#include "actors/ipfs/routing/routing_parts.hpp"
 #include "actors/pieces/options.hpp"
 #include "actors/providers/select.hpp"
 #include "actors/support/domain.hpp"
@@ -36,6 +38,9 @@ namespace weir {
 
 class block_store;
 struct dataset_backends;
+namespace ipfs {
+class swarm_host;
+}
 
 /// What the operator sets; the defaults are those of a real network.
 struct tree_options {
@@ -49,6 +54,7 @@ struct tree_options {
   transfer_options transfers;
   selection_limits limits;
   wallet_options wallet;
+  accounts::account_options accounts;
   ffs::ffs_options ffs;
   std::size_t prep_workers = 2;
   queue::configured_jobs jobs;
@@ -74,6 +80,7 @@ struct tree_parts {
   outside_world world;
   bool detach = true; ///< false: everything inline, for deterministic tests
   std::shared_ptr<dag_fetcher> ipfs_network;
+  std::shared_ptr<ipfs::swarm_host> swarm; ///< set together with `ipfs_network`
   routing::routing_parts routing;
   std::shared_ptr<cluster::cluster_context> cluster; ///< null on a node that is alone
   std::shared_ptr<const dataset_backends> datasets;  ///< null: data sets are only prepared and read

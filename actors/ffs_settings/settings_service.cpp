@@ -111,16 +111,14 @@ private:
         funds = order_first_funds(made.id, made.wallet, options_.first_funds, current_epoch());
     }
     WEIR_CO_TRY(const auto expires, expiry_of_new_credential(c.who, *newest(), {}));
-    const auto text = make_token();
-    const access_token first{token_hash(text), "first", owner_of(made.id), false,     made.created,
-                             expires,          false,   made.id,           scope::all};
+    const auto first = new_instance_token(made.id, {"first", scope::all, expires}, made.created);
     WEIR_AWAIT_CHECK(c.commit([made, first, funds](const records::reader& state) {
-      auto t = create(state, made, first);
+      auto t = create(state, made, first.record);
       if (t && !t->empty() && funds)
         t->create(*funds);
       return t;
     }));
-    co_return created_instance{instance_view::of(made), text};
+    co_return created_instance{instance_view::of(made), first.text};
   }
 
   task<instance_view> change(const request_context& c, const change_instance& q) {

@@ -1,7 +1,7 @@
 #pragma once
 // The request for an estimate of what storing would cost, and its response.
 #include "actors/deals/maker/estimate.hpp"
-#include "node/operations/deals/budgets.hpp"
+#include "actors/users/budgets.hpp"
 
 namespace weir::api::estimate_ops {
 
