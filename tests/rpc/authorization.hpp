@@ -126,6 +126,7 @@ inline constexpr access_row http_rows[] = {
     {"PATCH /api/v1/contents/{id}", "suo"},
     {"DELETE /api/v1/contents/{id}", "suo"},
     {"POST /api/v1/contents/{id}/offload", "suo"},
+    {"POST /api/v1/contents/reclaim", "o"},
     {"POST /api/v1/contents/{id}/restore", "suo"},
     {"GET /api/v1/contents/{id}/dag", "ruo"},
     {"GET /api/v1/contents/{id}/car", "ruo"},

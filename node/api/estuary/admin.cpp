@@ -1,156 +1,131 @@
 // /admin: the wallet, totals, users and invitations.
-#include "actors/accounts/usage.hpp"
 #include "actors/ipfs/tables.hpp"
-#include "actors/users/invitations.hpp"
 #include "messages/support/log.hpp"
 #include "node/api/estuary/objects.hpp"
+#include "node/operations/accounts/requests.hpp"
+#include "node/operations/summary/tally.hpp"
+#include "node/operations/wallets/payments.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 namespace weir::api::estuary {
 
 namespace admin_api {
 
-/// Calls `next` with the node's default address.
-status with_wallet(const request& r, const answer& done, const std::function<status(const std::string&)>& next) {
-  if (r.node->cluster) { // only the leader runs the wallet
-    WEIR_TRY(const auto wallets, r.newest()->list<wallet_address>());
-    for (const auto& [wallet, written] : wallets)
-      if (wallet.is_default && wallet.instance.value.empty())
-        return next(filecoin::to_text(wallet.addr));
-  }
-  return r.ask(done.after<address>([next](const address& own) { return next(filecoin::to_text(own)); }), ask_time,
-               r.node->actors.wallet, atom::get_v);
+/// The wallet creates the default address when it is first asked for. In a cluster, only the leader runs the wallet.
+task<schema::typed_address> own_address(const request& r) {
+  WEIR_TRY(const auto known, default_address(*r.newest()));
+  auto found = known ? task<address>{*known} : r.ask(ask_time, r.node->actors.wallet, atom::get_v);
+  return std::move(found).map([](const address& own) { return schema::typed_address{filecoin::to_text(own), own}; });
 }
 
-status fil_address(const request& r, const answer& done) {
-  return with_wallet(r, done, [done](const std::string& own) {
-    done(json::scalar(own));
-    return status{};
-  });
+task<json::value> fil_address(const request& r) {
+  return own_address(r).map([](const schema::typed_address& own) { return json::scalar(own.text); });
 }
 
-status balance(const request& r, const answer& done) {
-  auto convert = [](const json::value& wallet) {
-    auto fil = [&](const char* name) { return token_amount::parse(wallet[name].text).value_or(token_amount{}).fil(); };
-    return json::object({{"account", wallet["addr"]},
-                         {"balance", fil("balance")},
-                         {"marketEscrow", fil("escrow")},
-                         {"marketLocked", fil("locked")},
-                         {"marketAvailable", fil("available")},
-                         {"verifiedClientBalance", wallet["datacap"]}});
-  };
-  return with_wallet(r, done, [r, done, convert](const std::string& own) {
-    return invoke(r, "wallets.get", json::object({{"addr", own}}), done, convert);
-  });
+task<json::value> balance(const request& r) {
+  WEIR_AWAIT(const auto own, own_address(r));
+  WEIR_AWAIT(const auto wallet, call(r, wallet_ops::get_request{{own}}));
+  auto fil = [](const std::optional<token_amount>& amount) { return amount.value_or(token_amount{}).fil(); };
+  const auto datacap = wallet.datacap ? json::scalar(wallet.datacap->decimal()) : json::value{};
+  co_return json::object({{"account", own.text},
+                          {"balance", fil(wallet.balance)},
+                          {"marketEscrow", fil(wallet.escrow)},
+                          {"marketLocked", fil(wallet.locked)},
+                          {"marketAvailable", fil(wallet.available)},
+                          {"verifiedClientBalance", datacap}});
 }
 
-status add_escrow(const request& r, const answer& done) {
-  return with_wallet(r, done, [r, done](const std::string& own) {
-    const auto amount = r.capture("amount");
-    return invoke(r, "wallets.escrow",
-                  json::object({{"addr", own}, {"amount", amount.ends_with("FIL") ? amount : amount + "FIL"}}), done,
-                  [](const json::value& sent) {
-                    return json::object({{"MsgCid", json::object({{"/", sent["message"]}})}});
-                  });
-  });
+task<json::value> add_escrow(const request& r) {
+  const auto text = r.capture("amount");
+  wallet_ops::escrow_request q;
+  WEIR_CO_TRY(q.amount, token_amount::parse_fil(text.ends_with("FIL") ? text : text + "FIL"));
+  WEIR_AWAIT(q.addr, own_address(r));
+  WEIR_AWAIT(const auto sent, call(r, q));
+  co_return json::object({{"MsgCid", link_json(sent.message)}});
 }
 
-status disk_info(const request& r, const answer& done) {
+task<json::value> disk_info(const request& r) {
   const auto figures = r.node->figures();
   auto no_lmdb = json::object();
   for (const char* name : {"pSize", "depth", "branchPages", "leafPages", "overflowPages", "entries"})
     set(no_lmdb, name, 0);
-  done(json::object({{"bstoreSize", figures.block_bytes + figures.piece_bytes + figures.free_bytes},
-                     {"bstoreFree", figures.free_bytes},
-                     {"lmdbUsage", 0},
-                     {"lmdbStat", std::move(no_lmdb)}}));
-  return {};
+  return json::object({{"bstoreSize", figures.block_bytes + figures.piece_bytes + figures.free_bytes},
+                       {"bstoreFree", figures.free_bytes},
+                       {"lmdbUsage", 0},
+                       {"lmdbStat", std::move(no_lmdb)}});
 }
 
-result<json::value> totals(const json::value& summary, const records::reader& state) {
-  std::uint64_t attempted = 0, successful = 0, failed = 0, providers = 0, users = 0, fetches = 0;
-  std::uint64_t retrievals = 0, retrieval_failures = 0;
-  WEIR_CHECK(state.each<deal>([&](const stored<deal>& d) {
-    ++attempted;
-    successful += d.value.id.value != 0 ? 1 : 0;
-    failed += has_failed(d.value) ? 1 : 0;
-  }));
-  WEIR_CHECK(state.each<provider>([&](const stored<provider>& p) {
-    providers += p.value.reachable ? 1 : 0;
-    retrievals += p.value.retrievals_ok;
-    retrieval_failures += p.value.retrievals_failed;
-  }));
-  WEIR_CHECK(state.each<accounts::user>([&](const auto& u) { users += u.value.deleted ? 0 : 1; }));
+result<json::value> totals_json(std::uint64_t contents, const records::reader& state) {
+  WEIR_TRY(const auto parties, party_totals::count(state));
+  WEIR_TRY(const auto deals, deal_totals::count(state));
+  std::uint64_t published = 0, failed = 0, fetches = 0;
+  for (const auto& [id, total] : deals.by_provider) {
+    published += total.confirmed + total.faults;
+    failed += total.failed + total.faults;
+  }
   WEIR_CHECK(state.each<dag_fetch>([&](const auto& f) { fetches += f.value.is_finished() ? 0 : 1; }));
-  return json::object({{"totalDealsAttempted", attempted},
-                       {"totalDealsSuccessful", successful},
+  return json::object({{"totalDealsAttempted", deals.examined},
+                       {"totalDealsSuccessful", published},
                        {"totalDealsFailed", failed},
-                       {"numMiners", providers},
-                       {"numUsers", users},
-                       {"numFiles", summary["contents"]["count"]},
-                       {"numRetrievals", retrievals},
-                       {"numRetrievalFailures", retrieval_failures},
+                       {"numMiners", parties.reachable_providers},
+                       {"numUsers", parties.users},
+                       {"numFiles", contents},
+                       {"numRetrievals", parties.retrievals},
+                       {"numRetrievalFailures", parties.retrieval_failures},
                        {"numStorageFailures", failed},
                        {"pinQueueSize", fetches}});
 }
 
-status stats(const request& r, const answer& done) {
-  return invoke(r, "summary", {}, done.after<json::value>([r, done](const json::value& summary) {
-    return render(r, done, [summary](const records::reader& state) { return totals(summary, state); });
-  }));
+task<json::value> stats(const request& r) {
+  const auto contents = r.node->tally->summary(r.who).contents.count;
+  return render(r, [contents](const records::reader& state) { return totals_json(contents, state); });
 }
 
-status config(const request& r, const answer& done) {
-  return invoke(r, "node", {}, done, [](const json::value& node) {
-    return json::object({{"data", json::object({{"primary", node["config"]}, {"shuttles", json::array()}})}});
+task<json::value> config(const request& r) {
+  const auto primary = json::object_of(settings_in_force(r.node->options));
+  return json::object({{"data", json::object({{"primary", primary}, {"shuttles", json::array()}})}});
+}
+
+task<json::value> invite(const request& r) {
+  return call(r, accounts::create_invitation{r.capture("code")}).map([](const accounts::invitation& made) {
+    return json::object({{"code", made.code}});
   });
 }
 
-status invite(const request& r, const answer& done) {
-  return invoke(r, "invitations.create", json::object({{"code", r.capture("code")}}), done,
-                [](const json::value& made) {
-                  return json::object({{"code", made["code"]}});
-                });
+task<json::value> invitations(const request& r) {
+  auto oldest_first = [](std::vector<accounts::invitation_view> all) {
+    std::ranges::stable_sort(all, {}, &accounts::invitation::created);
+    return all;
+  };
+  return render_each(r, list_items(r, list_invitations{}).map(oldest_first), [](const accounts::invitation& each) {
+    return json::object({{"code", each.code},
+                         {"createdBy", each.created_by.value},
+                         {"claimedBy", each.claimed_by.value},
+                         {"createdAt", time_text(each.created)}});
+  });
 }
 
-result<json::value> invitations(const request&, const records::reader& state) {
-  WEIR_TRY(auto all, state.list<accounts::invitation>(max_items));
-  std::ranges::stable_sort(all, {}, [](const auto& each) { return each.value.created; });
-  auto list = json::array();
-  for (const auto& [each, revision] : all)
-    list.items.push_back(json::object({{"code", listed_code(each)},
-                                       {"createdBy", each.created_by.value},
-                                       {"claimedBy", each.claimed_by.value},
-                                       {"createdAt", time_text(each.created)}}));
-  return list;
-}
-
-result<json::value> users(const request& r, const records::reader& state) {
-  WEIR_TRY(const auto all, state.list<accounts::user>(max_items));
-  auto list = json::array();
-  for (const auto& [each, revision] : all) {
-    if (each.deleted)
-      continue;
-    WEIR_TRY(const auto used, accounts::usage_of(state, *r.node->commits.records, each.name));
-    list.items.push_back(json::object({{"id", number("user", each.name.value)},
-                                       {"username", each.name.value},
-                                       {"spaceUsed", used.bytes},
-                                       {"numFiles", used.contents}}));
-  }
-  return list;
+task<json::value> users(const request& r) {
+  return render_each(r, list_items(r, list_users{}), [](const user_with_usage& each) {
+    return json::object({{"id", number("user", each.record.name.value)},
+                         {"username", each.record.name.value},
+                         {"spaceUsed", each.used.bytes},
+                         {"numFiles", each.used.contents}});
+  });
 }
 
 /// Weir has one logger, so `system` is ignored.
-status log_level(const request& r, const answer& done) {
+task<json::value> log_level(const request& r) {
   node_options checked;
   WEIR_CHECK(apply_setting(checked, "log-level", r.body["level"].string()));
   spdlog::set_level(spdlog::level::from_str(checked.log_level));
-  done(json::object());
-  return {};
+  return json::object();
 }
 
-status deal_making(const request& r, const answer& done) {
-  return invoke(r, "deals.making", json::object({{"enabled", r.body["enabled"]}}), done, as_empty_object);
+task<json::value> deal_making(const request& r) {
+  if (r.body["enabled"].type != json::value::kind::boolean)
+    return fail(errc::invalid_argument, "`enabled` must be true or false.");
+  return call(r, accounts::set_deal_making{r.body["enabled"].boolean()}).map(answer_with{json::object()});
 }
 
 /// Weir counts retrievals for each provider, and reports the single ones as events.
@@ -179,13 +154,13 @@ routes admin_routes() {
       {"GET /admin/stats", level::admin, stats},
       {"GET /admin/system/config", level::admin, config},
       {"POST /admin/invite/{code} /admin/invites/{code}", level::admin, invite},
-      {"GET /admin/invites", level::admin, show<invitations>},
-      {"GET /admin/users", level::admin, show<users>},
+      {"GET /admin/invites", level::admin, invitations},
+      {"GET /admin/users", level::admin, users},
       {"POST /admin/loglevel", level::admin, log_level},
       {"POST /admin/cm/dealmaking", level::admin, deal_making},
       {"GET /admin/retrieval/stats", level::admin, show<retrievals>},
       {"GET /admin/fixdeals", level::admin,
-       [](auto&, auto&) { return not_implemented("Weir compares every deal with the chain by itself."); }},
+       [](const request&) { return not_implemented("Weir compares every deal with the chain by itself."); }},
   };
 }
 

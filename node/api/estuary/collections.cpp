@@ -1,8 +1,7 @@
 // /collections, with the paths of older clients.
-#include "node/operations/collections/collections.hpp"
-
 #include "node/api/estuary/objects.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
+#include "node/operations/summary/assessed_collections.hpp"
 
 namespace weir::api::estuary {
 
@@ -10,37 +9,27 @@ namespace collection_api {
 
 constexpr std::size_t max_added = 128;
 
-json::value collection_json(const json::value& c) {
-  return json::object({{"createdAt", time_text(unix_ms{c["created"].i64().value_or(0)})},
-                       {"uuid", c["id"]},
-                       {"name", c["name"]},
-                       {"description", c["description"]},
-                       {"userId", number("user", c["owner"].text)},
-                       {"cid", c["cid"].string()}});
+json::value collection_json(const collection& c) {
+  return json::object({{"createdAt", time_text(c.created)},
+                       {"uuid", c.id.value},
+                       {"name", c.name},
+                       {"description", c.description},
+                       {"userId", number("user", c.owner.value)},
+                       {"cid", c.cid.empty() ? "" : c.cid.text()}});
 }
 
-result<collection> named_collection(const request& r, const records::reader& state) {
+result<collection> named_collection(const request& r) {
   const auto uuid = r.capture("uuid") + (r.capture("uuid").empty() ? r.query("coluuid", "col") : "");
-  return collection_by_uuid(r, state, uuid.empty() ? r.body["coluuid"].string() : uuid);
+  return collection_by_uuid(r, *r.newest(), uuid.empty() ? r.body["coluuid"].string() : uuid);
 }
 
-status list_after(const request& r, const json::value& so_far, const std::string& after, const answer& done) {
-  auto go_on = [r, so_far, done](const json::value& page) -> status {
-    auto list = so_far;
-    std::ranges::transform(page["items"].items, std::back_inserter(list.items), collection_json);
-    if (page.has("next") && list.items.size() < max_items)
-      return list_after(r, list, page["next"].text, done);
-    done(list);
-    return {};
-  };
-  return invoke(r, "collections.list", json::object({{"limit", 1000}, {"after", after}}),
-                done.after<json::value>(go_on));
+task<json::value> list(const request& r) {
+  return render_each(r, list_items(r, collection_ops::list_request{}), collection_json);
 }
 
-status create(const request& r, const answer& done) {
-  const auto arguments =
-      json::object({{"name", r.body["name"]}, {"description", r.body["description"]}, {"allowDuplicateName", true}});
-  return invoke(r, "collections.create", arguments, done, collection_json);
+task<json::value> create(const request& r) {
+  return call(r, collections::create_request{r.body["name"].string(), r.body["description"].string(), true})
+      .map(collection_json);
 }
 
 json::value listed_json(const collection& parent, const std::string& dir, const std::string& name,
@@ -57,10 +46,8 @@ json::value listed_json(const collection& parent, const std::string& dir, const 
   return item;
 }
 
-result<json::value> list_folder(const records::reader& state, const collection& parent, const std::string& dir) {
-  WEIR_TRY(const auto path, entry_path(dir));
-  if (!path.empty() && collections::get_entry(state, parent.id, path))
-    return refusal(errc::invalid_argument, "ERR_BAD_REQUEST", "`dir` names a content, not a folder of the collection.");
+result<json::value> list_folder(const records::reader& state, const collection& parent, const std::string& dir,
+                                const std::string& path) {
   const auto prefix = path.empty() ? path : path + "/";
   WEIR_TRY(const auto found, collections::list(state, parent.id, {prefix, "/", {}, max_items}));
   auto list = json::array();
@@ -73,11 +60,7 @@ result<json::value> list_folder(const records::reader& state, const collection& 
   return list;
 }
 
-result<json::value> entries(const request& r, const records::reader& state) {
-  WEIR_TRY(const auto parent, named_collection(r, state));
-  const auto dir = r.query("dir", "colpath");
-  if (!dir.empty() || r.x->request().path.starts_with("/collections/fs/"))
-    return list_folder(state, parent, dir.empty() ? "/" : dir);
+result<json::value> list_files(const records::reader& state, const collection& parent) {
   WEIR_TRY(const auto found, collections::list(state, parent.id, {{}, {}, {}, max_items}));
   auto list = json::array();
   for (const auto& entry : found.entries) {
@@ -87,109 +70,123 @@ result<json::value> entries(const request& r, const records::reader& state) {
   return list;
 }
 
-/// The caller's contents that the body names by id or by CID.
-result<std::vector<content>> named_contents(const request& r, const records::reader& state) {
-  const auto& ids = r.body.is_array() ? r.body : r.body[r.body.has("contents") ? "contents" : "contentids"];
-  const auto count = ids.items.size() + r.body["cids"].items.size();
-  if (count == 0 || count > max_added)
-    return fail(errc::invalid_argument, "The body must be a list of 1 to 128 content ids.");
-  std::vector<content> found;
-  for (const auto& id : ids.items) {
-    WEIR_TRY(found.emplace_back(), content_by_number(r, state, id.string()));
-  }
-  for (const auto& text : r.body["cids"].items) {
-    WEIR_TRY(const auto root, cid::parse(text.string()));
-    WEIR_TRY(const auto same, contents_with_cid(state, root));
-    const auto own = std::ranges::find(same, r.who.owner, &content::owner);
-    if (own == same.end())
-      return no_such("content", {});
-    found.push_back(*own);
-  }
-  return found;
+task<json::value> entries(const request& r) {
+  WEIR_TRY(const auto parent, named_collection(r));
+  auto dir = r.query("dir", "colpath");
+  if (dir.empty() && !r.x->request().path.starts_with("/collections/fs/"))
+    return render(r, [parent](const records::reader& state) { return list_files(state, parent); });
+  dir = dir.empty() ? "/" : dir;
+  WEIR_TRY(const auto path, entry_path(dir));
+  if (!path.empty() && collections::get_entry(*r.newest(), parent.id, path))
+    return refuse(r, errors::not_a_folder, "`dir` names a content, not a folder of the collection.");
+  return render(r, [parent, dir, path](const records::reader& state) { return list_folder(state, parent, dir, path); });
 }
 
-status add(const request& r, const answer& done) {
-  const auto state = r.newest();
-  WEIR_TRY(const auto parent, named_collection(r, *state));
-  WEIR_TRY(const auto contents, named_contents(r, *state));
-  std::vector<std::pair<std::string, content_id>> paths;
-  for (const auto& c : contents) {
-    WEIR_TRY(auto path, entry_path(r.query("dir"), c.name));
-    paths.emplace_back(std::move(path), c.id);
+/// The caller's contents that the body names by id or by CID.
+task<std::vector<content>> named_contents(const request& r) {
+  const auto& ids = r.body.is_array() ? r.body : r.body[r.body.has("contents") ? "contents" : "contentids"];
+  const auto& cids = r.body["cids"];
+  if (const auto count = ids.items.size() + cids.items.size(); count == 0 || count > max_added)
+    co_return fail(errc::invalid_argument, "The body must be a list of 1 to 128 content ids.");
+  std::vector<content> found;
+  for (const auto& id : ids.items) {
+    WEIR_AWAIT(found.emplace_back(), content_by_number(r, id.string()));
   }
-  return link_contents(r, parent, paths, r.flag("overwrite"), done.with<nothing>(json::object()));
+  for (const auto& text : cids.items) {
+    WEIR_AWAIT(const auto own, contents_by_cid(r.as_user(), text.string()));
+    if (own.empty())
+      co_return no_such("content", {});
+    found.push_back(own.front());
+  }
+  co_return found;
+}
+
+task<json::value> add(const request& r) {
+  WEIR_CO_TRY(const auto parent, named_collection(r));
+  WEIR_AWAIT_RESULT(const auto contents, named_contents(r));
+  if (!contents)
+    co_return refuse_content(r, contents.error());
+  collections::link_many_request q{{parent.id.value}, {}, r.flag("overwrite")};
+  for (const auto& c : *contents) {
+    WEIR_CO_TRY(auto path, entry_path(r.query("dir"), c.name));
+    q.entries.push_back({std::move(path), c.id});
+  }
+  WEIR_AWAIT_CHECK(call(r, q));
+  co_return json::object();
 }
 
 /// Older clients send the whole `path` instead of `dir`.
-status add_one(const request& r, const answer& done) {
-  const auto state = r.newest();
-  WEIR_TRY(const auto parent, named_collection(r, *state));
-  WEIR_TRY(const auto linked, content_by_number(r, *state, r.query("content")));
+task<json::value> add_one(const request& r) {
+  WEIR_CO_TRY(const auto parent, named_collection(r));
+  WEIR_AWAIT_RESULT(const auto linked, content_by_number(r, r.query("content")));
+  if (!linked)
+    co_return refuse_content(r, linked.error());
   const auto whole = r.query("path");
-  WEIR_TRY(const auto path,
-           entry_path(r.query("dir", "path"), whole.empty() || whole.ends_with('/') ? linked.name : ""));
-  return link_contents(r, parent, {{path, linked.id}}, r.flag("overwrite"), done.with<nothing>(json::object()));
+  WEIR_CO_TRY(const auto path,
+              entry_path(r.query("dir", "path"), whole.empty() || whole.ends_with('/') ? linked->name : ""));
+  WEIR_AWAIT_CHECK(call(r, collections::link_request{{{parent.id.value}, path}, linked->id, r.flag("overwrite")}));
+  co_return json::object();
 }
 
-status remove(const request& r, const answer& done) {
-  WEIR_TRY(const auto parent, named_collection(r, *r.newest()));
-  return invoke(r, "collections.remove",
-                json::object({{"id", parent.id.value}, {"force", true}, {"keepContents", true}}), done);
+task<json::value> remove(const request& r) {
+  WEIR_TRY(const auto parent, named_collection(r));
+  return call(r, collections::remove_request{{parent.id.value}, true, true}).map(answer_with{});
 }
 
-status remove_contents(const request& r, const answer& done) {
-  const auto state = r.newest();
-  WEIR_TRY(const auto parent, named_collection(r, *state));
+task<json::value> remove_contents(const request& r) {
+  WEIR_CO_TRY(const auto parent, named_collection(r));
   const auto by = r.body["by"].string(), value = r.body["value"].string();
   if (by != "path" && by != "content_id")
-    return refusal(errc::not_found, "ERR_INVALID_FILTER", "`by` must be path or content_id.");
+    co_return refuse(r, errors::invalid_filter, "`by` must be path or content_id.");
   if (value.empty())
-    return refusal(errc::not_found, "ERR_VALUE_REQUIRED", "`value` is required.");
-  auto arguments = json::object({{"id", parent.id.value}, {"keepContents", true}});
+    co_return refuse(r, errors::value_required, "`value` is required.");
+  collections::remove_entries_request q{{parent.id.value}};
+  q.keep_contents = true;
   if (by == "path") {
-    WEIR_TRY(const auto path, entry_path(value));
-    set(arguments, "path", path);
-    set(arguments, "all", path.empty());
-    set(arguments, "recursive", !collections::get_entry(*state, parent.id, path).ok());
+    WEIR_CO_TRY(q.path, entry_path(value));
+    q.all = q.path.empty();
+    q.recursive = !collections::get_entry(*r.newest(), parent.id, q.path).ok();
   } else {
-    WEIR_TRY(const auto linked, content_by_number(r, *state, value));
-    set(arguments, "content", linked.id.value);
+    WEIR_AWAIT_RESULT(const auto linked, content_by_number(r, value));
+    if (!linked)
+      co_return refuse_content(r, linked.error());
+    q.content = linked->id;
   }
-  return invoke(r, "entries.remove", arguments, done, as_no_body);
+  WEIR_AWAIT_CHECK(call(r, q));
+  co_return json::value{};
 }
 
 /// Estuary answers with a PinStatus, although its documentation promises the bare CID.
-status commit(const request& r, const answer& done) {
-  WEIR_TRY(const auto parent, named_collection(r, *r.newest()));
+task<json::value> commit(const request& r) {
+  WEIR_TRY(const auto parent, named_collection(r));
   WEIR_TRY(const auto self, own_peer::of(*r.node));
-  auto pin_status = [addresses = self.addresses](const json::value& c) {
+  return call(r, collections::commit_request{{parent.id.value}}).map([addresses = self.addresses](const collection& c) {
     const auto pin =
-        json::object({{"cid", c["cid"]}, {"name", c["name"]}, {"origins", json::array()}, {"meta", json::object()}});
-    return json::object({{"requestid", c["id"]},
+        json::object({{"cid", c.cid.text()}, {"name", c.name}, {"origins", json::array()}, {"meta", json::object()}});
+    return json::object({{"requestid", c.id.value},
                          {"status", "pinned"},
-                         {"created", time_text(unix_ms{c["committed"].i64().value_or(0)})},
+                         {"created", time_text(c.committed)},
                          {"delegates", json::array_of(addresses)},
                          {"info", json::object()},
                          {"pin", pin}});
-  };
-  return invoke(r, "collections.commit", json::object({{"id", parent.id.value}}), done, pin_status);
+  });
 }
 
 } // namespace collection_api
 
 routes collection_routes() {
   using namespace collection_api;
+  const error_row path_taken{errc::already_exists, errors::content_in_collection};
   return {
-      {"GET /collections /collections/list", level::read,
-       [](auto& r, auto& done) { return list_after(r, json::array(), {}, done); }},
+      {"GET /collections /collections/list", level::read, list},
       {"POST /collections /collections/create", level::write, create},
       {"GET /collections/{uuid} /collections/content /collections/content/{uuid} /collections/fs/list", level::read,
-       show<entries>},
-      {"POST /collections/{uuid} /collections/add-content", level::write, add},
+       entries},
+      route{"POST /collections/{uuid} /collections/add-content", level::write, add}.with_errors({path_taken}),
       {"DELETE /collections/{uuid}", level::write, collection_api::remove},
       {"DELETE /collections/{uuid}/contents", level::write, remove_contents},
       {"POST /collections/{uuid}/commit", level::write, commit},
-      {"POST /collections/fs/add", level::write, add_one},
+      route{"POST /collections/fs/add", level::write, add_one}.with_errors({path_taken}),
   };
 }
 

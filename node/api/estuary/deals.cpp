@@ -1,12 +1,37 @@
 // /deals, and the same routes as /deal, where the published description has them.
 #include "node/api/estuary/objects.hpp"
 #include "node/cli/units.hpp"
+#include "node/operations/accounts/requests.hpp"
 #include "node/operations/accounts/serial_numbers.hpp"
+#include "node/operations/deals/estimate.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 namespace weir::api::estuary {
 
 namespace deal_api {
+
+result<std::vector<deal>> all_deals(const records::reader& state, const std::function<bool(const deal&)>& keep) {
+  std::vector<deal> found;
+  WEIR_CHECK(state.each<deal>([&](stored<deal> d) {
+    if (keep(d.value))
+      found.push_back(std::move(d.value));
+  }));
+  return found;
+}
+
+error no_content_in_deal() {
+  return fail(errc::forbidden, "The deal holds no content of yours.");
+}
+
+/// The content through which the caller sees the deal. The operator also sees a deal whose contents are gone.
+result<content> content_of_deal(const request& r, const records::reader& state, const deal& d) {
+  WEIR_TRY(const auto keys, state.keys<records::piece_contents>(d.piece));
+  for (const auto& [piece, id, part] : keys)
+    if (d.content.value.empty() || d.content == id)
+      if (auto found = find_content(r.who, state, id.value); found || found.error().code != errc::not_found)
+        return found;
+  return r.who.admin ? result<content>{content{}} : no_content_in_deal();
+}
 
 result<deal_of_content> find_deal(const request& r, const records::reader& state,
                                   const std::function<bool(const deal&)>& matches) {
@@ -99,58 +124,57 @@ result<std::string> label_for_user(const request& r, const cid& piece, deal_id i
   WEIR_TRY(const auto* visible, lookup.of_piece(piece));
   const auto found = std::ranges::find(*visible, id, &deal::id);
   if (found == visible->end())
-    return fail(errc::forbidden, "The deal holds no content of yours.");
+    return no_content_in_deal();
   deal shown = *found;
   WEIR_CHECK(hide_foreign_label(r.who, *state, shown));
   return shown.label;
 }
 
-status chain_info(const request& r, const answer& done) {
-  WEIR_TRY(const auto id, cli::parse_number(r.capture("id")));
+task<json::value> chain_info(const request& r) {
+  WEIR_CO_TRY(const auto id, cli::parse_number(r.capture("id")));
   if (!r.node->chain)
-    return fail(errc::no_network, "The node has no chain. Start it with --chain or --devnet.");
-  auto convert = [r, id](chain_deal d) -> result<json::value> {
-    if (!r.who.admin) {
-      WEIR_TRY(d.label, label_for_user(r, d.piece, deal_id{id}));
-    }
-    return json::object({{"Proposal", proposal_json(d)},
-                         {"State", json::object({{"SectorStartEpoch", d.sector_start.value},
-                                                 {"LastUpdatedEpoch", d.last_updated.value},
-                                                 {"SlashEpoch", d.slashed.value}})}});
-  };
-  return r.ask(done.from<chain_deal>(convert), ask_time, r.node->chain, chain::get_deal{deal_id{id}});
+    co_return fail(errc::no_network, "The node has no chain. Start it with --chain or --devnet.");
+  WEIR_AWAIT(auto d, r.ask(ask_time, r.node->chain, chain::get_deal{deal_id{id}}));
+  if (!r.who.admin) {
+    WEIR_CO_TRY(d.label, label_for_user(r, d.piece, deal_id{id}));
+  }
+  const auto state = json::object({{"SectorStartEpoch", d.sector_start.value},
+                                   {"LastUpdatedEpoch", d.last_updated.value},
+                                   {"SlashEpoch", d.slashed.value}});
+  co_return json::object({{"Proposal", proposal_json(d)}, {"State", state}});
 }
 
-status make(const request& r, const answer& done) {
-  const auto state = r.newest();
-  WEIR_TRY(const auto miner, filecoin::parse_address(r.capture("miner")));
-  WEIR_TRY(auto found, content_by_number(r, *state, r.body["content_id"].string()));
-  WEIR_TRY(const auto joined, deal_lookup{*state}.join(std::move(found)));
-  const auto id = requested_deal_id(joined.pieces.empty() ? "" : joined.pieces[0].text(), filecoin::to_text(miner));
-  return invoke(r, "contents.copy", json::object({{"id", joined.id.value}, {"provider", r.capture("miner")}}),
-                done.with<json::value>(json::object({{"deal", number("deal", id)}})));
+task<json::value> make(const request& r) {
+  WEIR_CO_TRY(const auto miner, filecoin::parse_address(r.capture("miner")));
+  WEIR_AWAIT_RESULT(const auto found, content_by_number(r, r.body["content_id"].string()));
+  if (!found)
+    co_return refuse_content(r, found.error());
+  WEIR_AWAIT_CHECK(call(r, accounts::add_provider_copy{found->id.value, miner}));
+  const auto id = requested_deal_id(found->pieces.empty() ? "" : found->pieces[0].text(), filecoin::to_text(miner));
+  co_return json::object({{"deal", number("deal", id)}});
 }
 
 /// The operation estimates for the node's duration of deals, and the cost is proportional to it.
-status estimate(const request& r, const answer& done) {
+task<json::value> estimate(const request& r) {
   const auto duration = r.body.has("durationBlks") ? r.body["durationBlks"].u64() : 0U;
   if (!duration || !r.body.has("size"))
-    return fail(errc::invalid_argument, "`size` is required, and `durationBlks` must be a number of epochs.");
-  auto convert = [r, duration = *duration](const json::value& found) -> result<json::value> {
-    WEIR_TRY(auto cost, token_amount::parse(found["cost"].text));
-    if (duration != 0)
-      cost =
-          (cost * token_amount{duration}).divided_by(std::max<std::uint64_t>(1, found["duration"].u64().value_or(1)));
-    auto asks = json::array();
-    for (const auto& share : found["providers"].items) {
-      WEIR_TRY(const auto id, filecoin::parse_address(share["id"].text));
-      WEIR_TRY(const auto known, r.newest()->get<provider>(id));
-      asks.items.push_back(ask_json(known.value));
-    }
-    return json::object({{"totalFil", cost.fil()}, {"totalAttoFil", cost.decimal()}, {"Asks", std::move(asks)}});
-  };
-  const auto copies = r.body["replication"].u64() == 0U ? json::value{} : r.body["replication"];
-  return invoke(r, "estimate", json::object({{"size", r.body["size"]}, {"copies", copies}}), done, convert);
+    co_return fail(errc::invalid_argument, "`size` is required, and `durationBlks` must be a number of epochs.");
+  estimate_ops::estimate_request q;
+  WEIR_CO_TRY(q.size, cli::parse_size(r.body["size"].string()));
+  WEIR_CO_TRY(const auto copies, cli::parse_number(r.body.has("replication") ? r.body["replication"].string() : "0"));
+  if (copies != 0)
+    q.copies = static_cast<std::uint32_t>(std::min<std::uint64_t>(copies, UINT32_MAX));
+  WEIR_AWAIT(const auto found, call(r, q));
+  auto cost = found.cost;
+  if (*duration != 0)
+    cost = (cost * token_amount{*duration})
+               .divided_by(std::max<std::uint64_t>(1, static_cast<std::uint64_t>(found.duration)));
+  auto asks = json::array();
+  for (const auto& share : found.costs) {
+    WEIR_CO_TRY(const auto known, r.newest()->get<provider>(share.id));
+    asks.items.push_back(ask_json(known.value));
+  }
+  co_return json::object({{"totalFil", cost.fil()}, {"totalAttoFil", cost.decimal()}, {"Asks", std::move(asks)}});
 }
 
 result<json::value> failures(const request& r, const records::reader& state) {
@@ -163,7 +187,7 @@ result<json::value> failures(const request& r, const records::reader& state) {
   return failures_json(r, own);
 }
 
-status graphsync(const request&, const answer&) {
+task<json::value> graphsync(const request&) {
   return not_implemented("Providers download pieces over HTTP; see `bytesServed` in GET /api/v1/deals.");
 }
 
@@ -179,7 +203,7 @@ routes deal_routes() {
       {"POST /deals/estimate /deal/estimate", level::read, estimate},
       {"GET /deals/proposal/{cid} /deal/proposal/{cid}", level::read, show<proposal>},
       {"GET /deals/info/{id} /deal/info/{id}", level::read, deal_api::chain_info},
-      {"GET /deals/failures", level::read, show<failures>},
+      route{"GET /deals/failures", level::read, show<failures>}.paged(),
       {"GET /deals/transfer/status/{id} /deals/transfer/in-progress /deal/transfer/in-progress", level::read,
        graphsync},
       {"POST /deals/transfer/status /deal/transfer/status", level::read, graphsync},

@@ -1,5 +1,6 @@
 // The routes about storage providers, for their operators, for admins and for the public.
 #include "node/api/estuary/objects.hpp"
+#include "node/operations/accounts/requests.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 namespace weir::api::estuary {
@@ -37,26 +38,10 @@ result<json::value> list(const request&, const records::reader& state) {
   return found;
 }
 
-struct deal_totals {
-  std::uint64_t all = 0, confirmed = 0, failed = 0, faults = 0;
-};
-
-result<std::map<address, deal_totals>> totals_by_provider(const records::reader& state) {
-  std::map<address, deal_totals> totals;
-  WEIR_CHECK(state.each<deal>([&](const stored<deal>& d) {
-    auto& total = totals[d.value.provider];
-    ++total.all;
-    total.confirmed += d.value.id.value != 0 && !has_failed(d.value) ? 1 : 0;
-    total.failed += d.value.id.value == 0 && has_failed(d.value) ? 1 : 0;
-    total.faults += d.value.id.value != 0 && has_failed(d.value) ? 1 : 0;
-  }));
-  return totals;
-}
-
 result<json::value> ranking(const request&, const records::reader& state) {
-  WEIR_TRY(const auto totals, totals_by_provider(state));
+  WEIR_TRY(const auto totals, deal_totals::count(state));
   auto found = json::array();
-  for (const auto& [id, total] : totals)
+  for (const auto& [id, total] : totals.by_provider)
     found.items.push_back(json::object({{"miner", filecoin::to_text(id)},
                                         {"totalDeals", total.all},
                                         {"confirmedDeals", total.confirmed},
@@ -72,13 +57,14 @@ result<json::value> stats(const request& r, const records::reader& state) {
   WEIR_TRY(const auto id, filecoin::parse_address(r.capture("miner")));
   WEIR_TRY(const auto known, state.find<provider>(id));
   WEIR_TRY(const auto profile, profile_of(state, id));
-  WEIR_TRY(auto totals, totals_by_provider(state));
+  WEIR_TRY(auto totals, r.totals->deals.get(state, r.now()));
+  const auto& total = totals.by_provider[id];
   return json::object({{"miner", filecoin::to_text(id)},
                        {"name", profile.name},
                        {"version", ""},
                        {"usedByEstuary", known.has_value()},
-                       {"dealCount", totals[id].all},
-                       {"errorCount", totals[id].failed + totals[id].faults},
+                       {"dealCount", total.all},
+                       {"errorCount", total.failed + total.faults},
                        {"suspended", profile.suspended},
                        {"suspendedReason", profile.reason},
                        {"chainInfo", known ? chain_info_json(known->value) : json::value{}}});
@@ -94,7 +80,7 @@ result<json::value> ask(const request& r, const records::reader& state) {
 
 result<std::vector<deal_of_content>> public_deals(const request& r, const records::reader& state) {
   WEIR_TRY(const auto contents, public_contents(state));
-  WEIR_TRY(auto deals, deals_of(state, contents));
+  auto deals = deals_of(contents);
   if (!r.capture("miner").empty()) {
     WEIR_TRY(const auto id, filecoin::parse_address(r.capture("miner")));
     std::erase_if(deals, [&](const deal_of_content& each) { return each.deal.provider != id; });
@@ -125,65 +111,70 @@ result<json::value> failures(const request& r, const records::reader& state) {
   return failures_json(r, held);
 }
 
-status challenge(const request& r, const answer& done) {
-  return invoke(r, "providers.challenge", json::object({{"addr", r.capture("miner")}}), done,
-                [](const json::value& found) {
-                  return json::object({{"hexmsg", found["message"]}});
-                });
+task<json::value> challenge(const request& r) {
+  WEIR_TRY(const auto id, filecoin::parse_address(r.capture("miner")));
+  return call(r, accounts::get_claim_challenge{{id}}).map([](const accounts::challenge_view& found) {
+    return json::object({{"hexmsg", to_hex(found.message.data)}});
+  });
 }
 
-status claim(const request& r, const answer& done) {
-  const auto arguments =
-      json::object({{"addr", r.body["miner"]}, {"signature", r.body["claim"]}, {"name", r.body["name"]}});
-  const auto claimed = done.with<json::value>(json::object({{"success", true}}));
-  return invoke(r, "providers.claim", arguments,
-                with_reason(claimed, errc::signature, errc::invalid_argument, "ERR_INVALID_MINER_CLAIM_SIG"));
+task<json::value> claim(const request& r) {
+  WEIR_TRY(const auto id, filecoin::parse_address(r.body["miner"].string()));
+  const auto signature = from_hex(r.body["claim"].string());
+  if (!signature || signature->empty())
+    return fail(errc::invalid_argument, "`claim` must be a signature in hexadecimal.");
+  return call(r, accounts::claim_provider{{id}, {*signature}, r.body["name"].string()})
+      .map(answer_with{json::object({{"success", true}})});
 }
 
-status change(const request& r, json::value arguments, const answer& done) {
-  set(arguments, "addr", r.capture("miner"));
-  return invoke(r, "providers.profile.change", arguments,
-                with_reason(done, errc::forbidden, errc::unauthenticated, "ERR_MINER_NOT_OWNED"), as_empty_object);
+task<json::value> change(const request& r, std::optional<std::string> name, std::optional<bool> suspended,
+                         std::string reason = {}) {
+  WEIR_TRY(const auto id, filecoin::parse_address(r.capture("miner")));
+  return call(r, accounts::change_provider_profile{{id}, std::move(name), suspended, std::move(reason)})
+      .map(answer_with{json::object()});
 }
 
-status suspend(const request& r, const answer& done) {
-  return change(r, json::object({{"suspended", true}, {"reason", r.body["reason"]}}), done);
+task<json::value> suspend(const request& r) {
+  return change(r, {}, true, r.body["reason"].string());
 }
 
-status unsuspend(const request& r, const answer& done) {
-  return change(r, json::object({{"suspended", false}}), done);
+task<json::value> unsuspend(const request& r) {
+  return change(r, {}, false);
 }
 
-status set_info(const request& r, const answer& done) {
-  return change(r, json::object({{"name", r.body["name"]}}), done);
+task<json::value> set_info(const request& r) {
+  return change(r, r.body.has("name") ? std::optional{r.body["name"].string()} : std::nullopt, {});
 }
 
 /// Weir finds providers on the chain, so adding one ends its suspension, and removing one suspends it.
-status add(const request& r, const answer& done) {
-  const auto name = r.query("name");
-  return change(r, json::object({{"suspended", false}, {"name", name.empty() ? json::value{} : json::scalar(name)}}),
-                done);
+task<json::value> add(const request& r) {
+  return change(r, r.query("name").empty() ? std::nullopt : std::optional{r.query("name")}, false);
 }
 
-status remove(const request& r, const answer& done) {
-  return change(r, json::object({{"suspended", true}, {"reason", "Removed by the operator."}}), done);
+task<json::value> remove(const request& r) {
+  return change(r, {}, true, "Removed by the operator.");
 }
 
 } // namespace miner_api
 
 routes miner_routes() {
   using namespace miner_api;
+  const error_row not_owned{errc::forbidden, errors::miner_not_owned};
   return {
-      {"POST /user/miner/claim /miner/claim", level::account, claim},
+      route{"POST /user/miner/claim /miner/claim", level::account, claim}.with_errors(
+          {{errc::signature, errors::invalid_claim}}),
       {"GET /user/miner/claim/{miner} /miner/claim/{miner}", level::read, challenge},
-      {"POST /user/miner/suspend/{miner} /miner/suspend/{miner}", level::account, suspend},
-      {"PUT /user/miner/unsuspend/{miner} /miner/unsuspend/{miner}", level::account, unsuspend},
-      {"PUT /user/miner/set-info/{miner} /miner/set-info/{miner}", level::account, set_info},
+      route{"POST /user/miner/suspend/{miner} /miner/suspend/{miner}", level::account, suspend}.with_errors(
+          {not_owned}),
+      route{"PUT /user/miner/unsuspend/{miner} /miner/unsuspend/{miner}", level::account, unsuspend}.with_errors(
+          {not_owned}),
+      route{"PUT /user/miner/set-info/{miner} /miner/set-info/{miner}", level::account, set_info}.with_errors(
+          {not_owned}),
       {"GET /deals/query/{miner} /deal/query/{miner}", level::read, show<ask>},
       {"GET /public/miners", level::anyone, show<list>},
       {"GET /public/miners/stats/{miner}", level::anyone, show<stats>},
       {"GET /public/miners/deals/{miner}", level::anyone, show<deals>},
-      {"GET /public/miners/failures/{miner} /public/deals/failures", level::anyone, show<failures>},
+      route{"GET /public/miners/failures/{miner} /public/deals/failures", level::anyone, show<failures>}.paged(),
       {"GET /public/miners/storage/query/{miner}", level::anyone, show<ask>},
       {"GET /admin/miners", level::admin, show<list>},
       {"GET /admin/miners/stats", level::admin, show<ranking>},

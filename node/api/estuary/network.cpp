@@ -1,5 +1,6 @@
 // Peers, peering, shuttles and autoretrieve servers.
-#include "actors/accounts/tables.hpp"
+#include "actors/ipfs/swarm/requests.hpp"
+#include "actors/providers/provider_service.hpp"
 #include "adapters/libp2p/core/address.hpp"
 #include "messages/types/base64.hpp"
 #include "node/api/estuary/request.hpp"
@@ -18,47 +19,39 @@ json::value peer_json(const std::string& id, const std::vector<std::string>& add
   return json::object({{"ID", id}, {"Addrs", json::array_of(addresses)}});
 }
 
-status peers(const request& r, const answer& done) {
-  return invoke(r.as_operator(), "swarm.peers", {}, done, [](const json::value& page) {
+task<json::value> peers(const request& r) {
+  return call(r.as_operator(), ipfs::list_swarm_peers_request{}).map([](const auto& connected) {
     auto ids = json::array();
-    for (const auto& peer : page["items"].items)
-      ids.items.push_back(peer["id"]);
+    for (const auto& peer : connected.items)
+      ids.items.push_back(json::scalar(peer.id));
     return ids;
   });
 }
 
-status addresses(const request& r, const answer& done) {
+task<json::value> addresses(const request& r) {
   WEIR_TRY(const auto self, own_peer::of(*r.node));
-  done(json::object({{"id", self.id}, {"addresses", json::array_of(self.listen_addresses())}}));
-  return {};
+  return json::object({{"id", self.id}, {"addresses", json::array_of(self.listen_addresses())}});
 }
 
-status list_peering(const request& r, const answer& done) {
-  return invoke(r, "peering.list", {}, done, [](const json::value& peering) {
+task<json::value> list_peering(const request& r) {
+  return call(r, ipfs::list_peering_request{}).map([](const ipfs::peering_view& peering) {
     auto list = json::array();
-    for (const auto& peer : peering["items"].items) {
+    for (const auto& peer : peering.items) {
       auto dialed = json::array();
-      for (const auto& address : peer["addresses"].items)
-        dialed.items.push_back(json::scalar(address.text.substr(0, address.text.rfind("/p2p/"))));
-      list.items.push_back(json::object({{"ID", peer["id"]}, {"Addrs", dialed}, {"Connected", peer["connected"]}}));
+      for (const auto& address : peer.addresses)
+        dialed.items.push_back(json::scalar(address.substr(0, address.rfind("/p2p/"))));
+      list.items.push_back(json::object({{"ID", peer.id}, {"Addrs", dialed}, {"Connected", peer.connected}}));
     }
     return list;
   });
 }
 
-/// Runs the operation once for each value of its field, and then replies with `message` and the request's list.
-status for_each_peer(const request& r, const char* operation, const char* field, std::vector<std::string> values,
-                     const char* message, const answer& done) {
-  if (values.empty()) {
-    done(json::object({{"message", message}, {"peers", r.body}}));
-    return {};
-  }
-  const auto arguments = json::object({{field, values.back()}});
-  values.pop_back();
-  return invoke(r, operation, arguments,
-                done.after<json::value>([r, operation, field, values, message, done](const json::value&) {
-                  return for_each_peer(r, operation, field, values, message, done);
-                }));
+/// Calls the operation once for each value of its only field, and answers with `message` and the request's list.
+template <class Request>
+task<json::value> for_each_peer(const request& r, std::vector<std::string> values, std::string message) {
+  for (const auto& value : values)
+    WEIR_AWAIT_CHECK(call(r, Request{{value}}));
+  co_return json::object({{"message", message}, {"peers", r.body}});
 }
 
 status check_peer_list(const request& r) {
@@ -67,7 +60,7 @@ status check_peer_list(const request& r) {
   return {};
 }
 
-status add_peering(const request& r, const answer& done) {
+task<json::value> add_peering(const request& r) {
   WEIR_CHECK(check_peer_list(r));
   std::vector<std::string> dialed;
   for (const auto& peer : r.body.items) {
@@ -76,30 +69,32 @@ status add_peering(const request& r, const answer& done) {
     for (const auto& address : peer["Addrs"].items)
       WEIR_CHECK(libp2p::peer_info::parse(dialed.emplace_back(address.string() + "/p2p/" + peer["ID"].string())));
   }
-  return for_each_peer(r, "peering.add", "address", dialed, "Added the following Peers on Peering", done);
+  return for_each_peer<ipfs::add_peering_request>(r, dialed, "Added the following Peers on Peering");
 }
 
-status remove_peering(const request& r, const answer& done) {
+task<json::value> remove_peering(const request& r) {
   WEIR_CHECK(check_peer_list(r));
   std::vector<std::string> ids;
   for (const auto& id : r.body.items)
     WEIR_CHECK(libp2p::peer_id::parse(ids.emplace_back(id.string())));
-  return for_each_peer(r, "peering.remove", "id", ids, "Removed the following Peers from Peering", done);
+  return for_each_peer<ipfs::remove_peering_request>(r, ids, "Removed the following Peers from Peering");
 }
 
-template <bool Running>
-status run_peering(const request& r, const answer& done) {
-  return invoke(r, Running ? "peering.start" : "peering.stop", {},
-                done.with<json::value>(json::object({{"message", Running ? "Peering Started." : "Peering Stopped."}})));
+task<json::value> start_peering(const request& r) {
+  return call(r, ipfs::start_peering_request{}).map(answer_with{json::object({{"message", "Peering Started."}})});
 }
 
-status peering_status(const request& r, const answer& done) {
-  return invoke(r, "peering.list", {}, done, [](const json::value& peering) {
-    return json::object({{"state", peering["running"].boolean() ? "running" : "stopped"}});
+task<json::value> stop_peering(const request& r) {
+  return call(r, ipfs::stop_peering_request{}).map(answer_with{json::object({{"message", "Peering Stopped."}})});
+}
+
+task<json::value> peering_status(const request& r) {
+  return call(r, ipfs::list_peering_request{}).map([](const ipfs::peering_view& peering) {
+    return json::object({{"state", peering.running ? "running" : "stopped"}});
   });
 }
 
-status list_shuttles(const request& r, const answer& done) {
+task<json::value> list_shuttles(const request& r) {
   WEIR_TRY(const auto members, core_members(*r.node));
   auto list = json::array();
   for (const auto& member : members)
@@ -113,11 +108,10 @@ status list_shuttles(const request& r, const answer& done) {
                       {"hostname", member.hostname},
                       {"storageStats", json::object({{"blockstoreSize", member.used_bytes + member.free_bytes},
                                                      {"blockstoreFree", member.free_bytes}})}}));
-  done(list);
-  return {};
+  return list;
 }
 
-status shuttle_internals(const request&, const answer&) {
+task<json::value> shuttle_internals(const request&) {
   return not_implemented("Start a node with `--role core` instead of a shuttle. Weir places data on nodes by itself.");
 }
 
@@ -130,35 +124,25 @@ json::value server_json(const retrieval_server& server) {
                        {"addrInfo", peer_json(server.peer, server.addresses)}});
 }
 
-status store_server(const request& r, const retrieval_server& server, const json::value& shown, const answer& done) {
-  return r.commit(done.with<nothing>(shown), [server](const records::reader&, nothing&) -> result<transaction_builder> {
-    transaction_builder t;
-    t.put(server);
-    return t;
-  });
-}
-
-status register_server(const request& r, const answer& done) {
-  auto store = [r, done](const std::string& text) -> status {
-    WEIR_TRY(const auto form, http::query::parse(text));
-    const auto key = base64_decode(form.get("pubKey").value_or(""));
-    if (!key || key->empty())
-      return fail(errc::invalid_argument, "The form must have `pubKey`, a libp2p public key in base64.");
-    const auto token = "SECRET" + make_uuid() + "SECRET";
-    retrieval_server server{token_hash(token), "AUTORETRIEVE" + make_uuid() + "HANDLE",
-                            libp2p::peer_id::of_encoded_key(*key).text()};
-    for (auto rest = form.get("addresses").value_or(""); !rest.empty();) {
-      const auto whole = rest.substr(0, rest.find(','));
-      rest.remove_prefix(std::min(rest.size(), whole.size() + 1));
-      const auto& address = server.addresses.emplace_back(whole.substr(0, whole.rfind("/p2p/")));
-      WEIR_CHECK(libp2p::peer_info::parse(address + "/p2p/" + server.peer));
-    }
-    auto shown = server_json(server);
-    set(shown, "token", token);
-    return store_server(r, server, shown, done);
-  };
-  r.x->read_all(16 << 10, done.after<std::string>(store));
-  return {};
+task<json::value> register_server(const request& r) {
+  WEIR_AWAIT(const auto text, read_body(r, 16 << 10));
+  WEIR_CO_TRY(const auto form, http::query::parse(text));
+  const auto key = base64_decode(form.get("pubKey").value_or(""));
+  if (!key || key->empty())
+    co_return fail(errc::invalid_argument, "The form must have `pubKey`, a libp2p public key in base64.");
+  const auto token = "SECRET" + make_uuid() + "SECRET";
+  retrieval_server server{token_hash(token), "AUTORETRIEVE" + make_uuid() + "HANDLE",
+                          libp2p::peer_id::of_encoded_key(*key).text()};
+  for (auto rest = form.get("addresses").value_or(""); !rest.empty();) {
+    const auto whole = rest.substr(0, rest.find(','));
+    rest.remove_prefix(std::min(rest.size(), whole.size() + 1));
+    const auto& address = server.addresses.emplace_back(whole.substr(0, whole.rfind("/p2p/")));
+    WEIR_CO_CHECK(libp2p::peer_info::parse(address + "/p2p/" + server.peer));
+  }
+  WEIR_AWAIT_CHECK(r.ask(add_retrieval_server{server}));
+  auto shown = server_json(server);
+  set(shown, "token", token);
+  co_return shown;
 }
 
 result<json::value> list_servers(const request&, const records::reader& state) {
@@ -168,12 +152,8 @@ result<json::value> list_servers(const request&, const records::reader& state) {
   return list;
 }
 
-status heartbeat(const request& r, const answer& done) {
-  WEIR_TRY(auto server, r.newest()->find<retrieval_server>(token_hash(bearer_of(r.x->request()))));
-  if (!server)
-    return refusal(errc::unauthenticated, "ERR_NOT_AUTHORIZED", "Send the token of a registered autoretrieve server.");
-  server->value.last_seen = r.node->clock();
-  return store_server(r, server->value, server_json(server->value), done);
+task<json::value> heartbeat(const request& r) {
+  return r.ask(report_retrieval_server{token_hash(bearer_of(r.x->request()))}).map(server_json);
 }
 
 } // namespace network_api
@@ -187,8 +167,8 @@ routes network_routes() {
       {"GET /admin/peering/peers", level::admin, list_peering},
       {"POST /admin/peering/peers /admin/peering/peers/add", level::admin, add_peering},
       {"DELETE /admin/peering/peers", level::admin, remove_peering},
-      {"POST /admin/peering/start", level::admin, run_peering<true>},
-      {"POST /admin/peering/stop", level::admin, run_peering<false>},
+      {"POST /admin/peering/start", level::admin, start_peering},
+      {"POST /admin/peering/stop", level::admin, stop_peering},
       {"GET /admin/peering/status", level::admin, peering_status},
       {"GET /admin/shuttle/list", level::admin, list_shuttles},
       {"POST /admin/shuttle/init /admin/cm/move /admin/cm/repinall/{shuttle}", level::admin, shuttle_internals},
@@ -196,7 +176,8 @@ routes network_routes() {
       {"POST /shuttle/content/create", level::any_key, shuttle_internals},
       {"POST /admin/autoretrieve/init", level::admin, register_server, 200, true},
       {"GET /admin/autoretrieve/list", level::admin, show<list_servers>},
-      {"POST /autoretrieve/heartbeat", level::anyone, heartbeat},
+      route{"POST /autoretrieve/heartbeat", level::anyone, heartbeat}.with_errors(
+          {{errc::not_found, errors::unknown_server}}),
   };
 }
 

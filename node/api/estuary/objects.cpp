@@ -1,14 +1,12 @@
 #include "node/api/estuary/objects.hpp"
 
-#include "actors/accounts/usage.hpp"
 #include "actors/ipfs/public_roots.hpp"
+#include "actors/ipfs/tables.hpp"
 #include "node/cli/times.hpp"
 #include "node/operations/accounts/serial_numbers.hpp"
 #include "node/operations/collections/collections.hpp"
-#include "node/operations/core/call.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/hash/cid_names.hpp"
-#include "storage/records/transaction_batch.hpp"
 
 #include <algorithm>
 
@@ -34,17 +32,49 @@ json::value with_row_members(json::value object, const std::string& uuid, const 
 
 } // namespace
 
-result<content> content_by_number(const request& r, const records::reader& state, std::string_view text) {
-  WEIR_TRY(const auto id, id_of_number(state, "content", text));
-  WEIR_TRY(auto found, state.find<content>(content_id{id}));
-  WEIR_TRY(const auto fetch, state.find<dag_fetch>({r.who.owner, id}));
-  if (!found && fetch)
-    return content_of_fetch(fetch->value);
-  if (!found || found->value.state == content_state::removed)
-    return no_such("content", {});
-  if (!r.who.sees(found->value.owner))
-    return fail(errc::forbidden, "The content belongs to another user.");
-  return std::move(found->value);
+error of_another_user(std::string_view kind) {
+  return fail(errc::forbidden, "The " + std::string{kind} + " belongs to another user.");
+}
+
+task<content_with_deals> content_by_number(const request& r, std::string text) {
+  WEIR_CO_TRY(const auto id, id_of_number(*r.newest(), "content", text));
+  WEIR_AWAIT_RESULT(auto found, call(r, content_ops::get_request{{id}}));
+  if (found && found->state != content_state::removed)
+    co_return content_with_deals{*std::move(found)};
+  if (!found && found.error().code != errc::not_found)
+    co_return found.error();
+  const auto state = r.newest();
+  WEIR_CO_TRY(const auto hidden, state->find<content>(content_id{id}));
+  WEIR_CO_TRY(const auto fetch, state->find<dag_fetch>({r.who.owner, id}));
+  if (!hidden && fetch)
+    co_return content_with_deals{content_of_fetch(fetch->value)};
+  co_return hidden && hidden->value.state != content_state::removed ? of_another_user("content")
+                                                                    : no_such("content", {});
+}
+
+json::value refuse_content(const request& r, const error& why) {
+  return refuse(r, why, {{errc::not_found, errors::content_not_found}});
+}
+
+task<json::value> serve_content(const request& r, content_action serve) {
+  WEIR_AWAIT_RESULT(const auto found, content_by_number(r, r.capture("id")));
+  if (!found)
+    co_return refuse_content(r, found.error());
+  WEIR_AWAIT_RESULT(auto document, serve(r, *found));
+  co_return document;
+}
+
+task<std::vector<content_with_deals>> contents_by_cid(const context& c, std::string_view text) {
+  content_list_request q;
+  WEIR_TRY(q.cid, cid::parse(text));
+  return list_items(c, q);
+}
+
+content_list_request newest_contents(bool with_deals) {
+  content_list_request q;
+  q.sort = "created";
+  q.brief = !with_deals;
+  return q;
 }
 
 result<std::vector<content>> contents_with_cid(const records::reader& state, const cid& root) {
@@ -60,75 +90,28 @@ result<std::vector<content>> contents_with_cid(const records::reader& state, con
   return found;
 }
 
-result<std::vector<content>> public_contents(const records::reader& state, const std::optional<cid>& root) {
+result<std::vector<content_with_deals>> public_contents(const records::reader& state, const std::optional<cid>& root) {
   WEIR_TRY(const auto declared, root ? find_public_roots(state, *root) : state.list<public_root>(max_items));
-  std::vector<content> found;
+  std::vector<content_with_deals> found;
+  deal_lookup lookup{state};
   for (const auto& each : declared) {
     WEIR_TRY(auto kept, state.find<content>(each.value.content));
-    if (kept && kept->value.state != content_state::removed)
-      found.push_back(std::move(kept->value));
+    if (kept && kept->value.state != content_state::removed) {
+      WEIR_TRY(found.emplace_back(), lookup.join(std::move(kept->value)));
+    }
   }
   return found;
 }
 
-status each_own_content(const request& r, const records::reader& state,
-                        const std::function<result<bool>(const content&)>& visit) {
-  result<bool> more = true;
-  WEIR_CHECK(accounts::each_content_of(state, r.who.owner, [&](const content& c) {
-    if (c.state != content_state::removed)
-      more = visit(c);
-    return more.value_or(false);
-  }));
-  return more ? status{} : more.error();
-}
-
-result<std::vector<deal_brief>> deals_of(const records::reader& state, const content& c) {
-  WEIR_TRY(auto joined, deal_lookup{state}.join(c));
-  return std::move(joined.deals);
-}
-
-result<std::vector<deal_of_content>> deals_of(const records::reader& state, const std::vector<content>& contents) {
+std::vector<deal_of_content> deals_of(const std::vector<content_with_deals>& contents) {
   std::vector<deal_of_content> found;
   std::set<deal_uuid> seen;
-  deal_lookup lookup{state};
-  for (const auto& c : contents) {
-    WEIR_TRY(const auto joined, lookup.join(c));
-    for (const auto& d : joined.deals)
+  for (const auto& c : contents)
+    for (const auto& d : c.deals)
       if (seen.insert(d.uuid).second)
         found.push_back({d, c});
-  }
   std::ranges::stable_sort(found, std::greater{}, [](const deal_of_content& each) { return each.deal.created; });
   return found;
-}
-
-result<std::vector<deal>> all_deals(const records::reader& state, const std::function<bool(const deal&)>& keep) {
-  std::vector<deal> found;
-  WEIR_CHECK(state.each<deal>([&](stored<deal> d) {
-    if (!keep || keep(d.value))
-      found.push_back(std::move(d.value));
-  }));
-  return found;
-}
-
-result<content> content_of_deal(const request& r, const records::reader& state, const deal& d) {
-  WEIR_TRY(const auto keys, state.keys<records::piece_contents>(d.piece));
-  for (const auto& [piece, id, part] : keys) {
-    WEIR_TRY(auto found, state.find<content>(id));
-    if (found && r.who.sees(found->value.owner) && (d.content.value.empty() || d.content == id))
-      return std::move(found->value);
-  }
-  if (r.who.admin)
-    return content{};
-  return fail(errc::forbidden, "The deal holds no content of yours.");
-}
-
-bool has_failed(const deal& d) {
-  return d.state == deal_state::rejected || d.state == deal_state::failed || d.state == deal_state::slashed;
-}
-
-unix_ms reached_at(const deal& d, deal_state state) {
-  const auto found = std::ranges::find(d.life, static_cast<std::uint8_t>(state), &moment::state);
-  return found == d.life.end() ? unix_ms{} : found->time;
 }
 
 json::value link_json(const cid& id) {
@@ -214,12 +197,12 @@ json::value failure_json(const deal& d, const content& of) {
 }
 
 result<json::value> failures_json(const request& r, const std::vector<deal_of_content>& deals) {
-  WEIR_TRY(auto page, paging::of(r));
+  auto wanted = r.page;
   const auto text = r.query("before");
   WEIR_TRY(const auto before, text.empty() ? INT64_MAX : cli::parse_api_time(text, r.node->clock().value));
   auto list = json::array();
   for (const auto& [d, of] : deals)
-    if (has_failed(d) && d.created.value <= before && !page.add(list, failure_json(d, of)))
+    if (has_failed(d) && d.created.value <= before && !wanted.add(list.items, failure_json(d, of)))
       break;
   return list;
 }
@@ -233,17 +216,21 @@ json::value ask_json(const provider& p) {
                        {"miner_version", ""}});
 }
 
-result<json::value> contents_with_deals_json(const records::reader& state, const std::vector<content>& contents) {
-  auto list = json::array();
-  for (const auto& c : contents) {
-    WEIR_TRY(const auto deals, deals_of(state, c));
-    auto held = json::array();
-    for (const auto& d : deals)
-      if (d.id.value != 0 && !has_failed(d))
-        held.items.push_back(deal_json(d, c));
-    list.items.push_back(json::object({{"content", content_json(c)}, {"deals", std::move(held)}}));
-  }
-  return list;
+json::value content_and_deals_json(const content_with_deals& c) {
+  auto held = json::array();
+  for (const auto& d : c.deals)
+    if (is_on_chain(d))
+      held.items.push_back(deal_json(d, c));
+  return json::object({{"content", content_json(c)}, {"deals", std::move(held)}});
+}
+
+result<std::optional<address>> default_address(const records::reader& state) {
+  std::optional<address> found;
+  WEIR_CHECK(state.each<wallet_address>([&](const stored<wallet_address>& w) {
+    if (w.value.is_default && w.value.instance.value.empty())
+      found = w.value.addr;
+  }));
+  return found;
 }
 
 result<std::string> entry_path(const std::string& dir, const std::string& name) {
@@ -259,23 +246,9 @@ result<std::string> entry_path(const std::string& dir, const std::string& name) 
 
 result<collection> collection_by_uuid(const request& r, const records::reader& state, const std::string& uuid) {
   WEIR_TRY(auto found, collections::get_collection(state, collection_id{uuid.substr(0, 100)}));
-  if (!r.who.sees(found.value.owner))
-    return fail(errc::forbidden, "The collection belongs to another user.");
+  if (!find_collection(r.who, state, found.value.id.value))
+    return of_another_user("collection");
   return std::move(found.value);
-}
-
-status link_contents(const request& r, const collection& into,
-                     const std::vector<std::pair<std::string, content_id>>& entries, bool overwrite,
-                     const reply<nothing>& done) {
-  collections::link_many_request link{{into.id.value}, {}, overwrite};
-  for (const auto& [path, linked] : entries)
-    link.entries.push_back({path, linked});
-  call(r, std::move(link)).then([done](const auto& linked) {
-    if (linked || linked.error().code != errc::already_exists)
-      return done(to_result(to_status(linked)));
-    done(refusal(errc::already_exists, "ERR_CONTENT_IN_COLLECTION", linked.error().message));
-  });
-  return {};
 }
 
 } // namespace weir::api::estuary

@@ -1,103 +1,91 @@
 // The routes that need no token. They show totals and public contents only.
 #include "node/api/estuary/objects.hpp"
+#include "node/operations/summary/tally.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 namespace weir::api::estuary {
 
 namespace public_api {
 
-status stats(const request& r, const answer& done) {
-  auto count = [r, done, blocks = r.node->figures().blocks](const json::value& summary) {
-    return render(r, done, [summary, blocks](const records::reader& state) -> result<json::value> {
-      std::uint64_t users = 0, providers = 0, on_chain = 0;
-      WEIR_CHECK(state.each<accounts::user>([&](const auto& u) { users += u.value.deleted ? 0 : 1; }));
-      WEIR_CHECK(state.each<provider>([&](const auto& p) { providers += p.value.reachable ? 1 : 0; }));
-      WEIR_CHECK(state.each<deal>([&](const auto& d) { on_chain += d.value.id.value != 0 && is_good(d.value.state); }));
-      return json::object({{"totalStorage", summary["contents"]["bytes"]},
-                           {"totalFilesStored", summary["contents"]["count"]},
-                           {"dealsOnChain", on_chain},
-                           {"totalObjectsRef", blocks},
-                           {"totalBytesUploaded", summary["contents"]["bytes"]},
-                           {"totalUsers", users},
-                           {"totalStorageMiner", providers}});
-    });
-  };
-  return invoke(r.as_operator(), "summary", {}, done.after<json::value>(count));
+result<json::value> stats_json(const request& r, const summary_view& summary, std::uint64_t blocks,
+                               const records::reader& state) {
+  WEIR_TRY(const auto parties, r.totals->parties.get(state, r.now()));
+  std::uint64_t on_chain = 0;
+  for (const auto each : {deal_state::published, deal_state::activated, deal_state::active})
+    on_chain += summary.deals.at(static_cast<std::size_t>(each)).second;
+  return json::object({{"totalStorage", summary.contents.bytes},
+                       {"totalFilesStored", summary.contents.count},
+                       {"dealsOnChain", on_chain},
+                       {"totalObjectsRef", blocks},
+                       {"totalBytesUploaded", summary.contents.bytes},
+                       {"totalUsers", parties.users},
+                       {"totalStorageMiner", parties.reachable_providers}});
+}
+
+/// The tally counts contents and deals as they change, so this reads neither table.
+task<json::value> stats(const request& r) {
+  return render(r, [r, summary = r.node->tally->summary(local_operator), blocks = r.node->figures().blocks](
+                       const records::reader& state) { return stats_json(r, summary, blocks, state); });
 }
 
 result<json::value> by_cid(const request& r, const records::reader& state) {
   WEIR_TRY(const auto root, cid::parse(r.capture("cid")));
   WEIR_TRY(const auto found, public_contents(state, root));
-  return contents_with_deals_json(state, found);
+  auto list = json::array();
+  std::ranges::transform(found, std::back_inserter(list.items), content_and_deals_json);
+  return list;
 }
 
 result<json::value> node_info(const request&, const records::reader& state) {
-  address primary;
-  WEIR_CHECK(state.each<wallet_address>([&](const stored<wallet_address>& w) {
-    if (w.value.is_default && w.value.instance.value.empty())
-      primary = w.value.addr;
-  }));
-  return json::object({{"primaryAddress", filecoin::to_text(primary)}});
+  WEIR_TRY(const auto primary, default_address(state));
+  return json::object({{"primaryAddress", filecoin::to_text(primary.value_or(address{}))}});
 }
 
-result<json::value> deals_by_day(const request&, const records::reader& state) {
-  constexpr std::int64_t day_ms = 24LL * 3600 * 1000;
-  std::map<std::int64_t, std::map<std::string, std::uint64_t>> days;
-  auto add = [&](unix_ms at, const char* name, std::uint64_t amount) {
-    if (at.value != 0)
-      days[at.value / day_ms * day_ms][name] += amount;
-  };
-  WEIR_CHECK(state.each<deal>([&](const stored<deal>& record) {
-    const auto& d = record.value;
-    add(d.created, "dealsAttempted", 1);
-    add(reached_at(d, deal_state::published), "dealsOnChain", 1);
-    add(reached_at(d, deal_state::published), "dealsOnChainBytes", d.padded_size);
-    add(reached_at(d, deal_state::activated), "dealsSealed", 1);
-    add(reached_at(d, deal_state::activated), "dealsSealedBytes", d.padded_size);
-    add(has_failed(d) ? reached_at(d, d.state) : unix_ms{}, "dealsFailed", 1);
-  }));
+result<json::value> deals_by_day(const request& r, const records::reader& state) {
+  WEIR_TRY(const auto totals, r.totals->deals.get(state, r.now()));
   auto list = json::array();
-  for (auto& [day, totals] : days) {
-    auto& item = list.items.emplace_back(json::object({{"time", time_text(unix_ms{day})}}));
-    for (const char* name :
-         {"dealsAttempted", "dealsOnChain", "dealsOnChainBytes", "dealsSealed", "dealsSealedBytes", "dealsFailed"})
-      set(item, name, totals[name]);
-  }
+  for (const auto& [day, total] : totals.by_day)
+    list.items.push_back(json::object({{"time", time_text(day)},
+                                       {"dealsAttempted", total.attempted},
+                                       {"dealsOnChain", total.published},
+                                       {"dealsOnChainBytes", total.published_bytes},
+                                       {"dealsSealed", total.sealed},
+                                       {"dealsSealedBytes", total.sealed_bytes},
+                                       {"dealsFailed", total.failed}}));
+  return list;
+}
+
+result<json::value> candidates_json(const request& r, const records::reader& state) {
+  WEIR_TRY(const auto root, cid::parse(r.capture("cid")));
+  WEIR_TRY(const auto contents, public_contents(state, root));
+  auto list = json::array();
+  for (const auto& [d, of] : deals_of(contents))
+    if (d.id.value != 0 && is_good(d.state))
+      list.items.push_back(json::object(
+          {{"Miner", filecoin::to_text(d.provider)}, {"RootCid", link_json(of.cid)}, {"DealID", d.id.value}}));
   return list;
 }
 
 /// Estuary writes null instead of an empty list.
-status retrieval_candidates(const request& r, const answer& done) {
-  const auto root = cid::parse(r.capture("cid"));
-  if (!root) {
+task<json::value> retrieval_candidates(const request& r) {
+  if (!cid::parse(r.capture("cid"))) {
     r.send(400, json::object({{"error", "invalid cid"}}));
-    return {};
+    co_return already_sent();
   }
-  auto send = [r](const json::value& list) {
-    auto response = http::response::json(200, list.items.empty() ? "null" : list.dump());
-    response.fields.add("Access-Control-Allow-Origin", "*");
-    r.respond(std::move(response));
-    return status{};
-  };
-  return render(r, done.after<json::value>(send), [root = *root](const records::reader& state) -> result<json::value> {
-    WEIR_TRY(const auto contents, public_contents(state, root));
-    WEIR_TRY(const auto deals, deals_of(state, contents));
-    auto list = json::array();
-    for (const auto& [d, of] : deals)
-      if (d.id.value != 0 && is_good(d.state))
-        list.items.push_back(json::object(
-            {{"Miner", filecoin::to_text(d.provider)}, {"RootCid", link_json(of.cid)}, {"DealID", d.id.value}}));
-    return list;
-  });
+  WEIR_AWAIT(const auto list, show<candidates_json>(r));
+  auto response = http::response::json(200, list.items.empty() ? "null" : list.dump());
+  response.fields.add("Access-Control-Allow-Origin", "*");
+  r.respond(std::move(response));
+  co_return already_sent();
 }
 
-status redirect(const request& r, const std::string& location) {
+json::value redirect(const request& r, const std::string& location) {
   r.respond({307, {{"Location", location}, {"Access-Control-Allow-Origin", "*"}}, {}});
-  return {};
+  return already_sent();
 }
 
 /// Uploaded pages must never be served from the API's origin.
-status gateway(const request& r, const answer&) {
+task<json::value> gateway(const request& r) {
   const auto& sent = r.x->request();
   const auto path = r.capture("path");
   if (!sent.raw_path.starts_with("/gw/") || (!path.starts_with("ipfs/") && !path.starts_with("ipns/")))
@@ -108,7 +96,7 @@ status gateway(const request& r, const answer&) {
                          + sent.raw_query);
 }
 
-status get_cid(const request& r, const answer&) {
+task<json::value> get_cid(const request& r) {
   WEIR_TRY(const auto root, cid::parse(r.capture("cid")));
   return redirect(r, "/gw/ipfs/" + cid::v1(root.codec(), root.multihash()).text());
 }
@@ -125,9 +113,9 @@ routes public_routes() {
       {"GET /retrieval-candidates/{cid}", level::anyone, retrieval_candidates},
       {"GET /gw/{path*}", level::anyone, public_api::gateway},
       {"GET /get/{cid}", level::anyone, get_cid},
-      {"GET /swagger/{path*}", level::anyone, [](auto& r, auto&) { return redirect(r, "/api/v1/openapi.json"); }},
+      {"GET /swagger/{path*}", level::anyone, [](const request& r) { return redirect(r, "/api/v1/openapi.json"); }},
       {"GET /debug/pprof/{name} /debug/cpuprofile /debug/metrics/prometheus /debug/metrics/opencensus", level::anyone,
-       [](auto&, auto&) { return not_implemented("Read GET /metrics with an admin token, and profile with perf."); }},
+       [](const request&) { return not_implemented("Read GET /metrics with an admin token, and profile with perf."); }},
   };
 }
 

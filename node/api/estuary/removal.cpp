@@ -1,9 +1,7 @@
 #include "node/api/estuary/removal.hpp"
 
-#include "actors/ipfs/service_pins.hpp"
+#include "actors/ipfs/pins/requests.hpp"
 #include "node/api/estuary/objects.hpp"
-#include "node/api/pinning/pin_filter.hpp"
-#include "node/api/pinning/pin_objects.hpp"
 
 namespace weir::api::estuary {
 
@@ -14,7 +12,7 @@ result<std::string> request_id_of_content(const context& c, const content_id& id
   std::string found;
   auto visit = [&](const stored<service_pin>& pin) {
     if (pin.value.id == id.value)
-      found = pinning::request_id_of(pin.value);
+      found = request_id_of(pin.value);
     return found.empty();
   };
   WEIR_CHECK(c.newest()->each<service_pin>(visit, {records::encode_prefix(c.who.owner), {}}));
@@ -23,20 +21,17 @@ result<std::string> request_id_of_content(const context& c, const content_id& id
 
 } // namespace
 
-status remove_by_number(const http_call& c, const std::string& number, const reply<nothing>& done) {
-  const request r{c};
-  WEIR_TRY(const auto found, content_by_number(r, *r.newest(), number));
-  auto remove = [r, id = found.id, done](const std::string& request_id) {
-    return request_id.empty()
-               ? invoke(r, "contents.remove", json::object({{"id", id.value}}), done.with<json::value>({}))
-               : pinning::remove_pin_object(r, request_id, done);
-  };
-  return r.in_background(done.after<std::string>(remove), false,
-                         [r = context{c.who, c.node}, id = found.id] { return request_id_of_content(r, id); });
-}
-
-status remove_content_route(const request& r, const answer& done) {
-  return remove_by_number(r, r.capture("id"), done.with<nothing>(json::object()));
+task<nothing> remove_by_number(http_call c, std::string number) {
+  const request r{std::move(c)};
+  WEIR_AWAIT(const auto found, content_by_number(r, std::move(number)));
+  WEIR_AWAIT(const auto request_id, r.run_blocking(pool_lane::read, [plain = context{r.who, r.node}, id = found.id] {
+    return request_id_of_content(plain, id);
+  }));
+  if (request_id.empty())
+    WEIR_AWAIT_CHECK(call(r, content_ops::remove_request{{found.id.value}}));
+  else
+    WEIR_AWAIT_CHECK(call(r, ipfs::remove_pin_object_request{{request_id}}));
+  co_return nothing{};
 }
 
 } // namespace weir::api::estuary

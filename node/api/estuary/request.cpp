@@ -1,11 +1,8 @@
 #include "node/api/estuary/request.hpp"
 
-#include "node/api/core/routes.hpp"
 #include "node/cli/times.hpp"
-#include "node/cli/units.hpp"
+#include "node/operations/accounts/remote_auth.hpp"
 #include "node/operations/accounts/serial_numbers.hpp"
-#include "node/operations/core/call.hpp"
-#include "node/operations/schema/json.hpp"
 
 #include <algorithm>
 
@@ -33,34 +30,16 @@ status fill_numbers(const records::reader& state, json::value& document, unnumbe
   return {};
 }
 
-int status_of_error(errc code) {
-  const int own = info(code).http;
-  if (code == errc::unsupported)
-    return 501;
-  return own == 409 || own == 412 || own == 413 || own == 422 || code == errc::disk_full ? 400 : own;
-}
-
-std::string reason_of_error(const error& why, int code) {
-  if (why.limit == "reason")
-    return why.value;
-  switch (code) {
-  case 400:
-    return why.code == errc::disk_full ? "ERR_CONTENT_SIZE_OVER_LIMIT" : "ERR_INVALID_INPUT";
-  case 401:
-    return why.message.find("expired") == std::string::npos ? "ERR_INVALID_TOKEN" : "ERR_TOKEN_EXPIRED";
-  case 403:
-    return "ERR_NOT_AUTHORIZED";
-  case 404:
-    return why.message == no_such("content", {}).message ? "ERR_CONTENT_NOT_FOUND" : "ERR_RECORD_NOT_FOUND";
-  default:
-    return std::string{http::reason_of(code)};
-  }
-}
-
 http::response cross_origin_response(int code, const json::value& document) {
   auto response = document.is_null() ? http::response::empty(code) : http::response::json(code, document.dump());
   response.fields.add("Access-Control-Allow-Origin", "*");
   return response;
+}
+
+http::response error_response(const error_kind& kind, std::string_view details) {
+  const auto inner =
+      json::object({{"code", kind.status}, {"reason", std::string{kind.reason}}, {"details", std::string{details}}});
+  return cross_origin_response(kind.status, json::object({{"error", inner}}));
 }
 
 } // namespace
@@ -75,82 +54,71 @@ void request::send(int code, const json::value& document) const {
   respond(cross_origin_response(code, document));
 }
 
-request request::as_operator() const {
-  auto privileged = *this;
+context request::as_operator() const {
+  context privileged = *this;
   privileged.who = local_operator;
   return privileged;
 }
 
+context request::as_user() const {
+  context plain = *this;
+  plain.who.admin = false;
+  return plain;
+}
+
+json::value already_sent() {
+  return {json::value::kind::null, true, {}, {}};
+}
+
+bool is_already_sent(const json::value& document) {
+  return document.is_null() && document.flag;
+}
+
+json::value refuse(const request& r, const error_kind& kind, std::string_view details) {
+  r.respond(error_response(kind, details));
+  return already_sent();
+}
+
+json::value refuse(const request& r, const error& why, const std::vector<error_row>& rows) {
+  if (const auto row = std::ranges::find(rows, why.code, &error_row::code); row != rows.end())
+    return refuse(r, row->kind, why.message);
+  const bool expired = why.code == errc::unauthenticated && has_token_expired(*r.node, bearer_of(r.x->request()));
+  auto response = error_response(expired ? errors::token_expired : kind_of_error(why.code), why.message);
+  if (why.code == errc::rate_limited)
+    response.fields.add("Retry-After", why.limit);
+  r.respond(std::move(response));
+  return already_sent();
+}
+
+error not_implemented(std::string_view replacement) {
+  return fail(errc::unsupported, "This route served only Estuary's internals. " + std::string{replacement});
+}
+
+// LEGACY
 error refusal(errc code, std::string reason, std::string details) {
   return fail(code, std::move(details), std::move(reason), "reason");
 }
 
+// LEGACY
 void send_error(const request& r, const error& why, int code) {
-  code = code != 0 ? code : status_of_error(why.code);
-  const auto details = json::object({{"code", code}, {"reason", reason_of_error(why, code)}, {"details", why.message}});
-  auto response = cross_origin_response(code, json::object({{"error", details}}));
-  if (why.code == errc::rate_limited)
-    response.fields.add("Retry-After", why.limit);
-  r.respond(std::move(response));
+  why.limit == "reason" ? refuse(r, {code != 0 ? code : kind_of_error(why.code).status, why.value}, why.message)
+                        : refuse(r, why);
 }
 
-status not_implemented(std::string_view replacement) {
-  return fail(errc::unsupported, "This route served only Estuary's internals. " + std::string{replacement});
+// LEGACY
+task<json::value> action::run_legacy(const request& r, std::function<status(const request&, const answer&)> handler) {
+  WEIR_AWAIT_RESULT(auto document, task_of<json::value>([&](const answer& done) { return handler(r, done); }));
+  if (document)
+    co_return document;
+  send_error(r, document.error());
+  co_return already_sent();
 }
 
-answer with_reason(const answer& done, errc from, errc to, std::string reason) {
-  return answer{[done, from, to, reason = std::move(reason)](const error* failure, const void* value) {
-    if (failure == nullptr)
-      return done.succeed(value);
-    done(failure->code == from && failure->limit != "reason" ? refusal(to, reason, failure->message) : *failure);
-  }};
-}
-
-status invoke(const request& r, std::string_view operation, const json::value& arguments, const answer& done) {
-  const auto* op = find_operation(all_operations(), operation);
-  if (op == nullptr)
-    return fail(errc::internal, "There is no operation " + std::string{operation} + ".");
-  const completion finish{[op, done](const error* failure, const void* response) {
-    if (failure != nullptr)
-      return done(*failure);
-    json::writer w;
-    op->response != nullptr ? schema::write_json(w, *op->response, response) : void(w.null());
-    done(json::parse(w.text()));
-  }};
-  auto start = [&]() -> status {
-    WEIR_CHECK(authorize(r.who, op->allowed));
-    schema::request_input input{*op->request};
-    for (const auto& [name, value] : arguments.members)
-      if (const auto* f = op->request->find(name); f != nullptr && !value.is_null())
-        WEIR_CHECK(schema::read_json(*f, input.receive(*f), value));
-    WEIR_TRY(const auto fields, input.finish());
-    call_operation(std::make_shared<request>(r), *op, {op->request, fields})
-        .then([finish](const result<schema::boxed>& response) {
-          response ? finish.succeed(response->value.get()) : finish(response.error());
-        });
-    return {};
-  };
-  if (const auto started = start(); !started)
-    done(started.error());
-  return {};
-}
-
-status invoke(const request& r, std::string_view operation, const json::value& arguments, const answer& done,
-              const std::function<result<json::value>(const json::value&)>& convert) {
-  return invoke(r, operation, arguments, done.from<json::value>(convert));
-}
-
-result<json::value> as_empty_object(const json::value&) {
-  return json::object();
-}
-
-result<json::value> as_no_body(const json::value&) {
-  return json::value{};
-}
-
-status render(const request& r, const answer& done,
-              const std::function<result<json::value>(const records::reader&)>& f) {
-  return r.in_background(done, false, [node = r.node, f]() -> result<json::value> {
+task<json::value> render(const request& r, render_function f) {
+  context reader = r;
+  if (reader.who.owner.value.empty()) // the pool lets work without an owner fill the lane
+    reader.who.owner = owner_id{"(anonymous)"};
+  return reader.run_blocking(pool_lane::read, [node = r.node, f = std::move(f)]() -> result<json::value> {
     const auto state = node->newest();
     WEIR_TRY(auto document, f(*state));
     unnumbered missing;
@@ -163,43 +131,23 @@ json::value number(std::string_view kind, const std::string& id) {
   return id.empty() ? json::scalar(0) : json::value{json::value::kind::number, true, std::string{kind} + " " + id, {}};
 }
 
-void send_with_numbers(const request& r, int code, json::value document) {
+task<json::value> with_numbers(const request& r, json::value document) {
   constexpr std::size_t numbers_per_transaction = 2000;
-  unnumbered missing;
-  if (const auto filled = fill_numbers(*r.newest(), document, missing); !filled)
-    return send_error(r, filled.error());
-  if (missing.empty())
-    return r.send(code, document);
-  std::ranges::reverse(missing); // lists have the newest first
-  missing.resize(std::min(missing.size(), numbers_per_transaction));
-  const reply<nothing> assigned{[r, code, document = std::move(document)](const error* failure, const void*) {
-    failure != nullptr ? send_error(r, *failure) : send_with_numbers(r, code, document);
-  }};
-  if (const auto asked = assign_numbers(r, std::move(missing), assigned); !asked)
-    assigned(asked.error());
+  for (;;) {
+    unnumbered missing;
+    WEIR_CO_CHECK(fill_numbers(*r.newest(), document, missing));
+    if (missing.empty())
+      co_return std::move(document);
+    std::ranges::reverse(missing); // lists have the newest first
+    missing.resize(std::min(missing.size(), numbers_per_transaction));
+    WEIR_AWAIT_CHECK(r.ask(accounts::number_objects{std::move(missing)}));
+  }
 }
 
-result<paging> paging::of(const request& r, std::size_t default_limit) {
-  auto read = [&](std::string_view name) -> result<std::uint64_t> {
-    const auto text = r.query(name);
-    const bool negative = text.starts_with('-'); // Estuary ignores such a value
-    const auto parsed = cli::parse_number(text.empty() ? "0" : text.substr(negative ? 1 : 0));
-    if (!parsed)
-      return refusal(errc::invalid_argument, "ERR_INVALID_QUERY_PARAM_VALUE",
-                     "`" + std::string{name} + "` must be an integer.");
-    return negative ? 0 : *parsed;
-  };
-  WEIR_TRY(const auto limit, read("limit"));
-  WEIR_TRY(const auto offset, read("offset"));
-  return paging{std::min<std::size_t>(limit == 0 ? default_limit : limit, max_items), offset};
-}
-
-bool paging::add(json::value& list, json::value item) {
-  if (offset > 0)
-    --offset;
-  else if (list.items.size() < limit)
-    list.items.push_back(std::move(item));
-  return list.items.size() < limit;
+task<std::string> read_body(const request& r, std::size_t limit) {
+  const task_promise<std::string> done;
+  r.x->read_all(limit, done);
+  return done.get_task();
 }
 
 void set(json::value& object, std::string_view name, const json::literal& content) {

@@ -1,16 +1,37 @@
 #pragma once
-// One request of the Estuary V1 API, and what its handlers share. A handler maps the request onto an operation, or
-// renders records in Estuary's JSON.
+// One request of the Estuary V1 API, and what its handlers share. A handler translates the request into calls of
+// operations, and their responses into Estuary's JSON. Where no operation has the data, it renders a snapshot.
 #include "adapters/json/build.hpp"
 #include "node/api/core/http_call.hpp"
+#include "node/api/estuary/errors.hpp"
+#include "node/operations/core/call.hpp"
 
 namespace weir::api::estuary {
 
 /// No list has more items. Estuary's have no limit.
 inline constexpr std::size_t max_items = 10'000;
 
+/// `limit` and `offset`.
+struct paging {
+  std::size_t limit = max_items, offset = 0;
+
+  /// Appends an item unless it is before the offset. Returns whether more are wanted.
+  template <class Item>
+  bool add(std::vector<Item>& list, Item item) {
+    if (offset > 0)
+      --offset;
+    else if (list.size() < limit)
+      list.push_back(std::move(item));
+    return list.size() < limit;
+  }
+};
+
+struct public_totals;
+
 struct request : http_call {
   json::value body{};
+  paging page{}; ///< from the query, on a paged route
+  std::shared_ptr<public_totals> totals{};
 
   std::string capture(std::string_view name) const { return std::string{x->request().capture(name)}; }
   /// The first of these query parameters that is not empty.
@@ -18,23 +39,41 @@ struct request : http_call {
   bool flag(std::string_view name) const { return query(name) == "true"; }
   /// Sends a JSON response as it is. Null sends no body.
   void send(int code, const json::value& document) const;
-  /// The same request with the operator's rights, for public totals.
-  request as_operator() const;
+  /// The operator's rights, for public data.
+  context as_operator() const;
+  /// The caller without the operator's rights, so that a list has only the caller's own items.
+  context as_user() const;
 };
 
-using answer = reply<json::value>;
+using answer = reply<json::value>; // LEGACY
 
-/// Starts the work and follows the rule of handlers.
-using action = status (*)(const request&, const answer&);
-/// Renders records. It runs in the background, so it must use only the first half of `services`.
-using view = result<json::value> (*)(const request&, const records::reader&);
+/// Returns the body of the response. The request lives until the task ends.
+struct action : std::function<task<json::value>(const request&)> {
+  using function::function;
+
+  // LEGACY
+  template <std::invocable<const request&, const answer&> Handler>
+  action(Handler handler) : function{[handler](const request& r) { return run_legacy(r, handler); }} {}
+  static task<json::value> run_legacy(const request& r, std::function<status(const request&, const answer&)> handler);
+};
 
 struct route {
   std::string_view paths; ///< the verb and one or more paths, separated by spaces
   access allowed;
   action serve;
   int status = 200;
-  bool reads_body = false; ///< the handler reads the body, which is otherwise parsed as JSON
+  bool reads_body = false;         ///< the handler reads the body, which is otherwise parsed as JSON
+  std::size_t default_limit = 0;   ///< 0 unless the route takes `limit` and `offset`
+  std::vector<error_row> errors{}; ///< for the errors of the handler
+
+  route paged(std::size_t limit = 500) && {
+    default_limit = limit;
+    return std::move(*this);
+  }
+  route with_errors(std::vector<error_row> rows) && {
+    errors = std::move(rows);
+    return std::move(*this);
+  }
 };
 using routes = std::vector<route>;
 
@@ -59,48 +98,80 @@ routes admin_routes();
 routes admin_content_routes();
 routes network_routes();
 
-/// DELETE /content/{id}
-status remove_content_route(const request& r, const answer& done);
+/// What a handler returns when it has sent the response itself.
+json::value already_sent();
+bool is_already_sent(const json::value& document);
 
-/// An error with one of Estuary's reasons, such as ERR_INVALID_INPUT. The code selects the status.
+/// Sends an error, and returns `already_sent()`.
+json::value refuse(const request& r, const error_kind& kind, std::string_view details);
+/// Sends the error as the first matching row says, or else as on every route.
+json::value refuse(const request& r, const error& why, const std::vector<error_row>& rows = {});
+/// Answers 501 with `replacement`, for a route that served only Estuary's internals.
+error not_implemented(std::string_view replacement);
+
+// LEGACY: `refuse` replaces these two. Only `action::run_legacy` and `send_error` understand such an error.
 error refusal(errc code, std::string reason, std::string details);
 void send_error(const request& r, const error& why, int code = 0);
-/// Answers 501 with `replacement`, for a route that served only Estuary's internals.
-status not_implemented(std::string_view replacement);
-/// Returns a reply that gives errors of this code a reason and another code.
-answer with_reason(const answer& done, errc from, errc to, std::string reason);
 
-/// Runs an operation of /api/v1 with the caller's rights. `arguments` has its fields; null members are left out.
-status invoke(const request& r, std::string_view operation, const json::value& arguments, const answer& done);
-/// The same, and replies with what `convert` makes of the response.
-status invoke(const request& r, std::string_view operation, const json::value& arguments, const answer& done,
-              const std::function<result<json::value>(const json::value&)>& convert);
-/// Converts any response to {}.
-result<json::value> as_empty_object(const json::value&);
-/// Converts any response to an empty body.
-result<json::value> as_no_body(const json::value&);
+/// For `map`: answers any response with this document.
+struct answer_with {
+  json::value document{};
+  template <class Response>
+  json::value operator()(const Response&) const {
+    return document;
+  }
+};
 
-status render(const request& r, const answer& done,
-              const std::function<result<json::value>(const records::reader&)>& f);
+using render_function = std::function<result<json::value>(const records::reader&)>;
+/// Runs `f` on the pool, so it must use only the first half of `services`.
+task<json::value> render(const request& r, render_function f);
 
-template <view Render>
-status show(const request& r, const answer& done) {
-  return render(r, done, [r](const records::reader& state) { return Render(r, state); });
+template <result<json::value> (*Render)(const request&, const records::reader&)>
+task<json::value> show(const request& r) {
+  return render(r, [r](const records::reader& state) { return Render(r, state); });
+}
+
+/// Calls a list operation page by page, and returns the wanted part of the items that `keep` accepts.
+template <class Request, class Item = typename decltype(Request::response::items)::value_type>
+task<std::vector<Item>> list_items(context c, Request q, paging wanted = {},
+                                   std::type_identity_t<std::function<bool(const Item&)>> keep = {}) {
+  constexpr std::size_t max_page = 1000;
+  q.limit = static_cast<std::uint32_t>(
+      keep || wanted.offset > max_page ? max_page : std::min(wanted.limit + wanted.offset, max_page));
+  std::vector<Item> found;
+  while (!c.is_cancelled()) {
+    WEIR_AWAIT(auto listed, call(c, q));
+    for (auto& item : listed.items)
+      if ((!keep || keep(item)) && !wanted.add(found, std::move(item)))
+        co_return std::move(found);
+    if (listed.next.empty())
+      co_return std::move(found);
+    q.after = listed.next;
+    WEIR_AWAIT_CHECK(delay(c.self, c.node->commits.timer, {})); // some pages are read on this thread
+  }
+  co_return fail(errc::cancelled);
+}
+
+/// A list of what `convert` makes of each item. It runs on the pool, like the function of `render`.
+template <class Item, class Convert>
+task<json::value> render_each(const request& r, task<std::vector<Item>> listed, Convert convert) {
+  WEIR_AWAIT(auto items, std::move(listed));
+  WEIR_AWAIT_RESULT(auto list, render(r, [items = std::move(items), convert](const records::reader&) {
+                      auto made = json::array();
+                      for (const auto& item : items)
+                        made.items.push_back(convert(item));
+                      return made;
+                    }));
+  co_return list;
 }
 
 /// Stands for the integer id of a "content", "deal", "bucket" or "user" until the response is sent. An empty id is 0.
 json::value number(std::string_view kind, const std::string& id);
-/// Replaces those placeholders, numbers the objects that have no number yet, and sends the response.
-void send_with_numbers(const request& r, int code, json::value document);
+/// Replaces those placeholders, and numbers the objects that have no number yet.
+task<json::value> with_numbers(const request& r, json::value document);
 
-/// `limit` and `offset`.
-struct paging {
-  std::size_t limit = 0, offset = 0;
-
-  static result<paging> of(const request& r, std::size_t default_limit = 500);
-  /// Appends an item unless it is before the offset. Returns whether more are wanted.
-  bool add(json::value& list, json::value item);
-};
+/// errc::too_large for a body of more than `limit` bytes.
+task<std::string> read_body(const request& r, std::size_t limit);
 
 /// Sets a member of an object.
 void set(json::value& object, std::string_view name, const json::literal& content);

@@ -4,7 +4,9 @@
 #include "node/api/cluster/sync.hpp"
 #include "node/api/core/open_requests.hpp"
 #include "node/api/estuary/request.hpp"
+#include "node/api/estuary/totals.hpp"
 #include "node/api/pinning/routes.hpp"
+#include "node/cli/units.hpp"
 
 namespace weir::api::estuary {
 
@@ -16,73 +18,102 @@ std::string first_segment(std::string_view path) {
   return std::string{path.substr(0, path.find('/', 1))};
 }
 
-/// Only the header counts. A cookie or the lack of a token would let any web page act as the caller.
-result<caller> authenticate(const request& r, access needed) {
+/// Returns nothing when it has refused the request. Only the header counts, because a cookie or the lack of a token
+/// would let any web page act as the caller.
+std::optional<caller> authenticate(const request& r, access needed) {
   const auto header = r.x->request().header("authorization").value_or("");
   const auto space = header.find(' ');
   if (header.empty() || header == "undefined" || header == "Bearer" || header == "Bearer undefined")
-    return refusal(errc::unauthenticated, "ERR_AUTH_MISSING", "Send the header `Authorization: Bearer TOKEN`.");
-  if (space == std::string_view::npos || header.find(' ', space + 1) != std::string_view::npos)
-    return refusal(errc::unauthenticated, "ERR_INVALID_AUTH", "The Authorization header must be `Bearer TOKEN`.");
-  if (!http::same_name(header.substr(0, space), "bearer"))
-    return refusal(errc::unauthenticated, "ERR_AUTH_MISSING_BEARER", "The Authorization scheme must be Bearer.");
-  return admit(r.x->request(), *r.node, r.node->rules, needed);
+    refuse(r, errors::auth_missing, "Send the header `Authorization: Bearer TOKEN`.");
+  else if (space == std::string_view::npos || header.find(' ', space + 1) != std::string_view::npos)
+    refuse(r, errors::invalid_auth, "The Authorization header must be `Bearer TOKEN`.");
+  else if (!http::same_name(header.substr(0, space), "bearer"))
+    refuse(r, errors::auth_missing_bearer, "The Authorization scheme must be Bearer.");
+  else if (const auto who = admit(r.x->request(), *r.node, r.node->rules, needed))
+    return *who;
+  else
+    refuse(r, who.error());
+  return std::nullopt;
 }
 
-/// A web page of another origin needs a token even for public data, because the listener may be a private one.
-status admit_request(request& r, access needed) {
+/// Returns false when it has refused the request. A web page of another origin needs a token even for public data,
+/// because the listener may be a private one.
+bool admit_request(request& r, access needed) {
   const auto& sent = r.x->request();
-  const bool shows_data = sent.path.starts_with("/public/") || sent.path.starts_with("/retrieval-candidates/")
-                          || sent.path.starts_with("/net/");
-  if (needed.needs != access::role::anyone) {
-    WEIR_TRY(r.who, authenticate(r, needed));
-  } else if (shows_data && !http::check_guard({.any_host = true}, sent)) {
-    WEIR_CHECK(authenticate(r, level::any_key));
+  if (needed.needs == access::role::anyone) {
+    const bool shows_data = sent.path.starts_with("/public/") || sent.path.starts_with("/retrieval-candidates/")
+                            || sent.path.starts_with("/net/");
+    return !shows_data || http::check_guard({.any_host = true}, sent) || authenticate(r, level::any_key);
   }
-  return {};
+  const auto who = authenticate(r, needed);
+  r.who = who.value_or(caller{});
+  return who.has_value();
 }
 
-request request_of(services& node, const http::exchange_ptr& x) {
+request request_of(services& node, const http::exchange_ptr& x, std::shared_ptr<public_totals> totals = {}) {
   request r{{{{}, &node, node.self}, x}};
   r.cancelled = [x] { return !x->open(); };
+  r.totals = std::move(totals);
   return r;
 }
 
-void serve_admitted(const route& chosen, const request& r, const status& admitted) {
-  const answer done{[r, code = chosen.status](const error* failure, const void* value) {
-    failure != nullptr ? send_error(r, *failure) : send_with_numbers(r, code, *static_cast<const json::value*>(value));
-  }};
-  auto start = [r, done, chosen](const std::string& text) -> status {
-    WEIR_CHECK(r.check_caller());
-    if (!chosen.reads_body && !chosen.paths.starts_with("GET"))
-      requests_of(*r.node).remove(r.x->request()); // it may revoke its own key
-    auto parsed = r;
-    WEIR_TRY(parsed.body, text.empty() ? json::value{} : json::parse(text));
-    return chosen.serve(parsed, done);
+result<paging> paging_of(const request& r, std::size_t default_limit) {
+  auto read = [&](std::string_view name) -> result<std::uint64_t> {
+    const auto text = r.query(name);
+    const bool negative = text.starts_with('-'); // Estuary ignores such a value
+    const auto parsed = cli::parse_number(text.empty() ? "0" : text.substr(negative ? 1 : 0));
+    if (!parsed)
+      return fail(errc::invalid_argument, "`" + std::string{name} + "` must be an integer.");
+    return negative ? 0 : *parsed;
   };
-  if (!admitted)
-    done(admitted.error());
-  else if (chosen.reads_body || !r.x->request().has_body)
-    done.after<std::string>(start)(std::string{});
-  else
-    r.x->read_all(chosen.allowed.needs == access::role::anyone ? max_anonymous_body : max_body,
-                  done.after<std::string>(start));
+  WEIR_TRY(const auto limit, read("limit"));
+  WEIR_TRY(const auto offset, read("offset"));
+  return paging{std::min<std::size_t>(limit == 0 ? default_limit : limit, max_items), offset};
 }
 
-void serve_route(const route& chosen, request r) {
+task<json::value> run_route(const route& chosen, request& r) {
   if (chosen.paths == "POST /login" || chosen.paths == "POST /register")
-    return admit_login(r).then(
-        [chosen, r](const result<nothing>& counted) { serve_admitted(chosen, r, to_status(counted)); });
-  const auto admitted = admit_request(r, chosen.allowed);
-  serve_admitted(chosen, r, admitted);
+    WEIR_AWAIT_CHECK(admit_login(r));
+  else if (!admit_request(r, chosen.allowed))
+    co_return already_sent();
+  std::string text;
+  if (!chosen.reads_body && r.x->request().has_body) {
+    const std::size_t limit = chosen.allowed.needs == access::role::anyone ? max_anonymous_body : max_body;
+    WEIR_AWAIT(text, read_body(r, limit));
+  }
+  WEIR_CO_CHECK(r.check_caller());
+  if (!chosen.reads_body && !chosen.paths.starts_with("GET"))
+    requests_of(*r.node).remove(r.x->request()); // it may revoke its own key
+  if (!text.empty()) {
+    WEIR_CO_TRY(r.body, json::parse(text));
+  }
+  if (chosen.default_limit != 0) {
+    const auto wanted = paging_of(r, chosen.default_limit);
+    if (!wanted)
+      co_return refuse(r, errors::invalid_query, wanted.error().message);
+    r.page = *wanted;
+  }
+  WEIR_AWAIT_RESULT(auto document, chosen.serve(r));
+  if (!document)
+    co_return refuse(r, document.error(), chosen.errors);
+  WEIR_AWAIT_RESULT(auto numbered, with_numbers(r, *std::move(document)));
+  co_return numbered;
+}
+
+task<nothing> serve_route(route chosen, request r) {
+  WEIR_AWAIT_RESULT(const auto document, run_route(chosen, r));
+  if (!document)
+    refuse(r, document.error());
+  else if (!is_already_sent(*document))
+    r.send(chosen.status, *document);
+  co_return nothing{};
 }
 
 void refuse_route(request r, int code) {
   const auto group = first_segment(r.x->request().path);
   const bool is_open = group == "/public" || group == "/login" || group == "/register" || group == "/get";
-  if (const auto admitted = admit_request(r, is_open ? level::anyone : level::any_key); !admitted)
-    return send_error(r, admitted.error());
-  send_error(r, refusal(errc::not_found, std::string{http::reason_of(code)}, "There is no such route."), code);
+  if (admit_request(r, is_open ? level::anyone : level::any_key))
+    refuse(r, {code, http::reason_of(code)}, "There is no such route.");
 }
 
 void allow_preflight(const http::exchange_ptr& x) {
@@ -112,6 +143,7 @@ http::router with_refusals(http::router table, services& node) {
 
 http::router served_routes(services& node) {
   http::router table;
+  const auto totals = std::make_shared<public_totals>();
   for (const auto group : {user_routes, upload_routes, content_routes, collection_routes, deal_routes, miner_routes,
                            public_routes, admin_routes, admin_content_routes, network_routes})
     for (const auto& each : group()) {
@@ -119,7 +151,9 @@ http::router served_routes(services& node) {
       for (auto rest = each.paths.substr(verb.size()); !rest.empty();) {
         const auto path = rest.substr(1, rest.find(' ', 1) - 1);
         rest.remove_prefix(path.size() + 1);
-        table.add(verb, path, [&node, each](const http::exchange_ptr& x) { serve_route(each, request_of(node, x)); });
+        table.add(verb, path, [&node, each, totals](const http::exchange_ptr& x) {
+          std::ignore = serve_route(each, request_of(node, x, totals));
+        });
       }
     }
   pinning::add_routes(table, node);

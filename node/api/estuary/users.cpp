@@ -1,10 +1,11 @@
 // /register, /login, /viewer and /user.
-#include "actors/accounts/users.hpp"
 #include "actors/accounts/provider_choices.hpp"
-#include "actors/accounts/usage.hpp"
 #include "actors/credentials/credentials.hpp"
 #include "messages/types/multibase.hpp"
+#include "node/api/accounts/login.hpp"
 #include "node/api/estuary/objects.hpp"
+#include "node/cli/units.hpp"
+#include "node/operations/accounts/requests.hpp"
 #include "node/runtime/tree_settings.hpp"
 #include "storage/filecoin/address_text.hpp"
 
@@ -22,25 +23,20 @@ std::string hash_text(const std::string& hex) {
   return base_encode(multibase::base64url, from_hex(hex).value_or(bytes{}));
 }
 
-result<json::value> session_json(const json::value& key) {
-  return json::object({{"token", key["token"]}, {"expiry", time_text(unix_ms{key["expires"].i64().value_or(0)})}});
+json::value session_json(const credentials::created_key& key) {
+  return json::object({{"token", key.token}, {"expiry", time_text(key.expires)}});
 }
 
-json::value credentials(const request& r) {
-  return json::object(
-      {{"name", r.body["username"]}, {"password", r.body["passwordHash"]}, {"invitation", r.body["inviteCode"]}});
+accounts::log_in login_of(const request& r) {
+  return {r.body["username"].string(), r.body["passwordHash"].string(), client_address(r)};
 }
 
-status register_user(const request& r, const answer& done) {
-  auto explained = with_reason(done, errc::not_found, errc::not_found, "ERR_INVALID_INVITE");
-  explained = with_reason(explained, errc::precondition, errc::invalid_argument, "ERR_INVITE_ALREADY_USED");
-  explained = with_reason(explained, errc::already_exists, errc::invalid_argument, "ERR_USERNAME_TAKEN");
-  return invoke(r, "users.register", credentials(r), explained, session_json);
+task<json::value> register_user(const request& r) {
+  return call(r, accounts::register_user{login_of(r), r.body["inviteCode"].string()}).map(session_json);
 }
 
-status login(const request& r, const answer& done) {
-  return invoke(r, "users.login", credentials(r),
-                with_reason(done, errc::unauthenticated, errc::forbidden, "ERR_INVALID_PASSWORD"), session_json);
+task<json::value> login(const request& r) {
+  return call(r, login_of(r)).map(session_json);
 }
 
 result<json::value> viewer(const request& r, const records::reader& state) {
@@ -72,83 +68,91 @@ result<json::value> viewer(const request& r, const records::reader& state) {
                        {"settings", settings}});
 }
 
-json::value key_json(const std::string& token, const std::string& hash, const std::string& label,
-                     const std::string& expiry, bool session) {
-  return json::object(
-      {{"token", token}, {"tokenHash", hash_text(hash)}, {"label", label}, {"expiry", expiry}, {"isSession", session}});
+json::value key_json(const credentials::key_view& key, const std::string& token) {
+  return json::object({{"token", token},
+                       {"tokenHash", hash_text(key.hash)},
+                       {"label", key.label},
+                       {"expiry", expiry_text(key.expires, key.created)},
+                       {"isSession", key.session}});
 }
 
-result<json::value> list_keys(const request& r, const records::reader& state) {
-  WEIR_TRY(const auto keys, accounts::keys_of(state, r.who.owner));
-  auto list = json::array();
-  for (const auto& [listing, token] : keys)
-    list.items.push_back(
-        key_json({}, token.hash, listing.label, expiry_text(token.expires, token.created), listing.session));
-  return list;
+/// A caller without an account has no keys.
+task<std::vector<credentials::key_view>> own_keys(const request& r) {
+  WEIR_AWAIT_RESULT(auto listed, call(r, list_api_keys{{"me"}}));
+  if (!listed && listed.error().code != errc::not_found)
+    co_return listed.error();
+  co_return listed.value_or({}).items;
 }
 
-status create_key(const request& r, const answer& done) {
+task<json::value> list_keys(const request& r) {
+  return render_each(r, own_keys(r), [](const credentials::key_view& key) { return key_json(key, {}); });
+}
+
+task<json::value> create_key(const request& r) {
   const auto perms = r.query("perms"), expiry = r.query("expiry");
   if (!perms.empty() && perms != "all" && perms != "upload")
     return fail(errc::invalid_argument, "`perms` must be all or upload.");
-  constexpr std::int64_t default_lifetime_ms = 30LL * 24 * 3600 * 1000;
-  const unix_ms default_expiry{r.node->clock().value + default_lifetime_ms};
+  credentials::create_api_key q{{"me"},
+                                r.query("label"),
+                                perms == "upload" ? "upload"
+                                : r.who.admin     ? "admin"
+                                                  : "user"};
+  constexpr std::int64_t default_seconds = 30LL * 24 * 3600;
+  const unix_ms default_expiry{r.now().value + default_seconds * 1000};
   WEIR_TRY(const auto allowed, expiry_of_new_credential(r.who, *r.newest(), {}, default_expiry));
-  const bool as_long_as_allowed = expiry == "false" || (expiry.empty() && allowed < default_expiry);
-  const auto arguments =
-      json::object({{"name", "me"},
-                    {"label", r.query("label")},
-                    {"level", perms == "upload" ? "upload"
-                              : r.who.admin     ? "admin"
-                                                : "user"},
-                    {"expires", as_long_as_allowed ? json::value{} : json::scalar(expiry.empty() ? "30d" : expiry)}});
-  return invoke(r, "users.keys.create", arguments, done, [](const json::value& key) {
-    const unix_ms expires{key["expires"].i64().value_or(0)}, created{key["created"].i64().value_or(0)};
-    return key_json(key["token"].text, token_hash(key["token"].text), key["label"].text, expiry_text(expires, created),
-                    false);
-  });
+  if (expiry.empty() && allowed >= default_expiry) {
+    q.seconds = default_seconds;
+  } else if (!expiry.empty() && expiry != "false") {
+    WEIR_TRY(const auto seconds, cli::parse_seconds(expiry));
+    q.seconds = static_cast<std::int64_t>(seconds);
+  }
+  return call(r, q).map([](const credentials::created_key& key) { return key_json(key, key.token); });
 }
 
-status revoke_key(const request& r, const answer& done) {
-  WEIR_TRY(const auto keys, accounts::keys_of(*r.newest(), r.who.owner));
+task<json::value> revoke_key(const request& r) {
+  WEIR_AWAIT(const auto keys, own_keys(r));
   const auto named = r.capture("key");
   for (const auto& key : keys)
-    if (hash_text(key.token.hash) == named || key.token.hash == token_hash(named))
-      return invoke(r, "users.keys.revoke", json::object({{"name", "me"}, {"id", key.id()}}), done);
-  done(json::value{});
-  return {};
+    if (hash_text(key.hash) == named || key.hash == token_hash(named))
+      WEIR_AWAIT_CHECK(call(r, credentials::revoke_api_key{{"me"}, key.id}));
+  co_return json::value{};
 }
 
-result<json::value> export_data(const request& r, const records::reader& state) {
-  std::vector<content> own;
-  WEIR_CHECK(each_own_content(r, state, [&](const content& c) -> result<bool> {
-    if (own.size() == max_items)
-      return fail(errc::too_large, "The account has over 10,000 contents. Use `weir user export`.");
-    own.push_back(c);
-    return true;
-  }));
-  WEIR_TRY(const auto held, deals_of(state, own));
+json::value export_json(const std::vector<content_with_deals>& own, unix_ms now) {
   auto contents = json::array(), deals = json::array();
   std::ranges::transform(own, std::back_inserter(contents.items), content_json);
-  for (const auto& [d, of] : held)
+  for (const auto& [d, of] : deals_of(own))
     deals.items.push_back(deal_json(d, of));
   return json::object({{"Version", "v0.0.1"},
-                       {"Date", time_text(r.node->clock())},
+                       {"Date", time_text(now)},
                        {"Version1", json::object({{"Contents", std::move(contents)}, {"Deals", std::move(deals)}})}});
 }
 
-status change_password(const request& r, const answer& done) {
-  return invoke(r, "users.change", json::object({{"name", "me"}, {"password", r.body["newPasswordHash"].string()}}),
-                done, as_empty_object);
+task<json::value> export_data(const request& r) {
+  WEIR_AWAIT(auto own, list_items(r.as_user(), newest_contents(true), {max_items + 1}));
+  if (own.size() > max_items)
+    co_return fail(errc::too_large, "The account has over 10,000 contents. Use `weir user export`.");
+  WEIR_AWAIT_RESULT(auto document, render(r, [own = std::move(own), now = r.now()](const records::reader&) {
+                      return export_json(own, now);
+                    }));
+  co_return document;
 }
 
-status change_address(const request& r, const answer& done) {
-  if (!filecoin::parse_address(r.body["address"].string()))
-    return refusal(errc::unauthenticated, "invalid address in request body", "`address` must be a Filecoin address.");
-  return invoke(r, "users.change", json::object({{"name", "me"}, {"address", r.body["address"]}}), done,
-                as_empty_object);
+task<json::value> change_password(const request& r) {
+  accounts::update_user q{{"me"}};
+  q.password = r.body["newPasswordHash"].string();
+  return call(r, q).map(answer_with{json::object()});
 }
 
+task<json::value> change_address(const request& r) {
+  accounts::update_user q{{"me"}};
+  q.address = r.body["address"].string();
+  if (!filecoin::parse_address(*q.address))
+    return refuse(r, errors::invalid_address, "`address` must be a Filecoin address.");
+  return call(r, q).map(answer_with{json::object()});
+}
+
+/// Also for an owner without an account, whom the operations on users do not know.
 result<json::value> stats(const request& r, const records::reader& state) {
   WEIR_TRY(const auto used, accounts::usage_of(state, *r.node->commits.records, r.who.owner));
   return json::object({{"totalSize", used.bytes}, {"numPins", used.contents}});
@@ -159,13 +163,16 @@ result<json::value> stats(const request& r, const records::reader& state) {
 routes user_routes() {
   using namespace user_api;
   return {
-      {"POST /register", level::anyone, register_user},
-      {"POST /login", level::anyone, login},
+      route{"POST /register", level::anyone, register_user}.with_errors(
+          {{errc::not_found, errors::invalid_invite},
+           {errc::precondition, errors::invite_used},
+           {errc::already_exists, errors::username_taken}}),
+      route{"POST /login", level::anyone, login}.with_errors({{errc::unauthenticated, errors::invalid_password}}),
       {"GET /viewer", level::any_key, show<viewer>},
-      {"GET /user/api-keys", level::read, show<list_keys>},
+      {"GET /user/api-keys", level::read, list_keys},
       {"POST /user/api-keys", level::account, create_key},
       {"DELETE /user/api-keys/{key}", level::account, revoke_key},
-      {"GET /user/export", level::read, show<export_data>},
+      {"GET /user/export", level::read, export_data},
       {"PUT /user/password", level::account, change_password},
       {"PUT /user/address", level::account, change_address},
       {"GET /user/stats", level::read, show<stats>},

@@ -2,7 +2,9 @@
 #include "node/operations/contents/contents.hpp"
 
 #include "actors/pieces/old_place.hpp"
+#include "actors/queue/offload_policy.hpp"
 #include "node/operations/contents/uploads.hpp"
+#include "node/operations/core/call.hpp"
 
 namespace weir::api::content_ops {
 
@@ -34,6 +36,27 @@ task<content> offload(const context& c, const offload_request& q) {
   return c.ask(slow_ask_time, c.node->actors.content, offload_content{found.owner, found.id, q.force});
 }
 
+/// Takes the candidates of the job kind `offload`, oldest first.
+task<reclaimed_space> reclaim(const context& c, const reclaim_request& q) {
+  constexpr std::size_t max_candidates = 10'000;
+  const queue::offload_policy policy{{q.owners.begin(), q.owners.end()}};
+  WEIR_AWAIT(const auto found, c.run_blocking(pool_lane::read, [r = c.newest(), policy] {
+    return queue::offload_candidates(*r, policy, max_candidates);
+  }));
+  reclaimed_space freed{.candidates = found.size()};
+  for (auto next = found.begin(); next != found.end() && freed.bytes < q.bytes; ++next) {
+    if (!q.dry_run) {
+      WEIR_AWAIT_RESULT(const auto offloaded, call(c, offload_request{{next->id.value}}));
+      if (!offloaded) {
+        freed.problem = {offloaded.error().code, offloaded.error().message};
+        break;
+      }
+    }
+    freed.bytes += freed.contents.emplace_back(*next).dag_size;
+  }
+  co_return freed;
+}
+
 template <class Request, class Message>
 task<content> send(const context& c, const Request& q) {
   WEIR_TRY(const auto found, find_content(c.who, *c.newest(), q.id));
@@ -54,6 +77,8 @@ operations table() {
                       "Delete the local copy of a fully replicated content.",
                       {.description = "Two operators, or the only one, must pass a retrieval check first."})
           .owned_by(placement_of::copy_checker),
+      define<reclaim>("contents.reclaim", "POST /contents/reclaim", allow::admin,
+                      "Offload the oldest replicated contents until enough space is free."),
       define<send<restore_request, restore_content>>("contents.restore", "POST /contents/{id}/restore", allow::writer,
                                                      "Retrieve the local copy of a content from a provider."),
   };

@@ -39,4 +39,28 @@ struct restore_request : content_request {
   using response = content;
 };
 
+struct reclaimed_space {
+  std::vector<content> contents;
+  std::uint64_t bytes = 0, candidates = 0;
+  std::optional<weir::problem> problem;
+  void describe(schema::builder& f) {
+    f("contents", contents, "The contents that were offloaded, as they were before.");
+    f("bytes", bytes, "The size of their DAGs.");
+    f("candidates", candidates, "The number of contents that could be offloaded, up to 10,000.");
+    f("problem", problem, "Why it stopped early.");
+  }
+};
+
+struct reclaim_request {
+  using response = reclaimed_space;
+  std::uint64_t bytes = 0;
+  std::vector<owner_id> owners;
+  bool dry_run = false;
+  void describe(schema::builder& f) {
+    f("bytes", bytes, "Stop when this much is offloaded.").in(schema::unit::bytes).required();
+    f("owners", owners, "Only contents of these owners.").at_most(max_filter_values);
+    f("dryRun", dry_run, "Only report what would be offloaded.");
+  }
+};
+
 } // namespace weir::api::content_ops

@@ -2,6 +2,7 @@
 // The request for an estimate of what storing would cost, and its response.
 #include "actors/deals/maker/estimate.hpp"
 #include "actors/users/budgets.hpp"
+#include "node/operations/contents/uploads.hpp"
 
 namespace weir::api::estimate_ops {
 

@@ -56,10 +56,8 @@ task<message_view> send_payment(const context& c, std::string id, send_fil payme
 
 namespace wallet_ops {
 
-struct list_request {
-  using response = page<wallet_view>;
-  bool all = false;
-  void describe(schema::builder& f) { f("all", all, "Include the addresses of FFS instances, also deleted ones."); }
+struct get_request : address_request {
+  using response = wallet_view;
 };
 
 struct escrow_request : payment_request {

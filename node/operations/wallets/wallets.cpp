@@ -4,6 +4,11 @@
 
 namespace weir::api::wallet_ops {
 
+struct list_request {
+  bool all = false;
+  void describe(schema::builder& f) { f("all", all, "Include the addresses of FFS instances, also deleted ones."); }
+};
+
 task<page<wallet_view>> list(const context& c, const list_request& q) {
   const auto r = c.newest();
   std::optional<std::vector<address>> addresses;
@@ -15,7 +20,7 @@ task<page<wallet_view>> list(const context& c, const list_request& q) {
   });
 }
 
-task<wallet_view> get(const context& c, const address_request& q) {
+task<wallet_view> get(const context& c, const get_request& q) {
   WEIR_AWAIT(const auto found, read_balances(c, std::vector<address>(1, q.addr.value)));
   if (found.empty())
     co_return fail(errc::not_found, "The node has no key for this address.", q.addr.text);
