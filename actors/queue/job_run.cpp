@@ -36,7 +36,7 @@ void job_run::commit(build_transaction build, const std::function<status()>& nex
 
 namespace job_running {
 
-using run_actor = caf::typed_actor<follows_log, caf::reacts_to<atom::start>>;
+using run_actor = caf::typed_actor<caf::reacts_to<atom::start>>;
 
 struct run_state {
   explicit run_state(caf::scheduled_actor* self) { run.self = self; }
@@ -67,18 +67,8 @@ run_actor::behavior_type behavior(self_of<run_actor, run_state> self, const doma
   prepare(self);
   auto& run = self->state.run;
   run = {self, d, services, job, cancelled};
-  const std::vector kinds{event_kind::fetch_done, event_kind::fetch_failed, event_kind::fetch_removed};
-  if (job.settings.kind == "pin")
-    follow_log(self, d, d.look()->at(), kinds);
   self->send(run_actor{self}, atom::start_v);
-  return {
-      log_handler(self, d, kinds,
-                  [&run](const event& e) {
-                    if (run.on_fetch_event)
-                      run.on_fetch_event(e);
-                  }),
-      [&run](atom::start) { run.check(start(run)); },
-  };
+  return {[&run](atom::start) { run.check(start(run)); }};
 }
 
 cluster::peer_handler::behavior_type part(self_of<cluster::peer_handler, run_state> self, const domain& d,

@@ -14,7 +14,6 @@ struct job_run {
   job_services services;
   queue_job job;
   std::shared_ptr<std::atomic<bool>> cancelled;
-  std::function<void(const event&)> on_fetch_event{}; ///< fetch.done, fetch.failed and fetch.removed
   std::function<void()> on_exit{};
   std::function<void(const result<std::string>&)> report{}; ///< replaces `finish` in one member's part of a run
 

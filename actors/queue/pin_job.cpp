@@ -1,6 +1,7 @@
 // The kind pin: keeps what an IPNS name or a DNSLink points to as a content.
 #include "actors/content/content.hpp"
 #include "actors/ipfs/fetches.hpp"
+#include "actors/ipfs/pins/requests.hpp"
 #include "actors/queue/job_run.hpp"
 #include "storage/records/transaction_batch.hpp"
 
@@ -38,17 +39,15 @@ status finish_pinning(job_run& run, const std::string& message) {
   return {};
 }
 
-void await_fetch(job_run& run, const std::string& id, const cid& root) {
-  run.on_fetch_event = [&run, id, root](const event& e) {
-    if (e.subject != id)
-      return;
-    const auto fetch = run.d.look()->get<dag_fetch>({run.job.owner, id});
-    if (e.kind == event_kind::fetch_done)
+status await_fetch(job_run& run, const std::string& id, const cid& root) {
+  auto ended = [&run, root](const result<ipfs::fetch_view>& fetch) {
+    if (fetch && fetch->state == fetch_state::done)
       run.check(finish_pinning(run, "Pinned " + root.text()));
     else
-      run.finish(
-          fail(errc::unreachable, fetch ? fetch->value.problem.message : "The fetch was cancelled.", root.text()));
+      run.finish(fail(errc::unreachable, fetch ? fetch->problem.message : fetch.error().message, root.text()));
   };
+  run.d.directory->ask(run.self, service_ids::pins, {}, ipfs::await_fetch_request{{id, run.job.owner}}).then(ended);
+  return {};
 }
 
 status pin_resolved(job_run& run, const std::string& path) {
@@ -61,15 +60,12 @@ status pin_resolved(job_run& run, const std::string& path) {
     return finish_pinning(run, "Unchanged: " + root.text());
   const auto earlier = state->get<dag_fetch>({run.job.owner, last.value});
   const bool unfinished = earlier && !earlier->value.is_finished(); // of a run that was interrupted or cancelled
-  if (unfinished && earlier->value.cid == root) {
-    await_fetch(run, last.value, root);
-    return {};
-  }
+  if (unfinished && earlier->value.cid == root)
+    return await_fetch(run, last.value, root);
   dag_fetch fetch{run.d.world.uuid(), run.job.owner, root, run.job.name};
   fetch.by_operator = run.job.by_operator;
   fetch.as_content = true;
   fetch.created = run.d.world.wall();
-  await_fetch(run, fetch.id, root);
   auto build = [fetch, last, name = run.job.name](const records::reader& newest) -> result<transaction_builder> {
     transaction_builder t;
     WEIR_TRY(const auto before, newest.get<queue_job>({fetch.owner, name}));
@@ -85,7 +81,7 @@ status pin_resolved(job_run& run, const std::string& path) {
     WEIR_CHECK(add_fetch(newest, fetch, t.update(before, job)));
     return t;
   };
-  run.commit(build, [] { return status{}; });
+  run.commit(build, [&run, id = fetch.id, root] { return await_fetch(run, id, root); });
   return {};
 }
 

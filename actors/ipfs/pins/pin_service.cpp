@@ -10,6 +10,8 @@
 #include "storage/hash/cid_names.hpp"
 #include "storage/support/crash_point.hpp"
 
+#include <array>
+
 namespace weir::ipfs {
 
 namespace {
@@ -198,7 +200,8 @@ task<chunk> pin_service::fetch_block(const request_context& c, const fetch_block
 
 /// The fetches go first, so that none becomes a pin afterwards.
 task<nothing> pin_service::remove_owned(const owner_id& owner) {
-  for (const auto remove_some : {remove_fetches_of, remove_service_pins_of})
+  static constexpr std::array removers{remove_fetches_of, remove_service_pins_of};
+  for (const auto remove_some : removers)
     for (bool more = true; more;) {
       WEIR_AWAIT_CHECK(commit([&](const records::reader& state) {
         auto t = remove_some(state, owner);

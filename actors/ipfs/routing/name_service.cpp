@@ -12,16 +12,16 @@ void store_name(transaction_builder& t, const std::optional<stored<ipns_record>>
   t.say(event_kind::name_published, record.name, operator_owner, {{"sequence", std::to_string(record.sequence)}});
 }
 
+void remove_name(transaction_builder& t, const stored<ipns_record>& record) {
+  t.remove(record).say(event_kind::name_removed, record.value.name, operator_owner);
+}
+
 namespace name_rules {
 
 constexpr std::size_t max_names = 1024, max_label = 64;
 constexpr unsigned max_publish_attempts = 100;
 
 using stored_name = std::optional<stored<ipns_record>>;
-
-void remove_name(transaction_builder& t, const stored<ipns_record>& record) {
-  t.remove(record).say(event_kind::name_removed, record.value.name, operator_owner);
-}
 
 status check_room(const records::reader& state, table_id table) {
   std::size_t count = 0;

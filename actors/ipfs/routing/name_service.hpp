@@ -11,7 +11,8 @@ namespace weir::routing {
 
 std::shared_ptr<service> make_name_service(routing_parts parts);
 
-/// Adds the change and its event to `t`.
+/// These add the change and its event to `t`.
 void store_name(transaction_builder& t, const std::optional<stored<ipns_record>>& before, const ipns_record& record);
+void remove_name(transaction_builder& t, const stored<ipns_record>& record);
 
 } // namespace weir::routing
