@@ -1185,6 +1185,19 @@ export type Pin = {
   bytes: number
 }
 
+export type PinObject = {
+  id: string // The request id of the Pinning Service API.
+  status: 'queued' | 'pinning' | 'pinned' | 'failed'
+  details: string // Why it failed.
+  cid: string
+  name: string
+  origins: string[]
+  meta: Record<string, string>
+  content: string // The id of its fetch, and of the content that this becomes.
+  dagSize: number // The bytes of the DAG, once it is pinned.
+  created: number
+}
+
 export type PlacedContent = {
   name: string
   size: number
