@@ -41,7 +41,7 @@ def pins_survive_each_step(folder: pathlib.Path) -> None:
         with dying_at(node, "pin.fetches_removed"):
             node.api.request("DELETE", f"/api/v1/pins/{root}")
         node.api.request("DELETE", f"/api/v1/pins/{root}")
-        check(node.api.everything("/api/v1/pins") == [], "the pin is left")
+        check(list(node.api.everything("/api/v1/pins")) == [], "the pin is left")
 
 
 def a_deleted_user_loses_the_pins_after_a_crash(folder: pathlib.Path) -> None:
