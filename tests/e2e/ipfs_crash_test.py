@@ -61,7 +61,7 @@ def names_and_peering_survive_each_step(folder: pathlib.Path) -> None:
         name = node.api.post("/api/v1/name-keys", {"label": "blog"})["name"]
         with dying_at(node, "name.stored"):
             node.api.post("/api/v1/names", {"path": ABSENT, "key": "blog"})
-        check(node.api.get("/api/v1/names/resolve", path=name)["path"] == "/ipfs/" + ABSENT, "the record is lost")
+        check(node.api.get(f"/api/v1/names/resolve?path={name}")["path"] == "/ipfs/" + ABSENT, "the record is lost")
         check(node.api.post("/api/v1/names", {"path": ABSENT, "key": "blog"})["sequence"] == 1, "a number was used twice")
         with dying_at(node, "name.key_unlisted"):
             node.api.request("DELETE", "/api/v1/name-keys/blog")
