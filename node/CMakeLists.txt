@@ -1,9 +1,9 @@
 # The only place that knows everything: configuration, the API's routes, the
 # command line, and the program `weir`.
 add_library(weir_node STATIC)
-_weir_sources(_node_sources config cli operations api runtime)
+_weir_sources(_node_sources support config cli operations api runtime)
 weir_batch(_node_sources weir_node 10 ${_node_sources})
-target_sources(weir_node PRIVATE ${_node_sources} version.cpp)
+target_sources(weir_node PRIVATE ${_node_sources})
 target_link_libraries(weir_node PUBLIC weir_actors weir_adapters weir_storage weir_messages weir_webui spdlog::spdlog)
 target_link_libraries(weir_node PRIVATE PkgConfig::WEIR_ARGON2 tomlplusplus::tomlplusplus weir_wire CapnProto::kj-tls)
 find_package(pugixml CONFIG REQUIRED)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <numeric>
 
 namespace weir {
 
@@ -20,6 +21,21 @@ void append_utf8(std::string& out, std::uint32_t code) {
   out += static_cast<char>((0xFF80U >> tail) | (code >> (6 * tail)));
   for (unsigned i = tail; i-- > 0;)
     out += static_cast<char>(0x80U | ((code >> (6 * i)) & 0x3FU));
+}
+
+std::size_t edit_distance(std::string_view a, std::string_view b) {
+  std::vector<std::size_t> row(b.size() + 1);
+  std::iota(row.begin(), row.end(), 0);
+  for (std::size_t i = 1; i <= a.size(); ++i) {
+    std::size_t diagonal = row[0];
+    row[0] = i;
+    for (std::size_t j = 1; j <= b.size(); ++j) {
+      auto change = diagonal + (a[i - 1] == b[j - 1] ? 0 : 1);
+      diagonal = row[j];
+      row[j] = std::min({row[j] + 1, row[j - 1] + 1, change});
+    }
+  }
+  return row.back();
 }
 
 } // namespace
@@ -49,6 +65,35 @@ std::string ascii_lower(std::string_view text) {
 
 bool is_decimal(std::string_view text) {
   return !text.empty() && text.find_first_not_of("0123456789") == text.npos;
+}
+
+std::vector<std::string_view> split_views(std::string_view text, char separator) {
+  std::vector<std::string_view> parts;
+  for (auto end = text.find(separator); end != text.npos; end = text.find(separator)) {
+    parts.push_back(text.substr(0, end));
+    text.remove_prefix(end + 1);
+  }
+  parts.push_back(text);
+  return parts;
+}
+
+std::vector<std::string> split_at(std::string_view text, char separator) {
+  std::vector<std::string> out;
+  for (std::size_t at = 0, end = 0; at < text.size(); at = end + 1)
+    if (end = std::min(text.find(separator, at), text.size()); end > at)
+      out.emplace_back(text.substr(at, end - at));
+  return out;
+}
+
+std::string nearest(std::string_view word, std::span<const std::string_view> candidates) {
+  std::string_view best;
+  std::size_t least = std::max<std::size_t>(2, word.size() / 3) + 1;
+  for (auto candidate : candidates)
+    if (auto d = edit_distance(word, candidate); d < least) {
+      least = d;
+      best = candidate;
+    }
+  return std::string{best};
 }
 
 std::size_t utf8_length(std::string_view text) {

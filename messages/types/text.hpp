@@ -4,8 +4,10 @@
 #include "messages/types/result.hpp"
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace weir {
 
@@ -17,6 +19,23 @@ std::string ascii_lower(std::string_view text);
 
 /// True for one or more ASCII digits and nothing else.
 bool is_decimal(std::string_view text);
+
+/// The parts of `text` between separators, with the empty ones. They point into `text`.
+std::vector<std::string_view> split_views(std::string_view text, char separator);
+/// The parts of `text` between separators, without empty ones.
+std::vector<std::string> split_at(std::string_view text, char separator);
+
+/// The texts with `separator` between them.
+template <class Texts>
+std::string join_with(const Texts& texts, std::string_view separator) {
+  std::string out;
+  for (const auto& text : texts)
+    out.append(out.empty() ? "" : separator).append(text);
+  return out;
+}
+
+/// The candidate with the smallest edit distance, when it is near enough to be a typo.
+std::string nearest(std::string_view word, std::span<const std::string_view> candidates);
 
 /// Returns the length of the well-formed UTF-8 sequence at the front of `text`, or 0.
 std::size_t utf8_length(std::string_view text);
@@ -63,3 +82,10 @@ result<std::string> parse_bearer_token(std::string_view raw);
 error at_line(error e, std::size_t line, std::string_view file);
 
 } // namespace weir
+
+// LEGACY: for callers that still write `cli::`.
+namespace weir::cli {
+using weir::join_with;
+using weir::nearest;
+using weir::split_at;
+} // namespace weir::cli

@@ -7,26 +7,10 @@
 
 #include <algorithm>
 #include <array>
-#include <numeric>
 
 namespace weir::cli {
 
 namespace {
-
-std::size_t distance(std::string_view a, std::string_view b) {
-  std::vector<std::size_t> row(b.size() + 1);
-  std::iota(row.begin(), row.end(), 0);
-  for (std::size_t i = 1; i <= a.size(); ++i) {
-    std::size_t diagonal = row[0];
-    row[0] = i;
-    for (std::size_t j = 1; j <= b.size(); ++j) {
-      auto change = diagonal + (a[i - 1] == b[j - 1] ? 0 : 1);
-      diagonal = row[j];
-      row[j] = std::min({row[j] + 1, row[j - 1] + 1, change});
-    }
-  }
-  return row.back();
-}
 
 constexpr std::pair<char, std::string_view> short_options[] = {
     {'h', "help"}, {'n', "dry-run"}, {'o', "output"}, {'q', "quiet"}, {'r', "recursive"}};
@@ -154,14 +138,6 @@ char short_option(std::string_view name) {
   return found == std::end(short_options) ? '\0' : found->first;
 }
 
-std::vector<std::string> split_at(std::string_view text, char separator) {
-  std::vector<std::string> out;
-  for (std::size_t at = 0, end = 0; at < text.size(); at = end + 1)
-    if (end = std::min(text.find(separator, at), text.size()); end > at)
-      out.emplace_back(text.substr(at, end - at));
-  return out;
-}
-
 std::span<const option> common_options() {
   static const std::array options{
       option{"api", "HOST:PORT", "address of the node (default: WEIR_API, or 127.0.0.1:3004)"},
@@ -258,17 +234,6 @@ result<found_command> find_command(std::span<const command> commands, std::span<
   if (below.empty())
     return unknown(words[0], nearest(words[0], firsts));
   return fail(errc::usage, "'weir " + words[0] + "' needs a subcommand: " + join_with(below, ", ") + ".", words[0]);
-}
-
-std::string nearest(std::string_view word, std::span<const std::string_view> candidates) {
-  std::string_view best;
-  std::size_t least = std::max<std::size_t>(2, word.size() / 3) + 1;
-  for (auto candidate : candidates)
-    if (auto d = distance(word, candidate); d < least) {
-      least = d;
-      best = candidate;
-    }
-  return std::string{best};
 }
 
 } // namespace weir::cli

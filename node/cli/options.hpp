@@ -3,6 +3,7 @@
 // sentence and an example. Parsing, help, "did you mean" and the completion
 // of the shells all come from these tables.
 #include "messages/types/result.hpp"
+#include "messages/types/text.hpp"
 
 #include <functional>
 #include <map>
@@ -54,18 +55,6 @@ struct command {
 /// The one-letter form of an option, or 0.
 char short_option(std::string_view name);
 
-/// The parts of `text` between separators, without empty ones.
-std::vector<std::string> split_at(std::string_view text, char separator);
-
-/// The texts with `separator` between them.
-template <class Texts>
-std::string join_with(const Texts& texts, std::string_view separator) {
-  std::string out;
-  for (const auto& text : texts)
-    out.append(out.empty() ? "" : separator).append(text);
-  return out;
-}
-
 /// Options that every command knows.
 std::span<const option> common_options();
 
@@ -89,8 +78,5 @@ struct found_command {
   std::size_t words = 0;
 };
 result<found_command> find_command(std::span<const command> commands, std::span<const std::string> words);
-
-/// The candidate with the smallest edit distance, when it is near enough to be a typo.
-std::string nearest(std::string_view word, std::span<const std::string_view> candidates);
 
 } // namespace weir::cli

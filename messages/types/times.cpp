@@ -9,7 +9,7 @@
 #include <ctime>
 #include <optional>
 
-namespace weir::cli {
+namespace weir {
 
 namespace {
 
@@ -112,13 +112,23 @@ result<std::int64_t> typed_time(std::string_view text, std::int64_t now_ms) {
 
 } // namespace
 
-std::string time_text(std::int64_t seconds_since_1970) {
-  auto seconds = static_cast<std::time_t>(seconds_since_1970);
+std::string format_utc(std::int64_t seconds_since_1970, const char* format) {
+  const auto seconds = static_cast<std::time_t>(seconds_since_1970);
   std::tm parts{};
   ::gmtime_r(&seconds, &parts);
-  std::array<char, 32> text{};
-  std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%SZ", &parts);
-  return text.data();
+  std::array<char, 64> text{};
+  return {text.data(), std::strftime(text.data(), text.size(), format, &parts)};
+}
+
+std::optional<std::int64_t> parse_utc(const std::string& text, const char* format) {
+  std::tm parts{};
+  if (::strptime(text.c_str(), format, &parts) == nullptr)
+    return std::nullopt;
+  return ::timegm(&parts);
+}
+
+std::string time_text(std::int64_t seconds_since_1970) {
+  return format_utc(seconds_since_1970, "%Y-%m-%dT%H:%M:%SZ");
 }
 
 std::string epoch_time_text(epoch at, std::int64_t genesis_seconds) {
@@ -141,4 +151,4 @@ result<std::int64_t> parse_api_time(std::string_view text, std::int64_t now_ms) 
   return time;
 }
 
-} // namespace weir::cli
+} // namespace weir

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-namespace weir::cli {
+namespace weir {
 
 /// "4096", "4.1GB", "8g", "8 gib". K and KiB are 1024, KB is 1000, and so on. A fraction of a byte is dropped.
 /// errc::invalid_argument names the cause.
@@ -31,4 +31,17 @@ std::string epochs_text(epoch_delta epochs);
 /// "bafy…hgbi"
 std::string short_cid(std::string_view cid);
 
+} // namespace weir
+
+// LEGACY: for callers that still write `cli::`.
+namespace weir::cli {
+using weir::epochs_text;
+using weir::parse_duration;
+using weir::parse_number;
+using weir::parse_seconds;
+using weir::parse_size;
+using weir::rate_text;
+using weir::short_cid;
+using weir::size_text;
+using weir::time_text;
 } // namespace weir::cli

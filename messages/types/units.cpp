@@ -9,7 +9,7 @@
 #include <optional>
 #include <span>
 
-namespace weir::cli {
+namespace weir {
 
 namespace {
 
@@ -199,4 +199,4 @@ std::string short_cid(std::string_view cid) {
   return std::string{cid.substr(0, 8)}.append("…").append(cid.substr(cid.size() - 6));
 }
 
-} // namespace weir::cli
+} // namespace weir

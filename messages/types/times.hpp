@@ -3,10 +3,16 @@
 #include "messages/types/ids.hpp"
 #include "messages/types/result.hpp"
 
+#include <optional>
 #include <string>
 #include <string_view>
 
-namespace weir::cli {
+namespace weir {
+
+/// Formats a time in UTC as strftime does. The text has at most 63 characters.
+std::string format_utc(std::int64_t seconds_since_1970, const char* format);
+/// Reads the front of `text` as strptime does, in UTC, and returns seconds since 1970.
+std::optional<std::int64_t> parse_utc(const std::string& text, const char* format);
 
 /// "2026-11-21T10:00:00Z"
 std::string time_text(std::int64_t seconds_since_1970);
@@ -19,4 +25,12 @@ result<std::int64_t> parse_time(std::string_view text, std::int64_t now_ms);
 /// The same for the API, where a bare number is always milliseconds. errc::invalid_argument.
 result<std::int64_t> parse_api_time(std::string_view text, std::int64_t now_ms);
 
+} // namespace weir
+
+// LEGACY: for callers that still write `cli::`.
+namespace weir::cli {
+using weir::epoch_time_text;
+using weir::parse_api_time;
+using weir::parse_time;
+using weir::time_text;
 } // namespace weir::cli
