@@ -1,7 +1,7 @@
-#include "node/cli/times.hpp"
+#include "messages/types/times.hpp"
 
 #include "messages/types/text.hpp"
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,4 +1,4 @@
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 
 #include "messages/types/text.hpp"
 

@@ -5,7 +5,7 @@
 #include "adapters/http/url.hpp"
 #include "messages/types/ids.hpp"
 #include "messages/types/text.hpp"
-#include "node/api/core/problem.hpp"
+#include "node/support/problem.hpp"
 
 #include <optional>
 

@@ -5,7 +5,7 @@
 #include "node/config/options.hpp"
 #include "node/config/singularity.hpp"
 #include "node/config/values.hpp"
-#include "node/version.hpp"
+#include "node/support/version.hpp"
 
 namespace weir::cli {
 

@@ -3,7 +3,7 @@
 #include "messages/types/cid_text.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/token_amount.hpp"
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 
 #include <algorithm>
 #include <array>

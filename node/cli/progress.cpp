@@ -1,8 +1,8 @@
 #include "node/cli/progress.hpp"
 
+#include "messages/types/units.hpp"
 #include "node/cli/context.hpp"
 #include "node/cli/table.hpp"
-#include "node/cli/units.hpp"
 
 #include <algorithm>
 #include <cstdlib>

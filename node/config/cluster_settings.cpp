@@ -1,8 +1,7 @@
 #include "node/config/cluster_settings.hpp"
 
 #include "messages/types/text.hpp"
-#include "node/cli/options.hpp"
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 
 #include <algorithm>
 

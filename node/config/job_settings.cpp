@@ -1,7 +1,7 @@
 #include "node/config/job_settings.hpp"
 
 #include "actors/queue/job_records.hpp"
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 #include "node/config/values.hpp"
 
 namespace weir {

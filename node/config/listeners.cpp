@@ -1,4 +1,4 @@
-#include "node/runtime/listeners.hpp"
+#include "node/config/listeners.hpp"
 
 #include "adapters/http/public_address.hpp"
 #include "adapters/http/url.hpp"

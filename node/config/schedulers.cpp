@@ -1,6 +1,6 @@
 #include "node/config/schedulers.hpp"
 
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 #include "node/config/values.hpp"
 #include "storage/filecoin/address_text.hpp"
 

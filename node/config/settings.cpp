@@ -2,7 +2,7 @@
 #include "actors/pieces/options.hpp"
 #include "actors/providers/select.hpp"
 #include "messages/types/text.hpp"
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 #include "node/config/auth_settings.hpp"
 #include "node/config/cluster_settings.hpp"
 #include "node/config/job_settings.hpp"

@@ -4,7 +4,7 @@
 #include "adapters/http/url.hpp"
 #include "adapters/libp2p/core/peer_id.hpp"
 #include "messages/types/text.hpp"
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 
 #include <algorithm>
 #include <array>

@@ -3,8 +3,7 @@
 #include "adapters/ipfs/network_fetcher.hpp"
 #include "adapters/libp2p/core/address.hpp"
 #include "messages/types/text.hpp"
-#include "node/cli/options.hpp"
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 
 namespace weir {
 

@@ -1,6 +1,6 @@
-#include "node/runtime/tree_settings.hpp"
+#include "node/config/tree_settings.hpp"
 
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 #include "node/config/job_settings.hpp"
 #include "node/config/schedulers.hpp"
 #include "node/config/singularity.hpp"

@@ -2,8 +2,7 @@
 
 #include "adapters/http/url.hpp"
 #include "messages/types/text.hpp"
-#include "node/cli/options.hpp"
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 #include "storage/pieces/piece_tree.hpp"
 
 #include <algorithm>

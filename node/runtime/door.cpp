@@ -1,7 +1,7 @@
 #include "node/runtime/door.hpp"
 
 #include "adapters/loop/uv_loop.hpp"
-#include "node/runtime/wall_clock.hpp"
+#include "node/support/wall_clock.hpp"
 
 #include <array>
 #include <ctime>

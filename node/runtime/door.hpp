@@ -2,7 +2,7 @@
 // One of the node's HTTP listeners. It is bound first, so that its port is
 // known, and answers 503 until its handler is let in.
 #include "adapters/http/server.hpp"
-#include "node/runtime/listeners.hpp"
+#include "node/config/listeners.hpp"
 
 namespace weir {
 

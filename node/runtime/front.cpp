@@ -21,12 +21,12 @@
 #include "node/operations/ffs/instance_actors.hpp"
 #include "node/operations/node/devnet.hpp"
 #include "node/operations/summary/tally.hpp"
-#include "node/runtime/ask.hpp"
 #include "node/runtime/chain_ear.hpp"
 #include "node/runtime/chain_question.hpp"
 #include "node/runtime/door.hpp"
 #include "node/runtime/process_figures.hpp"
-#include "node/runtime/wall_clock.hpp"
+#include "node/runtime/startup/ask.hpp"
+#include "node/support/wall_clock.hpp"
 #include "storage/blocks/block_store.hpp"
 
 namespace weir {

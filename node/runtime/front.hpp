@@ -3,10 +3,10 @@
 // are bound first, so that their ports are known, and answer 503 until the
 // domain is there (`open_doors`).
 #include "actors/tree.hpp"
+#include "node/config/listeners.hpp"
 #include "node/config/options.hpp"
 #include "node/operations/core/services.hpp"
 #include "node/operations/core/token_uses.hpp"
-#include "node/runtime/listeners.hpp"
 
 #include <map>
 #include <memory>

@@ -3,7 +3,7 @@
 #include "adapters/hot/layer.hpp"
 #include "adapters/http/url.hpp"
 #include "messages/types/text.hpp"
-#include "node/runtime/wall_clock.hpp"
+#include "node/support/wall_clock.hpp"
 #include "storage/support/text_file.hpp"
 
 namespace weir {

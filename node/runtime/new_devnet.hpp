@@ -1,7 +1,7 @@
 #pragma once
 // What tells a new devnet from all others. Its people and providers come from
 // a seed that is the same for most, and a data folder belongs to one chain.
-#include "node/runtime/wall_clock.hpp"
+#include "node/support/wall_clock.hpp"
 
 #include <random>
 

@@ -1,7 +1,7 @@
 #pragma once
 // The remote API (node/api/rpc) of a running node.
+#include "node/config/listeners.hpp"
 #include "node/operations/core/services.hpp"
-#include "node/runtime/listeners.hpp"
 
 #include <caf/actor_system.hpp>
 

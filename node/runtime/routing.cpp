@@ -3,7 +3,7 @@
 #include "adapters/libp2p/routing/dns_txt.hpp"
 #include "adapters/routing/router.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
-#include "node/runtime/wall_clock.hpp"
+#include "node/support/wall_clock.hpp"
 
 namespace weir {
 

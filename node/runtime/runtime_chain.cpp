@@ -1,7 +1,7 @@
 // Whose chain it is: asked at the start, or as soon as it answers.
 #include "messages/support/log.hpp"
 #include "node/runtime/runtime_parts.hpp"
-#include "node/runtime/wall_clock.hpp"
+#include "node/support/wall_clock.hpp"
 
 #include <csignal>
 #include <unistd.h>

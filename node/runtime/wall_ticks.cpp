@@ -1,6 +1,6 @@
 #include "node/runtime/wall_ticks.hpp"
 
-#include "node/runtime/wall_clock.hpp"
+#include "node/support/wall_clock.hpp"
 
 #include <caf/send.hpp>
 

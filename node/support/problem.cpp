@@ -1,4 +1,4 @@
-#include "node/api/core/problem.hpp"
+#include "node/support/problem.hpp"
 
 #include "adapters/json/value.hpp"
 #include "messages/types/result.hpp"

@@ -1,4 +1,4 @@
-#include "node/version.hpp"
+#include "node/support/version.hpp"
 
 namespace weir {
 

@@ -1,4 +1,4 @@
-#include "node/runtime/wall_clock.hpp"
+#include "node/support/wall_clock.hpp"
 
 #include <chrono>
 

@@ -1,7 +1,7 @@
 #pragma once
 // A node with every listener, on which each request needs a credential, and one credential of every kind.
 #include "adapters/json/build.hpp"
-#include "node/runtime/wall_clock.hpp"
+#include "node/support/wall_clock.hpp"
 #include "tests/rpc/authorization.hpp"
 #include "tests/rpc/rpc_fixture.hpp"
 

@@ -1,5 +1,5 @@
 // Configs over the remote API, and what the operator is told of all instances.
-#include "node/runtime/wall_clock.hpp"
+#include "node/support/wall_clock.hpp"
 #include "storage/records/transaction_builder.hpp"
 #include "tests/rpc/ffs_fixture.hpp"
 

@@ -1,5 +1,5 @@
 // Jobs, their bytes and who may see them, over the remote API.
-#include "node/runtime/wall_clock.hpp"
+#include "node/support/wall_clock.hpp"
 #include "tests/rpc/ffs_fixture.hpp"
 
 namespace weir {

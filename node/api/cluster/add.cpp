@@ -1,7 +1,7 @@
 // Imports files or a CAR and pins the result, for /add and for the IPFS proxy.
+#include "messages/types/text.hpp"
 #include "node/api/cluster/rest.hpp"
 #include "node/api/kubo/file_decoder.hpp"
-#include "node/cli/options.hpp"
 
 namespace weir::api::cluster_rest {
 

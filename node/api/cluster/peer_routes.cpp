@@ -1,9 +1,9 @@
 // /id, /peers, /health, /monitor and /ipfs/gc.
 #include "actors/cluster/replication/components.hpp"
 #include "actors/support/request.hpp"
+#include "messages/types/text.hpp"
 #include "node/api/cluster/rest.hpp"
-#include "node/cli/options.hpp"
-#include "node/version.hpp"
+#include "node/support/version.hpp"
 
 #include <set>
 

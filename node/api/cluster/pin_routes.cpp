@@ -1,11 +1,10 @@
 // /pins and /allocations. They see only the caller's own pins.
 #include "actors/cluster/replication/components.hpp"
 #include "messages/types/text.hpp"
+#include "messages/types/times.hpp"
+#include "messages/types/units.hpp"
 #include "node/api/cluster/rest.hpp"
 #include "node/api/kubo/block_output.hpp"
-#include "node/cli/options.hpp"
-#include "node/cli/times.hpp"
-#include "node/cli/units.hpp"
 
 #include <set>
 

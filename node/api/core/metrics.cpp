@@ -6,7 +6,7 @@
 #include "node/operations/cluster/condition.hpp"
 #include "node/operations/cluster/divergence.hpp"
 #include "node/operations/summary/tally.hpp"
-#include "node/version.hpp"
+#include "node/support/version.hpp"
 
 #include <algorithm>
 

@@ -1,9 +1,9 @@
 // The reads under /content. A staging zone is a bucket.
+#include "messages/types/times.hpp"
+#include "messages/types/units.hpp"
 #include "node/api/estuary/objects.hpp"
 #include "node/api/streams/bytes.hpp"
 #include "node/api/streams/downloads.hpp"
-#include "node/cli/times.hpp"
-#include "node/cli/units.hpp"
 #include "node/operations/accounts/serial_numbers.hpp"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 // /deals, and the same routes as /deal, where the published description has them.
+#include "messages/types/units.hpp"
 #include "node/api/estuary/objects.hpp"
-#include "node/cli/units.hpp"
 #include "node/operations/accounts/serial_numbers.hpp"
 #include "storage/filecoin/address_text.hpp"
 

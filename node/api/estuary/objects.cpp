@@ -2,7 +2,7 @@
 
 #include "actors/accounts/usage.hpp"
 #include "actors/ipfs/public_roots.hpp"
-#include "node/cli/times.hpp"
+#include "messages/types/times.hpp"
 #include "node/operations/accounts/serial_numbers.hpp"
 #include "node/operations/collections/collections.hpp"
 #include "storage/filecoin/address_text.hpp"

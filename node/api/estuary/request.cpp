@@ -1,8 +1,8 @@
 #include "node/api/estuary/request.hpp"
 
+#include "messages/types/times.hpp"
+#include "messages/types/units.hpp"
 #include "node/api/core/routes.hpp"
-#include "node/cli/times.hpp"
-#include "node/cli/units.hpp"
 #include "node/operations/accounts/serial_numbers.hpp"
 #include "node/operations/core/call.hpp"
 #include "node/operations/schema/json.hpp"

@@ -1,11 +1,11 @@
 // /register, /login, /viewer and /user.
-#include "actors/accounts/users.hpp"
 #include "actors/accounts/provider_choices.hpp"
 #include "actors/accounts/usage.hpp"
+#include "actors/accounts/users.hpp"
 #include "actors/credentials/credentials.hpp"
 #include "messages/types/multibase.hpp"
 #include "node/api/estuary/objects.hpp"
-#include "node/runtime/tree_settings.hpp"
+#include "node/config/tree_settings.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 namespace weir::api::estuary {

@@ -3,7 +3,7 @@
 #include "node/api/kubo/command.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
-#include "node/version.hpp"
+#include "node/support/version.hpp"
 
 namespace weir::api::kubo {
 

@@ -1,7 +1,7 @@
 // The commands that read files and folders: cat, get, ls and resolve.
 #include "adapters/json/writer.hpp"
+#include "messages/types/times.hpp"
 #include "node/api/kubo/block_output.hpp"
-#include "node/cli/times.hpp"
 #include "node/operations/dag/codecs.hpp"
 #include "storage/export/tar_stream.hpp"
 #include "storage/unixfs/any_node.hpp"

@@ -1,8 +1,8 @@
 #include "node/api/pinning/pin_filter.hpp"
 
 #include "messages/types/text.hpp"
-#include "node/cli/times.hpp"
-#include "node/cli/units.hpp"
+#include "messages/types/times.hpp"
+#include "messages/types/units.hpp"
 
 #include <algorithm>
 #include <clocale>

@@ -2,7 +2,7 @@
 #include "node/api/core/routes.hpp"
 #include "node/api/reference/reference.hpp"
 #include "node/operations/core/pages.hpp"
-#include "node/version.hpp"
+#include "node/support/version.hpp"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 // The bootstrap capability, and sessions.
 #include "node/api/rpc/capabilities.hpp"
-#include "node/version.hpp"
+#include "node/support/version.hpp"
 
 #include <bit>
 

@@ -1,7 +1,7 @@
 // The routes of Singularity's deal preparation service, with its JSON.
 #include "actors/datasets/dataset_records.hpp"
+#include "messages/types/units.hpp"
 #include "node/api/core/routes.hpp"
-#include "node/cli/units.hpp"
 #include "node/operations/datasets/preparations.hpp"
 #include "storage/datasets/file_list.hpp"
 

@@ -2,8 +2,8 @@
 
 #include "actors/credentials/credentials.hpp"
 #include "messages/support/log.hpp"
+#include "messages/types/units.hpp"
 #include "node/api/core/routes.hpp"
-#include "node/cli/units.hpp"
 #include "node/operations/node/info.hpp"
 #include "node/operations/schema/json.hpp"
 #include "node/operations/summary/tally.hpp"

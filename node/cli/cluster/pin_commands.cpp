@@ -1,9 +1,9 @@
 #include "node/cli/cluster/pin_commands.hpp"
 
+#include "messages/types/units.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/ipfs.hpp"
 #include "node/cli/patience.hpp"
-#include "node/cli/units.hpp"
 
 #include <algorithm>
 #include <thread>

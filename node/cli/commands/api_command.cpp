@@ -2,8 +2,8 @@
 
 #include "adapters/json/writer.hpp"
 #include "messages/types/text.hpp"
-#include "node/cli/times.hpp"
-#include "node/cli/units.hpp"
+#include "messages/types/times.hpp"
+#include "messages/types/units.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 #include "storage/support/text_file.hpp"
 

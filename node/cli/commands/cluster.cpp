@@ -4,7 +4,7 @@
 #include "adapters/json/writer.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/runtime/cluster/founding.hpp"
-#include "node/runtime/first_start.hpp"
+#include "node/runtime/startup/first_start.hpp"
 
 #include <thread>
 

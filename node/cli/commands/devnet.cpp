@@ -1,7 +1,7 @@
 // devnet advance, providers, set, add-provider, fund, datacap: the control of a
 // devnet, through the node that runs it or, with --control, of one that runs alone.
+#include "messages/types/units.hpp"
 #include "node/cli/commands/api_command.hpp"
-#include "node/cli/units.hpp"
 
 namespace weir::cli {
 

@@ -1,6 +1,6 @@
 // ffs deals, retrievals, pinned, gc: what is on record of an instance or of all, and what they hold.
+#include "messages/types/units.hpp"
 #include "node/cli/commands/ffs_shared.hpp"
-#include "node/cli/units.hpp"
 
 #include <chrono>
 

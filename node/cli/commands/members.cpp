@@ -1,8 +1,8 @@
 // Prints the members of a record: one on each line, or as a pattern says.
+#include "messages/types/times.hpp"
 #include "messages/types/token_amount.hpp"
+#include "messages/types/units.hpp"
 #include "node/cli/commands/shared.hpp"
-#include "node/cli/times.hpp"
-#include "node/cli/units.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,8 +1,8 @@
 #include "node/cli/commands/placement.hpp"
 
 #include "messages/types/cid.hpp"
+#include "messages/types/units.hpp"
 #include "node/cli/tree_walk.hpp"
-#include "node/cli/units.hpp"
 
 #include <filesystem>
 

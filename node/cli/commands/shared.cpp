@@ -2,10 +2,10 @@
 
 #include "adapters/json/writer.hpp"
 #include "messages/types/states.hpp"
+#include "messages/types/times.hpp"
 #include "messages/types/token_amount.hpp"
+#include "messages/types/units.hpp"
 #include "node/cli/table.hpp"
-#include "node/cli/times.hpp"
-#include "node/cli/units.hpp"
 
 #include <algorithm>
 #include <ostream>

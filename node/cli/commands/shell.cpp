@@ -1,7 +1,7 @@
 // version, completion, debug: what needs no node.
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/completion.hpp"
-#include "node/version.hpp"
+#include "node/support/version.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::cli {

@@ -1,8 +1,8 @@
 // watch: the event stream, for people or as one JSON object a line.
+#include "messages/types/times.hpp"
+#include "messages/types/units.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/patience.hpp"
-#include "node/cli/times.hpp"
-#include "node/cli/units.hpp"
 
 namespace weir::cli {
 

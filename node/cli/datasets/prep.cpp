@@ -1,10 +1,10 @@
 // weir prep and weir search.
 #include "messages/types/cid.hpp"
+#include "messages/types/units.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/datasets/commands.hpp"
 #include "node/cli/progress.hpp"
 #include "node/cli/tools/output.hpp"
-#include "node/cli/units.hpp"
 #include "storage/datasets/car_layout.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/pieces/piece_file.hpp"

@@ -1,6 +1,7 @@
 // weir retrieve: a file, a range or a folder of a data set. A file gets its name when it is complete. Links are made
 // last, so that nothing is written through one.
 #include "adapters/json/writer.hpp"
+#include "messages/types/units.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/crew.hpp"
 #include "node/cli/datasets/commands.hpp"
@@ -9,7 +10,6 @@
 #include "node/cli/tools/keep_attributes.hpp"
 #include "node/cli/tools/output.hpp"
 #include "node/cli/tools/target_check.hpp"
-#include "node/cli/units.hpp"
 #include "storage/datasets/file_list.hpp"
 #include "storage/datasets/name_escape.hpp"
 #include "storage/unixfs/tree_reader.hpp"

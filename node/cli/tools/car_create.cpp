@@ -1,11 +1,11 @@
 // car create: files and folders into one CAR with the bytes of `ipfs dag
 // export`, or into pieces in a folder.
 #include "adapters/json/writer.hpp"
+#include "messages/types/units.hpp"
 #include "node/cli/progress.hpp"
 #include "node/cli/tools/import_options.hpp"
 #include "node/cli/tools/output.hpp"
 #include "node/cli/tools/tools.hpp"
-#include "node/cli/units.hpp"
 #include "storage/import/dag_order.hpp"
 #include "storage/import/named_source.hpp"
 #include "storage/import/piece_set.hpp"

@@ -1,7 +1,7 @@
 #include "node/cli/tools/car_facts.hpp"
 
+#include "messages/types/units.hpp"
 #include "node/cli/tools/input.hpp"
-#include "node/cli/units.hpp"
 #include "storage/blocks/pack_manifest.hpp"
 #include "storage/pieces/piece_tree.hpp"
 

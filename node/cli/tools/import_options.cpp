@@ -1,6 +1,6 @@
 #include "node/cli/tools/import_options.hpp"
 
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 #include "storage/hash/digest.hpp"
 #include "storage/import/named_source.hpp"
 

@@ -2,7 +2,7 @@
 #include "messages/types/text.hpp"
 #include "node/cli/secret_input.hpp"
 #include "node/cli/tools/tools.hpp"
-#include "node/runtime/first_start.hpp"
+#include "node/runtime/startup/first_start.hpp"
 #include "storage/filecoin/keystore.hpp"
 #include "storage/support/data_folder.hpp"
 

@@ -1,8 +1,8 @@
 // piece aggregate: FRC-0058 without a node.
 #include "adapters/json/writer.hpp"
+#include "messages/types/units.hpp"
 #include "node/cli/tools/output.hpp"
 #include "node/cli/tools/tools.hpp"
-#include "node/cli/units.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/pieces/piece_file.hpp"
 #include "storage/support/file.hpp"

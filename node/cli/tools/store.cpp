@@ -1,11 +1,11 @@
 // store stat, check, gc: of a running node, or with --data of a stopped one; store export.
 #include "adapters/json/value.hpp"
 #include "adapters/json/writer.hpp"
+#include "messages/types/units.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/progress.hpp"
 #include "node/cli/tools/stand_in.hpp"
 #include "node/cli/tools/tools.hpp"
-#include "node/cli/units.hpp"
 #include "node/operations/store/report.hpp"
 #include "storage/blocks/flatfs.hpp"
 #include "storage/records/repair.hpp"

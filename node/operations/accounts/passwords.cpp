@@ -1,7 +1,7 @@
 #include "node/operations/accounts/passwords.hpp"
 
 #include "adapters/loop/aside.hpp"
-#include "node/runtime/first_start.hpp"
+#include "node/runtime/startup/first_start.hpp"
 
 #include <array>
 #include <cstdlib>

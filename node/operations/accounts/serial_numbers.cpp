@@ -1,6 +1,6 @@
 #include "node/operations/accounts/serial_numbers.hpp"
 
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 #include "node/operations/collections/collections.hpp"
 #include "storage/records/transaction_batch.hpp"
 

@@ -1,8 +1,8 @@
 // Who held a CID at a past moment, and why that changed. The journal keeps the state at every revision, so the
 // revisions that changed an object are found by bisection and no separate trail is written.
 #include "actors/support/subscription.hpp"
-#include "node/cli/times.hpp"
-#include "node/cli/units.hpp"
+#include "messages/types/times.hpp"
+#include "messages/types/units.hpp"
 #include "node/operations/cluster/copy_status.hpp"
 #include "node/operations/cluster/divergence.hpp"
 

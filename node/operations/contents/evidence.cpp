@@ -2,7 +2,7 @@
 #include "actors/content/explain.hpp"
 #include "actors/pieces/old_place.hpp"
 #include "actors/pieces/piece_privacy.hpp"
-#include "node/cli/times.hpp"
+#include "messages/types/times.hpp"
 #include "node/operations/contents/proof.hpp"
 #include "node/operations/contents/views.hpp"
 

@@ -1,7 +1,7 @@
 #include "node/operations/datasets/sources.hpp"
 
 #include "adapters/datasets/s3_store.hpp"
-#include "node/cli/options.hpp"
+#include "messages/types/text.hpp"
 #include "node/config/singularity.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 #include "node/operations/deals/budgets.hpp"
 
 #include "actors/support/schema/records.hpp"
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 
 #include <algorithm>
 

@@ -4,10 +4,10 @@
 #include "actors/buckets/processor.hpp"
 #include "actors/deals/maker/budget.hpp"
 #include "actors/pieces/repacker.hpp"
+#include "node/config/tree_settings.hpp"
 #include "node/operations/contents/uploads.hpp"
 #include "node/operations/deals/buckets.hpp"
 #include "node/operations/deals/budgets.hpp"
-#include "node/runtime/tree_settings.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
 namespace weir::api::estimate_ops {

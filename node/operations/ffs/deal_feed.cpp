@@ -1,6 +1,6 @@
 #include "node/operations/ffs/deal_feed.hpp"
 
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 #include "storage/records/codec.hpp"
 #include "storage/records/tables.hpp"
 

@@ -1,6 +1,6 @@
 #include "node/operations/ffs/retrieval_page.hpp"
 
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 #include "node/operations/ffs/known_cid.hpp"
 #include "storage/records/tables.hpp"
 

@@ -2,8 +2,8 @@
 
 #include "actors/content/unpinned.hpp"
 #include "messages/support/log.hpp"
-#include "node/cli/options.hpp"
-#include "node/version.hpp"
+#include "messages/types/text.hpp"
+#include "node/support/version.hpp"
 #include "storage/blocks/block_store.hpp"
 
 #include <array>

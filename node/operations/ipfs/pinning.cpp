@@ -2,8 +2,8 @@
 
 #include "actors/content/pins.hpp"
 #include "actors/ipfs/fetches.hpp"
+#include "node/config/listeners.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
-#include "node/runtime/listeners.hpp"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 #include "node/operations/node/devnet.hpp"
 
 #include "adapters/http/client.hpp"
-#include "node/api/core/problem.hpp"
+#include "node/support/problem.hpp"
 
 namespace weir::api {
 

@@ -1,7 +1,7 @@
 // The node itself: its version, network, resources and configuration.
 #include "node/operations/node/info.hpp"
 
-#include "node/version.hpp"
+#include "node/support/version.hpp"
 
 namespace weir::schema {
 

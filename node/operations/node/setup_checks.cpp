@@ -2,9 +2,9 @@
 
 #include "actors/providers/select.hpp"
 #include "adapters/json/value.hpp"
-#include "node/cli/units.hpp"
-#include "node/runtime/listeners.hpp"
-#include "node/runtime/tree_settings.hpp"
+#include "messages/types/units.hpp"
+#include "node/config/listeners.hpp"
+#include "node/config/tree_settings.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <algorithm>

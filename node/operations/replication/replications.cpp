@@ -3,7 +3,7 @@
 
 #include "actors/support/schema/records.hpp"
 #include "messages/actors/replication.hpp"
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 #include "node/config/singularity.hpp"
 #include "node/operations/core/pages.hpp"
 #include "node/operations/datasets/preparations.hpp"

@@ -4,7 +4,7 @@
 #include "adapters/http/client.hpp"
 #include "messages/actors/replication.hpp"
 #include "messages/types/text.hpp"
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 #include "node/config/singularity.hpp"
 #include "node/operations/core/pages.hpp"
 #include "node/operations/replication/replications.hpp"

@@ -1,9 +1,9 @@
 #include "node/operations/schema/input.hpp"
 
-#include "node/cli/options.hpp"
-#include "node/cli/times.hpp"
-#include "node/cli/units.hpp"
-#include "node/runtime/wall_clock.hpp"
+#include "messages/types/text.hpp"
+#include "messages/types/times.hpp"
+#include "messages/types/units.hpp"
+#include "node/support/wall_clock.hpp"
 
 #include <algorithm>
 

@@ -10,13 +10,13 @@
 #include "node/operations/cluster/divergence.hpp"
 #include "node/operations/datasets/sources.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
-#include "node/runtime/ask.hpp"
 #include "node/runtime/cluster/folder_origin.hpp"
 #include "node/runtime/cluster/joining.hpp"
 #include "node/runtime/cluster/member_repair.hpp"
 #include "node/runtime/cluster/shared_keys.hpp"
-#include "node/runtime/first_start.hpp"
-#include "node/runtime/wall_clock.hpp"
+#include "node/runtime/startup/ask.hpp"
+#include "node/runtime/startup/first_start.hpp"
+#include "node/support/wall_clock.hpp"
 
 #include <caf/send.hpp>
 #include <csignal>

@@ -5,8 +5,8 @@
 #include "adapters/raft/raft_log.hpp"
 #include "node/runtime/cluster/joining.hpp"
 #include "node/runtime/cluster/shared_keys.hpp"
-#include "node/runtime/first_start.hpp"
-#include "node/runtime/wall_clock.hpp"
+#include "node/runtime/startup/first_start.hpp"
+#include "node/support/wall_clock.hpp"
 #include "storage/records/repair.hpp"
 #include "storage/support/checksum.hpp"
 

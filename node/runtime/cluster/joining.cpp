@@ -6,7 +6,7 @@
 #include "messages/support/log.hpp"
 #include "messages/types/text.hpp"
 #include "node/operations/cluster/divergence.hpp"
-#include "node/version.hpp"
+#include "node/support/version.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/support/text_file.hpp"
 

@@ -1,4 +1,4 @@
-#include "node/runtime/ask.hpp"
+#include "node/runtime/startup/ask.hpp"
 
 #include <caf/after.hpp>
 #include <caf/exit_reason.hpp>

@@ -1,8 +1,8 @@
-#include "node/runtime/first_start.hpp"
+#include "node/runtime/startup/first_start.hpp"
 
 #include "actors/credentials/tokens.hpp"
-#include "node/runtime/ask.hpp"
-#include "node/runtime/wall_clock.hpp"
+#include "node/runtime/startup/ask.hpp"
+#include "node/support/wall_clock.hpp"
 #include "storage/records/transaction_builder.hpp"
 #include "storage/support/file.hpp"
 

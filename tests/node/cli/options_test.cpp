@@ -1,7 +1,7 @@
 #include "adapters/json/value.hpp"
+#include "messages/types/units.hpp"
 #include "node/cli/progress.hpp"
 #include "node/cli/table.hpp"
-#include "node/cli/units.hpp"
 #include "tests/node/cli/typed.hpp"
 
 #include <gtest/gtest.h>

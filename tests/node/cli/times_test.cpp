@@ -1,4 +1,4 @@
-#include "node/cli/times.hpp"
+#include "messages/types/times.hpp"
 
 #include <gtest/gtest.h>
 

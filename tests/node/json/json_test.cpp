@@ -1,7 +1,7 @@
 #include "actors/support/schema/records.hpp"
 #include "adapters/json/value.hpp"
-#include "node/api/core/problem.hpp"
 #include "node/operations/schema/json.hpp"
+#include "node/support/problem.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <gtest/gtest.h>

@@ -2,7 +2,7 @@
 
 #include "adapters/http/router.hpp"
 #include "adapters/http/server.hpp"
-#include "node/runtime/ask.hpp"
+#include "node/runtime/startup/ask.hpp"
 #include "tests/support/temp_dir.hpp"
 
 #include <caf/actor_system_config.hpp>

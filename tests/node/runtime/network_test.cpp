@@ -1,7 +1,7 @@
 // Anybody can put any address on a real chain: the node does not call its own surroundings for them.
 #include "node/runtime/network.hpp"
 
-#include "node/runtime/ask.hpp"
+#include "node/runtime/startup/ask.hpp"
 #include "tests/support/temp_dir.hpp"
 
 #include <caf/actor_system_config.hpp>

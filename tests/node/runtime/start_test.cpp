@@ -1,7 +1,7 @@
 // What a start does with a data folder that another one left.
 #include "actors/credentials/tokens.hpp"
 #include "adapters/devnet/devnet.hpp"
-#include "node/runtime/listeners.hpp"
+#include "node/config/listeners.hpp"
 #include "storage/records/store.hpp"
 #include "storage/records/transaction_builder.hpp"
 #include "storage/support/data_folder.hpp"

@@ -1,6 +1,6 @@
 // An event stream and the token that it was opened with.
 #include "actors/credentials/tokens.hpp"
-#include "node/runtime/wall_clock.hpp"
+#include "node/support/wall_clock.hpp"
 #include "storage/records/store.hpp"
 #include "storage/records/transaction_builder.hpp"
 #include "storage/support/data_folder.hpp"
