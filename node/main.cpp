@@ -1,4 +1,4 @@
-#include "node/cli/context.hpp"
+#include "node/cli/program/run.hpp"
 
 #include <iostream>
 

@@ -51,10 +51,6 @@ private:
   std::unique_ptr<client> client_;
 };
 
-/// Runs a whole command line (without the program's name); the exit status. It
-/// is none of success when `out` could not be written, unless its reader left.
-int run(std::vector<std::string> words, std::ostream& out, std::ostream& err);
-
 /// All commands, in the order of the overview.
 std::span<const command> commands();
 

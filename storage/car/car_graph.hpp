@@ -4,7 +4,7 @@
 //
 // A top block is one that no other block links to. Every block is below some top block.
 // Memory: about 50 bytes for each distinct block, and 150 more for each top block and each missing block.
-#include "storage/blocks/block_io.hpp"
+#include "storage/ipld/block_io.hpp"
 
 #include <optional>
 #include <string>

@@ -2,9 +2,9 @@
 // Reads a CAR of version 1 or 2 as it arrives, in pieces of any size, strictly and in
 // flat memory: two frames at most, and a note of those that came together. Every
 // error names the offset of its frame.
-#include "storage/blocks/block_io.hpp"
 #include "storage/car/car_v2.hpp"
 #include "storage/car/car_writer.hpp"
+#include "storage/ipld/block_io.hpp"
 
 #include <optional>
 

@@ -1,7 +1,7 @@
 #pragma once
 // Writes a CAR as a stream: header first, then a frame for each block that is
 // put, in that order. Holds no block and remembers none.
-#include "storage/blocks/block_io.hpp"
+#include "storage/ipld/block_io.hpp"
 
 #include <functional>
 

@@ -1,6 +1,6 @@
 #pragma once
 // The links of a block, by its codec, and the walk over a whole DAG.
-#include "storage/blocks/block_io.hpp"
+#include "storage/ipld/block_io.hpp"
 
 #include <functional>
 #include <memory>

@@ -1,7 +1,7 @@
 #pragma once
 // Paths through blocks of DAG-CBOR and DAG-JSON, which are no folders: a name
 // is the key of a map or the index in a list, and links are followed.
-#include "storage/blocks/block_io.hpp"
+#include "storage/ipld/block_io.hpp"
 #include "storage/ipld/value.hpp"
 
 #include <string_view>

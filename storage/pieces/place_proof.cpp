@@ -1,8 +1,8 @@
 #include "storage/pieces/place_proof.hpp"
 
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/links.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "storage/pieces/commp.hpp"
 
 #include <algorithm>

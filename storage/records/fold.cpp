@@ -2,7 +2,7 @@
 #include "storage/records/layout.hpp"
 #include "storage/records/readers.hpp"
 #include "storage/records/store_impl.hpp"
-#include "storage/replication/tombstones.hpp"
+#include "storage/records/tombstones.hpp"
 
 #include <algorithm>
 

@@ -1,8 +1,8 @@
 // Preconditions and before-images, one transaction after the other.
 #include "storage/records/group_impl.hpp"
+#include "storage/records/transaction_codec.hpp"
 #include "storage/records/usage.hpp"
 #include "storage/records/usage_recount.hpp"
-#include "storage/replication/transaction_codec.hpp"
 
 #include <algorithm>
 #include <utility>

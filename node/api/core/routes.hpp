@@ -1,5 +1,6 @@
 #pragma once
-// The operations of all HTTP listeners: the core ones, and those that only HTTP has.
+// The operations of all HTTP listeners: the core ones, and those that only HTTP has. node/api/server assembles
+// the table, because it is above all the folders that have rows.
 #include "node/api/core/http_call.hpp"
 
 namespace weir::api {

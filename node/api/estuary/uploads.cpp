@@ -1,10 +1,10 @@
 // The routes that add a content: from a form, a CAR or the IPFS network.
+#include "node/operations/contents/uploads.hpp"
 #include "actors/collections/entries.hpp"
 #include "adapters/http/multipart.hpp"
 #include "messages/types/units.hpp"
 #include "node/api/estuary/objects.hpp"
 #include "node/api/pinning/pin_objects.hpp"
-#include "node/operations/contents/uploads.hpp"
 #include "node/operations/core/rights.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
 

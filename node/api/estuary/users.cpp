@@ -1,7 +1,7 @@
 // /register, /login, /viewer and /user.
+#include "actors/accounts/users.hpp"
 #include "actors/accounts/provider_choices.hpp"
 #include "actors/accounts/usage.hpp"
-#include "actors/accounts/users.hpp"
 #include "actors/credentials/credentials.hpp"
 #include "messages/types/multibase.hpp"
 #include "node/api/estuary/objects.hpp"

@@ -2,8 +2,8 @@
 // comes back. Without a network, so nothing here waits for a chain.
 #include "actors/credentials/tokens.hpp"
 #include "node/api/core/routes.hpp"
-#include "node/cli/context.hpp"
 #include "node/cli/help.hpp"
+#include "node/cli/program/run.hpp"
 #include "node/operations/core/pages.hpp"
 #include "tests/node/runtime/node_fixture.hpp"
 

@@ -1,7 +1,7 @@
 // `weir car extract`: what is in a CAR lands where it should, and what a
 // hostile CAR says stays inside of the target.
 #include "adapters/json/value.hpp"
-#include "node/cli/context.hpp"
+#include "node/cli/program/run.hpp"
 #include "storage/car/car_writer.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/dag_pb.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 // A command line, as a person types it, and what came of it.
-#include "node/cli/context.hpp"
+#include "node/cli/program/run.hpp"
 
 #include <sstream>
 

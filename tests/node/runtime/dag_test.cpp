@@ -1,5 +1,5 @@
 // The DAG of a content at a running node: out as a CAR, counted, shown, and in.
-#include "node/cli/context.hpp"
+#include "node/cli/program/run.hpp"
 #include "tests/node/runtime/node_fixture.hpp"
 
 #include <fstream>

@@ -1,5 +1,5 @@
 // What no content has any more, but a pin or a config of FFS keeps, is read like a content.
-#include "node/cli/context.hpp"
+#include "node/cli/program/run.hpp"
 #include "tests/node/runtime/node_fixture.hpp"
 
 #include <fstream>

@@ -1,5 +1,5 @@
 // Several have the same bytes: what a command by CID does to whose.
-#include "node/cli/context.hpp"
+#include "node/cli/program/run.hpp"
 #include "tests/node/runtime/node_fixture.hpp"
 
 #include <fstream>

@@ -1,6 +1,6 @@
 // What the API says of a content that was packed anew while the deals of its old piece run.
 #include "actors/pieces/old_place.hpp"
-#include "node/cli/context.hpp"
+#include "node/cli/program/run.hpp"
 #include "node/support/wall_clock.hpp"
 #include "storage/records/store.hpp"
 #include "storage/records/transaction_builder.hpp"

@@ -1,5 +1,5 @@
 // A node without a network: bytes in and out, whose they are, and restarts.
-#include "node/cli/context.hpp"
+#include "node/cli/program/run.hpp"
 #include "tests/node/runtime/node_fixture.hpp"
 
 #include <chrono>

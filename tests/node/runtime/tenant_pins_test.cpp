@@ -1,5 +1,5 @@
 // What an instance pins by itself beside what its configs keep hot.
-#include "node/cli/context.hpp"
+#include "node/cli/program/run.hpp"
 #include "tests/node/runtime/node_fixture.hpp"
 
 #include <sstream>

@@ -1,4 +1,4 @@
-#include "storage/blocks/block_io.hpp"
+#include "storage/ipld/block_io.hpp"
 
 namespace weir {
 

@@ -1,4 +1,4 @@
-#include "storage/replication/transaction_codec.hpp"
+#include "storage/records/transaction_codec.hpp"
 
 #include "storage/records/layout.hpp"
 

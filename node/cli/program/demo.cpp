@@ -7,6 +7,7 @@
 #include "node/cli/commands/node_log.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/interrupt.hpp"
+#include "node/cli/program/run.hpp"
 #include "node/cli/tree_compare.hpp"
 #include "node/runtime/open_files.hpp"
 #include "node/runtime/runtime.hpp"

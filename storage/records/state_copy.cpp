@@ -1,11 +1,11 @@
-#include "storage/replication/state_copy.hpp"
+#include "storage/records/state_copy.hpp"
 
 #include "storage/records/engine.hpp"
 #include "storage/records/group_impl.hpp"
 #include "storage/records/journal.hpp"
 #include "storage/records/layout.hpp"
-#include "storage/replication/tombstones.hpp"
-#include "storage/replication/transaction_codec.hpp"
+#include "storage/records/tombstones.hpp"
+#include "storage/records/transaction_codec.hpp"
 
 namespace weir::records {
 

@@ -1,4 +1,4 @@
-#include "storage/replication/tombstones.hpp"
+#include "storage/records/tombstones.hpp"
 
 #include "storage/hash/digest.hpp"
 

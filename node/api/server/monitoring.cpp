@@ -1,7 +1,7 @@
 // The routes for machines: health checks, metrics and the OpenAPI document.
-#include "node/api/core/metrics.hpp"
 #include "node/api/core/routes.hpp"
 #include "node/api/reference/reference.hpp"
+#include "node/api/server/metrics.hpp"
 #include "node/operations/cluster/condition.hpp"
 #include "node/operations/cluster/pin_requests.hpp"
 

@@ -1,5 +1,5 @@
 // What the node counts (https://prometheus.io/docs/instrumenting/exposition_formats/).
-#include "node/api/core/metrics.hpp"
+#include "node/api/server/metrics.hpp"
 
 #include "messages/support/log.hpp"
 #include "node/config/schedulers.hpp"

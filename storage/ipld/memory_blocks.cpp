@@ -1,4 +1,4 @@
-#include "storage/blocks/memory_blocks.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 
 #include "storage/hash/block_cid.hpp"
 

@@ -1,4 +1,4 @@
-#include "node/api/core/server.hpp"
+#include "node/api/server/server.hpp"
 
 #include "adapters/http/guard.hpp"
 #include "node/api/accounts/auth_server.hpp"

@@ -1,0 +1,116 @@
+#include "node/cli/program/run.hpp"
+
+#include "adapters/json/writer.hpp"
+#include "messages/types/safe_text.hpp"
+#include "node/cli/commands/api_command.hpp"
+#include "node/cli/commands/names.hpp"
+#include "node/cli/help.hpp"
+
+#include <algorithm>
+#include <ostream>
+#include <poll.h>
+#include <unistd.h>
+
+namespace weir::cli {
+
+namespace {
+
+/// As `| head` does when it has enough.
+bool reader_left() {
+  pollfd output{STDOUT_FILENO, POLLOUT, 0};
+  return ::poll(&output, 1, 0) == 1 && (output.revents & (POLLERR | POLLHUP)) != 0;
+}
+
+/// The help of a command, for programs.
+std::string help_object(const command& c) {
+  json::writer w;
+  w.begin_object().member("command", c.name).member("arguments", c.arguments).member("summary", c.summary);
+  w.member("example", c.example).key("options").begin_array();
+  for (auto options : {std::span<const option>{c.options}, common_options()})
+    for (const auto& o : options)
+      w.begin_object().member("name", o.name).member("argument", o.argument).member("help", o.help).end_object();
+  return w.end_array().end_object().take();
+}
+
+/// Of all commands, or of all that begin with the words before the options. False when there are none.
+bool tell_several(std::span<const std::string> words, std::ostream& out) {
+  auto options = std::ranges::find_if(words, [](const auto& word) { return word.starts_with("-"); });
+  auto asked = [&](std::string_view option) { return std::find(options, words.end(), option) != words.end(); };
+  if (!asked("--help") && !asked("-h"))
+    return false;
+  const auto group = join_with(std::span{words.begin(), options}, " ");
+  const auto which = commands_below(group);
+  if (!asked("--json") && !which.empty())
+    out << (group.empty() && !asked("--all") ? overview() : command_list(which));
+  else
+    for (const auto& c : which)
+      out << help_object(c) << '\n';
+  return !which.empty();
+}
+
+/// Removes the common options that stand before the command, and returns them.
+std::vector<std::string> take_leading_options(std::vector<std::string>& words) {
+  auto end = words.begin();
+  while (end != words.end()) {
+    const auto name = end->substr(0, end->find('='));
+    const bool takes_value = name == "--api" || name == "--token";
+    if (!takes_value && name != "--json" && name != "--help" && name != "-h")
+      break;
+    end += takes_value && name == *end && end + 1 != words.end() ? 2 : 1;
+  }
+  std::vector<std::string> taken{words.begin(), end};
+  words.erase(words.begin(), end);
+  return taken;
+}
+
+int run_command(std::vector<std::string> words, std::ostream& out, std::ostream& err) {
+  auto leading = take_leading_options(words);
+  if (!words.empty() && words[0] == "help") { // `weir help add` is `weir add --help`
+    words.erase(words.begin());
+    leading.emplace_back("--help");
+  }
+  if (!words.empty() && (words[0] == "--version" || words[0] == "-V"))
+    words[0] = "version";
+  if (!words.empty() && words[0] == "replication")
+    words[0] = "rep";
+  if (!words.empty() && words[0] == "preparation")
+    words[0] = "prep";
+  const bool no_command = words.empty();
+  const auto operation = words.size() > 1 && words[0] == "api" ? operation_command(words[1]) : std::nullopt;
+  auto which = no_command  ? fail(errc::usage)
+               : operation ? found_command{&*operation, 2}
+                           : find_command(commands(), words);
+  words.insert(which ? words.begin() + static_cast<std::ptrdiff_t>(which->words) : words.end(), leading.begin(),
+               leading.end());
+  if (!which) {
+    if (tell_several(words, out))
+      return 0;
+    no_command ? out << overview() : err << "weir: " << printable(redact_secrets(which.error().message)) << '\n';
+    return 2;
+  }
+  auto p = parse_arguments(*which->which, std::span{words}.subspan(which->words));
+  if (!p) {
+    err << "weir " << which->which->name << ": " << printable(redact_secrets(p.error().message)) << '\n';
+    return 2;
+  }
+  if (p->has("help")) {
+    out << (p->has("json") ? help_object(*which->which) + "\n" : command_help(*which->which));
+    return 0;
+  }
+  context c{*which->which, *std::move(p), out, err};
+  const auto outcome = run_with_names(c);
+  return outcome ? *outcome : c.fail(outcome.error());
+}
+
+} // namespace
+
+int run(std::vector<std::string> words, std::ostream& out, std::ostream& err) {
+  int status = run_command(std::move(words), out, err);
+  out.flush();
+  if (out || reader_left())
+    return status;
+  err << "weir: io: Standard output could not be written, so the output is incomplete.\n";
+  return status == 0 ? 1 : status;
+}
+
+} // namespace weir::cli
