@@ -1,7 +1,7 @@
 #include "adapters/cluster/kubo_backend.hpp"
 
-#include "adapters/hot/kubo_answer.hpp"
 #include "adapters/http/blocking_client.hpp"
+#include "adapters/kubo/kubo_answer.hpp"
 #include "storage/car/dag_stream.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/hash/cid_names.hpp"

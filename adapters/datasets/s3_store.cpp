@@ -1,8 +1,8 @@
 #include "adapters/datasets/s3_store.hpp"
 
-#include "adapters/datasets/s3_redirect.hpp"
-#include "adapters/hot/s3_xml.hpp"
 #include "adapters/http/url.hpp"
+#include "adapters/s3/s3_redirect.hpp"
+#include "adapters/s3/s3_xml.hpp"
 #include "storage/datasets/source_folder.hpp"
 #include "storage/hash/digest.hpp"
 

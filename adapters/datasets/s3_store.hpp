@@ -4,7 +4,7 @@
 // and a redirect to the bucket's region is followed.
 
 #include "adapters/datasets/web.hpp"
-#include "adapters/hot/sigv4.hpp"
+#include "adapters/s3/sigv4.hpp"
 #include "messages/actors/dataset_backends.hpp"
 #include "storage/datasets/aws_credentials.hpp"
 #include "storage/datasets/remote_source.hpp"

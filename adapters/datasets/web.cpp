@@ -1,6 +1,6 @@
 #include "adapters/datasets/web.hpp"
 
-#include "adapters/hot/peer.hpp"
+#include "adapters/clients/peer.hpp"
 #include "adapters/json/external.hpp"
 
 namespace weir::datasets {

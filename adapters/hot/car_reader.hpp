@@ -1,8 +1,8 @@
 #pragma once
 // CARs that come out of a hot layer, part after part, as their reader asks.
 // Letting go of a reader ends it. Loop thread only.
-#include "adapters/hot/kubo_client.hpp"
-#include "adapters/hot/s3_client.hpp"
+#include "adapters/kubo/kubo_client.hpp"
+#include "adapters/s3/s3_client.hpp"
 
 namespace weir::hot {
 

@@ -1,4 +1,4 @@
-#include "adapters/datasets/s3_redirect.hpp"
+#include "adapters/s3/s3_redirect.hpp"
 
 #include <gtest/gtest.h>
 

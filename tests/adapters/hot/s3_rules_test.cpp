@@ -1,4 +1,4 @@
-#include "adapters/hot/s3_rules.hpp"
+#include "adapters/s3/s3_rules.hpp"
 
 #include <gtest/gtest.h>
 

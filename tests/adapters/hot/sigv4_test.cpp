@@ -1,6 +1,6 @@
-#include "adapters/hot/sigv4.hpp"
+#include "adapters/s3/sigv4.hpp"
 
-#include "adapters/hot/s3_xml.hpp"
+#include "adapters/s3/s3_xml.hpp"
 
 #include <gtest/gtest.h>
 

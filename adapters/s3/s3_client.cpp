@@ -1,16 +1,16 @@
-#include "adapters/hot/s3_client.hpp"
+#include "adapters/s3/s3_client.hpp"
 
-#include "adapters/hot/s3_rules.hpp"
-#include "adapters/hot/s3_xml.hpp"
-#include "adapters/hot/sigv4.hpp"
 #include "adapters/http/retry_after.hpp"
 #include "adapters/http/url.hpp"
+#include "adapters/s3/s3_rules.hpp"
+#include "adapters/s3/s3_xml.hpp"
+#include "adapters/s3/sigv4.hpp"
 #include "storage/hash/digest.hpp"
 
 #include <charconv>
 #include <cstdlib>
 
-namespace weir::hot {
+namespace weir::clients {
 
 namespace {
 
@@ -244,4 +244,4 @@ void s3_client::drop_parts(const std::string& key, const std::string& upload, th
              [done = std::move(done)](const status& how) { done(nothing_there(how) ? status{} : how); });
 }
 
-} // namespace weir::hot
+} // namespace weir::clients

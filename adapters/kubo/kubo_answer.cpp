@@ -1,6 +1,6 @@
-#include "adapters/hot/kubo_answer.hpp"
+#include "adapters/kubo/kubo_answer.hpp"
 
-namespace weir::hot {
+namespace weir::clients {
 
 namespace {
 
@@ -62,4 +62,4 @@ weir::status kubo_stream::outcome(const weir::status& how) const {
     return error_in_words(trailer, 500);
   return {};
 }
-} // namespace weir::hot
+} // namespace weir::clients

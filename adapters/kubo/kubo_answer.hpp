@@ -2,9 +2,9 @@
 // What the answers of Kubo's HTTP RPC mean (internal to adapters/hot). It has
 // one status for every failure; the kind is
 // in the words.
-#include "adapters/hot/kubo_client.hpp"
+#include "adapters/kubo/kubo_client.hpp"
 
-namespace weir::hot {
+namespace weir::clients {
 
 /// For people, in errors.
 inline constexpr const char* kubo_peer = "The IPFS node";
@@ -26,4 +26,4 @@ struct kubo_stream {
   weir::status outcome(const weir::status& how) const;
 };
 
-} // namespace weir::hot
+} // namespace weir::clients

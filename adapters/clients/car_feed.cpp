@@ -1,4 +1,4 @@
-#include "adapters/hot/car_feed.hpp"
+#include "adapters/clients/car_feed.hpp"
 
 #include "messages/types/ids.hpp"
 #include "storage/ipld/links.hpp"
@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <cstring>
 
-namespace weir::hot {
+namespace weir::clients {
 
 namespace {
 
@@ -100,4 +100,4 @@ status car_check::finish() {
   return {};
 }
 
-} // namespace weir::hot
+} // namespace weir::clients

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-namespace weir::hot {
+namespace weir::clients {
 
 /// What stands in each <name>…</name>, as it is.
 std::vector<std::string_view> xml_elements(std::string_view text, std::string_view name);
@@ -13,4 +13,4 @@ std::vector<std::string_view> xml_elements(std::string_view text, std::string_vi
 std::string xml_text(std::string_view text, std::string_view name);
 std::string xml_escape(std::string_view text);
 
-} // namespace weir::hot
+} // namespace weir::clients

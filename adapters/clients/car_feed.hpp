@@ -9,7 +9,7 @@
 #include <unordered_map>
 #include <unordered_set>
 
-namespace weir::hot {
+namespace weir::clients {
 
 /// Bytes of a CAR in their order, from somebody who may have to fetch them first.
 class car_feed {
@@ -66,4 +66,4 @@ private:
   car_parser parser_;
 };
 
-} // namespace weir::hot
+} // namespace weir::clients

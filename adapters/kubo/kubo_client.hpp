@@ -8,10 +8,10 @@
 // unauthenticated (API.Authorizations, allowed origins), not_found (not
 // pinned; a block that is not there), disk_full, corrupt (bytes that are not what
 // their CID says).
-#include "adapters/hot/car_feed.hpp"
-#include "adapters/hot/peer.hpp"
+#include "adapters/clients/car_feed.hpp"
+#include "adapters/clients/peer.hpp"
 
-namespace weir::hot {
+namespace weir::clients {
 
 struct kubo_options {
   std::string url; ///< "http://host:5001"
@@ -57,4 +57,4 @@ private:
   kubo_options options_;
 };
 
-} // namespace weir::hot
+} // namespace weir::clients

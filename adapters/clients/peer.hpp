@@ -5,7 +5,7 @@
 #include "adapters/json/external.hpp"
 #include "messages/types/cid.hpp"
 
-namespace weir::hot {
+namespace weir::clients {
 
 /// Called once, on the loop thread.
 template <class T>
@@ -59,4 +59,4 @@ private:
   status state_;
 };
 
-} // namespace weir::hot
+} // namespace weir::clients

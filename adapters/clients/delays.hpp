@@ -5,7 +5,7 @@
 
 #include <map>
 
-namespace weir::hot {
+namespace weir::clients {
 
 class delays {
 public:
@@ -44,4 +44,4 @@ struct back_off {
   }
 };
 
-} // namespace weir::hot
+} // namespace weir::clients

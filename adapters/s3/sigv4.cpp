@@ -1,4 +1,4 @@
-#include "adapters/hot/sigv4.hpp"
+#include "adapters/s3/sigv4.hpp"
 
 #include "adapters/http/url.hpp"
 #include "storage/hash/digest.hpp"
@@ -8,7 +8,7 @@
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 
-namespace weir::hot {
+namespace weir::clients {
 
 namespace {
 
@@ -78,4 +78,4 @@ std::string amz_time(std::int64_t unix_seconds) {
   return text;
 }
 
-} // namespace weir::hot
+} // namespace weir::clients

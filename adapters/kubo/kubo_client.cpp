@@ -1,8 +1,8 @@
-#include "adapters/hot/kubo_client.hpp"
+#include "adapters/kubo/kubo_client.hpp"
 
-#include "adapters/hot/kubo_answer.hpp"
+#include "adapters/kubo/kubo_answer.hpp"
 
-namespace weir::hot {
+namespace weir::clients {
 
 struct kubo_client::query {
   std::string command;
@@ -156,4 +156,4 @@ http::call_ptr kubo_client::export_car(const cid& root, bool offline, loop::mill
   return client_.stream(std::move(r), s->events(s, std::move(data), std::move(done)));
 }
 
-} // namespace weir::hot
+} // namespace weir::clients

@@ -3,7 +3,7 @@
 // Retries follow the standard mode of the AWS SDK for Go (aws/retry/standard.go).
 #include "adapters/http/client_types.hpp"
 
-namespace weir::hot {
+namespace weir::clients {
 
 /// What a successful answer has to contain. S3 may send status 200 before it knows the outcome.
 enum class s3_result : std::uint8_t { none, etag_field, upload_id, completed_object };
@@ -22,4 +22,4 @@ std::size_t first_part_size(std::size_t min_size, std::uint64_t expected_size);
 /// unknown size to reach 5 TiB with parts of 16 MiB at first.
 std::size_t next_part_size(std::size_t size, std::size_t parts_sent, std::uint64_t bytes_sent);
 
-} // namespace weir::hot
+} // namespace weir::clients

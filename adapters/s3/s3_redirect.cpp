@@ -1,7 +1,7 @@
-#include "adapters/datasets/s3_redirect.hpp"
+#include "adapters/s3/s3_redirect.hpp"
 
-#include "adapters/hot/s3_xml.hpp"
 #include "adapters/http/url.hpp"
+#include "adapters/s3/s3_xml.hpp"
 
 #include <algorithm>
 

@@ -1,9 +1,9 @@
-#include "adapters/hot/s3_xml.hpp"
+#include "adapters/s3/s3_xml.hpp"
 
 #include <array>
 #include <utility>
 
-namespace weir::hot {
+namespace weir::clients {
 
 namespace {
 
@@ -61,4 +61,4 @@ std::string xml_escape(std::string_view text) {
   return out;
 }
 
-} // namespace weir::hot
+} // namespace weir::clients

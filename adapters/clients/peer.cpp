@@ -1,8 +1,8 @@
-#include "adapters/hot/peer.hpp"
+#include "adapters/clients/peer.hpp"
 
 #include "messages/types/base64.hpp"
 
-namespace weir::hot {
+namespace weir::clients {
 
 namespace {
 
@@ -119,4 +119,4 @@ status json_lines::finish() {
   return state_;
 }
 
-} // namespace weir::hot
+} // namespace weir::clients

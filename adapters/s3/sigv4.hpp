@@ -3,12 +3,12 @@
 // whole body: https://docs.aws.amazon.com/AmazonS3/latest/API/sig-v4-header-based-auth.html
 // libcurl's own (CURLOPT_AWS_SIGV4, 7.88) signs neither queries nor keys with
 // odd characters as S3 wants them, and cannot be tested against the published vectors.
-#include "adapters/hot/peer.hpp"
+#include "adapters/clients/peer.hpp"
 
 #include <utility>
 #include <vector>
 
-namespace weir::hot {
+namespace weir::clients {
 
 struct signing {
   credentials who; ///< access key, secret key
@@ -33,4 +33,4 @@ std::string sign(const signed_request& what, const signing& how);
 /// "20130524T000000Z" of a Unix time in seconds.
 std::string amz_time(std::int64_t unix_seconds);
 
-} // namespace weir::hot
+} // namespace weir::clients

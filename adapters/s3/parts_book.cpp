@@ -1,6 +1,6 @@
-#include "adapters/hot/parts_book.hpp"
+#include "adapters/s3/parts_book.hpp"
 
-namespace weir::hot {
+namespace weir::clients {
 
 namespace {
 
@@ -28,4 +28,4 @@ result<std::vector<begun_parts>> parts_book::all() const {
   return out;
 }
 
-} // namespace weir::hot
+} // namespace weir::clients

@@ -1,11 +1,11 @@
-#include "adapters/hot/s3_rules.hpp"
+#include "adapters/s3/s3_rules.hpp"
 
-#include "adapters/hot/s3_xml.hpp"
+#include "adapters/s3/s3_xml.hpp"
 
 #include <algorithm>
 #include <array>
 
-namespace weir::hot {
+namespace weir::clients {
 
 namespace {
 
@@ -51,4 +51,4 @@ std::size_t next_part_size(std::size_t size, std::size_t parts_sent, std::uint64
   return parts_sent < 8'000 ? size : std::max<std::uint64_t>(size, std::min(bytes_sent / 400, max_s3_part_size));
 }
 
-} // namespace weir::hot
+} // namespace weir::clients

@@ -7,7 +7,7 @@
 // Survives a restart: all of it, and what is left then is dropped.
 #include "storage/records/store.hpp"
 
-namespace weir::hot {
+namespace weir::clients {
 
 struct begun_parts {
   std::string key; ///< of the object
@@ -31,4 +31,4 @@ private:
   std::string layer_;
 };
 
-} // namespace weir::hot
+} // namespace weir::clients

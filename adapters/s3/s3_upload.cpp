@@ -1,9 +1,9 @@
 // upload_s3: a feed into one object, in parts when it is large.
 #include "adapters/hot/car_reader.hpp"
-#include "adapters/hot/s3_rules.hpp"
+#include "adapters/s3/s3_rules.hpp"
 #include "messages/support/log.hpp"
 
-namespace weir::hot {
+namespace weir::clients {
 
 namespace {
 
@@ -143,4 +143,4 @@ void drop_left_parts(const std::shared_ptr<s3_client>& bucket) {
     drop(bucket, one, [](const status&) {});
 }
 
-} // namespace weir::hot
+} // namespace weir::clients

@@ -7,13 +7,13 @@
 // Errors: unreachable, timeout, overloaded (503 to the last), forbidden (wrong
 // keys), not_found, precondition (there is no such bucket), protocol, changed
 // (the object is another one by now).
-#include "adapters/hot/delays.hpp"
-#include "adapters/hot/parts_book.hpp"
-#include "adapters/hot/peer.hpp"
+#include "adapters/clients/delays.hpp"
+#include "adapters/clients/peer.hpp"
+#include "adapters/s3/parts_book.hpp"
 
 #include <chrono>
 
-namespace weir::hot {
+namespace weir::clients {
 
 struct s3_options {
   std::string url; ///< "https://host:9000", without a path
@@ -64,4 +64,4 @@ private:
   std::shared_ptr<core> core_;
 };
 
-} // namespace weir::hot
+} // namespace weir::clients
