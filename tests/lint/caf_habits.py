@@ -3,6 +3,8 @@
 
 No infinite timeouts (but where the line says why: "// infinite: ..."), no default captures by copy, no blocking actors, no CAF
 streams or groups, no <caf/all.hpp> (it costs a second in every file).
+
+Only the macros of task.hpp may write co_await, because GCC 12 destroys a temporary twice in such an expression.
 """
 import re
 
@@ -15,14 +17,15 @@ FORBIDDEN = [
     (re.compile(r"<caf/all\.hpp>"), "includes all of CAF"),
     (re.compile(r"\bcaf::group\b|\bcaf::stream\b"), "uses a group or a stream of CAF"),
 ]
+AWAIT, TASK_HEADER = re.compile(r"\bco_await\b"), "actors/support/service/task.hpp"
 complaints = []
 for path in tracked(".hpp", ".cpp"):
     name = relative(path)
-    if name.startswith("tests/"):
-        continue
     for number, line in enumerate(path.read_text().splitlines(), 1):
         code, _, comment = line.partition("//")
-        if comment.startswith(" infinite: "):
+        if AWAIT.search(code) and name != TASK_HEADER:
+            complaints.append(f"{name}:{number} writes co_await: use WEIR_AWAIT")
+        if name.startswith("tests/") or comment.startswith(" infinite: "):
             continue
         for pattern, what in FORBIDDEN:
             if pattern.search(code):

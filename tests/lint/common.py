@@ -18,14 +18,16 @@ def tracked(*suffixes):
             yield path
 
 
+def git(*arguments):
+    """The lines that a command prints about the history."""
+    done = subprocess.run(["git", *arguments], cwd=ROOT, capture_output=True, text=True)
+    if done.returncode != 0:
+        sys.exit(f"lint needs the history back to {RELEASED} (git fetch --unshallow): {done.stderr}")
+    return done.stdout.splitlines()
+
+
 def new_files(*suffixes):
     """Like `tracked`, without the files of the released commit, wherever they were moved since."""
-    def git(*arguments):
-        done = subprocess.run(["git", *arguments], cwd=ROOT, capture_output=True, text=True)
-        if done.returncode != 0:
-            sys.exit(f"lint needs the history back to {RELEASED} (git fetch --unshallow): {done.stderr}")
-        return done.stdout.splitlines()
-
     old = set(git("ls-tree", "-r", "--name-only", RELEASED))
     renames = ["-M", "--diff-filter=R", "--name-status"]
     for line in git("log", "--reverse", "--format=", *renames, f"{RELEASED}..HEAD") + git("diff", *renames, "HEAD"):

@@ -4,6 +4,7 @@
 messages/types knows nothing but std; adapters/devnet is reached only from
 node/ and tests/; nlohmann/json only in adapters/json/value.cpp; Cap'n Proto only
 in adapters/rpc and node/api/rpc; LevelDB only in storage/; libuv only in adapters/.
+The folders of node/ are layers too: support <- config <- operations <- api <- runtime <- cli.
 """
 import re
 
@@ -18,6 +19,7 @@ MAY = {
     "node": {"messages", "storage", "actors", "adapters", "node", "webui"},
     "webui": {"webui", "messages/types"},
 }
+NODE_LAYERS = ["support", "config", "operations", "api", "runtime", "cli"]
 FOREIGN = {
     "nlohmann/": ("adapters/json/value.cpp",),  # everything else uses json::value and json::writer
     "leveldb/": ("storage",),
@@ -42,6 +44,11 @@ def room_of(path):
     return None
 
 
+def node_layer(path):
+    parts = path.split("/")
+    return NODE_LAYERS.index(parts[1]) if parts[0] == "node" and parts[1] in NODE_LAYERS else None
+
+
 complaints = []
 for path in tracked(".hpp", ".cpp", ".h"):
     name = relative(path)
@@ -54,6 +61,8 @@ for path in tracked(".hpp", ".cpp", ".h"):
                 complaints.append(f"{name} includes {target}: only node/ and tests/ may know the devnet")
             elif not any(target.startswith(allowed + "/") for allowed in MAY[room]):
                 complaints.append(f"{name} includes {target}: {room}/ may not know that room")
+            elif None not in (node_layer(name), node_layer(target)) and node_layer(name) < node_layer(target):
+                complaints.append(f"{name} includes {target}, which is in a higher layer of node/")
         else:
             for prefix, rooms in FOREIGN.items():
                 if target.startswith(prefix) and not (name + "/").startswith(tuple(r + "/" for r in rooms)):
