@@ -5,6 +5,7 @@
 #include "adapters/chain/lotus_calls.hpp"
 #include "adapters/http/websocket.hpp"
 #include "messages/support/log.hpp"
+#include "messages/support/retry.hpp"
 
 #include <algorithm>
 
@@ -25,8 +26,7 @@ result<tipset> tipset_in(const result<json_ptr>& answer) {
 
 struct head_feed::core : std::enable_shared_from_this<core> {
   core(loop::uv_loop& l, http::client& c, rpc_client& r, feed_options o, feed_events e)
-      : client{c}, rpc{r}, options{std::move(o)}, timer{l}, lag_timer{l}, pause{options.first_pause},
-        who{std::move(options.landmark)} {
+      : client{c}, rpc{r}, options{std::move(o)}, timer{l}, lag_timer{l}, who{std::move(options.landmark)} {
     reports.heads = std::move(e.heads);
     reports.health = std::move(e.health);
   }
@@ -89,7 +89,7 @@ struct head_feed::core : std::enable_shared_from_this<core> {
     if (!changes)
       return broke(changes.error());
     timer.stop();
-    pause = options.first_pause;
+    failures = 0;
     gather(*std::move(changes));
   }
 
@@ -193,7 +193,7 @@ struct head_feed::core : std::enable_shared_from_this<core> {
   }
 
   void polled(tipset head, int number) {
-    pause = options.first_pause;
+    failures = 0;
     bool same = head.cids == polled_cids && reports.problem().code == errc::none;
     poll_pause = same ? std::min(poll_pause * 2, options.longest_poll) : options.shortest_poll;
     polled_cids = head.cids;
@@ -210,8 +210,8 @@ struct head_feed::core : std::enable_shared_from_this<core> {
     who.doubt();
     polled_cids.clear();
     reports.lost(std::move(why));
-    timer.start(pause, [this] { connect(); });
-    pause = std::min(pause * 2, options.longest_pause);
+    const retry_policy retries{.first = options.first_pause, .max = options.longest_pause};
+    timer.start(retries.delay_after(++failures), [this] { connect(); });
   }
 
   void leave_socket() {
@@ -230,7 +230,8 @@ struct head_feed::core : std::enable_shared_from_this<core> {
   rpc_client& rpc;
   feed_options options;
   loop::timer timer, lag_timer;
-  loop::milliseconds pause, poll_pause{0};
+  unsigned failures = 0; ///< in a row
+  loop::milliseconds poll_pause{0};
   head_reports reports;
   identity who;
   http::websocket_ptr socket;

@@ -4,6 +4,7 @@
 #include "adapters/http/retry_after.hpp"
 #include "adapters/http/tracked_body.hpp"
 #include "messages/support/log.hpp"
+#include "messages/support/retry.hpp"
 #include "messages/types/text.hpp"
 #include "storage/support/text_file.hpp"
 
@@ -178,9 +179,10 @@ struct rpc_client::core : std::enable_shared_from_this<core> {
   /// The node did not act on the call, so even a push is safe to repeat.
   void rate_limited(const call_ref& p, loop::milliseconds retry_after) {
     bool was_unlimited = budget.rate() == 0;
-    if (budget.ready_at(loop.now()) <= loop.now() || own_pause.count() == 0)
-      own_pause = std::clamp(own_pause * 2, options.first_pause, std::max(options.first_pause, max_own_pause));
-    budget.refused(loop.now(), retry_after.count() > 0 ? retry_after : own_pause);
+    if (budget.ready_at(loop.now()) <= loop.now() || refusals == 0)
+      ++refusals;
+    const retry_policy retries{.first = options.first_pause, .max = std::max(options.first_pause, max_own_pause)};
+    budget.refused(loop.now(), retry_after.count() > 0 ? retry_after : retries.delay_after(refusals));
     if (was_unlimited)
       spdlog::info("chain: the chain node is rate-limiting calls; continuing at {:.0f} per minute (see --chain-rate)",
                    budget.rate());
@@ -217,7 +219,7 @@ struct rpc_client::core : std::enable_shared_from_this<core> {
   }
 
   void came(const call_ref& p, result<json_ptr> got, bool sent) {
-    own_pause = {};
+    refusals = 0;
     if (!got && p->what.kind == call_kind::push && sent && got.error().code != errc::chain_error
         && got.error().code != errc::not_found)
       return finish(p, fail(errc::outcome_unknown,
@@ -257,7 +259,7 @@ struct rpc_client::core : std::enable_shared_from_this<core> {
   std::unordered_set<call_ref> calls; ///< queued, running or pausing
   std::array<std::deque<call_ref>, call_priorities> queues;
   std::size_t running = 0;
-  loop::milliseconds own_pause{0}; ///< after a refusal without Retry-After; doubles until a call is answered
+  unsigned refusals = 0; ///< rounds of them since a call was answered
   bool ended = false;
   std::uint64_t next_id = 1;
 };

@@ -35,7 +35,27 @@ struct form {
   }
 };
 
+struct function_feed : car_feed {
+  http::upload_step read(std::span<std::uint8_t> into) override {
+    const auto size = source(into);
+    if (size)
+      return *size == 0 ? http::upload_step::end() : http::upload_step::bytes(*size);
+    failure = size.error();
+    return http::upload_step::failed();
+  }
+  error problem() const override { return failure; }
+
+  std::function<result<std::size_t>(std::span<std::uint8_t>)> source;
+  error failure{errc::none, {}, {}, {}};
+};
+
 } // namespace
+
+car_feed_ptr blocking_feed(std::function<result<std::size_t>(std::span<std::uint8_t>)> read) {
+  auto feed = std::make_shared<function_feed>();
+  feed->source = std::move(read);
+  return feed;
+}
 
 form_body form_of(car_feed_ptr feed) {
   auto boundary = "weir-" + make_uuid();

@@ -1,5 +1,5 @@
 #pragma once
-// CARs on their way through a hot layer: a source that an upload pulls from,
+// CARs on their way to another server: a source that an upload pulls from,
 // and the check that a CAR is the whole DAG below its root.
 #include "adapters/http/client_types.hpp"
 #include "messages/types/cid.hpp"
@@ -24,6 +24,9 @@ public:
   std::uint64_t expected_size = 0; ///< about how many bytes it has; 0: not known
 };
 using car_feed_ptr = std::shared_ptr<car_feed>;
+
+/// A feed of what `read` puts into the buffer, which may block. It returns 0 at the end.
+car_feed_ptr blocking_feed(std::function<result<std::size_t>(std::span<std::uint8_t>)> read);
 
 /// A feed from the beginning, for each try.
 using feed_maker = std::function<car_feed_ptr()>;

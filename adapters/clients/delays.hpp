@@ -31,17 +31,4 @@ private:
   std::map<std::uint64_t, std::unique_ptr<loop::timer>> waiting_;
 };
 
-/// Each pause is twice the one before, up to a limit.
-struct back_off {
-  loop::milliseconds first{200}, most{5'000};
-  int attempts = 5; ///< with the first
-
-  loop::milliseconds pause(int failures) const {
-    auto out = first;
-    for (int i = 1; i < failures && out < most; ++i)
-      out *= 2;
-    return std::min(out, most);
-  }
-};
-
 } // namespace weir::clients

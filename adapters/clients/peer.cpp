@@ -1,6 +1,8 @@
 #include "adapters/clients/peer.hpp"
 
 #include "messages/types/base64.hpp"
+#include "messages/types/text.hpp"
+#include "storage/support/text_file.hpp"
 
 namespace weir::clients {
 
@@ -31,6 +33,17 @@ result<credentials> parse_credentials(std::string_view text) {
   out.user = text.substr(0, colon);
   out.secret = text.substr(colon + 1);
   return out;
+}
+
+result<credentials> read_credentials(const std::string& file) {
+  if (file.empty())
+    return credentials{};
+  WEIR_TRY(const auto raw, read_secret_file(file, "credentials file"));
+  const auto line = single_line(raw, "A credentials file");
+  auto parsed = line ? parse_credentials(*line) : line.error();
+  if (!parsed)
+    parsed.error().value = file;
+  return parsed;
 }
 
 std::string authorization(const credentials& who) {
@@ -71,7 +84,7 @@ error refused(std::string_view peer, int status, std::string_view said) {
   std::string who{peer}, number = std::to_string(status), why = said.empty() ? number : words(said);
   switch (status) {
   case 401:
-    return fail(errc::unauthenticated, who + " rejected the credentials. Check the hot layer's credentials file.", why);
+    return fail(errc::unauthenticated, who + " rejected the credentials. Check its credentials file.", why);
   case 403:
     return fail(errc::forbidden, who + " denied the request. Check its access rules.", why);
   case 404:
@@ -97,20 +110,19 @@ void json_lines::take(std::string_view line) {
   state_ = document ? visit_(*document) : status{document.error()};
 }
 
-void json_lines::feed(bytes_view data) {
+status json_lines::feed(bytes_view data) {
   auto text = as_text(data);
   while (state_ && !text.empty()) {
     auto end = text.find('\n');
     rest_.append(text.substr(0, end));
-    if (rest_.size() > max_line) {
+    if (rest_.size() > max_line)
       state_ = fail(errc::protocol, peer_ + " sent a response line that is too long.", {}, std::to_string(max_line));
-      return;
-    }
-    if (end == text.npos)
-      return;
+    if (!state_ || end == text.npos)
+      break;
     text.remove_prefix(end + 1);
     take(std::exchange(rest_, {}));
   }
+  return state_;
 }
 
 status json_lines::finish() {

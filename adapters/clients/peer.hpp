@@ -1,6 +1,5 @@
 #pragma once
-// What the clients of adapters/hot share: who we are to a peer, and how its
-// refusals become our errors. Loop thread only, as all of this folder.
+// What the clients of Kubo, ipfs-cluster and S3 share: credentials, and how a refusal becomes an error.
 #include "adapters/http/client.hpp"
 #include "adapters/json/external.hpp"
 #include "messages/types/cid.hpp"
@@ -22,6 +21,8 @@ struct credentials {
 /// One line: "USER:PASSWORD", "basic:USER:PASSWORD" or "bearer:TOKEN" (the words of Kubo's
 /// API.Authorizations). errc::malformed says nothing of the text.
 result<credentials> parse_credentials(std::string_view text);
+/// Reads such a line from a secret file. There are no credentials without a file name.
+result<credentials> read_credentials(const std::string& file);
 /// Value of an Authorization field; empty without credentials.
 std::string authorization(const credentials& who);
 
@@ -46,7 +47,7 @@ public:
   using visitor = std::function<status(const json::value&)>;
   json_lines(std::string peer, visitor visit) : peer_{std::move(peer)}, visit_{std::move(visit)} {}
   /// After an error nothing more is read.
-  void feed(bytes_view data);
+  status feed(bytes_view data);
   /// The first error, also of a last line without its end.
   status finish();
 

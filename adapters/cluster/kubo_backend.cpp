@@ -1,7 +1,6 @@
 #include "adapters/cluster/kubo_backend.hpp"
 
-#include "adapters/http/blocking_client.hpp"
-#include "adapters/kubo/kubo_answer.hpp"
+#include "adapters/kubo/kubo_client.hpp"
 #include "storage/car/dag_stream.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/hash/cid_names.hpp"
@@ -15,37 +14,31 @@ namespace weir::cluster {
 namespace kubo_connecting {
 
 using std::chrono::milliseconds;
-using arguments = std::vector<std::pair<std::string, std::string>>;
 
 constexpr const char* pin_name = "weir-cluster";
 constexpr milliseconds quick{5'000}, slow{600'000};
 
-class local_car : public hot::car_feed {
+/// A connection to the daemon, whose calls end when the backend or the caller stops.
+class connection : http::blocking_client {
 public:
-  local_car(const cid& root, block_source& blocks, std::shared_ptr<std::atomic<std::uint64_t>> progress)
-      : stream_{root, blocks}, progress_{std::move(progress)} {}
-
-  http::upload_step read(std::span<std::uint8_t> into) override {
-    const auto size = stream_.read(into);
-    ++*progress_;
-    if (!size)
-      problem_ = size.error();
-    return !size        ? http::upload_step::failed()
-           : *size == 0 ? http::upload_step::end()
-                        : http::upload_step::bytes(*size);
-  }
-  error problem() const override { return problem_; }
+  connection(const clients::kubo_options& options, const std::stop_token& shutdown, const std::stop_token& caller)
+      : rpc_{*this, options}, by_shutdown_{shutdown, canceller{this}}, by_caller_{caller, canceller{this}} {}
+  clients::blocking_kubo_client* operator->() { return &rpc_; }
 
 private:
-  dag_stream stream_;
-  std::shared_ptr<std::atomic<std::uint64_t>> progress_;
-  error problem_{errc::none, {}, {}, {}};
+  struct canceller {
+    http::blocking_client* client;
+    void operator()() const { client->cancel(); }
+  };
+
+  clients::blocking_kubo_client rpc_;
+  std::stop_callback<canceller> by_shutdown_, by_caller_;
 };
 
 class kubo_backend : public ipfs_backend {
 public:
-  kubo_backend(std::string url, std::shared_ptr<block_source> local, std::chrono::seconds progress_timeout)
-      : url_{std::move(url)}, local_{std::move(local)}, progress_timeout_{progress_timeout} {}
+  kubo_backend(clients::kubo_options options, std::shared_ptr<block_source> local)
+      : options_{std::move(options)}, local_{std::move(local)} {}
 
   result<replica_size> pin(const fetch_replica& request, const std::vector<std::string>& peers) override {
     const auto& object = request.object;
@@ -67,23 +60,22 @@ public:
       WEIR_CHECK(fetch(request, label.value_or(pin_name)));
       WEIR_CHECK(verify(object, on_read));
     }
-    WEIR_TRY(const auto stat,
-             ask(object.pin.recursive ? "dag/stat" : "block/stat",
-                 object.pin.recursive ? arguments{{"arg", root}, {"progress", "false"}, {"offline", "true"}}
-                                      : arguments{{"arg", root}, {"offline", "true"}},
-                 slow, request.stop));
-    return replica_size{hot::number_of(stat, object.pin.recursive ? "TotalSize" : "Size"),
-                        hot::number_of(stat, "UniqueBlocks")};
+    clients::kubo_command measure{
+        object.pin.recursive ? "dag/stat" : "block/stat", {{"arg", root}, {"offline", "true"}}, slow};
+    if (object.pin.recursive)
+      measure.arguments.emplace_back("progress", "false");
+    WEIR_TRY(const auto stat, daemon(request.stop)->ask(measure));
+    return replica_size{clients::number_of(stat, object.pin.recursive ? "TotalSize" : "Size"),
+                        clients::number_of(stat, "UniqueBlocks")};
   }
 
   status unpin(const owner_id& /*owner*/, const cid& root) override {
+    auto kubo = daemon();
     for (const auto& name : names_of(root))
       for (const auto* type : {"recursive", "direct"}) {
-        const auto label = name_of_pin(name, type);
-        if (!label && label.error().code != errc::not_found)
-          return label.error();
-        if (label && *label == pin_name)
-          WEIR_CHECK(ask("pin/rm", {{"arg", name.text()}}, slow));
+        WEIR_TRY(const auto label, kubo->pin_name(name, type));
+        if (label == pin_name)
+          WEIR_CHECK(kubo->unpin(name));
       }
     return {};
   }
@@ -101,22 +93,22 @@ public:
 
   result<text_list> pins(const list_ipfs_pins& request) override {
     text_list found;
-    const auto listed =
-        stream(request_for("pin/ls", {{"type", request.recursive ? "recursive" : "direct"}, {"stream", "true"}}, slow),
-               {}, [&](const json::value& line) -> status {
-                 if (found.items.size() == request.limit)
-                   return fail(errc::too_large);
-                 found.items.push_back(hot::text_of(line, "Cid"));
-                 return {};
-               });
+    auto add = [&](const json::value& line) -> status {
+      if (found.items.size() == request.limit)
+        return fail(errc::too_large);
+      found.items.push_back(clients::text_of(line, "Cid"));
+      return {};
+    };
+    const auto listed = daemon()->read_lines(
+        {"pin/ls", {{"type", request.recursive ? "recursive" : "direct"}, {"stream", "true"}}, slow}, add);
     if (!listed && found.items.size() < request.limit)
       return listed.error();
     return found;
   }
 
   result<ipfs_identity> identity() override {
-    WEIR_TRY(const auto answer, ask("id", {}, quick));
-    ipfs_identity found{hot::text_of(answer, "ID"), {}};
+    WEIR_TRY(const auto answer, daemon()->ask({"id", {}, quick}));
+    ipfs_identity found{clients::text_of(answer, "ID"), {}};
     for (const auto& address : answer["Addresses"].items)
       if (found.addresses.size() < max_addresses)
         found.addresses.push_back(address.text);
@@ -129,23 +121,23 @@ public:
   }
 
   result<text_list> swarm_peers() override {
-    WEIR_TRY(const auto answer, ask("swarm/peers", {}, quick));
+    WEIR_TRY(const auto answer, daemon()->ask({"swarm/peers", {}, quick}));
     text_list found;
     for (const auto& peer : answer["Peers"].items)
-      found.items.push_back(hot::text_of(peer, "Peer"));
+      found.items.push_back(clients::text_of(peer, "Peer"));
     return found;
   }
 
   result<std::string> config_key(const std::string& path) override {
     auto key = path;
     std::ranges::replace(key, '/', '.');
-    WEIR_TRY(const auto answer, ask("config", {{"arg", key}}, quick));
+    WEIR_TRY(const auto answer, daemon()->ask({"config", {{"arg", key}}, quick}));
     return answer["Value"].is_string() ? answer["Value"].text : answer["Value"].dump();
   }
 
   result<repo_usage> usage() override {
-    WEIR_TRY(const auto stat, ask("repo/stat", {{"size-only", "true"}}, quick));
-    const auto used = hot::number_of(stat, "RepoSize"), limit = hot::number_of(stat, "StorageMax");
+    WEIR_TRY(const auto stat, daemon()->ask({"repo/stat", {{"size-only", "true"}}, quick}));
+    const auto used = clients::number_of(stat, "RepoSize"), limit = clients::number_of(stat, "StorageMax");
     return repo_usage{used, limit - std::min(limit, used)};
   }
 
@@ -154,94 +146,35 @@ public:
 private:
   static constexpr std::size_t max_addresses = 16, max_damaged = 1000, max_block_bytes = 32 << 20;
 
-  http::client_request request_for(const std::string& command, const arguments& given, milliseconds quiet) const {
-    http::query query;
-    for (const auto& [name, value] : given)
-      query.add(name, value);
-    http::client_request request;
-    request.verb = "POST";
-    request.url = url_ + "/api/v0/" + command + "?" + query.text();
-    request.connect_timeout = std::min(quiet, quick);
-    request.stall_timeout = quiet;
-    return request;
-  }
+  connection daemon(const std::stop_token& stop = {}) const { return {options_, stopping_.get_token(), stop}; }
 
-  /// Passes each JSON line of the response to `visit`, whose error ends the call.
-  status stream(http::client_request request, const std::stop_token& stop,
-                const hot::json_lines::visitor& visit) const {
-    http::blocking_client client;
-    const auto cancel = [&client] { client.cancel(); };
-    const std::stop_callback by_caller{stop, cancel}, by_shutdown{stopping_.get_token(), cancel};
-    int code = 0;
-    std::string refusal;
-    status visited;
-    hot::json_lines lines{hot::kubo_peer, [&](const json::value& line) {
-                            const auto problem = hot::line_problem(line);
-                            return visited = problem ? visit(line) : problem;
-                          }};
-    auto on_data = [&](bytes_view data) {
-      code == 200 ? lines.feed(data) : void(refusal += as_text(data));
-      return visited.ok() && refusal.size() < hot::error_size;
-    };
-    const auto ended =
-        client.stream(std::move(request), {[&](const http::client_head& h) { code = h.status; }, on_data});
-    if (!visited)
-      return visited.error();
-    if (code != 0 && code != 200)
-      return hot::kubo_refusal(code, refusal);
-    if (!ended)
-      return ended.error();
-    return lines.finish();
-  }
-
-  result<json::value> ask(const std::string& command, const arguments& given, milliseconds quiet,
-                          const std::stop_token& stop = {}) const {
-    json::value last;
-    WEIR_CHECK(stream(request_for(command, given, quiet), stop, [&](const json::value& line) {
-      last = line;
-      return status{};
-    }));
-    return last;
-  }
-
-  /// errc::not_found without such a pin.
-  result<std::string> name_of_pin(const cid& root, const std::string& type) const {
-    WEIR_TRY(const auto answer, ask("pin/ls", {{"arg", root.text()}, {"type", type}, {"names", "true"}}, slow));
-    const auto& keys = answer["Keys"].members;
-    if (keys.empty())
-      return fail(errc::not_found, "The IPFS node has no such pin.", root.text());
-    return hot::text_of(keys.front().second, "Name");
-  }
-
+  /// The name of the object's pin. errc::not_found without one.
   result<std::string> label_of(const replicated_object& object) const {
-    auto label = name_of_pin(object.root, "recursive");
-    return label || object.pin.recursive ? label : name_of_pin(object.root, "direct");
+    WEIR_TRY(auto label, daemon()->pin_name(object.root, "recursive"));
+    if (!label && !object.pin.recursive) {
+      WEIR_TRY(label, daemon()->pin_name(object.root, "direct"));
+    }
+    if (!label)
+      return fail(errc::not_found, "The IPFS node has no such pin.", object.root.text());
+    return *label;
   }
 
   /// Kubo does not hash a block when it reads it.
-  status read_block(http::blocking_client& client, const cid& id, bytes& block) const {
-    int code = 0;
+  static status read_block(connection& kubo, const cid& id, bytes& block) {
     block.clear();
-    auto on_data = [&block](bytes_view data) {
+    WEIR_CHECK(kubo->read({"block/get", {{"arg", id.text()}, {"offline", "true"}}, slow}, [&](bytes_view data) {
       block.insert(block.end(), data.begin(), data.end());
-      return block.size() <= max_block_bytes;
-    };
-    const auto ended = client.stream(request_for("block/get", {{"arg", id.text()}, {"offline", "true"}}, slow),
-                                     {[&code](const http::client_head& h) { code = h.status; }, on_data});
-    if (!ended)
-      return ended.error();
-    if (code != 200)
-      return hot::kubo_refusal(code, std::string{as_text(block)});
+      return block.size() <= max_block_bytes ? status{} : fail(errc::too_large, "The block is too large.", id.text());
+    }));
     return verify_block(id, block);
   }
 
   status hash_blocks(const replicated_object& object, const read_observer& on_read, std::vector<cid>& damaged) const {
-    http::blocking_client client;
-    const std::stop_callback by_shutdown{stopping_.get_token(), [&client] { client.cancel(); }};
+    auto kubo = daemon();
     status damage;
     bytes block;
     WEIR_CHECK(walk_dag(object.root, [&](const cid& id, std::vector<cid>& links) -> status {
-      auto read = read_block(client, id, block);
+      auto read = read_block(kubo, id, block);
       WEIR_CHECK(on_read(block.size()));
       if (read && object.pin.recursive)
         read = links_of(id, block, links);
@@ -260,64 +193,62 @@ private:
   status remove_damaged(const replicated_object& object, const std::vector<cid>& damaged) {
     WEIR_CHECK(unpin(object.owner, object.root));
     for (const auto& id : damaged)
-      (void)ask("block/rm", {{"arg", id.text()}}, slow);
+      (void)daemon()->read_lines({"block/rm", {{"arg", id.text()}}, slow});
     return {};
   }
 
   /// Kubo dials all addresses of one peer together, and stops at the first peer that fails.
   void dial(const std::vector<std::string>& addresses, const std::stop_token& stop) const {
-    std::map<std::string, arguments> by_peer;
+    std::map<std::string, clients::kubo_command::argument_list> by_peer;
     for (const auto& address : addresses)
       if (const auto id = address.rfind("/p2p/"); id != std::string::npos)
         by_peer[address.substr(id)].emplace_back("arg", address);
     for (const auto& [peer, given] : by_peer)
-      (void)ask("swarm/connect", given, milliseconds{2000}, stop);
+      (void)daemon(stop)->ask({"swarm/connect", given, milliseconds{2000}});
   }
 
   status send_local_dag(const fetch_replica& request) const {
-    const auto form = hot::form_of(std::make_shared<local_car>(request.object.root, *local_, request.progress));
-    auto call = request_for("dag/import", {{"pin-roots", "false"}}, slow);
-    call.source = form.source;
-    call.fields.add("Content-Type", form.content_type);
-    return stream(std::move(call), request.stop, [](const json::value&) { return status{}; });
+    dag_stream dag{request.object.root, *local_};
+    const auto car = clients::blocking_feed([&](std::span<std::uint8_t> into) {
+      ++*request.progress;
+      return dag.read(into);
+    });
+    return daemon(request.stop)->read_lines({"dag/import", {{"pin-roots", "false"}}, slow, {}, car});
   }
 
   status fetch(const fetch_replica& request, const std::string& label) const {
     const auto& object = request.object;
-    bool pinned = false;
     std::uint64_t blocks = 0;
     auto advanced = std::chrono::steady_clock::now();
-    auto on_line = [&](const json::value& line) -> status {
-      pinned = pinned || line.has("Pins");
+    auto on_progress = [&](std::uint64_t count) -> status {
       const auto now = std::chrono::steady_clock::now();
-      if (const auto count = hot::number_of(line, "Progress"); std::exchange(blocks, count) != count) {
+      if (std::exchange(blocks, count) != count) {
         advanced = now;
         ++*request.progress;
       }
-      if (!pinned && now - advanced > progress_timeout_)
+      if (now - advanced > options_.quiet)
         return fail(errc::timeout, "The IPFS node found no peer with the next block.", object.root.text());
       return {};
     };
-    const arguments given{{"arg", object.root.text()},
-                          {"recursive", object.pin.recursive ? "true" : "false"},
-                          {"progress", "true"},
-                          {"name", label}};
-    WEIR_CHECK(stream(request_for("pin/add", given, progress_timeout_), request.stop, on_line));
-    return pinned ? status{} : fail(errc::unreachable, "The IPFS node ended its response before the pin was complete.");
+    return daemon(request.stop)
+        ->pin({.root = object.root, .name = label, .recursive = object.pin.recursive, .progress = on_progress});
   }
 
-  std::string url_;
+  clients::kubo_options options_;
   std::shared_ptr<block_source> local_;
-  std::chrono::seconds progress_timeout_;
   std::stop_source stopping_;
 };
 
 } // namespace kubo_connecting
 
-std::shared_ptr<ipfs_backend> make_kubo_backend(std::string url, std::shared_ptr<block_source> local,
+std::shared_ptr<ipfs_backend> make_kubo_backend(std::string url, clients::credentials who,
+                                                std::shared_ptr<block_source> local,
                                                 std::chrono::seconds progress_timeout) {
-  url.resize(url.find_last_not_of('/') + 1);
-  return std::make_shared<kubo_connecting::kubo_backend>(std::move(url), std::move(local), progress_timeout);
+  return std::make_shared<kubo_connecting::kubo_backend>(clients::kubo_options{.url = std::move(url),
+                                                                               .who = std::move(who),
+                                                                               .answer_timeout = kubo_connecting::slow,
+                                                                               .quiet = progress_timeout},
+                                                         std::move(local));
 }
 
 } // namespace weir::cluster

@@ -1,5 +1,6 @@
 #include "adapters/datasets/car_targets.hpp"
 
+#include "adapters/kubo/kubo_client.hpp"
 #include "storage/support/file.hpp"
 
 #include <algorithm>
@@ -10,7 +11,7 @@ namespace weir::datasets {
 
 namespace {
 
-constexpr std::string_view ipfs_service = "The node at ipfs_api";
+constexpr std::chrono::minutes ipfs_timeout{5};
 
 status copy_car_bytes(web& net, const file_prefix& car, const std::filesystem::path& to) {
   WEIR_TRY(const auto in, open_descriptor(car.path, O_RDONLY));
@@ -27,33 +28,18 @@ status copy_car_bytes(web& net, const file_prefix& car, const std::filesystem::p
   return sync_file(out.get(), to);
 }
 
-status import_car_at_ipfs(http::blocking_client& client, const std::string& url, const file_prefix& car) {
+status import_car_at_ipfs(clients::blocking_kubo_client& kubo, const file_prefix& car) {
   WEIR_TRY(const auto in, open_descriptor(car.path, O_RDONLY));
-  const auto boundary = make_uuid();
-  const auto head = "--" + boundary + "\r\nContent-Disposition: form-data; name=\"file\"; filename=\"index.car\"\r\n"
-                    + "Content-Type: application/octet-stream\r\n\r\n";
-  const auto tail = "\r\n--" + boundary + "--\r\n";
   std::uint64_t sent = 0;
-  const auto read = [&](std::span<std::uint8_t> into) {
-    std::size_t size = 0;
-    if (const auto end = head.size() + car.size; sent >= head.size() && sent < end) {
-      const auto part = into.first(std::min<std::uint64_t>(into.size(), end - sent));
-      size = read_at(in.get(), part, sent - head.size(), car.path).value_or(0);
-      if (size == 0)
-        return http::upload_step::failed();
-    } else {
-      size = (sent < end ? head : tail)
-                 .copy(reinterpret_cast<char*>(into.data()), into.size(), sent < end ? sent : sent - end);
-    }
-    sent += size;
-    return size == 0 ? http::upload_step::end() : http::upload_step::bytes(size);
-  };
-  WEIR_CHECK(fetch_body(client, ipfs_service,
-                        {.verb = "POST",
-                         .url = url + "/api/v0/dag/import?pin-roots=false",
-                         .fields = {{"Content-Type", "multipart/form-data; boundary=" + boundary}},
-                         .source = http::upload{read, head.size() + car.size + tail.size()}}));
-  return {};
+  const auto feed = clients::blocking_feed([&](std::span<std::uint8_t> into) -> result<std::size_t> {
+    const auto part = into.first(std::min<std::uint64_t>(into.size(), car.size - sent));
+    WEIR_TRY(const auto got, read_at(in.get(), part, sent, car.path));
+    if (got == 0 && sent < car.size)
+      return fail(errc::corrupt, "The CAR's file is truncated.", car.path);
+    sent += got;
+    return got;
+  });
+  return kubo.read_lines({.name = "dag/import", .arguments = {{"pin-roots", "false"}}, .car = feed});
 }
 
 } // namespace
@@ -70,18 +56,19 @@ status copy_car(web& net, const file_prefix& car, const std::filesystem::path& t
   return sync_folder(to.parent_path());
 }
 
-status pin_at_ipfs(web& net, const std::string& url, const std::vector<file_prefix>& cars, const cid& root,
-                   const cid& previous) {
+status pin_at_ipfs(web& net, const std::string& url, const clients::credentials& who,
+                   const std::vector<file_prefix>& cars, const cid& root, const cid& previous) {
   const auto client = net.client();
-  for (const auto& car : cars)
-    WEIR_CHECK(import_car_at_ipfs(*client, url, car));
-  if (!root.empty())
-    WEIR_CHECK(fetch_json(*client, ipfs_service,
-                          {.verb = "POST",
-                           .url = url + "/api/v0/pin/add?offline=true&arg=" + root.text(),
-                           .stall_timeout = std::chrono::minutes{5}}));
-  if (!previous.empty()) // its operator may have unpinned it already
-    (void)fetch_body(*client, ipfs_service, {.verb = "POST", .url = url + "/api/v0/pin/rm?arg=" + previous.text()});
+  clients::blocking_kubo_client kubo{*client, {.url = url, .who = who, .quiet = ipfs_timeout}};
+  status done;
+  for (auto car = cars.begin(); done && car != cars.end(); ++car)
+    done = import_car_at_ipfs(kubo, *car);
+  if (done && !root.empty())
+    done = kubo.pin({.root = root, .timeout = ipfs_timeout, .offline = true});
+  if (!done) // without the error's value, which can be a URL with a token
+    return fail(done.error().code, "The node at ipfs_api did not take the index: " + done.error().message);
+  if (!previous.empty())
+    (void)kubo.unpin(previous);
   return {};
 }
 

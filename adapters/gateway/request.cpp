@@ -1,6 +1,7 @@
 #include "adapters/gateway/request.hpp"
 
 #include "adapters/routing/paths.hpp"
+#include "messages/types/text.hpp"
 
 #include <algorithm>
 #include <array>
@@ -148,12 +149,9 @@ std::string_view media_type_of(format f) {
 
 std::vector<std::string_view> split_list(std::string_view text, char separator) {
   std::vector<std::string_view> items;
-  while (!text.empty()) {
-    const auto end = std::min(text.find(separator), text.size());
-    if (const auto item = http::trimmed(text.substr(0, end)); !item.empty())
+  for (const auto part : split_views(text, separator))
+    if (const auto item = http::trimmed(part); !item.empty())
       items.push_back(item);
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
   return items;
 }
 

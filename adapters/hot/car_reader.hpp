@@ -1,8 +1,9 @@
 #pragma once
 // CARs that come out of a hot layer, part after part, as their reader asks.
 // Letting go of a reader ends it. Loop thread only.
+#include "adapters/hot/clients.hpp"
 #include "adapters/kubo/kubo_client.hpp"
-#include "adapters/s3/s3_client.hpp"
+#include "adapters/s3/s3_upload.hpp"
 
 namespace weir::hot {
 
@@ -37,13 +38,5 @@ void read_through(std::shared_ptr<checked_reader> from, then<std::uint64_t> done
 
 /// A reader as the source of an upload.
 car_feed_ptr feed_of(car_reader_ptr reader);
-
-/// A feed into an object of a bucket, in parts when it is large; at the end it
-/// is whole there, or not there. Memory: one part. Letting go of what it
-/// returns ends it without a word.
-std::shared_ptr<void> upload_s3(std::shared_ptr<s3_client> bucket, std::string key, car_feed_ptr feed,
-                                then_status done);
-/// What uploads that a stop of the node ended have left in the bucket. Before the first upload.
-void drop_left_parts(const std::shared_ptr<s3_client>& bucket);
 
 } // namespace weir::hot

@@ -6,8 +6,7 @@
 // Errors: unreachable, timeout, unauthenticated (basic auth or token),
 // not_found (not in the pinset), protocol (also: too few peers for the
 // replication that was asked for, in the cluster's words).
-#include "adapters/clients/car_feed.hpp"
-#include "adapters/clients/peer.hpp"
+#include "adapters/hot/clients.hpp"
 
 #include <map>
 

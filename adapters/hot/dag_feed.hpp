@@ -1,7 +1,7 @@
 #pragma once
 // The DAG below a root as the node has it: a CAR from the retriever, two parts
 // ahead at most. For the layer's actor, on its thread.
-#include "adapters/clients/car_feed.hpp"
+#include "adapters/hot/clients.hpp"
 #include "messages/actors/ffs_layers.hpp"
 
 #include <caf/typed_event_based_actor.hpp>

@@ -18,13 +18,13 @@ struct ipfs_backend : backend {
                   done = std::move(done)](const result<kubo_import>& got) {
       if (!got || name.empty())
         return done(got ? status{} : status{got.error()});
-      node->pin(id, name, timeout, {}, done); // the import has taken its name away
+      node->pin({id, name, timeout}, done); // the import has taken its name away
     };
     node->import_car(id, feed, timeout, taken);
   }
   void pin(const cid& id, const standing& before, loop::milliseconds timeout, const holder_ptr&,
            then<std::uint64_t> done) override {
-    node->pin(id, before.pin ? before.how.name : "weir", timeout, {},
+    node->pin({id, before.pin ? before.how.name : "weir", timeout},
               [node = node, id, done = std::move(done)](const status& how) {
                 if (!how)
                   return done(how.error());

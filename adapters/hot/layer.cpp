@@ -154,9 +154,9 @@ void layer_state::kept(const keeping_ptr& k, std::uint64_t size) {
 void layer_state::failed(const keeping_ptr& k, const error& why, void (layer_state::*again)(const keeping_ptr&)) {
   k->feed.reset();
   k->to->hold->what.reset();
-  auto pause = options.again.pause(++k->failures);
+  auto pause = options.retries.delay_after(++k->failures);
   bool in_time = parts->later->now() + pause < k->deadline;
-  if (passing(why.code) && k->failures < options.again.attempts && in_time)
+  if (passing(why.code) && k->failures < options.retries.attempts && in_time)
     return parts->later->after(pause, guarded([this, k, again] { (this->*again)(k); }));
   if (why.code == errc::timeout && in_time) // not the time of the request: the layer's silence
     return drop(k, fail(errc::unreachable, "The hot layer is unreachable: " + why.message, why.value));
@@ -222,10 +222,10 @@ caf::typed_response_promise<nothing> layer_state::remove(const ffs::hot_remove& 
   });
 }
 
-void layer_state::unpin(const ticket_ptr<nothing>& t, const instance_id& who, const claim& last, int failures) {
+void layer_state::unpin(const ticket_ptr<nothing>& t, const instance_id& who, const claim& last, unsigned failures) {
   let_go(t->id, last, guarded([this, t, who, last, failures](const status& how) {
-           if (!how && passing(how.error().code) && failures + 1 < options.again.attempts)
-             return parts->later->after(options.again.pause(failures + 1),
+           if (!how && passing(how.error().code) && failures + 1 < options.retries.attempts)
+             return parts->later->after(options.retries.delay_after(failures + 1),
                                         guarded([this, t, who, last, failures] { unpin(t, who, last, failures + 1); }));
            auto gone = how ? parts->claims.remove(t->id, who) : how;
            end<nothing>(t, gone ? result<nothing>{nothing{}} : result<nothing>{gone.error()});

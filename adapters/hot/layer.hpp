@@ -12,11 +12,12 @@
 #include "adapters/hot/turns.hpp"
 #include "adapters/loop/hosted.hpp"
 #include "messages/actors/ffs_layers.hpp"
+#include "messages/support/retry.hpp"
 
 namespace weir::hot {
 
 struct layer_options {
-  back_off again;
+  retry_policy retries{.first = loop::milliseconds{200}, .max = loop::milliseconds{5'000}, .attempts = 5};
   loop::milliseconds longest{24 * 3'600'000};   ///< of a request without a time of its own
   loop::milliseconds part_time{120'000};        ///< until the node gives the next part of a DAG
   std::size_t most_waiting = 4096;              ///< requests; more are errc::overloaded

@@ -51,7 +51,7 @@ struct layer_state {
     instance_id who;
     bool add = false;
     loop::milliseconds deadline{0};
-    int failures = 0;
+    unsigned failures = 0;
     bool fresh = false; ///< this request made the claim
     standing before;    ///< what was there when its turn came
     hot::claim claim;
@@ -64,7 +64,7 @@ struct layer_state {
   void kept(const keeping_ptr& k, std::uint64_t size);
   void failed(const keeping_ptr& k, const error& why, void (layer_state::*again)(const keeping_ptr&));
   void drop(const keeping_ptr& k, const error& why);
-  void unpin(const ticket_ptr<nothing>& t, const instance_id& who, const claim& last, int failures);
+  void unpin(const ticket_ptr<nothing>& t, const instance_id& who, const claim& last, unsigned failures);
   /// With the last claim of this layer; what was there before stays, and the pin if a layer beside relies on it.
   void let_go(const cid& id, const claim& last, then_status done);
 

@@ -3,7 +3,7 @@
 // not more than so many of each kind in all: what moves bytes does not wait for
 // what only waits. Layers at one peer share them, so that none lets go of what
 // another is about to rely on. Loop thread only.
-#include "adapters/clients/delays.hpp"
+#include "adapters/hot/clients.hpp"
 #include "messages/types/cid.hpp"
 
 #include <array>

@@ -1,6 +1,7 @@
 #include "adapters/http/url.hpp"
 
 #include "messages/types/bytes.hpp"
+#include "messages/types/text.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -12,13 +13,6 @@ namespace {
 bool unreserved(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '.' || c == '_'
          || c == '~';
-}
-
-std::string lower_case(std::string_view text) {
-  std::string out{text};
-  std::transform(out.begin(), out.end(), out.begin(),
-                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
-  return out;
 }
 
 std::uint16_t port_of(std::string_view scheme) {
@@ -104,7 +98,7 @@ std::string query::text() const {
 result<target> split_target(std::string_view text) {
   target out;
   if (auto scheme = text.find("://"); scheme != std::string_view::npos && !text.starts_with('/')) {
-    auto name = lower_case(text.substr(0, scheme));
+    auto name = ascii_lower(text.substr(0, scheme));
     if (name != "http" && name != "https")
       return fail(errc::malformed, "The scheme of the request target must be http or https.", std::string{text});
     text.remove_prefix(scheme + 3);
@@ -138,13 +132,13 @@ result<host_port> parse_host_port(std::string_view text) {
     auto end = text.find(']');
     if (end == std::string_view::npos)
       return bad();
-    out.host = lower_case(text.substr(1, end - 1));
+    out.host = ascii_lower(text.substr(1, end - 1));
     rest = text.substr(end + 1);
     if (out.host.find_first_not_of("0123456789abcdef:.") != std::string::npos)
       return bad();
   } else {
     auto colon = std::min(text.find(':'), text.size());
-    out.host = lower_case(text.substr(0, colon));
+    out.host = ascii_lower(text.substr(0, colon));
     rest = text.substr(colon);
     if (!std::all_of(out.host.begin(), out.host.end(), unreserved))
       return bad();
@@ -166,7 +160,7 @@ result<url> parse_url(std::string_view text) {
   if (mark == std::string_view::npos)
     return bad("The URL must start with http:// or https://.");
   url out;
-  out.scheme = lower_case(text.substr(0, mark));
+  out.scheme = ascii_lower(text.substr(0, mark));
   if (out.scheme != "http" && out.scheme != "https" && out.scheme != "ws" && out.scheme != "wss")
     return bad("Only http, https, ws and wss URLs are supported.");
   auto rest = text.substr(mark + 3);

@@ -36,30 +36,22 @@ status line_problem(const json::value& line) {
   return {};
 }
 
-http::call_events kubo_stream::events(std::shared_ptr<kubo_stream> self, std::function<void(bytes_view)> data,
-                                      then_status done) {
-  return {.head = [self](const http::client_head& head) { self->status = head.status; },
-          .data =
-              [self, data](bytes_view part) {
-                if (self->status == 200)
-                  data(part);
-                else if (self->refused_with.size() < error_size)
-                  self->refused_with.append(as_text(part));
-              },
-          .done = [self, done](const weir::status& how) { done(self->outcome(how)); },
-          .trailer =
-              [self](std::string_view name, std::string_view value) {
-                if (http::same_name(name, "X-Stream-Error"))
-                  self->trailer = value;
-              }};
+bool kubo_response::add(bytes_view part) {
+  if (code == 200 && received)
+    received = receiver(part);
+  else if (code != 200 && refusal.size() < error_size)
+    refusal.append(as_text(part));
+  return received.ok() && refusal.size() < error_size;
 }
-weir::status kubo_stream::outcome(const weir::status& how) const {
-  if (!how)
-    return how;
-  if (status != 200)
-    return kubo_refusal(status, refused_with);
-  if (!trailer.empty())
+
+status kubo_response::outcome(const status& transfer) const {
+  if (!received)
+    return received;
+  if (code != 0 && code != 200)
+    return kubo_refusal(code, refusal);
+  if (transfer && !trailer.empty())
     return error_in_words(trailer, 500);
-  return {};
+  return transfer;
 }
+
 } // namespace weir::clients

@@ -1,8 +1,7 @@
 #pragma once
-// What the answers of Kubo's HTTP RPC mean (internal to adapters/hot). It has
-// one status for every failure; the kind is
-// in the words.
-#include "adapters/kubo/kubo_client.hpp"
+// What the answers of Kubo's HTTP RPC mean (internal to adapters/kubo). It has one status for every failure, and
+// only the message tells them apart.
+#include "adapters/clients/peer.hpp"
 
 namespace weir::clients {
 
@@ -16,14 +15,16 @@ error kubo_refusal(int status, const std::string& body);
 /// Of a line of an answer that is a stream of JSON.
 status line_problem(const json::value& line);
 
-/// A streamed answer: what it says at its end, in a trailer, counts, too.
-struct kubo_stream {
-  int status = 0;
-  std::string refused_with;
-  std::string trailer;
+/// One response while it arrives. Kubo reports an error that comes after the status in a trailer.
+struct kubo_response {
+  std::function<status(bytes_view)> receiver; ///< gets the body of a success, until it returns an error
+  int code = 0;
+  std::string refusal{}, trailer{};
+  status received{};
 
-  http::call_events events(std::shared_ptr<kubo_stream> self, std::function<void(bytes_view)> data, then_status done);
-  weir::status outcome(const weir::status& how) const;
+  /// Returns whether more of the body is needed.
+  bool add(bytes_view part);
+  status outcome(const status& transfer) const;
 };
 
 } // namespace weir::clients

@@ -1,5 +1,7 @@
 #include "adapters/loop/uv_loop.hpp"
 
+#include "adapters/loop/stall_watchdog.hpp"
+
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
@@ -7,6 +9,7 @@
 #include <future>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <pthread.h>
 #include <thread>
 #include <uv.h>
@@ -29,6 +32,7 @@ struct uv_loop::impl {
   std::map<std::size_t, task> closers; // loop thread, or before start
   std::size_t next_closer = 1;
   bool closing = false;
+  std::optional<stall_watch> watch; // loop thread; from the start until it closes
 
   bool push(task what, std::size_t bound) {
     std::lock_guard lock{mutex};
@@ -44,6 +48,8 @@ struct uv_loop::impl {
   /// Runs what was posted before the call: what these tasks post waits for
   /// the next turn, so that sockets are served in between.
   void run_posted() {
+    if (watch)
+      watch->answer();
     std::deque<task> batch;
     {
       std::lock_guard lock{mutex};
@@ -57,6 +63,7 @@ struct uv_loop::impl {
 
   void close() {
     closing = true;
+    watch.reset();
     while (!closers.empty()) {
       auto last = std::prev(closers.end());
       auto what = std::move(last->second);
@@ -97,6 +104,7 @@ void uv_loop::start() {
   impl_->thread = std::thread{[this, &ready] {
     pthread_setname_np(pthread_self(), impl_->name.substr(0, 15).c_str());
     impl_->owner = std::this_thread::get_id();
+    impl_->watch.emplace(impl_->name, [this] { uv_async_send(&impl_->async); });
     ready.set_value();
     uv_run(&impl_->loop, UV_RUN_DEFAULT);
   }};

@@ -1,6 +1,7 @@
 #include "adapters/retrieval/download.hpp"
 
 #include "adapters/retrieval/refusal.hpp"
+#include "messages/support/retry.hpp"
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -165,7 +166,8 @@ void download::on_done(std::uint64_t chunk, const std::shared_ptr<range_call>& c
   paused_ = true;
   timer_ = std::make_unique<loop::timer>(loop_);
   const auto pause = c->busy ? std::max(what_.first_pause, what_.busy_pause) : what_.first_pause;
-  timer_->start(pause * (1 << std::min(failures_ - 1, 6)), [self = shared_from_this()] {
+  const retry_policy retries{.first = pause, .max = 64 * pause};
+  timer_->start(retries.delay_after(static_cast<unsigned>(failures_)), [self = shared_from_this()] {
     self->paused_ = false;
     self->fill();
   });

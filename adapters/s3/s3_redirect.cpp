@@ -5,14 +5,14 @@
 
 #include <algorithm>
 
-namespace weir::datasets {
+namespace weir::clients {
 
 namespace s3_redirect {
 
 std::string region_in(const http::client_response& answer) {
   std::string region{answer.fields.get("x-amz-bucket-region").value_or("")};
   if (region.empty())
-    region = hot::xml_text(answer.body, "Region");
+    region = xml_text(answer.body, "Region");
   const bool valid =
       region.size() <= 64 && region.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") == region.npos;
   return valid ? region : "";
@@ -40,7 +40,7 @@ std::optional<s3_endpoint> redirected_endpoint(const s3_endpoint& from, const st
   const auto domain = s3_redirect::domain_of(own->host, from.region);
   const auto location = answer.fields.get("Location");
   auto named =
-      http::parse_url(location ? std::string{*location} : own->scheme + "://" + hot::xml_text(answer.body, "Endpoint"));
+      http::parse_url(location ? std::string{*location} : own->scheme + "://" + xml_text(answer.body, "Endpoint"));
   if (own->host.ends_with(".amazonaws.com") && to.region != from.region && answer.status != 307) {
     to.url = own->scheme + "://s3." + to.region + ".amazonaws.com"; // AWS may name only the region
   } else if (moved && named && named->scheme == own->scheme) {
@@ -52,4 +52,4 @@ std::optional<s3_endpoint> redirected_endpoint(const s3_endpoint& from, const st
   return to.url == from.url && to.region == from.region ? std::nullopt : std::optional{std::move(to)};
 }
 
-} // namespace weir::datasets
+} // namespace weir::clients

@@ -39,7 +39,7 @@ bool is_transient_s3_code(std::string_view code) {
 bool is_retryable(const http::client_response& got, s3_result wants) {
   if (got.status < 300)
     return !is_success(got, wants);
-  return got.status == 429 || got.status == 500 || (got.status >= 502 && got.status <= 504)
+  return got.status == 408 || got.status == 429 || (got.status >= 500 && got.status != 501)
          || is_transient_s3_code(xml_text(got.body, "Code"));
 }
 

@@ -1,6 +1,6 @@
 #pragma once
 // Which answers of S3 count as success, which are retried, and how large the parts of an upload are.
-// Retries follow the standard mode of the AWS SDK for Go (aws/retry/standard.go).
+// Retries follow the standard mode of the AWS SDK for Go (aws/retry/standard.go), with a few more statuses.
 #include "adapters/http/client_types.hpp"
 
 namespace weir::clients {
@@ -11,7 +11,7 @@ enum class s3_result : std::uint8_t { none, etag_field, upload_id, completed_obj
 bool is_success(const http::client_response& got, s3_result wants);
 /// Error codes for timeouts and throttling. S3 sends some of them with status 400.
 bool is_transient_s3_code(std::string_view code);
-/// 429, 500, 502, 503 and 504, a transient error code, and a status of the 200s without the wanted result.
+/// 408, 429, the 500s but 501, a transient error code, and a status of the 200s without the wanted result.
 bool is_retryable(const http::client_response& got, s3_result wants);
 
 inline constexpr std::size_t max_s3_parts = 10'000;

@@ -1,5 +1,5 @@
-// upload_s3: a feed into one object, in parts when it is large.
-#include "adapters/hot/car_reader.hpp"
+#include "adapters/s3/s3_upload.hpp"
+
 #include "adapters/s3/s3_rules.hpp"
 #include "messages/support/log.hpp"
 

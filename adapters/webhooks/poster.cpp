@@ -4,6 +4,7 @@
 #include "adapters/json/build.hpp"
 #include "messages/actors/webhook_retry.hpp"
 #include "messages/types/base64.hpp"
+#include "messages/types/times.hpp"
 
 #include <caf/typed_response_promise.hpp>
 #include <openssl/evp.h>
@@ -11,7 +12,6 @@
 
 #include <chrono>
 #include <cstdio>
-#include <ctime>
 #include <map>
 
 namespace weir::webhooks {
@@ -31,13 +31,7 @@ result<bytes> key_of(std::string_view secret) {
 
 /// RFC 3339 with milliseconds.
 std::string time_text(unix_ms time) {
-  auto seconds = static_cast<std::time_t>(time.value / 1000);
-  std::tm parts{};
-  ::gmtime_r(&seconds, &parts);
-  char text[40];
-  auto size = std::strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%S", &parts);
-  std::snprintf(text + size, sizeof text - size, ".%03dZ", static_cast<int>(time.value % 1000));
-  return text;
+  return format_utc(time.value / 1000, "%Y-%m-%dT%H:%M:%S.") + std::to_string(1000 + time.value % 1000).substr(1) + "Z";
 }
 
 std::string body_of(const ffs::post_webhook& p) {

@@ -6,6 +6,7 @@
 #include "storage/blocks/place_cache.hpp"
 #include "storage/records/database.hpp"
 
+#include <shared_mutex>
 #include <thread>
 #include <unordered_map>
 
@@ -46,6 +47,7 @@ struct pack_index::database {
   explicit database(const std::filesystem::path& folder);
 
   mutable records::database files; ///< opened anew after a failed write: else what comes next would be lost with it
+  mutable std::shared_timed_mutex lookups; ///< shared by lookups, because `files` cannot be reopened during one
 
   std::mutex mutex;                                     ///< of what waits to be written
   std::unordered_map<std::string, pack_places> waiting; ///< by key
@@ -69,6 +71,7 @@ struct pack_index::database {
   }
 
   result<std::optional<std::string>> get(const std::string& key) const {
+    const std::shared_lock lookup{lookups};
     WEIR_TRY(auto source, opened());
     std::string value;
     auto s = source->db().Get({}, key, &value);
@@ -105,10 +108,9 @@ struct pack_index::database {
   status write(leveldb::WriteBatch& batch, bool sync, bool fresh = false) {
     put_totals(batch);
     auto target = files.writable();
-    for (int tries = 0; !target && tries < 10; ++tries) { // it is not opened anew while somebody reads a place
-      std::this_thread::sleep_for(std::chrono::milliseconds{1});
-      target = files.writable();
-    }
+    if (!target)
+      if (const std::unique_lock no_lookups{lookups, std::chrono::milliseconds{10}}; no_lookups)
+        target = files.writable();
     auto done = target ? files.write(**target, batch, sync) : status{target.error()};
     if (!fresh)
       recent.clear();

@@ -1,5 +1,5 @@
 #pragma once
-// Copies the records of a store that is in use.
+// Copies the records of a store that is in use. It is the copy of state_copy.cpp, without the history.
 #include "storage/records/store.hpp"
 
 namespace weir::records {

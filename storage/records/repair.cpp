@@ -1,5 +1,6 @@
 #include "storage/records/repair.hpp"
 
+#include "messages/types/times.hpp"
 #include "storage/records/content_order.hpp"
 #include "storage/records/engine.hpp"
 #include "storage/records/journal_damage.hpp"
@@ -7,7 +8,6 @@
 
 #include <algorithm>
 #include <array>
-#include <ctime>
 #include <map>
 #include <set>
 
@@ -21,10 +21,7 @@ std::string revisions_text(revision first, revision last) {
 }
 
 std::string utc_text(unix_ms time) {
-  const auto seconds = static_cast<std::time_t>(time.value / 1000);
-  std::tm parts{};
-  std::array<char, 32> text{};
-  return {text.data(), std::strftime(text.data(), text.size(), "%FT%TZ", ::gmtime_r(&seconds, &parts))};
+  return time_text(time.value / 1000);
 }
 
 std::string gap_text(const journal_gap& gap) {

@@ -1,5 +1,6 @@
 #include "storage/records/state_copy.hpp"
 
+#include "storage/records/backup.hpp"
 #include "storage/records/engine.hpp"
 #include "storage/records/group_impl.hpp"
 #include "storage/records/journal.hpp"
@@ -11,7 +12,7 @@ namespace weir::records {
 
 namespace {
 
-constexpr std::size_t copy_page_bytes = 1U << 20U;
+constexpr std::size_t copy_page_bytes = 1U << 20U, backup_buffer = 4U << 20U;
 
 error malformed_copy() {
   return fail(errc::protocol, "The copy of the records is incomplete, or a newer version of Weir made it.");
@@ -21,6 +22,36 @@ status add_journal(copy_page& page, const record_store& source, revision after, 
   WEIR_TRY(const auto entries, source.read_log(after, {copy_page_bytes, count}));
   for (const auto& entry : entries)
     page.journal.push_back(layout::encode_committed(*entry));
+  return {};
+}
+
+/// Fills the page with the rows that follow the request's.
+result<copy_page> add_rows(copy_page page, const reader& view, const copy_request& request, bool with_unknown_tables) {
+  std::size_t size = 0;
+  for (unsigned number = std::max<unsigned>(request.table, 1); number <= UINT8_MAX && !page.more; ++number) {
+    const auto table = static_cast<table_id>(number);
+    auto take = [&](std::string_view key, std::string_view value, revision rev) {
+      page.rows.push_back({static_cast<std::uint8_t>(number), std::string{key}, std::string{value}, rev});
+      size += key.size() + value.size() + sizeof(copied_row);
+      page.more = size >= copy_page_bytes;
+      return !page.more;
+    };
+    if (with_unknown_tables || !table_name(table).empty())
+      WEIR_CHECK(view.scan_raw(table, {{}, number == request.table ? request.key : std::string{}}, take));
+  }
+  return page;
+}
+
+/// Writes the store's marks after its rows, and makes both durable.
+status finish_copy(engine& target, std::initializer_list<std::pair<const char*, std::uint64_t>> marks) {
+  leveldb::WriteBatch batch;
+  for (const auto& [name, number] : marks)
+    engine::put_number(batch, name, number);
+  leveldb::WriteOptions durable;
+  durable.sync = true;
+  if (const auto written = target.db().Write(durable, &batch); !written.ok())
+    return from_leveldb(written, "the copy of the records");
+  target.flush();
   return {};
 }
 
@@ -48,6 +79,18 @@ result<revision> begin_journal(const std::filesystem::path& folder, const copy_p
   return oldest->rev;
 }
 
+status copy_snapshot(const reader& state, const std::filesystem::path& folder, const std::function<bool()>& stop) {
+  WEIR_TRY(const auto target,
+           engine::open(folder, {.write_buffer = backup_buffer, .block_cache = backup_buffer, .log = false}));
+  auto fetch = [&](const copy_request& request) {
+    return stop() ? fail(errc::cancelled, "The backup was cancelled.") : add_rows({}, state, request, true);
+  };
+  WEIR_CHECK(each_base_page(fetch, [&](const copy_page& page) { return write_base_rows(*target, page); }));
+  WEIR_CHECK(finish_copy(*target, {{"head", state.at().value}}));
+  WEIR_TRY(const auto log, journal::open(folder / "journal", state.at(), store_options{}.journal_file));
+  return log->append({}, state.at()); // an empty journal that begins after the revision
+}
+
 } // namespace
 
 revision transaction_group::head() const {
@@ -69,19 +112,7 @@ result<copy_page> read_copy_page(const record_store& source, const copy_request&
     WEIR_CHECK(add_journal(page, source, before, 1));
   }
   WEIR_TRY(const auto view, source.view_at(page.base));
-  std::size_t size = 0;
-  for (unsigned number = request.table; number <= UINT8_MAX && !page.more; ++number) {
-    const auto table = static_cast<table_id>(number);
-    auto take = [&](std::string_view key, std::string_view value, revision rev) {
-      page.rows.push_back({static_cast<std::uint8_t>(number), std::string{key}, std::string{value}, rev});
-      size += key.size() + value.size() + sizeof(copied_row);
-      page.more = size >= copy_page_bytes;
-      return !page.more;
-    };
-    if (!table_name(table).empty())
-      WEIR_CHECK(view->scan_raw(table, {{}, number == request.table ? request.key : std::string{}}, take));
-  }
-  return page;
+  return add_rows(std::move(page), *view, request, false);
 }
 
 status each_base_page(const page_source& fetch, const std::function<status(const copy_page&)>& take) {
@@ -107,17 +138,18 @@ status install_base(const std::filesystem::path& folder, const page_source& fetc
     }
     return write_base_rows(*target, page);
   }));
-  leveldb::WriteBatch numbers;
-  engine::put_number(numbers, "head", base.value);
-  engine::put_number(numbers, "oldest", oldest.value);
-  engine::put_number(numbers, "format", first_format);
-  engine::put_number(numbers, "contents-ordered", 1);
-  leveldb::WriteOptions durable;
-  durable.sync = true;
-  if (const auto written = target->db().Write(durable, &numbers); !written.ok())
-    return from_leveldb(written, folder.string());
-  target->flush();
-  return {};
+  return finish_copy(
+      *target, {{"head", base.value}, {"oldest", oldest.value}, {"format", first_format}, {"contents-ordered", 1}});
+}
+
+result<revision> write_backup(const record_store& from, const std::filesystem::path& folder,
+                              const std::function<bool()>& stop) {
+  const store_options small{.write_buffer = backup_buffer, .cache = backup_buffer};
+  WEIR_CHECK(record_store::open(folder, small)); // writes the marks of the format
+  const auto state = from.snapshot();
+  WEIR_CHECK(copy_snapshot(*state, folder, stop));
+  WEIR_CHECK(record_store::open(folder, small)); // fails if the last rows did not reach the disk
+  return state->at();
 }
 
 result<std::vector<committed_ptr>> replay_journal(record_store& target, const copy_page& page) {

@@ -1,5 +1,6 @@
 #include "storage/unixfs/chunkers.hpp"
 
+#include "messages/types/text.hpp"
 #include "storage/blocks/block_io.hpp"
 
 #include <algorithm>
@@ -18,17 +19,6 @@ constexpr std::size_t rabin_default = 256 << 10;
 error not_a_chunker(std::string_view text) {
   return fail(errc::malformed, "Invalid chunker.", std::string{text}.substr(0, 100),
               "size-BYTES, rabin, rabin-AVERAGE, rabin-MIN-AVERAGE-MAX, buzhash");
-}
-
-std::vector<std::string_view> split(std::string_view text) {
-  std::vector<std::string_view> parts;
-  for (;;) {
-    auto dash = text.find('-');
-    parts.push_back(text.substr(0, dash));
-    if (dash == text.npos)
-      return parts;
-    text.remove_prefix(dash + 1);
-  }
 }
 
 /// A number, with or without its label ("min:16384").
@@ -89,7 +79,7 @@ chunking chunking::buzhash() {
 }
 
 result<chunking> chunking::parse(std::string_view text) {
-  auto found = text.size() > 100 ? std::nullopt : parse_parts(split(text));
+  auto found = text.size() > 100 ? std::nullopt : parse_parts(split_views(text, '-'));
   if (!found)
     return not_a_chunker(text);
   WEIR_CHECK(check(*found));

@@ -2,10 +2,10 @@
 
 #include "adapters/libp2p/core/buffer.hpp"
 #include "adapters/libp2p/core/protobuf.hpp"
+#include "messages/types/times.hpp"
 #include "storage/ipld/dag_cbor.hpp"
 
 #include <array>
-#include <ctime>
 
 namespace weir::libp2p::ipns {
 
@@ -18,11 +18,7 @@ constexpr std::uint32_t value_field = 1, signature_v1_field = 2, validity_type_f
 /// RFC 3339 in UTC, with the digits of the fraction that are needed.
 std::string format_time(time_point when) {
   auto seconds = std::chrono::floor<std::chrono::seconds>(when);
-  std::time_t since_epoch = seconds.time_since_epoch().count();
-  std::tm fields{};
-  gmtime_r(&since_epoch, &fields);
-  std::array<char, 32> text{};
-  std::string out{text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%S", &fields)};
+  auto out = format_utc(seconds.time_since_epoch().count(), "%Y-%m-%dT%H:%M:%S");
   if (when != seconds) {
     out += "." + std::to_string((when - seconds).count() + 1'000'000'000).substr(1);
     out.erase(out.find_last_not_of('0') + 1);

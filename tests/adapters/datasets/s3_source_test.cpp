@@ -6,7 +6,7 @@ namespace weir::datasets::s3_tests {
 
 /// Returns "URL REGION", or nothing if the answer is not followed.
 std::string followed(const std::string& url, int status, const http::headers& fields, const std::string& body = {}) {
-  const auto to = redirected_endpoint({url, "us-east-1"}, "my.bucket", {status, fields, body});
+  const auto to = clients::redirected_endpoint({url, "us-east-1"}, "my.bucket", {status, fields, body});
   return to ? to->url + " " + to->region : "";
 }
 

@@ -29,7 +29,7 @@ struct cluster_layer : test::hot_fixture {
     how.url = base;
     how.bucket = "bucket";
     how.who = {"key", "secret", ""};
-    how.again = {loop::milliseconds{1}, loop::milliseconds{5}, 4};
+    how.retries = {.first = loop::milliseconds{1}, .max = loop::milliseconds{5}, .attempts = 4};
     how.part_size = 1 << 20;
     if (clock_is_unset)
       how.now = [] { return std::int64_t{1000}; };

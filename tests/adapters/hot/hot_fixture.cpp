@@ -42,7 +42,7 @@ hot_fixture::hot_fixture() {
   auto opened = records::record_store::open(dir / "records");
   EXPECT_TRUE(opened);
   records = std::move(*opened);
-  options.again = {loop::milliseconds{1}, loop::milliseconds{5}, 4};
+  options.retries = {.first = loop::milliseconds{1}, .max = loop::milliseconds{5}, .attempts = 4};
   options.wall = [] { return unix_ms{1'700'000'000'000}; };
 }
 

@@ -47,7 +47,7 @@ struct real_peers : test::hot_fixture {
     s3.who = {"minio-user", "minio-secret", ""};
     s3.part_size = 5 << 20;
     bucket = std::make_shared<hot::s3_client>(later, *client, s3);
-    options.again = {100ms, 2s, 20};
+    options.retries = {.first = 100ms, .max = 2s, .attempts = 20};
   }
   ~real_peers() override {
     if (!node)
@@ -126,8 +126,11 @@ TEST_F(real_peers, kubo_answers_every_call_of_the_client) {
   EXPECT_FALSE(pinned(id));
   std::uint64_t heard = 0;
   EXPECT_TRUE(done([&](auto f) {
-    node->pin(
-        id, "a name", 10s, [&](std::uint64_t n) { heard = n + 1; }, f);
+    auto progress = [&](std::uint64_t n) {
+      heard = n + 1;
+      return status{};
+    };
+    node->pin({.root = id, .name = "a name", .timeout = 10s, .progress = progress}, f);
   }));
   EXPECT_TRUE(pinned(id));
   EXPECT_EQ(*call<std::uint64_t>([&](auto f) { node->dag_size(id, f); }), blocks.get(id)->size());
@@ -228,7 +231,7 @@ TEST_F(real_peers, minio_answers_every_call_of_the_client) {
   EXPECT_TRUE(done([&](auto f) { bucket->remove("k&e y.car", f); }));
   EXPECT_EQ(call<hot::s3_object>([&](auto f) { bucket->head("k&e y.car", f); }).error().code, errc::not_found);
   auto wrong = s3;
-  wrong.who.secret = "other";
+  wrong.who.secret_key = "other";
   hot::s3_client stranger{later, *client, wrong};
   EXPECT_EQ(call<hot::s3_object>([&](auto f) { stranger.head("any", f); }).error().code, errc::forbidden);
 }

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace weir::hot {
+namespace weir::clients {
 namespace {
 
 /// The number of parts of an object, and whether all but the last are equal.
@@ -27,4 +27,4 @@ TEST(s3_part_size, every_object_up_to_5_tib_fits_into_the_parts_that_s3_allows) 
 }
 
 } // namespace
-} // namespace weir::hot
+} // namespace weir::clients
