@@ -12,6 +12,7 @@
 #include "actors/support/quota.hpp"
 #include "actors/support/request.hpp"
 #include "actors/support/self.hpp"
+#include "actors/support/service/record_change.hpp"
 #include "messages/actors/ipfs.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/accounts.hpp"
@@ -156,16 +157,20 @@ struct keeper_state {
   void add_everywhere(const add_pin& wanted, const std::function<result<pin>()>& make,
                       caf::typed_response_promise<pin> answer, int retries) {
     const auto id = cluster::pin_object(wanted.owner, wanted.cid);
-    auto retry = [this, wanted, make, answer, retries](const error& e) mutable {
+    const auto state = d.look();
+    // The tracker changes this member's replica record at each step of deleting an earlier copy.
+    auto retry = [this, id, wanted, make, answer, retries, seen = state->at()](const error& e) mutable {
       if (e.code != errc::overloaded || retries == 0) {
         answer.deliver(to_caf(e));
         return;
       }
-      run_after(self, d.commits.timer, std::chrono::milliseconds{50},
-                [this, wanted, make, answer, retries] { add_everywhere(wanted, make, answer, retries - 1); });
+      await_record_change(self, d, records::table_of<cluster::replica>::id,
+                          records::encode_key(std::tuple{id, d.cluster->self}), seen, std::chrono::seconds{1})
+          .then([this, wanted, make, answer, retries](const result<nothing>&) {
+            add_everywhere(wanted, make, answer, retries - 1);
+          });
     };
     const auto busy = fail(errc::overloaded, "This member is deleting an earlier pin of the CID. Try again.");
-    const auto state = d.look();
     if (state->get<cluster::replica>({id, d.cluster->self}) && !state->get<cluster::replicated_object>(id))
       return retry(busy);
     const auto before = find_local_pin(d.records(), wanted.owner, wanted.cid);
@@ -202,7 +207,7 @@ struct keeper_state {
   caf::result<pin> within_quota(const add_pin& wanted, const std::function<result<pin>()>& make) {
     if (d.cluster) {
       auto answer = self->make_response_promise<pin>();
-      add_everywhere(wanted, make, answer, 100);
+      add_everywhere(wanted, make, answer, 10);
       return answer;
     }
     auto before = find_pin(d.records(), wanted.owner, wanted.cid);

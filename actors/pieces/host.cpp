@@ -6,7 +6,7 @@
 #include "actors/pieces/builder.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
-#include "actors/support/timer.hpp"
+#include "actors/support/service/record_change.hpp"
 
 #include <caf/typed_response_promise.hpp>
 
@@ -24,8 +24,8 @@ bool same_secret(std::string_view a, std::string_view b) {
   return difference == 0;
 }
 
-/// A second in all.
-constexpr std::chrono::milliseconds first_look{10}, last_look{640};
+/// How long a download waits for the provider's answer to the proposal.
+constexpr std::chrono::milliseconds proposal_answer_timeout{1270};
 
 struct host_state {
   explicit host_state(piece_host_actor::pointer self) : self{self} {}
@@ -64,10 +64,8 @@ struct host_state {
   caf::result<hosted_piece> open(const piece_access& wanted) {
     auto promise = self->make_response_promise<hosted_piece>();
     auto serve = [this, wanted, promise](const status& claimed) {
-      auto shown = claimed ? deal_of(wanted) : result<deal>{claimed.error()};
-      if (!shown || shown->state != deal_state::intended)
-        return answer(promise, file_of(shown));
-      hear_answer(wanted, promise, {first_look});
+      claimed ? hear_answer(wanted, promise, self->clock().now() + proposal_answer_timeout)
+              : answer(promise, claimed.error());
     };
     auto claim = [this, wanted](const records::reader& newest) -> result<transaction_builder> {
       WEIR_TRY(const auto shown, deal_of(wanted));
@@ -88,16 +86,16 @@ struct host_state {
   }
 
   /// A provider may be here before its answer, which says more and is noted by who asked it.
-  void hear_answer(const piece_access& wanted, file_promise promise, backoff wait) {
-    const auto pause = wait.next();
-    if (pause > last_look)
+  void hear_answer(const piece_access& wanted, file_promise promise, caf::actor_clock::time_point deadline) {
+    const auto seen = d.look()->at();
+    const auto shown = deal_of(wanted);
+    if (!shown || shown->state != deal_state::intended)
+      return answer(promise, file_of(shown));
+    const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - self->clock().now());
+    if (left.count() <= 0)
       return take_as_answer(wanted, promise);
-    run_after(self, d.commits.timer, pause, [this, wanted, promise, wait] {
-      auto shown = deal_of(wanted);
-      if (!shown || shown->state != deal_state::intended)
-        return answer(promise, file_of(shown));
-      hear_answer(wanted, promise, wait);
-    });
+    await_record_change(self, d, table_id::deals, records::encode_key(shown->uuid), seen, left)
+        .then([this, wanted, promise, deadline](const result<nothing>&) { hear_answer(wanted, promise, deadline); });
   }
 
   /// Who comes for the bytes has taken the deal, though its answer may never be heard. That is written down before it

@@ -68,12 +68,14 @@ struct attributes_page {
 
 /// It says `wake` to itself between the parts of what takes long, and others are heard in between.
 using retriever_impl =
-    retriever_actor::extend<caf::reacts_to<atom::wake>>::extend_with<attributes_actor, block_reader_actor>;
+    retriever_actor::extend<caf::reacts_to<atom::wake>>::extend_with<attributes_actor, block_reader_actor,
+                                                                     read_resumer_actor>;
 
 struct retriever_state {
   explicit retriever_state(retriever_impl::pointer self) : self{self} {}
 
   static constexpr std::size_t read_cache_bytes = 16 << 20;
+  static constexpr std::size_t max_waiting_reads = 4096;
 
   struct open_one {
     content what;
@@ -93,7 +95,15 @@ struct retriever_state {
   using attempt = std::function<status()>;
   using finish = std::function<void(const status&)>;
 
-  caf::typed_response_promise<read_ticket> open(const open_read& wanted);
+  using ticket_promise = caf::typed_response_promise<read_ticket>;
+
+  /// Returns false, and leaves the answer open, if `may_wait` and the read has no place.
+  bool open(const open_read& wanted, ticket_promise answer, bool may_wait);
+  ticket_promise open(const open_read& wanted, bool may_wait);
+  /// Opens the waiting reads that have a place now.
+  void open_waiting();
+  /// Calls `open_waiting` when the next open read has been idle long enough to lose its place.
+  void await_idle_read();
   caf::typed_response_promise<chunk> read(const read_bytes& wanted);
   /// What takes long is read in parts: a page of a folder, attributes.
   template <class Page, class Answer>
@@ -136,6 +146,8 @@ struct retriever_state {
   std::unique_ptr<piece_source> pieces;
   unixfs::folder_cache folders;
   std::map<std::uint64_t, read_ptr> reads;
+  std::vector<std::pair<open_read, ticket_promise>> waiting_reads;
+  bool awaits_idle_read = false;
   retrieval_queue retrievals;
   segment_scans scans;
   std::deque<std::function<void()>> later; ///< one for each `wake` on its way
