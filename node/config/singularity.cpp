@@ -38,6 +38,7 @@ constexpr auto keys = std::to_array<key>({
   {"deal_preparation_service.bind", kind::host, "host of a listener with only the routes of preparations"},
   {"deal_preparation_service.port", kind::port, "its port; without `bind` and `port` there is no such listener"},
   {"deal_preparation_service.ipfs_api", kind::url, "Kubo RPC API at which every index is also pinned"},
+  {"deal_preparation_service.ipfs_credentials_file", kind::path, "file with its USER:PASSWORD or bearer:TOKEN"},
   {"deal_preparation_worker.enabled", kind::flag, "scan sources and generate CARs on this node"},
   {"deal_preparation_worker.parallelism", kind::workers, "number of workers, from 1 to 64 (default: 2)"},
   {"deal_preparation_worker.out_dir", kind::path, "folder that gets a copy of each CAR as DATA_CID.car"},

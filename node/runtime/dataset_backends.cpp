@@ -65,8 +65,8 @@ struct dataset_backend_builder {
     return {};
   }
 
-  result<datasets::s3_endpoint> s3_endpoint() const {
-    datasets::s3_endpoint endpoint{get("dataset_s3.url"), get("dataset_s3.region"), {}};
+  result<clients::s3_endpoint> s3_endpoint() const {
+    clients::s3_endpoint endpoint{get("dataset_s3.url"), get("dataset_s3.region"), {}};
     if (endpoint.region.empty())
       endpoint.region = "us-east-1";
     if (const auto file = get("dataset_s3.credentials_file"); !file.empty()) {
@@ -106,10 +106,13 @@ struct dataset_backend_builder {
         WEIR_TRY(const auto store, open(upload));
         return store->upload(name, car);
       };
-    if (const auto url = get("deal_preparation_service.ipfs_api"); !url.empty())
-      made.pin_index = [net = net, url](const std::vector<file_prefix>& cars, const cid& root, const cid& previous) {
-        return datasets::pin_at_ipfs(*net, url, cars, root, previous);
+    if (const auto url = get("deal_preparation_service.ipfs_api"); !url.empty()) {
+      WEIR_TRY(const auto who, clients::read_credentials(get("deal_preparation_service.ipfs_credentials_file")));
+      made.pin_index = [net = net, url, who](const std::vector<file_prefix>& cars, const cid& root,
+                                             const cid& previous) {
+        return datasets::pin_at_ipfs(*net, url, who, cars, root, previous);
       };
+    }
     return {};
   }
 };

@@ -1,10 +1,10 @@
 #include "node/runtime/door.hpp"
 
 #include "adapters/loop/uv_loop.hpp"
+#include "messages/types/times.hpp"
 #include "node/support/wall_clock.hpp"
 
 #include <array>
-#include <ctime>
 
 namespace weir {
 
@@ -18,11 +18,7 @@ void not_yet(const http::exchange_ptr& x) {
 
 /// Caches compute the age of a response from its Date.
 std::string current_http_date() {
-  const std::time_t now = wall_clock().value / 1000;
-  std::tm fields{};
-  gmtime_r(&now, &fields);
-  std::array<char, 40> text{};
-  return {text.data(), std::strftime(text.data(), text.size(), "%a, %d %b %Y %H:%M:%S GMT", &fields)};
+  return format_utc(wall_clock().value / 1000, "%a, %d %b %Y %H:%M:%S GMT");
 }
 
 } // namespace

@@ -2,9 +2,7 @@
 
 #include "adapters/hot/layer.hpp"
 #include "adapters/http/url.hpp"
-#include "messages/types/text.hpp"
 #include "node/support/wall_clock.hpp"
-#include "storage/support/text_file.hpp"
 
 namespace weir {
 
@@ -24,18 +22,10 @@ struct hot_layers::impl {
 namespace {
 
 result<hot::credentials> read_secret(const std::string& layer, const std::string& file) {
-  if (file.empty())
-    return hot::credentials{};
-  auto raw = read_secret_file(file, "credentials file");
-  auto text = raw ? single_line(*raw, "A credentials file") : raw;
-  auto parsed = text ? hot::parse_credentials(*text) : result<hot::credentials>{text.error()};
-  if (parsed)
-    return parsed;
-  auto e = parsed.error();
-  e.message = "Hot layer '" + layer + "': " + e.message;
-  if (raw)
-    e.value = file;
-  return e;
+  auto read = clients::read_credentials(file);
+  if (!read)
+    read.error().message.insert(0, "Hot layer '" + layer + "': ");
+  return read;
 }
 
 /// The same for every way to write the URL of one peer.
@@ -84,7 +74,7 @@ hot::backend_ptr hot_layers::impl::make(const hot_layer_options& o, const hot::c
   s.bucket = o.s3_bucket;
   s.prefix = o.s3_prefix;
   s.region = o.s3_region;
-  s.who = s3_who;
+  s.who = {s3_who.user, s3_who.secret};
   s.parts = std::move(parts);
   return hot::make_cluster_s3(cluster, std::make_shared<hot::s3_client>(later, *client, s));
 }

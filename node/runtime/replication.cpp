@@ -40,9 +40,10 @@ private:
 
 } // namespace
 
-std::shared_ptr<replication_context> make_replication(const node_options& options, const std::filesystem::path& data,
-                                                      const std::filesystem::path& pieces,
-                                                      const std::shared_ptr<api::ipfs_services>& ipfs) {
+result<std::shared_ptr<replication_context>> make_replication(const node_options& options,
+                                                              const std::filesystem::path& data,
+                                                              const std::filesystem::path& pieces,
+                                                              const std::shared_ptr<api::ipfs_services>& ipfs) {
   auto made = std::make_shared<replication_context>();
   made->parts = std::make_shared<components>();
   auto& probes = made->parts->probes;
@@ -69,9 +70,13 @@ std::shared_ptr<replication_context> make_replication(const node_options& option
         ipfs->host->connect(*peer, libp2p::address_scope::any, [](const status&) {});
     };
   }
-  if (!options.cluster.ipfs_api.empty())
-    made->parts->kubo =
-        make_kubo_backend(options.cluster.ipfs_api, ipfs->blocks, std::chrono::seconds{options.fetch_timeout_s});
+  if (!options.cluster.ipfs_api.empty()) {
+    const auto file = data / "cluster-ipfs-credentials";
+    std::error_code ignored;
+    WEIR_TRY(auto who, clients::read_credentials(exists(file, ignored) ? file.string() : ""));
+    made->parts->kubo = make_kubo_backend(options.cluster.ipfs_api, std::move(who), ipfs->blocks,
+                                          std::chrono::seconds{options.fetch_timeout_s});
+  }
   return made;
 }
 

@@ -57,7 +57,7 @@ result<std::unique_ptr<runtime>> runtime::start(node_options options) {
   WEIR_TRY(i.layers, hot_layers::open(*i.system, i.options.hot_layers, i.records));
   WEIR_TRY(i.datasets, open_dataset_backends(i.options, {i.doors->public_url(), i.net->control_url(),
                                                          i.ipfs->identity_file, i.routing->services->keys}));
-  i.grow();
+  WEIR_CHECK(i.grow());
   if (i.member)
     i.member->wait_for_leader_actors();
   WEIR_CHECK(i.make_first_token());
@@ -115,16 +115,18 @@ status runtime::impl::bind() {
   return {};
 }
 
-void runtime::impl::grow() {
+status runtime::impl::grow() {
   world = {wall_clock, make_uuid, fill_random};
   auto rules = tree_settings(options, folder.network());
   config_limits = rules.ffs.limits;
-  if (member)
-    member->context()->replication = cluster::make_replication(options, folder.root(), folder.pieces(), ipfs);
+  if (member) {
+    WEIR_TRY(member->context()->replication, cluster::make_replication(options, folder.root(), folder.pieces(), ipfs));
+  }
   domain = spawn_tree(*system, parts_of_tree(), std::move(rules));
   layers->read_from(domain.retriever);
   if (!net->exists())
     ticks = std::make_unique<wall_ticks>(domain.ticker);
+  return {};
 }
 
 tree_parts runtime::impl::parts_of_tree() const {

@@ -63,7 +63,7 @@ struct runtime::impl {
   status open_storage();
   status start_records();
   status bind();
-  void grow();
+  status grow();
   tree_parts parts_of_tree() const;
   status make_first_token();
   status prepare_wallet();

@@ -84,7 +84,7 @@ def s3_handler(objects: dict[str, bytes]) -> Handler:
             return 404, {}, b"<Error><Code>NoSuchBucket</Code></Error>"
         if method == "PUT":
             objects[key] = body
-            return 200, {}, b""
+            return 200, {"ETag": f'"{hashlib.md5(body).hexdigest()}"'}, b""
         if key:
             return ranged(objects[key], headers) if key in objects else (404, {}, b"<Error><Code>NoSuchKey</Code></Error>")
         prefix, start = query["prefix"], int(query.get("continuation-token", 0))

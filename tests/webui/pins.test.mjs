@@ -132,6 +132,16 @@ test('a wallet with nothing on it is told of, with what that means', async () =>
   await says('section[aria-label=Wallets] .words', 'no deals can be proposed until an address is funded')
 })
 
+test('the node page lists a failing service with its last error, and reloads on request', async () => {
+  const pinService = { queued: 3, failing: 2, lastError: 'bafy: The disk is full.', lastErrorAt: 1_700_000_000_000 }
+  const world = await show(Object.assign(scenes.done(), { pinService }), '/node')
+  await reads('table[aria-label=Services]', /pins\s+0\s+3\s+0\s+2\s.*The disk is full/)
+  await reads('table[aria-label="Lanes of the pool"]', /read\s+1 of 8/)
+  world.pinService = { ...pinService, queued: 0, failing: 0 }
+  await page.getByRole('button', { name: 'Refresh' }).click()
+  await reads('table[aria-label=Services]', /pins\s+0\s+0\s+0\s+0\s/)
+})
+
 test('the DataCap of a verified client stands beside its address', async () => {
   await show(scenes.done(), '/node')
   await says('section[aria-label=Wallets] table', 'deals, default, 32 GiB of DataCap')

@@ -2,14 +2,9 @@
 
 #include "actors/credentials/credentials.hpp"
 #include "node/api/core/http_call.hpp"
-#include "node/api/streams/watch.hpp"
 #include "node/operations/accounts/remote_auth.hpp"
 
 namespace weir::api {
-
-open_requests& requests_of(const services& node) {
-  return node.watches->requests();
-}
 
 void open_requests::add(const http::exchange_ptr& x) {
   if (entries_.size() >= drop_at_size_)

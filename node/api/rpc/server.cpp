@@ -1,5 +1,6 @@
 #include "node/api/rpc/server.hpp"
 
+#include "adapters/loop/stall_watchdog.hpp"
 #include "adapters/rpc/paced_stream.hpp"
 #include "adapters/rpc/waker.hpp"
 #include "messages/support/log.hpp"
@@ -161,6 +162,7 @@ void server::impl::serve(kj::AsyncIoContext& io) {
     return;
   }
   waker bell;
+  loop::stall_watch watch{"rpc", [&] { bell.wake(); }};
   loop::loop_unit unit{system, [&] { bell.wake(); }};
   node.unit = &unit;
   node.timer = &timer;
@@ -168,6 +170,7 @@ void server::impl::serve(kj::AsyncIoContext& io) {
   node.gate = static_cast<caf::event_based_actor*>(caf::actor_cast<caf::abstract_actor*>(gate_handle));
   auto ear = node.spawn(token_ear, &node);
   std::function<kj::Promise<void>()> pump = [&]() -> kj::Promise<void> {
+    watch.answer();
     unit.drain();
     return bell.next().then([&] { return pump(); });
   };

@@ -1,14 +1,15 @@
 #include "node/api/s3/signature.hpp"
 
 #include "adapters/http/retry_after.hpp"
+#include "adapters/s3/sigv4.hpp"
 #include "messages/types/base64.hpp"
 #include "messages/types/text.hpp"
+#include "messages/types/times.hpp"
 #include "node/api/s3/errors.hpp"
 #include "storage/hash/hmac.hpp"
 
 #include <algorithm>
 #include <charconv>
-#include <ctime>
 #include <map>
 #include <set>
 
@@ -16,8 +17,6 @@ namespace weir::api::s3 {
 
 namespace {
 
-constexpr std::string_view v4_algorithm = "AWS4-HMAC-SHA256";
-constexpr const char* v4_time_format = "%Y%m%dT%H%M%SZ";
 constexpr std::int64_t max_clock_skew = 900;
 constexpr std::uint64_t max_presigned_seconds = 604'800;
 
@@ -27,22 +26,9 @@ constexpr std::string_view v2_subresources =
     "response-cache-control,response-content-disposition,response-content-encoding,response-content-language,"
     "response-content-type,response-expires,tagging,torrent,uploadId,uploads,versionId,versioning,versions,website";
 
-std::vector<std::string_view> split_on(std::string_view text, char separator) {
-  std::vector<std::string_view> parts;
-  for (auto end = text.find(separator); end != std::string_view::npos; end = text.find(separator)) {
-    parts.push_back(text.substr(0, end));
-    text.remove_prefix(end + 1);
-  }
-  parts.push_back(text);
-  return parts;
-}
-
 std::optional<std::int64_t> parse_v4_time(const std::string& text) {
-  std::tm parts{};
-  if (text.size() != 16 || ::strptime(text.c_str(), v4_time_format, &parts) == nullptr)
-    return std::nullopt;
-  const std::int64_t seconds = ::timegm(&parts);
-  return format_time(seconds, v4_time_format) == text ? std::optional{seconds} : std::nullopt;
+  const auto seconds = parse_utc(text, clients::sigv4_time_format);
+  return text.size() == 16 && seconds && clients::amz_time(*seconds) == text ? seconds : std::nullopt;
 }
 
 /// Sets the validity of a signature in the Authorization header, and returns the request's time.
@@ -61,10 +47,10 @@ result<std::int64_t> read_request_time(const http::request& r, claimed_signature
 /// Checks what the two forms of version 4 share.
 result<claimed_signature> with_credential(claimed_signature claimed, std::string_view credential) {
   const auto* code = claimed.presigned ? "AuthorizationQueryParametersError" : "AuthorizationHeaderMalformed";
-  const auto parts = split_on(credential, '/');
+  const auto parts = split_views(credential, '/');
   if (parts.size() != 5 || parts[1] != claimed.time.substr(0, 8) || parts[3] != "s3" || parts[4] != "aws4_request")
     return s3_error(code, "The credential must be KEY/DATE/REGION/s3/aws4_request, with the date of the request.");
-  if (claimed.signature.empty() || std::ranges::count(split_on(claimed.signed_headers, ';'), "host") != 1)
+  if (claimed.signature.empty() || std::ranges::count(split_views(claimed.signed_headers, ';'), "host") != 1)
     return s3_error(code, "The request must have a signature and signed headers that include `host`.");
   claimed.access_key = parts[0];
   claimed.scope = credential.substr(parts[0].size() + 1);
@@ -74,7 +60,7 @@ result<claimed_signature> with_credential(claimed_signature claimed, std::string
 result<claimed_signature> parse_v4_header(const http::request& r, std::string_view fields) {
   claimed_signature claimed;
   std::string_view credential;
-  for (const auto item : split_on(fields, ',')) {
+  for (const auto item : split_views(fields, ',')) {
     const auto field = http::trimmed(item);
     const auto value = field.substr(std::min(field.find('='), field.size() - 1) + 1);
     if (field.starts_with("Credential="))
@@ -85,7 +71,7 @@ result<claimed_signature> parse_v4_header(const http::request& r, std::string_vi
       claimed.signature = value;
   }
   WEIR_TRY(const auto seconds, read_request_time(r, claimed));
-  claimed.time = format_time(seconds, v4_time_format);
+  claimed.time = clients::amz_time(seconds);
   claimed.payload_hash = r.header("x-amz-content-sha256").value_or(r.has_body ? "" : empty_sha256);
   if (claimed.payload_hash.empty())
     return s3_error("InvalidRequest", "A request with a body must have the header x-amz-content-sha256.");
@@ -102,7 +88,8 @@ result<claimed_signature> parse_v4_query(const http::request& r) {
   claimed.payload_hash = r.params.get("X-Amz-Content-Sha256").value_or(unsigned_payload);
   const auto seconds = parse_v4_time(claimed.time);
   const auto lifetime = parse_unsigned(parameter("X-Amz-Expires"));
-  if (parameter("X-Amz-Algorithm") != v4_algorithm || !seconds || !lifetime || *lifetime > max_presigned_seconds)
+  if (parameter("X-Amz-Algorithm") != clients::sigv4_algorithm || !seconds || !lifetime
+      || *lifetime > max_presigned_seconds)
     return s3_error("AuthorizationQueryParametersError",
                     "A presigned URL must have X-Amz-Algorithm=AWS4-HMAC-SHA256, a valid X-Amz-Date, and X-Amz-Expires "
                     "of at most 604800 seconds.");
@@ -164,28 +151,21 @@ bool matches_v2(const http::request& r, const claimed_signature& claimed, std::s
          || (r.raw_path.rfind('/') == 0 && host_bucket.empty() && matches(text + "/" + resource));
 }
 
-/// The canonical request after its path.
-result<std::string> canonical_rest(const http::request& r, const claimed_signature& claimed) {
-  std::multiset<std::pair<std::string, std::string>> query;
+/// The parts of the request that its signature covers.
+result<clients::signed_request> signed_parts(const http::request& r, const claimed_signature& claimed) {
+  clients::signed_request parts{r.verb_name, r.raw_path, {}, {}, claimed.payload_hash};
   for (const auto& [name, value] : r.params)
     if (!claimed.presigned || name != "X-Amz-Signature")
-      query.emplace(http::percent_encode(name), http::percent_encode(value));
-  std::string text;
-  for (const auto& [name, value] : query)
-    text.append(text.empty() ? "" : "&").append(name).append("=").append(value);
-  text += '\n';
+      parts.query.emplace_back(name, value);
   auto headers = joined_headers(r);
-  for (const auto name : split_on(claimed.signed_headers, ';')) {
+  for (const auto name : split_views(claimed.signed_headers, ';')) {
     auto header = headers.extract(std::string{name});
-    auto value = header ? std::move(header.mapped()) : std::string{};
-    value.erase(std::unique(value.begin(), value.end(), [](char a, char b) { return a == ' ' && b == ' '; }),
-                value.end());
-    text.append(name).append(":").append(value).append("\n");
+    parts.fields.add(std::string{name}, header ? std::move(header.mapped()) : std::string{});
   }
   for (const auto& [name, value] : headers)
     if (name.starts_with("x-amz-") && name != "x-amz-content-sha256" && r.params.get(name) != value)
       return s3_error("AccessDenied", "Every x-amz- header must be signed, but " + name + " is not.");
-  return text + "\n" + claimed.signed_headers + "\n" + claimed.payload_hash;
+  return parts;
 }
 
 } // namespace
@@ -197,15 +177,11 @@ std::optional<std::uint64_t> parse_unsigned(std::string_view text, int base) {
 }
 
 std::string format_time(std::int64_t seconds, const char* format) {
-  const auto time = static_cast<std::time_t>(seconds);
-  std::tm parts{};
-  ::gmtime_r(&time, &parts);
-  std::array<char, 48> text{};
-  return {text.data(), std::strftime(text.data(), text.size(), format, &parts)};
+  return format_utc(seconds, format);
 }
 
 bool signature_chain::verify_next(std::string_view kind, std::string_view hashes, std::string_view signature) {
-  auto text = std::string{v4_algorithm}.append("-").append(kind);
+  auto text = std::string{clients::sigv4_algorithm}.append("-").append(kind);
   text.append("\n").append(time).append("\n").append(scope).append("\n").append(previous).append("\n").append(hashes);
   previous = to_hex(keyed_sha256(key, text));
   return equal_in_constant_time(previous, signature);
@@ -227,8 +203,8 @@ result<claimed_signature> parse_signature(http::request& r) {
     }
     return v4_url ? parse_v4_query(r) : parse_v2(r, {});
   }
-  if (authorization.starts_with(std::string{v4_algorithm} + " "))
-    return parse_v4_header(r, std::string_view{authorization}.substr(v4_algorithm.size()));
+  if (authorization.starts_with(std::string{clients::sigv4_algorithm} + " "))
+    return parse_v4_header(r, std::string_view{authorization}.substr(clients::sigv4_algorithm.size()));
   if (authorization.starts_with("AWS ") && authorization.size() > 4)
     return parse_v2(r, std::string_view{authorization}.substr(4));
   if (authorization.empty())
@@ -249,15 +225,12 @@ result<signature_chain> verify_signature(const http::request& r, const claimed_s
   if (claimed.version_2)
     return matches_v2(r, claimed, secret, host_bucket) ? result<signature_chain>{chain} : mismatch();
 
-  const auto steps = split_on(claimed.scope, '/');
-  chain.key = keyed_sha256(as_bytes("AWS4" + std::string{secret}), steps[0]);
-  for (std::size_t i = 1; i < steps.size(); ++i)
-    chain.key = keyed_sha256(chain.key, steps[i]);
-  WEIR_TRY(const auto rest, canonical_rest(r, claimed));
-  auto matches = [&](const std::string& path) {
-    const auto hash = to_hex(sha2_256(as_bytes(r.verb_name + "\n" + path + "\n" + rest)));
-    const auto text = std::string{v4_algorithm} + "\n" + claimed.time + "\n" + claimed.scope + "\n" + hash;
-    return equal_in_constant_time(to_hex(keyed_sha256(chain.key, text)), claimed.signature);
+  chain.key = clients::signing_key(secret, claimed.scope);
+  WEIR_TRY(auto parts, signed_parts(r, claimed));
+  auto matches = [&](std::string path) {
+    parts.path = std::move(path);
+    return equal_in_constant_time(clients::signature_of(parts, chain.key, claimed.time, claimed.scope),
+                                  claimed.signature);
   };
   // A browser or a proxy may have changed which characters of the path are percent-encoded.
   if (matches(r.raw_path) || matches(http::percent_encode(r.path, true)))

@@ -40,6 +40,11 @@ struct scrape {
     for (const auto& [label_value, value] : values)
       put(value, label_value);
   }
+  template <class Row, class Number>
+  void put_each(const std::vector<Row>& rows, Number Row::*value) {
+    for (const auto& row : rows)
+      put(row.*value, row.name);
+  }
   /// `labels` is empty or a list such as `method="GET"`.
   void histogram(const latency_histogram& h, const std::string& labels = {}) {
     const auto totals = h.snapshot();
@@ -56,6 +61,8 @@ struct scrape {
   const tally& totals = *node.tally;
   node_figures figures = node.figures();
   snapshot records = node.newest();
+  std::vector<service_status> statuses = node.actors.directory->statuses();
+  std::vector<blocking_pool::lane_load> lanes = node.actors.pool->load();
   std::map<std::string, std::uint64_t> open_jobs;
   std::uint64_t all_open_jobs = 0, delivering_hooks = 0, failing_hooks = 0, backlog = 0;
   std::string_view name, label; ///< of the family that is being written
@@ -104,6 +111,16 @@ constexpr metric_family metric_families[] = {
        for (const auto& q : s.figures.queues)
          s.put(q.length, q.name);
      }},
+    {"weir_service_open_requests", "gauge", "service", "Requests that a service has not answered yet.",
+     [](scrape& s) { s.put_each(s.statuses, &service_status::open_requests); }},
+    {"weir_service_queued_items", "gauge", "service", "Items that wait for a pass of a service or are in one.",
+     [](scrape& s) { s.put_each(s.statuses, &service_status::queued); }},
+    {"weir_service_failing_items", "gauge", "service", "Items whose last pass failed.",
+     [](scrape& s) { s.put_each(s.statuses, &service_status::failing); }},
+    {"weir_pool_running_jobs", "gauge", "lane", "Blocking work that is running, by lane of the pool.",
+     [](scrape& s) { s.put_each(s.lanes, &blocking_pool::lane_load::running); }},
+    {"weir_pool_waiting_jobs", "gauge", "lane", "Blocking work that waits for a thread, by lane of the pool.",
+     [](scrape& s) { s.put_each(s.lanes, &blocking_pool::lane_load::waiting); }},
     {"weir_http_request_duration_seconds", "histogram", "method, route",
      "Time from an API request's headers to the response's headers, for routes that have been used.",
      [](scrape& s) {

@@ -3,9 +3,9 @@
 
 namespace weir::api {
 
-/// The current values in Prometheus' text format. HTTP thread only.
 struct cluster_condition;
 
+/// The current values in Prometheus' text format. HTTP thread only.
 std::string metrics_text(const services& node, const cluster_condition& cluster);
 /// The same families as a Markdown page. Needs no running node.
 std::string metrics_reference();

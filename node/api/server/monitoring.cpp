@@ -27,14 +27,14 @@ result<health_view> ready(const context& c, const no_request&) {
 }
 
 /// The reports of the members answer quickly. Only a round of the log shows that the cluster commits.
-status ready_for_writes(const context& c, const no_request&, const reply<health_view>& done) {
-  if (!require_replication(c)) {
-    done(health_view{"ready"});
-    return {};
-  }
+task<health_view> ready_for_writes(const context& c, const no_request&) {
+  if (!require_replication(c))
+    return health_view{"ready"};
   if (!hears_majority(*c.node->cluster))
     return fail(errc::no_quorum, "This member hears no majority of the cluster.");
-  return c.ask(done.with<nothing>({"ready"}), ask_time, c.node->cluster->consensus, cluster::wait_for_sync{});
+  return c.ask(ask_time, c.node->cluster->consensus, cluster::wait_for_sync{}).map([](nothing) {
+    return health_view{"ready"};
+  });
 }
 
 status metrics(const http_call& c, const no_request&) {

@@ -4,6 +4,7 @@
 #include "node/api/accounts/auth_server.hpp"
 #include "node/api/core/routes.hpp"
 #include "node/api/estuary/server.hpp"
+#include "node/api/streams/watch.hpp"
 #include "webui/assets.hpp"
 
 namespace weir::api {
@@ -42,6 +43,10 @@ void dashboard(const http::exchange_ptr& x) {
 }
 
 } // namespace
+
+open_requests& requests_of(const services& node) {
+  return node.watches->requests();
+}
 
 http::router api_routes(services& node) {
   http::router routes;

@@ -5,6 +5,7 @@
 #include "adapters/http/content.hpp"
 #include "adapters/http/ranges.hpp"
 #include "adapters/http/url.hpp"
+#include "messages/actors/block_reads.hpp"
 
 #include <algorithm>
 #include <vector>
@@ -118,16 +119,9 @@ void file_read::open_again(const read_bytes& part, const taker& then, const refu
     me->open_ = std::make_unique<open_ticket>(me->node_, t);
     me->read(part, then, failed, false);
   };
-  // Half of it has been sent: it waits for a place as long as its client does.
-  auto refused = [me = shared_from_this(), part, then, failed](const caf::error& e) {
-    auto why = from_caf(e);
-    auto x = me->to_.lock();
-    if (why.code != errc::overloaded || !x || !x->open())
-      return failed(why);
-    run_after(me->node_.self, me->node_.commits.timer, std::chrono::seconds{1},
-              [me, part, then, failed] { me->open_again(part, then, failed); });
-  };
-  node_.self->request(node_.actors.retriever, slow_ask_time, wanted_).then(opened, refused);
+  // A part has been sent, so the download waits for a place and is not refused.
+  node_.self->request(caf::actor_cast<read_resumer_actor>(node_.actors.retriever), slow_ask_time, atom::open_v, wanted_)
+      .then(opened, [failed](const caf::error& e) { failed(from_caf(e)); });
 }
 
 } // namespace weir::api

@@ -11,10 +11,15 @@ namespace weir::api {
 
 namespace download_ops {
 
-/// Passes errors to the caller and values to `next`.
-template <class T, class Next>
-reply<T> then(const http_call& c, Next next) {
-  return reply<nothing>{[c](const error* failure, const void*) { c.fail(*failure); }}.template after<T>(next);
+/// The handler of a download. `Send` begins the response, and its error becomes the response.
+template <class Request, task<nothing> (*Send)(const http_call&, const Request&)>
+status download(const http_call& c, const Request& q) {
+  const auto kept = std::make_shared<const std::pair<http_call, Request>>(c, q);
+  Send(kept->first, kept->second).then([kept](const result<nothing>& begun) {
+    if (!begun)
+      kept->first.fail(begun.error());
+  });
+  return {};
 }
 
 struct data_request : file_request {
@@ -25,23 +30,22 @@ struct data_request : file_request {
   }
 };
 
-status data(const http_call& c, const data_request& q) {
+task<nothing> data(const http_call& c, const data_request& q) {
   auto trimmed = q;
   trimmed.path.erase(trimmed.path.find_last_not_of('/') + 1);
-  return open_path(
-      c, trimmed, then<opened_path>(c, [c, as_tar = q.folder == "tar"](const opened_path& at) -> status {
-        const auto& path = at.dag.read.path;
-        const auto name = path.empty() ? at.dag.name : path.substr(path.rfind('/') + 1);
-        if (at.ticket.entry.type != directory_entry::kind::directory) { // the bytes of a link are its target
-          send_bytes(c, at.dag.read, at.ticket, name, true);
-        } else if (as_tar) {
-          send_tar(c, at.dag.read, at.ticket, name);
-        } else {
-          const open_ticket closes{*c.node, at.ticket};
-          return fail(errc::invalid_path, "The path is a folder. Name a file inside it, or add folder=tar.", path);
-        }
-        return {};
-      }));
+  WEIR_AWAIT(const auto at,
+             task_of<opened_path>([&](const reply<opened_path>& done) { return open_path(c, trimmed, done); }));
+  const auto& path = at.dag.read.path;
+  const auto name = path.empty() ? at.dag.name : path.substr(path.rfind('/') + 1);
+  if (at.ticket.entry.type != directory_entry::kind::directory) { // the bytes of a link are its target
+    send_bytes(c, at.dag.read, at.ticket, name, true);
+  } else if (q.folder == "tar") {
+    send_tar(c, at.dag.read, at.ticket, name);
+  } else {
+    const open_ticket closes{*c.node, at.ticket};
+    co_return fail(errc::invalid_path, "The path is a folder. Name a file inside it, or add folder=tar.", path);
+  }
+  co_return nothing{};
 }
 
 class car_sender : public std::enable_shared_from_this<car_sender> {
@@ -73,23 +77,23 @@ struct car_request : file_request {
   }
 };
 
-status car(const http_call& c, const car_request& q) {
-  return open_path(c, q, then<opened_path>(c, [c, only_root = q.scope == "block"](const opened_path& at) {
-                     const auto file = at.ticket.entry.cid.text() + ".car";
-                     http::head head{
-                         .fields = {{"X-Content-Type-Options", "nosniff"},
-                                    {"Content-Disposition", "attachment; filename=\"" + file + "\""},
-                                    {"Content-Type", "application/vnd.ipld.car; version=1; order=dfs; dups=n"},
-                                    {"ETag", http::entity_tag((only_root ? "block." : "all.") + file)}}};
-                     if (c.x->request().verb != http::method::head) {
-                       std::make_shared<car_sender>(c, at.ticket, only_root, std::move(head))->step();
-                       return status{};
-                     }
-                     const open_ticket closes{*c.node, at.ticket};
-                     c.x->begin(std::move(head));
-                     c.x->end();
-                     return status{};
-                   }));
+task<nothing> car(const http_call& c, const car_request& q) {
+  WEIR_AWAIT(const auto at,
+             task_of<opened_path>([&](const reply<opened_path>& done) { return open_path(c, q, done); }));
+  const bool only_root = q.scope == "block";
+  const auto file = at.ticket.entry.cid.text() + ".car";
+  http::head head{.fields = {{"X-Content-Type-Options", "nosniff"},
+                             {"Content-Disposition", "attachment; filename=\"" + file + "\""},
+                             {"Content-Type", "application/vnd.ipld.car; version=1; order=dfs; dups=n"},
+                             {"ETag", http::entity_tag((only_root ? "block." : "all.") + file)}}};
+  if (c.x->request().verb == http::method::head) {
+    const open_ticket closes{*c.node, at.ticket};
+    c.x->begin(std::move(head));
+    c.x->end();
+  } else {
+    std::make_shared<car_sender>(c, at.ticket, only_root, std::move(head))->step();
+  }
+  co_return nothing{};
 }
 
 struct ffs_data_request : cid_request {
@@ -100,26 +104,27 @@ struct ffs_data_request : cid_request {
   }
 };
 
-status send_ffs_file(const http_call& c, const ffs_data_request& q, open_read read) {
+task<nothing> send_ffs_file(const http_call& c, const ffs_data_request& q, open_read read) {
   read.path = q.path;
-  auto opened = [c, read, id = q.cid](const read_ticket& t) -> status {
-    if (t.entry.type == directory_entry::kind::directory) {
-      const open_ticket closes{*c.node, t};
-      return fail(errc::invalid_path, "The path is a folder. Name a file inside it, or use `weir get CID -o FOLDER`.",
-                  read.path);
-    }
-    send_bytes(c, read, t, t.entry.name.empty() ? id.text() : t.entry.name, true);
-    return {};
-  };
-  return c.ask(then<read_ticket>(c, opened), slow_ask_time, c.node->actors.retriever, read);
+  WEIR_AWAIT(const auto ticket, c.ask(slow_ask_time, c.node->actors.retriever, read));
+  if (ticket.entry.type == directory_entry::kind::directory) {
+    const open_ticket closes{*c.node, ticket};
+    co_return fail(errc::invalid_path, "The path is a folder. Name a file inside it, or use `weir get CID -o FOLDER`.",
+                   read.path);
+  }
+  send_bytes(c, read, ticket, ticket.entry.name.empty() ? q.cid.text() : ticket.entry.name, true);
+  co_return nothing{};
 }
 
-status hot(const http_call& c, const ffs_data_request& q) {
-  return prepare_hot_read(c, c.instance, q.cid,
-                          then<open_read>(c, [c, q](const open_read& read) { return send_ffs_file(c, q, read); }));
+task<nothing> hot(const http_call& c, const ffs_data_request& q) {
+  WEIR_AWAIT(const auto read, task_of<open_read>([&](const reply<open_read>& done) {
+               return prepare_hot_read(c, c.instance, q.cid, done);
+             }));
+  WEIR_AWAIT_CHECK(send_ffs_file(c, q, read));
+  co_return nothing{};
 }
 
-status cold(const http_call& c, const ffs_data_request& q) {
+task<nothing> cold(const http_call& c, const ffs_data_request& q) {
   WEIR_TRY(const auto entry, find_cid(*c.newest(), c.instance, q.cid));
   if (entry.cold.content.value.empty())
     return fail(errc::not_found, "The CID is not in cold storage.", q.cid.text());
@@ -134,16 +139,18 @@ operations download_operations() {
   using namespace download_ops;
   constexpr std::string_view ranges = "Supports Range and ETag. The response is always an attachment.";
   return {
-      define<data>("files.download", "GET /contents/{id}/data/{path*}", allow::reader, "Download a file or a folder.",
-                   {.description = ranges, .produces = "*/*"}),
-      define<car>("files.export", "GET /contents/{id}/car", allow::reader, "Export a DAG as a CAR.",
-                  {.produces = "application/vnd.ipld.car"}),
-      define<hot>("ffs.cids.download", "GET /ffs/instances/{instance}/cids/{cid}/data/{path*}", allow::tenant_reader,
-                  "Download a file from hot storage.", {.description = ranges, .produces = "*/*"}),
-      define<cold>("ffs.cids.retrieve", "GET /ffs/instances/{instance}/cids/{cid}/cold/{path*}", allow::tenant_reader,
-                   "Download a file from a provider without storing it.",
-                   {.description = "Only the requested range is retrieved. The config must have hot.allowUnfreeze.",
-                    .produces = "*/*"}),
+      define<download<data_request, data>>("files.download", "GET /contents/{id}/data/{path*}", allow::reader,
+                                           "Download a file or a folder.", {.description = ranges, .produces = "*/*"}),
+      define<download<car_request, car>>("files.export", "GET /contents/{id}/car", allow::reader,
+                                         "Export a DAG as a CAR.", {.produces = "application/vnd.ipld.car"}),
+      define<download<ffs_data_request, hot>>(
+          "ffs.cids.download", "GET /ffs/instances/{instance}/cids/{cid}/data/{path*}", allow::tenant_reader,
+          "Download a file from hot storage.", {.description = ranges, .produces = "*/*"}),
+      define<download<ffs_data_request, cold>>(
+          "ffs.cids.retrieve", "GET /ffs/instances/{instance}/cids/{cid}/cold/{path*}", allow::tenant_reader,
+          "Download a file from a provider without storing it.",
+          {.description = "Only the requested range is retrieved. The config must have hot.allowUnfreeze.",
+           .produces = "*/*"}),
   };
 }
 

@@ -1,5 +1,6 @@
-// weir doctor: prints the node's set-up checks.
-#include "node/cli/commands/shared.hpp"
+// weir doctor and weir debug services: the node's set-up checks, and what its services are doing.
+#include "messages/types/times.hpp"
+#include "node/cli/commands/api_command.hpp"
 #include "node/cli/table.hpp"
 
 namespace weir::cli {
@@ -22,11 +23,31 @@ result<int> run_doctor(context& c) {
   return report["ok"].boolean() ? 0 : 1;
 }
 
+void print_services(context& c, const json::value& report) {
+  table services{{"SERVICE", "STATE", "OPEN", "ANSWERED", "QUEUED", "SCHEDULED", "FAILING", "LAST ERROR"}};
+  for (const auto& s : report["services"].items) {
+    const auto* idle = s["leaderOnly"].boolean() ? "standby" : "stopped";
+    const auto failed_at = s["lastErrorAt"].i64().value_or(0) / 1000;
+    services.row({s["name"].text, s["running"].boolean() ? "running" : idle, s["openRequests"].text,
+                  s["answeredRequests"].text, s["queued"].text, s["scheduled"].text, s["failing"].text,
+                  s["lastError"].text.empty() ? "" : time_text(failed_at) + " " + s["lastError"].text});
+  }
+  table lanes{{"LANE", "RUNNING", "WAITING"}};
+  for (const auto& lane : report["lanes"].items)
+    lanes.row({lane["name"].text, fill("{running} of {maxRunning}", lane), fill("{waiting} of {maxWaiting}", lane)});
+  for (const auto& line : services.lines())
+    c.line(line);
+  c.line("");
+  for (const auto& line : lanes.lines())
+    c.line(line);
+}
+
 } // namespace
 
 std::vector<command> doctor_commands() {
   return {{"doctor", "Check that the node is ready to make deals. If it is not, show the fixes and exit with 1.", "",
-           run_doctor}};
+           run_doctor},
+          api_command("debug services", "debug.services", "", with_printer(print_services))};
 }
 
 } // namespace weir::cli

@@ -1,6 +1,7 @@
 // node and devnet: the commands that are processes of their own.
 #include "adapters/devnet/devnet.hpp"
 #include "adapters/json/writer.hpp"
+#include "adapters/loop/stall_watchdog.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/safe_text.hpp"
 #include "messages/types/text.hpp"
@@ -43,6 +44,10 @@ void log_to_stderr(const std::string& level) {
   log->set_formatter(std::move(format));
   log->set_level(spdlog::level::from_str(level));
   spdlog::set_default_logger(std::move(log));
+}
+
+std::jthread log_stalls() {
+  return loop::stall_watchdog::of_process().start([](const std::string& warning) { spdlog::warn("{}", warning); });
 }
 
 namespace {
@@ -98,6 +103,7 @@ result<int> run_auth_server(context& c) {
       WEIR_CHECK(apply_setting(options, name, c.given().get(name)));
   hold_signals();
   log_to_stderr(options.log_level);
+  const auto watchdog = log_stalls();
   WEIR_TRY(auto server, runtime::start(std::move(options)));
   tell(c, server->addresses());
   if (auto file = server->admin_token_file(); !file.empty())
@@ -113,6 +119,7 @@ result<int> run_node(context& c) {
   hold_signals();
   allow_open_files();
   log_to_stderr(options.log_level);
+  const auto watchdog = log_stalls();
   bool lonely = !options.devnet && options.chain.empty();
   const auto data = options.data;
   WEIR_TRY(auto node, runtime::start(std::move(options)));

@@ -2,8 +2,8 @@
 #include "node/operations/collections/collections.hpp"
 
 #include "actors/content/pins.hpp"
+#include "node/operations/collections/assessed_collections.hpp"
 #include "node/operations/collections/objects.hpp"
-#include "node/operations/summary/assessed_collections.hpp"
 
 namespace weir::api {
 

@@ -1,6 +1,6 @@
 // The entries of a collection: list, link, move, copy and remove.
+#include "node/operations/collections/assessed_collections.hpp"
 #include "node/operations/collections/collections.hpp"
-#include "node/operations/summary/assessed_collections.hpp"
 #include "storage/records/transaction_batch.hpp"
 
 #include <algorithm>

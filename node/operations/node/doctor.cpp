@@ -38,12 +38,13 @@ struct doctor_report {
 
 class setup_probes : public std::enable_shared_from_this<setup_probes> {
 public:
-  setup_probes(context c, reply<doctor_report> done) : call_{std::move(c)}, done_{std::move(done)} {}
+  setup_probes(context c, task_promise<doctor_report> done) : call_{std::move(c)}, done_{std::move(done)} {}
 
   void start() {
     const auto& node = *call_.node;
     facts_.options = node.options;
     facts_.figures = node.figures();
+    facts_.services = node.actors.directory->statuses();
     const unix_ms since{node.clock().value - max_backup_age_days * 24 * 3600 * 1000};
     facts_.recent_backup = queue::find_external_backup(*call_.newest(), node.options.data, since).string();
     if (node.has_network()) {
@@ -107,12 +108,11 @@ private:
     if (!actor)
       return;
     ++pending_;
-    auto keep = [self = shared_from_this(), &into](result<Answer> answer) {
-      into = std::move(answer);
-      self->finish_one();
-    };
-    call_.node->self->request(actor, probe_timeout, std::move(message))
-        .then([keep](const Answer& answer) { keep(answer); }, [keep](const caf::error& e) { keep(from_caf(e)); });
+    ask_actor(call_.self, probe_timeout, actor, std::move(message))
+        .then([self = shared_from_this(), &into](result<Answer> answer) {
+          into = std::move(answer);
+          self->finish_one();
+        });
   }
 
   void finish_one() {
@@ -143,17 +143,18 @@ private:
   }
 
   context call_;
-  reply<doctor_report> done_;
+  task_promise<doctor_report> done_;
   setup_facts facts_;
   std::string token_;
   unsigned pending_ = 1; ///< `start` counts as one
 };
 
-status run_doctor(const context& c, const no_request&, const reply<doctor_report>& done) {
+task<doctor_report> run_doctor(const context& c, const no_request&) {
+  const task_promise<doctor_report> done;
   const auto probes = std::make_shared<setup_probes>(c, done);
   WEIR_CHECK(probes->read_token());
   probes->start();
-  return {};
+  return done.get_task();
 }
 
 } // namespace

@@ -14,5 +14,7 @@ struct live_node_view : node_figures {
 
 /// Makes at most three read-only calls to the chain endpoint and one to the public URL. Spends nothing.
 operation doctor_operation();
+/// Asks no actor, so it also answers while a service is stuck.
+operation service_status_operation();
 
 } // namespace weir::api

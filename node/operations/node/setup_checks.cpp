@@ -2,13 +2,14 @@
 
 #include "actors/providers/select.hpp"
 #include "adapters/json/value.hpp"
+#include "messages/types/text.hpp"
+#include "messages/types/times.hpp"
 #include "messages/types/units.hpp"
 #include "node/config/listeners.hpp"
 #include "node/config/tree_settings.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <algorithm>
-#include <ctime>
 
 namespace weir::api {
 
@@ -153,8 +154,8 @@ setup_check check_public_url(const setup_facts& f) {
 setup_check check_disk(const setup_facts& f) {
   const auto settings = tree_settings(f.options);
   const auto needed = settings.buckets.threshold + settings.pieces.max_piece;
-  const auto detail = cli::size_text(f.figures.free_bytes) + " free.";
-  const auto packing = detail + " Packing a full bucket can take " + cli::size_text(needed) + ".";
+  const auto detail = size_text(f.figures.free_bytes) + " free.";
+  const auto packing = detail + " Packing a full bucket can take " + size_text(needed) + ".";
   if (f.figures.free_bytes < std::min(needed, min_free_disk))
     return check_failed(packing, "Free space on the disk of the data folder.");
   if (f.figures.free_bytes < needed)
@@ -164,10 +165,10 @@ setup_check check_disk(const setup_facts& f) {
 
 setup_check check_clock(const setup_facts& f) {
   const std::string date{f.head && f.head->ok() ? (*f.head)->fields.get("Date").value_or("") : ""};
-  std::tm parsed{};
-  if (::strptime(date.c_str(), "%a, %d %b %Y %H:%M:%S GMT", &parsed) == nullptr)
+  const auto theirs = parse_utc(date, "%a, %d %b %Y %H:%M:%S GMT");
+  if (!theirs)
     return check_skipped("There is no outside clock to compare with.");
-  const auto skew = f.now - ::timegm(&parsed);
+  const auto skew = f.now - *theirs;
   if (std::abs(skew) <= max_clock_skew)
     return check_passed("The clock agrees with the chain endpoint's.");
   return check_failed("The clock is " + std::to_string(std::abs(skew)) + " seconds "
@@ -199,6 +200,18 @@ setup_check check_backup(const setup_facts& f) {
                        "`weir queue run backup`.");
 }
 
+setup_check check_services(const setup_facts& f) {
+  std::vector<std::string> failing;
+  for (const auto& one : f.services)
+    if (one.failing > 0)
+      failing.push_back("The service " + one.name + " is retrying " + std::to_string(one.failing)
+                        + (one.failing == 1 ? " item" : " items") + " (last error: " + one.last_error + ").");
+  if (failing.empty())
+    return check_passed("No service has work that fails.");
+  return check_warning(join_with(failing, " "),
+                       "Remove the cause that the error names. `weir debug services` and the log have more.");
+}
+
 } // namespace
 
 std::string_view to_string(check_status status) {
@@ -225,6 +238,7 @@ std::vector<setup_check> check_setup(const setup_facts& facts) {
   add("clock", check_clock);
   add("providers", check_providers);
   add("backup", check_backup);
+  add("services", check_services);
   return checks;
 }
 

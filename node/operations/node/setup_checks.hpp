@@ -1,5 +1,6 @@
 #pragma once
 // The checks of `weir doctor`, as a pure function of what the node observed.
+#include "actors/support/service/directory.hpp"
 #include "adapters/http/client_types.hpp"
 #include "node/operations/core/services.hpp"
 
@@ -18,6 +19,7 @@ struct setup_facts {
   std::optional<result<std::vector<wallet_balance>>> wallets;
   std::optional<result<selection_answer>> providers; ///< for `default_copies` copies of a piece of any size
   std::string recent_backup; ///< outside the data folder, and at most `max_backup_age_days` old; empty if there is none
+  std::vector<service_status> services;
 };
 
 inline constexpr std::int64_t max_backup_age_days = 7;

@@ -45,11 +45,11 @@ result<std::string> make_admin_token(caf::actor_system& system, const record_sto
 }
 
 result<address> default_wallet(caf::actor_system& system, const wallet_actor& wallet) {
-  auto known = ask_starting<address>(system, answer_time, wallet, atom::get_v);
+  auto known = ask_and_wait<address>(system, answer_time, wallet, atom::get_v);
   if (known || known.error().code != errc::not_found)
     return known;
   WEIR_TRY(auto made,
-           ask_starting<wallet_address>(system, answer_time, wallet, atom::create_v, std::string{"default"}));
+           ask_and_wait<wallet_address>(system, answer_time, wallet, atom::create_v, std::string{"default"}));
   return made.addr;
 }
 

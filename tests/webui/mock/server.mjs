@@ -168,6 +168,12 @@ export class Mock {
     json(res, views.estimate(this.one(tables.buckets, query.get('bucket'))))
   }
 
+  get_debug({ res }) {
+    const idle = { leaderOnly: false, running: true, openRequests: 0, answeredRequests: 12, queued: 0, scheduled: 0, failing: 0, lastError: '', lastErrorAt: 0 }
+    const services = [{ ...idle, name: 'accounts' }, { ...idle, name: 'pins', ...this.world.pinService }]
+    json(res, { services, lanes: [{ name: 'read', running: 1, maxRunning: 8, waiting: 0, maxWaiting: 2048 }] })
+  }
+
   get_wallets({ res }) {
     const untold = { balance: null, escrow: null, locked: null, problem: { code: 'unreachable', message: 'The chain node does not answer.' } }
     if (this.world.chainSilent) return json(res, [{ addr: 't3' + 'vxyzabcdefg'.repeat(7), name: 'deals', isDefault: true, ...untold }])

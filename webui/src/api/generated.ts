@@ -1209,6 +1209,14 @@ export type Placement = {
   root: string
 }
 
+export type PoolLane = {
+  name: string
+  running: number
+  maxRunning: number
+  waiting: number
+  maxWaiting: number
+}
+
 export type PreparationWorker = {
   id: string
   step: 'idle' | 'scanning' | 'generating' | 'indexing' | 'removing'
@@ -1521,6 +1529,24 @@ export type Selection = {
   wanted: number
   chosen: string[]
   rejections: Rejection[]
+}
+
+export type ServiceStatus = {
+  name: string
+  leaderOnly: boolean // In a cluster it runs only on the leader.
+  running: boolean
+  openRequests: number
+  answeredRequests: number // Since the service started.
+  queued: number // Items that wait for a pass or are in one.
+  scheduled: number // Items that have a due time.
+  failing: number // Items whose last pass failed. They are retried with back-off.
+  lastError: string // Of a pass, with the item's key. It stays after a later success.
+  lastErrorAt: number // 0 is never.
+}
+
+export type Services = {
+  services: ServiceStatus[] // In the order in which they start.
+  lanes: PoolLane[] // The lanes of the pool that runs blocking work.
 }
 
 export type Session = {

@@ -7,6 +7,7 @@ import { FlowSection } from '../drawings/flowplot'
 import { useReturn } from '../live/again'
 import { onTransaction } from '../live/feed'
 import { hasChain, node, scarce } from '../live/node'
+import { session } from '../live/session'
 import { throttle } from '../live/throttle'
 import { Answer } from '../parts/answer'
 import { Bytes, Cid, Command, Facts, When } from '../parts/text'
@@ -14,6 +15,7 @@ import { Empty } from '../parts/trouble'
 import { link } from '../routes'
 import { count, dataCap, held, plural } from '../words/amounts'
 import { duration, now } from '../words/time'
+import { ServicesSection } from './services'
 
 function Queues({ info }: { info: NodeInfo }) {
   return (
@@ -172,6 +174,7 @@ export function NodePage() {
           )}
         </div>
       </div>
+      {session.value?.admin && <ServicesSection />}
     </>
   )
 }

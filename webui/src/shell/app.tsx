@@ -7,7 +7,6 @@ import { EventsPage } from '../pages/events'
 import { FilesPage } from '../pages/files'
 import { FolderPage } from '../pages/folder'
 import { LoginPage } from '../pages/login'
-import { NodePage } from '../pages/node'
 import { OverviewPage } from '../pages/overview'
 import { PinsPage } from '../pages/pins'
 import { DialogRoom } from '../parts/dialog'
@@ -34,6 +33,7 @@ const PiecePage = lazy(async () => (await import('../pages/filecoin')).PiecePage
 const PiecesPage = lazy(async () => (await import('../pages/filecoin')).PiecesPage)
 const ProviderPage = lazy(async () => (await import('../pages/filecoin')).ProviderPage)
 const ProvidersPage = lazy(async () => (await import('../pages/filecoin')).ProvidersPage)
+const NodePage = lazy(async () => (await import('../pages/node')).NodePage)
 const PeersPage = lazy(async () => (await import('../pages/ipfs/peers')).PeersPage)
 const ClusterPage = lazy(async () => (await import('../pages/cluster/cluster')).ClusterPage)
 const ExplorerPage = lazy(async () => (await import('../pages/ipfs/explorer')).ExplorerPage)

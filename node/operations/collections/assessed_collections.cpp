@@ -1,4 +1,4 @@
-#include "node/operations/summary/assessed_collections.hpp"
+#include "node/operations/collections/assessed_collections.hpp"
 
 namespace weir::api {
 
@@ -8,8 +8,8 @@ void assessed_collection::describe(schema::builder& f) {
   schema::describe_assessment(f, safety);
 }
 
-status get_assessed_collection(const context& c, const collection_request& q, const reply<assessed_collection>& done) {
-  return c.in_background(done, false, [c, q]() -> result<assessed_collection> {
+task<assessed_collection> get_assessed_collection(const context& c, const collection_request& q) {
+  return c.run_blocking(pool_lane::read, [c, q]() -> result<assessed_collection> {
     const auto state = c.newest();
     WEIR_TRY(const auto found, find_collection(c.who, *state, q.id));
     WEIR_TRY(auto safety, assess(*state, found));
@@ -17,9 +17,8 @@ status get_assessed_collection(const context& c, const collection_request& q, co
   });
 }
 
-status list_assessed_collections(const context& c, const collection_ops::list_request& q,
-                                 const reply<page<assessed_collection>>& done) {
-  return c.in_background(done, false, [c, q]() -> result<page<assessed_collection>> {
+task<page<assessed_collection>> list_assessed_collections(const context& c, const collection_ops::list_request& q) {
+  return c.run_blocking(pool_lane::read, [c, q]() -> result<page<assessed_collection>> {
     WEIR_TRY(const auto listed, collection_ops::list(c, q));
     const auto state = c.newest();
     page<assessed_collection> found{{}, listed.next, listed.at};

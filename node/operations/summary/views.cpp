@@ -1,7 +1,5 @@
-// The overview: totals by replication status, what needs attention, and the recent flow of data.
-#include "node/operations/cluster/attention.hpp"
-#include "node/operations/cluster/divergence.hpp"
-#include "node/operations/core/pages.hpp"
+#include "node/operations/summary/views.hpp"
+
 #include "node/operations/summary/tally.hpp"
 
 #include <algorithm>
@@ -73,46 +71,5 @@ result<summary_view> summary_cache::summary_at(const records::reader& past, cons
   entries_.resize(std::min(entries_.size(), max_entries - 1));
   return entries_.emplace_front(owner, totals.summary(who)).second;
 }
-
-namespace summary_ops {
-
-struct summary_request {
-  std::optional<revision> at;
-  void describe(schema::builder& f) { describe_revision(f, at); }
-};
-
-status summary(const context& c, const summary_request& q, const reply<summary_view>& done) {
-  if (q.at) {
-    WEIR_TRY(const auto past, c.view(q.at));
-    return c.in_background(done, true, [c, past] { return c.node->summaries->summary_at(*past, c.who); });
-  }
-  c.node->tally->reach(c.current_epoch());
-  auto now = c.node->tally->summary(c.who);
-  add_divergence_attention(c, now);
-  with_cluster_attention(c, done)(now);
-  return {};
-}
-
-struct flow_request {
-  std::int64_t window = 3600;
-  void describe(schema::builder& f) {
-    f("window", window, "How far to look back. The default is 1h.").in(schema::unit::seconds).range(10, 86'400);
-  }
-};
-
-result<flow_view> flow(const context& c, const flow_request& q) {
-  return c.node->tally->recent_flow(c.who, c.node->clock(), q.window);
-}
-
-operations table() {
-  return {
-      define<summary>("summary", "GET /summary", allow::reader,
-                      "Summarise the replication status of your contents and what needs attention."),
-      define<flow>("flow", "GET /flow", allow::reader,
-                   "Show the bytes that were added, packed, proposed and activated over time."),
-  };
-}
-
-} // namespace summary_ops
 
 } // namespace weir::api

@@ -10,9 +10,8 @@ struct assessed_collection : collection_view {
   void describe(schema::builder& f);
 };
 
-status get_assessed_collection(const context& c, const collection_request& q, const reply<assessed_collection>& done);
-status list_assessed_collections(const context& c, const collection_ops::list_request& q,
-                                 const reply<page<assessed_collection>>& done);
+task<assessed_collection> get_assessed_collection(const context& c, const collection_request& q);
+task<page<assessed_collection>> list_assessed_collections(const context& c, const collection_ops::list_request& q);
 
 /// Returns the view of a file with the verdict of its content.
 result<collection_entry_view> assessed_entry(const records::reader& state, const collection_entry& entry);

@@ -1,0 +1,55 @@
+#!/usr/bin/env python3
+"""weir debug services, and the same figures in the metrics and in weir doctor."""
+import pathlib
+import re
+
+from harness import check, devnet_node, run_tests, weir
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+LANES = ["read", "history", "file", "password", "transfer"]
+
+
+def services_of_the_table() -> list[str]:
+    """The names in the order of actors/service_table.hpp."""
+    names = dict(re.findall(r'service_id (\w+)\{"([^"]+)"', (ROOT / "actors/support/service/service_ids.hpp").read_text()))
+    rows = re.findall(r"^WEIR_SERVICE\(\s*(?:service_ids::)?(\w+)", (ROOT / "actors/service_table.hpp").read_text(), re.M)
+    return [names[row] for row in rows]
+
+
+def every_service_and_lane_is_listed(folder: pathlib.Path) -> None:
+    with devnet_node(folder) as (_, api, _):
+        report = weir(api, "debug", "services")[0]
+        listed = [service["name"] for service in report["services"]]
+        known = services_of_the_table()
+        check(listed == [name for name in known if name in listed], f"{listed} is not in the order of {known}")
+        # A node that is alone runs all services but those of a cluster and of a swarm.
+        check(set(known) - set(listed) <= {"members", "swarm"}, f"{listed} lacks some of {known}")
+        check(all(service["running"] and service["failing"] == 0 for service in report["services"]), report)
+        check([lane["name"] for lane in report["lanes"]] == LANES, report)
+        check(all(lane["running"] <= lane["maxRunning"] > 0 for lane in report["lanes"]), report)
+
+        text = weir(api, "debug", "services", json_lines=False)
+        check(all(re.search(rf"^{name} +running +\d+ ", text, re.M) for name in listed), text)
+        check(re.search(r"^password +0 of 1 +0 of 64$", text, re.M), text)
+
+        metrics = api.request("GET", "/metrics", raw=True).decode()
+        check(all(f'weir_service_failing_items{{service="{name}"}} 0' in metrics for name in listed), metrics)
+        check(all(f'weir_pool_waiting_jobs{{lane="{name}"}} ' in metrics for name in LANES), metrics)
+        doctor = {one["name"]: one["status"] for one in api.get("/api/v1/doctor")["checks"]}
+        check(doctor["services"] == "ok", doctor)
+
+
+def a_request_is_counted_by_its_service(folder: pathlib.Path) -> None:
+    with devnet_node(folder) as (_, api, _):
+        def answered() -> int:
+            return sum(service["answeredRequests"] for service in api.get("/api/v1/debug/services")["services"])
+
+        before = answered()
+        weir(api, "token", "new", "counted")
+        # The next request passes through the same mailbox, so the first one has been counted when it is answered.
+        weir(api, "token", "new", "second")
+        check((answered() > before) == ("credentials" in services_of_the_table()), f"{before}, then {answered()}")
+
+
+if __name__ == "__main__":
+    run_tests([every_service_and_lane_is_listed, a_request_is_counted_by_its_service])
