@@ -39,7 +39,7 @@ TEST_F(reading, a_resumed_read_waits_until_another_is_closed_or_idle) {
   const auto first = open(wanted);
   ASSERT_TRUE(first);
   std::vector<bool> opened;
-  system.spawn([&](caf::event_based_actor* self) {
+  sys.spawn([&](caf::event_based_actor* self) {
     for (int i = 0; i < 2; ++i)
       ask_actor(self, own_timeout, caf::actor_cast<read_resumer_actor>(domain_tree.retriever), atom::open_v, wanted)
           .then([&](const result<read_ticket>& ticket) { opened.push_back(ticket.ok()); });
