@@ -20,17 +20,23 @@ struct http_call : context {
   void respond(http::response response) const;
 };
 
-/// A handler that sends its own response.
-template <class Request, status (*Handler)(const http_call&, const Request&)>
-struct handler_traits<Handler> {
-  using request = Request;
-  using response = nothing;
-  /// The task of a success never ends.
-  static task<schema::boxed> run(const context& c, const schema::boxed& input) {
-    WEIR_CHECK(Handler(static_cast<const http_call&>(c), *input.get<Request>()));
+template <class Request>
+Request request_of_handler(status (*)(const http_call&, const Request&));
+
+/// Defines an operation whose handler sends its own response. The task of a success never ends.
+template <auto Handler>
+requires requires {
+  request_of_handler(Handler);
+}
+operation define(std::string_view name, std::string_view route, access allowed, std::string_view summary,
+                 const operation_details& details = {}) {
+  using request = decltype(request_of_handler(Handler));
+  const operation_function run = [](const context& c, const schema::boxed& input) -> task<schema::boxed> {
+    WEIR_CHECK(Handler(static_cast<const http_call&>(c), *input.get<request>()));
     return task_promise<schema::boxed>{}.get_task();
-  }
-};
+  };
+  return make_operation(name, route, allowed, summary, details, schema::type_of<request>(), nullptr, run);
+}
 
 /// A request that needs no token has at most this many bytes of JSON.
 inline constexpr std::size_t max_anonymous_body = 16 << 10;
