@@ -1,6 +1,7 @@
 #pragma once
 #include "actors/support/schema/records.hpp"
 #include "messages/types/ffs_config.hpp"
+#include "node/operations/schema/patch.hpp"
 
 namespace weir::api {
 
