@@ -66,6 +66,7 @@ def blocks_outlive_a_damaged_piece(folder: pathlib.Path) -> None:
         content = a("add", folder / "file", "--bucket", "b")[-1]
         piece = eventually("it is packed", lambda: a.api.get(f"/api/v1/contents/{content['id']}")["pieces"])[0]
         eventually("only a has the piece", lambda: any(o["cid"] == piece and o["holders"] == [a.id] for o in a.objects()))
+        eventually("the piece replaces the loose block", lambda: len(files_with(a, block_of(1))) == 1)
         damage(a, block_of(1))
         a("cluster", "drain", full.id)  # one copy of the piece is now as many as there can be
         a("cluster", "drain", c.members[2].id)
