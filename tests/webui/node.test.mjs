@@ -107,7 +107,7 @@ test('from a config of FFS to what it wants, live', { timeout: 3 * deadline }, a
   for (const tab of ['Jobs', 'Wallets', 'Deals and retrievals', 'Tokens', 'Webhooks', 'Alerts', 'Settings', 'CIDs']) {
     await page.goto(`${url}/#/ffs`)
     await page.locator('.grid .body a', { hasText: 'observatory' }).click()
-    await page.getByRole('link', { name: tab, exact: true }).click()
+    await page.getByLabel('Instance sections').getByRole('link', { name: tab, exact: true }).click()
     await page.waitForSelector('main h1')
     await page.waitForFunction(() => !document.querySelector('.waiting'))
     assert.equal(await page.locator('.trouble').count(), 0, tab)
