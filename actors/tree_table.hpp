@@ -15,7 +15,6 @@
 // There is no include guard. This file provides the includes when WEIR_ACTOR is undefined, and the rows otherwise.
 #ifndef WEIR_ACTOR
 
-#include "actors/accounts/user_deleter.hpp"
 #include "actors/buckets/checker.hpp"
 #include "actors/buckets/creator.hpp"
 #include "actors/buckets/gc.hpp"
@@ -23,8 +22,6 @@
 #include "actors/checks/alert_log.hpp"
 #include "actors/checks/copy_checker.hpp"
 #include "actors/checks/transfer_monitor.hpp"
-#include "actors/collections/collection_editor.hpp"
-#include "actors/collections/entry_linker.hpp"
 #include "actors/collections/object_store.hpp"
 #include "actors/content/block_importer.hpp"
 #include "actors/content/content.hpp"
@@ -47,11 +44,7 @@
 #include "actors/ffs/jobs/job_alarm.hpp"
 #include "actors/ffs/scheduler/scheduler.hpp"
 #include "actors/ffs/webhooks/webhooks.hpp"
-#include "actors/ipfs/pin_queue.hpp"
-#include "actors/ipfs/pin_replacer.hpp"
 #include "actors/ipfs/public_indexer.hpp"
-#include "actors/ipfs/routing/announcer.hpp"
-#include "actors/ipfs/routing/name_renewer.hpp"
 #include "actors/pieces/builder.hpp"
 #include "actors/pieces/host.hpp"
 #include "actors/pieces/prover.hpp"
@@ -135,35 +128,17 @@ WEIR_ACTOR(keeper,           keeper_actor,           every_node,  options.api,
            spawn_keeper(system, env(), ledger, pins, actors.restorer))
 WEIR_ACTOR(content,          content_actor,          every_node,  options.api,
            spawn_content(system, env(), ledger, actors.restorer, actors.copy_checker, options.contents))
-WEIR_ACTOR(user_deleter,     accounts::user_deleter_actor, leader_only, options.core,
-           accounts::spawn_user_deleter(system, env(), actors.keeper))
-WEIR_ACTOR(collection_editor, collection_editor_actor, every_node, true,
-           spawn_collection_editor(system, env()))
 WEIR_ACTOR(object_store,     object_store_actor,     every_node,  options.api,
-           spawn_object_store(system, env(), ledger, actors.collection_editor))
-WEIR_ACTOR(entry_linker,     entry_linker_actor,     leader_only, options.api && parts.ipfs_network,
-           spawn_entry_linker(system, env()))
+           spawn_object_store(system, env(), ledger, multiparts))
 
 // IPFS
 WEIR_ACTOR(public_indexer,   public_indexer_actor,   every_node,  parts.ipfs_network,
            spawn_public_indexer(system, env(), parts.blocks, parts.ipfs_network))
-WEIR_ACTOR(pin_queue,        pin_queue_actor,        leader_only, options.api && parts.ipfs_network,
-           spawn_pin_queue(system, env(), {ledger, parts.ipfs_network, actors.keeper, actors.public_indexer}))
-WEIR_ACTOR(block_fetcher,    pin_queue_actor,        every_node,  options.api && parts.ipfs_network && clustered(),
-           spawn_block_fetcher(system, env(), {ledger, parts.ipfs_network, actors.keeper, actors.public_indexer}))
-WEIR_ACTOR(pin_replacer,     pin_replacer_actor,     leader_only, options.api && parts.ipfs_network,
-           spawn_pin_replacer(system, env()))
-WEIR_ACTOR(root_announcer,   routing::announcer_actor, every_node, parts.routing.announces_roots,
-           routing::spawn_root_announcer(system, env(), parts.routing.router))
-WEIR_ACTOR(name_announcer,   routing::announcer_actor, leader_only, parts.routing.announces_names,
-           routing::spawn_name_announcer(system, env(), parts.routing.router))
-WEIR_ACTOR(name_renewer,     routing::name_renewer_actor, every_node, parts.routing.sign,
-           routing::spawn_name_renewer(system, env(), parts.routing.sign))
 
 // The job queue
 WEIR_ACTOR(job_queue,        queue::job_queue_actor, leader_only, options.core,
            queue::spawn_job_queue(system, env(),
-                                  {actors.keeper, actors.content, actors.object_store, actors.collection_editor,
+                                  {actors.keeper, actors.content, actors.object_store,
                                    parts.routing.router, parts.pieces.parent_path()},
                                   options.jobs))
 

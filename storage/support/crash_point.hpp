@@ -56,15 +56,43 @@ inline constexpr std::string_view crash_names[] = {
     "restore.before_commit", // blocks are back, not yet committed as local
     "pin.before_claim",      // a pin is made, and not in its owner's account
     "pin.before_unclaim",    // a pin is removed, and still in its owner's account
+    // actors/credentials, actors/users
+    "credential.created",       // a token, key, session or link is committed, its secret was not sent
+    "credential.revoked",       // its removal is committed, the caller was not told
+    "credential.owner_removed", // the S3 keys and share links of a deleted owner are removed
+    "user.created",             // a user is committed, its first key was not sent
+    "user.registered",          // the same, and the invitation is used
+    "user.changed",             // a change of a user is committed, the caller was not told
+    "user.marked",              // a user is marked for deletion, the caller was not told
+    "user.service_cleared",     // one service has removed its data of a deleted owner
+    "user.deleted",             // all data of a deleted owner is removed
+    "account.invited",          // an invitation is committed, its code was not sent
+    "account.numbered",         // serial numbers are committed, no client has seen them
+    "account.profile_changed",  // a provider's profile is committed, the caller was not told
+    "account.copy_added",       // a copy with a named provider is requested, the caller was not told
     // actors/accounts, actors/collections
     "user.deletion_step",     // a part of a deleted user's records is removed
     "user.before_unpinned",   // a user is marked as deleted, its unpinned blocks are still here
     "multipart.orphaned",     // a collection is removed, its multipart uploads are still here
     "multipart.rows_deleted", // an upload is gone, the blocks of its parts are still held
+    // actors/collections
+    "collection.edited",      // a group of changes is committed, and no caller has its answer
+    "collection.pinned",      // the new root of a collection is pinned, and not in its record
+    "collection.before_link", // a fetch has ended, and its content is not in the collection
+    "object.before_commit",   // the blocks of an object are durable, without a content or an entry
+    "multipart.begun",        // a multipart upload is durable, and the caller does not have its id
+    "multipart.part_added",   // a part is durable, and the blocks of the part that it replaces are still held
     // actors/ipfs
-    "fetch.checkpoint", // a part of the DAG is durable
-    "fetch.stored",     // all of it is, but it is no pin or content yet
-    "fetch.kept",       // it is one, but the fetch has not been recorded as done
+    "fetch.checkpoint",    // a part of the DAG is durable
+    "fetch.stored",        // all of it is, but it is no pin or content yet
+    "fetch.kept",          // it is one, but the fetch has not been recorded as done
+    "fetch.queued",        // a fetch is committed, its caller has no answer
+    "pin.fetches_removed", // the fetches of a CID are cancelled, its pin is still there
+    "pins.owner_step",     // a part of a deleted owner's fetches, pin objects and pins is removed
+    "peering.stored",      // a change of the peering list is stored, and not in effect
+    "name.stored",         // an IPNS record is committed, and not announced
+    "name.key_written",    // the file of an IPNS key is durable, no record names it
+    "name.key_unlisted",   // the record of a key is removed, its file is still there
     // actors/buckets
     "bucket.assigned", // contents were put in a bucket
     "bucket.ready",    // a bucket was found ready, nothing packed
@@ -96,6 +124,10 @@ inline constexpr std::string_view crash_names[] = {
     "ffs.cancelled",  // its cancellation is, its actor still runs
     "ffs.brought",    // blocks came out of a hot layer outside, their job does not know
     "ffs.taken_over", // some CIDs of an instance are another scheduler's, not yet in its memory
+    // actors/ffs_settings
+    "instance.addressed",      // the address of a new instance is committed, the instance is not
+    "instance.closed",         // an instance is marked as deleted, its data is not erased
+    "instance.before_default", // a further address is committed, and is not the default yet
     // actors/datasets
     "dataset.planned",   // plans are durable, their generations are not committed
     "dataset.generated", // a CAR and its manifest are durable, and not committed
