@@ -16,6 +16,7 @@
 #include "actors/ipfs/routing/routing_parts.hpp"
 #include "actors/pieces/options.hpp"
 #include "actors/providers/select.hpp"
+#include "actors/queue/job_queue.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/service/service_ids.hpp"
 #include "actors/tree_table.hpp"
