@@ -28,6 +28,10 @@
 #include "actors/ipfs/swarm/swarm_service.hpp"
 
 // The cluster
+#include "actors/cluster/members/idempotency_keys.hpp"
+#include "actors/cluster/members/member_service.hpp"
+#include "actors/cluster/pins/cluster_pin_service.hpp"
+#include "actors/cluster/replication/allocation_service.hpp"
 
 // Data sets
 #include "actors/datasets/preparation_service.hpp"
@@ -76,6 +80,10 @@ WEIR_SERVICE(name_announcer, parts.routing.announces_names,
              routing::make_name_announcer(parts.routing.router))
 
 // The cluster
+WEIR_SERVICE(members,          true,        cluster::make_member_service())
+WEIR_SERVICE(replicated_pins,  true,        cluster::make_cluster_pin_service(parts.blocks))
+WEIR_SERVICE(allocations,      clustered(), cluster::make_allocation_service())
+WEIR_SERVICE(idempotency_keys, clustered(), cluster::make_idempotency_key_service())
 
 // Data sets
 WEIR_SERVICE(datasets,          true,

@@ -122,7 +122,7 @@ private:
       add(std::string{"informer "} + metrics::informed.at(i), everywhere, c.informers.at(i),
           [this, i] { return spawn_informer(system, env(), metrics::informed.at(i)); });
     add("peer_monitor", everywhere, c.monitor, [this] { return spawn_peer_monitor(system, env()); });
-    add("pin_allocator", everywhere, c.allocator, [this] { return spawn_pin_allocator(system, env()); });
+    add("pin_allocator", everywhere, c.allocator, [this] { return spawn_pin_allocator(system); });
     add_data_replication(*replication);
     add("pin_tracker", everywhere, c.tracker, [this] { return spawn_pin_tracker(system, env()); });
   }
@@ -178,6 +178,7 @@ private:
             [self](bool running) {
               self->parts.cluster->leading = running;
               self->term_ended_->store(!running);
+              self->parts.cluster->on_leading_changed();
             }};
   }
 
