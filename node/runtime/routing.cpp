@@ -4,7 +4,7 @@
 #include "adapters/routing/paths.hpp"
 #include "adapters/routing/router.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
-#include "node/runtime/wall_clock.hpp"
+#include "node/support/wall_clock.hpp"
 
 namespace weir {
 

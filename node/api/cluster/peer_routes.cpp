@@ -4,7 +4,8 @@
 #include "node/api/cluster/rest.hpp"
 #include "node/cli/options.hpp"
 #include "node/operations/core/call.hpp"
-#include "node/version.hpp"
+#include "node/support/version.hpp"
+#include "messages/types/text.hpp"
 
 #include <set>
 

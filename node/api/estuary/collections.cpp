@@ -1,7 +1,7 @@
 // /collections, with the paths of older clients.
 #include "node/api/estuary/objects.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
-#include "node/operations/summary/assessed_collections.hpp"
+#include "node/operations/collections/assessed_collections.hpp"
 
 namespace weir::api::estuary {
 

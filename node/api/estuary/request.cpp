@@ -1,6 +1,6 @@
 #include "node/api/estuary/request.hpp"
 
-#include "node/cli/times.hpp"
+#include "messages/types/times.hpp"
 #include "node/operations/accounts/remote_auth.hpp"
 #include "node/operations/accounts/serial_numbers.hpp"
 

@@ -6,7 +6,7 @@
 #include "node/api/estuary/request.hpp"
 #include "node/api/estuary/totals.hpp"
 #include "node/api/pinning/routes.hpp"
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 
 namespace weir::api::estuary {
 

@@ -4,9 +4,9 @@
 #include "messages/types/multibase.hpp"
 #include "node/api/accounts/login.hpp"
 #include "node/api/estuary/objects.hpp"
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 #include "node/operations/accounts/requests.hpp"
-#include "node/runtime/tree_settings.hpp"
+#include "node/config/tree_settings.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 namespace weir::api::estuary {

@@ -6,7 +6,7 @@
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
 #include "node/operations/store/requests.hpp"
-#include "node/version.hpp"
+#include "node/support/version.hpp"
 
 namespace weir::api::kubo {
 

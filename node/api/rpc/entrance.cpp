@@ -2,7 +2,7 @@
 #include "node/api/rpc/capabilities.hpp"
 #include "node/api/rpc/generated/generated_api.hpp"
 #include "node/api/rpc/generated/generated_schema.hpp"
-#include "node/version.hpp"
+#include "node/support/version.hpp"
 
 #include <bit>
 

@@ -1,7 +1,7 @@
 // The routes of Singularity's deal preparation service, with its JSON.
 #include "node/api/core/routes.hpp"
 #include "node/api/singularity/calls.hpp"
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 #include "node/operations/datasets/dataset_details.hpp"
 #include "storage/datasets/file_list.hpp"
 

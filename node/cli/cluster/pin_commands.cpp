@@ -4,7 +4,6 @@
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/ipfs.hpp"
 #include "node/cli/patience.hpp"
-#include "node/cli/units.hpp"
 
 #include <algorithm>
 

@@ -6,7 +6,7 @@
 #include "node/cli/cluster/await_event.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/runtime/cluster/founding.hpp"
-#include "node/runtime/first_start.hpp"
+#include "node/runtime/startup/first_start.hpp"
 
 namespace weir::cli {
 

@@ -2,7 +2,7 @@
 #include "actors/users/invitations.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/secret_input.hpp"
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 
 namespace weir::cli {
 

@@ -1,6 +1,6 @@
 #include "node/operations/accounts/serial_numbers.hpp"
 
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 
 namespace weir::api {
 

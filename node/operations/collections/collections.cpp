@@ -1,7 +1,7 @@
 // Collections: create, list, change, remove and commit.
 #include "node/operations/collections/collections.hpp"
 
-#include "node/operations/summary/assessed_collections.hpp"
+#include "node/operations/collections/assessed_collections.hpp"
 
 namespace weir::api::collection_ops {
 

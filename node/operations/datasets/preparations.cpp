@@ -1,7 +1,8 @@
 // The operations on the preparation of data sets.
 #include "node/operations/datasets/preparations.hpp"
 
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
+#include "messages/types/text.hpp"
 #include "node/operations/datasets/dataset_details.hpp"
 
 namespace weir::schema {

@@ -1,7 +1,7 @@
 // The operations on replications.
 #include "node/operations/replication/replications.hpp"
 
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 
 #include <algorithm>
 #include <filesystem>

@@ -1,6 +1,7 @@
 // The operations on single deals and tracked clients.
 #include "actors/datasets/dataset_records.hpp"
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
+#include "messages/types/text.hpp"
 #include "node/operations/replication/replications.hpp"
 #include "storage/filecoin/address_text.hpp"
 

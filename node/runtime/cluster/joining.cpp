@@ -8,7 +8,7 @@
 #include "messages/types/text.hpp"
 #include "node/operations/cluster/divergence.hpp"
 #include "node/runtime/cluster/startup_waiter.hpp"
-#include "node/version.hpp"
+#include "node/support/version.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/support/text_file.hpp"
 

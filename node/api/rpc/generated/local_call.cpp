@@ -1,6 +1,6 @@
 #include "node/api/rpc/generated/local_call.hpp"
 
-#include "node/api/core/problem.hpp"
+#include "node/support/problem.hpp"
 #include "node/operations/core/call.hpp"
 #include "storage/support/file.hpp"
 

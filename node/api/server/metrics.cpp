@@ -1,0 +1,204 @@
+// What the node counts (https://prometheus.io/docs/instrumenting/exposition_formats/).
+#include "node/api/server/metrics.hpp"
+
+#include "messages/support/log.hpp"
+#include "node/config/schedulers.hpp"
+#include "node/operations/cluster/condition.hpp"
+#include "node/operations/cluster/divergence.hpp"
+#include "node/operations/summary/tally.hpp"
+#include "node/support/version.hpp"
+
+#include <algorithm>
+
+namespace weir::api {
+
+namespace {
+
+/// One scrape. Records that cannot be read are left out of the counts.
+struct scrape {
+  scrape(const services& of, const cluster_condition& condition) : node{of}, cluster{condition} {
+    for (const auto& s : schedulers_of(node.options.schedulers, node.options.hot_layer))
+      open_jobs[s.name] = 0;
+    for (const auto& key : records->keys<records::ffs_open_jobs>().value_or({})) {
+      ++open_jobs[std::get<0>(key)];
+      ++all_open_jobs;
+    }
+    (void)records->each<ffs::webhook>([&](const stored<ffs::webhook>& h) {
+      ++(h.value.failures > 0 ? failing_hooks : delivering_hooks);
+      if (h.value.failures > 0) // the record of one that delivers may be out of date
+        backlog = std::max(backlog, records->at().value - std::min(records->at().value, h.value.told.value));
+    });
+  }
+
+  template <class Number>
+  void put(Number value, std::string_view label_value = {}) {
+    text += label.empty() ? fmt::format("{} {}\n", name, value)
+                          : fmt::format("{}{{{}=\"{}\"}} {}\n", name, label, label_value, value);
+  }
+  template <class Map>
+  void put_each(const Map& values) {
+    for (const auto& [label_value, value] : values)
+      put(value, label_value);
+  }
+  template <class Row, class Number>
+  void put_each(const std::vector<Row>& rows, Number Row::*value) {
+    for (const auto& row : rows)
+      put(row.*value, row.name);
+  }
+  /// `labels` is empty or a list such as `method="GET"`.
+  void histogram(const latency_histogram& h, const std::string& labels = {}) {
+    const auto totals = h.snapshot();
+    const auto bucket = std::string{name} + "_bucket{" + labels + (labels.empty() ? "le=\"" : ",le=\"");
+    for (std::size_t i = 0; i < latency_bounds.size(); ++i)
+      text += bucket + fmt::format("{}\"}} {}\n", latency_bounds[i], totals.at_most[i]);
+    text += bucket + "+Inf\"} " + std::to_string(totals.count) + "\n";
+    const auto braced = labels.empty() ? labels : "{" + labels + "}";
+    text += fmt::format("{0}_sum{1} {2}\n{0}_count{1} {3}\n", name, braced, totals.seconds, totals.count);
+  }
+
+  const services& node;
+  const cluster_condition& cluster;
+  const tally& totals = *node.tally;
+  node_figures figures = node.figures();
+  snapshot records = node.newest();
+  std::vector<service_status> statuses = node.actors.directory->statuses();
+  std::vector<blocking_pool::lane_load> lanes = node.actors.pool->load();
+  std::map<std::string, std::uint64_t> open_jobs;
+  std::uint64_t all_open_jobs = 0, delivering_hooks = 0, failing_hooks = 0, backlog = 0;
+  std::string_view name, label; ///< of the family that is being written
+  std::string text;
+};
+
+struct metric_family {
+  std::string_view name, type, labels, help;
+  void (*write)(scrape&);
+};
+
+constexpr metric_family metric_families[] = {
+    {"weir_info", "gauge", "version", "Version of the node.", [](scrape& s) { s.put(1, version()); }},
+    {"weir_uptime_seconds", "gauge", "", "Time since the start.",
+     [](scrape& s) { s.put((s.node.clock().value - s.node.started.value) / 1000); }},
+    {"weir_revision", "gauge", "", "Revision of the latest committed transaction.",
+     [](scrape& s) { s.put(s.node.commits.records->head().value); }},
+    {"weir_cluster_diverged", "gauge", "", "Members whose records differ from the cluster's, as far as this one knows.",
+     [](scrape& s) { s.put(diverged_members(s.node).size()); }},
+    {"weir_epoch", "gauge", "", "Current chain epoch.", [](scrape& s) { s.put(s.figures.now.value); }},
+    {"weir_finalized_epoch", "gauge", "", "Newest epoch that cannot be reverted.",
+     [](scrape& s) { s.put(s.figures.finalized.value); }},
+    {"weir_chain_connected", "gauge", "", "1 while the chain node answers and is in sync.",
+     [](scrape& s) { s.put(s.figures.chain_connected ? 1 : 0); }},
+    {"weir_store_bytes", "gauge", "of", "Bytes in the block store, in piece files, and free on the disk.",
+     [](scrape& s) {
+       s.put(s.figures.block_bytes, "blocks");
+       s.put(s.figures.piece_bytes, "pieces");
+       s.put(s.figures.free_bytes, "free");
+     }},
+    {"weir_blocks", "gauge", "", "Blocks of the contents that are stored locally.",
+     [](scrape& s) { s.put(s.figures.blocks); }},
+    {"weir_memory_bytes", "gauge", "", "Resident memory.", [](scrape& s) { s.put(s.figures.rss); }},
+    {"weir_contents", "gauge", "state", "Contents by state.",
+     [](scrape& s) { s.put_each(s.totals.contents_by_state()); }},
+    {"weir_deals", "gauge", "state", "Deals by state.",
+     [](scrape& s) {
+       const auto& deals = s.totals.deals().all();
+       for (std::size_t i = 0; i < deals.size(); ++i)
+         s.put(deals[i], to_string(static_cast<deal_state>(i)));
+     }},
+    {"weir_events_total", "counter", "kind", "Events since the start by kind.",
+     [](scrape& s) { s.put_each(s.totals.event_counts()); }},
+    {"weir_queue_length", "gauge", "queue", "Entries in each bounded queue.",
+     [](scrape& s) {
+       for (const auto& q : s.figures.queues)
+         s.put(q.length, q.name);
+     }},
+    {"weir_service_open_requests", "gauge", "service", "Requests that a service has not answered yet.",
+     [](scrape& s) { s.put_each(s.statuses, &service_status::open_requests); }},
+    {"weir_service_queued_items", "gauge", "service", "Items that wait for a pass of a service or are in one.",
+     [](scrape& s) { s.put_each(s.statuses, &service_status::queued); }},
+    {"weir_service_failing_items", "gauge", "service", "Items whose last pass failed.",
+     [](scrape& s) { s.put_each(s.statuses, &service_status::failing); }},
+    {"weir_pool_running_jobs", "gauge", "lane", "Blocking work that is running, by lane of the pool.",
+     [](scrape& s) { s.put_each(s.lanes, &blocking_pool::lane_load::running); }},
+    {"weir_pool_waiting_jobs", "gauge", "lane", "Blocking work that waits for a thread, by lane of the pool.",
+     [](scrape& s) { s.put_each(s.lanes, &blocking_pool::lane_load::waiting); }},
+    {"weir_http_request_duration_seconds", "histogram", "method, route",
+     "Time from an API request's headers to the response's headers, for routes that have been used.",
+     [](scrape& s) {
+       for (const auto& [route, latency] : s.node.request_latency)
+         if (latency.snapshot().count > 0)
+           s.histogram(latency, "method=\"" + route.first + "\",route=\"" + route.second + "\"");
+     }},
+    {"weir_journal_write_duration_seconds", "histogram", "",
+     "Time to write and sync one group of transactions to the journal.",
+     [](scrape& s) { s.histogram(journal_latency()); }},
+    {"weir_cluster_majority", "gauge", "", "1 while this member hears a majority. A node that is alone is its own.",
+     [](scrape& s) { s.put(s.cluster.has_majority ? 1 : 0); }},
+    {"weir_cluster_leader", "gauge", "", "1 on the leader, and on a node that is alone.",
+     [](scrape& s) { s.put(s.cluster.leading ? 1 : 0); }},
+    {"weir_cluster_members", "gauge", "state", "Members by state, as this member sees them.",
+     [](scrape& s) {
+       for (const char* state : {"healthy", "draining", "silent", "failed"})
+         s.put(std::ranges::count(s.cluster.members, state, &member_condition::state), state);
+     }},
+    {"weir_cluster_lag_revisions", "gauge", "member", "Revisions that each member is behind the newest one.",
+     [](scrape& s) {
+       if (s.cluster.members.empty())
+         s.put(0);
+       for (const auto& m : s.cluster.members)
+         s.put(m.lag, std::ranges::count(s.cluster.members, m.name, &member_condition::name) == 1 ? m.name : m.id);
+     }},
+    {"weir_cluster_objects", "gauge", "state", "Pins, contents and pieces by the state of their copies on members.",
+     [](scrape& s) { s.put_each(s.cluster.objects.states); }},
+    {"weir_cluster_lost_objects", "gauge", "", "Pins, contents and pieces that have lost their last copy on a member.",
+     [](scrape& s) { s.put(s.cluster.objects.lost); }},
+    {"weir_ffs_instances", "gauge", "", "FFS instances.",
+     [](scrape& s) {
+       std::uint64_t count = 0;
+       (void)s.records->scan_raw(table_id::ffs_instances, {}, [&](auto, auto, auto) { return ++count != 0; });
+       s.put(count);
+     }},
+    {"weir_ffs_open_jobs", "gauge", "scheduler", "Jobs that have not ended, by scheduler.",
+     [](scrape& s) { s.put_each(s.open_jobs); }},
+    {"weir_ffs_jobs", "gauge", "state", "Jobs that have not ended, by state.",
+     [](scrape& s) {
+       const auto running = std::min(s.all_open_jobs, s.totals.running_jobs());
+       s.put(s.all_open_jobs - running, "queued");
+       s.put(running, "in_progress");
+     }},
+    {"weir_ffs_jobs_ended_total", "counter", "state", "Jobs that ended since the start, by state.",
+     [](scrape& s) {
+       auto counts = s.totals.event_counts();
+       for (const std::string_view name : {"job.done", "job.failed", "job.cancelled"})
+         s.put(counts[name], name.substr(4));
+     }},
+    {"weir_ffs_webhooks", "gauge", "state", "Webhooks by delivery state.",
+     [](scrape& s) {
+       s.put(s.delivering_hooks, "delivering");
+       s.put(s.failing_hooks, "failing");
+     }},
+    {"weir_ffs_webhook_backlog_revisions", "gauge", "", "Largest backlog of a failing webhook, in revisions.",
+     [](scrape& s) { s.put(s.backlog); }},
+};
+
+} // namespace
+
+std::string metrics_text(const services& node, const cluster_condition& cluster) {
+  scrape s{node, cluster};
+  for (const auto& family : metric_families) {
+    s.name = family.name;
+    s.label = family.labels;
+    s.text += fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", family.name, family.help, family.type);
+    family.write(s);
+  }
+  return std::move(s.text);
+}
+
+std::string metrics_reference() {
+  std::string page = "# Metrics\n\n`GET /metrics` on the API listener serves these in Prometheus' text format.\n\n"
+                     "| Name | Type | Labels | Meaning |\n|---|---|---|---|\n";
+  for (const auto& family : metric_families)
+    page += fmt::format("| `{}` | {} | {} | {} |\n", family.name, family.type, family.labels, family.help);
+  return page;
+}
+
+} // namespace weir::api

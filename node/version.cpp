@@ -1,9 +1,0 @@
-#include "node/version.hpp"
-
-namespace weir {
-
-std::string_view version() {
-  return WEIR_VERSION;
-}
-
-} // namespace weir
