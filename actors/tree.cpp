@@ -227,9 +227,7 @@ private:
   }
 
   queue::job_services job_services() const {
-    return {actors.keeper,        actors.content,
-            actors.object_store,  
-            parts.routing.router, parts.pieces.parent_path()};
+    return {actors.keeper, actors.content, actors.object_store, parts.routing.router, parts.pieces.parent_path()};
   }
 
   copy_check_options check_options() const {

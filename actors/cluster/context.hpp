@@ -21,8 +21,6 @@ struct cluster_context {
   consensus_actor consensus;
   peer_rpc_actor peers;
   std::shared_ptr<replication_context> replication; ///< set when the actor tree starts
-  /// Whether this member may and can read the source of a data set.
-  std::function<bool(const std::string& path)> can_read_source;
   /// Is called on any thread after `leading` has changed.
   std::function<void()> on_leading_changed = [] {};
 

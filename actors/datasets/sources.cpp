@@ -1,7 +1,7 @@
 #include "actors/datasets/sources.hpp"
 
-#include "storage/datasets/remote_source.hpp"
 #include "messages/types/text.hpp"
+#include "storage/datasets/remote_source.hpp"
 
 #include <algorithm>
 #include <filesystem>

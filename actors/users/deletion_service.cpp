@@ -3,7 +3,6 @@
 #include "actors/accounts/users.hpp"
 #include "actors/content/content.hpp"
 #include "actors/datasets/dataset_contents.hpp"
-#include "actors/users/owned_records.hpp"
 #include "storage/records/transaction_batch.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -76,8 +75,7 @@ result<transaction_builder> finish_deletion(const records::reader& state, const 
 
 } // namespace
 
-deletion_service::deletion_service(keeper_actor keeper)
-    : service{{.events = {event_kind::user_changed}, .parallel = parallel_deletions}}, keeper_{std::move(keeper)} {
+deletion_service::deletion_service() : service{{.events = {event_kind::user_changed}, .parallel = parallel_deletions}} {
   serve(&deletion_service::wait);
 }
 
@@ -102,7 +100,6 @@ task<nothing> deletion_service::reconcile(const std::string& key) {
     WEIR_AWAIT_CHECK(env().directory->ask(self(), *id, {}, remove_owner_data{owner}));
     crash_point("user.service_cleared");
   }
-  WEIR_AWAIT_CHECK(remove_owned_records(*this, keeper_, owner)); // LEGACY
   WEIR_AWAIT_CHECK(remove_contents(owner));
   WEIR_AWAIT_CHECK(commit([&owner](const records::reader& state) { return finish_deletion(state, owner); }));
   crash_point("user.deleted");

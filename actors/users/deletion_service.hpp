@@ -7,14 +7,12 @@
 // out: content.removed, bucket.collected, user.deleted
 #include "actors/accounts/deletion.hpp"
 #include "actors/support/service/service.hpp"
-#include "messages/actors/store.hpp"
 
 namespace weir::accounts {
 
 class deletion_service : public service {
 public:
-  /// `keeper` is null on a node that has no pins.
-  explicit deletion_service(keeper_actor keeper);
+  deletion_service();
 
 private:
   status start(const records::reader& state) override;
@@ -22,8 +20,6 @@ private:
   task<nothing> reconcile(const std::string& key) override;
   task<nothing> remove_contents(const owner_id& owner);
   task<nothing> wait(const request_context& /* c */, const await_deletion& q) { return await_pass(q.owner.value); }
-
-  keeper_actor keeper_;
 };
 
 } // namespace weir::accounts

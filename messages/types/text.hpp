@@ -82,10 +82,3 @@ result<std::string> parse_bearer_token(std::string_view raw);
 error at_line(error e, std::size_t line, std::string_view file);
 
 } // namespace weir
-
-// LEGACY: for callers that still write `cli::`.
-namespace weir::cli {
-using weir::join_with;
-using weir::nearest;
-using weir::split_at;
-} // namespace weir::cli

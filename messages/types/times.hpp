@@ -26,11 +26,3 @@ result<std::int64_t> parse_time(std::string_view text, std::int64_t now_ms);
 result<std::int64_t> parse_api_time(std::string_view text, std::int64_t now_ms);
 
 } // namespace weir
-
-// LEGACY: for callers that still write `cli::`.
-namespace weir::cli {
-using weir::epoch_time_text;
-using weir::parse_api_time;
-using weir::parse_time;
-using weir::time_text;
-} // namespace weir::cli

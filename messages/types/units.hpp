@@ -32,16 +32,3 @@ std::string epochs_text(epoch_delta epochs);
 std::string short_cid(std::string_view cid);
 
 } // namespace weir
-
-// LEGACY: for callers that still write `cli::`.
-namespace weir::cli {
-using weir::epochs_text;
-using weir::parse_duration;
-using weir::parse_number;
-using weir::parse_seconds;
-using weir::parse_size;
-using weir::rate_text;
-using weir::short_cid;
-using weir::size_text;
-using weir::time_text;
-} // namespace weir::cli

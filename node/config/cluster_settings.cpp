@@ -28,7 +28,7 @@ status into_member_name(std::string& name, const std::string& text) {
 
 status into_member_tags(std::map<std::string, std::string>& tags, const std::string& text) {
   tags.clear();
-  for (const auto& item : cli::split_at(text, ',')) {
+  for (const auto& item : split_at(text, ',')) {
     const auto tag = trim_spaces(item);
     const auto equals = tag.find('=');
     if (equals == std::string_view::npos || !is_member_label(tag.substr(0, equals))
@@ -46,9 +46,9 @@ status into_member_tags(std::map<std::string, std::string>& tags, const std::str
 
 status into_milliseconds(std::uint64_t& value, const std::string& text, std::uint64_t min, std::uint64_t max) {
   if (text.ends_with("ms")) {
-    WEIR_TRY(value, cli::parse_number(trim_spaces(std::string_view{text}.substr(0, text.size() - 2))));
+    WEIR_TRY(value, parse_number(trim_spaces(std::string_view{text}.substr(0, text.size() - 2))));
   } else {
-    WEIR_TRY(const auto seconds, cli::parse_seconds(text));
+    WEIR_TRY(const auto seconds, parse_seconds(text));
     value = std::min(seconds, max) * 1000;
   }
   if (value < min || value > max)
@@ -78,7 +78,7 @@ std::map<std::string, std::string> cluster_settings_in_force(const cluster::clus
           {"join", ""},
           {"join-file", c.join_file},
           {"member-name", c.member_name},
-          {"member-tags", cli::join_with(tags, ",")},
+          {"member-tags", join_with(tags, ",")},
           {"election-timeout", std::to_string(c.election_timeout_ms) + "ms"},
           {"replication", std::to_string(c.replication)},
           {"ack-replicas", std::to_string(c.ack_replicas)},

@@ -10,7 +10,7 @@ namespace {
 
 status set_job_setting(queue::job_settings& s, std::string_view key, const std::string& value) {
   auto count = [&](std::uint32_t& field) -> status {
-    WEIR_TRY(const auto number, cli::parse_number(value));
+    WEIR_TRY(const auto number, parse_number(value));
     field = static_cast<std::uint32_t>(std::min<std::uint64_t>(number, UINT32_MAX));
     return {};
   };
@@ -19,11 +19,11 @@ status set_job_setting(queue::job_settings& s, std::string_view key, const std::
     if (key == name)
       return *text = value, status{};
   if (key == "every" || key == "older-than")
-    return into(key == "every" ? s.every : s.older_than, cli::parse_seconds(value));
+    return into(key == "every" ? s.every : s.older_than, parse_seconds(value));
   if (key == "retries" || key == "keep")
     return count(key == "keep" ? s.keep : s.retries);
   if (key == "min-size")
-    return into(s.min_size, cli::parse_size(value));
+    return into(s.min_size, parse_size(value));
   if (key == "repair")
     return into_switch(s.repair, value);
   constexpr std::array<std::string_view, 10> keys{"kind",   "every", "on",         "retries",  "source",

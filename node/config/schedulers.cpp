@@ -37,7 +37,7 @@ status into_selector(scheduler_settings& s, text t) {
 constexpr std::size_t most_parallel = 10'000;
 
 status into_parallel(std::size_t& n, text t) {
-  WEIR_TRY(n, cli::parse_number(t));
+  WEIR_TRY(n, parse_number(t));
   if (n == 0 || n > most_parallel)
     return fail(errc::invalid_argument, "The number of concurrent jobs must be between 1 and 10000.", t,
                 std::to_string(most_parallel));
@@ -57,11 +57,11 @@ constexpr std::array<key, 7> keys{{
     {"parallel", "maximum concurrent jobs, 1 to 10000 (default: 100)",
      [](scheduler_settings& s, text t) { return into_parallel(s.how.parallel, t); }},
     {"repair-every", "DURATION between checks of repairable CIDs (default: 1d)",
-     [](scheduler_settings& s, text t) { return into(s.how.repair_every, cli::parse_duration(t)); }},
+     [](scheduler_settings& s, text t) { return into(s.how.repair_every, parse_duration(t)); }},
     {"max-price", "AMOUNT per GiB and epoch that caps every storage config",
      [](scheduler_settings& s, text t) { return into(s.how.max_price, token_amount::parse_fil(t)); }},
     {"least-size", "minimum SIZE of a DAG for cold storage",
-     [](scheduler_settings& s, text t) { return into(s.how.least_size, cli::parse_size(t)); }},
+     [](scheduler_settings& s, text t) { return into(s.how.least_size, parse_size(t)); }},
 }};
 
 std::string miners_text(const std::vector<address>& miners) {

@@ -44,7 +44,7 @@ status into_budget(node_options& o, text t) {
   }
   auto slash = t.find('/');
   auto amount = token_amount::parse_fil(t.substr(0, slash));
-  auto period = cli::parse_duration(slash == std::string::npos ? "" : t.substr(slash + 1));
+  auto period = parse_duration(slash == std::string::npos ? "" : t.substr(slash + 1));
   if (!amount || amount->negative() || !period || *period <= 0)
     return fail(errc::invalid_argument, "The budget must be AMOUNT/DURATION, such as 10FIL/30d, or none.", t);
   o.budget = *amount;
@@ -103,7 +103,7 @@ constexpr auto all_settings = std::to_array<setting>({
     {"fetch-timeout", "SECONDS", "time without a new block after which a fetch fails", "60",
      [](node_options& o, text t) { return into_number_between(o.fetch_timeout_s, t, 1, 604'800); }},
     {"max-fetch-size", "SIZE", "largest DAG that a fetch accepts", "1TiB",
-     [](node_options& o, text t) { return into(o.max_fetch_size, cli::parse_size(t)); }},
+     [](node_options& o, text t) { return into(o.max_fetch_size, parse_size(t)); }},
     {"private-origins", "", "allow users to fetch from loopback and private addresses", "off",
      [](node_options& o, text t) { return into_switch(o.private_origins, t); }},
     {"dht", "auto|client|server|off", "role in the DHT; auto serves the public one only with a public address", "auto",
@@ -137,15 +137,15 @@ constexpr auto all_settings = std::to_array<setting>({
     {"ack-replicas", "NUMBER", "members that must have an upload before it is acknowledged; at most --replication", "2",
      [](node_options& o, text t) { return into_number_between(o.cluster.ack_replicas, t, 1, 100); }},
     {"failure-grace", "DURATION", "how long a member may be down before its data is copied elsewhere", "10m",
-     [](node_options& o, text t) { return into(o.cluster.failure_grace_s, cli::parse_seconds(t)); }},
+     [](node_options& o, text t) { return into(o.cluster.failure_grace_s, parse_seconds(t)); }},
     {"repair-rate", "NUMBER", "pins and contents that repair and rebalancing may move per second", "100",
      [](node_options& o, text t) { return into_number_between(o.cluster.repair_rate, t, 1, 1'000'000); }},
     {"scrub-interval", "DURATION", "pause between two verifications of all of this member's copies; 0 turns them off",
-     "7d", [](node_options& o, text t) { return into(o.cluster.scrub_interval_s, cli::parse_seconds(t)); }},
+     "7d", [](node_options& o, text t) { return into(o.cluster.scrub_interval_s, parse_seconds(t)); }},
     {"scrub-rate", "SIZE", "bytes per second that such a verification reads; 0 is no limit", "32MiB",
-     [](node_options& o, text t) { return into(o.cluster.scrub_rate, cli::parse_size(t)); }},
+     [](node_options& o, text t) { return into(o.cluster.scrub_rate, parse_size(t)); }},
     {"disk-limit", "SIZE", "size above which the cluster allocates nothing to this member", "the size of the disk",
-     [](node_options& o, text t) { return into(o.cluster.disk_limit, cli::parse_size(t)); }},
+     [](node_options& o, text t) { return into(o.cluster.disk_limit, parse_size(t)); }},
     {"metric-interval", "DURATION", "time between two reports of this member's health and free space", "1s",
      [](node_options& o, text t) { return into_milliseconds(o.cluster.metric_interval_ms, t, 50, 3'600'000); }},
     {"cluster-ipfs", "URL", "RPC API of a Kubo daemon that holds this member's cluster pins", "the node's own store",
@@ -176,7 +176,7 @@ constexpr auto all_settings = std::to_array<setting>({
      [](node_options& o,
         text t) { return into_choice(o.log_level, t, {"trace", "debug", "info", "warn", "error", "off"}); }},
     {"bucket-size", "SIZE", "default size at which a bucket is packed", "16GiB",
-     [](node_options& o, text t) { return into(o.bucket_size, cli::parse_size(t)); }},
+     [](node_options& o, text t) { return into(o.bucket_size, parse_size(t)); }},
     {"small-block", "SIZE",
      "blocks up to this size, at most 1MiB, share pack files; 0 stores each as a file, as Kubo does", "64KiB",
      [](node_options& o, text t) { return into_small_block(o.small_block, t); }},
@@ -189,7 +189,7 @@ constexpr auto all_settings = std::to_array<setting>({
     {"max-fee", "AMOUNT", "maximum gas fee of one chain message, including replacements of a stuck one", "0.07FIL",
      [](node_options& o, text t) { return into_max_fee(o.max_fee, t); }},
     {"chain-rate", "NUMBER", "maximum calls per minute to --chain; 0 means no limit until the endpoint answers 429",
-     "0", [](node_options& o, text t) { return into(o.chain_rate, cli::parse_number(t)); }},
+     "0", [](node_options& o, text t) { return into(o.chain_rate, parse_number(t)); }},
     {"budget", "AMOUNT/DURATION", "spending cap for the deals made in any such period, as in 10FIL/30d", "none",
      into_budget},
     {"allow-padding", "", "pay for pieces that are over 90 % padding without `weir piece approve`", "off",
@@ -199,7 +199,7 @@ constexpr auto all_settings = std::to_array<setting>({
     {"exclude-providers", "ID,…", "make no new deals with these providers", "none",
      [](node_options& o, text t) { return into(o.exclude_providers, parse_providers(split_provider_list(t))); }},
     {"devnet-seed", "NUMBER", "random seed of a new devnet", "1",
-     [](node_options& o, text t) { return into(o.devnet_seed, cli::parse_number(t)); }},
+     [](node_options& o, text t) { return into(o.devnet_seed, parse_number(t)); }},
     {"devnet-profile", "small|real",
      "provider limits of a new devnet: suited to small test data, or like the real network", "small",
      [](node_options& o, text t) {
@@ -208,12 +208,12 @@ constexpr auto all_settings = std::to_array<setting>({
     {"hot-layer", "NAME", "hot layer of the default FFS scheduler, defined in the configuration file",
      "store, the built-in layer", [](node_options& o, text t) { return o.hot_layer = t, status{}; }},
     {"keep-jobs", "NUMBER", "finished FFS jobs kept per CID; 0 keeps all", "100",
-     [](node_options& o, text t) { return into(o.history.jobs, cli::parse_number(t)); }},
+     [](node_options& o, text t) { return into(o.history.jobs, parse_number(t)); }},
     {"keep-jobs-for", "DURATION",
      "delete finished FFS jobs older than this, except the newest of each CID; 0d keeps all", "365d",
-     [](node_options& o, text t) { return into(o.history.age, cli::parse_duration(t)); }},
+     [](node_options& o, text t) { return into(o.history.age, parse_duration(t)); }},
     {"keep-log", "NUMBER", "FFS log lines kept per CID; 0 keeps all", "1000",
-     [](node_options& o, text t) { return into(o.history.lines, cli::parse_number(t)); }},
+     [](node_options& o, text t) { return into(o.history.lines, parse_number(t)); }},
     {"ffs-first-funds", "AMOUNT",
      "amount sent from the node's default address to each new FFS instance; 0FIL sends nothing", "0.25FIL",
      [](node_options& o, text t) { return into_gift(o.ffs_first_funds, t); }},
@@ -224,7 +224,7 @@ constexpr auto all_settings = std::to_array<setting>({
     {"private-providers", "", "allow storage providers at loopback and private addresses", "off",
      [](node_options& o, text t) { return into_switch(o.private_providers, t); }},
     {"journal", "DURATION", "how long events and past revisions are kept; 0d keeps all", "0d",
-     [](node_options& o, text t) { return into(o.journal_epochs, cli::parse_duration(t)); }},
+     [](node_options& o, text t) { return into(o.journal_epochs, parse_duration(t)); }},
 });
 
 } // namespace

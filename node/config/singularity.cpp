@@ -95,7 +95,7 @@ result<std::string> checked_value(const key& k, const std::string& text) {
   } else if (k.is == kind::path) {
     WEIR_CHECK(into_path(value, text));
   } else if (k.is == kind::workers) {
-    WEIR_TRY(const auto count, cli::parse_number(text));
+    WEIR_TRY(const auto count, parse_number(text));
     if (count < 1 || count > 64)
       return fail(errc::invalid_argument, "The number must be between 1 and 64.", text);
   } else if (k.is == kind::s3) {

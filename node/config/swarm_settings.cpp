@@ -12,7 +12,7 @@ namespace {
 status into_checked_list(std::vector<std::string>& list, const std::string& text, bool (*is_valid)(const std::string&),
                          const char* rule) {
   list.clear();
-  for (const auto& item : cli::split_at(text, ','))
+  for (const auto& item : split_at(text, ','))
     if (!is_valid(list.emplace_back(trim_spaces(item))))
       return fail(errc::invalid_argument, rule, item);
   return {};
@@ -51,7 +51,7 @@ status into_peer_ids(std::vector<std::string>& list, const std::string& text) {
 
 status into_gateway_urls(std::vector<std::string>& list, const std::string& text) {
   list.clear();
-  for (const auto& item : cli::split_at(text, ',')) {
+  for (const auto& item : split_at(text, ',')) {
     const auto origin = ipfs::origin::parse(std::string{trim_spaces(item)});
     if (!origin || origin->peer)
       return fail(errc::invalid_argument, "A gateway must be an http or https URL without credentials or a query.");
@@ -61,7 +61,7 @@ status into_gateway_urls(std::vector<std::string>& list, const std::string& text
 }
 
 status into_number_between(std::uint64_t& value, const std::string& text, std::uint64_t min, std::uint64_t max) {
-  WEIR_TRY(value, cli::parse_number(text));
+  WEIR_TRY(value, parse_number(text));
   if (value < min || value > max)
     return fail(errc::invalid_argument,
                 "The number must be between " + std::to_string(min) + " and " + std::to_string(max) + ".", text);
@@ -69,14 +69,14 @@ status into_number_between(std::uint64_t& value, const std::string& text, std::u
 }
 
 std::map<std::string, std::string> swarm_settings_in_force(const node_options& o) {
-  return {{"swarm", cli::join_with(o.swarm, ",")},
-          {"swarm-announce", cli::join_with(o.swarm_announce, ",")},
+  return {{"swarm", join_with(o.swarm, ",")},
+          {"swarm-announce", join_with(o.swarm_announce, ",")},
           {"swarm-security", o.swarm_security},
           {"swarm-connections", std::to_string(o.swarm_connections)},
-          {"bootstrap", cli::join_with(o.bootstrap, ",")},
+          {"bootstrap", join_with(o.bootstrap, ",")},
           {"share", o.share},
-          {"allow-peers", cli::join_with(o.allow_peers, ",")},
-          {"fetch-gateways", cli::join_with(o.fetch_gateways, ",")},
+          {"allow-peers", join_with(o.allow_peers, ",")},
+          {"fetch-gateways", join_with(o.fetch_gateways, ",")},
           {"fetch-timeout", std::to_string(o.fetch_timeout_s)},
           {"max-fetch-size", std::to_string(o.max_fetch_size)},
           {"private-origins", o.private_origins ? "true" : "false"}};

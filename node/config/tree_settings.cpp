@@ -18,7 +18,7 @@ tree_options tree_settings(const node_options& o, std::string_view network) {
   if (!o.max_price.zero())
     t.limits.max_price = t.limits.max_verified_price = o.max_price;
   t.wallet.max_fee = o.max_fee;
-  t.accounts = {o.auth_url, o.auth_server, cli::parse_duration};
+  t.accounts = {o.auth_url, o.auth_server, parse_duration};
   t.limits.only = o.providers;
   t.limits.excluded = o.exclude_providers;
   t.deals.budget = {o.budget, o.budget_period};
@@ -29,7 +29,7 @@ tree_options tree_settings(const node_options& o, std::string_view network) {
   t.ffs.share_address = o.ffs_share_address;
   t.ffs.first_funds = o.ffs_first_funds;
   t.jobs = std::make_shared<const std::vector<queue::queue_job>>(jobs_of(o.jobs).value_or({}));
-  t.prep_workers = cli::parse_number(singularity_setting(o, "deal_preparation_worker.parallelism")).value_or(2);
+  t.prep_workers = parse_number(singularity_setting(o, "deal_preparation_worker.parallelism")).value_or(2);
   if (!is_service_enabled(o, "deal_preparation_worker"))
     t.prep_workers = 0;
   if (o.devnet) // its providers answer at once, or not at all

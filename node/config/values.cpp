@@ -24,7 +24,7 @@ status into_address(std::string& where, const std::string& t) {
   if (colon == t.npos || colon == 0)
     return fail(errc::invalid_argument,
                 "The address must be HOST:PORT, as in 127.0.0.1:3004. Port 0 selects a free port.", t);
-  WEIR_TRY(auto port, cli::parse_number(std::string_view{t}.substr(colon + 1)));
+  WEIR_TRY(auto port, parse_number(std::string_view{t}.substr(colon + 1)));
   if (port > 65535)
     return fail(errc::invalid_argument, "The port must be between 0 and 65535.", t, "65535");
   where = trim_spaces(t);
@@ -34,7 +34,7 @@ status into_address(std::string& where, const std::string& t) {
 status into_choice(std::string& value, const std::string& t, std::initializer_list<std::string_view> choices) {
   const auto word = ascii_lower(trim_spaces(t));
   if (std::find(choices.begin(), choices.end(), word) == choices.end())
-    return fail(errc::invalid_argument, "The value must be one of " + cli::join_with(choices, ", ") + ".", t);
+    return fail(errc::invalid_argument, "The value must be one of " + join_with(choices, ", ") + ".", t);
   value = word;
   return {};
 }
@@ -60,14 +60,14 @@ status into_path(std::string& path, const std::string& t) {
 }
 
 status into_piece_size(std::uint64_t& size, const std::string& t) {
-  WEIR_TRY(size, cli::parse_size(t));
+  WEIR_TRY(size, parse_size(t));
   return valid_piece_size(size)
              ? status{}
              : fail(errc::invalid_argument, "The piece size must be a power of two up to 64GiB, as in 32GiB.", t);
 }
 
 status into_small_block(std::uint64_t& size, const std::string& t) {
-  WEIR_TRY(size, cli::parse_size(t));
+  WEIR_TRY(size, parse_size(t));
   return size <= 1 << 20 ? status{} : fail(errc::invalid_argument, "The size must be at most 1MiB.", t);
 }
 
@@ -100,7 +100,7 @@ status check_section_name(std::string_view kind, std::string_view name) {
 }
 
 error unknown_name(std::string sentence, std::string_view name, std::span<const std::string_view> names) {
-  if (auto near = cli::nearest(name, names); !near.empty())
+  if (auto near = nearest(name, names); !near.empty())
     sentence += " Did you mean '" + near + "'?";
   return fail(errc::usage, std::move(sentence), std::string{name});
 }

@@ -6,7 +6,6 @@
 #include "adapters/datasets/s3_store.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/text.hpp"
-#include "node/cli/options.hpp"
 #include "messages/types/units.hpp"
 #include "node/config/singularity.hpp"
 #include "storage/support/text_file.hpp"
@@ -28,7 +27,7 @@ struct dataset_backend_builder {
     made.single_deals = is_service_enabled(options, "deal_making_service");
     made.url_prefix = get("replication_service.http_url_prefix");
     made.data_folder = options.data;
-    made.reference_roots = cli::split_at(options.reference_root, ':');
+    made.reference_roots = split_at(options.reference_root, ':');
     made.feed_publishers = feed_publishers(options);
     made.check_url = [](std::string url) { return into_http_url(url, url); };
     made.check_remote_source = [](const std::string& path) -> result<std::string> {
@@ -40,7 +39,7 @@ struct dataset_backend_builder {
           {.verb = "HEAD", .url = url, .max_body = UINT64_MAX, .timeout = std::chrono::seconds{30}});
       if (!answer || answer->status != 200)
         return 0;
-      return cli::parse_number(answer->fields.get("Content-Length").value_or("")).value_or(0);
+      return parse_number(answer->fields.get("Content-Length").value_or("")).value_or(0);
     };
   }
 

@@ -11,8 +11,8 @@ using namespace weir;
 
 int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const auto text = fuzz::text_of(data, size);
-  (void)cli::parse_size(text);
-  (void)cli::parse_time(text, 0);
+  (void)parse_size(text);
+  (void)parse_time(text, 0);
   (void)cli::csv_fields(text, ';');
   (void)parse_config(text);
   (void)parse_secret(text);

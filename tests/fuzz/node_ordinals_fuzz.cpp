@@ -1,5 +1,5 @@
 // The input as the ordinal file of the Cap'n Proto schema. What is accepted must read back after a member is appended.
-#include "node/api/rpc/generated/ordinal_file.hpp"
+#include "node/api/rpc/ordinal_file.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace weir;

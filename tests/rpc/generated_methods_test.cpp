@@ -1,8 +1,8 @@
 // The generated Cap'n Proto methods cover the operation table, and the C++ client calls them.
 #include "adapters/rpc/client/operations.hpp"
 #include "node/api/core/routes.hpp"
-#include "node/api/rpc/generated/generated_api.hpp"
-#include "node/api/rpc/generated/method_names.hpp"
+#include "node/api/rpc/generated_api.hpp"
+#include "node/api/rpc/method_names.hpp"
 #include "tests/rpc/client_fixture.hpp"
 
 #include <algorithm>

@@ -30,9 +30,8 @@ task<nothing> import_and_replicate(command c, std::shared_ptr<block_import> bloc
     if (!c.http.x->open())
       co_return fail(errc::cancelled);
     request.cid = root;
-    WEIR_AWAIT(const auto added,
-               task_of<replicated_object>([&](const auto& done) { return add_cluster_pin(c.http, request, done); }));
-    WEIR_AWAIT_CHECK(task_of<nothing>([&](const auto& done) { return await_acknowledged(c.http, added.id, done); }));
+    WEIR_AWAIT(const auto added, add_cluster_pin(c.http, request));
+    WEIR_AWAIT_CHECK(await_acknowledged(c.http, added.id));
   }
   const auto rest = decoder->output.empty() ? "" : c.rewrite(decoder->output);
   c.finish(rest + c.rewrite({}));
@@ -79,7 +78,7 @@ status add_files(const command& c) {
   // The last call has an empty text. Without stream-channels the response is one array.
   auto format = [streamed, first = true](const std::string& lines) mutable {
     std::string out;
-    for (const auto& line : cli::split_at(lines, '\n')) {
+    for (const auto& line : split_at(lines, '\n')) {
       const auto added = json::parse(line).value_or({});
       const auto size = json::parse(added["Size"].string()).value_or({});
       const auto item =

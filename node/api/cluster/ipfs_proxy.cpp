@@ -30,15 +30,15 @@ task<cids> roots_of(const command& c) {
 }
 
 task<replicated_object> pin_root(const command& c, const cluster_pin_request& request) {
-  return task_of<replicated_object>([&](const auto& done) { return add_cluster_pin(c.http, request, done); });
+  return add_cluster_pin(c.http, request);
 }
 
 task<replicated_object> unpin_root(const command& c, const cid& root) {
-  return task_of<replicated_object>([&](const auto& done) { return remove_cluster_pin(c.http, {}, root, done); });
+  return remove_cluster_pin(c.http, {}, root);
 }
 
 task<nothing> await_copies(const command& c, const replicated_object& object) {
-  return task_of<nothing>([&](const auto& done) { return await_acknowledged(c.http, object.id, done); });
+  return await_acknowledged(c.http, object.id);
 }
 
 /// A pin of a DAG that is here is a write, and waits for its copies. Any other is a request to search the network,

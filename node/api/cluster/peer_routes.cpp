@@ -1,11 +1,12 @@
 // /id, /peers, /health, /monitor and /ipfs/gc.
 #include "actors/cluster/members/member_service.hpp"
 #include "actors/cluster/replication/components.hpp"
-#include "node/api/cluster/rest.hpp"
-#include "node/cli/options.hpp"
-#include "node/operations/core/call.hpp"
-#include "node/support/version.hpp"
+#include "actors/ipfs/swarm/requests.hpp"
 #include "messages/types/text.hpp"
+#include "node/api/cluster/rest.hpp"
+#include "node/operations/core/call.hpp"
+#include "node/operations/store/requests.hpp"
+#include "node/support/version.hpp"
 
 #include <set>
 
@@ -148,28 +149,26 @@ task<nothing> graph(command c) {
   co_return nothing{};
 }
 
-status bandwidth(const command& c) {
-  return c.invoke("swarm.peers", json::object(), [c](const json::value& listed) {
-    std::uint64_t in = 0, out = 0;
-    for (const auto& peer : listed["items"].items) {
-      in += peer["bytesReceived"].u64().value_or(0);
-      out += peer["bytesSent"].u64().value_or(0);
-    }
-    c.finish(json::object({{"libp2p", json::object({{"total_in", in}, {"total_out", out}})}}));
-    return status{};
-  });
+task<nothing> bandwidth(command c) {
+  WEIR_AWAIT(const auto listed, call(c.http, ipfs::list_swarm_peers_request{}));
+  std::uint64_t in = 0, out = 0;
+  for (const auto& peer : listed.items) {
+    in += peer.bytes_received;
+    out += peer.bytes_sent;
+  }
+  c.finish(json::object({{"libp2p", json::object({{"total_in", in}, {"total_out", out}})}}));
+  co_return nothing{};
 }
 
 /// A member deletes a copy's blocks when it releases the copy, so only the blocks of imports are left to collect.
-status collect_garbage(const command& c) {
-  return c.invoke("store.gc", json::object(), [c](const json::value&) -> status {
-    WEIR_TRY(const auto self, c.http.newest()->get<cluster::member>(c.http.node->cluster->self));
-    auto peers = json::object();
-    peers.members.emplace_back(
-        self.value.id, json::object({{"peer", self.value.id}, {"peername", self.value.name}, {"keys", json::array()}}));
-    c.finish(json::object({{"peer_map", std::move(peers)}}));
-    return {};
-  });
+task<nothing> collect_garbage(command c) {
+  WEIR_AWAIT_CHECK(call(c.http, collect_garbage_request{}));
+  WEIR_CO_TRY(const auto self, c.http.newest()->get<cluster::member>(c.http.node->cluster->self));
+  auto peers = json::object();
+  peers.members.emplace_back(
+      self.value.id, json::object({{"peer", self.value.id}, {"peername", self.value.name}, {"keys", json::array()}}));
+  c.finish(json::object({{"peer_map", std::move(peers)}}));
+  co_return nothing{};
 }
 
 } // namespace peering
@@ -178,7 +177,7 @@ json::value ipfs_of(const context& c, const cluster::member& m) {
   const auto reports = cluster::components_of(*c.node->cluster).reports();
   const auto report = reports->find(m.id);
   const auto addresses =
-      cli::split_at(report == reports->end() ? "" : value_of(report->second.metrics, cluster::metrics::ipfs), ' ');
+      split_at(report == reports->end() ? "" : value_of(report->second.metrics, cluster::metrics::ipfs), ' ');
   const auto id = addresses.empty() ? m.id : addresses.front().substr(addresses.front().rfind('/') + 1);
   return json::object({{"id", id}, {"addresses", json::array_of(addresses)}, {"error", ""}});
 }
@@ -193,10 +192,10 @@ std::vector<route> peer_routes() {
           {"GET", "/health", no_content, allow::anyone},
           {"GET", "/health/graph", task_route<graph>, allow::admin},
           {"GET", "/health/alerts", task_route<alerts>, allow::admin},
-          {"GET", "/health/bandwidth", bandwidth, allow::admin},
+          {"GET", "/health/bandwidth", task_route<bandwidth>, allow::admin},
           {"GET", "/monitor/metrics", task_route<metrics>, allow::admin},
           {"GET", "/monitor/metrics/{name}", task_route<metrics>, allow::admin},
-          {"POST", "/ipfs/gc", collect_garbage, allow::admin}};
+          {"POST", "/ipfs/gc", task_route<collect_garbage>, allow::admin}};
 }
 
 } // namespace weir::api::cluster_rest

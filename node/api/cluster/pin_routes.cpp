@@ -5,7 +5,6 @@
 #include "messages/types/units.hpp"
 #include "node/api/cluster/rest.hpp"
 #include "node/api/kubo/block_output.hpp"
-#include "node/cli/options.hpp"
 #include "node/operations/core/call.hpp"
 
 #include <set>
@@ -68,13 +67,13 @@ struct status_options {
   std::set<std::string> filter; ///< empty: any
 
   static result<status_options> of(const command& c) {
-    static const auto known = cli::split_at("undefined cluster_error pin_error unpin_error pinned pinning unpinning "
-                                            "unpinned remote pin_queued unpin_queued sharded unexpectedly_unpinned "
-                                            "error queued",
-                                            ' ');
+    static const auto known = split_at("undefined cluster_error pin_error unpin_error pinned pinning unpinning "
+                                       "unpinned remote pin_queued unpin_queued sharded unexpectedly_unpinned "
+                                       "error queued",
+                                       ' ');
     status_options o;
     WEIR_TRY(o.local, c.flag("local"));
-    for (const auto& name : cli::split_at(c.option("filter").value_or(""), ',')) {
+    for (const auto& name : split_at(c.option("filter").value_or(""), ',')) {
       if (std::ranges::count(known, name) == 0)
         return fail(errc::invalid_argument, "`filter` names an unknown status.", name);
       if (name != "undefined")
@@ -226,7 +225,7 @@ task<nothing> status_one(command c) {
 }
 
 task<nothing> status_all(command c) {
-  if (const auto cids = cli::split_at(c.option("cids").value_or(""), ','); !cids.empty()) {
+  if (const auto cids = split_at(c.option("cids").value_or(""), ','); !cids.empty()) {
     WEIR_AWAIT_CHECK(send_statuses(c, cids));
     co_return nothing{};
   }
@@ -274,7 +273,7 @@ status allocation(const command& c) {
 }
 
 status allocations(const command& c) {
-  const auto types = cli::split_at(c.option("filter").value_or(""), ',');
+  const auto types = split_at(c.option("filter").value_or(""), ',');
   bool wanted = types.empty();
   for (const auto& type : types) {
     wanted = wanted || type == "pin" || type == "all";
@@ -297,13 +296,15 @@ status call_for_root(const command& c, Request request) {
     WEIR_TRY(request.cid, result<cid>{root});
     return respond_with_pin(c, std::move(request));
   }
-  auto resolving = c;
-  resolving.arguments = {std::string{path}};
-  return kubo::resolve_arguments(resolving, [c, request](const std::vector<cid>& ids) {
-    auto resolved = request;
-    resolved.cid = ids.at(0);
-    return respond_with_pin(c, std::move(resolved));
+  const auto resolving = std::make_shared<command>(c);
+  resolving->arguments = {std::string{path}};
+  kubo::resolve_arguments(*resolving).then([resolving, request](const result<std::vector<cid>>& ids) mutable {
+    if (!ids)
+      return resolving->fail(ids.error());
+    request.cid = ids->at(0);
+    std::ignore = respond_with_pin(*resolving, std::move(request));
   });
+  return {};
 }
 
 status pin(const command& c) {
@@ -318,7 +319,7 @@ status unpin(const command& c) {
 } // namespace pinning
 
 std::string time_text(unix_ms time) {
-  return time.value == 0 ? "0001-01-01T00:00:00Z" : cli::time_text(time.value / 1000);
+  return time.value == 0 ? "0001-01-01T00:00:00Z" : weir::time_text(time.value / 1000);
 }
 
 result<cluster_pin_request> pin_options_of(const command& c) {
@@ -332,13 +333,13 @@ result<cluster_pin_request> pin_options_of(const command& c) {
   WEIR_TRY(q.replication, c.number("replication", 0));
   WEIR_TRY(q.min_copies, c.number("replication-min", 0));
   WEIR_TRY(q.max_copies, c.number("replication-max", 0));
-  q.members = cli::split_at(text("user-allocations"), ',');
-  q.origins = cli::split_at(text("origins"), ',');
+  q.members = split_at(text("user-allocations"), ',');
+  q.origins = split_at(text("origins"), ',');
   if (const auto at = text("expire-at"); !at.empty() && at != time_text({})) {
-    WEIR_TRY(q.expires, cli::parse_api_time(at, c.http.node->clock().value));
+    WEIR_TRY(q.expires, parse_api_time(at, c.http.node->clock().value));
   }
   if (const auto in = text("expire-in"); !in.empty()) {
-    WEIR_TRY(q.expires_in, cli::parse_seconds(in));
+    WEIR_TRY(q.expires_in, parse_seconds(in));
     if (q.expires_in == 0)
       return fail(errc::invalid_argument, "`expire-in` must be at least one second.", in);
   }

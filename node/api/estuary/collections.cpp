@@ -1,7 +1,8 @@
 // /collections, with the paths of older clients.
 #include "node/api/estuary/objects.hpp"
-#include "node/operations/ipfs/own_peer.hpp"
+#include "node/api/pinning/pin_objects.hpp"
 #include "node/operations/collections/assessed_collections.hpp"
+#include "node/operations/ipfs/own_peer.hpp"
 
 namespace weir::api::estuary {
 
@@ -76,7 +77,7 @@ task<json::value> entries(const request& r) {
   if (dir.empty() && !r.x->request().path.starts_with("/collections/fs/"))
     return render(r, [parent](const records::reader& state) { return list_files(state, parent); });
   dir = dir.empty() ? "/" : dir;
-  WEIR_TRY(const auto path, entry_path(dir));
+  WEIR_TRY(const auto path, pinning::entry_path(dir));
   if (!path.empty() && collections::get_entry(*r.newest(), parent.id, path))
     return refuse(r, errors::not_a_folder, "`dir` names a content, not a folder of the collection.");
   return render(r, [parent, dir, path](const records::reader& state) { return list_folder(state, parent, dir, path); });
@@ -108,7 +109,7 @@ task<json::value> add(const request& r) {
     co_return refuse_content(r, contents.error());
   collections::link_many_request q{{parent.id.value}, {}, r.flag("overwrite")};
   for (const auto& c : *contents) {
-    WEIR_CO_TRY(auto path, entry_path(r.query("dir"), c.name));
+    WEIR_CO_TRY(auto path, pinning::entry_path(r.query("dir"), c.name));
     q.entries.push_back({std::move(path), c.id});
   }
   WEIR_AWAIT_CHECK(call(r, q));
@@ -123,7 +124,7 @@ task<json::value> add_one(const request& r) {
     co_return refuse_content(r, linked.error());
   const auto whole = r.query("path");
   WEIR_CO_TRY(const auto path,
-              entry_path(r.query("dir", "path"), whole.empty() || whole.ends_with('/') ? linked->name : ""));
+              pinning::entry_path(r.query("dir", "path"), whole.empty() || whole.ends_with('/') ? linked->name : ""));
   WEIR_AWAIT_CHECK(call(r, collections::link_request{{{parent.id.value}, path}, linked->id, r.flag("overwrite")}));
   co_return json::object();
 }
@@ -143,7 +144,7 @@ task<json::value> remove_contents(const request& r) {
   collections::remove_entries_request q{{parent.id.value}};
   q.keep_contents = true;
   if (by == "path") {
-    WEIR_CO_TRY(q.path, entry_path(value));
+    WEIR_CO_TRY(q.path, pinning::entry_path(value));
     q.all = q.path.empty();
     q.recursive = !collections::get_entry(*r.newest(), parent.id, q.path).ok();
   } else {

@@ -43,9 +43,9 @@ task<json::value> deals_in_window(const request& r) {
   auto begin_text = r.query("begin");
   if (begin_text.size() == std::string_view{"2006-01-02T15:04"}.size())
     begin_text += ":00Z";
-  WEIR_TRY(const auto seconds, cli::parse_seconds(r.query("duration").empty() ? "24h" : r.query("duration")));
+  WEIR_TRY(const auto seconds, parse_seconds(r.query("duration").empty() ? "24h" : r.query("duration")));
   const auto length = static_cast<std::int64_t>(std::min<std::uint64_t>(seconds, 1ULL << 40)) * 1000;
-  WEIR_TRY(const auto begin, begin_text.empty() ? now - length : cli::parse_api_time(begin_text, now));
+  WEIR_TRY(const auto begin, begin_text.empty() ? now - length : parse_api_time(begin_text, now));
   const bool of_all = !r.query("all").empty() && r.query("all") != "false";
   if (of_all && !r.who.admin)
     return fail(errc::forbidden, "Only an admin may pass `all`.");

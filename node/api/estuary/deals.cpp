@@ -131,7 +131,7 @@ result<std::string> label_for_user(const request& r, const cid& piece, deal_id i
 }
 
 task<json::value> chain_info(const request& r) {
-  WEIR_CO_TRY(const auto id, cli::parse_number(r.capture("id")));
+  WEIR_CO_TRY(const auto id, parse_number(r.capture("id")));
   if (!r.node->chain)
     co_return fail(errc::no_network, "The node has no chain. Start it with --chain or --devnet.");
   WEIR_AWAIT(auto d, r.ask(ask_time, r.node->chain, chain::get_deal{deal_id{id}}));
@@ -160,8 +160,8 @@ task<json::value> estimate(const request& r) {
   if (!duration || !r.body.has("size"))
     co_return fail(errc::invalid_argument, "`size` is required, and `durationBlks` must be a number of epochs.");
   estimate_ops::estimate_request q;
-  WEIR_CO_TRY(q.size, cli::parse_size(r.body["size"].string()));
-  WEIR_CO_TRY(const auto copies, cli::parse_number(r.body.has("replication") ? r.body["replication"].string() : "0"));
+  WEIR_CO_TRY(q.size, parse_size(r.body["size"].string()));
+  WEIR_CO_TRY(const auto copies, parse_number(r.body.has("replication") ? r.body["replication"].string() : "0"));
   if (copies != 0)
     q.copies = static_cast<std::uint32_t>(std::min<std::uint64_t>(copies, UINT32_MAX));
   WEIR_AWAIT(const auto found, call(r, q));

@@ -28,6 +28,7 @@ inline constexpr error_kind miner_not_owned{401, "ERR_MINER_NOT_OWNED"};
 inline constexpr error_kind not_a_folder{400, "ERR_BAD_REQUEST"};
 inline constexpr error_kind token_expired{401, "ERR_TOKEN_EXPIRED"};
 inline constexpr error_kind unknown_server{401, "ERR_NOT_AUTHORIZED"};
+inline constexpr error_kind unsupported_content_type{415, "ERR_UNSUPPORTED_CONTENT_TYPE"};
 inline constexpr error_kind username_taken{400, "ERR_USERNAME_TAKEN"};
 inline constexpr error_kind value_required{404, "ERR_VALUE_REQUIRED"};
 } // namespace errors

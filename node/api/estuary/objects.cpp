@@ -77,19 +77,6 @@ content_list_request newest_contents(bool with_deals) {
   return q;
 }
 
-result<std::vector<content>> contents_with_cid(const records::reader& state, const cid& root) {
-  std::vector<content> found;
-  for (const auto& name : names_of(root)) {
-    WEIR_TRY(const auto keys, state.keys<records::cid_contents>(name));
-    for (const auto& key : keys) {
-      WEIR_TRY(auto each, state.get<content>(std::get<1>(key)));
-      if (each.value.state != content_state::removed)
-        found.push_back(std::move(each.value));
-    }
-  }
-  return found;
-}
-
 result<std::vector<content_with_deals>> public_contents(const records::reader& state, const std::optional<cid>& root) {
   WEIR_TRY(const auto declared, root ? find_public_roots(state, *root) : state.list<public_root>(max_items));
   std::vector<content_with_deals> found;
@@ -199,7 +186,7 @@ json::value failure_json(const deal& d, const content& of) {
 result<json::value> failures_json(const request& r, const std::vector<deal_of_content>& deals) {
   auto wanted = r.page;
   const auto text = r.query("before");
-  WEIR_TRY(const auto before, text.empty() ? INT64_MAX : cli::parse_api_time(text, r.node->clock().value));
+  WEIR_TRY(const auto before, text.empty() ? INT64_MAX : parse_api_time(text, r.node->clock().value));
   auto list = json::array();
   for (const auto& [d, of] : deals)
     if (has_failed(d) && d.created.value <= before && !wanted.add(list.items, failure_json(d, of)))
@@ -231,17 +218,6 @@ result<std::optional<address>> default_address(const records::reader& state) {
       found = w.value.addr;
   }));
   return found;
-}
-
-result<std::string> entry_path(const std::string& dir, const std::string& name) {
-  if (!dir.empty() && !dir.starts_with('/'))
-    return fail(errc::invalid_argument, "`dir` must start with /.");
-  auto path = std::filesystem::path{"/" + dir + "/" + name}.lexically_normal().string();
-  path.erase(path.find_last_not_of('/') + 1);
-  path.erase(0, path.find_first_not_of('/'));
-  if (!name.empty())
-    WEIR_CHECK(collections::check_path(path));
-  return path;
 }
 
 result<collection> collection_by_uuid(const request& r, const records::reader& state, const std::string& uuid) {

@@ -24,8 +24,6 @@ task<json::value> with_content(const request& r) {
 
 /// The contents of a CID in either version that the caller sees.
 task<std::vector<content_with_deals>> contents_by_cid(const context& c, std::string_view text);
-/// LEGACY: the same of all owners.
-result<std::vector<content>> contents_with_cid(const records::reader& state, const cid& root);
 content_list_request newest_contents(bool with_deals);
 /// The contents that are public, of one CID or of all.
 result<std::vector<content_with_deals>> public_contents(const records::reader& state,
@@ -57,8 +55,6 @@ result<json::value> failures_json(const request& r, const std::vector<deal_of_co
 /// The address that pays for the node, once it has one.
 result<std::optional<address>> default_address(const records::reader& state);
 
-/// Joins Estuary's `dir` and a name into the path of an entry. errc::invalid_argument.
-result<std::string> entry_path(const std::string& dir, const std::string& name = {});
 /// errc::forbidden for another user's collection.
 result<collection> collection_by_uuid(const request& r, const records::reader& state, const std::string& uuid);
 

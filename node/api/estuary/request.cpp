@@ -94,26 +94,6 @@ error not_implemented(std::string_view replacement) {
   return fail(errc::unsupported, "This route served only Estuary's internals. " + std::string{replacement});
 }
 
-// LEGACY
-error refusal(errc code, std::string reason, std::string details) {
-  return fail(code, std::move(details), std::move(reason), "reason");
-}
-
-// LEGACY
-void send_error(const request& r, const error& why, int code) {
-  why.limit == "reason" ? refuse(r, {code != 0 ? code : kind_of_error(why.code).status, why.value}, why.message)
-                        : refuse(r, why);
-}
-
-// LEGACY
-task<json::value> action::run_legacy(const request& r, std::function<status(const request&, const answer&)> handler) {
-  WEIR_AWAIT_RESULT(auto document, task_of<json::value>([&](const answer& done) { return handler(r, done); }));
-  if (document)
-    co_return document;
-  send_error(r, document.error());
-  co_return already_sent();
-}
-
 task<json::value> render(const request& r, render_function f) {
   context reader = r;
   if (reader.who.owner.value.empty()) // the pool lets work without an owner fill the lane
@@ -156,7 +136,7 @@ void set(json::value& object, std::string_view name, const json::literal& conten
 }
 
 std::string time_text(unix_ms time) {
-  return time.value == 0 ? "0001-01-01T00:00:00Z" : cli::time_text(time.value / 1000);
+  return time.value == 0 ? "0001-01-01T00:00:00Z" : weir::time_text(time.value / 1000);
 }
 
 } // namespace weir::api::estuary

@@ -45,17 +45,8 @@ struct request : http_call {
   context as_user() const;
 };
 
-using answer = reply<json::value>; // LEGACY
-
 /// Returns the body of the response. The request lives until the task ends.
-struct action : std::function<task<json::value>(const request&)> {
-  using function::function;
-
-  // LEGACY
-  template <std::invocable<const request&, const answer&> Handler>
-  action(Handler handler) : function{[handler](const request& r) { return run_legacy(r, handler); }} {}
-  static task<json::value> run_legacy(const request& r, std::function<status(const request&, const answer&)> handler);
-};
+using action = std::function<task<json::value>(const request&)>;
 
 struct route {
   std::string_view paths; ///< the verb and one or more paths, separated by spaces
@@ -108,10 +99,6 @@ json::value refuse(const request& r, const error_kind& kind, std::string_view de
 json::value refuse(const request& r, const error& why, const std::vector<error_row>& rows = {});
 /// Answers 501 with `replacement`, for a route that served only Estuary's internals.
 error not_implemented(std::string_view replacement);
-
-// LEGACY: `refuse` replaces these two. Only `action::run_legacy` and `send_error` understand such an error.
-error refusal(errc code, std::string reason, std::string details);
-void send_error(const request& r, const error& why, int code = 0);
 
 /// For `map`: answers any response with this document.
 struct answer_with {

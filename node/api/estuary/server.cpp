@@ -1,12 +1,12 @@
 #include "node/api/estuary/server.hpp"
 
+#include "messages/types/units.hpp"
 #include "node/api/accounts/login.hpp"
 #include "node/api/cluster/sync.hpp"
 #include "node/api/core/open_requests.hpp"
+#include "node/api/estuary/pinning_routes.hpp"
 #include "node/api/estuary/request.hpp"
 #include "node/api/estuary/totals.hpp"
-#include "node/api/pinning/routes.hpp"
-#include "messages/types/units.hpp"
 
 namespace weir::api::estuary {
 
@@ -61,7 +61,7 @@ result<paging> paging_of(const request& r, std::size_t default_limit) {
   auto read = [&](std::string_view name) -> result<std::uint64_t> {
     const auto text = r.query(name);
     const bool negative = text.starts_with('-'); // Estuary ignores such a value
-    const auto parsed = cli::parse_number(text.empty() ? "0" : text.substr(negative ? 1 : 0));
+    const auto parsed = parse_number(text.empty() ? "0" : text.substr(negative ? 1 : 0));
     if (!parsed)
       return fail(errc::invalid_argument, "`" + std::string{name} + "` must be an integer.");
     return negative ? 0 : *parsed;

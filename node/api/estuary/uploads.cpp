@@ -18,14 +18,15 @@ namespace weir::api::estuary {
 namespace upload_api {
 
 /// Answers the request itself if the caller has the CID already and has asked not to add it again.
-result<bool> refuse_duplicate(const request& r, const cid& root, int code) {
+task<bool> refuse_duplicate(const request& r, cid root, int code) {
   if (!r.flag("ignore-dupes"))
-    return false;
-  WEIR_TRY(const auto same, contents_with_cid(*r.newest(), root));
-  if (std::ranges::find(same, r.who.owner, &content::owner) == same.end())
-    return false;
-  r.send(code, json::object({{"message", "this content is already preserved under cid:" + root.text()}}));
-  return true;
+    co_return false;
+  const auto user = r.as_user();
+  const auto text = root.text();
+  WEIR_AWAIT(const auto same, contents_by_cid(user, text));
+  if (!same.empty())
+    r.send(code, json::object({{"message", "this content is already preserved under cid:" + text}}));
+  co_return !same.empty();
 }
 
 result<json::value> added_json(const request& r, const content& made) {
@@ -96,7 +97,7 @@ private:
     open_upload_request wanted;
     wanted.name = field("filename").empty() ? sent_name_ : field("filename");
     if (const auto text = field("replication"); !text.empty()) {
-      const auto copies = cli::parse_number(text);
+      const auto copies = parse_number(text);
       if (!copies || *copies < 1 || *copies > max_content_copies)
         return fail(errc::invalid_argument, "`replication` must be between 1 and 64.");
       wanted.copies = static_cast<std::uint32_t>(*copies);
@@ -110,7 +111,7 @@ private:
       WEIR_TRY(found.into, collection_by_uuid(r_, *r_.newest(), uuid));
       if (found.into->owner != r_.who.owner)
         return fail(errc::forbidden, "The collection belongs to another user.");
-      WEIR_TRY(found.path, entry_path(field("dir", "colpath"), name));
+      WEIR_TRY(found.path, pinning::entry_path(field("dir", "colpath"), name));
     }
     return found;
   }
@@ -173,10 +174,13 @@ private:
       sent_name_ = file.cid.text();
     WEIR_CO_TRY(const auto wanted, settings());
     WEIR_CO_TRY(const auto entry, target(wanted.name));
-    WEIR_CO_TRY(const bool overwrite, may_overwrite(entry));
-    WEIR_CO_TRY(const bool duplicate, refuse_duplicate(r_, file.cid, 409));
+    WEIR_CO_TRY(const bool overwrite,
+                entry.into&& field("overwrite") == "true" ? may_replace(r_, entry.into->id, entry.path) : false);
+    if (entry.into && !overwrite && collections::get_entry(*r_.newest(), entry.into->id, entry.path))
+      co_return path_taken("The collection has a file at this path. Pass overwrite=true to replace it.");
+    WEIR_AWAIT(const bool duplicate, refuse_duplicate(r_, file.cid, 409));
     if (duplicate)
-      co_return json::value{}; // the response has been sent
+      co_return already_sent();
     WEIR_AWAIT(auto made, call(r_, commit_upload_request{{state_->file.upload.value}}));
     committed_ = true;
     if (const auto copies = wanted.copies.value_or(made.copies); wanted.name != made.name || copies != made.copies) {
@@ -187,24 +191,14 @@ private:
     if (entry.into) {
       const collections::link_request link{{{entry.into->id.value}, entry.path}, made.id, overwrite};
       WEIR_AWAIT_RESULT(const auto linked, r_.ask(collections::link_upload_request{link}));
-      if (!linked)
-        co_return linked.error().code == errc::already_exists ? path_taken(linked.error().message) : linked.error();
+      if (!linked && linked.error().code == errc::already_exists)
+        co_return path_taken(linked.error().message);
+      WEIR_CO_CHECK(linked);
     }
     co_return added_json(r_, made);
   }
 
-  result<bool> may_overwrite(const entry_target& entry) const {
-    if (!entry.into)
-      return false;
-    WEIR_TRY(const bool overwrite, field("overwrite") == "true" ? may_replace(r_, entry.into->id, entry.path) : false);
-    if (!overwrite && collections::get_entry(*r_.newest(), entry.into->id, entry.path))
-      return path_taken("The collection has a file at this path. Pass overwrite=true to replace it.");
-    return overwrite;
-  }
-
-  static error path_taken(const std::string& details) {
-    return refusal(errc::already_exists, "ERR_CONTENT_IN_COLLECTION", details);
-  }
+  json::value path_taken(std::string_view details) const { return refuse(r_, errors::content_in_collection, details); }
 
   static constexpr std::string_view default_name = "unnamed";
   const request& r_;
@@ -215,57 +209,56 @@ private:
   bool opened_ = false, committed_ = false;
 };
 
-status add_file(const request& r, const answer& done) {
+task<json::value> add_file(const request& r) {
   const auto boundary = http::multipart_boundary(r.x->request().header("content-type").value_or(""));
-  if (boundary)
-    return reply_with(done, body_upload::serve(r, *boundary));
-  send_error(r, refusal(errc::invalid_argument, "ERR_UNSUPPORTED_CONTENT_TYPE", boundary.error().message), 415);
-  return {};
+  if (!boundary)
+    return refuse(r, errors::unsupported_content_type, boundary.error().message);
+  return body_upload::serve(r, *boundary);
 }
 
-status add_car(const request& r, const answer& done) {
-  return reply_with(done, body_upload::serve(r, {}));
+task<json::value> add_car(const request& r) {
+  return body_upload::serve(r, {});
 }
 
-/// Older clients send `root`, `filename`, `peers`, `coluuid` and `dir` instead of a Pin.
-status add_pin(const request& r, int duplicate_status, const answer& done) {
+/// Returns a PinStatus. Older clients send `root`, `filename`, `peers`, `coluuid` and `dir` instead of a Pin.
+task<json::value> add_pin(const request& r, int duplicate_status) {
   auto either = [&](std::string_view name, std::string_view other) { return r.body[r.body.has(name) ? name : other]; };
   auto meta = r.body.has("meta") ? r.body["meta"] : json::object();
   if (const auto uuid = r.body["coluuid"].string(); !uuid.empty() && meta.is_object()) {
-    WEIR_CHECK(collection_by_uuid(r, *r.newest(), uuid));
+    WEIR_CO_CHECK(collection_by_uuid(r, *r.newest(), uuid));
     set(meta, "collection", uuid);
     set(meta, "dir", r.body["dir"].string());
   }
-  WEIR_TRY(const auto root, cid::parse(either("cid", "root").string()));
-  WEIR_TRY(const bool duplicate, refuse_duplicate(r, root, duplicate_status));
+  WEIR_CO_TRY(const auto root, cid::parse(either("cid", "root").string()));
+  WEIR_AWAIT(const bool duplicate, refuse_duplicate(r, root, duplicate_status));
   if (duplicate)
-    return {};
+    co_return already_sent();
   const auto pin = json::object({{"cid", either("cid", "root")},
                                  {"name", either("name", "filename")},
                                  {"origins", either("origins", "peers")},
                                  {"meta", std::move(meta)}});
-  return pinning::add_pin_object(r, pin, {}, done, r.flag("overwrite") || r.body["overwrite"].boolean());
+  const bool overwrite = r.flag("overwrite") || r.body["overwrite"].boolean();
+  WEIR_AWAIT_RESULT(auto added, pinning::add_pin_object(r, pin, {}, overwrite));
+  co_return added;
 }
 
-json::value content_number(const json::value& pin_status) {
-  return number("content", pinning::content_of_request(pin_status["requestid"].text));
+task<json::value> add_ipfs(const request& r) {
+  WEIR_AWAIT(auto pin_status, add_pin(r, 302));
+  if (is_already_sent(pin_status))
+    co_return pin_status;
+  WEIR_CO_TRY(const auto root, cid::parse(pin_status["pin"]["cid"].text));
+  content pending{content_id{pinning::content_of_request(pin_status["requestid"].text)}, r.who.owner,
+                  pin_status["pin"]["name"].text, root};
+  pending.created = r.node->clock();
+  set(pin_status, "content", content_json(pending));
+  co_return pin_status;
 }
 
-status add_ipfs(const request& r, const answer& done) {
-  return add_pin(r, 302, done.from<json::value>([r](json::value pin_status) -> result<json::value> {
-    WEIR_TRY(const auto root, cid::parse(pin_status["pin"]["cid"].text));
-    content pending{content_id{pinning::content_of_request(pin_status["requestid"].text)}, r.who.owner,
-                    pin_status["pin"]["name"].text, root};
-    pending.created = r.node->clock();
-    set(pin_status, "content", content_json(pending));
-    return pin_status;
-  }));
-}
-
-status create(const request& r, const answer& done) {
-  return add_pin(r, 409, done.from<json::value>([](const json::value& pin_status) {
-    return json::object({{"id", content_number(pin_status)}});
-  }));
+task<json::value> create(const request& r) {
+  WEIR_AWAIT(const auto pin_status, add_pin(r, 409));
+  if (is_already_sent(pin_status))
+    co_return pin_status;
+  co_return json::object({{"id", number("content", pinning::content_of_request(pin_status["requestid"].text))}});
 }
 
 } // namespace upload_api
@@ -278,7 +271,7 @@ routes upload_routes() {
       {"POST /content/add-ipfs", level::upload, add_ipfs, 202},
       {"POST /content/create", level::upload, create},
       {"POST /content/importdeal", level::upload,
-       [](auto&, auto&) { return not_implemented("Take over existing deals with `weir ffs push --import-deal`."); }},
+       [](const request&) { return not_implemented("Take over existing deals with `weir ffs push --import-deal`."); }},
   };
 }
 

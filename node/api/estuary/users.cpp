@@ -2,11 +2,11 @@
 #include "actors/accounts/provider_choices.hpp"
 #include "actors/credentials/credentials.hpp"
 #include "messages/types/multibase.hpp"
+#include "messages/types/units.hpp"
 #include "node/api/accounts/login.hpp"
 #include "node/api/estuary/objects.hpp"
-#include "messages/types/units.hpp"
-#include "node/operations/accounts/requests.hpp"
 #include "node/config/tree_settings.hpp"
+#include "node/operations/accounts/requests.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 namespace weir::api::estuary {
@@ -103,7 +103,7 @@ task<json::value> create_key(const request& r) {
   if (expiry.empty() && allowed >= default_expiry) {
     q.seconds = default_seconds;
   } else if (!expiry.empty() && expiry != "false") {
-    WEIR_TRY(const auto seconds, cli::parse_seconds(expiry));
+    WEIR_TRY(const auto seconds, parse_seconds(expiry));
     q.seconds = static_cast<std::int64_t>(seconds);
   }
   return call(r, q).map([](const credentials::created_key& key) { return key_json(key, key.token); });

@@ -28,7 +28,7 @@ void authorize_root(const context& c, const gateway::root_query& query,
     else
       done(any_local ? result<gateway::root_access>{gateway::root_access{{}, true, false}} : kept.error());
   };
-  find_kept(c, query.root, found, query.cached_only ? read_from::local : read_from::local_or_provider, true);
+  find_kept(c, query.root, query.cached_only ? read_from::local : read_from::local_or_provider, true).then(found);
 }
 
 /// Every request asks this, so a node without public roots answers from memory.

@@ -133,13 +133,6 @@ task<std::vector<cid>> resolve_arguments(const command& c) {
   co_return *ids;
 }
 
-// LEGACY
-status resolve_arguments(const command& c, const std::function<status(const std::vector<cid>&)>& next) {
-  const auto kept = std::make_shared<const command>(c);
-  return reply_with(c.then<std::vector<cid>>([kept, next](const auto& ids) { return next(ids); }),
-                    resolve_arguments(*kept));
-}
-
 body_producer whole_output(http::owned_bytes data) {
   return [data = std::move(data)](body_part& part) {
     append(part, as_text(data.view));

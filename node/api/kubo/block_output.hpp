@@ -41,8 +41,6 @@ struct path_output {
 status send_paths(const command& c, const path_output& output);
 /// Returns the CID at the end of each argument's path. `c` must live until the task ends.
 task<std::vector<cid>> resolve_arguments(const command& c);
-// LEGACY
-status resolve_arguments(const command& c, const std::function<status(const std::vector<cid>&)>& next);
 
 /// A producer of one part.
 body_producer whole_output(http::owned_bytes data);

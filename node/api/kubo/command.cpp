@@ -2,8 +2,6 @@
 
 #include "messages/types/text.hpp"
 #include "messages/types/user_error.hpp"
-#include "node/operations/core/call.hpp"
-#include "node/operations/schema/json.hpp"
 
 #include <charconv>
 
@@ -32,28 +30,6 @@ int kubo_status(errc code) {
 error invalid_option(std::string_view name, const std::string& rule, const std::string& value) {
   return fail(errc::invalid_argument, "The option `" + std::string{name} + "` must be " + rule + ".", value);
 }
-
-/// Runs the steps in a loop, so that those that continue at once do not grow the stack.
-struct step_sequence : std::enable_shared_from_this<step_sequence> {
-  std::function<status(std::size_t, const command::continuation&)> step;
-  command::continuation done;
-  std::size_t count = 0, index = 0;
-  bool in_step = false, continued = false;
-
-  status advance() {
-    continued = true;
-    while (!in_step && std::exchange(continued, false)) {
-      if (index == count)
-        return done();
-      in_step = true;
-      auto started = step(index++, [me = shared_from_this()] { return me->advance(); });
-      in_step = false;
-      if (!started)
-        return started.error();
-    }
-    return {};
-  }
-};
 
 } // namespace
 
@@ -145,39 +121,6 @@ void command::fail(const error& why, int status) const {
 
 status command::check_open() const {
   return http.x->open() ? status{} : weir::fail(errc::cancelled);
-}
-
-status command::invoke(std::string_view name, const json::value& request,
-                       const std::function<status(const json::value&)>& next) const {
-  const auto* op = find_operation(core_operations(), name);
-  if (op == nullptr)
-    return weir::fail(errc::internal, "There is no such operation.", std::string{name});
-  WEIR_CHECK(authorize(http.who, op->allowed));
-  const auto input = op->request->create();
-  WEIR_CHECK(schema::read_members(*op->request, input.get(), request));
-  const completion done{[self = *this, op, next](const error* failure, const void* response) {
-    if (failure != nullptr)
-      return self.fail(*failure);
-    json::writer w;
-    op->response != nullptr ? schema::write_json(w, *op->response, response) : void(w.null());
-    self.then<json::value>(next)(json::parse(w.text()));
-  }};
-  call_operation(std::make_shared<http_call>(http), *op, {op->request, input})
-      .then([done](const result<schema::boxed>& response) {
-        response ? done.succeed(response->value.get()) : done(response.error());
-      });
-  return {};
-}
-
-status command::for_each(std::size_t count, const std::function<status(std::size_t, const continuation&)>& step,
-                         const continuation& done) const {
-  auto sequence = std::make_shared<step_sequence>();
-  sequence->step = [x = http.x, step](std::size_t index, const continuation& next) {
-    return x->open() ? step(index, next) : status{weir::fail(errc::cancelled)};
-  };
-  sequence->done = done;
-  sequence->count = count;
-  return sequence->advance();
 }
 
 } // namespace weir::api::kubo

@@ -39,25 +39,6 @@ struct command {
 
   /// errc::cancelled once the client has gone.
   status check_open() const;
-
-  // LEGACY: the rest of this struct.
-
-  /// Returns a reply that passes a value to `next`, which returns a status. Any error fails the command.
-  template <class T, class Next>
-  reply<T> then(Next next) const {
-    return reply<T>{[self = *this, next](const error* failure, const void* value) {
-      if (const status done = failure != nullptr ? status{*failure} : next(*static_cast<const T*>(value)); !done)
-        self.fail(done.error());
-    }};
-  }
-
-  /// Runs one of Weir's operations as the caller, with JSON in and out.
-  status invoke(std::string_view name, const json::value& request,
-                const std::function<status(const json::value&)>& next) const;
-  /// Runs `step` for each index below `count`, one after another, and then `done`. A step calls `next` to continue.
-  using continuation = std::function<status()>;
-  status for_each(std::size_t count, const std::function<status(std::size_t, const continuation& next)>& step,
-                  const continuation& done) const;
 };
 
 std::string json_line(const json::value& object);

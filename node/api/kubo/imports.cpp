@@ -12,7 +12,7 @@ namespace imports {
 task<nothing> pin_root(const command& c, const pin_request& request) {
   if (!c.http.x->open())
     return fail(errc::cancelled);
-  return task_of<nothing>([&](const reply<nothing>& done) { return pin_publicly(c.http, request, done); });
+  return pin_publicly(c.http, request);
 }
 
 /// The import stays open until the last pin is made, which protects the blocks from garbage collection.

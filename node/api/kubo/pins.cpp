@@ -226,7 +226,7 @@ task<std::string> remove_blocks(const command& c) {
   WEIR_CO_TRY(const bool force, c.flag("force", false, "f"));
   WEIR_CO_TRY(const bool quiet, c.flag("quiet", false, "q"));
   WEIR_AWAIT(const auto ids, resolve_arguments(c));
-  WEIR_AWAIT(const auto deleted, task_of<cids>([&](const auto& done) { return delete_unpinned(c.http, ids, done); }));
+  WEIR_AWAIT(const auto deleted, delete_unpinned(c.http, ids));
   std::string lines;
   for (const auto& id : ids) {
     WEIR_CO_TRY(const auto pinned, own_pin(c, id));
@@ -240,7 +240,7 @@ task<std::string> remove_blocks(const command& c) {
 
 task<std::string> collect_garbage(const command& c) {
   WEIR_CO_TRY(const bool silent, c.flag("silent"));
-  WEIR_AWAIT(const auto deleted, task_of<cids>([&](const auto& done) { return delete_unpinned(c.http, {}, done); }));
+  WEIR_AWAIT(const auto deleted, delete_unpinned(c.http, {}));
   if (c.http.who.admin)
     WEIR_AWAIT_CHECK(call(c.http, collect_garbage_request{}));
   std::string lines;

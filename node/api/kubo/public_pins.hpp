@@ -12,10 +12,6 @@ struct pin_request {
 
 /// Pins blocks that the node has. errc::not_found names one that it lacks.
 task<nothing> pin_publicly(context c, pin_request request);
-// LEGACY
-inline status pin_publicly(const context& c, const pin_request& request, const reply<nothing>& done) {
-  return reply_with(done, pin_publicly(c, request));
-}
 
 /// Also fetches missing blocks through the pin queue. The fetch is cancelled if the client disconnects.
 /// With `progress` it sends a line whenever the queue reports progress.

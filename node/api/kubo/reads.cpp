@@ -84,7 +84,7 @@ std::string modification_time(const unixfs::attributes& attr) {
   constexpr std::int64_t end_of_year_9999 = 253'402'300'799;
   if (!attr.mtime || attr.mtime->seconds < 0 || attr.mtime->seconds > end_of_year_9999)
     return "0001-01-01T00:00:00Z"; // Go's zero time
-  auto text = cli::time_text(attr.mtime->seconds);
+  auto text = weir::time_text(attr.mtime->seconds);
   if (attr.mtime->nanoseconds != 0)
     text.insert(text.size() - 1, "." + std::to_string(1'000'000'000 + attr.mtime->nanoseconds).substr(1));
   return text;

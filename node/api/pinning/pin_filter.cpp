@@ -51,7 +51,7 @@ std::u32string code_points(std::string_view text, bool lower_case) {
 
 status read_time(const http::query& query, const std::string& name, unix_ms now, std::int64_t& into) {
   if (const auto text = query.get(name)) {
-    const auto time = cli::parse_time(*text, now.value);
+    const auto time = parse_time(*text, now.value);
     if (!time)
       return invalid_parameter(name, "a time such as 2026-07-27T17:32:28.276Z", *text);
     into = *time;
@@ -105,7 +105,7 @@ result<pin_filter> pin_filter::parse(const http::query& query, unix_ms now) {
   WEIR_CHECK(read_time(query, "before", now, f.before));
   WEIR_CHECK(read_time(query, "after", now, f.after));
   const auto limit = query.get("limit").value_or("10");
-  f.limit = cli::parse_number(limit).value_or(0);
+  f.limit = parse_number(limit).value_or(0);
   if (f.limit == 0 || f.limit > max_limit)
     return invalid_parameter("limit", "between 1 and 1000", limit);
   f.statuses = list_items(query, "status");

@@ -8,8 +8,6 @@
 
 namespace weir::api::pinning {
 
-using weir::request_id_of; // LEGACY
-
 result<std::vector<service_pin::meta_entry>> parse_meta(const json::value& object);
 
 struct pin_filter {

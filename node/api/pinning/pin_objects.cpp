@@ -5,7 +5,6 @@
 #include "actors/ipfs/fetches.hpp"
 #include "adapters/json/build.hpp"
 #include "messages/types/times.hpp"
-#include "node/api/estuary/objects.hpp"
 #include "node/api/pinning/pin_filter.hpp"
 #include "node/operations/core/call.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
@@ -37,7 +36,7 @@ json::value pin_status_json(const ipfs::pin_object_view& pin, const json::value&
   auto sent = json::object({{"cid", pin.cid.text()}, {"origins", json::array_of(pin.origins)}, {"meta", meta}});
   if (!pin.name.empty())
     sent.members.emplace_back("name", json::scalar(pin.name));
-  auto created = cli::time_text(pin.created.value / 1000);
+  auto created = weir::time_text(pin.created.value / 1000);
   created.insert(created.size() - 1, "." + std::to_string(1000 + pin.created.value % 1000).substr(1));
   return json::object({{"requestid", pin.request_id},
                        {"status", pin.status},
@@ -85,7 +84,7 @@ status read_collection(const context& c, const json::value& meta, ipfs::pin_obje
     return {};
   pin.collection = into->value.id;
   const auto name = check_name(pin.name, upload_limits{}.name) ? pin.name : pin.cid.text();
-  WEIR_TRY(pin.path, estuary::entry_path(meta["dir"].text, name));
+  WEIR_TRY(pin.path, entry_path(meta["dir"].text, name));
   return {};
 }
 
@@ -114,6 +113,17 @@ result<json::value> read_pin_results(const records::reader& state, const owner_i
 }
 
 } // namespace
+
+result<std::string> entry_path(const std::string& dir, const std::string& name) {
+  if (!dir.empty() && !dir.starts_with('/'))
+    return fail(errc::invalid_argument, "`dir` must start with /.");
+  auto path = std::filesystem::path{"/" + dir + "/" + name}.lexically_normal().string();
+  path.erase(path.find_last_not_of('/') + 1);
+  path.erase(0, path.find_first_not_of('/'));
+  if (!name.empty())
+    WEIR_CHECK(collections::check_path(path));
+  return path;
+}
 
 task<json::value> add_pin_object(const context& c, const json::value& body, const std::string& replaces,
                                  bool overwrite) {

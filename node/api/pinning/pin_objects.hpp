@@ -7,6 +7,9 @@
 
 namespace weir::api::pinning {
 
+/// Joins Estuary's `dir` and a name into the path of an entry. errc::invalid_argument.
+result<std::string> entry_path(const std::string& dir, const std::string& name = {});
+
 /// Takes a Pin and returns its PinStatus. `replaces` is a request id, or empty. If `meta.collection` is the id of one
 /// of the caller's collections, the content is put there at `meta.dir`, as in Estuary.
 task<json::value> add_pin_object(const context& c, const json::value& body, const std::string& replaces,
@@ -19,15 +22,5 @@ task<json::value> get_pin_object(const context& c, const std::string& request_id
 task<nothing> remove_pin_object(const context& c, const std::string& request_id);
 /// Returns PinResults.
 task<json::value> list_pin_objects(context c, http::query query);
-
-// LEGACY
-inline status add_pin_object(const context& c, const json::value& body, const std::string& replaces,
-                             const reply<json::value>& done, bool overwrite = false) {
-  return reply_with(done, add_pin_object(c, body, replaces, overwrite));
-}
-// LEGACY
-inline status remove_pin_object(const context& c, const std::string& request_id, const reply<nothing>& done) {
-  return reply_with(done, remove_pin_object(c, request_id));
-}
 
 } // namespace weir::api::pinning

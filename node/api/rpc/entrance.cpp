@@ -1,7 +1,7 @@
 // The bootstrap capability, and the capabilities of a session.
 #include "node/api/rpc/capabilities.hpp"
-#include "node/api/rpc/generated/generated_api.hpp"
-#include "node/api/rpc/generated/generated_schema.hpp"
+#include "node/api/rpc/generated_api.hpp"
+#include "node/api/rpc/generated_schema.hpp"
 #include "node/support/version.hpp"
 
 #include <bit>

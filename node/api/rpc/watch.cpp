@@ -1,9 +1,9 @@
 #include "node/api/rpc/watch.hpp"
 
-#include "node/api/rpc/generated/generated_schema.hpp"
-#include "node/api/rpc/generated/method_names.hpp"
-#include "node/api/rpc/generated/struct_values.hpp"
+#include "node/api/rpc/generated_schema.hpp"
+#include "node/api/rpc/method_names.hpp"
 #include "node/api/rpc/outlet.hpp"
+#include "node/api/rpc/struct_values.hpp"
 #include "node/operations/core/forwarding.hpp"
 
 #include <algorithm>

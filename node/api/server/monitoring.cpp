@@ -38,8 +38,9 @@ task<health_view> ready_for_writes(const context& c, const no_request&) {
 }
 
 status metrics(const http_call& c, const no_request&) {
-  read_condition(c, [c](const cluster_condition& cluster) {
-    c.respond({200, {{"Content-Type", "text/plain; version=0.0.4; charset=utf-8"}}, metrics_text(*c.node, cluster)});
+  read_condition(c).then([c](const result<cluster_condition>& cluster) {
+    const auto text = metrics_text(*c.node, cluster.value_or({}));
+    c.respond({200, {{"Content-Type", "text/plain; version=0.0.4; charset=utf-8"}}, text});
   });
   return {};
 }

@@ -1,7 +1,7 @@
 // The routes of Singularity's deal preparation service, with its JSON.
+#include "messages/types/units.hpp"
 #include "node/api/core/routes.hpp"
 #include "node/api/singularity/calls.hpp"
-#include "messages/types/units.hpp"
 #include "node/operations/datasets/dataset_details.hpp"
 #include "storage/datasets/file_list.hpp"
 
@@ -17,7 +17,7 @@ constexpr std::uint64_t max_listed_files = 100'000;
 
 /// "32 GiB", not "32.0 GiB".
 std::string short_size(std::uint64_t bytes) {
-  auto text = cli::size_text(bytes);
+  auto text = size_text(bytes);
   if (const auto zero = text.find(".0 "); zero != std::string::npos)
     text.erase(zero, 2);
   return text;
@@ -160,7 +160,7 @@ struct generation_request {
 
 task<generation_details> get_generation(const context& c, const generation_request& q) {
   const auto dot = q.id.rfind('.');
-  const auto index = cli::parse_number(q.id.substr(dot + 1)).value_or(UINT64_MAX);
+  const auto index = parse_number(q.id.substr(dot + 1)).value_or(UINT64_MAX);
   WEIR_AWAIT_RESULT(const auto set, call_api(c, get_dataset_request{{q.id.substr(0, dot)}}));
   if (!set && set.error().code != errc::not_found)
     co_return set.error();

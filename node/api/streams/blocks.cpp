@@ -73,21 +73,17 @@ struct get_request {
   void describe(schema::builder& f) { f("cid", cid, "The CID of any block that you can read.").required(); }
 };
 
-status get(const http_call& c, const get_request& q) {
-  auto block = std::make_shared<bytes>();
-  auto send = [c, block](const status& s) {
-    if (!s)
-      return c.fail(s.error());
-    c.respond({200,
-               {{"Content-Type", std::string{octet_stream}},
-                {"Content-Disposition", "attachment"},
-                {"X-Content-Type-Options", "nosniff"},
-                {"Cross-Origin-Resource-Policy", "same-origin"}},
-               std::move(*block)});
-  };
+task<nothing> get(const http_call& c, const get_request& q) {
+  const auto block = std::make_shared<bytes>();
   auto read = [block, id = q.cid](caller_blocks& blocks) { return blocks.get(id, *block); };
-  std::make_shared<caller_blocks>(c)->run(c, read, send);
-  return {};
+  WEIR_AWAIT_CHECK(std::make_shared<caller_blocks>(c)->run(c, read));
+  c.respond({200,
+             {{"Content-Type", std::string{octet_stream}},
+              {"Content-Disposition", "attachment"},
+              {"X-Content-Type-Options", "nosniff"},
+              {"Cross-Origin-Resource-Policy", "same-origin"}},
+             std::move(*block)});
+  co_return nothing{};
 }
 
 } // namespace block_ops

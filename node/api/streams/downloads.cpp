@@ -5,7 +5,7 @@
 #include "node/api/core/routes.hpp"
 #include "node/api/streams/bytes.hpp"
 #include "node/api/streams/streamed_answer.hpp"
-#include "node/operations/ffs/cids.hpp"
+#include "node/operations/core/hot_reads.hpp"
 
 namespace weir::api {
 
@@ -33,8 +33,7 @@ struct data_request : file_request {
 task<nothing> data(const http_call& c, const data_request& q) {
   auto trimmed = q;
   trimmed.path.erase(trimmed.path.find_last_not_of('/') + 1);
-  WEIR_AWAIT(const auto at,
-             task_of<opened_path>([&](const reply<opened_path>& done) { return open_path(c, trimmed, done); }));
+  WEIR_AWAIT(const auto at, open_path(c, trimmed));
   const auto& path = at.dag.read.path;
   const auto name = path.empty() ? at.dag.name : path.substr(path.rfind('/') + 1);
   if (at.ticket.entry.type != directory_entry::kind::directory) { // the bytes of a link are its target
@@ -78,8 +77,7 @@ struct car_request : file_request {
 };
 
 task<nothing> car(const http_call& c, const car_request& q) {
-  WEIR_AWAIT(const auto at,
-             task_of<opened_path>([&](const reply<opened_path>& done) { return open_path(c, q, done); }));
+  WEIR_AWAIT(const auto at, open_path(c, q));
   const bool only_root = q.scope == "block";
   const auto file = at.ticket.entry.cid.text() + ".car";
   http::head head{.fields = {{"X-Content-Type-Options", "nosniff"},
@@ -117,9 +115,7 @@ task<nothing> send_ffs_file(const http_call& c, const ffs_data_request& q, open_
 }
 
 task<nothing> hot(const http_call& c, const ffs_data_request& q) {
-  WEIR_AWAIT(const auto read, task_of<open_read>([&](const reply<open_read>& done) {
-               return prepare_hot_read(c, c.instance, q.cid, done);
-             }));
+  WEIR_AWAIT(const auto read, prepare_hot_read(c, c.instance, q.cid));
   WEIR_AWAIT_CHECK(send_ffs_file(c, q, read));
   co_return nothing{};
 }

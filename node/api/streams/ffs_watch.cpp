@@ -10,9 +10,9 @@
 //   data: {"revision":42}
 #include "node/api/core/routes.hpp"
 #include "node/api/streams/watch.hpp"
-#include "node/operations/ffs/instance_actors.hpp"
+#include "node/operations/core/instance_actors.hpp"
+#include "node/operations/core/known_cid.hpp"
 #include "node/operations/ffs/jobs.hpp"
-#include "node/operations/ffs/known_cid.hpp"
 #include "node/operations/schema/json.hpp"
 
 #include <caf/actor_ostream.hpp>

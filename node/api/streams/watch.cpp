@@ -186,7 +186,7 @@ result<std::optional<revision>> stream_request::start(const http_call& c) const 
   const auto last = c.x->request().header("last-event-id");
   if (!last || last->empty())
     return last ? std::nullopt : from;
-  WEIR_TRY(const auto number, cli::parse_number(*last));
+  WEIR_TRY(const auto number, parse_number(*last));
   return std::optional{revision{number}};
 }
 

@@ -1,7 +1,7 @@
 #include "node/cli/cluster/pin_commands.hpp"
 
-#include "node/cli/cluster/await_event.hpp"
 #include "node/cli/commands/api_command.hpp"
+#include "node/cli/commands/await_event.hpp"
 #include "node/cli/commands/ipfs.hpp"
 #include "node/cli/patience.hpp"
 

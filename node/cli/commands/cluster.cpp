@@ -3,8 +3,8 @@
 
 #include "adapters/json/writer.hpp"
 #include "messages/support/retry.hpp"
-#include "node/cli/cluster/await_event.hpp"
 #include "node/cli/commands/api_command.hpp"
+#include "node/cli/commands/await_event.hpp"
 #include "node/runtime/cluster/founding.hpp"
 #include "node/runtime/startup/first_start.hpp"
 

@@ -1,7 +1,7 @@
 // weir reference: writes the files that are generated from the program's own tables.
 #include "node/api/reference/reference.hpp"
+#include "node/api/rpc/generator.hpp"
 #include "node/api/server/metrics.hpp"
-#include "node/api/rpc/generated/generator.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/manual.hpp"
 #include "storage/support/file.hpp"

@@ -1,8 +1,8 @@
 // user: accounts, their API keys and invitations.
 #include "actors/users/invitations.hpp"
+#include "messages/types/units.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/secret_input.hpp"
-#include "messages/types/units.hpp"
 
 namespace weir::cli {
 

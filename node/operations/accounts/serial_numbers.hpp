@@ -10,10 +10,4 @@ using accounts::number_of;
 /// Returns the id of the object. errc::invalid_argument unless `number` is decimal, errc::not_found.
 result<std::string> id_of_number(const records::reader& r, const std::string& kind, std::string_view number);
 
-// LEGACY
-inline status assign_numbers(const context& c, std::vector<accounts::serial_number> objects,
-                             const reply<nothing>& done) {
-  return reply_with(done, c.ask(accounts::number_objects{std::move(objects)}));
-}
-
 } // namespace weir::api

@@ -62,9 +62,9 @@ result<revision> revision_of(const context& c, const std::string& at) {
   if (at.empty())
     return store.head();
   // Unix times have nine digits or more, and 20261121 is a date unless the journal is that long.
-  if (const auto number = cli::parse_number(at); number && (at.size() < 8 || *number <= store.head().value))
+  if (const auto number = parse_number(at); number && (at.size() < 8 || *number <= store.head().value))
     return revision{*number};
-  auto time = cli::parse_time(at, c.node->clock().value);
+  auto time = parse_time(at, c.node->clock().value);
   if (!time)
     return fail(errc::invalid_argument, "`at` must be a revision or a time. " + time.error().message, at);
   WEIR_TRY(const auto next, store.first_since(unix_ms{*time + 1}));

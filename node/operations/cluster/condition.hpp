@@ -34,10 +34,6 @@ result<cluster::object_census> take_census(const cluster::cluster_context& clust
 /// Counting objects takes at most a twentieth of the time, so the counts of a large cluster may be some time old. The
 /// task does not fail.
 task<cluster_condition> read_condition(context c);
-// LEGACY
-inline void read_condition(const context& c, const std::function<void(const cluster_condition&)>& next) {
-  read_condition(c).then([next](const result<cluster_condition>& found) { next(found.value_or({})); });
-}
 
 /// One finding for each check, and none on a node that is alone.
 std::vector<cluster_finding> findings_of(const cluster_condition& condition);

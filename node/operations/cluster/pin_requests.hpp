@@ -33,23 +33,4 @@ result<stored<cluster::replicated_object>> find_cluster_pin(const context& c, co
 /// Ends when --ack-replicas members have the object.
 task<nothing> await_acknowledged(const context& c, const cluster::object_id& id);
 
-// LEGACY
-inline status after_sync(const context& c, const completion& done, const std::function<status()>& next) {
-  return reply_with(reply<nothing>{done}.after<nothing>([next](nothing) { return next(); }), after_sync(c));
-}
-// LEGACY
-inline status add_cluster_pin(const context& c, const cluster_pin_request& request,
-                              const reply<cluster::replicated_object>& done) {
-  return reply_with(done, add_cluster_pin(c, request));
-}
-// LEGACY
-inline status remove_cluster_pin(const context& c, const owner_id& owner, const cid& root,
-                                 const reply<cluster::replicated_object>& done) {
-  return reply_with(done, remove_cluster_pin(c, owner, root));
-}
-// LEGACY
-inline status await_acknowledged(const context& c, const cluster::object_id& id, const reply<nothing>& done) {
-  return reply_with(done, await_acknowledged(c, id));
-}
-
 } // namespace weir::api

@@ -70,7 +70,7 @@ result<explanation_view> explain_content(const context& c, const explain_request
         "Providers accepted the deals, but none has downloaded the data. Check that they can reach "
         + c.node->options.public_url + ", or set `weir node --public-url`.");
   if (!view.next.empty() && c.on_http_thread())
-    view.step = {view.next, cli::epoch_time_text(view.next_at, c.node->figures().genesis_time), view.next_at};
+    view.step = {view.next, epoch_time_text(view.next_at, c.node->figures().genesis_time), view.next_at};
   for (const auto& p : view.pieces)
     view.rejections.insert(view.rejections.end(), p.rejections.begin(), p.rejections.end());
   WEIR_TRY(view.deals, deal_lookup{*r}.of_content(found.id));

@@ -45,9 +45,6 @@ struct opened_path {
 /// Opens the path in a content that is named by its id, or in anything that the caller keeps by its CID. The caller
 /// closes the ticket.
 task<opened_path> open_path(context c, file_request q);
-inline status open_path(const context& c, const file_request& q, const reply<opened_path>& done) { // LEGACY
-  return reply_with(done, open_path(c, q));
-}
 
 /// A directory entry. JSON cannot hold a name that is not UTF-8, so its exact bytes follow percent-encoded.
 struct entry_view {

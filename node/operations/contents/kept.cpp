@@ -4,7 +4,7 @@
 #include "actors/content/unverified.hpp"
 #include "actors/retrieval/block_search.hpp"
 #include "messages/actors/block_reads.hpp"
-#include "node/operations/ffs/cids.hpp"
+#include "node/operations/core/hot_reads.hpp"
 #include "storage/hash/cid_names.hpp"
 
 namespace weir::api {

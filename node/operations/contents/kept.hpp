@@ -19,9 +19,5 @@ struct kept_dag {
 /// Only with `caller_checks_links` can the result lack `with_links`, which saves a search by links.
 task<kept_dag> find_kept(context c, cid root, read_from from = read_from::local_or_provider,
                          bool caller_checks_links = false);
-inline void find_kept(const context& c, const cid& root, std::function<void(const result<kept_dag>&)> then, // LEGACY
-                      read_from from = read_from::local_or_provider, bool caller_checks_links = false) {
-  find_kept(c, root, from, caller_checks_links).then(std::move(then));
-}
 
 } // namespace weir::api

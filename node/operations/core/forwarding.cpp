@@ -4,7 +4,7 @@
 #include "actors/cluster/replication/respond.hpp"
 #include "adapters/loop/hosted.hpp"
 #include "messages/support/retry.hpp"
-#include "node/operations/ffs/cids.hpp"
+#include "node/operations/core/hot_reads.hpp"
 #include "node/operations/schema/binary.hpp"
 
 #include <caf/send.hpp>
@@ -208,10 +208,6 @@ task<nothing> await_revision(const context& c, revision wanted) {
                       ask_actor(c.self, own_timeout, c.node->cluster->consensus, cluster::wait_for_sync{}));
   }
   co_return nothing{};
-}
-
-void await_revision(const context& c, revision wanted, std::function<void()> next) {
-  await_revision(c, wanted).then([next = std::move(next)](const result<nothing>&) { next(); });
 }
 
 task<nothing> before_write(const operation& op, const context& c) {

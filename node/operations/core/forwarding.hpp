@@ -20,8 +20,6 @@ void serve_forwarded_operations(loop::host& http_thread, services& node);
 /// Completes when this node has applied `wanted`, or everything that its cluster had committed. It completes at once on
 /// a node that is alone, and also without a majority: the caller then works with what the node has.
 task<nothing> await_revision(const context& c, revision wanted);
-// LEGACY
-void await_revision(const context& c, revision wanted, std::function<void()> next);
 /// Ends when this member has applied everything that the cluster had committed, so that a write is not refused, or
 /// found unnecessary, because of outdated records. It fails without a majority. Reads, byte streams and local
 /// operations do not wait.

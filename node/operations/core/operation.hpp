@@ -114,19 +114,6 @@ struct handler_traits<Handler> {
   }
 };
 
-template <class Context, class Request, class Response,
-          status (*Handler)(const Context&, const Request&, const reply<Response>&)>
-struct handler_traits<Handler> {
-  using request = Request;
-  using response = Response;
-  static task<schema::boxed> run(const context& c, const schema::boxed& input) {
-    return task_of<Response>([&](const reply<Response>& done) {
-             return Handler(static_cast<const Context&>(c), *input.get<Request>(), done);
-           })
-        .map(&box_response<Response>);
-  }
-};
-
 template <auto Handler>
 operation define(std::string_view name, std::string_view route, access allowed, std::string_view summary,
                  const operation_details& details = {}) {

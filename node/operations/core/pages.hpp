@@ -66,16 +66,6 @@ status scan_page(const records::reader& r, const records::scan_range& range, std
 /// The keys after a text key; all keys when it is empty.
 records::scan_range range_after(const std::string& key);
 
-/// Replies with `read(context, request)`. It runs at once for the operator's unfiltered pages, which read about as much
-/// as they return, and in the background otherwise.
-template <class Request, class Response, class Read>
-status read_page(const context& c, const Request& q, const reply<Response>& done, bool filtered, Read read) {
-  if (filtered || q.at || !c.who.admin)
-    return c.in_background(done, q.at.has_value(), [c, q, read] { return read(c, q); });
-  done(read(c, q));
-  return {};
-}
-
 /// Returns `read(context, request)`. It runs at once for the operator's unfiltered pages, which read about as much as
 /// they return, and on the pool otherwise.
 template <class Request, class Read>

@@ -26,9 +26,5 @@ private:
 
 /// `release_unpinned_blocks` for the caller.
 task<std::vector<cid>> delete_unpinned(const context& c, const std::vector<cid>& only);
-// LEGACY
-inline status delete_unpinned(const context& c, const std::vector<cid>& only, const reply<std::vector<cid>>& done) {
-  return reply_with(done, delete_unpinned(c, only));
-}
 
 } // namespace weir::api

@@ -27,11 +27,6 @@ public:
   /// Runs `work` on the retriever's thread. If a block has to be retrieved first, `work` runs again, so it must be able
   /// to continue after an error.
   task<nothing> run(context c, step work);
-  // LEGACY
-  void run(const context& c, const step& work, const std::function<void(const status&)>& done) {
-    run(c, work).then([done](const result<nothing>& outcome) { done(to_status(outcome)); });
-  }
-
   // The rest may be used only inside a step.
 
   /// Starts to read at `root`, and follows names in folders, maps and lists. Does not read the last block unless the

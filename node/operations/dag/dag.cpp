@@ -111,15 +111,14 @@ struct remove_request {
 };
 
 task<nothing> remove(const context& c, const remove_request& q) {
-  WEIR_AWAIT(const auto deleted,
-             task_of<std::vector<cid>>([&](const auto& done) { return delete_unpinned(c, {q.cid}, done); }));
+  WEIR_AWAIT(const auto deleted, delete_unpinned(c, {q.cid}));
   if (deleted.empty())
     co_return no_such("unpinned block", q.cid.text());
   co_return nothing{};
 }
 
 task<nothing> clear(const context& c, const no_request&) {
-  WEIR_AWAIT_CHECK(task_of<std::vector<cid>>([&](const auto& done) { return delete_unpinned(c, {}, done); }));
+  WEIR_AWAIT_CHECK(delete_unpinned(c, {}));
   co_return nothing{};
 }
 

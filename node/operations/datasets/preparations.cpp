@@ -1,8 +1,8 @@
 // The operations on the preparation of data sets.
 #include "node/operations/datasets/preparations.hpp"
 
-#include "messages/types/units.hpp"
 #include "messages/types/text.hpp"
+#include "messages/types/units.hpp"
 #include "node/operations/datasets/dataset_details.hpp"
 
 namespace weir::schema {
@@ -46,7 +46,7 @@ result<records::scan_range> range_in(const dataset& set, const page_request& pag
   records::scan_range range{records::encode_prefix(set.id), {}};
   if (page.after.empty())
     return range;
-  const auto last = cli::parse_number(page.after);
+  const auto last = parse_number(page.after);
   if (!last || *last > UINT32_MAX)
     return invalid_cursor(page.after);
   range.after = records::encode_key(records::dataset_row_key{set.id, static_cast<std::uint32_t>(*last)});
@@ -92,7 +92,7 @@ task<page<listed_file>> files(const context& c, const generation_files_request& 
   WEIR_TRY(const auto g, state->find<generation>({set.id, q.index}));
   if (!g)
     return no_such("generation", std::to_string(q.index));
-  const auto skip = cli::parse_number(q.page.after.empty() ? "0" : q.page.after);
+  const auto skip = parse_number(q.page.after.empty() ? "0" : q.page.after);
   if (!skip)
     return invalid_cursor(q.page.after);
   const auto convert = [skip = *skip, at = state->at()](const generation_files& listed) {

@@ -31,7 +31,7 @@ bool wants(const deal_filter& f, const deal& d, const content& of) {
 /// `next` of a page: "TIME.UUID".
 result<deal_feed::place> deal_feed::place_from(const std::string& text) {
   auto dot = text.find('.');
-  auto time = cli::parse_number(text.substr(0, dot));
+  auto time = parse_number(text.substr(0, dot));
   if (dot == text.npos || !time)
     return fail(errc::invalid_argument, "`after` must be the value of `next` from the previous page.", text);
   return place{static_cast<std::int64_t>(*time), text.substr(dot + 1)};

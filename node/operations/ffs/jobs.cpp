@@ -1,8 +1,8 @@
 // The jobs of an FFS instance and the logs of its CIDs.
 #include "node/operations/ffs/jobs.hpp"
 
-#include "node/operations/ffs/instance_actors.hpp"
-#include "node/operations/ffs/known_cid.hpp"
+#include "node/operations/core/instance_actors.hpp"
+#include "node/operations/core/known_cid.hpp"
 
 namespace weir::api {
 

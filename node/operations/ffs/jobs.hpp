@@ -1,6 +1,6 @@
 #pragma once
 // The filters that lists and watches of jobs and logs share.
-#include "node/operations/ffs/cids.hpp"
+#include "node/operations/core/hot_reads.hpp"
 
 namespace weir::api {
 

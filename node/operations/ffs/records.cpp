@@ -1,7 +1,7 @@
 // The deals and retrievals of FFS instances, independent of jobs.
+#include "node/operations/core/known_cid.hpp"
 #include "node/operations/core/pages.hpp"
 #include "node/operations/ffs/deal_feed.hpp"
-#include "node/operations/ffs/known_cid.hpp"
 #include "node/operations/ffs/retrieval_page.hpp"
 
 namespace weir::schema {

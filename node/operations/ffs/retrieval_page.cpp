@@ -1,7 +1,7 @@
 #include "node/operations/ffs/retrieval_page.hpp"
 
 #include "messages/types/units.hpp"
-#include "node/operations/ffs/known_cid.hpp"
+#include "node/operations/core/known_cid.hpp"
 #include "storage/records/tables.hpp"
 
 #include <map>
@@ -16,7 +16,7 @@ using retrieval_place = std::pair<std::int64_t, std::string>;
 /// `next` of a page: "TIME.JOB".
 result<retrieval_place> retrieval_place_from(const std::string& text) {
   auto dot = text.find('.');
-  auto time = cli::parse_number(text.substr(0, dot));
+  auto time = parse_number(text.substr(0, dot));
   if (dot == text.npos || !time)
     return fail(errc::invalid_argument, "`after` must be the value of `next` from the previous page.", text);
   return retrieval_place{static_cast<std::int64_t>(*time), text.substr(dot + 1)};

@@ -3,8 +3,8 @@
 #include "actors/ffs_settings/requests.hpp"
 #include "adapters/http/url.hpp"
 #include "adapters/webhooks/poster.hpp"
+#include "node/operations/core/instance_actors.hpp"
 #include "node/operations/core/pages.hpp"
-#include "node/operations/ffs/instance_actors.hpp"
 #include "storage/hash/digest.hpp"
 
 namespace weir::api::ffs_webhook_ops {

@@ -2,9 +2,9 @@
 
 #include "actors/content/unpinned.hpp"
 #include "messages/support/log.hpp"
+#include "messages/types/text.hpp"
 #include "node/config/listeners.hpp"
 #include "node/support/version.hpp"
-#include "messages/types/text.hpp"
 #include "storage/blocks/block_store.hpp"
 
 #include <array>

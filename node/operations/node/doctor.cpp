@@ -128,9 +128,9 @@ private:
       report.ok = report.ok && one.status != "failed";
       report.checks.push_back({one.name, one.status, one.detail, one.fix});
     }
-    read_condition(call_, [report, done = done_](const cluster_condition& cluster) {
+    read_condition(call_).then([report, done = done_](const result<cluster_condition>& cluster) {
       auto all = report;
-      for (const auto& f : findings_of(cluster)) {
+      for (const auto& f : findings_of(cluster.value_or({}))) {
         all.ok = all.ok && !f.severe;
         all.checks.push_back({std::string{f.check},
                               f.severe               ? "failed"

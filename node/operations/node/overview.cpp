@@ -22,10 +22,7 @@ task<summary_view> summary(const context& c, const summary_request& q) {
   c.node->tally->reach(c.current_epoch());
   auto now = c.node->tally->summary(c.who);
   add_divergence_attention(c, now);
-  return task_of<summary_view>([&](const reply<summary_view>& done) {
-    with_cluster_attention(c, done)(now);
-    return status{};
-  });
+  return with_cluster_attention(c, std::move(now));
 }
 
 struct flow_request {

@@ -40,7 +40,7 @@ result<page<replicated_car_view>> read_cars(const context& c, const replicated_c
   const auto state = c.newest();
   WEIR_TRY(const auto r, visible_replication(c.who, *state, q.id));
   WEIR_TRY(const auto cars, datasets::replicas_of(*state, r));
-  const auto skip = cli::parse_number(q.page.after.empty() ? "0" : q.page.after);
+  const auto skip = parse_number(q.page.after.empty() ? "0" : q.page.after);
   if (!skip)
     return invalid_cursor(q.page.after);
   page<replicated_car_view> found{{}, {}, state->at()};

@@ -1,7 +1,7 @@
 // The operations on single deals and tracked clients.
 #include "actors/datasets/dataset_records.hpp"
-#include "messages/types/units.hpp"
 #include "messages/types/text.hpp"
+#include "messages/types/units.hpp"
 #include "node/operations/replication/replications.hpp"
 #include "storage/filecoin/address_text.hpp"
 
@@ -53,7 +53,7 @@ result<page<tracked_view>> client_deals(const context& c, const client_deals_req
   if (!row)
     return no_such("tracked client", filecoin::to_text(q.client));
   records::scan_range range{records::encode_prefix(q.client), {}};
-  if (const auto last = cli::parse_number(q.page.after))
+  if (const auto last = parse_number(q.page.after))
     range.after = records::encode_key(std::tuple{q.client, *last});
   else if (!q.page.after.empty())
     return invalid_cursor(q.page.after);

@@ -30,19 +30,19 @@ result<std::int64_t> as_stored(const result<Number>& parsed, std::int64_t factor
 
 result<std::int64_t> parse_integer(unit counts, bool is_signed, std::string_view text) {
   const bool negative = is_signed && text.starts_with('-');
-  const auto plain = cli::parse_number(text.substr(negative ? 1 : 0));
+  const auto plain = parse_number(text.substr(negative ? 1 : 0));
   switch (counts) {
   case unit::bytes:
-    return as_stored(cli::parse_size(text));
+    return as_stored(parse_size(text));
   case unit::seconds:
-    return as_stored(cli::parse_seconds(text));
+    return as_stored(parse_seconds(text));
   case unit::duration_ms:
-    return as_stored(cli::parse_duration(text), epoch_seconds * 1000);
+    return as_stored(parse_duration(text), epoch_seconds * 1000);
   case unit::time_ms:
-    return cli::parse_api_time(text, wall_clock().value);
+    return parse_api_time(text, wall_clock().value);
   default:
     if (!plain && counts == unit::epochs)
-      return cli::parse_duration(text);
+      return parse_duration(text);
     if (plain && is_signed && static_cast<std::int64_t>(*plain) < 0)
       return fail(errc::invalid_argument, "The number is too large.", std::string{text});
     return as_stored(plain, negative ? -1 : 1);
@@ -173,7 +173,7 @@ error invalid_field(const field& f, std::string_view parent, const std::string& 
 }
 
 error unknown_name(std::string_view what, const std::string& name, std::span<const std::string_view> known) {
-  const auto closest = cli::nearest(name, known);
+  const auto closest = nearest(name, known);
   return fail(errc::invalid_argument,
               "Unknown " + std::string{what} + "." + (closest.empty() ? "" : " Did you mean " + closest + "?"), name,
               join_names(known, " "));

@@ -1,10 +1,10 @@
-#include "node/api/rpc/generated/generator.hpp"
+#include "node/api/rpc/generator.hpp"
 
 #include "actors/shown_records.hpp"
 #include "messages/support/log.hpp"
 #include "node/api/reference/reference.hpp"
-#include "node/api/rpc/generated/method_names.hpp"
-#include "node/api/rpc/generated/ordinal_file.hpp"
+#include "node/api/rpc/method_names.hpp"
+#include "node/api/rpc/ordinal_file.hpp"
 #include "node/operations/schema/input.hpp"
 
 #include <cctype>

@@ -1,9 +1,9 @@
-#include "node/api/rpc/generated/generated_api.hpp"
+#include "node/api/rpc/generated_api.hpp"
 
 #include "node/api/rpc/capabilities.hpp"
-#include "node/api/rpc/generated/generated_schema.hpp"
-#include "node/api/rpc/generated/method_names.hpp"
-#include "node/api/rpc/generated/operation_call.hpp"
+#include "node/api/rpc/generated_schema.hpp"
+#include "node/api/rpc/method_names.hpp"
+#include "node/api/rpc/operation_call.hpp"
 
 namespace weir::rpc {
 

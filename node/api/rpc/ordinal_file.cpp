@@ -1,4 +1,4 @@
-#include "node/api/rpc/generated/ordinal_file.hpp"
+#include "node/api/rpc/ordinal_file.hpp"
 
 #include "storage/hash/digest.hpp"
 

@@ -1,4 +1,4 @@
-#include "node/operations/ffs/known_cid.hpp"
+#include "node/operations/core/known_cid.hpp"
 
 #include "actors/ffs/hot/disowned.hpp"
 #include "actors/ffs/jobs/jobs.hpp"

@@ -1,8 +1,8 @@
-#include "node/api/rpc/generated/operation_call.hpp"
+#include "node/api/rpc/operation_call.hpp"
 
-#include "node/api/rpc/generated/local_call.hpp"
-#include "node/api/rpc/generated/struct_values.hpp"
 #include "node/api/rpc/http_thread.hpp"
+#include "node/api/rpc/local_call.hpp"
+#include "node/api/rpc/struct_values.hpp"
 
 namespace weir::rpc {
 

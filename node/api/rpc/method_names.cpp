@@ -1,4 +1,4 @@
-#include "node/api/rpc/generated/method_names.hpp"
+#include "node/api/rpc/method_names.hpp"
 
 #include "node/api/core/routes.hpp"
 #include "node/api/rpc/methods.hpp"

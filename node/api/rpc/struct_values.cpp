@@ -1,7 +1,7 @@
-#include "node/api/rpc/generated/struct_values.hpp"
+#include "node/api/rpc/struct_values.hpp"
 
 #include "messages/types/text.hpp"
-#include "node/api/rpc/generated/method_names.hpp"
+#include "node/api/rpc/method_names.hpp"
 #include "node/operations/schema/input.hpp"
 
 #include <algorithm>

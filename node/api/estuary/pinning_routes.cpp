@@ -1,4 +1,4 @@
-#include "node/api/pinning/routes.hpp"
+#include "node/api/estuary/pinning_routes.hpp"
 
 #include "adapters/json/build.hpp"
 #include "messages/types/text.hpp"
@@ -71,7 +71,7 @@ task<http::response> serve_add(const http_call& c) {
 task<http::response> serve_remove(const http_call& c) {
   const auto id = captured_id(c);
   auto removed = is_decimal(id) // Estuary's clients remove an upload by its id
-                     ? task_of<nothing>([&](const auto& done) { return estuary::remove_by_number(c, id, done); })
+                     ? estuary::remove_by_number(c, id)
                      : remove_pin_object(c, id);
   return std::move(removed).map([](nothing) { return http::response::empty(202); });
 }

@@ -1,4 +1,4 @@
-#include "node/api/rpc/generated/generated_schema.hpp"
+#include "node/api/rpc/generated_schema.hpp"
 
 #include <capnp/generated-header-support.h>
 

@@ -16,9 +16,6 @@ result<ffs::cid_entry> find_cid(const records::reader& r, const instance_id& of,
 result<open_read> hot_read(const records::reader& r, const instance_id& of, const cid& id);
 /// The same, after an external hot layer has handed the blocks to this node.
 task<open_read> prepare_hot_read(context c, instance_id of, cid id);
-inline status prepare_hot_read(const context& c, const instance_id& of, const cid& id, const reply<open_read>& done) {
-  return reply_with(done, prepare_hot_read(c, of, id)); // LEGACY
-}
 /// The step of `prepare_hot_read` that a cluster's leader runs. No API serves it.
 const operation& hot_import_operation();
 

@@ -1,7 +1,7 @@
-#include "node/api/rpc/generated/local_call.hpp"
+#include "node/api/rpc/local_call.hpp"
 
-#include "node/support/problem.hpp"
 #include "node/operations/core/call.hpp"
+#include "node/support/problem.hpp"
 #include "storage/support/file.hpp"
 
 namespace weir::rpc {

@@ -1,4 +1,4 @@
-#include "node/operations/ffs/instance_actors.hpp"
+#include "node/operations/core/instance_actors.hpp"
 
 namespace weir::api {
 
