@@ -18,11 +18,13 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   for (std::string name, value; std::getline(lines, name, ':') && std::getline(lines, value);)
     r.fields.add(name, value);
 
-  const auto claimed = api::s3::parse_signature(r);
+  api::s3::refusal refusal;
+  const auto claimed = api::s3::parse_signature(r, refusal);
   if (!claimed)
     return 0;
-  fuzz::require(!api::s3::verify_signature(r, *claimed, "a secret that signed no input", claimed->valid_from));
-  if (const auto payload = api::s3::payload_reader::create(r, claimed->payload_hash, {}, true))
+  fuzz::require(
+      !api::s3::verify_signature(r, *claimed, "a secret that signed no input", claimed->valid_from, {}, refusal));
+  if (const auto payload = api::s3::payload_reader::create(r, claimed->payload_hash, {}, true, refusal))
     if ((*payload)->feed({data, size}, [](bytes_view) {}))
       (void)(*payload)->finish({});
   return 0;

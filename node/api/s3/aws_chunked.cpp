@@ -1,7 +1,6 @@
 #include "node/api/s3/aws_chunked.hpp"
 
 #include "messages/types/text.hpp"
-#include "node/api/s3/errors.hpp"
 
 namespace weir::api::s3 {
 
@@ -12,7 +11,7 @@ constexpr std::size_t max_trailer_lines = 16;
 constexpr std::string_view trailer_signature = "x-amz-trailer-signature";
 
 error malformed_chunk() {
-  return s3_error("IncompleteBody", "The body is not valid aws-chunked data, or it ends too early.");
+  return fail(errc::malformed, "The body is not valid aws-chunked data, or it ends too early.");
 }
 
 } // namespace

@@ -89,8 +89,8 @@ task<nothing> list_buckets(const s3_call& c) {
 /// Succeeds for a bucket that the caller already has, as S3 does in us-east-1. A location in the body is ignored.
 task<nothing> create_bucket(const s3_call& c) {
   if (!is_bucket_name(c.bucket))
-    co_return s3_error("InvalidBucketName",
-                       "A bucket name must have 3 to 63 lower-case letters, digits, dots and hyphens.");
+    co_return c.refuse_as(errors::invalid_bucket_name,
+                          "A bucket name must have 3 to 63 lower-case letters, digits, dots and hyphens.");
   WEIR_AWAIT_RESULT(const auto created, call(c, collections::create_request{c.bucket}));
   if (!created && created.error().code != errc::already_exists)
     co_return created.error();
@@ -107,8 +107,9 @@ task<nothing> delete_bucket(const s3_call& c) {
   WEIR_AWAIT_RESULT(const auto removed, call(c, collections::remove_request{{found.id.value}}));
   if (removed)
     co_return c.respond(204);
-  co_return removed.error().code == errc::precondition ? s3_error("BucketNotEmpty", "The bucket is not empty.")
-                                                       : removed.error();
+  co_return removed.error().code == errc::precondition
+      ? c.refuse_as(errors::bucket_not_empty, "The bucket is not empty.")
+      : removed.error();
 }
 
 task<nothing> get_bucket_location(const s3_call& c) {

@@ -7,8 +7,6 @@ namespace weir::api::s3 {
 
 namespace {
 
-constexpr std::string_view s3_error_mark = "s3";
-
 struct error_row {
   errc code;
   error_code answer;
@@ -32,30 +30,9 @@ constexpr auto codes_by_errc = std::to_array<error_row>({
     {errc::overloaded, {"SlowDown", 503}},
 });
 
-/// The statuses of the codes that `s3_error` takes. Every other one has the status 400.
-constexpr auto protocol_statuses = std::to_array<error_code>({
-    {"AccessDenied", 403},
-    {"InvalidAccessKeyId", 403},
-    {"InvalidObjectState", 403},
-    {"RequestTimeTooSkewed", 403},
-    {"SignatureDoesNotMatch", 403},
-    {"NoSuchBucket", 404},
-    {"NoSuchKey", 404},
-    {"BucketNotEmpty", 409},
-    {"MissingContentLength", 411},
-});
-
 } // namespace
 
-error s3_error(std::string_view code, std::string message) {
-  return {errc::protocol, std::move(message), std::string{s3_error_mark}, std::string{code}};
-}
-
 error_code code_of(const error& e, std::string_view missing) {
-  if (e.code == errc::protocol && e.value == s3_error_mark) {
-    const auto* known = std::ranges::find(protocol_statuses, e.limit, &error_code::name);
-    return known == protocol_statuses.end() ? error_code{e.limit, 400} : *known;
-  }
   if (e.code == errc::not_found)
     return {missing, 404};
   if (const auto* row = std::ranges::find(codes_by_errc, e.code, &error_row::code); row != codes_by_errc.end())

@@ -41,7 +41,7 @@ task<http::owned_bytes> object_reader::read_file_piece() {
     WEIR_AWAIT(const auto ticket, call_.ask(slow_ask_time, call_.node->actors.retriever, wanted));
     file_ = file_read::begin(http_call{call_, call_.x}, wanted, ticket);
     if (ticket.entry.type == directory_entry::kind::directory)
-      co_return s3_error("InvalidObjectState", "The content is a folder. Read it with `weir get`.");
+      co_return call_.refuse_as(errors::invalid_object_state, "The content is a folder. Read it with `weir get`.");
   }
   WEIR_AWAIT(const auto data, read_chunk(*file_, at_, std::min<std::uint64_t>(max_chunk, end_ - at_)));
   if (!data || data->empty())
@@ -60,7 +60,8 @@ result<http::range_answer> selected_range(const s3_call& c, const collection_ent
     const auto number = parse_unsigned(*text).value_or(0);
     const auto& sizes = entry.part_sizes;
     if (number == 0 || number > std::max<std::size_t>(sizes.size(), 1) || r.fields.has("range"))
-      return s3_error("InvalidPart", "partNumber must name a part of the object, and cannot be combined with Range.");
+      return c.refuse_as(errors::invalid_part,
+                         "partNumber must name a part of the object, and cannot be combined with Range.");
     if (sizes.empty() || entry.size == 0)
       return range;
     const auto end =

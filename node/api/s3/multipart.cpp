@@ -55,7 +55,7 @@ task<nothing> copy_part(const s3_call& c, finish_part part) {
 }
 
 task<nothing> store_part(const s3_call& c, finish_part part) {
-  WEIR_CO_TRY(const auto payload, payload_reader::create(c.request(), c.payload_hash, c.chain, true));
+  WEIR_CO_TRY(const auto payload, payload_reader::create(c.request(), c.payload_hash, c.chain, true, c.refuse_as));
   object_upload upload{c, c.who.owner};
   WEIR_AWAIT_CHECK(receive_payload(c, *payload, upload));
   part.part.checksum = part_checksum(payload->checksum());
@@ -64,34 +64,34 @@ task<nothing> store_part(const s3_call& c, finish_part part) {
 }
 
 /// The numbers, ETags and checksums that the request lists.
-result<std::vector<multipart_part>> listed_parts(const pugi::xml_node& root) {
+result<std::vector<multipart_part>> listed_parts(const s3_call& c, const pugi::xml_node& root) {
   std::vector<multipart_part> parts;
   for (const auto& element : root.children("Part")) {
     const auto number = parse_unsigned(element.child_value("PartNumber")).value_or(0);
     if (number == 0 || number > collections::max_parts)
-      return s3_error("InvalidPart", "A part number must be between 1 and 10000.");
+      return c.refuse_as(errors::invalid_part, "A part number must be between 1 and 10000.");
     if (!parts.empty() && number <= parts.back().number)
-      return s3_error("InvalidPartOrder", "The parts must be listed in ascending order.");
+      return c.refuse_as(errors::invalid_part_order, "The parts must be listed in ascending order.");
     parts.push_back({static_cast<std::uint32_t>(number), unquoted(element.child_value("ETag")), {}});
     for (const auto& kind : checksum_kinds)
       if (const std::string value = element.child_value(std::string{kind.element}.c_str()); !value.empty())
         parts.back().checksum = std::string{kind.element} + ":" + value;
   }
   if (parts.empty())
-    return s3_error("MalformedXML", "The request must list at least one part.");
+    return c.refuse_as(errors::malformed_xml, "The request must list at least one part.");
   return parts;
 }
 
 /// Replaces each listed part with the stored one.
-status match_parts(const std::vector<part_view>& stored_parts, std::vector<multipart_part>& listed) {
+status match_parts(const s3_call& c, const std::vector<part_view>& stored_parts, std::vector<multipart_part>& listed) {
   for (auto& part : listed) {
     const auto found = std::ranges::lower_bound(stored_parts, part.number, {}, &multipart_part::number);
     if (found == stored_parts.end() || found->number != part.number || found->etag != part.etag
         || (!part.checksum.empty() && !found->checksum.empty() && part.checksum != found->checksum))
-      return s3_error("InvalidPart",
-                      "Part " + std::to_string(part.number) + " is missing or has another ETag or checksum.");
+      return c.refuse_as(errors::invalid_part,
+                         "Part " + std::to_string(part.number) + " is missing or has another ETag or checksum.");
     if (found->size < min_part_size && &part != &listed.back())
-      return s3_error("EntityTooSmall", "Every part but the last must have at least 5 MiB.");
+      return c.refuse_as(errors::entity_too_small, "Every part but the last must have at least 5 MiB.");
     part = *found;
   }
   return {};
@@ -129,7 +129,7 @@ task<nothing> complete_upload(const s3_call& c) {
   WEIR_CO_TRY(const auto condition, write_condition(c));
   pugi::xml_document body;
   WEIR_AWAIT_CHECK(c.read_xml("CompleteMultipartUpload", false, body));
-  WEIR_CO_TRY(const auto listed, listed_parts(body.document_element()));
+  WEIR_CO_TRY(const auto listed, listed_parts(c, body.document_element()));
   WEIR_AWAIT_RESULT(const auto upload, call(c, get_multipart_request{named}));
   if (!upload) { // a client that lost the response repeats the request
     const auto entry = collections::get_entry(*c.newest(), collection_id{named.id}, c.key);
@@ -138,7 +138,7 @@ task<nothing> complete_upload(const s3_call& c) {
     co_return respond_completed(c, entry->value);
   }
   collections::complete_multipart_request complete{named, 0, !condition.absent, condition.etag, listed};
-  WEIR_CO_CHECK(match_parts(upload->parts, complete.verified_parts));
+  WEIR_CO_CHECK(match_parts(c, upload->parts, complete.verified_parts));
   WEIR_AWAIT(complete.checksum, verify_multipart(c, listed, complete.verified_parts));
   WEIR_AWAIT(const auto entry, call(c, std::move(complete)));
   co_return respond_completed(c, entry);

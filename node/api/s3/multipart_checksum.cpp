@@ -57,13 +57,13 @@ result<std::vector<entry_header>> check_object(const s3_call& c, const std::stri
   const auto stated = c.request().fields.joined(name), type = c.request().fields.joined("x-amz-checksum-type");
   const auto full = full_checksum(name, parts);
   if (!type.empty() && type != "COMPOSITE" && (type != "FULL_OBJECT" || full.empty()))
-    return s3_error("InvalidRequest", "x-amz-checksum-type must be COMPOSITE, or FULL_OBJECT for a CRC.");
+    return c.refuse_as(errors::invalid_request, "x-amz-checksum-type must be COMPOSITE, or FULL_OBJECT for a CRC.");
   if (type != "COMPOSITE" && !full.empty() && stated == full)
     return headers{{name, full}, {"x-amz-checksum-type", "FULL_OBJECT"}};
   const auto composite = composite_checksum(name, parts), with_count = composite + "-" + std::to_string(parts.size());
   if (type != "FULL_OBJECT" && (stated == composite || stated == with_count))
     return headers{{name, with_count}, {"x-amz-checksum-type", "COMPOSITE"}};
-  return s3_error("BadDigest", "The parts do not match " + name + ".");
+  return c.refuse_as(errors::bad_digest, "The parts do not match " + name + ".");
 }
 
 } // namespace
@@ -73,12 +73,12 @@ task<std::vector<entry_header>> verify_multipart(const s3_call& c, const std::ve
   const checksum_kind* of_object = nullptr;
   for (const auto& kind : checksum_kinds)
     if (c.request().fields.has(kind.header) && std::exchange(of_object, &kind) != nullptr)
-      co_return s3_error("InvalidRequest", "A request may have only one x-amz-checksum- header.");
+      co_return c.refuse_as(errors::invalid_request, "A request may have only one x-amz-checksum- header.");
   std::uint64_t size = 0;
   for (const auto& part : stored)
     size += part.size;
   if (const auto stated = c.request().header("x-amz-mp-object-size"); stated && parse_unsigned(*stated) != size)
-    co_return s3_error("InvalidRequest", "x-amz-mp-object-size is not the size of the listed parts.");
+    co_return c.refuse_as(errors::invalid_request, "x-amz-mp-object-size is not the size of the listed parts.");
   for (std::size_t at = 0; at < stored.size(); ++at) {
     const auto* of_part = checksum_kind_of(listed[at]);
     const auto* kind = of_object != nullptr ? of_object : of_part;
@@ -86,7 +86,8 @@ task<std::vector<entry_header>> verify_multipart(const s3_call& c, const std::ve
       WEIR_AWAIT(stored[at].checksum, compute_checksum(c, stored[at], *kind));
     }
     if (of_part != nullptr && of_part == kind && listed[at].checksum != stored[at].checksum)
-      co_return s3_error("InvalidPart", "Part " + std::to_string(stored[at].number) + " has another checksum.");
+      co_return c.refuse_as(errors::invalid_part,
+                            "Part " + std::to_string(stored[at].number) + " has another checksum.");
   }
   if (of_object == nullptr)
     co_return std::vector<entry_header>{};

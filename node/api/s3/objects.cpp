@@ -24,7 +24,7 @@ result<collections::copy_one_request> copy_request_of(const s3_call& c, const co
   } else if (directive != "COPY") {
     return fail(errc::invalid_argument, "x-amz-metadata-directive must be COPY or REPLACE.");
   } else if (source.collection == into.id && source.path == c.key) {
-    return s3_error("InvalidRequest", "An object can be copied onto itself only to replace its metadata.");
+    return c.refuse_as(errors::invalid_request, "An object can be copied onto itself only to replace its metadata.");
   }
   return copy;
 }
@@ -63,9 +63,9 @@ task<nothing> put_object(const s3_call& c) {
   if (c.request().fields.has("x-amz-copy-source"))
     return copy_object(c, into, condition);
   if (!c.request().fields.has("content-length") && !c.request().has_body)
-    return s3_error("MissingContentLength", "The request must have a Content-Length header.");
+    return c.refuse_as(errors::missing_content_length, "The request must have a Content-Length header.");
   WEIR_TRY(auto headers, stored_headers(c));
-  WEIR_TRY(auto payload, payload_reader::create(c.request(), c.payload_hash, c.chain, true));
+  WEIR_TRY(auto payload, payload_reader::create(c.request(), c.payload_hash, c.chain, true, c.refuse_as));
   WEIR_TRY(auto object,
            prepare_object(c, into, c.key, std::move(headers), condition, payload->declared_size().value_or(0)));
   return store_object(c, std::move(payload), std::move(object));
@@ -97,7 +97,7 @@ task<nothing> delete_objects(const s3_call& c) {
       write_delete_error(out, object.child_value("Key"), fail(errc::unsupported, "Objects have no versions."));
   }
   if (count == 0 || count > collections::max_listed_entries)
-    co_return s3_error("MalformedXML", "A request must delete between 1 and 1000 objects.");
+    co_return c.refuse_as(errors::malformed_xml, "A request must delete between 1 and 1000 objects.");
   WEIR_AWAIT(const auto removed, call(c, std::move(removal)));
   const bool quiet = root.child("Quiet").text().as_bool();
   for (const auto& item : removed.items) {

@@ -1,15 +1,15 @@
 #include "node/api/s3/payload.hpp"
 
 #include "messages/types/base64.hpp"
-#include "node/api/s3/errors.hpp"
 
 #include <algorithm>
 
 namespace weir::api::s3 {
 
 result<std::shared_ptr<payload_reader>> payload_reader::create(const http::request& r, const std::string& hash,
-                                                               const signature_chain& chain, bool with_checksum) {
-  auto reader = std::make_shared<payload_reader>();
+                                                               const signature_chain& chain, bool with_checksum,
+                                                               refusal& refuse_as) {
+  auto reader = std::make_shared<payload_reader>(refuse_as);
   if (hash == "STREAMING-AWS4-HMAC-SHA256-PAYLOAD" || hash == "STREAMING-AWS4-HMAC-SHA256-PAYLOAD-TRAILER") {
     reader->chunked_.emplace(chain);
   } else if (hash == "STREAMING-UNSIGNED-PAYLOAD-TRAILER"
@@ -28,7 +28,7 @@ result<std::shared_ptr<payload_reader>> payload_reader::create(const http::reque
   if (const auto md5 = r.header("content-md5")) {
     reader->expected_md5_ = base64_decode(*md5).value_or({});
     if (reader->expected_md5_.size() != 16)
-      return s3_error("InvalidDigest", "Content-MD5 must be 16 bytes in base64.");
+      return refuse_as(errors::invalid_digest, "Content-MD5 must be 16 bytes in base64.");
   }
   for (const auto* name : {"x-amz-checksum-xxhash64", "x-amz-checksum-xxhash3", "x-amz-checksum-xxhash128"})
     if (r.fields.has(name))
@@ -44,13 +44,17 @@ status payload_reader::choose_checksum(const http::request& r) {
     if (!r.fields.has(kind.header) && !http::has_token(trailer, kind.header))
       continue;
     if (!checksum_.name.empty())
-      return s3_error("InvalidRequest", "A request may have only one x-amz-checksum- header.");
+      return refuse_as_(errors::invalid_request, "A request may have only one x-amz-checksum- header.");
     checksum_ = {std::string{kind.header}, r.fields.joined(kind.header)};
     running_ = start_checksum(kind.header);
   }
   if (checksum_.name.empty() && !trailer.empty())
     return fail(errc::unsupported, "The checksum in x-amz-trailer is not supported.");
   return {};
+}
+
+error payload_reader::chunk_error(const error& why) const {
+  return why.code == errc::malformed ? refuse_as_(errors::incomplete_body, why.message) : why;
 }
 
 status payload_reader::feed(bytes_view data, const body_sink& sink) {
@@ -61,29 +65,31 @@ status payload_reader::feed(bytes_view data, const body_sink& sink) {
         sum->update(piece);
     sink(piece);
   };
-  if (chunked_)
-    WEIR_CHECK(chunked_->feed(data, decoded));
-  else
+  if (!chunked_)
     decoded(data);
+  else if (const auto fed = chunked_->feed(data, decoded); !fed)
+    return chunk_error(fed.error());
   if (size_ > declared_size_.value_or(size_))
-    return s3_error("IncompleteBody", "The body is longer than x-amz-decoded-content-length says.");
+    return refuse_as_(errors::incomplete_body, "The body is longer than x-amz-decoded-content-length says.");
   return {};
 }
 
 status payload_reader::finish(bytes_view md5) {
   if (chunked_) {
-    WEIR_TRY(const auto trailers, chunked_->finish());
+    const auto trailers = chunked_->finish();
+    if (!trailers)
+      return chunk_error(trailers.error());
     if (checksum_.value.empty())
-      checksum_.value = trailers.joined(checksum_.name);
+      checksum_.value = trailers->joined(checksum_.name);
   }
   if (size_ != declared_size_.value_or(size_))
-    return s3_error("IncompleteBody", "The body is shorter than its headers say.");
+    return refuse_as_(errors::incomplete_body, "The body is shorter than its headers say.");
   if (sha256_.finish && sha256_.finish() != expected_sha256_)
-    return s3_error("XAmzContentSHA256Mismatch", "The body does not match x-amz-content-sha256.");
+    return refuse_as_(errors::sha256_mismatch, "The body does not match x-amz-content-sha256.");
   if (!expected_md5_.empty() && !std::ranges::equal(md5, expected_md5_))
-    return s3_error("BadDigest", "The body does not match Content-MD5.");
+    return refuse_as_(errors::bad_digest, "The body does not match Content-MD5.");
   if (running_.finish && base64_encode(running_.finish()) != checksum_.value)
-    return s3_error("BadDigest", "The body does not match " + checksum_.name + ".");
+    return refuse_as_(errors::bad_digest, "The body does not match " + checksum_.name + ".");
   return {};
 }
 

@@ -11,9 +11,11 @@ namespace weir::api::s3 {
 class payload_reader {
 public:
   /// `hash` is the signed value of x-amz-content-sha256. Without `with_checksum`, x-amz-checksum- headers are about
-  /// something else than this body.
+  /// something else than this body. `refuse_as` outlives the reader.
   static result<std::shared_ptr<payload_reader>> create(const http::request& r, const std::string& hash,
-                                                        const signature_chain& chain, bool with_checksum);
+                                                        const signature_chain& chain, bool with_checksum,
+                                                        refusal& refuse_as);
+  explicit payload_reader(refusal& refuse_as) : refuse_as_{refuse_as} {}
 
   status feed(bytes_view data, const body_sink& sink);
   /// `md5` is that of the decoded bytes.
@@ -26,7 +28,9 @@ public:
 
 private:
   status choose_checksum(const http::request& r);
+  error chunk_error(const error& why) const;
 
+  refusal& refuse_as_;
   std::optional<aws_chunked_decoder> chunked_;
   std::optional<std::uint64_t> declared_size_;
   std::uint64_t size_ = 0;

@@ -48,12 +48,12 @@ std::string s3_call::encoded(const std::string& text) const {
 result<collection> s3_call::find_bucket(const records::reader& r, const std::string& name) const {
   auto found = find_collection(who, r, name);
   if (!found && found.error().code == errc::not_found)
-    return s3_error("NoSuchBucket", "You have no bucket with this name.");
+    return refuse_as(errors::no_such_bucket, "You have no bucket with this name.");
   return found;
 }
 
 task<nothing> s3_call::read_xml(std::string_view root, bool with_checksum, pugi::xml_document& into) const {
-  WEIR_CO_TRY(const auto payload, payload_reader::create(request(), payload_hash, chain, with_checksum));
+  WEIR_CO_TRY(const auto payload, payload_reader::create(request(), payload_hash, chain, with_checksum, refuse_as));
   WEIR_AWAIT(const auto body, collect_body(x, max_xml_body));
   std::string text;
   WEIR_CO_CHECK(payload->feed(as_bytes(body), [&](bytes_view piece) { text += as_text(piece); }));
@@ -62,7 +62,8 @@ task<nothing> s3_call::read_xml(std::string_view root, bool with_checksum, pugi:
   WEIR_CO_CHECK(payload->finish(md5.current()));
   if (!into.load_buffer(text.data(), text.size(), pugi::parse_default | pugi::parse_ws_pcdata_single)
       || into.document_element().name() != root)
-    co_return s3_error("MalformedXML", "The body must be an XML document with the root " + std::string{root} + ".");
+    co_return refuse_as(errors::malformed_xml,
+                        "The body must be an XML document with the root " + std::string{root} + ".");
   co_return nothing{};
 }
 
@@ -80,9 +81,9 @@ nothing s3_call::respond(xml_writer& document, http::headers fields) const {
 void s3_call::refuse(const error& e) const {
   if (x->begun())
     return x->abort();
-  const auto code = code_of(e, request().params.has("uploadId") ? "NoSuchUpload"
-                               : key.empty()                    ? "NoSuchBucket"
-                                                                : "NoSuchKey");
+  const auto code = refuse_as.code_for(e, request().params.has("uploadId") ? "NoSuchUpload"
+                                          : key.empty()                    ? "NoSuchBucket"
+                                                                           : "NoSuchKey");
   xml_writer document{"Error"};
   document.text("Code", code.name).text("Message", e.message.empty() ? info(e.code).title : e.message);
   document.text("Resource", http::percent_encode(request().path, true));
@@ -115,7 +116,7 @@ result<std::vector<entry_header>> stored_headers(const s3_call& c) {
       headers.push_back({std::move(name), std::move(value)});
   }
   if (const auto checked = collections::check_headers(headers); !checked && checked.error().code == errc::too_large)
-    return s3_error("MetadataTooLarge", "The metadata must not exceed " + checked.error().limit + ".");
+    return c.refuse_as(errors::metadata_too_large, "The metadata must not exceed " + checked.error().limit + ".");
   return headers;
 }
 
@@ -154,7 +155,7 @@ result<collection_entry> copy_source(const s3_call& c) {
   WEIR_TRY(const auto from, c.find_bucket(*r, path.substr(0, slash)));
   WEIR_TRY(auto source, r->find<collection_entry>({from.id, path.substr(slash + 1)}));
   if (!source)
-    return s3_error("NoSuchKey", "The source of the copy does not exist.");
+    return c.refuse_as(errors::no_such_key, "The source of the copy does not exist.");
   if (evaluate_conditions(c.request(), "x-amz-copy-source-", source->value) != read_condition::holds)
     return fail(errc::precondition, "A condition on the source of the copy does not hold.");
   return std::move(source->value);

@@ -19,6 +19,7 @@ struct s3_call : context {
   std::string bucket{}, key{};
   std::string payload_hash{};
   signature_chain chain{};
+  mutable refusal refuse_as{};
 
   const http::request& request() const { return x->request(); }
   /// Empty when the request does not have it.

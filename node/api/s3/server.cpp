@@ -108,15 +108,15 @@ std::string bucket_in_host(const std::string& host, const std::string& domain) {
 
 status authenticate(s3_call& c, const std::string& host_bucket) {
   auto& r = c.x->request();
-  WEIR_TRY(auto claimed, parse_signature(r));
+  WEIR_TRY(auto claimed, parse_signature(r, c.refuse_as));
   const auto state = c.newest();
   const auto now = c.node->clock();
   WEIR_TRY(const auto found, state->find<s3_key>(claimed.access_key));
   const auto id = s3_key_credential(claimed.access_key);
   WEIR_TRY(const bool ended, found ? is_creator_revoked(*state, found->value.owner, id) : true);
   if (ended || (found->value.expires.value != 0 && found->value.expires < now))
-    return s3_error("InvalidAccessKeyId", "The access key is unknown, revoked or expired.");
-  WEIR_TRY(c.chain, verify_signature(r, claimed, found->value.secret, now.value / 1000, host_bucket));
+    return c.refuse_as(errors::invalid_access_key_id, "The access key is unknown, revoked or expired.");
+  WEIR_TRY(c.chain, verify_signature(r, claimed, found->value.secret, now.value / 1000, host_bucket, c.refuse_as));
   WEIR_CHECK(accounts::check_enabled(*state, found->value.owner));
   c.who = {found->value.owner,  false, {}, found->value.read_only ? ffs::scope::read : ffs::scope::all, id,
            found->value.expires};
@@ -134,9 +134,9 @@ task<nothing> serve_s3(s3_call& c) {
   c.key = path.substr(std::min(slash + 1, path.size()));
   WEIR_CHECK(authenticate(c, host_bucket));
   if (c.key.size() > collections::max_path)
-    return s3_error("KeyTooLongError", "A key must not be longer than 1024 bytes.");
+    return c.refuse_as(errors::key_too_long, "A key must not be longer than 1024 bytes.");
   if (!is_utf8(c.key))
-    return s3_error("InvalidURI", "A key must be valid UTF-8.");
+    return c.refuse_as(errors::invalid_uri, "A key must be valid UTF-8.");
   WEIR_TRY(const auto* found, find_action(c));
   if (!authorize(c.who, access_rule_of(*found)))
     return fail(errc::forbidden, "The access key is read-only.");

@@ -5,7 +5,6 @@
 #include "messages/types/base64.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/times.hpp"
-#include "node/api/s3/errors.hpp"
 #include "storage/hash/hmac.hpp"
 
 #include <algorithm>
@@ -38,26 +37,26 @@ result<std::int64_t> read_request_time(const http::request& r, claimed_signature
   if (!seconds)
     seconds = http::parse_http_date(text);
   if (!seconds)
-    return s3_error("AccessDenied", "The request must have a valid Date or x-amz-date header.");
+    return fail(errc::forbidden, "The request must have a valid Date or x-amz-date header.");
   claimed.valid_from = *seconds - max_clock_skew;
   claimed.valid_until = *seconds + max_clock_skew;
   return *seconds;
 }
 
 /// Checks what the two forms of version 4 share.
-result<claimed_signature> with_credential(claimed_signature claimed, std::string_view credential) {
-  const auto* code = claimed.presigned ? "AuthorizationQueryParametersError" : "AuthorizationHeaderMalformed";
+result<claimed_signature> with_credential(claimed_signature claimed, std::string_view credential, refusal& refuse_as) {
+  const auto code = claimed.presigned ? errors::malformed_auth_query : errors::malformed_auth_header;
   const auto parts = split_views(credential, '/');
   if (parts.size() != 5 || parts[1] != claimed.time.substr(0, 8) || parts[3] != "s3" || parts[4] != "aws4_request")
-    return s3_error(code, "The credential must be KEY/DATE/REGION/s3/aws4_request, with the date of the request.");
+    return refuse_as(code, "The credential must be KEY/DATE/REGION/s3/aws4_request, with the date of the request.");
   if (claimed.signature.empty() || std::ranges::count(split_views(claimed.signed_headers, ';'), "host") != 1)
-    return s3_error(code, "The request must have a signature and signed headers that include `host`.");
+    return refuse_as(code, "The request must have a signature and signed headers that include `host`.");
   claimed.access_key = parts[0];
   claimed.scope = credential.substr(parts[0].size() + 1);
   return claimed;
 }
 
-result<claimed_signature> parse_v4_header(const http::request& r, std::string_view fields) {
+result<claimed_signature> parse_v4_header(const http::request& r, std::string_view fields, refusal& refuse_as) {
   claimed_signature claimed;
   std::string_view credential;
   for (const auto item : split_views(fields, ',')) {
@@ -74,11 +73,11 @@ result<claimed_signature> parse_v4_header(const http::request& r, std::string_vi
   claimed.time = clients::amz_time(seconds);
   claimed.payload_hash = r.header("x-amz-content-sha256").value_or(r.has_body ? "" : empty_sha256);
   if (claimed.payload_hash.empty())
-    return s3_error("InvalidRequest", "A request with a body must have the header x-amz-content-sha256.");
-  return with_credential(std::move(claimed), credential);
+    return refuse_as(errors::invalid_request, "A request with a body must have the header x-amz-content-sha256.");
+  return with_credential(std::move(claimed), credential, refuse_as);
 }
 
-result<claimed_signature> parse_v4_query(const http::request& r) {
+result<claimed_signature> parse_v4_query(const http::request& r, refusal& refuse_as) {
   auto parameter = [&](std::string_view name) { return r.params.get(name).value_or(""); };
   claimed_signature claimed;
   claimed.presigned = true;
@@ -90,12 +89,13 @@ result<claimed_signature> parse_v4_query(const http::request& r) {
   const auto lifetime = parse_unsigned(parameter("X-Amz-Expires"));
   if (parameter("X-Amz-Algorithm") != clients::sigv4_algorithm || !seconds || !lifetime
       || *lifetime > max_presigned_seconds)
-    return s3_error("AuthorizationQueryParametersError",
-                    "A presigned URL must have X-Amz-Algorithm=AWS4-HMAC-SHA256, a valid X-Amz-Date, and X-Amz-Expires "
-                    "of at most 604800 seconds.");
+    return refuse_as(
+        errors::malformed_auth_query,
+        "A presigned URL must have X-Amz-Algorithm=AWS4-HMAC-SHA256, a valid X-Amz-Date, and X-Amz-Expires "
+        "of at most 604800 seconds.");
   claimed.valid_from = *seconds - max_clock_skew;
   claimed.valid_until = *seconds + static_cast<std::int64_t>(*lifetime);
-  return with_credential(std::move(claimed), parameter("X-Amz-Credential"));
+  return with_credential(std::move(claimed), parameter("X-Amz-Credential"), refuse_as);
 }
 
 result<claimed_signature> parse_v2(const http::request& r, std::string_view header) {
@@ -113,7 +113,7 @@ result<claimed_signature> parse_v2(const http::request& r, std::string_view head
   }
   const auto colon = header.find(':');
   if (colon == std::string_view::npos)
-    return s3_error("InvalidArgument", "The Authorization header must be `AWS KEY:SIGNATURE`.");
+    return fail(errc::invalid_argument, "The Authorization header must be `AWS KEY:SIGNATURE`.");
   claimed.access_key = header.substr(0, colon);
   claimed.signature = header.substr(colon + 1);
   claimed.time = r.fields.has("x-amz-date") ? "" : r.header("date").value_or("");
@@ -164,7 +164,7 @@ result<clients::signed_request> signed_parts(const http::request& r, const claim
   }
   for (const auto& [name, value] : headers)
     if (name.starts_with("x-amz-") && name != "x-amz-content-sha256" && r.params.get(name) != value)
-      return s3_error("AccessDenied", "Every x-amz- header must be signed, but " + name + " is not.");
+      return fail(errc::forbidden, "Every x-amz- header must be signed, but " + name + " is not.");
   return parts;
 }
 
@@ -187,39 +187,40 @@ bool signature_chain::verify_next(std::string_view kind, std::string_view hashes
   return equal_in_constant_time(previous, signature);
 }
 
-result<claimed_signature> parse_signature(http::request& r) {
+result<claimed_signature> parse_signature(http::request& r, refusal& refuse_as) {
   const auto authorization = r.fields.joined("authorization");
   const bool v4_url = r.params.has("X-Amz-Algorithm"), v2_url = r.params.has("AWSAccessKeyId");
   if ((v4_url || v2_url) && !authorization.empty())
-    return s3_error("InvalidArgument", "A request must not have both an Authorization header and a presigned URL.");
+    return fail(errc::invalid_argument, "A request must not have both an Authorization header and a presigned URL.");
   if (v4_url || v2_url) {
     // Some SDKs put the checksum of an empty body into every URL that they presign.
     for (const auto& [name, value] : r.params) {
       if (!name.starts_with("x-amz-") || (!v2_url && name.find("checksum") != std::string::npos))
         continue;
       if (!http::is_valid_field(name, value))
-        return s3_error("InvalidArgument", "An x-amz- parameter must be a valid header without control characters.");
+        return fail(errc::invalid_argument, "An x-amz- parameter must be a valid header without control characters.");
       r.fields.set(name, value);
     }
-    return v4_url ? parse_v4_query(r) : parse_v2(r, {});
+    return v4_url ? parse_v4_query(r, refuse_as) : parse_v2(r, {});
   }
   if (authorization.starts_with(std::string{clients::sigv4_algorithm} + " "))
-    return parse_v4_header(r, std::string_view{authorization}.substr(clients::sigv4_algorithm.size()));
+    return parse_v4_header(r, std::string_view{authorization}.substr(clients::sigv4_algorithm.size()), refuse_as);
   if (authorization.starts_with("AWS ") && authorization.size() > 4)
     return parse_v2(r, std::string_view{authorization}.substr(4));
   if (authorization.empty())
-    return s3_error("AccessDenied", "The request must be signed. Create credentials with `weir s3 key new`.");
-  return s3_error("InvalidArgument", "The Authorization header must use AWS4-HMAC-SHA256.");
+    return fail(errc::forbidden, "The request must be signed. Create credentials with `weir s3 key new`.");
+  return fail(errc::invalid_argument, "The Authorization header must use AWS4-HMAC-SHA256.");
 }
 
 result<signature_chain> verify_signature(const http::request& r, const claimed_signature& claimed,
-                                         std::string_view secret, std::int64_t now, std::string_view host_bucket) {
+                                         std::string_view secret, std::int64_t now, std::string_view host_bucket,
+                                         refusal& refuse_as) {
   if (now < claimed.valid_from || now > claimed.valid_until)
-    return claimed.presigned ? s3_error("AccessDenied", "The presigned URL has expired or is not valid yet.")
-                             : s3_error("RequestTimeTooSkewed",
-                                        "The request's time differs from the node's by more than 15 minutes.");
+    return claimed.presigned ? fail(errc::forbidden, "The presigned URL has expired or is not valid yet.")
+                             : refuse_as(errors::request_time_too_skewed,
+                                         "The request's time differs from the node's by more than 15 minutes.");
   auto mismatch = [] {
-    return s3_error("SignatureDoesNotMatch", "The signature does not match the request. Check the secret key.");
+    return fail(errc::signature, "The signature does not match the request. Check the secret key.");
   };
   signature_chain chain{{}, claimed.time, claimed.scope, claimed.signature};
   if (claimed.version_2)

@@ -3,7 +3,7 @@
 // because boto3 presigns URLs with it by default.
 // https://docs.aws.amazon.com/AmazonS3/latest/API/sig-v4-authenticating-requests.html
 #include "adapters/http/message.hpp"
-#include "messages/types/result.hpp"
+#include "node/api/s3/errors.hpp"
 
 #include <array>
 
@@ -35,10 +35,11 @@ struct signature_chain {
 };
 
 /// Copies the headers that a presigned URL carries in its query into the request's headers, and then parses.
-result<claimed_signature> parse_signature(http::request& r);
+result<claimed_signature> parse_signature(http::request& r, refusal& refuse_as);
 /// `host_bucket` is the bucket that the Host header names, if any.
 result<signature_chain> verify_signature(const http::request& r, const claimed_signature& claimed,
-                                         std::string_view secret, std::int64_t now, std::string_view host_bucket = {});
+                                         std::string_view secret, std::int64_t now, std::string_view host_bucket,
+                                         refusal& refuse_as);
 
 /// The whole of `text` as a number in this base, without a sign.
 std::optional<std::uint64_t> parse_unsigned(std::string_view text, int base = 10);
