@@ -177,6 +177,28 @@ async def requests_are_validated_and_absent_differs_from_zero(client, api, _fold
 
 
 @on_a_node
+async def an_upload_keeps_the_order_of_its_calls_and_ends_once(client, api, _):
+    connection = capnp.TwoPartyClient(await capnp.AsyncIoStream.create_unix_connection(client.socket))
+    storing = (await connection.bootstrap().cast_as(base.Weir).authenticate(create(api, "ann").token)).session.storing
+    await refused("invalid-argument", storing.upload({"name": "many", "copies": 65}))
+    await refused("not-found", storing.upload({"name": "lost", "bucket": "none"}))
+    upload = (await storing.upload({"name": "tree"})).upload
+    await upload.symlink("link", "file")
+    sink = (await upload.file("file")).sink
+    await sink.write(b"hello")
+    await sink.close()
+    empty, commit = upload.folder("empty"), upload.commit()
+    await empty
+    content = (await commit).content
+    names = [entry["name"] for entry in api.get(f"/api/v1/contents/{content.id}/files")["items"]]
+    check(content.owner == "ann" and names == ["empty", "file", "link"], f"{content.owner} has {names}")
+    await refused("not-found", upload.commit())
+    abandoned = (await storing.upload({"name": "abandoned"})).upload
+    await abandoned.abandon()
+    await refused("not-found", abandoned.folder("late"))
+
+
+@on_a_node
 async def bytes_go_in_and_out(client, api, folder):
     operator, data = await client.open(), random.Random(2).randbytes(7_000_000)
     collection = await operator.collections.create({"name": "c"})
@@ -275,5 +297,6 @@ def tokens_of_an_auth_server_work_until_they_are_revoked(folder):
 
 if __name__ == "__main__":
     run_tests([every_method_checks_its_caller_as_http_does, requests_are_validated_and_absent_differs_from_zero, bytes_go_in_and_out,
+               an_upload_keeps_the_order_of_its_calls_and_ends_once,
                a_watch_shows_a_user_only_their_records_and_no_secret, tokens_of_an_auth_server_work_until_they_are_revoked,
                the_manuals_program_runs_on_a_follower])

@@ -1,13 +1,21 @@
 // Uploads as streams.
 #include "node/api/rpc/capabilities.hpp"
+#include "node/api/rpc/http_thread.hpp"
 #include "node/api/streams/upload_pump.hpp"
 #include "node/operations/contents/uploads.hpp"
+#include "node/operations/core/call.hpp"
 
 #include <caf/send.hpp>
 
 namespace weir::rpc {
 
 namespace {
+
+/// For the HTTP thread, which runs the upload operations. The methods do not wait for the cluster's log, so they keep
+/// the order in which a client sent them. A commit needs the majority in any case.
+api::context upload_context(const session& s) {
+  return {.who = s.who(), .node = s.node().node, .self = s.world().self, .has_waited_for_log = true};
+}
 
 /// One file on its way in. A call of `write` returns when the pump has room for more.
 class file_sink final : public guarded<wire::FileSink> {
@@ -57,44 +65,52 @@ public:
   upload(session_ptr s, upload_id id) : guarded{std::move(s)}, id_{std::move(id)} {}
   ~upload() {
     if (!over_)
-      caf::anon_send(session_->world().actors.content, atom::abort_v, id_);
+      caf::anon_send(session_->world().actors.content, atom::abort_v, id_); // also when the token has ended
+    http_loop(session_->world()).wake([node = session_->node().node, id = id_] { node->uploads.forget(id.value); });
   }
 
 protected:
   kj::Promise<void> file(FileContext c) override {
-    return ask<file_ticket>(session_->node(), contents(), api::ask_time, open_file{id_, text(c.getParams().getPath())})
-        .then([this, c](file_ticket t) mutable {
-          auto sink = kj::heap<file_sink>(session_, id_, t.file); // when it is refused it gives its file up
-          auto room = session_->books()->room_for(0);
-          if (room)
-            c.getResults().setSink(kj::mv(sink));
-          return answered(room);
-        });
+    auto open = [http = upload_context(*session_), request = open_file{id_, text(c.getParams().getPath())}] {
+      return http.ask(api::ask_time, http.node->actors.content, request);
+    };
+    return on_http_thread<file_ticket>(session_->node(), std::move(open)).then([this, c](file_ticket t) mutable {
+      auto sink = kj::heap<file_sink>(session_, id_, t.file); // when it is refused it gives its file up
+      auto room = session_->books()->room_for(0);
+      if (room)
+        c.getResults().setSink(kj::mv(sink));
+      return answered(room);
+    });
   }
   kj::Promise<void> symlink(SymlinkContext c) override {
     auto p = c.getParams();
-    return ask<nothing>(session_->node(), contents(), api::ask_time,
-                        add_symlink{id_, text(p.getPath()), text(p.getTarget())})
-        .ignoreResult();
+    return run(api::upload_symlink_request{{{id_.value}, text(p.getPath())}, text(p.getTarget())}).ignoreResult();
   }
   kj::Promise<void> folder(FolderContext c) override {
-    return ask<nothing>(session_->node(), contents(), api::ask_time, add_folder{id_, text(c.getParams().getPath())})
-        .ignoreResult();
+    return run(api::upload_folder_request{{{id_.value}, text(c.getParams().getPath())}}).ignoreResult();
   }
   kj::Promise<void> commit(CommitContext c) override {
-    return ask<content>(session_->node(), contents(), api::slow_ask_time, atom::commit_v, id_)
-        .then([this, c](content made) mutable {
-          over_ = true;
-          fill(c.getResults().initContent(), made);
-        });
+    return run(api::commit_upload_request{{id_.value}}).then([this, c](const content& made) mutable {
+      over_ = true;
+      fill(c.getResults().initContent(), made);
+    });
   }
   kj::Promise<void> abandon(AbandonContext) override {
     over_ = true;
-    return ask<nothing>(session_->node(), contents(), api::ask_time, atom::abort_v, id_).ignoreResult();
+    return run(api::abandon_upload_request{{id_.value}}).ignoreResult();
   }
 
 private:
-  const content_actor& contents() const { return session_->world().actors.content; }
+  /// Renews the upload's owner first. That entry expires, because a sink's writes do not pass the HTTP thread.
+  template <class Request>
+  kj::Promise<typename Request::response> run(Request request) {
+    auto start = [http = upload_context(*session_), request = std::move(request)] {
+      http.node->uploads.add(request.id, http.who);
+      return api::call(http, request);
+    };
+    return on_http_thread<typename Request::response>(session_->node(), std::move(start));
+  }
+
   upload_id id_;
   bool over_ = false;
 };
@@ -108,13 +124,13 @@ protected:
 };
 
 kj::Promise<void> storing::upload(UploadContext c) {
-  const auto request = decode<api::upload_request>(c.getParams().getWish());
-  auto o = request ? api::prepare_upload(session_->context_for({}), *request) : request.error();
-  if (!o)
-    return to_exception(o.error());
-  return ask<upload_id>(session_->node(), session_->world().actors.content, api::ask_time, *std::move(o))
-      .then([this, c](upload_id id) mutable {
-        auto made = kj::heap<rpc::upload>(session_, std::move(id)); // when it is refused it ends its upload
+  const auto request = decode<api::open_upload_request>(c.getParams().getWish());
+  if (!request)
+    return to_exception(request.error());
+  auto open = [http = upload_context(*session_), request = *request] { return api::call(http, request); };
+  return on_http_thread<api::upload_reference>(session_->node(), std::move(open))
+      .then([this, c](const api::upload_reference& opened) mutable {
+        auto made = kj::heap<rpc::upload>(session_, upload_id{opened.id}); // when it is refused it ends its upload
         auto room = session_->books()->room_for(0);
         if (room)
           c.getResults().setUpload(kj::mv(made));

@@ -63,20 +63,12 @@ task<upload_reference> open(const context& c, const open_upload_request& q) {
   return c.ask(ask_time, c.node->actors.content, std::move(request)).map(remember);
 }
 
-struct path_request : upload_reference {
-  std::string path;
-  void describe(schema::builder& f) {
-    upload_reference::describe(f);
-    f("path", path, "The path inside the content.");
-  }
-};
-
-struct reference_request : path_request {
+struct reference_request : upload_path {
   std::string file;
   std::optional<std::uint64_t> size;
   std::optional<std::uint32_t> more;
   void describe(schema::builder& f) {
-    path_request::describe(f);
+    upload_path::describe(f);
     f("file", file, "The absolute path on the node's machine, under --reference-root.");
     f("size", size, "The size that the client sees, in bytes. The request fails if the node sees another.");
     f("more", more, "Continue the file: `more` from the previous response.").range(1, UINT32_MAX);
@@ -114,24 +106,16 @@ task<reference_progress> add_reference(const context& c, const reference_request
   co_return f.more != 0 ? reference_progress{f.more, f.done} : reference_progress{{}, {}, f.made.size, f.made.cid};
 }
 
-struct symlink_request : path_request {
-  std::string target;
-  void describe(schema::builder& f) {
-    path_request::describe(f);
-    f("target", target, "What the link points to.");
-  }
-};
-
 empty_object added(nothing /* answer */) {
   return {};
 }
 
-task<empty_object> symlink(const context& c, const symlink_request& q) {
+task<empty_object> symlink(const context& c, const upload_symlink_request& q) {
   WEIR_TRY(const auto upload, find_upload(c, q));
   return c.ask(ask_time, c.node->actors.content, add_symlink{upload, q.path, q.target}).map(added);
 }
 
-task<empty_object> folder(const context& c, const path_request& q) {
+task<empty_object> folder(const context& c, const upload_folder_request& q) {
   WEIR_TRY(const auto upload, find_upload(c, q));
   return c.ask(ask_time, c.node->actors.content, add_folder{upload, q.path}).map(added);
 }

@@ -30,8 +30,27 @@ struct upload_reference {
   void describe(schema::builder& f) { f("id", id, "Upload id."); }
 };
 
+struct upload_path : upload_reference {
+  std::string path;
+  void describe(schema::builder& f) {
+    upload_reference::describe(f);
+    f("path", path, "The path inside the content.");
+  }
+};
+
 struct open_upload_request : upload_request {
   using response = upload_reference;
+};
+struct upload_folder_request : upload_path {
+  using response = empty_object;
+};
+struct upload_symlink_request : upload_path {
+  using response = empty_object;
+  std::string target;
+  void describe(schema::builder& f) {
+    upload_path::describe(f);
+    f("target", target, "What the link points to.");
+  }
 };
 struct commit_upload_request : upload_reference {
   using response = content;

@@ -1,5 +1,5 @@
 #pragma once
-// Who opened an upload over HTTP: the content actor does not know callers. It
+// Who opened an upload: the content actor does not know callers. It
 // ends uploads that nobody sends to; what is left of them here is forgotten
 // some hours later. Loop thread only.
 #include "actors/credentials/tokens.hpp"
