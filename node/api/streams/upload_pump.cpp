@@ -110,6 +110,8 @@ task<nothing> upload_pump::receive(const http::exchange_ptr& x, std::function<st
 
 chunk_sink upload_file::sink(const context& c) const {
   return [c, to = *this](chunk data) {
+    if (c.on_http_thread())
+      c.node->uploads.find(to.upload.value); // marks it as in use
     return c.ask(slow_ask_time, c.node->actors.content, write_file{to.upload, to.file, std::move(data)});
   };
 }

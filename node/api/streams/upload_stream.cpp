@@ -30,10 +30,7 @@ task<imported_file> receive(const http_call& c, const upload_reference& q, std::
   WEIR_AWAIT(const auto ticket, c.ask(ask_time, contents, open_file{upload, std::move(path), car, root}));
   const upload_file file{upload, ticket.file};
   const auto pump = std::make_shared<upload_pump>();
-  pump->open(chunk_sink{[node = c.node, id = q.id, write = file.sink(c)](chunk data) {
-    node->uploads.find(id); // still in use
-    return write(std::move(data));
-  }});
+  pump->open(file.sink(c));
   WEIR_AWAIT_RESULT(std::ignore, pump->receive(c.x)); // the pump keeps its error
   WEIR_AWAIT_RESULT(auto closed, file.close(c, pump));
   co_return closed;

@@ -30,6 +30,19 @@ struct upload_flow : testing::Test {
   }
 };
 
+TEST(upload_file_sink, keeps_the_owner_of_an_upload_that_takes_hours) {
+  services node;
+  node.uploads.add("slow", local_operator);
+  node.uploads.add("idle", local_operator);
+  const auto write = upload_file{upload_id{"slow"}}.sink({local_operator, &node, node.self});
+  for (int hour = 0; hour < 10; ++hour) {
+    std::ignore = write(std::make_shared<const bytes>());
+    node.uploads.age();
+  }
+  EXPECT_NE(node.uploads.find("slow"), nullptr);
+  EXPECT_EQ(node.uploads.find("idle"), nullptr);
+}
+
 TEST_F(upload_flow, keeps_chunks_until_the_sink_is_open_and_then_fills_only_the_window) {
   const task_promise<chunk_sink> opening;
   pump->open(opening.get_task());
