@@ -159,18 +159,17 @@ task<json::value> remove_contents(const request& r) {
 
 /// Estuary answers with a PinStatus, although its documentation promises the bare CID.
 task<json::value> commit(const request& r) {
-  WEIR_TRY(const auto parent, named_collection(r));
-  WEIR_TRY(const auto self, own_peer::of(*r.node));
-  return call(r, collections::commit_request{{parent.id.value}}).map([addresses = self.addresses](const collection& c) {
-    const auto pin =
-        json::object({{"cid", c.cid.text()}, {"name", c.name}, {"origins", json::array()}, {"meta", json::object()}});
-    return json::object({{"requestid", c.id.value},
-                         {"status", "pinned"},
-                         {"created", time_text(c.committed)},
-                         {"delegates", json::array_of(addresses)},
-                         {"info", json::object()},
-                         {"pin", pin}});
-  });
+  WEIR_CO_TRY(const auto parent, named_collection(r));
+  WEIR_AWAIT(const auto self, own_peer::load(r));
+  WEIR_AWAIT(const auto c, call(r, collections::commit_request{{parent.id.value}}));
+  const auto pin =
+      json::object({{"cid", c.cid.text()}, {"name", c.name}, {"origins", json::array()}, {"meta", json::object()}});
+  co_return json::object({{"requestid", c.id.value},
+                          {"status", "pinned"},
+                          {"created", time_text(c.committed)},
+                          {"delegates", json::array_of(self.addresses)},
+                          {"info", json::object()},
+                          {"pin", pin}});
 }
 
 } // namespace collection_api

@@ -29,8 +29,9 @@ task<json::value> peers(const request& r) {
 }
 
 task<json::value> addresses(const request& r) {
-  WEIR_TRY(const auto self, own_peer::of(*r.node));
-  return json::object({{"id", self.id}, {"addresses", json::array_of(self.listen_addresses())}});
+  return own_peer::load(r).map([](const own_peer& self) {
+    return json::object({{"id", self.id}, {"addresses", json::array_of(self.listen_addresses())}});
+  });
 }
 
 task<json::value> list_peering(const request& r) {
@@ -95,7 +96,7 @@ task<json::value> peering_status(const request& r) {
 }
 
 task<json::value> list_shuttles(const request& r) {
-  WEIR_TRY(const auto members, core_members(*r.node));
+  WEIR_AWAIT(const auto members, core_members(r));
   auto list = json::array();
   for (const auto& member : members)
     list.items.push_back(
@@ -108,7 +109,7 @@ task<json::value> list_shuttles(const request& r) {
                       {"hostname", member.hostname},
                       {"storageStats", json::object({{"blockstoreSize", member.used_bytes + member.free_bytes},
                                                      {"blockstoreFree", member.free_bytes}})}}));
-  return list;
+  co_return list;
 }
 
 task<json::value> shuttle_internals(const request&) {

@@ -25,15 +25,17 @@ result<std::vector<shuttle>> cluster_shuttles(const services& node) {
 
 } // namespace
 
-result<std::vector<shuttle>> core_members(const services& node) {
+task<std::vector<shuttle>> core_members(const context& c) {
+  const auto& node = *c.node;
   if (node.cluster)
     return cluster_shuttles(node);
   if (node.options.role == node_role::api)
     return std::vector<shuttle>{};
-  WEIR_TRY(const auto self, own_peer::of(node));
-  const auto figures = node.figures();
-  return std::vector<shuttle>{{"local", node.options.api, self.id, self.listen_addresses(), true, node.clock(),
-                               figures.block_bytes + figures.piece_bytes, figures.free_bytes}};
+  return own_peer::load(c).map([&node](const own_peer& self) {
+    const auto figures = node.figures();
+    return std::vector<shuttle>{{"local", node.options.api, self.id, self.listen_addresses(), true, node.clock(),
+                                 figures.block_bytes + figures.piece_bytes, figures.free_bytes}};
+  });
 }
 
 } // namespace weir::api::estuary

@@ -1,6 +1,6 @@
 #pragma once
 // Estuary's shuttles are the members of the cluster that have the core role.
-#include "node/operations/core/services.hpp"
+#include "node/operations/core/context.hpp"
 
 namespace weir::api::estuary {
 
@@ -13,6 +13,6 @@ struct shuttle {
 };
 
 /// HTTP thread only.
-result<std::vector<shuttle>> core_members(const services& node);
+task<std::vector<shuttle>> core_members(const context& c);
 
 } // namespace weir::api::estuary

@@ -29,8 +29,7 @@ task<bool> refuse_duplicate(const request& r, cid root, int code) {
   co_return !same.empty();
 }
 
-result<json::value> added_json(const request& r, const content& made) {
-  WEIR_TRY(const auto self, own_peer::of(*r.node));
+json::value added_json(const request& r, const content& made, const own_peer& self) {
   const auto path = "/ipfs/" + made.cid.text();
   const auto origin = (r.node->options.tls_in_front ? "https://" : "http://") + r.x->request().host;
   return json::object({{"cid", made.cid.text()},
@@ -181,6 +180,7 @@ private:
     WEIR_AWAIT(const bool duplicate, refuse_duplicate(r_, file.cid, 409));
     if (duplicate)
       co_return already_sent();
+    WEIR_AWAIT(const auto self, own_peer::load(r_));
     WEIR_AWAIT(auto made, call(r_, commit_upload_request{{state_->file.upload.value}}));
     committed_ = true;
     if (const auto copies = wanted.copies.value_or(made.copies); wanted.name != made.name || copies != made.copies) {
@@ -195,7 +195,7 @@ private:
         co_return path_taken(linked.error().message);
       WEIR_CO_CHECK(linked);
     }
-    co_return added_json(r_, made);
+    co_return added_json(r_, made, self);
   }
 
   json::value path_taken(std::string_view details) const { return refuse(r_, errors::content_in_collection, details); }

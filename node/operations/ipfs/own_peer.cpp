@@ -10,10 +10,6 @@ task<own_peer> own_peer::load(const context& c) {
   return c.run_blocking(pool_lane::file, [ipfs = c.node->ipfs] { return ipfs->load_self(); });
 }
 
-result<own_peer> own_peer::of(const services& node) {
-  return node.ipfs->load_self();
-}
-
 std::vector<std::string> own_peer::listen_addresses() const {
   auto plain = addresses;
   for (auto& address : plain)

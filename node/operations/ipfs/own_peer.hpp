@@ -11,8 +11,6 @@ struct own_peer {
 
   /// Without a host, the first call reads or creates the identity file, on the pool. A later host has the same id.
   static task<own_peer> load(const context& c);
-  /// The same on the caller's thread, so the first call may block.
-  static result<own_peer> of(const services& node);
   /// The addresses without /p2p/ID.
   std::vector<std::string> listen_addresses() const;
 };
