@@ -99,5 +99,22 @@ def the_rest_api_and_the_ipfs_proxy_have_the_access_rules_of_the_api(folder: pat
         check(call(ipfs, "POST", "/api/v0/id")[1][0]["ID"] == a.id, "other commands are not served")
 
 
+def add_has_the_options_and_the_output_of_ipfs_cluster(folder: pathlib.Path) -> None:
+    with cluster(folder, 1, "--cluster-api", "127.0.0.1:0", "--ipfs-proxy", "127.0.0.1:0") as c:
+        rest, ipfs = (c.members[0].process.addresses[name] for name in ("clusterApi", "ipfsProxy"))
+        root = raw_cid(b"hello")
+        expected = [{"name": "f", "cid": None, "size": None, "bytes": 5}, {"name": "f", "cid": root, "size": 5, "bytes": None}]
+        path = "/add?raw-leaves=true&progress=true&no-pin=true&mode=direct"
+        check((got := call(rest, "POST", path, body=b"hello")) == (200, expected), f"the lines are {got}")
+        check((got := call(rest, "POST", path + "&stream-channels=false", body=b"hello")) == (200, [expected]), f"the array is {got}")
+        check(call(rest, "POST", "/add?silent=true&no-pin=true&stream-channels=false", body=b"hello") == (200, [[]]), "not silent")
+        check(call(rest, "GET", "/allocations")[1] == [], "no-pin made a pin")
+        (trickle,), (balanced,) = (call(rest, "POST", f"/add?layout={name}", body=b"hello")[1] for name in ("trickle", "balanced"))
+        (kubo,) = call(ipfs, "POST", "/api/v0/add?trickle=true", body=b"hello")[1]
+        check(kubo == {"Name": "f", "Hash": trickle["cid"], "Size": str(trickle["size"])}, f"{kubo} is not {trickle}")
+        check(trickle["cid"] != balanced["cid"], "the layout was ignored")
+
+
 if __name__ == "__main__":
-    run_tests([the_proxy_follows_members_and_streams, the_rest_api_and_the_ipfs_proxy_have_the_access_rules_of_the_api])
+    run_tests([the_proxy_follows_members_and_streams, the_rest_api_and_the_ipfs_proxy_have_the_access_rules_of_the_api,
+               add_has_the_options_and_the_output_of_ipfs_cluster])

@@ -29,45 +29,30 @@ task<cids> roots_of(const command& c) {
   return kubo::resolve_arguments(c);
 }
 
-task<replicated_object> pin_root(const command& c, const cluster_pin_request& request) {
-  return add_cluster_pin(c.http, request);
-}
-
-task<replicated_object> unpin_root(const command& c, const cid& root) {
-  return remove_cluster_pin(c.http, {}, root);
-}
-
-task<nothing> await_copies(const command& c, const replicated_object& object) {
-  return await_acknowledged(c.http, object.id);
-}
-
 /// A pin of a DAG that is here is a write, and waits for its copies. Any other is a request to search the network,
 /// which ipfs-cluster answers at once. A user must not learn whether a block is here.
+task<nothing> add_root(const command& c, cluster_pin_request request, cid root) {
+  request.cid = root;
+  const bool is_write = c.http.who.admin && c.http.node->ipfs->blocks->has(root);
+  WEIR_AWAIT(const auto object, add_cluster_pin(c.http, request));
+  if (is_write)
+    WEIR_AWAIT_CHECK(await_acknowledged(c.http, object.id));
+  co_return nothing{};
+}
+
 task<nothing> pin_add(const command& c) {
-  WEIR_CO_TRY(auto request, pin_options_of(c));
-  WEIR_CO_TRY(const bool recursive, c.flag("recursive", true, "r"));
+  WEIR_TRY(auto request, pin_options_of(c));
+  WEIR_TRY(const bool recursive, c.flag("recursive", true, "r"));
   request.mode = recursive ? request.mode : "direct";
-  WEIR_AWAIT(const auto roots, roots_of(c));
-  for (const auto& root : roots) {
-    WEIR_CO_CHECK(c.check_open());
-    request.cid = root;
-    const bool is_write = c.http.who.admin && c.http.node->ipfs->blocks->has(root);
-    WEIR_AWAIT(const auto object, pin_root(c, request));
-    if (is_write)
-      WEIR_AWAIT_CHECK(await_copies(c, object));
-  }
-  co_return kubo::respond_with_pins(c, roots);
+  return kubo::change_pins(c, roots_of(c), [&c, request](const cid& root) { return add_root(c, request, root); });
 }
 
 task<nothing> pin_remove(const command& c) {
-  WEIR_AWAIT(const auto roots, roots_of(c));
-  for (const auto& root : roots) {
-    WEIR_CO_CHECK(c.check_open());
+  return kubo::change_pins(c, roots_of(c), [&c](const cid& root) -> task<nothing> {
     if (!find_cluster_pin(c.http, *c.http.newest(), {}, root))
-      co_return kubo::not_pinned();
-    WEIR_AWAIT_CHECK(unpin_root(c, root));
-  }
-  co_return kubo::respond_with_pins(c, roots);
+      return kubo::not_pinned();
+    return remove_cluster_pin(c.http, {}, root).map([](const replicated_object&) { return nothing{}; });
+  });
 }
 
 /// The old pin goes only when the new one has its copies.
@@ -77,10 +62,10 @@ task<nothing> pin_update(const command& c) {
   WEIR_AWAIT(const auto roots, roots_of(c));
   request.from = roots[0];
   request.cid = roots[1];
-  WEIR_AWAIT(const auto object, pin_root(c, request));
+  WEIR_AWAIT(const auto object, add_cluster_pin(c.http, request));
   if (unpin && cluster::pin_object(object.owner, roots[0]) != object.id) {
-    WEIR_AWAIT_CHECK(await_copies(c, object));
-    WEIR_AWAIT_CHECK(unpin_root(c, roots[0]));
+    WEIR_AWAIT_CHECK(await_acknowledged(c.http, object.id));
+    WEIR_AWAIT_CHECK(remove_cluster_pin(c.http, {}, roots[0]));
   }
   co_return kubo::respond_with_pins(c, roots);
 }
@@ -116,7 +101,7 @@ status add(const command& c) {
   if (only_hash)
     return fail(errc::unsupported, "The cluster's `add` does not support `only-hash`. Use `weir cid`.");
   WEIR_TRY(const bool pin, c.flag("pin", true));
-  return add_and_pin(c, pin, [](const std::string& lines) { return lines; });
+  return add_and_pin(c, {.pin = pin});
 }
 
 status repository_statistics(const command& c) {

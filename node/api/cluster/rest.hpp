@@ -1,7 +1,7 @@
 #pragma once
 // What the routes of ipfs-cluster's REST API share. A request is a `kubo::command`, because both APIs have the same
 // options, paths and multipart bodies. HTTP thread only.
-#include "node/api/kubo/command.hpp"
+#include "node/api/kubo/file_decoder.hpp"
 #include "node/operations/cluster/copy_status.hpp"
 
 namespace weir::api::cluster_rest {
@@ -34,8 +34,8 @@ json::value ipfs_of(const context& c, const cluster::member& m);
 
 /// Reads replication, name, mode, user-allocations, expiry, meta-*, origins and pin-update.
 result<cluster_pin_request> pin_options_of(const command& c);
-/// Imports the body's files, and pins each root in the cluster. `format` turns Kubo's lines into the response's.
-status add_and_pin(const command& c, bool pin, const std::function<std::string(const std::string&)>& format);
+/// Imports the body's files, and pins each root in the cluster. The response ends with `suffix`.
+status add_and_pin(const command& c, const kubo::add_settings& settings, std::function<std::string()> suffix = {});
 /// POST /add.
 status add_files(const command& c);
 /// Sends what `format` returns for each page of the caller's pins, with one page in memory, and then `suffix`.

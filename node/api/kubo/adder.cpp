@@ -11,11 +11,11 @@ namespace weir::api::kubo {
 
 namespace adding {
 
-struct options {
+struct options : add_settings {
   unixfs::profile profile = unixfs::unixfs_v0_2015();
-  unixfs::attributes attr; ///< for every file and folder
-  cid_encoder encode;
-  bool wrap = false, pin = true, progress = false, silent = false, empty_folders = true;
+  unixfs::attributes attr{}; ///< for every file and folder
+  cid_encoder encode{};
+  bool wrap = false, progress = false, silent = false, empty_folders = true;
   bool preserve_mode = false, preserve_mtime = false;
 };
 
@@ -37,7 +37,7 @@ status read_size(const command& c, std::string_view name, std::size_t& into) {
   return {};
 }
 
-status read_profile(const command& c, bool has_attributes, unixfs::profile& p) {
+status read_profile(const command& c, bool has_attributes, bool default_trickle, unixfs::profile& p) {
   WEIR_TRY(p.hash, parse_hash(c.option("hash").value_or("sha2-256")));
   WEIR_TRY(const auto version, c.number("cid-version", p.hash == hash_code::sha2_256 ? 0 : 1));
   p.cid_version = static_cast<int>(std::clamp<std::int64_t>(version, -1, 2));
@@ -45,7 +45,7 @@ status read_profile(const command& c, bool has_attributes, unixfs::profile& p) {
   if (const auto chunker = c.option("chunker", "s").value_or(""); !chunker.empty() && chunker != "default") {
     WEIR_TRY(p.chunks, unixfs::chunking::parse(chunker));
   }
-  WEIR_TRY(const bool trickle, c.flag("trickle", false, "t"));
+  WEIR_TRY(const bool trickle, c.flag("trickle", default_trickle, "t"));
   p.layout = trickle ? unixfs::dag_layout::trickle : unixfs::dag_layout::balanced;
   WEIR_TRY(const bool inline_blocks, c.flag("inline"));
   if (inline_blocks) {
@@ -58,12 +58,12 @@ status read_profile(const command& c, bool has_attributes, unixfs::profile& p) {
   return unixfs::check(p);
 }
 
-result<options> read_options(const command& c) {
+result<options> read_options(const command& c, add_settings settings) {
   WEIR_TRY(const bool no_copy, c.flag("nocopy"));
   if (no_copy || c.option("to-files"))
     return fail(errc::unsupported, "`add` does not support `nocopy` and `to-files`. To leave files in place, use "
                                    "`weir add --reference`.");
-  options o;
+  options o{std::move(settings)};
   o.encode = c.encode;
   WEIR_TRY(o.wrap, c.flag("wrap-with-directory", false, "w"));
   WEIR_TRY(o.progress, c.flag("progress", false, "p"));
@@ -71,11 +71,11 @@ result<options> read_options(const command& c) {
   WEIR_TRY(o.empty_folders, c.flag("empty-dirs", true, "E"));
   WEIR_TRY(o.preserve_mode, c.flag("preserve-mode"));
   WEIR_TRY(o.preserve_mtime, c.flag("preserve-mtime"));
-  WEIR_TRY(const auto mode, c.number("mode", 0));
+  WEIR_TRY(const auto mode, o.has_file_mode ? c.number("mode", 0) : std::int64_t{0});
   WEIR_TRY(const auto seconds, c.number("mtime", 0));
   WEIR_TRY(const auto nanoseconds, c.number("mtime-nsecs", 0));
   o.attr = {posix_mode(mode), time_of(seconds, nanoseconds)};
-  WEIR_CHECK(read_profile(c, o.preserve_mode || o.preserve_mtime || !o.attr.empty(), o.profile));
+  WEIR_CHECK(read_profile(c, o.preserve_mode || o.preserve_mtime || !o.attr.empty(), o.trickle, o.profile));
   return o;
 }
 
@@ -154,7 +154,7 @@ private:
     } else if (file_) {
       WEIR_CHECK(file_->write(data));
       if (options_.progress)
-        output += json_line(json::object({{"Name", path_}, {"Bytes", file_->size()}}));
+        output += options_.format({path_, {}, file_->size()});
     }
     return {};
   }
@@ -187,8 +187,7 @@ private:
   status end_root(const cid& root) { return options_.pin ? add_root(root) : status{}; }
 
   void report(const std::string& name, const cid& id, std::uint64_t dag_size) {
-    output +=
-        json_line(json::object({{"Name", name}, {"Hash", options_.encode(id)}, {"Size", std::to_string(dag_size)}}));
+    output += options_.format({name, options_.encode(id), dag_size});
   }
 
   block_sink& sink_;
@@ -205,9 +204,15 @@ private:
 
 } // namespace adding
 
-result<std::shared_ptr<file_decoder>> make_adder(const command& c, block_sink& sink, bool pin) {
-  WEIR_TRY(auto options, adding::read_options(c));
-  options.pin = pin;
+std::string added_line(const added_file& file) {
+  if (file.cid.empty())
+    return json_line(json::object({{"Name", file.name}, {"Bytes", file.size}}));
+  const auto size = file.is_car ? json::scalar(file.size) : json::scalar(std::to_string(file.size));
+  return json_line(json::object({{"Name", file.name}, {"Hash", file.cid}, {"Size", size}}));
+}
+
+result<std::shared_ptr<file_decoder>> make_adder(const command& c, block_sink& sink, add_settings settings) {
+  WEIR_TRY(const auto options, adding::read_options(c, std::move(settings)));
   return std::shared_ptr<file_decoder>{std::make_shared<adding::adder>(sink, options)};
 }
 

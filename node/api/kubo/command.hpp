@@ -22,8 +22,6 @@ struct command {
   bool may_fetch = false;       ///< missing blocks may be fetched from the network
   std::shared_ptr<void> slot{}; ///< counts this call as running
   bool cluster_errors = false;  ///< errors have the form and the statuses of ipfs-cluster's API
-  /// Optional. Turns the lines that an import has produced into those of the response.
-  std::function<std::string(const std::string&)> rewrite{};
 
   std::optional<std::string> option(std::string_view name, std::string_view alias = {}) const;
   result<bool> flag(std::string_view name, bool absent = false, std::string_view alias = {}) const;

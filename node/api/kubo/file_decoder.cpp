@@ -40,8 +40,7 @@ task<nothing> import_files(const command& c, const std::shared_ptr<block_import>
   auto between_parts = [c, decoder, eager]() -> task<nothing> {
     if (decoder->output.size() < (eager ? 1 : max_held_output))
       return nothing{};
-    auto lines = std::exchange(decoder->output, {});
-    c.send(c.rewrite ? c.rewrite(lines) : std::move(lines));
+    c.send(std::exchange(decoder->output, {}));
     return response_drained(c.http.x);
   };
   return import_body(c.http.x, blocks, decoder, between_parts);

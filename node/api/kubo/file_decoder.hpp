@@ -41,8 +41,25 @@ private:
   status end_part() override { return cars.finish(); }
 };
 
+/// One entry in the response of `add`.
+struct added_file {
+  std::string name;
+  std::string cid;        ///< empty in a progress report
+  std::uint64_t size = 0; ///< of the DAG; in a progress report the bytes read so far
+  bool is_car = false;    ///< its line has the size as a number
+};
+std::string added_line(const added_file& file);
+
+/// What a front end decides about `add`, besides the command's options.
+struct add_settings {
+  bool pin = true;
+  bool trickle = false;                                              ///< the default of the option `trickle`
+  bool has_file_mode = true;                                         ///< the option `mode` is that of the files
+  std::function<std::string(const added_file&)> format = added_line; ///< runs on the importer's thread
+};
+
 /// The decoder of `add`, with the command's options. `sink` outlives its use.
-result<std::shared_ptr<file_decoder>> make_adder(const command& c, block_sink& sink, bool pin);
+result<std::shared_ptr<file_decoder>> make_adder(const command& c, block_sink& sink, add_settings settings);
 
 /// Decodes the request's body and ends when the blocks are durable. The decoder's output is held back as long as it is
 /// under 1 MiB, so that an error can have its own status and a client need not read while it sends. With `eager` it is

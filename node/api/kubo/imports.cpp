@@ -31,7 +31,7 @@ status add(const command& c) {
   WEIR_TRY(const bool progress, c.flag("progress", false, "p"));
   const auto blocks =
       std::make_shared<block_import>(c.http, only_hash ? import_mode::hash_only : import_mode::public_blocks);
-  WEIR_TRY(const auto adder, make_adder(c, blocks->sink(), pin && !only_hash));
+  WEIR_TRY(const auto adder, make_adder(c, blocks->sink(), {.pin = pin && !only_hash}));
   return run_import(c, import_and_pin(c, blocks, adder, progress));
 }
 

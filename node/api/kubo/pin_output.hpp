@@ -13,6 +13,17 @@ inline nothing respond_with_pins(const command& c, const std::vector<cid>& roots
   return {};
 }
 
+/// `pin add` and `pin rm`: changes one root after another, until an error or until the client leaves.
+inline task<nothing> change_pins(const command& c, task<std::vector<cid>> resolved,
+                                 std::function<task<nothing>(const cid&)> change) {
+  WEIR_AWAIT(const auto roots, std::move(resolved));
+  for (const auto& root : roots) {
+    WEIR_CO_CHECK(c.check_open());
+    WEIR_AWAIT_CHECK(change(root));
+  }
+  co_return respond_with_pins(c, roots);
+}
+
 inline error not_pinned() {
   return fail(errc::not_found, "not pinned or pinned indirectly");
 }

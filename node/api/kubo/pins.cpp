@@ -30,29 +30,23 @@ result<std::optional<pin>> own_pin(const command& c, const cid& id) {
 }
 
 task<nothing> add(const command& c) {
-  WEIR_CO_TRY(const bool recursive, c.flag("recursive", true, "r"));
-  WEIR_CO_TRY(const bool progress, c.flag("progress"));
-  WEIR_AWAIT(const auto ids, resolve_arguments(c));
-  for (const auto& id : ids) {
-    WEIR_CO_CHECK(c.check_open());
-    WEIR_AWAIT_CHECK(fetch_and_pin(c, {id, c.option("name", "n").value_or(""), recursive}, progress));
-  }
-  co_return respond_with_pins(c, ids);
+  WEIR_TRY(const bool recursive, c.flag("recursive", true, "r"));
+  WEIR_TRY(const bool progress, c.flag("progress"));
+  return change_pins(c, resolve_arguments(c), [&c, recursive, progress](const cid& id) {
+    return fetch_and_pin(c, {id, c.option("name", "n").value_or(""), recursive}, progress);
+  });
 }
 
 task<nothing> remove(const command& c) {
-  WEIR_CO_TRY(const bool recursive, c.flag("recursive", true, "r"));
-  WEIR_AWAIT(const auto ids, resolve_arguments(c));
-  for (const auto& id : ids) {
-    WEIR_CO_CHECK(c.check_open());
-    WEIR_CO_TRY(const auto found, own_pin(c, id));
+  WEIR_TRY(const bool recursive, c.flag("recursive", true, "r"));
+  return change_pins(c, resolve_arguments(c), [&c, recursive](const cid& id) -> task<nothing> {
+    WEIR_TRY(const auto found, own_pin(c, id));
     if (!found || !is_root_of(*found, id))
-      co_return not_pinned();
+      return not_pinned();
     if (found->recursive && !recursive)
-      co_return fail(errc::precondition, id.text() + " is pinned recursively");
-    WEIR_AWAIT_CHECK(call(c.http, ipfs::remove_pin_request{id}));
-  }
-  co_return respond_with_pins(c, ids);
+      return fail(errc::precondition, id.text() + " is pinned recursively");
+    return call(c.http, ipfs::remove_pin_request{id});
+  });
 }
 
 task<nothing> update(const command& c) {
