@@ -1,0 +1,50 @@
+// A new table must get a row in its domain's shown_records.cpp, or an exemption here.
+#include "actors/shown_records.hpp"
+
+#include <gtest/gtest.h>
+#include <map>
+#include <sstream>
+
+namespace weir {
+namespace {
+
+/// The reason by the table's name.
+std::map<std::string, std::string> unwatched_tables() {
+  const std::map<std::string, std::string> by_reason{
+      {"it has secrets", "idempotency user-keys cluster-invitations cluster-keys retrieval-servers"},
+      {"it is an index", "piece-contents piece-deals bucket-contents cid-contents content-order content-entries "
+                         "collection-names dataset-names dataset-contents ffs-cid-jobs ffs-open-jobs ffs-due "
+                         "pin-expiries serial-numbers numbered-objects"},
+      {"it has a watch of its own", "ffs-jobs ffs-logs"},
+      {"it is the node's accounting", "quota-shares pin-claims deal-charges provider-usage"},
+      {"it coordinates the members of a cluster", "cluster-identity cluster-state cluster-payments "
+                                                  "transfer-claims preparation-leases"},
+      {"it is the bookkeeping of a background task", "content-selections replaced-contents pending-entries "
+                                                     "preferred-providers feed-entries auction-jobs exported-cars"},
+  };
+  std::map<std::string, std::string> reasons;
+  for (const auto& [reason, names] : by_reason) {
+    std::istringstream words{names};
+    for (std::string name; words >> name;)
+      reasons.emplace(name, reason);
+  }
+  return reasons;
+}
+
+TEST(watched_tables, every_table_has_either_a_row_or_an_exemption) {
+  auto exempt = unwatched_tables();
+  for (int number = 0; number <= UINT8_MAX; ++number) {
+    const auto table = static_cast<table_id>(number);
+    const std::string name{records::table_name(table)};
+    const bool is_shown = find_shown_record(table) != nullptr;
+    if (const auto exemption = exempt.extract(name))
+      EXPECT_FALSE(is_shown) << name << " has a row, although " << exemption.mapped();
+    else
+      EXPECT_EQ(is_shown, !name.empty()) << "Give this table a row in shown_records.cpp, or an exemption: " << name;
+  }
+  for (const auto& [name, reason] : exempt)
+    ADD_FAILURE() << "There is no table with this name: " << name;
+}
+
+} // namespace
+} // namespace weir
