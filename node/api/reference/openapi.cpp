@@ -1,4 +1,5 @@
 #include "adapters/json/writer.hpp"
+#include "messages/types/text.hpp"
 #include "node/api/core/routes.hpp"
 #include "node/api/reference/reference.hpp"
 #include "node/operations/core/pages.hpp"
@@ -193,7 +194,7 @@ void write_response(json::writer& w, std::string_view description, std::string_v
 }
 
 void write_operation(json::writer& w, const operation& op) {
-  w.key(lower(op.verb)).begin_object().member("operationId", op.name).member("summary", op.summary);
+  w.key(ascii_lower(op.verb)).begin_object().member("operationId", op.name).member("summary", op.summary);
   if (!op.description.empty())
     w.member("description", op.description);
   w.key("tags").begin_array().value(op.listener).end_array();

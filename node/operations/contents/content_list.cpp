@@ -1,6 +1,7 @@
 #include "node/operations/contents/content_list.hpp"
 
 #include "actors/accounts/usage.hpp"
+#include "messages/types/text.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/records/content_order.hpp"
 
@@ -73,7 +74,7 @@ private:
   }
 
   bool matches(const content& c) const {
-    if (search_.empty() || lower(c.name).find(search_) != std::string::npos)
+    if (search_.empty() || ascii_lower(c.name).find(search_) != std::string::npos)
       return true;
     const auto text = c.cid.text();
     return text.starts_with(search_) || text.starts_with(q_.search); // version 0 is case-sensitive
@@ -154,7 +155,7 @@ private:
   const content_list_request& q_;
   const records::reader& records_;
   std::size_t limit_;
-  std::string search_ = lower(q_.search);
+  std::string search_ = ascii_lower(q_.search);
   deal_lookup deals_{records_};
   page<content_with_deals> page_;
 };

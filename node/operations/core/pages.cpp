@@ -1,7 +1,5 @@
 #include "node/operations/core/pages.hpp"
 
-#include <algorithm>
-
 namespace weir::api {
 
 void page_request::describe(schema::builder& f, bool history) {
@@ -24,13 +22,6 @@ void describe_revision(schema::builder& f, std::optional<revision>& at) {
 
 error invalid_cursor(const std::string& after) {
   return fail(errc::invalid_argument, "`after` must be the value of `next` from the previous page.", after);
-}
-
-std::string lower(std::string_view text) {
-  std::string lowered{text};
-  std::ranges::transform(lowered, lowered.begin(),
-                         [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
-  return lowered;
 }
 
 records::scan_range range_after(const std::string& key) {

@@ -38,8 +38,6 @@ struct page_request {
 /// Adds the field `at`.
 void describe_revision(schema::builder& f, std::optional<revision>& at);
 error invalid_cursor(const std::string& after);
-/// Lower-cases ASCII letters, for searches.
-std::string lower(std::string_view text);
 
 /// Reads one page of a table in key order. `take` appends the record to the items or skips it, and returns a status.
 /// `cursor` returns the text of a record's key. `examined_too` counts the other records that `take` has read.

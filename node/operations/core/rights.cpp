@@ -2,10 +2,6 @@
 
 namespace weir::api {
 
-bool may_publish(const caller& who) {
-  return authorize(who, allow::writer).ok();
-}
-
 result<bool> may_replace(const context& c, const collection_id& collection, const std::string& path) {
   if (authorize(c.who, allow::writer))
     return true;

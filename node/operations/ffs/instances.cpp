@@ -3,6 +3,7 @@
 
 #include "actors/ffs_settings/requests.hpp"
 #include "actors/support/quota.hpp"
+#include "messages/types/text.hpp"
 #include "node/config/schedulers.hpp"
 #include "node/operations/core/pages.hpp"
 #include "node/operations/schema/json.hpp"
@@ -41,8 +42,8 @@ result<page<instance_with_jobs>> list(const context& c, const list_request& q) {
   for (const auto& key : jobs)
     ++open[std::get<2>(key)];
   page<instance_with_jobs> found;
-  WEIR_CHECK(scan_instances(*r, q, found, [&, search = lower(q.search)](const ffs::instance& i) {
-    if (lower(i.name).find(search) != std::string::npos || i.id.value.starts_with(search))
+  WEIR_CHECK(scan_instances(*r, q, found, [&, search = ascii_lower(q.search)](const ffs::instance& i) {
+    if (ascii_lower(i.name).find(search) != std::string::npos || i.id.value.starts_with(search))
       found.items.push_back({instance_view::of(i), open[i.id]});
     return status{};
   }));

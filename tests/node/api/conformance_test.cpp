@@ -1,6 +1,7 @@
 // The table of endpoints against a running node: who may call what, and what
 // comes back. Without a network, so nothing here waits for a chain.
 #include "actors/credentials/tokens.hpp"
+#include "messages/types/text.hpp"
 #include "node/api/core/routes.hpp"
 #include "node/cli/help.hpp"
 #include "node/cli/program/run.hpp"
@@ -233,7 +234,7 @@ TEST_F(api_table, the_openapi_document_has_every_operation_under_its_own_id) {
   std::set<std::string_view> names;
   for (const auto& e : api::all_operations()) {
     auto path = std::regex_replace(std::string{e.prefix} + std::string{e.path}, std::regex{"\\*"}, "");
-    EXPECT_EQ(paths[path][api::lower(e.verb)]["operationId"].text, e.name) << path;
+    EXPECT_EQ(paths[path][ascii_lower(e.verb)]["operationId"].text, e.name) << path;
     EXPECT_TRUE(names.insert(e.name).second) << e.name;
   }
 }
