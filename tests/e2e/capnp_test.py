@@ -190,7 +190,7 @@ async def an_upload_keeps_the_order_of_its_calls_and_ends_once(client, api, _):
     empty, commit = upload.folder("empty"), upload.commit()
     await empty
     content = (await commit).content
-    names = [entry["name"] for entry in api.get(f"/api/v1/contents/{content.id}/files")["items"]]
+    names = [entry["name"] for entry in api.get(f"/api/v1/contents/{content.id}/files")["entries"]]
     check(content.owner == "ann" and names == ["empty", "file", "link"], f"{content.owner} has {names}")
     await refused("not-found", upload.commit())
     abandoned = (await storing.upload({"name": "abandoned"})).upload
