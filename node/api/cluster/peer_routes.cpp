@@ -5,6 +5,7 @@
 #include "messages/types/text.hpp"
 #include "node/api/cluster/rest.hpp"
 #include "node/operations/core/call.hpp"
+#include "node/operations/core/pages.hpp"
 #include "node/operations/store/requests.hpp"
 #include "node/support/version.hpp"
 

@@ -1,5 +1,6 @@
 #include "node/cli/cluster/pin_commands.hpp"
 
+#include "messages/types/units.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/await_event.hpp"
 #include "node/cli/commands/ipfs.hpp"

@@ -14,6 +14,7 @@
 #include "node/runtime/cluster/member_repair.hpp"
 #include "node/runtime/cluster/shared_keys.hpp"
 #include "node/runtime/cluster/startup_waiter.hpp"
+#include "node/runtime/startup/ask.hpp"
 #include "node/runtime/startup/first_start.hpp"
 #include "node/support/wall_clock.hpp"
 
