@@ -84,6 +84,7 @@ private:
 #define WEIR_SERVICE(id, runs, ...)                                                                                    \
   if (runs)                                                                                                            \
     add_service(service_ids::id, [this]() -> std::shared_ptr<service> { return __VA_ARGS__; });
+#include "actors/content/shared_pin_set.hpp"
 #include "actors/service_table.hpp"
   }
 

@@ -35,13 +35,6 @@ status release_name(const records::reader& state, const collection& c, transacti
 
 } // namespace
 
-result<stored<collection>> get_collection(const records::reader& state, const collection_id& id) {
-  WEIR_TRY(auto found, state.find<collection>(id));
-  if (!found)
-    return fail(errc::not_found, "There is no such collection.", id.value);
-  return *std::move(found);
-}
-
 result<std::optional<collection>> find_by_name(const records::reader& state, const owner_id& owner,
                                                const std::string& name) {
   WEIR_TRY(auto row, state.find<collection_name>({owner, name, {}}));

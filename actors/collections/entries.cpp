@@ -6,7 +6,6 @@
 #include "storage/records/transaction_batch.hpp"
 
 #include <algorithm>
-#include <map>
 
 namespace weir::collections {
 
@@ -29,11 +28,6 @@ std::string etag_from(const cid& id) {
   auto text = to_hex(id.digest());
   text.resize(32, '0');
   return text + "-1";
-}
-
-void uncount(collection& c, const collection_entry& entry) {
-  c.entries -= std::min<std::uint64_t>(c.entries, 1);
-  c.size -= std::min(c.size, entry.size);
 }
 
 /// Adds `t`, which took the entry away, and then the removal of the content if that was its last entry.
@@ -81,24 +75,6 @@ status check_headers(const std::vector<entry_header>& headers) {
 std::string_view header_of(const std::vector<entry_header>& headers, std::string_view name) {
   const auto found = std::ranges::find(headers, name, &entry_header::name);
   return found == headers.end() ? std::string_view{} : found->value;
-}
-
-result<stored<collection_entry>> get_entry(const records::reader& state, const collection_id& id,
-                                           const std::string& path) {
-  WEIR_TRY(auto found, state.find<collection_entry>({id, path}));
-  if (!found)
-    return fail(errc::not_found, "The collection has no entry at this path.", path);
-  return *std::move(found);
-}
-
-result<std::vector<collection_entry>> entries_of(const records::reader& state, const content_id& id) {
-  std::vector<collection_entry> found;
-  WEIR_TRY(const auto keys, state.keys<records::content_entries>(id));
-  for (const auto& key : keys) {
-    WEIR_TRY(auto entry, get_entry(state, std::get<1>(key), std::get<2>(key)));
-    found.push_back(std::move(entry.value));
-  }
-  return found;
 }
 
 result<listing> list(const records::reader& state, const collection_id& id, const list_query& query) {
@@ -209,25 +185,6 @@ result<transaction_builder> remove_entry(const records::reader& state, const col
   if (before->value.owns_content && !keep_content)
     return with_content_removed(state, std::move(t), before->value, when);
   return t;
-}
-
-status remove_entries_of(const records::reader& state, const content_id& id, transaction_builder& t) {
-  WEIR_TRY(const auto entries, entries_of(state, id));
-  std::map<collection_id, std::vector<const collection_entry*>> by_collection;
-  for (const auto& entry : entries)
-    by_collection[entry.collection].push_back(&entry);
-  for (const auto& [parent_id, its_entries] : by_collection) {
-    WEIR_TRY(const auto parent, get_collection(state, parent_id));
-    auto counted = parent.value;
-    for (const auto* entry : its_entries) {
-      uncount(counted, *entry);
-      t.erase(*entry);
-      t.say(event_kind::entry_removed, parent_id.value, counted.owner,
-            {fact("path", entry->path), fact("content", id)});
-    }
-    t.update(parent, counted);
-  }
-  return {};
 }
 
 } // namespace weir::collections

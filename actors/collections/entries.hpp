@@ -1,6 +1,7 @@
 #pragma once
 // Reads and transactions of collections, as plain functions of the records. The caller has checked who may use the
 // collection. Every change to entries also rewrites the collection's record, which orders concurrent changes.
+#include "actors/catalog/content_entries.hpp"
 #include "actors/support/committer.hpp"
 #include "actors/support/service/access.hpp"
 #include "messages/actors/collections.hpp"
@@ -25,18 +26,11 @@ status check_headers(const std::vector<entry_header>& headers);
 /// The value of a header; empty when there is none.
 std::string_view header_of(const std::vector<entry_header>& headers, std::string_view name);
 
-/// errc::not_found.
-result<stored<collection>> get_collection(const records::reader& state, const collection_id& id);
 /// The owner's collection with this name: the first that had it, or else any.
 result<std::optional<collection>> find_by_name(const records::reader& state, const owner_id& owner,
                                                const std::string& name);
 /// The collection with this id, or the caller's with this name. errc::not_found also for another owner's.
 result<collection> find_collection(const caller& who, const records::reader& state, const std::string& id);
-/// errc::not_found.
-result<stored<collection_entry>> get_entry(const records::reader& state, const collection_id& id,
-                                           const std::string& path);
-/// Every entry that has this content, in any collection.
-result<std::vector<collection_entry>> entries_of(const records::reader& state, const content_id& id);
 
 /// The prefix of the paths in a folder.
 inline std::string as_folder(const std::string& path) {
@@ -83,8 +77,6 @@ result<transaction_builder> put_entry(const records::reader& state, collection_e
 /// Succeeds when there is no such entry. With `keep_content` the content stays even if the entry owns it.
 result<transaction_builder> remove_entry(const records::reader& state, const collection_id& id, const std::string& path,
                                          bool keep_content, const change_time& when);
-/// For the transaction that removes the content.
-status remove_entries_of(const records::reader& state, const content_id& id, transaction_builder& t);
 
 /// One step of deleting an account: removes up to 500 of the owner's entries or one collection, and no content.
 /// The transaction is empty when nothing is left.

@@ -1,7 +1,7 @@
 // What owners ask of their contents, as transactions.
 #include "actors/accounts/usage.hpp"
 #include "actors/buckets/rules.hpp"
-#include "actors/collections/entries.hpp"
+#include "actors/catalog/content_entries.hpp"
 #include "actors/content/content.hpp"
 #include "actors/content/upload.hpp"
 #include "actors/datasets/dataset_contents.hpp"

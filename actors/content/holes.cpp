@@ -22,22 +22,6 @@ bool has_holes(const content& c) {
   return waits_for_packing(c) && (c.problem.code == errc::corrupt || c.problem.code == errc::not_found);
 }
 
-status each_waiting(const records::reader& state, const std::function<status(const content&)>& visit) {
-  std::vector<bucket_id> buckets{bucket_id{}};
-  WEIR_CHECK(state.each<bucket>([&](const stored<bucket>& b) {
-    if (b.value.state != bucket_state::complete)
-      buckets.push_back(b.value.id);
-  }));
-  for (auto& id : buckets) {
-    WEIR_TRY(auto keys, state.keys<records::bucket_contents>(id));
-    for (auto& key : keys) {
-      WEIR_TRY(auto c, state.get<content>(std::get<1>(key)));
-      WEIR_CHECK(visit(c.value));
-    }
-  }
-  return {};
-}
-
 void content_holes::start(const records::reader& state) {
   auto seen = each_waiting(state, [&](const content& c) -> status {
     if (has_holes(c))

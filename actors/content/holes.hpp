@@ -13,10 +13,6 @@ namespace weir {
 /// It waits to be packed, and cannot be: blocks of it are not here.
 bool has_holes(const content& c);
 
-/// Contents of buckets that are not packed yet, and of none: quicker than to look
-/// at all there are. Some may be in pieces nevertheless. The first error of `visit` is returned.
-status each_waiting(const records::reader& state, const std::function<status(const content&)>& visit);
-
 class content_holes {
 public:
   content_holes(caf::scheduled_actor* self, domain d, std::shared_ptr<piece_shelf> shelf)

@@ -5,6 +5,7 @@
 #include "actors/cluster/replication/pins.hpp"
 #include "actors/content/pin_claims.hpp"
 #include "actors/content/pin_holders.hpp"
+#include "actors/content/shared_pin_set.hpp"
 #include "actors/content/store_report.hpp"
 #include "actors/ipfs/public_roots.hpp"
 #include "actors/ipfs/readable_blocks.hpp"

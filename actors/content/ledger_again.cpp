@@ -3,7 +3,7 @@
 // must not be taken for "nobody needs it".
 #include "actors/cluster/replication/pins.hpp"
 #include "actors/content/holdings.hpp"
-#include "actors/content/holes.hpp"
+#include "actors/content/ledger.hpp"
 #include "actors/pieces/old_place.hpp"
 #include "messages/support/log.hpp"
 #include "storage/ipld/links.hpp"

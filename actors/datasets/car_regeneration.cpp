@@ -4,6 +4,7 @@
 #include "actors/datasets/car_files.hpp"
 #include "actors/datasets/car_states.hpp"
 #include "actors/datasets/car_supplier.hpp"
+#include "actors/datasets/dataset_contents.hpp"
 #include "actors/datasets/dataset_options.hpp"
 #include "actors/datasets/dataset_records.hpp"
 #include "actors/datasets/list_exchange.hpp"

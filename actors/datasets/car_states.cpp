@@ -1,6 +1,6 @@
 #include "actors/datasets/car_states.hpp"
 
-#include "actors/pieces/examiner.hpp"
+#include "actors/pieces/shelf.hpp"
 
 #include <map>
 #include <mutex>

@@ -4,6 +4,7 @@
 #include "actors/cluster/replication/replicas.hpp"
 #include "actors/datasets/car_files.hpp"
 #include "actors/datasets/car_regeneration.hpp"
+#include "actors/datasets/dataset_contents.hpp"
 #include "actors/datasets/dataset_records.hpp"
 #include "actors/datasets/list_exchange.hpp"
 #include "actors/replication/tables.hpp"
@@ -26,22 +27,6 @@ namespace datasets::supplying {
 namespace fs = std::filesystem;
 
 constexpr std::size_t cached_cars = 2;
-
-/// The marks of the contents that can produce the piece.
-result<std::vector<dataset_content>> sources_of_piece(const records::reader& state, const cid& piece_id) {
-  std::vector<dataset_content> found;
-  WEIR_TRY(const auto keys, state.keys<records::piece_contents>(piece_id));
-  for (const auto& key : keys) {
-    WEIR_TRY(const auto mark, managed_content(state, std::get<1>(key)));
-    if (!mark || mark->is_index)
-      continue;
-    WEIR_TRY(const auto publication, state.find<dataset_publication>(mark->dataset));
-    WEIR_TRY(const auto files, state.find<replication>(mark->dataset));
-    if ((publication && publication->value.no_store) || (files && !files->value.path.empty()))
-      found.push_back(*mark);
-  }
-  return found;
-}
 
 struct car_supplier {
   domain d;
@@ -203,10 +188,6 @@ car_supplier_actor::behavior_type run_supplier(car_supplier_actor::pointer self,
 }
 
 } // namespace datasets::supplying
-
-bool datasets::has_car_source(const records::reader& state, const cid& piece_id) {
-  return !supplying::sources_of_piece(state, piece_id).value_or({}).empty();
-}
 
 car_supplier_actor spawn_car_supplier(caf::actor_system& system, domain d, std::shared_ptr<piece_shelf> shelf,
                                       std::filesystem::path folder, std::shared_ptr<const dataset_backends> backends) {

@@ -14,11 +14,6 @@
 
 namespace weir {
 
-namespace datasets {
-/// Whether `supply_car` has a source for the piece.
-bool has_car_source(const records::reader& state, const cid& piece_id);
-} // namespace datasets
-
 /// `folder` is where the file lists are kept.
 car_supplier_actor spawn_car_supplier(caf::actor_system& system, domain d, std::shared_ptr<piece_shelf> shelf,
                                       std::filesystem::path folder, std::shared_ptr<const dataset_backends> backends);

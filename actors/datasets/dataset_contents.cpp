@@ -1,7 +1,7 @@
 #include "actors/datasets/dataset_contents.hpp"
 
+#include "actors/catalog/piece_records.hpp"
 #include "actors/deals/rollup_rules.hpp"
-#include "actors/pieces/repacker.hpp"
 #include "actors/replication/replications.hpp"
 #include "storage/hash/digest.hpp"
 
@@ -131,6 +131,25 @@ result<placement> find_car(const records::reader& state, const std::string& data
   if (found == cars.end())
     return fail(errc::not_found, "The data set has no CAR with this CID.", name.text());
   return found->place;
+}
+
+result<std::vector<dataset_content>> sources_of_piece(const records::reader& state, const cid& piece_id) {
+  std::vector<dataset_content> found;
+  WEIR_TRY(const auto keys, state.keys<records::piece_contents>(piece_id));
+  for (const auto& key : keys) {
+    WEIR_TRY(const auto mark, managed_content(state, std::get<1>(key)));
+    if (!mark || mark->is_index)
+      continue;
+    WEIR_TRY(const auto publication, state.find<dataset_publication>(mark->dataset));
+    WEIR_TRY(const auto files, state.find<replication>(mark->dataset));
+    if ((publication && publication->value.no_store) || (files && !files->value.path.empty()))
+      found.push_back(*mark);
+  }
+  return found;
+}
+
+bool has_car_source(const records::reader& state, const cid& piece_id) {
+  return !sources_of_piece(state, piece_id).value_or({}).empty();
 }
 
 } // namespace weir::datasets

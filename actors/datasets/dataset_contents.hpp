@@ -43,4 +43,9 @@ result<std::vector<named_car>> cars_named(const records::reader& state, const ci
 /// The same within one data set. errc::not_found.
 result<placement> find_car(const records::reader& state, const std::string& dataset_id, const cid& name);
 
+/// The marks of the contents that can produce the piece.
+result<std::vector<dataset_content>> sources_of_piece(const records::reader& state, const cid& piece_id);
+/// Whether `supply_car` has a source for the piece.
+bool has_car_source(const records::reader& state, const cid& piece_id);
+
 } // namespace weir::datasets

@@ -4,6 +4,7 @@
 #include "actors/cluster/replication/replicas.hpp"
 #include "actors/datasets/car_states.hpp"
 #include "actors/datasets/car_supplier.hpp"
+#include "actors/datasets/dataset_contents.hpp"
 #include "actors/datasets/list_exchange.hpp"
 #include "actors/pieces/shelf.hpp"
 #include "actors/retrieval/sources.hpp"

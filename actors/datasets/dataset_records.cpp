@@ -3,7 +3,8 @@
 #include "actors/cluster/replication/pins.hpp"
 #include "actors/datasets/car_states.hpp"
 #include "actors/datasets/dataset_cleanup.hpp"
-#include "actors/pieces/salvage.hpp"
+#include "actors/deals/maker/needs.hpp"
+#include "actors/pieces/shelf.hpp"
 #include "storage/datasets/remote_source.hpp"
 #include "storage/pieces/piece_tree.hpp"
 

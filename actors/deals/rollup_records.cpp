@@ -1,5 +1,5 @@
 // The transaction that moves a piece and its contents along their life lines.
-#include "actors/datasets/car_supplier.hpp"
+#include "actors/datasets/dataset_contents.hpp"
 #include "actors/deals/deal_records.hpp"
 #include "actors/deals/rollup.hpp"
 #include "actors/deals/rollup_rules.hpp"

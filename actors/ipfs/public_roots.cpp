@@ -1,13 +1,13 @@
 #include "actors/ipfs/public_roots.hpp"
 
-#include "actors/content/pins.hpp"
 #include "storage/hash/cid_names.hpp"
+#include "storage/records/usage.hpp"
 
 namespace weir {
 
 owner_id user_of(const public_root& root) {
-  const auto tenant = tenant_of(root.owner);
-  return tenant.value.empty() ? root.owner : ffs::owner_of(tenant);
+  const auto account = records::account_of_pin(root.owner);
+  return account.value.empty() ? root.owner : account;
 }
 
 result<bool> is_in_force(const records::reader& state, const public_root& root) {

@@ -2,6 +2,7 @@
 
 #include "actors/cluster/data/piece_copies.hpp"
 #include "actors/datasets/dataset_contents.hpp"
+#include "actors/deals/maker/needs.hpp"
 #include "actors/deals/maker/other_bytes.hpp"
 #include "actors/pieces/salvage.hpp"
 #include "actors/support/commit_steps.hpp"
@@ -20,11 +21,6 @@
 namespace weir {
 
 using records::fact;
-
-result<bool> is_piece(const std::filesystem::path& file, const piece& p, const std::function<status()>& go_on) {
-  WEIR_TRY(auto found, commp_of_file(file, go_on));
-  return found.padded_size <= p.padded_size && piece_cid_v1(extended_to(found, p.padded_size).root) == p.cid;
-}
 
 namespace {
 

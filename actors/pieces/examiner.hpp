@@ -16,9 +16,6 @@ namespace weir {
 
 using examiner_actor = caf::typed_actor<caf::replies_to<atom::start, cid>::with<bool>>;
 
-/// errc::io, errc::not_found, and the error of `go_on`.
-result<bool> is_piece(const std::filesystem::path& file, const piece& p, const std::function<status()>& go_on);
-
 examiner_actor spawn_examiner(caf::actor_system& system, domain d, std::shared_ptr<piece_shelf> shelf);
 
 } // namespace weir

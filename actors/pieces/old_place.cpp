@@ -28,4 +28,20 @@ result<bool> awaits_packing(const records::reader& state, const content& c) {
   return places.parts.empty();
 }
 
+status each_waiting(const records::reader& state, const std::function<status(const content&)>& visit) {
+  std::vector<bucket_id> buckets{bucket_id{}};
+  WEIR_CHECK(state.each<bucket>([&](const records::stored<bucket>& b) {
+    if (b.value.state != bucket_state::complete)
+      buckets.push_back(b.value.id);
+  }));
+  for (auto& id : buckets) {
+    WEIR_TRY(auto keys, state.keys<records::bucket_contents>(id));
+    for (auto& key : keys) {
+      WEIR_TRY(auto c, state.get<content>(std::get<1>(key)));
+      WEIR_CHECK(visit(c.value));
+    }
+  }
+  return {};
+}
+
 } // namespace weir

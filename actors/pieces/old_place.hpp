@@ -8,6 +8,7 @@
 //   packed anew         both
 #include "storage/records/reader.hpp"
 
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -26,5 +27,9 @@ result<content_places> places_of(const records::reader& state, const content_id&
 
 /// It goes into the next piece of a bucket: it is in none, or is to leave the one that it is in.
 result<bool> awaits_packing(const records::reader& state, const content& c);
+
+/// Contents of buckets that are not packed yet, and of none: quicker than to look
+/// at all there are. Some may be in pieces nevertheless. The first error of `visit` is returned.
+status each_waiting(const records::reader& state, const std::function<status(const content&)>& visit);
 
 } // namespace weir

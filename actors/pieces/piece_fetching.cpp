@@ -3,6 +3,7 @@
 #include "actors/cluster/data/member_reads.hpp"
 #include "actors/cluster/replication/replicas.hpp"
 #include "actors/datasets/dataset_contents.hpp"
+#include "actors/deals/maker/needs.hpp"
 #include "actors/pieces/block_index.hpp"
 #include "actors/pieces/old_place.hpp"
 #include "actors/pieces/salvage.hpp"

@@ -18,9 +18,6 @@ namespace weir {
 /// it, one of its contents has parts in other pieces, or an FFS content shares it.
 result<std::vector<content>> movable_contents(const records::reader& state, const piece& p);
 
-/// Creates the record of a built piece, or merges it into the record of the same piece built earlier.
-status record_piece(const records::reader& state, const piece& made, transaction_builder& t);
-
 /// The part of a transaction that moves contents from old pieces into built ones.
 class piece_replacement {
 public:

@@ -3,6 +3,7 @@
 #include "actors/cluster/data/data_replicas.hpp"
 #include "actors/datasets/dataset_contents.hpp"
 #include "actors/deals/deal_records.hpp"
+#include "actors/deals/maker/needs.hpp"
 #include "actors/deals/rollup_rules.hpp"
 #include "actors/pieces/old_place.hpp"
 #include "actors/pieces/rehashed_blocks.hpp"
@@ -48,11 +49,6 @@ result<bool> hold_blocks(piece_shelf& shelf, const content& c, const std::functi
   if (done.error().code == errc::not_found || done.error().code == errc::corrupt)
     return false;
   return done.error();
-}
-
-result<bool> is_with_nobody(const records::reader& state, const cid& piece) {
-  WEIR_TRY(auto deals, deals_of_piece(state, piece));
-  return std::none_of(deals.begin(), deals.end(), [](const deal& x) { return is_good(x.state); });
 }
 
 result<std::set<content_id>> hold_whole(piece_shelf& shelf, const records::reader& state, const cid& piece,

@@ -20,9 +20,6 @@ result<bool> hold_blocks(piece_shelf& shelf, const content& c, const std::functi
 result<std::set<content_id>> hold_whole(piece_shelf& shelf, const records::reader& state, const cid& piece,
                                         const std::function<status()>& go_on);
 
-/// No deal of the piece can bring its bytes back, or still become one that does.
-result<bool> is_with_nobody(const records::reader& state, const cid& piece);
-
 /// The piece has only these contents from now on, and is retired when none of them needs it.
 void leave_in(const stored<piece>& p, std::span<const content> left, transaction_builder& t);
 

@@ -3,6 +3,8 @@
 #include "actors/cluster/replication/pins.hpp"
 #include "actors/datasets/car_states.hpp"
 #include "actors/pieces/old_place.hpp"
+#include "storage/pieces/piece_cid.hpp"
+#include "storage/pieces/piece_file.hpp"
 #include "storage/support/crash_point.hpp"
 #include "storage/support/file.hpp"
 
@@ -178,6 +180,11 @@ status piece_shelf::release_packed(const records::reader& state, const content_i
   // Where the piece is damaged, the copy beside it is the good one.
   WEIR_CHECK(ledger_->release(id, [this](const cid& block) { return blocks().has_only_own_copy(block); }));
   return {};
+}
+
+result<bool> is_piece(const std::filesystem::path& file, const piece& p, const std::function<status()>& go_on) {
+  WEIR_TRY(auto found, commp_of_file(file, go_on));
+  return found.padded_size <= p.padded_size && piece_cid_v1(extended_to(found, p.padded_size).root) == p.cid;
 }
 
 } // namespace weir

@@ -88,4 +88,7 @@ private:
   std::function<void(const cid&)> unclaimed_;
 };
 
+/// errc::io, errc::not_found, and the error of `go_on`.
+result<bool> is_piece(const std::filesystem::path& file, const piece& p, const std::function<status()>& go_on);
+
 } // namespace weir

@@ -12,8 +12,6 @@ namespace weir {
 
 namespace {
 
-constexpr std::uint64_t gib = 1ull << 30;
-
 bool listed(const std::vector<address>& list, const address& a) {
   return std::find(list.begin(), list.end(), a) != list.end();
 }
@@ -226,10 +224,6 @@ std::uint64_t reputation(const provider& p, epoch now) {
   auto good = p.deals_made + p.retrievals_ok + 1;
   auto bad = recent_failures(p, now) + p.retrievals_failed + 1;
   return good * 1000 / (good + bad);
-}
-
-token_amount price_per_epoch(const token_amount& ask, std::uint64_t padded_size) {
-  return (ask * token_amount{padded_size} + token_amount{gib - 1}).divided_by(gib);
 }
 
 std::size_t operators_taking(const selection_request& wanted, const std::vector<provider>& known,

@@ -34,9 +34,6 @@ std::optional<error> too_large_for_all(const selection_answer& answer);
 /// "Only 4 of 6 providers can be found: f01003: It does not answer. …"
 error lack_of_providers(const selection_answer& answer, std::uint32_t wanted, std::uint32_t copies);
 
-/// Price of the whole piece for one epoch: the ask is for a GiB; rounded up.
-token_amount price_per_epoch(const token_amount& ask, std::uint64_t padded_size);
-
 /// How many operators could take the piece. Those that are avoided for a while after a failure are counted.
 std::size_t operators_taking(const selection_request& wanted, const std::vector<provider>& known,
                              const operator_groups& operators, const selection_limits& limits, epoch now);

@@ -1,7 +1,9 @@
 #include "actors/replication/car_padder.hpp"
 
+#include "actors/catalog/piece_records.hpp"
 #include "actors/datasets/car_files.hpp"
 #include "actors/datasets/car_supplier.hpp"
+#include "actors/datasets/dataset_contents.hpp"
 #include "actors/deals/deal_records.hpp"
 #include "actors/pieces/repacker.hpp"
 #include "actors/replication/replications.hpp"

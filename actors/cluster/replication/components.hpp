@@ -1,12 +1,17 @@
 #pragma once
 // The replication actors of one member, and what they share. Any thread may use it.
 #include "actors/cluster/replication/replicas.hpp"
-#include "actors/content/shared_pin_set.hpp"
 #include "actors/support/domain.hpp"
+#include "actors/support/shared_locked.hpp"
 #include "messages/actors/ipfs_backend.hpp"
 
 #include <array>
 #include <map>
+
+namespace weir {
+class block_ledger;
+class pin_set;
+} // namespace weir
 
 namespace weir::cluster {
 
@@ -77,7 +82,7 @@ struct components {
   std::array<informer_actor, metrics::informed.size()> informers;
 
   node_probes probes;
-  shared_pin_set pins;
+  shared_locked<pin_set> pins;
   std::shared_ptr<ipfs_backend> own_store;
   std::shared_ptr<ipfs_backend> kubo; ///< null without --cluster-ipfs
   std::atomic<std::uint64_t> queue_length{0};

@@ -1,5 +1,6 @@
 #include "actors/deals/budget/piece_splitter.hpp"
 
+#include "actors/catalog/piece_records.hpp"
 #include "actors/deals/maker/needs.hpp"
 #include "actors/pieces/builder.hpp"
 #include "actors/pieces/old_place.hpp"

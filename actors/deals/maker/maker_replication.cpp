@@ -1,5 +1,6 @@
 // What the deal maker does differently for the CARs of a replication.
 #include "actors/datasets/car_supplier.hpp"
+#include "actors/datasets/dataset_contents.hpp"
 #include "actors/deals/maker/maker_state.hpp"
 #include "actors/pieces/old_place.hpp"
 #include "actors/pieces/piece_sizes.hpp"

@@ -1,5 +1,7 @@
 #include "actors/deals/maker/needs.hpp"
 
+#include <algorithm>
+
 namespace weir {
 
 bool awaits_bytes(const deal& d) {
@@ -29,6 +31,11 @@ result<bool> is_wanted(const records::reader& state, const deal& d, const deal_p
   }
   WEIR_TRY(auto c, state.find<content>(d.content));
   return c && plan_deals(c->value, taken, policy, now).wanted > 0;
+}
+
+result<bool> is_with_nobody(const records::reader& state, const cid& piece) {
+  WEIR_TRY(auto deals, deals_of_piece(state, piece));
+  return std::none_of(deals.begin(), deals.end(), [](const deal& x) { return is_good(x.state); });
 }
 
 } // namespace weir

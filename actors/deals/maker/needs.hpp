@@ -15,4 +15,7 @@ result<bool> wants_deals(const records::reader& state, const piece& p, const dea
 /// What promised the deal still needs it, or one in its place, beside those that providers have taken.
 result<bool> is_wanted(const records::reader& state, const deal& d, const deal_policy& policy, epoch now);
 
+/// No deal of the piece can bring its bytes back, or still become one that does.
+result<bool> is_with_nobody(const records::reader& state, const cid& piece);
+
 } // namespace weir

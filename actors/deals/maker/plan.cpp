@@ -1,7 +1,6 @@
 #include "actors/deals/maker/plan.hpp"
 
 #include "actors/deals/rollup_rules.hpp"
-#include "actors/providers/select.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
 #include <algorithm>
@@ -149,6 +148,11 @@ bool asks_to_wait(std::string_view words) {
     if (words.find(sign) != std::string_view::npos)
       return true;
   return false;
+}
+
+token_amount price_per_epoch(const token_amount& ask, std::uint64_t padded_size) {
+  constexpr std::uint64_t gib = 1ULL << 30;
+  return (ask * token_amount{padded_size} + token_amount{gib - 1}).divided_by(gib);
 }
 
 } // namespace weir

@@ -77,4 +77,7 @@ epoch_delta avoid_time(std::uint64_t failures, const deal_policy& policy);
 /// The words with which Curio and Boost ask to come back later.
 bool asks_to_wait(std::string_view provider_words);
 
+/// Price of the whole piece for one epoch: the ask is for a GiB; rounded up.
+token_amount price_per_epoch(const token_amount& ask, std::uint64_t padded_size);
+
 } // namespace weir

@@ -1,5 +1,6 @@
 #include "node/operations/node/setup_checks.hpp"
 
+#include "actors/deals/maker/plan.hpp"
 #include "actors/providers/select.hpp"
 #include "adapters/json/value.hpp"
 #include "messages/types/text.hpp"

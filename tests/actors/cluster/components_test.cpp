@@ -1,6 +1,8 @@
 // The methods of the components.
 #include "tests/actors/cluster/member_fixture.hpp"
 
+#include "actors/content/shared_pin_set.hpp"
+
 namespace weir::cluster::component_tests {
 
 using cluster_components = member_tests::member_fixture;

@@ -1,0 +1,31 @@
+#include "actors/catalog/piece_records.hpp"
+
+#include <algorithm>
+
+namespace weir {
+
+using records::fact;
+
+status record_piece(const records::reader& state, const piece& made, transaction_builder& t) {
+  WEIR_TRY(auto known, state.find<piece>(made.cid));
+  if (!known) {
+    t.create(made);
+    t.say(event_kind::piece_built, made.cid.text(), {},
+          {fact("bucket", made.bucket), fact("paddedSize", made.padded_size), fact("contents", made.contents)});
+    return {};
+  }
+  auto again = known->value;
+  const bool retired = again.state == piece_state::retired;
+  if (retired || again.copies == 0)
+    again.providers = made.providers;
+  again.local = again.local || made.local; // not where only more contents are placed in it
+  again.copies = retired ? made.copies : std::max(again.copies, made.copies);
+  again.awaits_approval = made.awaits_approval && (retired || again.awaits_approval);
+  if (retired)
+    again.state = piece_state::built;
+  t.update(*known, again);
+  t.say(event_kind::piece_built, again.cid.text(), {}, {fact("bucket", made.bucket), fact("again", true)});
+  return {};
+}
+
+} // namespace weir
