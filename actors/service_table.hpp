@@ -18,8 +18,8 @@
 #include "actors/collections/collection_service.hpp"
 
 // IPFS
-#include "actors/cluster/data/data_replicas.hpp"
 #include "actors/cluster/data/user_blocks.hpp"
+#include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/collections/pending_entries.hpp"
 #include "actors/ipfs/pins/pin_queue.hpp"
 #include "actors/ipfs/pins/pin_service.hpp"

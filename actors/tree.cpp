@@ -5,9 +5,10 @@
 #include "actors/cluster/data/data_server.hpp"
 #include "actors/cluster/data/holders.hpp"
 #include "actors/cluster/data/replica_registrar.hpp"
-#include "actors/cluster/replication/components.hpp"
-#include "actors/content/pins.hpp"
+#include "actors/cluster/objects/components.hpp"
 #include "actors/credentials/credentials.hpp"
+#include "actors/holdings/pins.hpp"
+#include "actors/holdings/shared_pin_set.hpp"
 #include "actors/queue/cluster_jobs.hpp"
 #include "actors/service_table.hpp"
 #include "actors/support/service/service.hpp"
@@ -84,7 +85,6 @@ private:
 #define WEIR_SERVICE(id, runs, ...)                                                                                    \
   if (runs)                                                                                                            \
     add_service(service_ids::id, [this]() -> std::shared_ptr<service> { return __VA_ARGS__; });
-#include "actors/content/shared_pin_set.hpp"
 #include "actors/service_table.hpp"
   }
 

@@ -1,9 +1,9 @@
 // The transactions of the bucket processor.
 #include "actors/buckets/processor.hpp"
 #include "actors/buckets/twins.hpp"
+#include "actors/catalog/old_place.hpp"
 #include "actors/catalog/piece_records.hpp"
-#include "actors/deals/rollup_rules.hpp"
-#include "actors/pieces/old_place.hpp"
+#include "actors/catalog/rollup_rules.hpp"
 #include "actors/pieces/repacker.hpp"
 
 #include <set>

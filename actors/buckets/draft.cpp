@@ -1,10 +1,10 @@
 #include "actors/buckets/draft.hpp"
 
 #include "actors/accounts/limits.hpp"
+#include "actors/catalog/old_place.hpp"
+#include "actors/catalog/rollup_rules.hpp"
 #include "actors/content/options.hpp"
 #include "actors/content/upload.hpp"
-#include "actors/deals/rollup_rules.hpp"
-#include "actors/pieces/old_place.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
 namespace weir {

@@ -1,7 +1,7 @@
 #include "actors/buckets/gc.hpp"
 
-#include "actors/deals/deal_records.hpp"
-#include "actors/deals/rollup_rules.hpp"
+#include "actors/catalog/rollup_rules.hpp"
+#include "actors/deals/records/deal_records.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"

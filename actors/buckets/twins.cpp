@@ -1,6 +1,6 @@
 #include "actors/buckets/twins.hpp"
 
-#include "actors/deals/maker/needs.hpp"
+#include "actors/deals/records/needs.hpp"
 #include "actors/pieces/salvage.hpp"
 
 namespace weir {

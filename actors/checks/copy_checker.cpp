@@ -1,10 +1,10 @@
 #include "actors/checks/copy_checker.hpp"
 
+#include "actors/catalog/old_place.hpp"
 #include "actors/checks/copy_health.hpp"
 #include "actors/checks/probe.hpp"
-#include "actors/deals/deal_records.hpp"
-#include "actors/pieces/old_place.hpp"
-#include "actors/providers/endpoint.hpp"
+#include "actors/deals/records/deal_records.hpp"
+#include "actors/providers/selection/endpoint.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "actors/support/subscription.hpp"

@@ -1,7 +1,7 @@
 #include "actors/checks/copy_health.hpp"
 
-#include "actors/deals/deal_records.hpp"
-#include "actors/providers/operators.hpp"
+#include "actors/deals/records/deal_records.hpp"
+#include "actors/providers/selection/operators.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/records/belongings.hpp"
 

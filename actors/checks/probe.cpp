@@ -1,6 +1,6 @@
 #include "actors/checks/probe.hpp"
 
-#include "actors/pieces/block_index.hpp"
+#include "actors/pieces/files/block_index.hpp"
 #include "storage/car/car_parser.hpp"
 #include "storage/hash/block_cid.hpp"
 

@@ -14,7 +14,7 @@
 // transfer that the restart interrupted is not blamed.
 #include "actors/checks/options.hpp"
 #include "actors/checks/transfer_meter.hpp"
-#include "actors/deals/maker/plan.hpp"
+#include "actors/deals/records/plan.hpp"
 #include "actors/support/subscription.hpp"
 
 namespace weir {

@@ -1,7 +1,7 @@
 // The requests that create, change, remove and commit a collection.
 #include "actors/collections/collection_service.hpp"
 #include "actors/collections/objects.hpp"
-#include "actors/content/pins.hpp"
+#include "actors/holdings/pins.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::collections {

@@ -1,9 +1,9 @@
 #include "actors/collections/collection_service.hpp"
 
-#include "actors/accounts/usage.hpp"
-#include "actors/cluster/data/data_replicas.hpp"
+#include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/collections/tables.hpp"
-#include "actors/ipfs/tables.hpp"
+#include "actors/holdings/usage.hpp"
+#include "actors/ipfs/records/tables.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::collections {

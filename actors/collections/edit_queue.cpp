@@ -1,7 +1,7 @@
 #include "actors/collections/edit_queue.hpp"
 
-#include "actors/accounts/usage.hpp"
 #include "actors/credentials/credentials.hpp"
+#include "actors/holdings/usage.hpp"
 #include "storage/records/transaction_batch.hpp"
 #include "storage/support/crash_point.hpp"
 

@@ -1,9 +1,9 @@
 #pragma once
 // Turns bytes, or the parts of a multipart upload, into the DAG that `weir add` makes of the same bytes.
-#include "actors/accounts/reservation.hpp"
 #include "actors/content/chunk_queue.hpp"
-#include "actors/content/ledger.hpp"
 #include "actors/content/upload.hpp"
+#include "actors/holdings/ledger.hpp"
+#include "actors/holdings/reservation.hpp"
 #include "messages/actors/collections.hpp"
 
 #include <unordered_set>

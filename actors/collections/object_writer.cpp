@@ -1,7 +1,7 @@
 #include "actors/collections/object_writer.hpp"
 
-#include "actors/cluster/data/dag_copy.hpp"
-#include "actors/cluster/data/data_replicas.hpp"
+#include "actors/cluster/copies/dag_copy.hpp"
+#include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/collections/entries.hpp"
 #include "actors/collections/object_import.hpp"
 #include "actors/collections/objects.hpp"

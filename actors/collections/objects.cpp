@@ -1,9 +1,9 @@
 #include "actors/collections/objects.hpp"
 
-#include "actors/accounts/usage.hpp"
-#include "actors/cluster/data/data_replicas.hpp"
+#include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/collections/collection_service.hpp"
 #include "actors/content/content.hpp"
+#include "actors/holdings/usage.hpp"
 #include "storage/hash/md5.hpp"
 #include "storage/records/transaction_batch.hpp"
 #include "storage/support/crash_point.hpp"

@@ -2,7 +2,7 @@
 // A content of what is here already: its blocks are held for it, whoever else
 // has them. Until `adopted` is said the holdings are those of an unfinished
 // upload, taken back at the next start.
-#include "actors/content/ledger.hpp"
+#include "actors/holdings/ledger.hpp"
 #include "messages/types/records.hpp"
 
 namespace weir {

@@ -1,8 +1,8 @@
 #include "actors/content/block_importer.hpp"
 
-#include "actors/accounts/reservation.hpp"
-#include "actors/content/unpinned.hpp"
-#include "actors/content/unpinned_usage.hpp"
+#include "actors/holdings/reservation.hpp"
+#include "actors/holdings/unpinned.hpp"
+#include "actors/holdings/unpinned_usage.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/subscription.hpp"
 #include "messages/support/log.hpp"

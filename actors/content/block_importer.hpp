@@ -5,7 +5,7 @@
 // in:  steps, which run one after another in the order of their arrival; changes of users and FFS instances
 // out: the outcome of each step
 // Survives a restart: nothing of its own. The ledger has the blocks that were committed.
-#include "actors/content/ledger.hpp"
+#include "actors/holdings/ledger.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/block_writes.hpp"
 

@@ -1,14 +1,14 @@
 // What owners ask of their contents, as transactions.
-#include "actors/accounts/usage.hpp"
 #include "actors/buckets/rules.hpp"
 #include "actors/catalog/content_entries.hpp"
+#include "actors/catalog/old_place.hpp"
+#include "actors/catalog/rollup_rules.hpp"
 #include "actors/content/content.hpp"
 #include "actors/content/upload.hpp"
-#include "actors/datasets/dataset_contents.hpp"
-#include "actors/deals/rollup_rules.hpp"
-#include "actors/ffs/hot/disowned.hpp"
-#include "actors/ffs/instances/instances.hpp"
-#include "actors/pieces/old_place.hpp"
+#include "actors/datasets/records/dataset_contents.hpp"
+#include "actors/ffs/disowned.hpp"
+#include "actors/ffs/instances.hpp"
+#include "actors/holdings/usage.hpp"
 
 namespace weir {
 

@@ -1,7 +1,7 @@
 #include "actors/content/content.hpp"
 
 #include "actors/accounts/limits.hpp"
-#include "actors/cluster/data/data_replicas.hpp"
+#include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/content/upload_actor.hpp"
 #include "actors/pieces/borrowed.hpp"
 #include "actors/support/prepare.hpp"

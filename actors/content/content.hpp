@@ -8,8 +8,8 @@
 // taken back when the actor starts. The bytes of removed and offloaded
 // contents are dropped by the dropper, which finds them in the records.
 #include "actors/checks/copy_checker.hpp"
-#include "actors/content/ledger.hpp"
 #include "actors/content/options.hpp"
+#include "actors/holdings/ledger.hpp"
 #include "actors/pieces/restorer.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/content.hpp"

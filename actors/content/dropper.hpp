@@ -14,7 +14,7 @@
 //      packed yet, and may have lost blocks with one, go to the restorer
 // Survives a restart: the records say what is not local; what is still there
 // is dropped at the start, and every file is looked for.
-#include "actors/deals/maker/plan.hpp"
+#include "actors/deals/records/plan.hpp"
 #include "actors/pieces/restorer.hpp"
 #include "actors/support/subscription.hpp"
 #include "actors/support/types.hpp"

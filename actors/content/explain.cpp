@@ -1,8 +1,8 @@
 #include "actors/content/explain.hpp"
 
+#include "actors/catalog/old_place.hpp"
+#include "actors/catalog/rollup_rules.hpp"
 #include "actors/content/holes.hpp"
-#include "actors/deals/rollup_rules.hpp"
-#include "actors/pieces/old_place.hpp"
 #include "actors/pieces/wanted_part.hpp"
 #include "messages/types/ffs.hpp"
 #include "storage/filecoin/address_text.hpp"

@@ -1,7 +1,7 @@
 #include "actors/content/holes.hpp"
 
-#include "actors/cluster/data/data_replicas.hpp"
-#include "actors/pieces/old_place.hpp"
+#include "actors/catalog/old_place.hpp"
+#include "actors/cluster/objects/data_replicas.hpp"
 #include "messages/support/log.hpp"
 
 namespace weir {

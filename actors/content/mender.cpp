@@ -1,7 +1,7 @@
 #include "actors/content/mender.hpp"
 
-#include "actors/cluster/data/data_replicas.hpp"
-#include "actors/cluster/data/member_reads.hpp"
+#include "actors/cluster/copies/member_reads.hpp"
+#include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/content/holes.hpp"
 #include "actors/retrieval/sources.hpp"
 #include "actors/support/prepare.hpp"

@@ -1,8 +1,8 @@
 #include "actors/content/sparse_pieces.hpp"
 
+#include "actors/catalog/old_place.hpp"
 #include "actors/content/verdict.hpp"
-#include "actors/pieces/block_index.hpp"
-#include "actors/pieces/old_place.hpp"
+#include "actors/pieces/files/block_index.hpp"
 #include "actors/pieces/salvage.hpp"
 #include "storage/blocks/read_leases.hpp"
 

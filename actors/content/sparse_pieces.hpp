@@ -2,7 +2,7 @@
 // A piece file is sparse when most of it belongs to contents that were removed or offloaded. Its remaining contents
 // then keep their blocks in the block store, as they did before packing, and the file is deleted. The piece and its
 // deals do not change: a new deal retrieves the piece from a provider.
-#include "actors/pieces/shelf.hpp"
+#include "actors/pieces/files/shelf.hpp"
 
 namespace weir {
 

@@ -1,8 +1,8 @@
 #include "actors/content/unpinned_import.hpp"
 
-#include "actors/content/pin_holders.hpp"
-#include "actors/content/pins.hpp"
-#include "actors/content/unpinned_usage.hpp"
+#include "actors/holdings/pin_holders.hpp"
+#include "actors/holdings/pins.hpp"
+#include "actors/holdings/unpinned_usage.hpp"
 #include "storage/hash/cid_names.hpp"
 
 namespace weir {

@@ -1,7 +1,7 @@
 #pragma once
 // Puts blocks on the node without a content or a pin (unpinned.hpp), and deletes them again. The block importer runs
 // the functions that take the ledger, because they block.
-#include "actors/content/unpinned.hpp"
+#include "actors/holdings/unpinned.hpp"
 #include "actors/support/service/access.hpp"
 #include "messages/actors/store.hpp"
 

@@ -4,9 +4,9 @@
 // upload actor (upload_actor.hpp) gives it a thread. Memory: one chunk and the
 // open nodes for each open file, and what waits to be hashed (chunk_queue.hpp). Nothing survives a restart: the
 // ledger's list of unfinished uploads takes the blocks back.
-#include "actors/accounts/reserved_sink.hpp"
 #include "actors/content/chunk_queue.hpp"
-#include "actors/content/ledger.hpp"
+#include "actors/holdings/ledger.hpp"
+#include "actors/holdings/reserved_sink.hpp"
 #include "messages/actors/content.hpp"
 #include "storage/import/car_intake.hpp"
 #include "storage/unixfs/directory_builder.hpp"

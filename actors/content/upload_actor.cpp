@@ -1,6 +1,6 @@
 #include "actors/content/upload_actor.hpp"
 
-#include "actors/cluster/data/data_replicas.hpp"
+#include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/content/content.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"

@@ -1,10 +1,10 @@
 #include "actors/content/verdict.hpp"
 
+#include "actors/catalog/old_place.hpp"
+#include "actors/catalog/rollup_rules.hpp"
 #include "actors/content/holes.hpp"
-#include "actors/deals/deal_records.hpp"
-#include "actors/deals/rollup_rules.hpp"
-#include "actors/pieces/old_place.hpp"
-#include "actors/replication/replications.hpp"
+#include "actors/datasets/records/replications.hpp"
+#include "actors/deals/records/deal_records.hpp"
 
 #include <array>
 

@@ -1,7 +1,7 @@
 #include "actors/credentials/tokens.hpp"
 
 #include "actors/accounts/users.hpp"
-#include "actors/ffs/instances/instances.hpp"
+#include "actors/ffs/instances.hpp"
 #include "messages/types/multibase.hpp"
 #include "storage/hash/digest.hpp"
 

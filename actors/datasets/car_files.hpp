@@ -1,7 +1,7 @@
 #pragma once
 // Puts the CARs of data sets into the folder of pieces, where the piece host, eviction and repair find them.
-#include "actors/datasets/dataset_contents.hpp"
-#include "actors/pieces/shelf.hpp"
+#include "actors/datasets/records/dataset_contents.hpp"
+#include "actors/pieces/files/shelf.hpp"
 #include "messages/actors/dataset_backends.hpp"
 #include "storage/import/car_builder.hpp"
 

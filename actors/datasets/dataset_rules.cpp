@@ -1,6 +1,6 @@
 #include "actors/datasets/dataset_rules.hpp"
 
-#include "actors/datasets/dataset_records.hpp"
+#include "actors/datasets/records/dataset_records.hpp"
 #include "actors/datasets/sources.hpp"
 #include "actors/pieces/options.hpp"
 #include "storage/datasets/remote_source.hpp"

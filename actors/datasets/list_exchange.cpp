@@ -1,7 +1,7 @@
 #include "actors/datasets/list_exchange.hpp"
 
-#include "actors/datasets/dataset_records.hpp"
 #include "actors/datasets/preparation_leases.hpp"
+#include "actors/datasets/records/dataset_records.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/service/ask.hpp"
 #include "actors/support/service/blocking_pool.hpp"

@@ -1,7 +1,7 @@
 #include "actors/datasets/preparation_leases.hpp"
 
-#include "actors/cluster/data/data_replicas.hpp"
-#include "actors/cluster/data/piece_copies.hpp"
+#include "actors/cluster/copies/piece_copies.hpp"
+#include "actors/cluster/objects/data_replicas.hpp"
 
 namespace weir::datasets {
 

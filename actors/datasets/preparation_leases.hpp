@@ -6,7 +6,7 @@
 // CAR again if no member that is up has it.
 #include "actors/cluster/context.hpp"
 #include "actors/datasets/car_files.hpp"
-#include "actors/pieces/shelf.hpp"
+#include "actors/pieces/files/shelf.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/types/datasets.hpp"
 

@@ -2,12 +2,12 @@
 
 #include "actors/datasets/car_files.hpp"
 #include "actors/datasets/car_regeneration.hpp"
-#include "actors/datasets/car_states.hpp"
-#include "actors/datasets/dataset_cleanup.hpp"
-#include "actors/datasets/dataset_records.hpp"
 #include "actors/datasets/list_exchange.hpp"
 #include "actors/datasets/preparation_leases.hpp"
-#include "actors/replication/replications.hpp"
+#include "actors/datasets/records/dataset_cleanup.hpp"
+#include "actors/datasets/records/dataset_records.hpp"
+#include "actors/datasets/records/replications.hpp"
+#include "actors/pieces/files/car_states.hpp"
 #include "storage/support/crash_point.hpp"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 #include "actors/support/schema/shown_records.hpp"
-#include "actors/datasets/dataset_options.hpp"
+#include "actors/datasets/records/dataset_options.hpp"
 
 namespace weir {
 

@@ -1,6 +1,6 @@
 #include "actors/deals/rollup.hpp"
 
-#include "actors/pieces/old_place.hpp"
+#include "actors/catalog/old_place.hpp"
 #include "actors/support/piece_throttle.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"

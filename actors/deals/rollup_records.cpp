@@ -1,10 +1,10 @@
 // The transaction that moves a piece and its contents along their life lines.
-#include "actors/datasets/dataset_contents.hpp"
-#include "actors/deals/deal_records.hpp"
+#include "actors/catalog/old_place.hpp"
+#include "actors/catalog/rollup_rules.hpp"
+#include "actors/datasets/records/dataset_contents.hpp"
+#include "actors/datasets/records/replications.hpp"
+#include "actors/deals/records/deal_records.hpp"
 #include "actors/deals/rollup.hpp"
-#include "actors/deals/rollup_rules.hpp"
-#include "actors/pieces/old_place.hpp"
-#include "actors/replication/replications.hpp"
 #include "messages/types/ffs.hpp"
 
 namespace weir {

@@ -1,8 +1,8 @@
 #include "actors/ffs_settings/settings_service.hpp"
 
 #include "actors/credentials/credentials.hpp"
+#include "actors/ffs/instances.hpp"
 #include "actors/ffs/instances/deleter.hpp"
-#include "actors/ffs/instances/instances.hpp"
 #include "actors/ffs/instances/push_rules.hpp"
 #include "actors/ffs/webhooks/webhook_rules.hpp"
 #include "actors/ffs_settings/requests.hpp"

@@ -1,7 +1,7 @@
 #include "actors/ipfs/fetch_worker.hpp"
 
-#include "actors/accounts/usage.hpp"
-#include "actors/ipfs/fetched_blocks.hpp"
+#include "actors/holdings/fetched_blocks.hpp"
+#include "actors/holdings/usage.hpp"
 #include "actors/ipfs/readable_blocks.hpp"
 #include "actors/ipfs/service_pins.hpp"
 #include "storage/blocks/memory_blocks.hpp"

@@ -3,8 +3,8 @@
 //
 // A fetch holds its blocks in the ledger under its own id, which a content inherits and a pin takes over. A local table
 // lists the fetches that may hold blocks, so that none are left behind by a crash.
-#include "actors/accounts/reservation.hpp"
-#include "actors/content/ledger.hpp"
+#include "actors/holdings/ledger.hpp"
+#include "actors/holdings/reservation.hpp"
 #include "messages/actors/dag_fetcher.hpp"
 #include "messages/actors/ipfs.hpp"
 #include "messages/types/ipfs.hpp"

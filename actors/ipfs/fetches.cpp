@@ -1,6 +1,6 @@
 #include "actors/ipfs/fetches.hpp"
 
-#include "actors/ffs/instances/instances.hpp"
+#include "actors/ffs/instances.hpp"
 #include "actors/ipfs/swarm/swarm_host.hpp"
 #include "storage/records/usage.hpp"
 

@@ -1,6 +1,6 @@
 #include "actors/ipfs/public_blocks.hpp"
 
-#include "actors/ipfs/public_roots.hpp"
+#include "actors/ipfs/records/public_roots.hpp"
 
 namespace weir {
 

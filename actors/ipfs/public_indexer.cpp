@@ -1,8 +1,8 @@
 #include "actors/ipfs/public_indexer.hpp"
 
-#include "actors/content/pins.hpp"
+#include "actors/holdings/pins.hpp"
 #include "actors/ipfs/public_blocks.hpp"
-#include "actors/ipfs/public_roots.hpp"
+#include "actors/ipfs/records/public_roots.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "actors/support/subscription.hpp"

@@ -1,7 +1,7 @@
 #include "actors/ipfs/service_pins.hpp"
 
-#include "actors/accounts/usage.hpp"
 #include "actors/content/content.hpp"
+#include "actors/holdings/usage.hpp"
 #include "actors/ipfs/fetches.hpp"
 #include "messages/types/text.hpp"
 #include "storage/records/transaction_batch.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // The pin objects of the Pinning Service API. Each is a fetch (fetches.hpp) that ends as a public content, and all
 // three have one id. The pin object keeps only what the client sent; its status follows from the other two records.
-#include "actors/ipfs/tables.hpp"
+#include "actors/ipfs/records/tables.hpp"
 #include "actors/support/committer.hpp"
 
 namespace weir {

@@ -1,6 +1,6 @@
 #include "actors/pieces/block_filler.hpp"
 
-#include "actors/content/pin_holders.hpp"
+#include "actors/holdings/pin_holders.hpp"
 #include "actors/retrieval/sources.hpp"
 #include "messages/support/log.hpp"
 #include "storage/hash/block_cid.hpp"

@@ -2,7 +2,7 @@
 // Fetches blocks that a content holds and that are not here any more: they lay
 // in a piece that was lost, and other contents had them first. Any provider of
 // any piece with the block can give it. Part of the restorer, on its thread.
-#include "actors/pieces/block_index.hpp"
+#include "actors/pieces/files/block_index.hpp"
 #include "actors/pieces/restorer.hpp"
 
 #include <deque>

@@ -1,6 +1,6 @@
 #include "actors/pieces/builder.hpp"
 
-#include "actors/cluster/data/dag_copy.hpp"
+#include "actors/cluster/copies/dag_copy.hpp"
 #include "actors/pieces/bucket_packing.hpp"
 #include "actors/pieces/by_copies.hpp"
 #include "actors/pieces/piece_privacy.hpp"

@@ -9,11 +9,11 @@
 // piece of them, the dropper takes it away. Until the asker has committed the
 // answer's claims keep the files, also from a drop of the same piece that was
 // needed no longer.
-#include "actors/pieces/block_index.hpp"
+#include "actors/pieces/files/block_index.hpp"
+#include "actors/pieces/files/rehashed_blocks.hpp"
+#include "actors/pieces/files/shelf.hpp"
 #include "actors/pieces/plan.hpp"
-#include "actors/pieces/rehashed_blocks.hpp"
-#include "actors/pieces/shelf.hpp"
-#include "actors/providers/select.hpp"
+#include "actors/providers/selection/select.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/pieces.hpp"
 

@@ -1,8 +1,8 @@
 #include "actors/pieces/host.hpp"
 
-#include "actors/cluster/data/piece_copies.hpp"
-#include "actors/cluster/data/transfer_claims.hpp"
-#include "actors/deals/deal_records.hpp"
+#include "actors/cluster/copies/piece_copies.hpp"
+#include "actors/cluster/objects/transfer_claims.hpp"
+#include "actors/deals/records/deal_records.hpp"
 #include "actors/pieces/builder.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"

@@ -1,8 +1,8 @@
 #include "actors/pieces/leftovers.hpp"
 
-#include "actors/deals/rollup_rules.hpp"
+#include "actors/catalog/old_place.hpp"
+#include "actors/catalog/rollup_rules.hpp"
 #include "actors/pieces/borrowed.hpp"
-#include "actors/pieces/old_place.hpp"
 #include "actors/pieces/salvage.hpp"
 #include "actors/pieces/wanted_part.hpp"
 #include "actors/support/prepare.hpp"

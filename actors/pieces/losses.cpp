@@ -1,7 +1,7 @@
 #include "actors/pieces/losses.hpp"
 
-#include "actors/cluster/data/data_replicas.hpp"
-#include "actors/pieces/old_place.hpp"
+#include "actors/catalog/old_place.hpp"
+#include "actors/cluster/objects/data_replicas.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,8 +1,8 @@
 #include "actors/pieces/packed_before.hpp"
 
-#include "actors/deals/deal_records.hpp"
-#include "actors/deals/rollup_rules.hpp"
-#include "actors/pieces/old_place.hpp"
+#include "actors/catalog/old_place.hpp"
+#include "actors/catalog/rollup_rules.hpp"
+#include "actors/deals/records/deal_records.hpp"
 
 #include <algorithm>
 

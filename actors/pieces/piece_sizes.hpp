@@ -1,7 +1,7 @@
 #pragma once
 // Piece sizes that suit the eligible providers' asks, and the rule for too much padding.
 #include "actors/pieces/options.hpp"
-#include "actors/providers/select.hpp"
+#include "actors/providers/selection/select.hpp"
 
 namespace weir {
 

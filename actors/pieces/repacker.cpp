@@ -1,10 +1,10 @@
 #include "actors/pieces/repacker.hpp"
 
+#include "actors/catalog/old_place.hpp"
 #include "actors/catalog/piece_records.hpp"
-#include "actors/datasets/dataset_contents.hpp"
-#include "actors/deals/maker/needs.hpp"
+#include "actors/datasets/records/dataset_contents.hpp"
+#include "actors/deals/records/needs.hpp"
 #include "actors/pieces/builder.hpp"
-#include "actors/pieces/old_place.hpp"
 #include "actors/pieces/piece_sizes.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"

@@ -1,8 +1,8 @@
 #include "actors/pieces/restorer.hpp"
 
-#include "actors/content/pin_holders.hpp"
+#include "actors/catalog/old_place.hpp"
+#include "actors/holdings/pin_holders.hpp"
 #include "actors/pieces/block_filler.hpp"
-#include "actors/pieces/old_place.hpp"
 #include "actors/pieces/piece_fetching.hpp"
 #include "actors/pieces/salvage.hpp"
 #include "actors/support/prepare.hpp"

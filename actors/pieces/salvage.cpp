@@ -1,12 +1,12 @@
 #include "actors/pieces/salvage.hpp"
 
-#include "actors/cluster/data/data_replicas.hpp"
-#include "actors/datasets/dataset_contents.hpp"
-#include "actors/deals/deal_records.hpp"
-#include "actors/deals/maker/needs.hpp"
-#include "actors/deals/rollup_rules.hpp"
-#include "actors/pieces/old_place.hpp"
-#include "actors/pieces/rehashed_blocks.hpp"
+#include "actors/catalog/old_place.hpp"
+#include "actors/catalog/rollup_rules.hpp"
+#include "actors/cluster/objects/data_replicas.hpp"
+#include "actors/datasets/records/dataset_contents.hpp"
+#include "actors/deals/records/deal_records.hpp"
+#include "actors/deals/records/needs.hpp"
+#include "actors/pieces/files/rehashed_blocks.hpp"
 #include "storage/ipld/links.hpp"
 
 #include <algorithm>

@@ -1,9 +1,9 @@
 #include "actors/pieces/wanted_part.hpp"
 
-#include "actors/deals/deal_records.hpp"
-#include "actors/deals/rollup_rules.hpp"
+#include "actors/catalog/old_place.hpp"
+#include "actors/catalog/rollup_rules.hpp"
+#include "actors/deals/records/deal_records.hpp"
 #include "actors/pieces/leftovers.hpp"
-#include "actors/pieces/old_place.hpp"
 
 #include <algorithm>
 #include <functional>

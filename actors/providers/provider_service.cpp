@@ -1,7 +1,7 @@
 #include "actors/providers/provider_service.hpp"
 
-#include "actors/deals/maker/approval.hpp"
-#include "actors/providers/operators.hpp"
+#include "actors/providers/approval.hpp"
+#include "actors/providers/selection/operators.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <algorithm>

@@ -1,9 +1,9 @@
 #include "actors/providers/selector.hpp"
 
-#include "actors/accounts/provider_choices.hpp"
-#include "actors/providers/endpoint.hpp"
+#include "actors/deals/records/provider_record.hpp"
 #include "actors/providers/newcomers.hpp"
-#include "actors/providers/provider_record.hpp"
+#include "actors/providers/provider_choices.hpp"
+#include "actors/providers/selection/endpoint.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "actors/support/work_queue.hpp"

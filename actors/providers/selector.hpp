@@ -7,9 +7,9 @@
 // with back-off; nothing is asked while the chain is quiet.
 // Survives a restart: the provider records. A selection waits until the
 // providers were looked at once, or for some epochs if enough were found.
+#include "actors/deals/records/provider_rules.hpp"
 #include "actors/providers/ask_times.hpp"
-#include "actors/providers/provider_rules.hpp"
-#include "actors/providers/select.hpp"
+#include "actors/providers/selection/select.hpp"
 #include "actors/support/domain.hpp"
 
 namespace weir {

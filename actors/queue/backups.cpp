@@ -1,7 +1,7 @@
 #include "actors/queue/backups.hpp"
 
-#include "actors/cluster/replication/pins.hpp"
-#include "actors/pieces/block_index.hpp"
+#include "actors/cluster/objects/pins.hpp"
+#include "actors/pieces/files/block_index.hpp"
 #include "storage/records/backup.hpp"
 #include "storage/support/data_folder.hpp"
 

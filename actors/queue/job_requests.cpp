@@ -1,6 +1,6 @@
 #include "actors/queue/job_requests.hpp"
 
-#include "actors/cluster/replication/pins.hpp"
+#include "actors/cluster/objects/pins.hpp"
 #include "actors/queue/cluster_jobs.hpp"
 
 namespace weir::queue {

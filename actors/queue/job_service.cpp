@@ -1,6 +1,6 @@
 #include "actors/queue/job_service.hpp"
 
-#include "actors/cluster/data/data_replicas.hpp"
+#include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/queue/backups.hpp"
 #include "actors/queue/cluster_jobs.hpp"
 #include "actors/queue/folder_watcher.hpp"

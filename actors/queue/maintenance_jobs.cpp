@@ -1,7 +1,7 @@
 // The kinds gc, check, backup and offload.
+#include "actors/catalog/old_place.hpp"
 #include "actors/content/sparse_pieces.hpp"
-#include "actors/content/store_report.hpp"
-#include "actors/pieces/old_place.hpp"
+#include "actors/maintenance/store_report.hpp"
 #include "actors/queue/backups.hpp"
 #include "actors/queue/job_run.hpp"
 #include "actors/queue/offload_policy.hpp"

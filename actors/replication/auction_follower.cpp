@@ -1,9 +1,9 @@
 #include "actors/replication/auction_follower.hpp"
 
-#include "actors/deals/deal_events.hpp"
-#include "actors/deals/rollup_rules.hpp"
+#include "actors/catalog/rollup_rules.hpp"
+#include "actors/datasets/records/replications.hpp"
+#include "actors/deals/records/deal_events.hpp"
 #include "actors/replication/chain_deals.hpp"
-#include "actors/replication/replications.hpp"
 #include "storage/records/codec.hpp"
 #include "storage/support/crash_point.hpp"
 

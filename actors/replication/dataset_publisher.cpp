@@ -1,8 +1,8 @@
 #include "actors/replication/dataset_publisher.hpp"
 
-#include "actors/ipfs/public_roots.hpp"
+#include "actors/datasets/records/replications.hpp"
+#include "actors/ipfs/records/public_roots.hpp"
 #include "actors/ipfs/routing/name_service.hpp"
-#include "actors/replication/replications.hpp"
 #include "storage/support/crash_point.hpp"
 
 #include <mutex>

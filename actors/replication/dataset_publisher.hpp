@@ -7,7 +7,7 @@
 // Survives a restart: what was recorded. The step that was running is repeated, which does no harm.
 
 #include "actors/ipfs/routing/routing_parts.hpp"
-#include "actors/pieces/shelf.hpp"
+#include "actors/pieces/files/shelf.hpp"
 #include "actors/support/service/service.hpp"
 #include "messages/actors/dataset_backends.hpp"
 #include "messages/actors/replication.hpp"

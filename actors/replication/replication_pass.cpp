@@ -1,7 +1,7 @@
 #include "actors/replication/replication_pass.hpp"
 
-#include "actors/deals/rollup_rules.hpp"
-#include "actors/pieces/old_place.hpp"
+#include "actors/catalog/old_place.hpp"
+#include "actors/catalog/rollup_rules.hpp"
 #include "storage/records/codec.hpp"
 
 #include <algorithm>

@@ -1,10 +1,10 @@
 #include "actors/replication/replication_service.hpp"
 
 #include "actors/datasets/dataset_requests.hpp"
+#include "actors/datasets/records/ranking.hpp"
 #include "actors/datasets/sources.hpp"
 #include "actors/replication/auction_follower.hpp"
 #include "actors/replication/metric_collector.hpp"
-#include "actors/replication/ranking.hpp"
 #include "actors/replication/replication_pass.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/support/crash_point.hpp"

@@ -2,7 +2,7 @@
 // A replication as the API shows it.
 
 #include "actors/content/verdict_fields.hpp"
-#include "actors/replication/replications.hpp"
+#include "actors/datasets/records/replications.hpp"
 
 namespace weir::schema {
 WEIR_SCHEMA_TYPE(replication_state)

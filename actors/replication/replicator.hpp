@@ -5,7 +5,7 @@
 // out: inspect_car; contents and their terms; replication.progress
 // Survives a restart: everything is in the records. A CAR file that was being read is read again.
 
-#include "actors/deals/maker/plan.hpp"
+#include "actors/deals/records/plan.hpp"
 #include "actors/support/service/service.hpp"
 #include "messages/actors/dataset_backends.hpp"
 #include "messages/actors/replication.hpp"

@@ -1,5 +1,5 @@
 #include "actors/support/schema/shown_records.hpp"
-#include "actors/replication/tables.hpp"
+#include "actors/datasets/records/replication_tables.hpp"
 
 namespace weir {
 

@@ -1,8 +1,8 @@
 #include "actors/retrieval/block_search.hpp"
 
-#include "actors/content/pin_holders.hpp"
-#include "actors/content/pins.hpp"
-#include "actors/content/unpinned.hpp"
+#include "actors/holdings/pin_holders.hpp"
+#include "actors/holdings/pins.hpp"
+#include "actors/holdings/unpinned.hpp"
 #include "messages/types/ffs.hpp"
 
 #include <algorithm>

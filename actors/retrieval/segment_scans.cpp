@@ -1,7 +1,7 @@
 #include "actors/retrieval/segment_scans.hpp"
 
-#include "actors/datasets/dataset_contents.hpp"
-#include "actors/pieces/old_place.hpp"
+#include "actors/catalog/old_place.hpp"
+#include "actors/datasets/records/dataset_contents.hpp"
 #include "storage/blocks/block_io.hpp"
 #include "storage/hash/cid_names.hpp"
 

@@ -1,7 +1,7 @@
 #include "actors/retrieval/sources.hpp"
 
-#include "actors/deals/deal_records.hpp"
-#include "actors/providers/endpoint.hpp"
+#include "actors/deals/records/deal_records.hpp"
+#include "actors/providers/selection/endpoint.hpp"
 #include "storage/blocks/block_io.hpp"
 #include "storage/filecoin/address_text.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 // Which providers can give a piece, and what we keep of how they did.
 // Plain logic over the records, shared by the retriever and the restorer.
-#include "actors/pieces/block_index.hpp"
+#include "actors/pieces/files/block_index.hpp"
 #include "actors/support/committer.hpp"
 #include "messages/actors/deals.hpp"
 #include "messages/actors/fetch.hpp"

@@ -2,7 +2,7 @@
 
 #include "actors/accounts/users.hpp"
 #include "actors/content/content.hpp"
-#include "actors/datasets/dataset_contents.hpp"
+#include "actors/datasets/records/dataset_contents.hpp"
 #include "storage/records/transaction_batch.hpp"
 #include "storage/support/crash_point.hpp"
 

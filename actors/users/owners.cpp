@@ -1,13 +1,13 @@
 #include "actors/users/owners.hpp"
 
-#include "actors/cluster/replication/tables.hpp"
+#include "actors/cluster/objects/tables.hpp"
 #include "actors/collections/tables.hpp"
-#include "actors/content/pin_holders.hpp"
-#include "actors/content/pins.hpp"
-#include "actors/content/unpinned.hpp"
+#include "actors/datasets/records/replication_tables.hpp"
+#include "actors/holdings/pin_holders.hpp"
+#include "actors/holdings/pins.hpp"
+#include "actors/holdings/unpinned.hpp"
 #include "actors/ipfs/service_pins.hpp"
 #include "actors/queue/job_records.hpp"
-#include "actors/replication/tables.hpp"
 
 namespace weir::accounts {
 

@@ -1,8 +1,8 @@
 // What people decide about providers: claims by their operators, suspensions, and deals with a named provider.
-#include "actors/accounts/provider_choices.hpp"
 #include "actors/accounts/tables.hpp"
 #include "actors/content/content.hpp"
-#include "actors/deals/deal_records.hpp"
+#include "actors/deals/records/deal_records.hpp"
+#include "actors/providers/provider_choices.hpp"
 #include "actors/users/account_service.hpp"
 #include "messages/actors/signing.hpp"
 #include "messages/types/text.hpp"

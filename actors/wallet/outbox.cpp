@@ -1,6 +1,6 @@
 #include "actors/wallet/outbox.hpp"
 
-#include "actors/support/quota.hpp"
+#include "actors/holdings/quota.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/filecoin/market.hpp"
 #include "storage/filecoin/rle_plus.hpp"

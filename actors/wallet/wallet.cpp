@@ -1,6 +1,6 @@
 #include "actors/wallet/wallet.hpp"
 
-#include "actors/deals/maker/plan.hpp"
+#include "actors/deals/records/plan.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "actors/wallet/wallet_state.hpp"

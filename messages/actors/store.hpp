@@ -52,7 +52,7 @@ struct garbage {
 struct check_store {
   bool repair = false;
 };
-struct store_report; ///< actors/content/store_report.hpp
+struct store_report; ///< actors/maintenance/store_report.hpp
 struct store_stat;   ///< storage/blocks/block_store.hpp
 using store_report_ptr = std::shared_ptr<const store_report>;
 using store_stat_ptr = std::shared_ptr<const store_stat>;

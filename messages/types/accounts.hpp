@@ -72,7 +72,7 @@ struct invitation {
   }
 };
 
-/// One part of the bytes that a user may still store (actors/accounts/usage.hpp). Key: owner, number.
+/// One part of the bytes that a user may still store (actors/holdings/usage.hpp). Key: owner, number.
 struct quota_share {
   static constexpr std::uint32_t version = 1;
   owner_id owner;

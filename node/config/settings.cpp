@@ -1,6 +1,6 @@
 #include "actors/buckets/rules.hpp"
 #include "actors/pieces/options.hpp"
-#include "actors/providers/select.hpp"
+#include "actors/providers/selection/select.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/units.hpp"
 #include "node/config/auth_settings.hpp"

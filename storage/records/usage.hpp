@@ -5,7 +5,7 @@
 // the journal never contain it. So it is also right for the transactions of a cluster member that does not know it, and
 // it can be counted again from the records. Only readers of the newest state, and batches on them, have it.
 //
-// Keys are hashes, so that nothing of a deleted owner is left to erase. The limits are in actors/accounts/usage.hpp.
+// Keys are hashes, so that nothing of a deleted owner is left to erase. The limits are in actors/holdings/usage.hpp.
 #include "storage/records/reader.hpp"
 
 #include <list>
@@ -91,7 +91,7 @@ result<derived_usage> derive_usage(const reader& state, std::span<const mutation
 /// The same for records that `state` has and its accounts lack. Collections must be counted before their entries.
 result<derived_usage> count_stored_usage(const reader& state, std::span<const mutation> stored_records);
 
-/// Bytes that are on this node and in no record yet (actors/accounts/reservation.hpp). In memory only.
+/// Bytes that are on this node and in no record yet (actors/holdings/reservation.hpp). In memory only.
 struct usage_reservations {
   struct entry {
     std::uint64_t bytes = 0;

@@ -3,14 +3,14 @@
 
 #include "actors/accounts/tables.hpp"
 #include "actors/cluster/consensus/consensus_records.hpp"
-#include "actors/cluster/data/transfer_claims.hpp"
-#include "actors/cluster/replication/tables.hpp"
+#include "actors/cluster/objects/tables.hpp"
+#include "actors/cluster/objects/transfer_claims.hpp"
 #include "actors/collections/tables.hpp"
 #include "actors/datasets/preparation_leases.hpp"
+#include "actors/datasets/records/replication_tables.hpp"
+#include "actors/ipfs/records/tables.hpp"
 #include "actors/ipfs/service_pins.hpp"
-#include "actors/ipfs/tables.hpp"
 #include "actors/queue/job_records.hpp"
-#include "actors/replication/tables.hpp"
 #include "storage/replication/older_version.hpp"
 
 namespace weir::cluster {

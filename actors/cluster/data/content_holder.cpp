@@ -1,7 +1,7 @@
-#include "actors/cluster/data/dag_copy.hpp"
-#include "actors/cluster/data/data_replicas.hpp"
+#include "actors/cluster/copies/dag_copy.hpp"
+#include "actors/cluster/copies/release_check.hpp"
 #include "actors/cluster/data/holders.hpp"
-#include "actors/cluster/replication/release_check.hpp"
+#include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/cluster/replication/respond.hpp"
 #include "actors/support/prepare.hpp"
 

@@ -1,6 +1,6 @@
 #include "actors/cluster/data/data_server.hpp"
 
-#include "actors/cluster/data/member_reads.hpp"
+#include "actors/cluster/copies/member_reads.hpp"
 #include "actors/cluster/data/user_blocks.hpp"
 #include "actors/support/prepare.hpp"
 #include "storage/support/file.hpp"

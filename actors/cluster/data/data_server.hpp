@@ -4,7 +4,7 @@
 // in:  the peer calls of member_reads.hpp
 // Survives a restart: nothing.
 #include "actors/cluster/context.hpp"
-#include "actors/pieces/shelf.hpp"
+#include "actors/pieces/files/shelf.hpp"
 #include "actors/support/domain.hpp"
 
 namespace weir::cluster {

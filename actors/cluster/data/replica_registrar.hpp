@@ -6,7 +6,7 @@
 // in:  events of contents, pieces, replicas and members (log watch)
 // out: replication.changed, replication.stopped; releases blocks that pieces have taken over
 // Survives a restart: nothing. It compares all records at its start.
-#include "actors/pieces/shelf.hpp"
+#include "actors/pieces/files/shelf.hpp"
 #include "actors/support/subscription.hpp"
 
 namespace weir::cluster {

@@ -1,6 +1,6 @@
 #include "actors/cluster/data/user_blocks.hpp"
 
-#include "actors/cluster/replication/replicas.hpp"
+#include "actors/cluster/objects/replicas.hpp"
 #include "actors/datasets/list_exchange.hpp"
 #include "actors/ipfs/readable_blocks.hpp"
 #include "storage/hash/block_cid.hpp"

@@ -2,7 +2,7 @@
 
 #include "actors/cluster/consensus/admission.hpp"
 #include "actors/cluster/members/removal_check.hpp"
-#include "actors/cluster/replication/components.hpp"
+#include "actors/cluster/objects/components.hpp"
 #include "actors/credentials/credentials.hpp"
 #include "messages/support/log.hpp"
 #include "storage/support/crash_point.hpp"

@@ -1,6 +1,6 @@
 #include "actors/cluster/members/removal_check.hpp"
 
-#include "actors/cluster/replication/release_check.hpp"
+#include "actors/cluster/copies/release_check.hpp"
 
 namespace weir::cluster {
 

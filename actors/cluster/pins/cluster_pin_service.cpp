@@ -1,8 +1,8 @@
 #include "actors/cluster/pins/cluster_pin_service.hpp"
 
 #include "actors/accounts/tables.hpp"
+#include "actors/cluster/objects/components.hpp"
 #include "actors/cluster/pins/pin_requests.hpp"
-#include "actors/cluster/replication/components.hpp"
 #include "actors/content/content.hpp"
 #include "actors/credentials/credentials.hpp"
 #include "actors/support/service/commit_batcher.hpp"

@@ -1,9 +1,9 @@
 #include "actors/cluster/replication/allocation_service.hpp"
 
-#include "actors/cluster/replication/allocation.hpp"
-#include "actors/cluster/replication/components.hpp"
+#include "actors/cluster/objects/allocation.hpp"
+#include "actors/cluster/objects/components.hpp"
+#include "actors/cluster/objects/pins.hpp"
 #include "actors/cluster/replication/phi_detector.hpp"
-#include "actors/cluster/replication/pins.hpp"
 #include "actors/support/subscription.hpp"
 #include "storage/support/crash_point.hpp"
 

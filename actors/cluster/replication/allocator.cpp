@@ -1,5 +1,5 @@
-#include "actors/cluster/replication/allocation.hpp"
-#include "actors/cluster/replication/components.hpp"
+#include "actors/cluster/objects/allocation.hpp"
+#include "actors/cluster/objects/components.hpp"
 
 #include <caf/typed_event_based_actor.hpp>
 

@@ -1,8 +1,9 @@
 // The node's own block store as the IPFS connector's backend. A replica is a local pin of the same owner.
-#include "actors/cluster/replication/components.hpp"
-#include "actors/cluster/replication/release_check.hpp"
+#include "actors/cluster/copies/release_check.hpp"
+#include "actors/cluster/objects/components.hpp"
+#include "actors/holdings/shared_pin_set.hpp"
 #include "actors/ipfs/fetch_worker.hpp"
-#include "actors/ipfs/public_roots.hpp"
+#include "actors/ipfs/records/public_roots.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/ipld/links.hpp"
 

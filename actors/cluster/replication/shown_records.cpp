@@ -1,5 +1,5 @@
 #include "actors/support/schema/shown_records.hpp"
-#include "actors/cluster/replication/tables.hpp"
+#include "actors/cluster/objects/tables.hpp"
 #include "actors/cluster/tables.hpp"
 
 namespace weir {

@@ -1,5 +1,6 @@
-#include "actors/cluster/replication/pins.hpp"
+#include "actors/cluster/objects/pins.hpp"
 #include "actors/cluster/replication/tracker_state.hpp"
+#include "actors/holdings/shared_pin_set.hpp"
 #include "messages/support/log.hpp"
 
 namespace weir::cluster::tracking {

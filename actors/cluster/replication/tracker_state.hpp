@@ -5,8 +5,8 @@
 // overflows, and at each start, it reads its table in slices instead. Memory does not grow with the number of objects.
 // Survives a restart: the replica records, a local table of the fetches that may have left bytes behind, and the
 // position of the scrub.
-#include "actors/cluster/replication/allocation.hpp"
-#include "actors/cluster/replication/components.hpp"
+#include "actors/cluster/objects/allocation.hpp"
+#include "actors/cluster/objects/components.hpp"
 #include "actors/cluster/replication/due_timer.hpp"
 #include "actors/support/service/ask.hpp"
 #include "actors/support/subscription.hpp"

@@ -1,5 +1,5 @@
 // The requests that wait for copies before a write is acknowledged.
-#include "actors/cluster/replication/release_check.hpp"
+#include "actors/cluster/copies/release_check.hpp"
 #include "actors/cluster/replication/tracker_state.hpp"
 
 namespace weir::cluster::tracking {

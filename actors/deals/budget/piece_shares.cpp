@@ -1,6 +1,6 @@
 #include "actors/deals/budget/piece_shares.hpp"
 
-#include "actors/pieces/old_place.hpp"
+#include "actors/catalog/old_place.hpp"
 
 #include <algorithm>
 

@@ -1,9 +1,9 @@
 #include "actors/deals/budget/piece_splitter.hpp"
 
+#include "actors/catalog/old_place.hpp"
 #include "actors/catalog/piece_records.hpp"
-#include "actors/deals/maker/needs.hpp"
+#include "actors/deals/records/needs.hpp"
 #include "actors/pieces/builder.hpp"
-#include "actors/pieces/old_place.hpp"
 #include "actors/pieces/packed_before.hpp"
 #include "actors/pieces/piece_sizes.hpp"
 #include "actors/pieces/repacker.hpp"

@@ -4,9 +4,9 @@
 //
 // As with repacking, one transaction records the new pieces and moves the placements. A crash before it leaves only
 // files without a record. A content that spans several pieces stays in the old piece.
+#include "actors/pieces/files/shelf.hpp"
 #include "actors/pieces/options.hpp"
-#include "actors/pieces/shelf.hpp"
-#include "actors/providers/select.hpp"
+#include "actors/providers/selection/select.hpp"
 #include "actors/support/domain.hpp"
 
 #include <set>

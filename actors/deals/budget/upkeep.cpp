@@ -1,7 +1,7 @@
 #include "actors/deals/budget/upkeep.hpp"
 
-#include "actors/deals/deal_records.hpp"
-#include "actors/pieces/old_place.hpp"
+#include "actors/catalog/old_place.hpp"
+#include "actors/deals/records/deal_records.hpp"
 
 #include <algorithm>
 #include <set>

@@ -1,6 +1,6 @@
 #pragma once
 // Repairs and renewals, which go before new data in the node's budget.
-#include "actors/deals/maker/plan.hpp"
+#include "actors/deals/records/plan.hpp"
 #include "storage/records/reader.hpp"
 
 #include <map>

@@ -1,6 +1,6 @@
 #include "actors/deals/budget/user_budgets.hpp"
 
-#include "actors/deals/maker/budget.hpp"
+#include "actors/deals/budget/budget.hpp"
 
 namespace weir::budgets {
 

@@ -1,8 +1,8 @@
 // Deals that are about to be made: the transactions of a plan, and what keeps one from being made.
-#include "actors/deals/deal_events.hpp"
-#include "actors/deals/deal_records.hpp"
+#include "actors/deals/records/deal_events.hpp"
+#include "actors/deals/records/deal_records.hpp"
+#include "actors/holdings/quota.hpp"
 #include "actors/replication/provider_limits.hpp"
-#include "actors/support/quota.hpp"
 #include "storage/records/belongings.hpp"
 
 namespace weir {

@@ -1,7 +1,7 @@
 #include "actors/deals/maker/deal_maker.hpp"
 
 #include "actors/deals/maker/maker_state.hpp"
-#include "actors/deals/maker/needs.hpp"
+#include "actors/deals/records/needs.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"

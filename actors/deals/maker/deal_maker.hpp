@@ -10,10 +10,10 @@
 // is not known then: the provider is asked by the deal's UUID, and the same
 // bytes are sent again only if it does not know them.
 #include "actors/checks/transfer_meter.hpp"
-#include "actors/deals/maker/plan.hpp"
+#include "actors/deals/records/plan.hpp"
 #include "actors/pieces/options.hpp"
 #include "actors/pieces/restorer.hpp"
-#include "actors/providers/select.hpp"
+#include "actors/providers/selection/select.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/deals.hpp"
 #include "messages/actors/replication.hpp"

@@ -1,8 +1,8 @@
 #include "actors/deals/maker/estimate.hpp"
 
-#include "actors/accounts/provider_choices.hpp"
 #include "actors/pieces/by_copies.hpp"
 #include "actors/pieces/piece_room.hpp"
+#include "actors/providers/provider_choices.hpp"
 
 #include <set>
 

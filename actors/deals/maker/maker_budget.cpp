@@ -1,6 +1,6 @@
 // How the deal maker keeps to the node's budget and to those of users.
+#include "actors/deals/budget/budget.hpp"
 #include "actors/deals/budget/user_budgets.hpp"
-#include "actors/deals/maker/budget.hpp"
 #include "actors/deals/maker/maker_state.hpp"
 #include "messages/support/log.hpp"
 

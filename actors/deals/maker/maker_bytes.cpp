@@ -1,8 +1,8 @@
 // Planning of the deal maker where it is about the bytes of the piece: whether they are here, good, and worth new
 // deals.
 #include "actors/deals/maker/maker_state.hpp"
-#include "actors/deals/maker/needs.hpp"
-#include "actors/deals/maker/other_bytes.hpp"
+#include "actors/deals/records/needs.hpp"
+#include "actors/deals/records/other_bytes.hpp"
 #include "messages/support/log.hpp"
 
 namespace weir {

@@ -1,5 +1,5 @@
 // What the deal maker does in a cluster so that its deals survive this member.
-#include "actors/cluster/data/piece_copies.hpp"
+#include "actors/cluster/copies/piece_copies.hpp"
 #include "actors/deals/maker/maker_state.hpp"
 
 namespace weir {

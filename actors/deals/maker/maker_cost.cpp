@@ -1,6 +1,6 @@
 // The deal maker's limits on what a piece may cost: its size and the approval of padding.
-#include "actors/deals/maker/approval.hpp"
 #include "actors/deals/maker/maker_state.hpp"
+#include "actors/providers/approval.hpp"
 #include "messages/support/log.hpp"
 
 #include <caf/typed_event_based_actor.hpp>

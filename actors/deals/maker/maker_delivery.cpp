@@ -1,9 +1,9 @@
 // Deliveries of the deal maker: from a committed intent to the provider's
 // answer. What may have arrived is asked for by its UUID before it is sent.
 #include "actors/deals/maker/maker_state.hpp"
-#include "actors/deals/maker/needs.hpp"
+#include "actors/deals/records/needs.hpp"
 #include "actors/deals/uuid_bytes.hpp"
-#include "actors/providers/endpoint.hpp"
+#include "actors/providers/selection/endpoint.hpp"
 #include "messages/support/log.hpp"
 #include "storage/support/crash_point.hpp"
 

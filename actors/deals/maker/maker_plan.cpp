@@ -1,8 +1,8 @@
 // Planning of the deal maker: from a piece to committed intents.
 #include "actors/deals/maker/maker_state.hpp"
-#include "actors/deals/maker/needs.hpp"
-#include "actors/providers/select.hpp"
-#include "actors/support/quota.hpp"
+#include "actors/deals/records/needs.hpp"
+#include "actors/holdings/quota.hpp"
+#include "actors/providers/selection/select.hpp"
 #include "messages/actors/wallets.hpp"
 #include "messages/support/log.hpp"
 #include "storage/filecoin/provider_filter.hpp"

@@ -1,10 +1,10 @@
 // What the deal maker does differently for the CARs of a replication.
+#include "actors/catalog/old_place.hpp"
 #include "actors/datasets/car_supplier.hpp"
-#include "actors/datasets/dataset_contents.hpp"
+#include "actors/datasets/records/dataset_contents.hpp"
 #include "actors/deals/maker/maker_state.hpp"
-#include "actors/pieces/old_place.hpp"
 #include "actors/pieces/piece_sizes.hpp"
-#include "actors/providers/select.hpp"
+#include "actors/providers/selection/select.hpp"
 #include "messages/support/log.hpp"
 
 #include <caf/typed_event_based_actor.hpp>

@@ -2,7 +2,7 @@
 // provider's word as a hint; the chain's own entry decides.
 #include "actors/deals/tracker/tracker_state.hpp"
 #include "actors/deals/uuid_bytes.hpp"
-#include "actors/providers/endpoint.hpp"
+#include "actors/providers/selection/endpoint.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir {

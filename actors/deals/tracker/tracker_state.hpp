@@ -1,6 +1,6 @@
 #pragma once
 // The deal tracker's logic (internal to actors/deals; see deal_tracker.hpp).
-#include "actors/deals/deal_records.hpp"
+#include "actors/deals/records/deal_records.hpp"
 #include "actors/deals/tracker/deal_tracker.hpp"
 #include "actors/deals/tracker/event_cursor.hpp"
 #include "actors/deals/tracker/judge.hpp"

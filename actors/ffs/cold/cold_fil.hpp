@@ -7,8 +7,8 @@
 //      lines of the job's log
 // Survives a restart: the terms. A job asks again and is answered from the
 // records; what was proposed is not proposed again.
-#include "actors/content/ledger.hpp"
-#include "actors/ffs/cold/cold_rules.hpp"
+#include "actors/ffs/jobs/cold_rules.hpp"
+#include "actors/holdings/ledger.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/content.hpp"
 

@@ -3,7 +3,7 @@
 #include "actors/content/content.hpp"
 #include "actors/content/upload.hpp"
 #include "actors/ffs/cold/cold_fil_state.hpp"
-#include "actors/ffs/instances/tenant_access.hpp"
+#include "actors/ffs/hot/tenant_access.hpp"
 #include "actors/ffs/patience.hpp"
 #include "actors/support/types.hpp"
 #include "messages/support/log.hpp"

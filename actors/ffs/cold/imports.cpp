@@ -1,11 +1,11 @@
 #include "actors/ffs/cold/imports.hpp"
 
-#include "actors/deals/deal_records.hpp"
-#include "actors/deals/rollup_rules.hpp"
-#include "actors/ffs/cold/cold_rules.hpp"
-#include "actors/ffs/hot/disowned.hpp"
+#include "actors/catalog/rollup_rules.hpp"
+#include "actors/deals/records/deal_records.hpp"
+#include "actors/ffs/disowned.hpp"
+#include "actors/ffs/jobs/cold_rules.hpp"
+#include "actors/holdings/quota.hpp"
 #include "actors/pieces/piece_privacy.hpp"
-#include "actors/support/quota.hpp"
 
 #include <algorithm>
 

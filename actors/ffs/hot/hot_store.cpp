@@ -1,7 +1,7 @@
 #include "actors/ffs/hot/hot_store.hpp"
 
-#include "actors/ffs/instances/instances.hpp"
-#include "actors/ffs/instances/tenant_access.hpp"
+#include "actors/ffs/hot/tenant_access.hpp"
+#include "actors/ffs/instances.hpp"
 #include "actors/ffs/patience.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"

@@ -1,8 +1,8 @@
 #include "actors/ffs/instances/deleter.hpp"
 
 #include "actors/accounts/deletion.hpp"
-#include "actors/content/pins.hpp"
-#include "actors/ffs/instances/instances.hpp"
+#include "actors/ffs/instances.hpp"
+#include "actors/holdings/pins.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 

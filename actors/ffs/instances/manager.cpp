@@ -1,6 +1,6 @@
 #include "actors/ffs/cold/old_promises.hpp"
+#include "actors/ffs/instances.hpp"
 #include "actors/ffs/instances/deleter.hpp"
-#include "actors/ffs/instances/instances.hpp"
 #include "actors/ffs/instances/powergate.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"

@@ -1,5 +1,5 @@
-#include "actors/ffs/hot/disowned.hpp"
-#include "actors/ffs/instances/instances.hpp"
+#include "actors/ffs/disowned.hpp"
+#include "actors/ffs/instances.hpp"
 #include "actors/ffs/instances/powergate_state.hpp"
 #include "actors/ffs/instances/push_rules.hpp"
 #include "actors/support/prepare.hpp"

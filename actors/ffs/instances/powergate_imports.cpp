@@ -1,6 +1,6 @@
 // A push that names deals somebody made: they are looked up on the chain and become the instance's, then it is pushed.
+#include "actors/ffs/hot/tenant_access.hpp"
 #include "actors/ffs/instances/powergate_state.hpp"
-#include "actors/ffs/instances/tenant_access.hpp"
 
 namespace weir::ffs {
 

@@ -1,8 +1,8 @@
 #include "actors/ffs/jobs/job_actor.hpp"
 
-#include "actors/ffs/hot/disowned.hpp"
-#include "actors/ffs/hot/leftovers.hpp"
+#include "actors/ffs/disowned.hpp"
 #include "actors/ffs/jobs/job_state.hpp"
+#include "actors/ffs/jobs/leftovers.hpp"
 #include "actors/ffs/patience.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"

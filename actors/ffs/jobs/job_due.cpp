@@ -1,7 +1,7 @@
 #include "actors/ffs/jobs/job_due.hpp"
 
-#include "actors/ffs/cold/cold_rules.hpp"
-#include "actors/ffs/hot/disowned.hpp"
+#include "actors/ffs/disowned.hpp"
+#include "actors/ffs/jobs/cold_rules.hpp"
 
 namespace weir::ffs {
 

@@ -1,5 +1,5 @@
 // How jobs end, and what their end means for the entry of the CID.
-#include "actors/ffs/hot/disowned.hpp"
+#include "actors/ffs/disowned.hpp"
 #include "actors/ffs/jobs/job_due.hpp"
 #include "actors/ffs/jobs/job_marks.hpp"
 

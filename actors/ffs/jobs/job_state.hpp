@@ -1,6 +1,6 @@
 #pragma once
 // The logic of a running job (internal to actors/ffs; see job_actor.hpp).
-#include "actors/ffs/cold/cold_rules.hpp"
+#include "actors/ffs/jobs/cold_rules.hpp"
 #include "actors/ffs/jobs/job_actor.hpp"
 #include "actors/ffs/patience.hpp"
 #include "actors/support/self.hpp"

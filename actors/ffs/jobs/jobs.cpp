@@ -1,9 +1,9 @@
 #include "actors/ffs/jobs/jobs.hpp"
 
-#include "actors/ffs/hot/disowned.hpp"
+#include "actors/ffs/disowned.hpp"
 #include "actors/ffs/jobs/enqueue.hpp"
 #include "actors/ffs/jobs/job_marks.hpp"
-#include "actors/support/quota.hpp"
+#include "actors/holdings/quota.hpp"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 // Renewals and repairs: due epochs in the records of CIDs, looked at when the clock ticks.
-#include "actors/ffs/hot/leftovers.hpp"
 #include "actors/ffs/jobs/job_due.hpp"
+#include "actors/ffs/jobs/leftovers.hpp"
 #include "actors/ffs/scheduler/scheduler_state.hpp"
 #include "messages/support/log.hpp"
 

@@ -1,6 +1,6 @@
 // Instances that are moved from one scheduler to another: what waits goes over,
 // what runs ends where it began, what is hot follows by jobs of its own.
-#include "actors/ffs/hot/leftovers.hpp"
+#include "actors/ffs/jobs/leftovers.hpp"
 #include "actors/ffs/patience.hpp"
 #include "actors/ffs/scheduler/scheduler_state.hpp"
 #include "messages/support/log.hpp"

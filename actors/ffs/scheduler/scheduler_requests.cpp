@@ -1,6 +1,6 @@
 // What ends jobs and lets go of CIDs on request.
-#include "actors/ffs/hot/disowned.hpp"
-#include "actors/ffs/hot/leftovers.hpp"
+#include "actors/ffs/disowned.hpp"
+#include "actors/ffs/jobs/leftovers.hpp"
 #include "actors/ffs/patience.hpp"
 #include "actors/ffs/scheduler/scheduler_state.hpp"
 #include "storage/support/crash_point.hpp"

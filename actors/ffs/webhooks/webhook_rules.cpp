@@ -1,6 +1,6 @@
 #include "actors/ffs/webhooks/webhook_rules.hpp"
 
-#include "actors/ffs/instances/instances.hpp"
+#include "actors/ffs/instances.hpp"
 #include "messages/actors/webhook_retry.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/records/key.hpp"

@@ -1,12 +1,12 @@
 #include "actors/ipfs/pins/pin_queue.hpp"
 
-#include "actors/accounts/usage.hpp"
-#include "actors/content/pins.hpp"
-#include "actors/deals/rollup_rules.hpp"
+#include "actors/catalog/rollup_rules.hpp"
+#include "actors/holdings/pins.hpp"
+#include "actors/holdings/usage.hpp"
 #include "actors/ipfs/fetch_scheduler.hpp"
 #include "actors/ipfs/fetches.hpp"
 #include "actors/ipfs/service_pins.hpp"
-#include "actors/support/stall_detector.hpp"
+#include "actors/support/service/stall_detector.hpp"
 #include "messages/support/log.hpp"
 #include "storage/support/crash_point.hpp"
 

@@ -2,11 +2,11 @@
 
 #include "actors/content/content.hpp"
 #include "actors/content/options.hpp"
-#include "actors/content/pins.hpp"
 #include "actors/content/upload.hpp"
+#include "actors/holdings/pins.hpp"
 #include "actors/ipfs/fetches.hpp"
 #include "actors/ipfs/public_blocks.hpp"
-#include "actors/ipfs/public_roots.hpp"
+#include "actors/ipfs/records/public_roots.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/support/crash_point.hpp"
 

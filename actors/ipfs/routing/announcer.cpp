@@ -1,6 +1,6 @@
 #include "actors/ipfs/routing/announcer.hpp"
 
-#include "actors/ipfs/public_roots.hpp"
+#include "actors/ipfs/records/public_roots.hpp"
 #include "messages/support/log.hpp"
 
 #include <set>

@@ -1,6 +1,6 @@
 // /id, /peers, /health, /monitor and /ipfs/gc.
 #include "actors/cluster/members/member_service.hpp"
-#include "actors/cluster/replication/components.hpp"
+#include "actors/cluster/objects/components.hpp"
 #include "actors/ipfs/swarm/requests.hpp"
 #include "messages/types/text.hpp"
 #include "node/api/cluster/rest.hpp"

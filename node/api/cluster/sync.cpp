@@ -1,6 +1,6 @@
 #include "node/api/cluster/sync.hpp"
 
-#include "actors/cluster/replication/components.hpp"
+#include "actors/cluster/objects/components.hpp"
 #include "node/operations/core/forwarding.hpp"
 
 namespace weir::api {

@@ -1,5 +1,5 @@
 // /admin: the wallet, totals, users and invitations.
-#include "actors/ipfs/tables.hpp"
+#include "actors/ipfs/records/tables.hpp"
 #include "messages/support/log.hpp"
 #include "node/api/estuary/objects.hpp"
 #include "node/operations/accounts/requests.hpp"

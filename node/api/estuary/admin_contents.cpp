@@ -1,6 +1,6 @@
 // /admin/cm: the contents of all users, offloading and garbage collection.
-#include "actors/deals/deal_records.hpp"
-#include "actors/ipfs/tables.hpp"
+#include "actors/deals/records/deal_records.hpp"
+#include "actors/ipfs/records/tables.hpp"
 #include "actors/queue/offload_policy.hpp"
 #include "node/api/estuary/objects.hpp"
 #include "node/operations/accounts/serial_numbers.hpp"

@@ -1,6 +1,6 @@
 #include "node/api/gateway/access.hpp"
 
-#include "actors/content/unpinned.hpp"
+#include "actors/holdings/unpinned.hpp"
 #include "actors/retrieval/block_search.hpp"
 #include "node/api/core/http_call.hpp"
 #include "node/operations/contents/kept.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 // The requests that read accounts, for `call`. The included headers have the requests that change them.
-#include "actors/accounts/usage.hpp"
+#include "actors/holdings/usage.hpp"
 #include "actors/users/provider_requests.hpp"
 #include "actors/users/requests.hpp"
 #include "node/operations/core/pages.hpp"

@@ -1,7 +1,7 @@
 #include "node/operations/cluster/copy_status.hpp"
 
 #include "actors/cluster/members/member_service.hpp"
-#include "actors/cluster/replication/components.hpp"
+#include "actors/cluster/objects/components.hpp"
 #include "node/operations/cluster/condition.hpp"
 #include "node/operations/core/pages.hpp"
 #include "storage/hash/cid_names.hpp"

@@ -1,6 +1,6 @@
 #include "node/operations/contents/content_list.hpp"
 
-#include "actors/accounts/usage.hpp"
+#include "actors/holdings/usage.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/records/content_order.hpp"
 

@@ -1,7 +1,7 @@
 // Contents: list, read, change, offload, restore, remove.
 #include "node/operations/contents/contents.hpp"
 
-#include "actors/pieces/old_place.hpp"
+#include "actors/catalog/old_place.hpp"
 #include "actors/queue/offload_policy.hpp"
 #include "node/operations/contents/uploads.hpp"
 #include "node/operations/core/call.hpp"

@@ -1,6 +1,6 @@
 // Evidence of how a content is stored: an explanation for people and inclusion proofs for programs.
+#include "actors/catalog/old_place.hpp"
 #include "actors/content/explain.hpp"
-#include "actors/pieces/old_place.hpp"
 #include "actors/pieces/piece_privacy.hpp"
 #include "messages/types/times.hpp"
 #include "node/operations/contents/proof.hpp"

@@ -1,7 +1,7 @@
 // What is inside a content: folder listings and the size of a DAG.
 #include "node/operations/contents/files.hpp"
 
-#include "actors/datasets/dataset_contents.hpp"
+#include "actors/datasets/records/dataset_contents.hpp"
 #include "actors/retrieval/read_source.hpp"
 #include "adapters/http/url.hpp"
 #include "messages/actors/block_reads.hpp"

@@ -1,7 +1,7 @@
 #include "node/operations/contents/kept.hpp"
 
-#include "actors/content/pins.hpp"
 #include "actors/content/unverified.hpp"
+#include "actors/holdings/pins.hpp"
 #include "actors/retrieval/block_search.hpp"
 #include "messages/actors/block_reads.hpp"
 #include "node/operations/core/hot_reads.hpp"

@@ -1,7 +1,7 @@
 // Uploads: open one, add to it, and commit it to make a content. The bytes arrive by each transport's own streams.
 #include "node/operations/contents/uploads.hpp"
 
-#include "actors/ffs/instances/instances.hpp"
+#include "actors/ffs/instances.hpp"
 #include "node/operations/contents/reference_paths.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 

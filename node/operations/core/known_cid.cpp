@@ -1,6 +1,6 @@
 #include "node/operations/core/known_cid.hpp"
 
-#include "actors/ffs/hot/disowned.hpp"
+#include "actors/ffs/disowned.hpp"
 #include "actors/ffs/jobs/jobs.hpp"
 #include "storage/hash/cid_names.hpp"
 

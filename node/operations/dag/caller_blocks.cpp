@@ -1,7 +1,7 @@
 #include "node/operations/dag/caller_blocks.hpp"
 
-#include "actors/content/pins.hpp"
-#include "actors/content/unpinned.hpp"
+#include "actors/holdings/pins.hpp"
+#include "actors/holdings/unpinned.hpp"
 #include "actors/ipfs/pins/requests.hpp"
 #include "node/operations/dag/codecs.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"

@@ -2,7 +2,7 @@
 #include "node/operations/deals/estimate.hpp"
 
 #include "actors/buckets/processor.hpp"
-#include "actors/deals/maker/budget.hpp"
+#include "actors/deals/budget/budget.hpp"
 #include "actors/pieces/repacker.hpp"
 #include "node/config/tree_settings.hpp"
 #include "node/operations/contents/uploads.hpp"

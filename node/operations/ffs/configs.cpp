@@ -1,7 +1,7 @@
 // The default storage configs of the node and of each instance.
 #include "node/operations/ffs/configs.hpp"
 
-#include "actors/ffs/instances/instances.hpp"
+#include "actors/ffs/instances.hpp"
 #include "actors/ffs/instances/push_rules.hpp"
 #include "actors/ffs_settings/requests.hpp"
 #include "node/operations/core/operation.hpp"

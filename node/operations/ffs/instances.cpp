@@ -1,8 +1,8 @@
 // FFS instances, their quotas, and the schedulers that they can use.
-#include "actors/ffs/instances/instances.hpp"
+#include "actors/ffs/instances.hpp"
 
 #include "actors/ffs_settings/requests.hpp"
-#include "actors/support/quota.hpp"
+#include "actors/holdings/quota.hpp"
 #include "node/config/schedulers.hpp"
 #include "node/operations/core/pages.hpp"
 #include "node/operations/schema/json.hpp"

@@ -1,5 +1,5 @@
 // The addresses of an FFS instance. No instance can use another's address or the node's.
-#include "actors/ffs/instances/instances.hpp"
+#include "actors/ffs/instances.hpp"
 #include "actors/ffs_settings/requests.hpp"
 #include "node/operations/wallets/payments.hpp"
 #include "storage/filecoin/keys.hpp"

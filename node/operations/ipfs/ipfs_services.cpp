@@ -1,6 +1,6 @@
 #include "node/operations/ipfs/ipfs_services.hpp"
 
-#include "actors/content/unpinned.hpp"
+#include "actors/holdings/unpinned.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/text.hpp"
 #include "node/config/listeners.hpp"

@@ -1,5 +1,5 @@
 // Looking up providers by their metrics, and the sources of those metrics.
-#include "actors/replication/ranking.hpp"
+#include "actors/datasets/records/ranking.hpp"
 #include "adapters/json/build.hpp"
 #include "node/config/singularity.hpp"
 #include "node/operations/replication/replications.hpp"

@@ -1,5 +1,5 @@
 // The operations on single deals and tracked clients.
-#include "actors/datasets/dataset_records.hpp"
+#include "actors/datasets/records/dataset_records.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/units.hpp"
 #include "node/operations/replication/replications.hpp"

@@ -1,5 +1,5 @@
 // Finding providers and peers, and announcing public roots.
-#include "actors/ipfs/public_roots.hpp"
+#include "actors/ipfs/records/public_roots.hpp"
 #include "actors/ipfs/routing/name_requests.hpp"
 #include "node/operations/routing/routing_services.hpp"
 

@@ -1,5 +1,5 @@
 // Pins keep blocks on this node, whatever happens to the contents that they belong to.
-#include "actors/content/pins.hpp"
+#include "actors/holdings/pins.hpp"
 
 #include "node/operations/ipfs/requests.hpp"
 

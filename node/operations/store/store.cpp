@@ -1,5 +1,5 @@
 // The block store: statistics, the check, garbage collection.
-#include "actors/datasets/car_check.hpp"
+#include "actors/maintenance/car_check.hpp"
 #include "node/operations/core/operation.hpp"
 #include "node/operations/schema/json.hpp"
 #include "node/operations/store/report.hpp"

@@ -1,4 +1,4 @@
-#include "actors/cluster/replication/allocation.hpp"
+#include "actors/cluster/objects/allocation.hpp"
 
 #include "actors/cluster/replication/phi_detector.hpp"
 

@@ -1,8 +1,8 @@
 #pragma once
 // The member "self" of a cluster of two. Its consensus is the plain record store, and the member "other" is a stand-in.
-#include "actors/cluster/replication/allocation.hpp"
-#include "actors/cluster/replication/components.hpp"
-#include "actors/cluster/replication/pins.hpp"
+#include "actors/cluster/objects/allocation.hpp"
+#include "actors/cluster/objects/components.hpp"
+#include "actors/cluster/objects/pins.hpp"
 #include "messages/actors/dag_fetcher.hpp"
 #include "tests/actors/support/service_fixture.hpp"
 

@@ -2,7 +2,7 @@
 #include "actors/collections/entries.hpp"
 #include "actors/collections/requests.hpp"
 #include "actors/collections/tables.hpp"
-#include "actors/ipfs/tables.hpp"
+#include "actors/ipfs/records/tables.hpp"
 #include "tests/actors/support/service_fixture.hpp"
 
 namespace weir::collections {

@@ -1,6 +1,6 @@
 // The local tables say who needs which block. They are lost, or their log is cut off, while the node is down:
 // nothing that its records speak of may go with them.
-#include "actors/content/pin_copy.hpp"
+#include "actors/holdings/pin_copy.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 #include <fstream>

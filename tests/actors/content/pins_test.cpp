@@ -1,7 +1,7 @@
 // Pins, garbage and the packs of large uploads: what is needed stays, what is
 // not goes, whatever happens in between.
-#include "actors/content/pins.hpp"
-#include "actors/content/store_report.hpp"
+#include "actors/holdings/pins.hpp"
+#include "actors/maintenance/store_report.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/links.hpp"
 #include "tests/actors/support/domain_fixture.hpp"

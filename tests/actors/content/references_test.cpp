@@ -1,5 +1,5 @@
 // Contents whose bytes stay in the user's files: taken in, read, packed, removed.
-#include "actors/content/ledger.hpp"
+#include "actors/holdings/ledger.hpp"
 #include "storage/unixfs/file_importer.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 

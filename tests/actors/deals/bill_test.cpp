@@ -1,7 +1,7 @@
 // What keeps the bill predictable: piece sizes, padding approval, the budget, estimates and named providers.
-#include "actors/deals/maker/approval.hpp"
 #include "actors/deals/maker/estimate.hpp"
-#include "actors/deals/maker/plan.hpp"
+#include "actors/deals/records/plan.hpp"
+#include "actors/providers/approval.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 #include "tests/actors/deals/promise_fixture.hpp"
 

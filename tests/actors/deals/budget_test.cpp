@@ -1,8 +1,8 @@
 // Whom the budgets charge, and what goes first in the node's.
+#include "actors/deals/budget/budget.hpp"
 #include "actors/deals/budget/user_budgets.hpp"
-#include "actors/deals/maker/budget.hpp"
-#include "actors/deals/maker/plan.hpp"
-#include "actors/providers/select.hpp"
+#include "actors/deals/records/plan.hpp"
+#include "actors/providers/selection/select.hpp"
 #include "tests/actors/deals/promise_fixture.hpp"
 
 namespace weir::test {

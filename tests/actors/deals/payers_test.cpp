@@ -1,5 +1,5 @@
 // Several addresses pay for deals: each waits for its own money, and spends it once.
-#include "actors/deals/maker/plan.hpp"
+#include "actors/deals/records/plan.hpp"
 #include "tests/actors/ffs/ffs_fixture.hpp"
 
 namespace weir::test {

@@ -1,7 +1,7 @@
 // The promise of deals where money is short, or providers want more of it.
 #include "actors/content/explain.hpp"
-#include "actors/deals/maker/plan.hpp"
-#include "actors/providers/select.hpp"
+#include "actors/deals/records/plan.hpp"
+#include "actors/providers/selection/select.hpp"
 #include "tests/actors/deals/promise_fixture.hpp"
 
 namespace weir::test {

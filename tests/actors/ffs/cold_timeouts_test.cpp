@@ -1,4 +1,4 @@
-#include "actors/ffs/cold/cold_timeouts.hpp"
+#include "actors/ffs/jobs/cold_timeouts.hpp"
 
 #include <gtest/gtest.h>
 

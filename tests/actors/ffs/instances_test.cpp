@@ -1,4 +1,4 @@
-#include "actors/ffs/instances/instances.hpp"
+#include "actors/ffs/instances.hpp"
 #include "storage/records/store.hpp"
 #include "tests/support/temp_dir.hpp"
 

@@ -1,6 +1,6 @@
 // Quotas of bytes and spend: held at the limit, by two at once, and after a crash.
-#include "actors/content/pins.hpp"
-#include "actors/support/quota.hpp"
+#include "actors/holdings/pins.hpp"
+#include "actors/holdings/quota.hpp"
 #include "messages/actors/wallets.hpp"
 #include "tests/actors/ffs/ffs_fixture.hpp"
 

@@ -1,6 +1,6 @@
 // The service that owns FFS instances, their default configs and addresses, and their webhooks.
 #include "actors/credentials/tokens.hpp"
-#include "actors/ffs/instances/instances.hpp"
+#include "actors/ffs/instances.hpp"
 #include "actors/ffs/instances/push_rules.hpp"
 #include "actors/ffs_settings/requests.hpp"
 #include "tests/actors/support/service_fixture.hpp"

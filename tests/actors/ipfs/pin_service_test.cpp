@@ -1,4 +1,4 @@
-#include "actors/content/pins.hpp"
+#include "actors/holdings/pins.hpp"
 #include "actors/ipfs/pins/requests.hpp"
 #include "tests/actors/ipfs/ipfs_fixture.hpp"
 

@@ -1,6 +1,6 @@
 // A piece of which hardly anything is wanted is not renewed: what is left of it is packed anew.
+#include "actors/catalog/old_place.hpp"
 #include "actors/content/explain.hpp"
-#include "actors/pieces/old_place.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 #include <algorithm>

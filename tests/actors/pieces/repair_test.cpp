@@ -1,6 +1,6 @@
 // The file of a piece that providers have is damaged where no block tells, or is gone: a check with repair, and
 // whoever wants the content here, make it whole again.
-#include "actors/content/store_report.hpp"
+#include "actors/maintenance/store_report.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 #include <fstream>

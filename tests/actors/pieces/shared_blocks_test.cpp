@@ -1,6 +1,6 @@
 // A content that was added after another one with the same blocks has none of
 // its own: what becomes of it when the piece of the other one is lost.
-#include "actors/content/store_report.hpp"
+#include "actors/maintenance/store_report.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 namespace weir::test {

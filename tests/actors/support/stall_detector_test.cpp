@@ -1,4 +1,4 @@
-#include "actors/support/stall_detector.hpp"
+#include "actors/support/service/stall_detector.hpp"
 
 #include "tests/actors/support/service_fixture.hpp"
 

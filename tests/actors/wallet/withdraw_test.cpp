@@ -1,5 +1,5 @@
 // FIL comes back out of the market's escrow, but for what deals need of it.
-#include "actors/deals/maker/plan.hpp"
+#include "actors/deals/records/plan.hpp"
 #include "messages/actors/payments.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 

@@ -1,0 +1,91 @@
+#include "actors/cluster/copies/dag_copy.hpp"
+
+#include "actors/catalog/old_place.hpp"
+#include "actors/cluster/objects/data_replicas.hpp"
+#include "actors/holdings/fetched_blocks.hpp"
+#include "actors/holdings/holdings.hpp"
+#include "actors/pieces/files/rehashed_blocks.hpp"
+#include "messages/actors/dag_fetcher.hpp"
+#include "messages/support/log.hpp"
+
+namespace weir::cluster {
+
+namespace {
+
+/// The other members that have the content's blocks or one of its pieces. None if this member has all of it.
+result<std::vector<member>> sources_of_content(const cluster_context& cluster, const records::reader& state,
+                                               const content& c) {
+  WEIR_TRY(auto sources, holders_of(cluster, state, content_object(c.id)));
+  WEIR_TRY(const auto places, places_of(state, c.id));
+  const auto parts = places.readable();
+  bool has_pieces = !parts.empty();
+  for (const auto& part : parts) {
+    WEIR_TRY(const bool held, is_holder(cluster, state, piece_object(part.piece)));
+    has_pieces = has_pieces && held;
+    WEIR_TRY(const auto holders, holders_of(cluster, state, piece_object(part.piece)));
+    for (const auto& m : holders)
+      if (std::ranges::find(sources, m.id, &member::id) == sources.end())
+        sources.push_back(m);
+  }
+  WEIR_TRY(const bool has_blocks, is_holder(cluster, state, content_object(c.id)));
+  std::erase_if(sources, [&](const member& m) { return has_blocks || has_pieces || m.id == cluster.self; });
+  return sources;
+}
+
+} // namespace
+
+temporary_blocks::~temporary_blocks() {
+  if (!holder_.value.empty() && (!ledger_.release(holder_) || !ledger_.finish_upload(holder_)))
+    spdlog::warn("cannot release the blocks that were copied from other members; they are kept until the next start");
+}
+
+status temporary_blocks::copy(const cid& root, const std::vector<member>& sources, const std::stop_token& stop,
+                              const std::shared_ptr<std::atomic<std::uint64_t>>& progress) {
+  if (holder_.value.empty()) {
+    holder_ = content_id{d_.world.uuid()};
+    WEIR_CHECK(ledger_.start_upload(holder_));
+  }
+  const auto blocks = std::make_shared<fetched_blocks>(d_.records(), ledger_, holder_,
+                                                       std::make_unique<rehashed_blocks>(ledger_.blocks()));
+  dag_request request{.root = root, .origins = origins_of(sources), .by_operator = true};
+  request.origins_only = true;
+  if (progress)
+    request.on_progress = [progress](const dag_totals&) { ++*progress; };
+  const auto fetched = fetched_blocks::fetch(*d_.cluster->replication->network, request, stop, blocks);
+  return fetched ? status{} : status{fetched.error()};
+}
+
+status temporary_blocks::borrow(const content& c) {
+  if (!d_.cluster)
+    return {};
+  WEIR_TRY(const auto sources, sources_of_content(*d_.cluster, *d_.look(), c));
+  auto copied = sources.empty() ? status{} : copy(c.cid, sources, {});
+  if (copied || (copied.error().code != errc::timeout && copied.error().code != errc::not_found))
+    return copied;
+  return fail(errc::unreachable,
+              "The members that hold content " + c.id.value + " do not deliver it. See `weir cluster peers`.");
+}
+
+result<bool> temporary_blocks::borrow(const cid& root, const owner_id& owner) {
+  if (!d_.cluster)
+    return false;
+  const auto state = d_.look();
+  WEIR_TRY(const auto keys, state->keys<records::cid_contents>(root));
+  for (const auto& key : keys) {
+    WEIR_TRY(const auto c, state->get<content>(std::get<1>(key)));
+    if (c.value.local && !c.value.unverified && (owner.value.empty() || c.value.owner == owner)) {
+      WEIR_CHECK(borrow(c.value));
+      return true;
+    }
+  }
+  return false;
+}
+
+status temporary_blocks::give_to(const content_id& id) {
+  if (holder_.value.empty())
+    return {};
+  WEIR_CHECK(move_holdings(d_.records(), holder_, id));
+  return ledger_.sync();
+}
+
+} // namespace weir::cluster

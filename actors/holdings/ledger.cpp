@@ -1,0 +1,380 @@
+#include "actors/holdings/ledger.hpp"
+
+#include "actors/holdings/holdings.hpp"
+#include "actors/holdings/pin_holders.hpp"
+#include "actors/holdings/unpinned.hpp"
+#include "storage/ipld/links.hpp"
+#include "storage/support/crash_point.hpp"
+
+#include <cstring>
+
+namespace weir {
+
+namespace {
+
+using records::durability;
+using records::local_mutation;
+
+constexpr const char* holders_table = "block-holders"; // (multihash, content) → nothing
+constexpr const char* holdings_table = "holdings";     // (content, multihash) → nothing
+constexpr const char* uploads_table = "uploads";       // content → nothing
+
+constexpr std::size_t slice = 256;
+
+using pair_key = std::tuple<std::string, std::string>;
+
+std::string key_of(std::string_view first, std::string_view second) {
+  return records::encode_key(pair_key{std::string{first}, std::string{second}});
+}
+
+std::string text_of(const cid& id) {
+  return std::string{as_text(id.multihash())};
+}
+
+} // namespace
+
+status block_ledger::start_upload(const content_id& id) {
+  local_mutation m{uploads_table, id.value, std::string{}};
+  return records_->local_write({&m, 1}, durability::lazy);
+}
+
+status block_ledger::finish_upload(const content_id& id) {
+  local_mutation m{uploads_table, id.value, std::nullopt};
+  return records_->local_write({&m, 1}, durability::lazy);
+}
+
+status block_ledger::hold(const content_id& holder, const cid& id) {
+  auto block = text_of(id);
+  local_mutation rows[] = {{holders_table, key_of(block, holder.value), std::string{}},
+                           {holdings_table, key_of(holder.value, block), std::string{}}};
+  std::lock_guard lock{mutex_};
+  return records_->local_write(rows, durability::lazy);
+}
+
+status block_ledger::sync() {
+  local_mutation mark{uploads_table, "synced", std::nullopt};
+  return records_->local_write({&mark, 1}, durability::synced);
+}
+
+result<bool> block_ledger::held_by_others(const std::string& block, const content_id& holder) const {
+  bool others = false;
+  auto own = key_of(block, holder.value);
+  WEIR_CHECK(records_->local_scan(holders_table, {records::encode_prefix(block), {}},
+                                  [&](std::string_view key, std::string_view) {
+                                    others = key != own;
+                                    return !others;
+                                  }));
+  return others;
+}
+
+result<std::vector<std::string>> block_ledger::some_held(const content_id& holder, std::size_t limit,
+                                                         const std::string& after) const {
+  std::vector<std::string> found;
+  auto from = after.empty() ? std::string{} : key_of(holder.value, after);
+  WEIR_CHECK(records_->local_scan(holdings_table, {records::encode_prefix(holder.value), from},
+                                  [&](std::string_view key, std::string_view) {
+                                    auto parts = records::decode_key<pair_key>(key);
+                                    if (parts)
+                                      found.push_back(std::get<1>(*parts));
+                                    return found.size() < limit;
+                                  }));
+  return found;
+}
+
+bool block_ledger::holds_anything(const content_id& holder) const {
+  auto some = some_held(holder, 1);
+  return some && !some->empty();
+}
+
+bool block_ledger::lacks_rows(const content_id& id) const {
+  auto begun = records_->local_find(uploads_table, id.value);
+  return !begun || *begun || !holds_anything(id);
+}
+
+result<std::vector<cid>> block_ledger::lacking(const content_id& holder) const {
+  std::vector<cid> found;
+  for (std::string after;;) {
+    WEIR_TRY(auto held, some_held(holder, slice, after));
+    if (held.empty())
+      return found;
+    after = held.back();
+    for (auto& block : held)
+      if (auto id = cid::v1(codec::raw, as_bytes(block)); !blocks_->has(id))
+        found.push_back(id);
+  }
+}
+
+result<bool> block_ledger::held(bytes_view multihash) const {
+  return held_by_others(std::string{as_text(multihash)}, {});
+}
+
+result<std::vector<content_id>> block_ledger::holders(const cid& block, std::size_t limit) const {
+  std::vector<content_id> found;
+  WEIR_CHECK(records_->local_scan(holders_table, {records::encode_prefix(text_of(block)), {}},
+                                  [&](std::string_view key, std::string_view) {
+                                    auto parts = records::decode_key<pair_key>(key);
+                                    if (parts && !std::get<1>(*parts).starts_with(pin_holder_prefix)
+                                        && owner_of_unpinned(content_id{std::get<1>(*parts)}).value.empty())
+                                      found.emplace_back(std::get<1>(*parts));
+                                    return found.size() < limit;
+                                  }));
+  return found;
+}
+
+result<bool> holds_blocks(const records::record_store& records, const content_id& holder) {
+  bool any = false;
+  WEIR_CHECK(records.local_scan(holdings_table, {records::encode_prefix(holder.value), {}},
+                                [&any](std::string_view, std::string_view) { return !(any = true); }));
+  return any;
+}
+
+result<std::vector<content_id>> holders_of_block(const records::record_store& records, const cid& block,
+                                                 const content_id& after, std::size_t limit) {
+  std::vector<content_id> found;
+  const auto multihash = text_of(block);
+  const auto from = after.value.empty() ? std::string{} : key_of(multihash, after.value);
+  WEIR_CHECK(records.local_scan(holders_table, {records::encode_prefix(multihash), from},
+                                [&](std::string_view key, std::string_view) {
+                                  if (auto parts = records::decode_key<pair_key>(key))
+                                    found.emplace_back(std::get<1>(*parts));
+                                  return found.size() < limit;
+                                }));
+  return found;
+}
+
+result<bool> holds_block(const records::record_store& records, const content_id& holder, const cid& block) {
+  WEIR_TRY(const auto row, records.local_find(holdings_table, key_of(holder.value, text_of(block))));
+  return row.has_value();
+}
+
+result<bool> is_block_held(const records::record_store& records, bytes_view multihash) {
+  bool any = false;
+  WEIR_CHECK(records.local_scan(holders_table, {records::encode_prefix(std::string{as_text(multihash)}), {}},
+                                [&any](std::string_view, std::string_view) { return !(any = true); }));
+  return any;
+}
+
+status move_holdings(records::record_store& records, const content_id& from, const content_id& to) {
+  for (std::string after;;) {
+    std::vector<local_mutation> rows;
+    WEIR_CHECK(records.local_scan(holdings_table, {records::encode_prefix(from.value), after},
+                                  [&](std::string_view key, std::string_view) {
+                                    const auto block = key.substr(records::encode_prefix(from.value).size());
+                                    rows.push_back({holders_table, key_of(block, to.value), std::string{}});
+                                    rows.push_back({holdings_table, key_of(to.value, block), std::string{}});
+                                    rows.push_back({holders_table, key_of(block, from.value), std::nullopt});
+                                    rows.push_back({holdings_table, std::string{key}, std::nullopt});
+                                    return rows.size() < 16 * slice;
+                                  }));
+    if (rows.empty())
+      return {};
+    after = rows.back().key;
+    WEIR_CHECK(records.local_write(rows, durability::lazy));
+  }
+}
+
+result<std::uint64_t> block_ledger::release(const content_id& holder, const std::function<bool(const cid&)>& except) {
+  std::uint64_t dropped = 0;
+  WEIR_TRY(const bool deferred, except ? false : hand_over_to_readers(holder));
+  if (deferred)
+    return dropped;
+  bool any = false;
+  for (std::string after;;) {
+    std::lock_guard lock{mutex_};
+    WEIR_TRY(auto held, some_held(holder, slice, after));
+    if (held.empty())
+      break;
+    after = held.back();
+    if (except)
+      std::erase_if(held, [&](const std::string& block) { return except(cid::v1(codec::raw, as_bytes(block))); });
+    any = any || !held.empty();
+    WEIR_TRY(auto gone, let_go(holder, held));
+    dropped += gone;
+  }
+  if (any && released_)
+    released_();
+  return dropped;
+}
+
+result<std::uint64_t> block_ledger::let_go(const content_id& holder, const std::vector<std::string>& blocks) {
+  std::uint64_t dropped = 0;
+  std::vector<local_mutation> rows;
+  for (auto& block : blocks) {
+    WEIR_TRY(bool others, held_by_others(block, holder));
+    if (!others) {
+      WEIR_CHECK(blocks_->remove(cid::v1(codec::raw, as_bytes(block))));
+      ++dropped;
+    }
+    rows.push_back({holders_table, key_of(block, holder.value), std::nullopt});
+    rows.push_back({holdings_table, key_of(holder.value, block), std::nullopt});
+  }
+  WEIR_CHECK(records_->local_write(rows, durability::lazy));
+  return dropped;
+}
+
+result<kept_blocks> block_ledger::keep_only(const content_id& holder, const cid& root) {
+  kept_blocks kept;
+  std::unordered_set<std::size_t> needed; // hashes: a collision keeps a block that nobody needs
+  auto open = [&](const cid& id, std::vector<cid>& links) -> status {
+    needed.insert(std::hash<std::string>{}(text_of(id)));
+    WEIR_TRY(auto size, blocks_->size_of(id));
+    ++kept.blocks;
+    kept.bytes += size;
+    if (id.codec() == codec::raw)
+      return {};
+    WEIR_TRY(auto block, blocks_->get(id));
+    return links_of(id, block, links);
+  };
+  WEIR_CHECK(walk_dag(root, open));
+  WEIR_CHECK(release(holder, [&](const cid& id) { return needed.contains(std::hash<std::string>{}(text_of(id))); }));
+  return kept;
+}
+
+result<content_id> block_ledger::next_holder(const content_id& after) const {
+  content_id found;
+  auto last_of = after.value.empty() ? std::string{} : records::encode_prefix(after.value) + '\xff';
+  WEIR_CHECK(records_->local_scan(holdings_table, {{}, last_of}, [&](std::string_view key, std::string_view) {
+    auto parts = records::decode_key<pair_key>(key);
+    if (parts)
+      found = content_id{std::get<0>(*parts)};
+    return !parts || found == after;
+  }));
+  return found == after ? content_id{} : found;
+}
+
+result<std::uint64_t> block_ledger::release_removed(const records::reader& state,
+                                                    const std::function<status()>& go_on) {
+  std::uint64_t dropped = 0;
+  for (content_id at;;) {
+    WEIR_CHECK(go_on());
+    WEIR_TRY(at, next_holder(at));
+    if (at.value.empty())
+      return dropped;
+    WEIR_TRY(auto c, state.find<content>(at));
+    if (c ? c->value.state != content_state::removed : owner_of_unpinned(at).value.empty())
+      continue; // a pin, or an upload that goes on
+    WEIR_TRY(auto blocks, c ? release(at) : release(at, [&at](const cid&) { return import_in_progress(at); }));
+    dropped += blocks;
+  }
+}
+
+result<garbage> block_ledger::collect(const records::reader& state, const std::function<status()>& go_on) {
+  garbage out;
+  WEIR_CHECK(complete_);
+  WEIR_TRY(out.blocks, release_removed(state, go_on));
+  WEIR_CHECK(blocks_->for_each_loose([&](bytes_view multihash, std::uint64_t size) -> status {
+    WEIR_CHECK(go_on());
+    std::lock_guard lock{mutex_};
+    WEIR_TRY(bool needed, held(multihash));
+    if (needed)
+      return {};
+    ++out.blocks;
+    out.bytes += size;
+    return blocks_->remove(cid::v1(codec::raw, multihash));
+  }));
+  WEIR_TRY(auto packs, compact(go_on));
+  out.packs = packs.packs;
+  out.pack_bytes = packs.freed;
+  return out;
+}
+
+result<garbage> block_ledger::count_garbage(const records::reader& state, const std::function<status()>& go_on) {
+  WEIR_CHECK(complete_);
+  auto needed = [this, &state](bytes_view multihash) -> result<bool> {
+    WEIR_TRY(const auto all, holders(cid::v1(codec::raw, multihash), SIZE_MAX));
+    for (const auto& holder : all) {
+      WEIR_TRY(const auto record, state.find<content>(holder));
+      if (!record || record->value.state != content_state::removed)
+        return true;
+    }
+    return false;
+  };
+  garbage out;
+  WEIR_CHECK(blocks_->for_each_loose([&](bytes_view multihash, std::uint64_t size) -> status {
+    WEIR_CHECK(go_on());
+    WEIR_TRY(const bool keep, needed(multihash));
+    out.blocks += keep ? 0 : 1;
+    out.bytes += keep ? 0 : size;
+    return {};
+  }));
+  WEIR_TRY(const auto packs, blocks_->compact(needed, go_on, true));
+  out.packs = packs.packs;
+  out.pack_bytes = packs.freed;
+  return out;
+}
+
+result<store_compaction> block_ledger::compact(const std::function<status()>& go_on) {
+  WEIR_CHECK(complete_);
+  return blocks_->compact([this](bytes_view multihash) { return held(multihash); }, go_on);
+}
+
+result<std::vector<content_id>> block_ledger::unfinished_uploads(const std::string& prefix) const {
+  std::vector<content_id> unfinished;
+  WEIR_CHECK(records_->local_scan(uploads_table, {prefix, {}}, [&](std::string_view key, std::string_view) {
+    unfinished.emplace_back(std::string{key});
+    return true;
+  }));
+  return unfinished;
+}
+
+status block_ledger::drop_leftovers(const records::reader& state) {
+  WEIR_TRY(const auto unfinished, unfinished_uploads());
+  for (auto& id : unfinished) {
+    WEIR_TRY(auto record, state.find<content>(id));
+    if (!record) {
+      WEIR_TRY([[maybe_unused]] auto dropped, release(id));
+    }
+    WEIR_CHECK(finish_upload(id));
+  }
+  return {};
+}
+
+status held_sink::commit() {
+  WEIR_CHECK(writer_->commit());
+  if (references_)
+    WEIR_CHECK(references_->commit());
+  return ledger_.sync();
+}
+
+status held_sink::refer_to(const std::filesystem::path& file, std::uint64_t offset) {
+  if (!references_)
+    references_ = ledger_.blocks().references();
+  WEIR_CHECK(references_->begin(file));
+  referring_ = true;
+  referred_to_ = offset;
+  return {};
+}
+
+status held_sink::refer(const cid& id, std::uint64_t size, bool fresh) {
+  auto at = std::exchange(referred_to_, referred_to_ + size);
+  WEIR_CHECK(ledger_.hold(holder_, id));
+  WEIR_CHECK(references_->add(id, at, static_cast<std::uint32_t>(size)));
+  blocks_ += fresh ? 1 : 0;
+  size_ += fresh ? size : 0;
+  return {};
+}
+
+status held_sink::write(const cid& id, bytes_view block) {
+  std::uint64_t first = 0;
+  auto digest = id.digest();
+  std::memcpy(&first, digest.data(), std::min(sizeof first, digest.size()));
+  bool fresh = seen_.insert(first).second;
+  if (referring_ && id.codec() == codec::raw)
+    return refer(id, block.size(), fresh);
+  if (!fresh && ledger_.blocks().has(id))
+    return {};
+  if (!packs_ && size_ >= pack_after_) {
+    WEIR_CHECK(writer_->commit());
+    writer_ = ledger_.blocks().pack_writer();
+    packs_ = true;
+  }
+  WEIR_CHECK(ledger_.hold(holder_, id));
+  WEIR_CHECK(writer_->put(id, block));
+  if (!fresh)
+    return {}; // on its way in a pack
+  ++blocks_;
+  size_ += block.size();
+  return {};
+}
+
+} // namespace weir

@@ -1,0 +1,93 @@
+// The rows of the ledger are in local tables, which no journal can give back.
+// What is in no piece yet lives by them alone: when they are lost, their lack
+// must not be taken for "nobody needs it".
+#include "actors/catalog/old_place.hpp"
+#include "actors/cluster/objects/pins.hpp"
+#include "actors/holdings/holdings.hpp"
+#include "actors/holdings/ledger.hpp"
+#include "messages/support/log.hpp"
+#include "storage/ipld/links.hpp"
+#include "storage/records/local_mark.hpp"
+
+namespace weir {
+
+namespace {
+
+/// It has its bytes here, and no piece that is to keep them: it is in none, or a piece of it is only with providers.
+result<bool> lives_by_rows(const records::reader& state, const content& c) {
+  if (!c.local || c.state == content_state::removed)
+    return false;
+  WEIR_TRY(auto places, places_of(state, c.id));
+  for (auto& at : places.parts) {
+    WEIR_TRY(auto p, state.get<piece>(at.piece));
+    if (!p.value.local)
+      return true;
+  }
+  return places.parts.empty();
+}
+
+} // namespace
+
+/// What is damaged is held, too: it may come again. What is below it nobody knows.
+result<bool> block_ledger::hold_dag(const content& c, bool note_missing) {
+  bool rebuilt = false;
+  auto open = [&](const cid& id, std::vector<cid>& links) -> status {
+    if (id.hash_code() != hash_code::identity) {
+      rebuilt = rebuilt || !holds_block(*records_, c.id, id).value_or(false);
+      WEIR_CHECK(hold(c.id, id));
+    }
+    if (note_missing && !blocks_->has(id)) {
+      note_missing = false;
+      const records::local_mutation row{incomplete_contents_table, c.id.value, id.text()};
+      WEIR_CHECK(records_->local_write({&row, 1}, records::durability::lazy));
+    }
+    if (id.codec() == codec::raw)
+      return {};
+    auto block = blocks_->get(id);
+    if (auto read = block ? links_of(id, *block, links) : status{block.error()}; !read)
+      spdlog::error(
+          "content {}: cannot read block {}, so the blocks that it links to are not protected from deletion: {}",
+          c.id.value, id.text(), to_string(read.error()));
+    return {};
+  };
+  WEIR_CHECK(walk_dag(c.cid, open));
+  WEIR_CHECK(sync());
+  WEIR_CHECK(finish_upload(c.id));
+  return rebuilt;
+}
+
+void block_ledger::hold_again(const records::reader& state) {
+  const auto marked = records_->local_find(records::local_mark_table, records::local_mark);
+  const bool whole = marked && *marked;
+  const bool clustered = cluster::is_clustered(state).value_or(false);
+  std::size_t count = 0;
+  auto look = [&](const content& c) -> status {
+    WEIR_TRY(bool needed, lives_by_rows(state, c));
+    if (!needed || (whole && !lacks_rows(c.id)))
+      return {};
+    if (clustered && !blocks_->has(c.cid)) // other members have it
+      return {};
+    WEIR_TRY(const bool rebuilt, hold_dag(c, !clustered));
+    count += rebuilt ? 1 : 0; // a kill right after its commit leaves an unfinished upload that has all its references
+    return {};
+  };
+  auto look_at_all = [&]() -> status {
+    status failed;
+    WEIR_CHECK(state.each<content>([&](const records::stored<content>& c) {
+      failed = look(c.value);
+      return failed.ok();
+    }));
+    WEIR_CHECK(failed);
+    records::local_mutation mark{std::string{records::local_mark_table}, std::string{records::local_mark},
+                                 std::string{records::pins_are_left}};
+    return records_->local_write({&mark, 1}, records::durability::synced);
+  };
+  complete_ = whole ? each_waiting(state, look) : look_at_all();
+  if (count > 0)
+    spdlog::warn("local tables were lost or truncated: rebuilt the block references of {} contents", count);
+  if (!complete_)
+    spdlog::error("cannot rebuild the block references, so no blocks will be deleted: {}",
+                  to_string(complete_.error()));
+}
+
+} // namespace weir

@@ -1,0 +1,26 @@
+#pragma once
+// The part of the store check that covers data sets and replicated CAR files.
+#include "actors/maintenance/store_report.hpp"
+#include "actors/pieces/restorer.hpp"
+#include "messages/actors/replication.hpp"
+
+namespace weir::datasets {
+
+/// Compares each local CAR with its piece CID, and each file list with its CID, and adds what is wrong to `report`.
+/// With `repair`, a CAR whose source is a folder is generated again. That also works while the node is stopped.
+/// `member` is as for `check_whole_store`. With `repair`, a member also gets a damaged file list from another one.
+status check_cars(const std::filesystem::path& data_folder, const records::record_store& records,
+                  const store_check_options& options, store_report& report, const domain* member);
+
+/// The actors that repair CARs. Either may be null.
+struct car_repairers {
+  restorer_actor restorer;
+  car_supplier_actor supplier;
+};
+
+/// Repairs the CARs that `report` names, one after the other: from another member or a provider, or else from the
+/// source. `done` gets the report without them.
+void repair_cars(caf::scheduled_actor* self, const car_repairers& repairers, const records::reader& state,
+                 store_report report, std::function<void(const store_report&)> done);
+
+} // namespace weir::datasets

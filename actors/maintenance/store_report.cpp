@@ -1,0 +1,128 @@
+#include "actors/maintenance/store_report.hpp"
+
+#include "actors/catalog/old_place.hpp"
+#include "actors/cluster/objects/pins.hpp"
+#include "actors/datasets/records/dataset_contents.hpp"
+#include "actors/holdings/holdings.hpp"
+#include "actors/maintenance/car_check.hpp"
+#include "actors/pieces/examiner.hpp"
+#include "actors/pieces/losses.hpp"
+#include "storage/ipld/links.hpp"
+#include "storage/records/tables.hpp"
+
+#include <algorithm>
+
+namespace weir {
+
+namespace {
+
+constexpr std::size_t named_of_each = 1000;
+
+status find_missing(block_store& blocks, const content& c, const store_check_options& o, store_report& out) {
+  bytes block;
+  std::size_t named = 0;
+  auto open = [&](const cid& id, std::vector<cid>& links) -> status {
+    if (o.go_on)
+      WEIR_CHECK(o.go_on());
+    bool leaf = id.codec() == codec::raw;
+    if (leaf && blocks.has(id))
+      return {};
+    auto got = leaf ? status{block_not_found(id)} : static_cast<block_source&>(blocks).get(id, block);
+    if (got)
+      return links_of(id, block, links);
+    if (got.error().code != errc::not_found && got.error().code != errc::corrupt)
+      return got;
+    if (named++ < named_of_each)
+      out.missing.push_back({id, c.id, c.name});
+    return {};
+  };
+  auto walked = walk_dag(c.cid, open);
+  if (walked || walked.error().code == errc::cancelled || walked.error().code == errc::io)
+    return walked;
+  out.missing.push_back({c.cid, c.id, c.name});
+  return {};
+}
+
+/// Blocks are not all of a piece: no provider takes one whose index, or what lies between the blocks, is damaged.
+status compare_pieces(const block_store& blocks, const records::reader& state, const store_check_options& o,
+                      store_report& out) {
+  auto& bad = out.blocks.unreadable;
+  for (auto& pack : blocks.packs()) {
+    auto id = piece_named(pack.file);
+    if (!id || std::find(bad.begin(), bad.end(), pack.file) != bad.end())
+      continue;
+    auto p = state.find<piece>(*id);
+    if (!p || !*p)
+      continue;
+    auto same = is_piece(pack.file, (*p)->value, o.go_on);
+    if (!same && same.error().code == errc::cancelled)
+      return same.error();
+    if (!same || !*same)
+      bad.push_back(pack.file);
+  }
+  return {};
+}
+
+/// A member of a cluster has only some of the local contents.
+bool is_on_this_member(const block_store& blocks, const records::record_store& records, const content& c) {
+  const auto places = places_of(*records.snapshot(), c.id);
+  const auto packs = blocks.packs();
+  auto is_attached = [&packs](const placement& at) {
+    return std::ranges::any_of(packs, [&](const auto& pack) { return piece_named(pack.file) == at.piece; });
+  };
+  return holds_block(records, c.id, c.cid).value_or(true) || !places
+         || (!places->parts.empty() && std::ranges::all_of(places->parts, is_attached));
+}
+
+/// The blocks of a data set's files are not in the block store.
+bool is_dataset_car(const records::reader& state, const content& c) {
+  const auto mark = datasets::managed_content(state, c.id).value_or({});
+  return mark && !mark->is_index;
+}
+
+status find_lost(const records::record_store& records, store_report& out) {
+  WEIR_TRY(auto lost, lost_copies(records));
+  auto state = records.snapshot();
+  for (auto& copy : lost)
+    if (auto c = state->find<content>(copy.content);
+        c && *c && !(*c)->value.local && (*c)->value.state != content_state::removed)
+      out.missing.push_back({copy.piece, copy.content, (*c)->value.name});
+  return {};
+}
+
+} // namespace
+
+bool store_report::whole() const {
+  return missing.empty() && records.empty() && blocks.unreadable.empty()
+         && std::all_of(blocks.damaged.begin(), blocks.damaged.end(), [&](const cid& id) {
+              return std::find(blocks.mended.begin(), blocks.mended.end(), id) != blocks.mended.end();
+            });
+}
+
+result<store_report> check_whole_store(block_store& blocks, const records::record_store& state,
+                                       const store_check_options& o, const domain* member) {
+  store_report out;
+  auto of_blocks = o;
+  of_blocks.is_needed = [&state](bytes_view multihash) { return is_block_held(state, multihash).value_or(true); };
+  WEIR_TRY(out.blocks, blocks.check_all(of_blocks));
+  WEIR_TRY(out.records, state.check());
+  if (o.repair)
+    WEIR_CHECK(compare_pieces(blocks, *state.snapshot(), o, out));
+  WEIR_CHECK(find_lost(state, out));
+  if (const auto cars = datasets::check_cars(blocks.folder().parent_path(), state, o, out, member);
+      !cars && (cars.error().code == errc::cancelled || out.records.empty()))
+    return cars.error();
+  status failed;
+  const bool clustered = cluster::is_clustered(*state.snapshot()).value_or(false);
+  auto read = state.snapshot()->each<content>([&](const records::stored<content>& c) {
+    if (failed && c.value.local && c.value.state != content_state::removed
+        && !is_dataset_car(*state.snapshot(), c.value) && (!clustered || is_on_this_member(blocks, state, c.value)))
+      failed = find_missing(blocks, c.value, o, out);
+  });
+  if (!read && (read.error().code != errc::corrupt || out.records.empty()))
+    return read.error();
+  WEIR_CHECK(failed);
+  return out;
+}
+
+} // namespace weir

@@ -1,0 +1,190 @@
+#include "actors/pieces/files/shelf.hpp"
+
+#include "actors/catalog/old_place.hpp"
+#include "actors/cluster/objects/pins.hpp"
+#include "actors/pieces/files/car_states.hpp"
+#include "storage/pieces/piece_cid.hpp"
+#include "storage/pieces/piece_file.hpp"
+#include "storage/support/crash_point.hpp"
+#include "storage/support/file.hpp"
+
+#include <algorithm>
+
+namespace weir {
+
+namespace fs = std::filesystem;
+
+namespace {
+
+constexpr std::string_view named = ".piece", building = "build-", unnamed = ".part";
+
+} // namespace
+
+fs::path piece_path(const fs::path& folder, const cid& piece) {
+  return folder / (piece.text() + std::string{named});
+}
+
+std::optional<cid> piece_named(const fs::path& file) {
+  auto id = cid::parse(file.stem().string());
+  return id && file.extension() == named ? std::optional{*id} : std::nullopt;
+}
+
+fs::path piece_shelf::path_of(const cid& piece) const {
+  return piece_path(folder_, piece);
+}
+
+bool piece_shelf::has_file(const cid& piece) const {
+  std::error_code failed;
+  return fs::exists(path_of(piece), failed);
+}
+
+bool piece_shelf::has_whole(const piece& p) const {
+  std::error_code failed;
+  auto size = fs::file_size(path_of(p.cid), failed);
+  return !failed && size == p.unpadded_size();
+}
+
+std::optional<bool> piece_shelf::known_good(const cid& piece) const {
+  if (datasets::is_tracked_car(path_of(piece)))
+    return datasets::known_car_state(path_of(piece));
+  std::lock_guard lock{good_mutex_};
+  auto found = good_.find(piece);
+  return found == good_.end() ? std::nullopt : std::optional{found->second};
+}
+
+void piece_shelf::note_good(const cid& piece, std::optional<bool> good) {
+  if (datasets::is_tracked_car(path_of(piece)))
+    datasets::note_car_state(path_of(piece), good);
+  std::lock_guard lock{good_mutex_};
+  if (good)
+    good_[piece] = *good;
+  else
+    good_.erase(piece);
+}
+
+epoch piece_shelf::damaged_at(const cid& piece) const {
+  std::lock_guard lock{good_mutex_};
+  auto found = damaged_.find(piece);
+  return found == damaged_.end() ? no_epoch : found->second;
+}
+
+void piece_shelf::note_damage(const cid& piece, epoch now) {
+  std::lock_guard lock{good_mutex_};
+  damaged_[piece] = now;
+}
+
+bool piece_shelf::serves(const cid& piece) const {
+  auto pack = ledger_->blocks().pack_at(path_of(piece));
+  return pack && !pack->missing;
+}
+
+fs::path piece_shelf::unfinished(const bucket_id& bucket) const {
+  return folder_ / (std::string{building} + bucket.value + std::string{unnamed});
+}
+
+std::vector<cid> piece_shelf::files() const {
+  std::vector<cid> found;
+  std::error_code code;
+  for (fs::directory_iterator it{folder_, code}, end; !code && it != end; it.increment(code))
+    if (auto id = piece_named(it->path()))
+      found.push_back(*id);
+  return found;
+}
+
+void piece_shelf::remove_unfinished(const records::reader& state) const {
+  auto nobody_will = [&](const std::string& name) {
+    if (name.starts_with(building) && name.ends_with(unnamed)) {
+      bucket_id id{name.substr(building.size(), name.size() - building.size() - unnamed.size())};
+      auto b = state.find<bucket>(id);
+      return b && (!*b || (*b)->value.state == bucket_state::complete);
+    }
+    const auto end = name.find(std::string{named} + ".fetch");
+    auto id = cid::parse(name.substr(0, end));
+    if (end == name.npos || !id)
+      return false;
+    auto p = state.find<piece>(*id);
+    return p && (!*p || (*p)->value.local || (*p)->value.state == piece_state::retired);
+  };
+  std::error_code code;
+  for (fs::directory_iterator it{folder_, code}, end; !code && it != end; it.increment(code))
+    if (nobody_will(it->path().filename().string()))
+      (void)remove_file(it->path());
+}
+
+std::shared_ptr<const void> piece_shelf::claim(const cid& piece) {
+  std::lock_guard lock{mutex_};
+  std::lock_guard count{claims_mutex_};
+  ++claims_[piece];
+  return {this, [self = shared_from_this(), piece](const void*) { self->let_go(piece); }};
+}
+
+void piece_shelf::let_go(const cid& piece) {
+  {
+    std::lock_guard count{claims_mutex_};
+    if (--claims_[piece] > 0)
+      return;
+    claims_.erase(piece);
+  }
+  if (unclaimed_)
+    unclaimed_(piece);
+}
+
+bool piece_shelf::claimed(const cid& piece) const {
+  std::lock_guard count{claims_mutex_};
+  return claims_.contains(piece);
+}
+
+status piece_shelf::put_up(const cid& piece, bool another) {
+  std::lock_guard lock{mutex_};
+  auto file = path_of(piece);
+  auto known = blocks().pack_at(file);
+  if (known && !known->missing && !another)
+    return {};
+  if (known)
+    WEIR_CHECK(blocks().drop_pack(file)); // it is back under its name: read it anew
+  return blocks().add_pack(file, false);
+}
+
+result<bool> piece_shelf::take_down(const cid& piece, const std::function<bool()>& may,
+                                    const std::function<status()>& gone) {
+  std::lock_guard lock{mutex_};
+  if (claimed(piece) || !may())
+    return false;
+  auto file = path_of(piece);
+  auto dropped = blocks().drop_pack(file, [&](bytes_view multihash) { return ledger_->held(multihash); });
+  if (!dropped && dropped.error().code != errc::not_found)
+    return dropped.error();
+  crash_point("piece.unshelved");
+  std::error_code code;
+  bool was = fs::remove(file, code);
+  if (code)
+    return fail(errc::io, "The piece file could not be deleted: " + code.message() + ".", file.string());
+  note_good(piece, std::nullopt);
+  if (gone)
+    WEIR_CHECK(gone());
+  return was;
+}
+
+status piece_shelf::release_packed(const records::reader& state, const content_id& id) {
+  if (cluster::is_clustered(state).value_or(false)) // the references are this member's replica
+    return {};
+  WEIR_TRY(auto found, state.find<content>(id));
+  if (!found || !found->value.local || found->value.state < content_state::packed
+      || found->value.state > content_state::degraded || !ledger_->holds_anything(id))
+    return {};
+  WEIR_TRY(auto places, places_of(state, id));
+  auto& parts = places.parts;
+  bool served = std::ranges::all_of(parts, [&](const placement& p) { return serves(p.piece); });
+  if (parts.empty() || parts.size() != parts[0].parts || !served)
+    return {};
+  // Where the piece is damaged, the copy beside it is the good one.
+  WEIR_CHECK(ledger_->release(id, [this](const cid& block) { return blocks().has_only_own_copy(block); }));
+  return {};
+}
+
+result<bool> is_piece(const std::filesystem::path& file, const piece& p, const std::function<status()>& go_on) {
+  WEIR_TRY(auto found, commp_of_file(file, go_on));
+  return found.padded_size <= p.padded_size && piece_cid_v1(extended_to(found, p.padded_size).root) == p.cid;
+}
+
+} // namespace weir
