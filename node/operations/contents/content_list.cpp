@@ -1,7 +1,7 @@
 #include "node/operations/contents/content_list.hpp"
-#include "messages/types/text.hpp"
 
 #include "actors/holdings/usage.hpp"
+#include "messages/types/text.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/records/content_order.hpp"
 
