@@ -33,38 +33,40 @@ struct OptionalUInt64 @0x8ce5b1247f9a06d3 { value @0 :UInt64; }
 struct Api @0xaa3c62d65ff55bb5 {
   session @0 :Base.Session; # What Weir.authenticate returns.
   node @1 :NodeApi;
-  contents @2 :ContentsApi;
-  files @3 :FilesApi;
-  uploads @4 :UploadsApi;
-  collections @5 :CollectionsApi;
-  entries @6 :EntriesApi;
-  multipart @7 :MultipartApi;
-  s3 @8 :S3Api;
-  shares @9 :SharesApi;
-  pieces @10 :PiecesApi;
-  deals @11 :DealsApi;
-  providers @12 :ProvidersApi;
-  store @13 :StoreApi;
-  queue @14 :QueueApi;
-  dag @15 :DagApi;
-  blocks @16 :BlocksApi;
-  fetches @17 :FetchesApi;
-  public @18 :PublicApi;
-  swarm @19 :SwarmApi;
-  peering @20 :PeeringApi;
-  names @21 :NamesApi;
-  routing @22 :RoutingApi;
-  cluster @23 :ClusterApi;
-  datasets @24 :DatasetsApi;
-  replications @25 :ReplicationsApi;
-  clients @26 :ClientsApi;
-  wallets @27 :WalletsApi;
-  tokens @28 :TokensApi;
-  users @29 :UsersApi;
-  invitations @30 :InvitationsApi;
-  events @31 :EventsApi;
-  ffs @32 :FfsApi;
-  monitoring @33 :MonitoringApi;
+  debug @2 :DebugApi;
+  contents @3 :ContentsApi;
+  files @4 :FilesApi;
+  uploads @5 :UploadsApi;
+  collections @6 :CollectionsApi;
+  entries @7 :EntriesApi;
+  multipart @8 :MultipartApi;
+  s3 @9 :S3Api;
+  shares @10 :SharesApi;
+  pieces @11 :PiecesApi;
+  deals @12 :DealsApi;
+  providers @13 :ProvidersApi;
+  store @14 :StoreApi;
+  queue @15 :QueueApi;
+  dag @16 :DagApi;
+  blocks @17 :BlocksApi;
+  fetches @18 :FetchesApi;
+  pins @19 :PinsApi;
+  public @20 :PublicApi;
+  swarm @21 :SwarmApi;
+  peering @22 :PeeringApi;
+  names @23 :NamesApi;
+  routing @24 :RoutingApi;
+  cluster @25 :ClusterApi;
+  datasets @26 :DatasetsApi;
+  replications @27 :ReplicationsApi;
+  clients @28 :ClientsApi;
+  wallets @29 :WalletsApi;
+  tokens @30 :TokensApi;
+  users @31 :UsersApi;
+  invitations @32 :InvitationsApi;
+  events @33 :EventsApi;
+  ffs @34 :FfsApi;
+  monitoring @35 :MonitoringApi;
 }
 
 interface BlocksApi @0x83b0ee1acfe6c405 {
@@ -179,10 +181,13 @@ interface CollectionsApi @0xf3757a9723f89f9c {
 }
 
 interface ContentsApi @0xa331cbcb2f5953ac {
-  prove @0 (request :ContentsProveRequest) -> ContentsProveResult;
+  reclaim @0 (request :ContentsReclaimRequest) -> ContentsReclaimResult;
+  # Offload the oldest replicated contents until enough space is free.
+  # `contents.reclaim`. For the operator.
+  prove @1 (request :ContentsProveRequest) -> ContentsProveResult;
   # Get the proofs that a content is included in its pieces.
   # `contents.prove`. For any caller. An FFS token needs the scope `read`.
-  copy @1 (request :ContentsCopyRequest) -> Content;
+  copy @2 (request :ContentsCopyRequest) -> Content;
   # Add one copy of a content, with a named provider. Another provider gets the copy if this one rejects the deal.
   # `contents.copy`. For the operator.
 }
@@ -250,6 +255,12 @@ interface DealsApi @0xb76bb125e516f92b {
   # `deals.propose`. For any caller. An FFS token needs the scope `store`.
 }
 
+interface DebugApi @0x9d2c7d5ed4fa4956 {
+  services @0 () -> Services;
+  # List the queue and last error of each service, and the load of the pool.
+  # `debug.services`. For the operator.
+}
+
 interface EntriesApi @0xc82234ad74b3bf89 {
   list @0 (request :EntriesListRequest) -> EntriesListResult;
   # List a folder of a collection.
@@ -269,10 +280,19 @@ interface EntriesApi @0xc82234ad74b3bf89 {
   remove @5 (request :EntriesRemoveRequest) -> EntriesRemoveResult;
   # Remove an entry or a folder, and the contents that were uploaded there. A folder is changed 500 entries at a time. After an error the earlier steps remain.
   # `entries.remove`. For any caller. An FFS token needs the scope `store`.
-  put @6 (request :EntriesPutRequest, body :Data, source :ByteSource) -> CollectionEntry;
+  linkMany @6 (request :EntriesLinkManyRequest) -> EntriesLinkManyResult;
+  # Put up to 1000 existing contents at paths of a collection. After an error, no entry is changed.
+  # `entries.linkMany`. For any caller. An FFS token needs the scope `store`.
+  copyOne @7 (request :EntriesCopyOneRequest) -> CollectionEntry;
+  # Copy one entry, with conditions or with new metadata. The copy shares the content, and replaces an entry at the path.
+  # `entries.copyOne`. For any caller. An FFS token needs the scope `store`.
+  removeMany @8 (request :EntriesRemoveManyRequest) -> EntriesRemoveManyResult;
+  # Remove up to 1000 entries, and the contents that were uploaded there. An entry that does not exist counts as removed. An error of one entry does not stop the others.
+  # `entries.removeMany`. For any caller. An FFS token needs the scope `store`.
+  put @9 (request :EntriesPutRequest, body :Data, source :ByteSource) -> CollectionEntry;
   # Upload a file to a path of a collection. It becomes a content that the entry owns. An empty file whose path ends with `/` marks an empty folder.
   # `entries.put`. For any caller. An FFS token needs the scope `store`.
-  download @7 (request :EntriesDownloadRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
+  download @10 (request :EntriesDownloadRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
   # Download an entry of a collection. Supports Range and ETag. A content that is a folder comes as a tar archive.
   # `entries.download`. For any caller. An FFS token needs the scope `read`.
 }
@@ -293,7 +313,10 @@ interface FetchesApi @0xa48b2ce5f1fe30a9 {
   get @2 (request :FetchesGetRequest) -> Fetch;
   # Show a fetch.
   # `fetches.get`. For any caller. An FFS token needs the scope `read`.
-  remove @3 (request :FetchesRemoveRequest);
+  await @3 (request :FetchesAwaitRequest) -> Fetch;
+  # Wait until a fetch is done or has failed. At most 1024 requests of one owner can wait.
+  # `fetches.await`. For any caller. An FFS token needs the scope `read`.
+  remove @4 (request :FetchesRemoveRequest);
   # Cancel a fetch, or forget a finished one, whose pin or content stays.
   # `fetches.remove`. For any caller. An FFS token needs the scope `store`.
 }
@@ -452,6 +475,21 @@ interface PiecesApi @0xdb04b3cb4a796c93 {
   approve @0 (request :PiecesApproveRequest) -> PieceWithContents;
   # Approve deals for a piece that is mostly padding.
   # `pieces.approve`. For the operator.
+}
+
+interface PinsApi @0xf64f532e0626db04 {
+  objectsCreate @0 (request :PinsObjectsCreateRequest) -> PinObject;
+  # Create a pin object of the Pinning Service API. Its DAG is fetched and kept as a content, which is public unless the key is upload-only.
+  # `pins.objects.create`. For any caller. An FFS token needs the scope `store`.
+  objectsGet @1 (request :PinsObjectsGetRequest) -> PinObject;
+  # Show a pin object.
+  # `pins.objects.get`. For any caller. An FFS token needs the scope `read`.
+  objectsReplace @2 (request :PinsObjectsReplaceRequest) -> PinObject;
+  # Replace a pin object with a new one. The old content stays until the new one has been fetched.
+  # `pins.objects.replace`. For any caller. An FFS token needs the scope `store`.
+  objectsRemove @3 (request :PinsObjectsRemoveRequest);
+  # Remove a pin object with its content, or cancel its fetch.
+  # `pins.objects.remove`. For any caller. An FFS token needs the scope `store`.
 }
 
 interface ProvidersApi @0xc21a989743a16c41 {
@@ -1297,6 +1335,19 @@ struct ContentsProveResult @0xee030b6b590254cf {
   proofs @1 :List(Proof);
 }
 
+struct ContentsReclaimRequest @0x93a768253fd9bb07 {
+  bytes @0 :UInt64; # Required. Stop when this much is offloaded. In bytes.
+  owners @1 :List(Text); # Only contents of these owners.
+  dryRun @2 :Bool; # Only report what would be offloaded.
+}
+
+struct ContentsReclaimResult @0xd167a7ca63284df6 {
+  contents @0 :List(Content); # The contents that were offloaded, as they were before.
+  bytes @1 :UInt64; # The size of their DAGs.
+  candidates @2 :UInt64; # The number of contents that could be offloaded, up to 10,000.
+  problem @3 :Problem; # Why it stopped early.
+}
+
 struct Copy @0xd5ca4071a2d71a9e {
   member @0 :Text;
   name @1 :Text; # Of the member.
@@ -1781,6 +1832,19 @@ struct DoctorResultChecks @0xaf20f20bf27d0bfa {
   fix @3 :Text;
 }
 
+struct EntriesCopyOneRequest @0xb82351165d3200aa {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # Required. The path in the collection.
+  source @2 :Text; # Required. The path of the entry to copy.
+  sourceCollection @3 :Text; # The collection that `source` is in. The default is the same one.
+  sourceEtag @4 :Text; # Copy only if the source has this ETag.
+  ifEtag @5 :Text; # Copy only if the entry at `path` has this ETag, or with `*` any.
+  ifAbsent @6 :Bool; # Copy only if there is no entry at `path`.
+  replaceMetadata @7 :Bool; # Give the copy `contentType` and `mtime` instead of the source's metadata.
+  contentType @8 :Text; # The media type that S3 clients get.
+  mtime @9 :Text; # The file's modification time in seconds since 1970, kept as `x-amz-meta-mtime`.
+}
+
 struct EntriesCopyRequest @0x9952c09e48f2ff89 {
   id @0 :Text; # The id or the name of the collection.
   from @1 :Text; # The path of an entry, or with `recursive` of a folder.
@@ -1802,6 +1866,21 @@ struct EntriesDownloadRequest @0xffbd949845ca84fc {
 struct EntriesGetRequest @0xe39f9b2640b09697 {
   id @0 :Text; # The id or the name of the collection.
   path @1 :Text; # Required. The path in the collection.
+}
+
+struct EntriesLinkManyRequest @0xab364a2184278b25 {
+  id @0 :Text; # The id or the name of the collection.
+  entries @1 :List(EntriesLinkManyRequestEntries); # Required. The entries to create.
+  overwrite @2 :Bool; # Replace entries at the paths.
+}
+
+struct EntriesLinkManyRequestEntries @0x8cd47744f893b030 {
+  path @0 :Text; # The path in the collection.
+  content @1 :Text; # The id of a content of the collection's owner.
+}
+
+struct EntriesLinkManyResult @0xb1df6a0460e951a8 {
+  entries @0 :UInt64; # The number of entries that were changed.
 }
 
 struct EntriesLinkRequest @0xc4f554180fa3312d {
@@ -1845,6 +1924,26 @@ struct EntriesPutRequest @0xdb04768f65b9bac1 {
   contentType @2 :Text; # The media type that S3 clients get.
   mtime @3 :Text; # The file's modification time in seconds since 1970, kept as `x-amz-meta-mtime`.
   overwrite @4 :Bool; # Replace an entry at the path.
+}
+
+struct EntriesRemoveManyRequest @0x8ee58d83dbf6f58a {
+  id @0 :Text; # The id or the name of the collection.
+  entries @1 :List(EntriesRemoveManyRequestEntries); # Required. The entries to remove.
+}
+
+struct EntriesRemoveManyRequestEntries @0xb05efdc393685ff4 {
+  path @0 :Text; # The path in the collection.
+  etag @1 :Text; # Remove the entry only if it has this ETag.
+}
+
+struct EntriesRemoveManyResult @0x9e00c4b9c284af45 {
+  items @0 :List(EntriesRemoveManyResultItems); # One for each entry of the request, in the same order.
+}
+
+struct EntriesRemoveManyResultItems @0xd3961c9d8c4c923e {
+  path @0 :Text;
+  code @1 :Text; # Why the entry stays. It is `none` if the entry is gone.
+  message @2 :Text;
 }
 
 struct EntriesRemoveRequest @0xb4545ae46eb26c6d {
@@ -1959,6 +2058,12 @@ struct Fetch @0x9d23bc22b40cfe54 {
   problem @11 :Problem; # Why the fetch failed.
   created @12 :Int64;
   finished @13 :Int64;
+}
+
+struct FetchesAwaitRequest @0xf5bb6577b0a7cbf4 {
+  id @0 :Text; # Fetch id.
+  owner @1 :Text; # The fetch belongs to this owner. Operator only.
+  blocks @2 :OptionalUInt64; # Also respond when the fetch has more blocks than this.
 }
 
 struct FetchesCreateRequest @0xf4592ef62b798c8f {
@@ -2643,6 +2748,63 @@ struct PiecesApproveRequest @0xe4f3cb7d62c3cae4 {
   cid @0 :Text; # Required. Piece CID.
 }
 
+struct PinObject @0xf6522cb0736e1f5e {
+  id @0 :Text; # The request id of the Pinning Service API.
+  status @1 :Text; # One of: queued, pinning, pinned, failed.
+  details @2 :Text; # Why it failed.
+  cid @3 :Text;
+  name @4 :Text;
+  origins @5 :List(Text);
+  meta @6 :List(PinObjectMeta);
+  content @7 :Text; # The id of its fetch, and of the content that this becomes.
+  dagSize @8 :UInt64; # The bytes of the DAG, once it is pinned.
+  created @9 :Int64;
+}
+
+struct PinObjectMeta @0xe0374a1cd16865f0 {
+  name @0 :Text;
+  value @1 :Text;
+}
+
+struct PinsObjectsCreateRequest @0xd363159db44e43c3 {
+  cid @0 :Text; # Required. The root of the DAG.
+  name @1 :Text; # A label of at most 255 characters.
+  origins @2 :List(Text); # Where to ask first. Those that the node cannot use are skipped.
+  meta @3 :List(PinsObjectsCreateRequestMeta); # Texts that are stored with the pin object, at most 1000.
+  collection @4 :Text; # Put the content into this collection of yours.
+  path @5 :Text; # The path in the collection.
+  overwrite @6 :Bool; # Replace a file at that path.
+}
+
+struct PinsObjectsCreateRequestMeta @0xec78352e7b8085ad {
+  name @0 :Text;
+  value @1 :Text;
+}
+
+struct PinsObjectsGetRequest @0x98fd25935076b2cb {
+  id @0 :Text; # The request id.
+}
+
+struct PinsObjectsRemoveRequest @0x875f13bb1b39ccb7 {
+  id @0 :Text; # The request id.
+}
+
+struct PinsObjectsReplaceRequest @0xf049a51f050df3ca {
+  id @0 :Text; # Required. The request id of the pin object to replace.
+  cid @1 :Text; # Required. The root of the DAG.
+  name @2 :Text; # A label of at most 255 characters.
+  origins @3 :List(Text); # Where to ask first. Those that the node cannot use are skipped.
+  meta @4 :List(PinsObjectsReplaceRequestMeta); # Texts that are stored with the pin object, at most 1000.
+  collection @5 :Text; # Put the content into this collection of yours.
+  path @6 :Text; # The path in the collection.
+  overwrite @7 :Bool; # Replace a file at that path.
+}
+
+struct PinsObjectsReplaceRequestMeta @0xdcc06eb9ce6df590 {
+  name @0 :Text;
+  value @1 :Text;
+}
+
 struct PlacedContent @0xd2514853c228c5ee {
   name @0 :Text;
   size @1 :UInt64;
@@ -2665,6 +2827,14 @@ struct Placement @0xefc0c37515ffa801 {
   offset @5 :UInt64;
   length @6 :UInt64;
   root @7 :Text;
+}
+
+struct PoolLane @0xae920884ee178b8d {
+  name @0 :Text;
+  running @1 :UInt64;
+  maxRunning @2 :UInt64;
+  waiting @3 :UInt64;
+  maxWaiting @4 :UInt64;
 }
 
 struct PreparationWorker @0xb024358edf33c27a {
@@ -3453,6 +3623,24 @@ struct ServicePinsRecord @0xcfa88a1185143ce7 {
 struct ServicePinsRecordMeta @0xae03919d11c65d15 {
   key @0 :Text;
   value @1 :Text;
+}
+
+struct ServiceStatus @0xad56531b1e905a16 {
+  name @0 :Text;
+  leaderOnly @1 :Bool; # In a cluster it runs only on the leader.
+  running @2 :Bool;
+  openRequests @3 :UInt64;
+  answeredRequests @4 :UInt64; # Since the service started.
+  queued @5 :UInt64; # Items that wait for a pass or are in one.
+  scheduled @6 :UInt64; # Items that have a due time.
+  failing @7 :UInt64; # Items whose last pass failed. They are retried with back-off.
+  lastError @8 :Text; # Of a pass, with the item's key. It stays after a later success.
+  lastErrorAt @9 :Int64; # 0 is never.
+}
+
+struct Services @0xaae510d2e96d1087 {
+  services @0 :List(ServiceStatus); # In the order in which they start.
+  lanes @1 :List(PoolLane); # The lanes of the pool that runs blocking work.
 }
 
 struct Share @0x8393df4243e21889 {

@@ -18,6 +18,10 @@ public:
   template <class Fill = no_parameters>
   auto node_doctor(Fill fill = {}) { return call(api().getNode().doctorRequest(), fill); }
 
+  /// List the queue and last error of each service, and the load of the pool.
+  template <class Fill = no_parameters>
+  auto debug_services(Fill fill = {}) { return call(api().getDebug().servicesRequest(), fill); }
+
   /// Summarise the replication status of your contents and what needs attention.
   template <class Fill = no_parameters>
   auto node_summary(Fill fill = {}) { return call(api().getNode().summaryRequest(), fill); }
@@ -25,6 +29,10 @@ public:
   /// Show the bytes that were added, packed, proposed and activated over time.
   template <class Fill = no_parameters>
   auto node_flow(Fill fill = {}) { return call(api().getNode().flowRequest(), fill); }
+
+  /// Offload the oldest replicated contents until enough space is free.
+  template <class Fill = no_parameters>
+  auto contents_reclaim(Fill fill = {}) { return call(api().getContents().reclaimRequest(), fill); }
 
   /// Get the proofs that a content is included in its pieces.
   template <class Fill = no_parameters>
@@ -113,6 +121,18 @@ public:
   /// Remove an entry or a folder, and the contents that were uploaded there.
   template <class Fill = no_parameters>
   auto entries_remove(Fill fill = {}) { return call(api().getEntries().removeRequest(), fill); }
+
+  /// Put up to 1000 existing contents at paths of a collection.
+  template <class Fill = no_parameters>
+  auto entries_link_many(Fill fill = {}) { return call(api().getEntries().linkManyRequest(), fill); }
+
+  /// Copy one entry, with conditions or with new metadata.
+  template <class Fill = no_parameters>
+  auto entries_copy_one(Fill fill = {}) { return call(api().getEntries().copyOneRequest(), fill); }
+
+  /// Remove up to 1000 entries, and the contents that were uploaded there.
+  template <class Fill = no_parameters>
+  auto entries_remove_many(Fill fill = {}) { return call(api().getEntries().removeManyRequest(), fill); }
 
   /// Begin to upload a file in parts.
   template <class Fill = no_parameters>
@@ -266,9 +286,29 @@ public:
   template <class Fill = no_parameters>
   auto fetches_get(Fill fill = {}) { return call(api().getFetches().getRequest(), fill); }
 
+  /// Wait until a fetch is done or has failed.
+  template <class Fill = no_parameters>
+  auto fetches_await(Fill fill = {}) { return call(api().getFetches().awaitRequest(), fill); }
+
   /// Cancel a fetch, or forget a finished one, whose pin or content stays.
   template <class Fill = no_parameters>
   auto fetches_remove(Fill fill = {}) { return call(api().getFetches().removeRequest(), fill); }
+
+  /// Create a pin object of the Pinning Service API.
+  template <class Fill = no_parameters>
+  auto pins_objects_create(Fill fill = {}) { return call(api().getPins().objectsCreateRequest(), fill); }
+
+  /// Show a pin object.
+  template <class Fill = no_parameters>
+  auto pins_objects_get(Fill fill = {}) { return call(api().getPins().objectsGetRequest(), fill); }
+
+  /// Replace a pin object with a new one.
+  template <class Fill = no_parameters>
+  auto pins_objects_replace(Fill fill = {}) { return call(api().getPins().objectsReplaceRequest(), fill); }
+
+  /// Remove a pin object with its content, or cancel its fetch.
+  template <class Fill = no_parameters>
+  auto pins_objects_remove(Fill fill = {}) { return call(api().getPins().objectsRemoveRequest(), fill); }
 
   /// List your public pins and contents. The operator sees all.
   template <class Fill = no_parameters>
