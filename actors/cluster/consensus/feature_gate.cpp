@@ -69,6 +69,10 @@ bool rewrite_for_level_1(std::string& value) {
   if constexpr (std::same_as<R, accounts::invitation>)
     if (record->code.find(' ') != std::string::npos)
       return false;
+  // It has `url` only for a single deal, and cannot fill in a template.
+  if constexpr (std::same_as<R, replication>)
+    if (!record->single_deal && !record->url.empty())
+      return false;
   enumerator_check check{Version};
   R::fields(*record, check);
   if constexpr (R::version > Version) {

@@ -1,6 +1,7 @@
 // What a member may write at feature level 1, and the journal entries that only level 2 has.
 #include "actors/cluster/consensus/consensus_records.hpp"
 #include "actors/cluster/consensus/feature_gate.hpp"
+#include "actors/datasets/records/replication_tables.hpp"
 #include "storage/records/layout.hpp"
 #include "storage/records/transaction_builder.hpp"
 #include "storage/replication/older_version.hpp"
@@ -38,6 +39,17 @@ TEST(feature_level, a_write_to_a_later_table_waits_for_level_2) {
   const auto refused = restrict_to_level(t, 1);
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, errc::no_quorum);
+}
+
+TEST(feature_level, a_url_template_waits_for_level_2) {
+  replication wanted;
+  wanted.url = "https://example.org/{PIECE_CID}";
+  auto with_template = records::transaction_builder{}.put(wanted).take();
+  wanted.single_deal = true;
+  auto single_deal = records::transaction_builder{}.put(wanted).take();
+  EXPECT_TRUE(restrict_to_level(single_deal, 1));
+  EXPECT_FALSE(restrict_to_level(with_template, 1));
+  EXPECT_TRUE(restrict_to_level(with_template, 2));
 }
 
 TEST(feature_level, a_hashed_invitation_waits_for_level_2) {
