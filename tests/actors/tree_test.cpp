@@ -21,6 +21,15 @@ struct actor_table : domain_fixture {
     return out;
   }
 
+  std::vector<std::string> names_without_services() const {
+    auto out = names();
+    for (const auto& id : domain_tree.directory->ids())
+      std::erase(out, id.name);
+    return out;
+  }
+
+  bool runs(const std::string& name) const { return std::ranges::count(names(), name) == 1; }
+
   std::size_t position(const std::string& name) const {
     auto started = names();
     return static_cast<std::size_t>(std::find(started.begin(), started.end(), name) - started.begin());
@@ -36,10 +45,14 @@ struct actor_table : domain_fixture {
 TEST_F(actor_table, the_api_role_follows_the_chain_but_has_no_buckets_deals_or_ffs) {
   options.core = false;
   start();
-  EXPECT_EQ(names(),
+  EXPECT_EQ(names_without_services(),
             (std::vector<std::string>{"timer", "ticker", "alert_log", "wallet", "restorer", "evictor", "block_repairer",
                                       "copy_checker", "chain_watcher", "retriever", "block_importer", "keeper",
-                                      "content", "object_store", "dataset_reader", "eraser", "collections"}));
+                                      "content", "object_store", "dataset_reader", "eraser"}));
+  for (const char* name : {"accounts", "credentials", "collections", "pins"})
+    EXPECT_TRUE(runs(name)) << name;
+  for (const char* name : {"deletions", "replicator", "auctions"})
+    EXPECT_FALSE(runs(name)) << name;
   EXPECT_FALSE(domain_tree.bucket_creator);
   EXPECT_FALSE(domain_tree.deal_tracker);
   EXPECT_FALSE(domain_tree.ffs);
@@ -78,7 +91,7 @@ TEST_F(actor_table, each_scheduler_starts_after_its_cold_layer_and_before_the_ma
   EXPECT_NE(domain_tree.cold.at(0), domain_tree.cold.at(1));
   EXPECT_LT(position("cold second"), position("scheduler second"));
   EXPECT_LT(position("scheduler second"), position("ffs"));
-  EXPECT_EQ(names().back(), "ffs");
+  EXPECT_EQ(names_without_services().back(), "ffs");
 }
 
 TEST_F(actor_table, actors_that_spend_money_run_only_on_the_leader) {
