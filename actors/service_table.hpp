@@ -28,6 +28,8 @@
 #include "actors/ipfs/swarm/swarm_service.hpp"
 
 // The cluster
+#include "actors/cluster/data/index_copier.hpp"
+#include "actors/cluster/data/replica_registrar.hpp"
 #include "actors/cluster/members/idempotency_keys.hpp"
 #include "actors/cluster/members/member_service.hpp"
 #include "actors/cluster/pins/cluster_pin_service.hpp"
@@ -84,6 +86,9 @@ WEIR_SERVICE(members,          true,        cluster::make_member_service())
 WEIR_SERVICE(replicated_pins,  true,        cluster::make_cluster_pin_service(parts.blocks))
 WEIR_SERVICE(allocations,      clustered(), cluster::make_allocation_service())
 WEIR_SERVICE(idempotency_keys, clustered(), cluster::make_idempotency_key_service())
+WEIR_SERVICE(member_registrar, clustered(), cluster::make_replica_registrar(shelf, cluster::registrar_role::member))
+WEIR_SERVICE(leader_registrar, clustered(), cluster::make_replica_registrar(shelf, cluster::registrar_role::leader))
+WEIR_SERVICE(index_copier,     clustered(), cluster::make_index_copier())
 
 // Data sets
 WEIR_SERVICE(datasets,          true,

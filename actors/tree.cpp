@@ -4,7 +4,6 @@
 #include "actors/cluster/context.hpp"
 #include "actors/cluster/data/data_server.hpp"
 #include "actors/cluster/data/holders.hpp"
-#include "actors/cluster/data/replica_registrar.hpp"
 #include "actors/cluster/replication/components.hpp"
 #include "actors/content/pins.hpp"
 #include "actors/credentials/credentials.hpp"
@@ -135,10 +134,6 @@ private:
         [this] { return spawn_content_holder(system, env(), ledger); });
     add("piece_holder", everywhere, replication.pieces,
         [this] { return spawn_piece_holder(system, env(), shelf, actors.restorer); });
-    add("replica_registrar", everywhere, registrars_[0],
-        [this] { return spawn_replica_registrar(system, env(), shelf, registrar_role::member); });
-    add("replica_registrar of the leader", actor_placement::leader_only, registrars_[1],
-        [this] { return spawn_replica_registrar(system, env(), shelf, registrar_role::leader); });
   }
 
   template <class Handle, class Spawn>
@@ -274,7 +269,6 @@ private:
   revision fence_;
   std::shared_ptr<std::atomic<bool>> term_ended_ = std::make_shared<std::atomic<bool>>(true);
   cluster::peer_handler data_server_, job_server_;
-  std::array<cluster::registrar_actor, 2> registrars_;
 };
 
 } // namespace

@@ -10,6 +10,7 @@
 #include "actors/support/subscription.hpp"
 #include "actors/support/work_queue.hpp"
 #include "messages/support/log.hpp"
+#include "storage/support/crash_point.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -156,7 +157,9 @@ struct copy_checker_state {
     r->round.others_answered = unrelated_provider_passed(r->round);
     auto build = [this, r](const records::reader& newest) { return record_checks(newest, r->round, options); };
     auto done = [r](const status& s) {
-      if (!s && s.error().code != errc::shutting_down)
+      if (s)
+        crash_point("check.recorded");
+      else if (s.error().code != errc::shutting_down)
         spdlog::warn("The checks of piece {} were not recorded: {}", r->round.piece.text(), to_string(s.error()));
       r->done(r->round.results);
     };

@@ -10,6 +10,7 @@
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
 #include "storage/filecoin/address_text.hpp"
+#include "storage/support/crash_point.hpp"
 
 #include <algorithm>
 
@@ -118,7 +119,11 @@ struct transfer_monitor_state {
       }
       return t;
     };
-    d.commits.commit(self, build, [](const status&) {}, {.patient = false}); // the next count replaces a lost one
+    auto done = [](const status& s) { // the next count replaces a lost one
+      if (s)
+        crash_point("transfer.counted");
+    };
+    d.commits.commit(self, build, done, {.patient = false});
   }
 
   void on_tick(epoch now) {
@@ -211,6 +216,7 @@ struct transfer_monitor_state {
       auto x = d.look()->get<deal>(id);
       if (!x || !x->value.transfer_stalled)
         return meter->reinstate(id);
+      crash_point("transfer.abandoned");
       spdlog::warn("Deal {} with {} was abandoned: {}", id.value, filecoin::to_text(x->value.provider),
                    x->value.problem.message);
     });

@@ -3,6 +3,7 @@
 #include "actors/deals/maker/approval.hpp"
 #include "actors/providers/operators.hpp"
 #include "storage/filecoin/address_text.hpp"
+#include "storage/support/crash_point.hpp"
 
 #include <algorithm>
 
@@ -12,12 +13,21 @@ namespace {
 
 using accounts::retrieval_server;
 
+/// Passes the crash point once the commit has succeeded.
+template <class T>
+task<T> then_crash_point(crash_name name, task<T> committed) {
+  return std::move(committed).map([name](T value) {
+    crash_point(name);
+    return value;
+  });
+}
+
 task<provider_view> commit_provider_country(const request_context& c, const set_provider_country& q) {
   const auto country = q.country.value_or("");
   if (!country.empty()
       && (country.size() != 2 || !std::ranges::all_of(country, [](char x) { return x >= 'A' && x <= 'Z'; })))
     return fail(errc::invalid_argument, "`country` must be two capital letters (ISO 3166-1) or empty.", country);
-  return c.commit<provider_view>(
+  auto committed = c.commit<provider_view>(
       [id = q.id, country](const records::reader& newest, provider_view& changed) -> result<transaction_builder> {
         WEIR_TRY(changed, find_provider(newest, id));
         WEIR_TRY(const auto before, newest.get<provider>(id.value));
@@ -28,22 +38,25 @@ task<provider_view> commit_provider_country(const request_context& c, const set_
         }
         return t;
       });
+  return then_crash_point("provider.country_set", std::move(committed));
 }
 
 task<nothing> commit_padding_approval(const request_context& c, const approve_padding& q) {
-  return c.commit([id = q.piece](const records::reader& newest) { return approve_piece(newest, id); });
+  auto committed = c.commit([id = q.piece](const records::reader& newest) { return approve_piece(newest, id); });
+  return then_crash_point("provider.approved", std::move(committed));
 }
 
 task<nothing> commit_retrieval_server(const request_context& c, const add_retrieval_server& q) {
-  return c.commit([server = q.server](const records::reader&) -> result<transaction_builder> {
+  auto committed = c.commit([server = q.server](const records::reader&) -> result<transaction_builder> {
     transaction_builder t;
     t.put(server);
     return t;
   });
+  return then_crash_point("provider.server_added", std::move(committed));
 }
 
 task<retrieval_server> commit_server_heartbeat(const request_context& c, const report_retrieval_server& q) {
-  return c.commit<retrieval_server>(
+  auto committed = c.commit<retrieval_server>(
       [q, now = c.now()](const records::reader& newest, retrieval_server& seen) -> result<transaction_builder> {
         WEIR_TRY(const auto before, newest.find<retrieval_server>(q.token_hash));
         if (!before)
@@ -54,6 +67,7 @@ task<retrieval_server> commit_server_heartbeat(const request_context& c, const r
         t.update(*before, seen);
         return t;
       });
+  return then_crash_point("provider.server_seen", std::move(committed));
 }
 
 } // namespace

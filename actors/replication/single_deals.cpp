@@ -4,6 +4,7 @@
 #include "messages/types/text.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/pieces/piece_cid.hpp"
+#include "storage/support/crash_point.hpp"
 #include "storage/support/text_file.hpp"
 
 #include <algorithm>
@@ -118,6 +119,7 @@ task<deal> replication_service::propose(const request_context& c, const new_deal
   } else { // The key stays in the node's keystore, because the deal's status requests are signed too.
     WEIR_AWAIT(const auto secret, c.run_blocking(pool_lane::file, std::bind_front(read_key_file, q.key_path)));
     WEIR_AWAIT(const auto key, c.ask(import_timeout, wallet_, import_key{"", secret}));
+    crash_point("proposal.key_imported");
     if (!wanted.client.empty() && wanted.client != key.addr)
       co_return fail(errc::invalid_argument, "The key at `keyPath` is not that of `wallet`.",
                      filecoin::to_text(key.addr));
@@ -148,6 +150,7 @@ task<deal> replication_service::propose(const request_context& c, const new_deal
     return t;
   };
   WEIR_AWAIT_CHECK(c.commit(build));
+  crash_point("proposal.committed");
   WEIR_AWAIT_RESULT(const auto settled, await_pass_of(service_ids::replicator, wanted.id));
   if (!settled)
     co_return fail(errc::outcome_unknown,
@@ -161,6 +164,7 @@ task<client_view> replication_service::track(const request_context& c, const tra
     co_return fail(errc::no_network, "This node follows no chain. Start it with --chain or --devnet.");
   WEIR_AWAIT_CHECK(
       c.commit([&q](const records::reader& state) { return single_deals::add_tracked_client(state, q.client); }));
+  crash_point("client.tracked");
   WEIR_AWAIT_RESULT(std::ignore, first_of(await_pass_of(service_ids::client_tracker, filecoin::to_text(q.client)),
                                           delay(single_deals::first_pass_timeout)));
   WEIR_CO_TRY(const auto row, newest()->get<tracked_client>(q.client));
@@ -168,7 +172,7 @@ task<client_view> replication_service::track(const request_context& c, const tra
 }
 
 task<nothing> untrack_client(const request_context& c, const untrack_client_request& q) {
-  return c.commit([q](const records::reader& newest) -> result<transaction_builder> {
+  const auto build = [&q](const records::reader& newest) -> result<transaction_builder> {
     WEIR_TRY(const auto row, newest.find<tracked_client>(q.client));
     if (!row)
       return no_such("tracked client", filecoin::to_text(q.client));
@@ -177,7 +181,10 @@ task<nothing> untrack_client(const request_context& c, const untrack_client_requ
     WEIR_CHECK(newest.each<tracked_deal>([&t](const stored<tracked_deal>& d) { t.erase(d.value); },
                                          {records::encode_prefix(q.client), {}}));
     return t;
-  });
+  };
+  WEIR_AWAIT_CHECK(c.commit(build));
+  crash_point("client.untracked");
+  co_return nothing{};
 }
 
 } // namespace weir::datasets

@@ -104,6 +104,10 @@ inline constexpr std::string_view crash_names[] = {
     "cluster.draining",          // the start or the end of a drain is committed
     "cluster.member_removed",    // a member is removed, its replica records are not
     "cluster.key_claimed",       // an idempotency key is claimed, its request has not run
+    "cluster.registered",        // a member's contents or pieces are committed as replicated objects
+    "cluster.unregistered",      // the leader has committed the end of their replication
+    "cluster.blocks_released",   // a member has released the blocks of a content whose pieces are replicated
+    "cluster.index_copied",      // the block index of another member's piece is durable
     // actors/buckets
     "bucket.assigned", // contents were put in a bucket
     "bucket.ready",    // a bucket was found ready, nothing packed
@@ -124,6 +128,15 @@ inline constexpr std::string_view crash_names[] = {
     "tracker.published", // a deal id is committed
     "tracker.active",    // a deal is committed as active
     "tracker.ended",     // a deal is committed as failed, slashed or expired
+    // actors/providers
+    "provider.country_set",  // a provider's country is committed, the caller was not told
+    "provider.approved",     // the same of the approval of a piece's padding
+    "provider.server_added", // a retrieval server is committed, its token was not sent
+    "provider.server_seen",  // its heartbeat is committed, the caller was not told
+    // actors/checks
+    "check.recorded",     // the checks of a piece are committed, the caller was not told
+    "transfer.counted",   // the bytes that providers have downloaded are committed
+    "transfer.abandoned", // a deal is committed as stalled, its token is revoked only in memory
     // actors/ffs
     "ffs.enqueued",   // a job is committed, nobody was told
     "ffs.begun",      // it is in progress, its actor not yet started
@@ -153,6 +166,10 @@ inline constexpr std::string_view crash_names[] = {
     "auction.submitted",     // the auctioneer has answered, which is not committed
     "metrics.read",          // a source of metrics is read, and not recorded
     "client.read",           // the deals of a tracked client are read, and not recorded
+    "client.tracked",        // a tracked client is committed, its deals are not read
+    "client.untracked",      // its removal is committed, the caller was not told
+    "proposal.key_imported", // the key of a single deal is in the keystore, the deal is not committed
+    "proposal.committed",    // a single deal is committed, the caller was not told
     // actors/queue
     "job.started",  // a run is committed, its work has not begun
     "job.finished", // its work is done, its end is not committed

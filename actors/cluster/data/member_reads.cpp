@@ -121,7 +121,7 @@ public:
   }
 
   cid piece_id;
-  commit_done done;
+  index_received done;
 
 private:
   void ask() {
@@ -135,7 +135,7 @@ private:
     if (!page)
       return on_error(page.error());
     if (page->entries.empty())
-      return done(block_index{env().commits.records}.add(piece_id, entries_));
+      return done(std::move(entries_));
     entries_.insert(entries_.end(), page->entries.begin(), page->entries.end());
     ask();
   }
@@ -177,8 +177,8 @@ void copy_piece_from_member(caf::scheduled_actor* self, const domain& d, const m
   copy->ask();
 }
 
-void copy_index_from_members(caf::scheduled_actor* self, const domain& d, const cid& piece_id,
-                             const commit_done& done) {
+void read_index_from_members(caf::scheduled_actor* self, const domain& d, const cid& piece_id,
+                             const index_received& done) {
   const auto copy = std::make_shared<member_index_copy>(self, d);
   copy->piece_id = piece_id;
   copy->done = done;

@@ -51,7 +51,9 @@ void read_block_from_members(caf::scheduled_actor* self, const domain& d, const 
 void copy_piece_from_member(caf::scheduled_actor* self, const domain& d, const member_id& from, const piece& wanted,
                             const std::filesystem::path& into, const commit_done& done);
 
-/// Adds the piece to this member's block index. errc::not_found if every member has answered that it has no index.
-void copy_index_from_members(caf::scheduled_actor* self, const domain& d, const cid& piece_id, const commit_done& done);
+using index_received = std::function<void(result<std::vector<block_index::entry>>)>;
+/// Reads the whole block index of a piece. errc::not_found if every member has answered that it has none.
+void read_index_from_members(caf::scheduled_actor* self, const domain& d, const cid& piece_id,
+                             const index_received& done);
 
 } // namespace weir::cluster

@@ -29,6 +29,7 @@ struct cluster_world {
   std::vector<std::size_t> pin_batches, unpin_batches; ///< their sizes
   std::vector<member_id> removed;
   std::map<std::string, peer_handler> methods;
+  std::map<std::string, std::function<result<peer_reply>(const std::string& body)>> other_serves; ///< by method
 };
 
 inline caf::result<batch_outcomes> commit_each(caf::event_based_actor* self, const record_store_actor& store,
@@ -61,6 +62,8 @@ inline caf::result<peer_reply> call_member(caf::event_based_actor* self, cluster
     self->request(world.methods.at(call.method), std::chrono::minutes{60},
                   peer_request{"other", call.method, call.body})
         .then([](const peer_reply&) {}, [](const caf::error&) {});
+  if (const auto serve = world.other_serves.find(call.method); serve != world.other_serves.end())
+    return reply(serve->second(call.body));
   world.verifications += call.method == verify_method ? 1 : 0;
   if (call.method == verify_method && !world.other_verifies)
     return to_caf(world.other_verifies.error());
@@ -127,6 +130,18 @@ struct member_fixture : test::service_fixture {
     world.other_responds = network->has_block = true;
     start();
   }
+  /// Makes this member the leader, or with false a follower.
+  void lead(bool leading = true) {
+    commit([&](transaction_builder& t) {
+      t.put(leader{leading ? "self" : "other", ++term, unix_ms{wall}});
+      return status{};
+    });
+    const auto elected = *records->snapshot()->get<leader>("leader");
+    caf::anon_send(domain_tree.supervisor,
+                   leadership{elected.value.id, leading, true, leading ? elected.rev : revision{}});
+    run();
+    heads();
+  }
   void pass_seconds(int count) {
     for (int i = 0; i < count; ++i) {
       wall += 1000;
@@ -160,6 +175,7 @@ struct member_fixture : test::service_fixture {
   }
 
   bool other_drains = true;
+  std::uint64_t term = 0;
   cluster_world world;
   caf::actor stand_in;
   std::shared_ptr<cluster_context> context = std::make_shared<cluster_context>();

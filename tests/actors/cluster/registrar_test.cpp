@@ -1,0 +1,118 @@
+// The services `member_registrar`, `leader_registrar` and `index_copier`.
+#include "actors/cluster/data/member_reads.hpp"
+#include "actors/content/ledger.hpp"
+#include "tests/actors/cluster/member_fixture.hpp"
+
+namespace weir::cluster::registrar_tests {
+
+struct registrars : member_tests::member_fixture {
+  void SetUp() override {
+    context->settings.replication = 2;
+    context->settings.ack_replicas = 1;
+    start_healthy();
+    pass_seconds(2);
+  }
+
+  bool is_registered(const object_id& object) const { return records->snapshot()->get<replicated_object>(object).ok(); }
+  bool holds_blocks() const { return block_ledger{records, blocks}.holds_anything(stored_content); }
+
+  /// Returns the piece, of which only this member has a copy.
+  object_id store_and_pack() {
+    lead();
+    stored_content = upload("file", random_bytes(10'000)).id;
+    EXPECT_TRUE(close_global());
+    pass_seconds(1);
+    return piece_object(all<piece>().at(0).cid);
+  }
+
+  void add_copy_of_other(const object_id& object) {
+    commit([&](transaction_builder& t) {
+      t.put(replica{.object = object, .member = "other"});
+      t.say(event_kind::replica_stored, object.value, owner, {records::fact("member", std::string{"other"})});
+      return status{};
+    });
+  }
+
+  content_id stored_content;
+};
+
+TEST_F(registrars, a_member_registers_at_its_start_what_only_it_has) {
+  const auto packed = store_and_pack();
+  const std::array objects{packed, content_object(stored_content)};
+  lead(false);
+  commit([&](transaction_builder& t) { // without events, like the records of a node that was alone
+    for (const auto& object : objects) {
+      t.erase(get<replicated_object>(object));
+      t.erase(get<replica>({object, "self"}));
+    }
+    return status{};
+  });
+  ASSERT_TRUE(all<replicated_object>().empty());
+  restart();
+  for (const auto& object : objects) {
+    EXPECT_TRUE(is_registered(object)) << object.value;
+    EXPECT_EQ(get<replica>({object, "self"}).state, replica_state::held);
+  }
+  EXPECT_TRUE(holds_blocks());
+}
+
+TEST_F(registrars, blocks_are_replicated_until_enough_copies_of_their_piece_are_verified) {
+  const auto packed = store_and_pack();
+  pass_seconds(20);
+  EXPECT_TRUE(is_registered(content_object(stored_content))) << "the piece has one copy of two";
+  EXPECT_EQ(world.verifications, 0U);
+
+  world.other_verifies = fail(errc::corrupt);
+  add_copy_of_other(packed);
+  pass_seconds(4);
+  EXPECT_EQ(world.verifications, 1U);
+  EXPECT_TRUE(is_registered(content_object(stored_content)));
+  EXPECT_TRUE(holds_blocks());
+
+  world.other_verifies = {};
+  pass_seconds(3);
+  EXPECT_EQ(world.verifications, 2U);
+  EXPECT_FALSE(is_registered(content_object(stored_content)));
+  EXPECT_TRUE(is_registered(packed));
+  EXPECT_FALSE(holds_blocks());
+}
+
+TEST_F(registrars, a_follower_keeps_the_blocks_and_a_new_leader_ends_their_replication) {
+  const auto packed = store_and_pack();
+  lead(false);
+  add_copy_of_other(packed);
+  pass_seconds(20);
+  EXPECT_TRUE(is_registered(content_object(stored_content)));
+  EXPECT_TRUE(holds_blocks());
+  lead();
+  pass_seconds(1);
+  EXPECT_FALSE(is_registered(content_object(stored_content)));
+}
+
+TEST_F(registrars, the_index_of_a_piece_is_copied_once_a_member_can_send_it) {
+  bool is_ready = false;
+  world.other_serves[index_method] = [&](const std::string& body) -> result<peer_reply> {
+    if (!is_ready)
+      return fail(errc::timeout);
+    const bool is_first_page = records::decode<data_request>(body)->after.empty();
+    return peer_reply{records::encode(is_first_page ? index_page{{{root, 100, 5}}} : index_page{})};
+  };
+  piece built;
+  built.cid = *cid::parse("baga6ea4seaqao7s73y24kcutaosvacpdjgfe5pw76ooefnyqw4ynr3d2y6x2mpq");
+  built.padded_size = 1024;
+  commit([&](transaction_builder& t) {
+    t.put(built);
+    t.say(event_kind::piece_built, built.cid.text(), {}, {});
+    return status{};
+  });
+  pass_seconds(3);
+  EXPECT_FALSE(block_index{records}.contains(built.cid));
+  is_ready = true;
+  pass_seconds(10);
+  const auto places = block_index{records}.find(root);
+  ASSERT_TRUE(places && places->size() == 1);
+  EXPECT_EQ(places->front().piece, built.cid);
+  world.other_serves.clear();
+}
+
+} // namespace weir::cluster::registrar_tests
