@@ -8,8 +8,6 @@ namespace weir::accounts {
 struct account_options {
   std::string auth_url;        ///< the server that keeps this node's accounts; empty if the node keeps them
   bool is_auth_server = false; ///< the node keeps only accounts, and makes no deals
-  /// Reads the period of a budget.
-  result<epoch_delta> (*parse_duration)(std::string_view) = nullptr;
 
   /// errc::precondition with an auth server, because a local key or password would outlive that server's decision.
   status check_local() const {

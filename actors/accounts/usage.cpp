@@ -111,37 +111,6 @@ result<std::optional<std::vector<content_id>>> content_ids_of(const records::rea
   return ids.size() < limit ? std::optional{std::move(ids)} : std::nullopt;
 }
 
-status each_content_of(const records::reader& state, const owner_id& owner,
-                       const std::function<bool(content&)>& visit) {
-  // A few contents are sorted here. Many are found soon enough in the order of all contents.
-  constexpr std::size_t max_sorted = 2000;
-  WEIR_TRY(const auto few, content_ids_of(state, owner, max_sorted));
-  if (few) {
-    std::vector<content> contents;
-    for (const auto& id : *few) {
-      WEIR_TRY(auto found, state.get<content>(id));
-      contents.push_back(std::move(found.value));
-    }
-    std::ranges::stable_sort(contents, std::greater{}, &content::created);
-    for (auto& each : contents)
-      if (!visit(each))
-        break;
-    return {};
-  }
-  status failed;
-  auto visit_key = [&](std::string_view key, std::string_view, revision) {
-    const auto entry = records::decode_key<order::key_type>(key);
-    if (!entry || std::get<2>(*entry) != owner)
-      return true;
-    auto found = state.get<content>(std::get<3>(*entry));
-    if (!found)
-      failed = found.error();
-    return found && visit(found->value);
-  };
-  WEIR_CHECK(state.scan_raw(order::id, {records::encode_prefix(std::string{"created"}), {}}, visit_key));
-  return failed;
-}
-
 result<usage> usage_of(const records::reader& state, const records::record_store& local, const owner_id& owner) {
   WEIR_TRY(const auto account, records::read_usage(state, owner));
   WEIR_TRY(const auto unrecorded, unrecorded_bytes(state, local, owner));

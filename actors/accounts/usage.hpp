@@ -15,8 +15,6 @@ namespace weir::accounts {
 /// The sorted ids of the owner's contents, including removed ones; nothing when there are `limit` or more.
 result<std::optional<std::vector<content_id>>> content_ids_of(const records::reader& state, const owner_id& owner,
                                                               std::size_t limit);
-/// Visits the owner's contents, newest first and including removed ones, until `visit` returns false.
-status each_content_of(const records::reader& state, const owner_id& owner, const std::function<bool(content&)>& visit);
 
 struct usage {
   std::uint64_t bytes = 0, contents = 0, pins = 0;

@@ -27,8 +27,9 @@ result<std::uint64_t> credit_of(const records::reader& state, const owner_id& ac
 
 } // namespace fetch_work
 
-result<content> fetch_worker::fetch(const dag_fetch& request, const std::function<void(const dag_totals&)>& on_progress,
-                                    const std::stop_token& stop, std::shared_ptr<accounts::reservation> room) const {
+result<uploaded> fetch_worker::fetch(const dag_fetch& request,
+                                     const std::function<void(const dag_totals&)>& on_progress,
+                                     const std::stop_token& stop, std::shared_ptr<accounts::reservation> room) const {
   WEIR_TRY(const auto made_before, store->snapshot()->find<content>(content_id{request.id}));
   if (made_before)
     return made_before->value;
@@ -62,7 +63,7 @@ result<content> fetch_worker::fetch(const dag_fetch& request, const std::functio
   room->release(); // the pin or content is charged next
   crash_point("fetch.stored");
 
-  content made;
+  uploaded made;
   made.cid = request.cid;
   made.size = made.dag_size = totals.bytes;
   made.blocks = totals.blocks;

@@ -5,6 +5,7 @@
 // lists the fetches that may hold blocks, so that none are left behind by a crash.
 #include "actors/accounts/reservation.hpp"
 #include "actors/content/ledger.hpp"
+#include "actors/content/upload.hpp"
 #include "messages/actors/dag_fetcher.hpp"
 #include "messages/actors/ipfs.hpp"
 #include "messages/types/ipfs.hpp"
@@ -16,11 +17,11 @@ struct fetch_worker {
   std::shared_ptr<block_ledger> ledger;
   std::shared_ptr<dag_fetcher> network;
 
-  /// Makes the whole DAG durable, and returns a content with its CID and sizes. Blocks of an earlier run are not
+  /// Makes the whole DAG durable, and returns its CID and sizes. Blocks of an earlier run are not
   /// fetched again. After an error the blocks stay until `release`, and `room` keeps their bytes reserved.
   /// Without `room` they are reserved during this call.
-  result<content> fetch(const dag_fetch& request, const std::function<void(const dag_totals&)>& on_progress,
-                        const std::stop_token& stop, std::shared_ptr<accounts::reservation> room = {}) const;
+  result<uploaded> fetch(const dag_fetch& request, const std::function<void(const dag_totals&)>& on_progress,
+                         const std::stop_token& stop, std::shared_ptr<accounts::reservation> room = {}) const;
   /// Drops the blocks of a fetch, unless it has become a content.
   status release(const std::string& id) const;
   /// The owners and ids of the fetches that have not been released.

@@ -1,10 +1,10 @@
 #include "actors/providers/operators.hpp"
 
+#include "messages/types/text.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/filecoin/multiaddr.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <set>
 
 namespace weir {
@@ -17,8 +17,7 @@ std::string canonical_host(const std::string& text) {
   if (!parsed || parsed->parts().empty() || text.starts_with("/p2p"))
     return {};
   const auto& parts = parsed->parts();
-  auto host = parts[0].value;
-  std::ranges::transform(host, host.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  auto host = ascii_lower(parts[0].value);
   if (host.ends_with('.'))
     host.pop_back();
   if (host == "localhost" || host == "::1" || host == "::" || host == "0.0.0.0")

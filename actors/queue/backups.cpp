@@ -2,6 +2,7 @@
 
 #include "actors/cluster/replication/pins.hpp"
 #include "actors/pieces/block_index.hpp"
+#include "messages/types/times.hpp"
 #include "storage/records/backup.hpp"
 #include "storage/support/data_folder.hpp"
 
@@ -25,11 +26,8 @@ fs::path backup_folder(const fs::path& data, const queue_job& job) {
 
 /// The names of one job's backups sort by time.
 std::string backup_name(const queue_job& job, unix_ms time) {
-  const std::time_t seconds = time.value / 1000;
-  std::tm parts{};
-  std::array<char, 32> text{};
-  const auto size = std::strftime(text.data(), text.size(), "%Y%m%dT%H%M%S.", ::gmtime_r(&seconds, &parts));
-  return job.name + "." + std::string{text.data(), size} + std::to_string(1000 + time.value % 1000).substr(1) + "Z";
+  return job.name + "." + format_utc(time.value / 1000, "%Y%m%dT%H%M%S.")
+         + std::to_string(1000 + time.value % 1000).substr(1) + "Z";
 }
 
 /// Returns the names of the job's finished backups, newest first.

@@ -34,15 +34,16 @@ struct stall_detector::state {
   }
 
   static void check(const std::shared_ptr<state>& s) {
+    bool stalled = false;
     {
       const std::lock_guard lock{s->flag->mutex};
-      s->stalled = !s->flag->raised.exchange(false);
-      if (s->stalled)
+      stalled = !s->flag->raised.exchange(false);
+      if (stalled)
         s->flag->wakeup.emplace(s->self, next_check(s));
     }
-    if (!s->stalled)
+    if (!stalled)
       run_after(s->self, s->timer, s->timeout, next_check(s));
-    s->on_change(s->stalled);
+    s->on_change(stalled);
   }
 
   caf::scheduled_actor* self;
@@ -50,7 +51,6 @@ struct stall_detector::state {
   std::chrono::milliseconds timeout;
   std::function<void(bool)> on_change;
   std::shared_ptr<progress_flag> flag = std::make_shared<progress_flag>();
-  bool stalled = false;
 };
 
 stall_detector::stall_detector(caf::scheduled_actor* self, const timer_actor& timer, std::chrono::milliseconds timeout,
@@ -66,10 +66,6 @@ stall_detector::~stall_detector() {
 
 std::function<void()> stall_detector::reporter() const {
   return [flag = state_->flag] { flag->raise(); };
-}
-
-bool stall_detector::is_stalled() const {
-  return state_->stalled;
 }
 
 } // namespace weir

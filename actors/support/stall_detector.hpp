@@ -20,8 +20,6 @@ public:
 
   /// Returns the function with which the work reports progress. Any thread may call it, often and at any time.
   std::function<void()> reporter() const;
-  /// What `on_change` got last.
-  bool is_stalled() const;
 
 private:
   struct progress_flag;

@@ -1,6 +1,7 @@
 #include "actors/users/budgets.hpp"
 
 #include "actors/support/schema/records.hpp"
+#include "messages/types/units.hpp"
 
 #include <algorithm>
 
@@ -8,13 +9,12 @@ namespace weir {
 
 namespace {
 
-result<budgets::user_budget> parse_user_budget(const owner_id& owner, const std::string& text,
-                                               const accounts::account_options& options) {
+result<budgets::user_budget> parse_user_budget(const owner_id& owner, const std::string& text) {
   if (text == "none")
     return budgets::user_budget{owner, {}, 0};
   const auto slash = text.find('/');
   const auto amount = token_amount::parse_fil(text.substr(0, slash));
-  const auto period = options.parse_duration(slash == std::string::npos ? "" : text.substr(slash + 1));
+  const auto period = parse_duration(slash == std::string::npos ? "" : text.substr(slash + 1));
   if (!amount || amount->negative() || amount->decimal().size() > 40 || !period || *period <= 0)
     return fail(errc::invalid_argument, "`budget` must be AMOUNT/DURATION, such as 10FIL/30d, or none.",
                 text.substr(0, 100));
@@ -57,12 +57,11 @@ result<std::optional<budget_view>> user_budget_view(const records::reader& state
 }
 
 result<std::optional<budget_view>> change_user_budget(const records::reader& state, const owner_id& owner,
-                                                      const std::optional<std::string>& text,
-                                                      const accounts::account_options& options, epoch now,
+                                                      const std::optional<std::string>& text, epoch now,
                                                       transaction_builder& t) {
   if (!text)
     return user_budget_view(state, owner, now);
-  WEIR_TRY(const auto wanted, parse_user_budget(owner, *text, options));
+  WEIR_TRY(const auto wanted, parse_user_budget(owner, *text));
   WEIR_CHECK(budgets::set_user_budget(state, wanted, now, t));
   if (wanted.period == 0)
     return std::optional<budget_view>{};

@@ -1,6 +1,5 @@
 #pragma once
 // Reads, changes and shows the budgets of users.
-#include "actors/accounts/options.hpp"
 #include "actors/deals/budget/user_budgets.hpp"
 #include "actors/support/schema/type.hpp"
 
@@ -19,8 +18,7 @@ result<std::optional<budget_view>> user_budget_view(const records::reader& state
 
 /// Adds the change to `t`, unless `text` is absent. It is AMOUNT/DURATION or `none`. Returns the budget as it will be.
 result<std::optional<budget_view>> change_user_budget(const records::reader& state, const owner_id& owner,
-                                                      const std::optional<std::string>& text,
-                                                      const accounts::account_options& options, epoch now,
+                                                      const std::optional<std::string>& text, epoch now,
                                                       transaction_builder& t);
 
 } // namespace weir

@@ -72,8 +72,7 @@ task<user_view> update_account(const request_context& c, const update_user& q) {
     view = user_view::of(after);
     transaction_builder t;
     WEIR_CHECK(change_user(newest, before, after, c.who.token_hash, t));
-    WEIR_TRY(view.budget, change_user_budget(newest, after.name, q.budget, account_service::of(c).parts.options,
-                                             c.current_epoch(), t));
+    WEIR_TRY(view.budget, change_user_budget(newest, after.name, q.budget, c.current_epoch(), t));
     return t;
   };
   WEIR_AWAIT(auto changed, c.commit<user_view>(build, {.patient = false}));

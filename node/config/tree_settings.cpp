@@ -18,7 +18,7 @@ tree_options tree_settings(const node_options& o, std::string_view network) {
   if (!o.max_price.zero())
     t.limits.max_price = t.limits.max_verified_price = o.max_price;
   t.wallet.max_fee = o.max_fee;
-  t.accounts = {o.auth_url, o.auth_server, parse_duration};
+  t.accounts = {o.auth_url, o.auth_server};
   t.limits.only = o.providers;
   t.limits.excluded = o.exclude_providers;
   t.deals.budget = {o.budget, o.budget_period};

@@ -168,7 +168,7 @@ private:
     return {};
   }
 
-  status keep(const replicated_object& object, const content& made, const content_id& holder) const {
+  status keep(const replicated_object& object, const uploaded& made, const content_id& holder) const {
     const weir::pin wanted{object.owner,        object.root, object.pin.recursive, object.pin.name,
                            world_.wall().value, made.blocks, made.dag_size};
     const auto pinned = parts_.pins->take_over(wanted, holder);

@@ -2,7 +2,6 @@
 
 #include "actors/accounts/usage.hpp"
 #include "actors/content/pins.hpp"
-#include "actors/deals/rollup_rules.hpp"
 #include "actors/ipfs/fetch_scheduler.hpp"
 #include "actors/ipfs/fetches.hpp"
 #include "actors/ipfs/service_pins.hpp"
@@ -38,24 +37,18 @@ struct running_fetch {
   fetch_key key() const { return {request.owner, request.id}; }
 };
 
-content content_of(const dag_fetch& request, content made, epoch now, unix_ms time) {
-  made.id = content_id{request.id};
-  made.owner = request.owner;
-  made.name = request.name.empty() ? request.cid.text() : request.name;
-  made.copies = request.copies;
-  made.bucket_name = request.bucket_name;
-  made.providers = request.providers;
-  made.may_be_dropped = request.may_be_dropped;
-  made.allow_padding = request.allow_padding;
-  if (!ffs::instance_of(request.owner).value.empty())
-    made.use = content_use::stage; // as for an upload, a storage config decides about deals
-  made.created_at = now;
-  made.created = time;
-  reach(made, content_state::stored, now, time);
-  return made;
+content content_of(const dag_fetch& request, const uploaded& dag, epoch now, unix_ms time) {
+  const open_upload settings{.owner = request.owner,
+                             .name = request.name.empty() ? request.cid.text() : request.name,
+                             .bucket_name = request.bucket_name,
+                             .copies = request.copies,
+                             .may_be_dropped = request.may_be_dropped,
+                             .providers = request.providers,
+                             .allow_padding = request.allow_padding};
+  return make_content(content_id{request.id}, settings, dag, now, time);
 }
 
-void record_outcome(const result<content>& outcome, const fetch_meter& meter, dag_fetch& f, transaction_builder& t) {
+void record_outcome(const result<uploaded>& outcome, const fetch_meter& meter, dag_fetch& f, transaction_builder& t) {
   f.state = outcome ? fetch_state::done : fetch_state::failed;
   f.blocks = outcome ? outcome->blocks : meter.blocks.load();
   f.bytes = outcome ? outcome->dag_size : meter.bytes.load();
@@ -185,7 +178,7 @@ private:
     co_return nothing{};
   }
 
-  task<content> transfer(running_fetch& fetch) {
+  task<uploaded> transfer(running_fetch& fetch) {
     if (fetch.request.state == fetch_state::queued)
       std::ignore = update(fetch.key(), [](dag_fetch& f, transaction_builder& t) {
         f.state = fetch_state::fetching;
@@ -234,7 +227,7 @@ private:
   }
 
   /// Makes the fetched DAG a pin or a content, and public if the fetch asks for that. Returns `sizes`.
-  task<content> keep(const dag_fetch& request, content sizes) {
+  task<uploaded> keep(const dag_fetch& request, uploaded sizes) {
     const content_id id{request.id};
     publish_root root{request.cid, request.owner, id};
     if (request.as_content) {

@@ -31,12 +31,11 @@ TEST_F(stall_detection, reports_a_stall_once_and_its_end_without_a_timer) {
   advance(timeout);
   advance(timeout);
   EXPECT_EQ(changes, (std::vector{false, true}));
-  EXPECT_TRUE(detector->is_stalled());
   report();
   run();
   EXPECT_EQ(changes, (std::vector{false, true, false}));
   advance(timeout);
-  EXPECT_TRUE(detector->is_stalled());
+  EXPECT_EQ(changes, (std::vector{false, true, false, true}));
 }
 
 TEST_F(stall_detection, is_silent_after_it_has_been_destroyed) {
