@@ -1,18 +1,22 @@
 #!/usr/bin/env python3
 """A member dies after each durable step between a content's blocks and its replicated piece, and loses nothing."""
 import contextlib
-import http.client
 import pathlib
 import random
 
 from cluster_fixture import Cluster, Member, eventually
-from harness import CRASHED, check, run_tests, weir
+from harness import CRASHED, Failure, check, run_tests, weir
 
 DATA = random.Random(1).randbytes(50_000)
 
 
 def await_crash(member: Member, point: str) -> None:
     check(member.wait_exit() == CRASHED, f"{member.name} did not reach {point}: {member.tail()}")
+
+
+def close_bucket(member: Member) -> None:
+    with contextlib.suppress(Failure):  # the member may die before it answers
+        weir(member.api, "bucket", "close", "global")
 
 
 def the_only_copy_survives_each_step(folder: pathlib.Path) -> None:
@@ -33,16 +37,14 @@ def the_only_copy_survives_each_step(folder: pathlib.Path) -> None:
         cluster.leader()
         check_data(a)
 
-        with contextlib.suppress(OSError, http.client.HTTPException):
-            a.api.post("/api/v1/buckets/global/close", {})
+        close_bucket(a)
         await_crash(a, "unregistered")
         check_data(a.restart())
 
         a.restart(WEIR_CRASH_AT="cluster.blocks_released")
         cluster.leader()
         a.api.upload("second", {"file": DATA[::-1]})
-        with contextlib.suppress(OSError, http.client.HTTPException):
-            a.api.post("/api/v1/buckets/global/close", {})
+        close_bucket(a)
         await_crash(a, "blocks_released")
         check_data(a.restart())
 
