@@ -32,7 +32,8 @@ result<uploaded> fetch_worker::fetch(const dag_fetch& request,
                                      const std::stop_token& stop, std::shared_ptr<accounts::reservation> room) const {
   WEIR_TRY(const auto made_before, store->snapshot()->find<content>(content_id{request.id}));
   if (made_before)
-    return made_before->value;
+    return uploaded{made_before->value.cid, made_before->value.size, made_before->value.dag_size,
+                    made_before->value.blocks, made_before->value.files};
   const records::local_mutation mark{fetch_work::unreleased_table, request.id, request.owner.value};
   WEIR_CHECK(store->local_write({&mark, 1}, records::durability::lazy));
 
