@@ -4,9 +4,9 @@
 //
 // The contents stay in the old piece, whose file serves their blocks, until one transaction records the new pieces,
 // moves the placements and retires the old piece. A crash before that commit leaves only a file without a record.
+#include "actors/pieces/files/shelf.hpp"
 #include "actors/pieces/options.hpp"
-#include "actors/pieces/shelf.hpp"
-#include "actors/providers/select.hpp"
+#include "actors/providers/selection/select.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/pieces.hpp"
 
@@ -17,9 +17,6 @@ namespace weir {
 /// The live contents of a piece. Empty when the piece cannot be replaced: it is retired, a provider may still download
 /// it, one of its contents has parts in other pieces, or an FFS content shares it.
 result<std::vector<content>> movable_contents(const records::reader& state, const piece& p);
-
-/// Creates the record of a built piece, or merges it into the record of the same piece built earlier.
-status record_piece(const records::reader& state, const piece& made, transaction_builder& t);
 
 /// The part of a transaction that moves contents from old pieces into built ones.
 class piece_replacement {

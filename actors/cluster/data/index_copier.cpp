@@ -1,8 +1,8 @@
 #include "actors/cluster/data/index_copier.hpp"
 
-#include "actors/cluster/data/data_replicas.hpp"
-#include "actors/cluster/data/member_reads.hpp"
-#include "actors/datasets/dataset_contents.hpp"
+#include "actors/cluster/copies/member_reads.hpp"
+#include "actors/cluster/objects/data_replicas.hpp"
+#include "actors/datasets/records/dataset_contents.hpp"
 #include "actors/support/subscription.hpp"
 #include "storage/support/crash_point.hpp"
 

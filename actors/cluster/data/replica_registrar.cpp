@@ -1,9 +1,9 @@
 #include "actors/cluster/data/replica_registrar.hpp"
 
-#include "actors/cluster/data/data_replicas.hpp"
-#include "actors/cluster/data/piece_copies.hpp"
-#include "actors/cluster/replication/release_check.hpp"
-#include "actors/pieces/old_place.hpp"
+#include "actors/catalog/old_place.hpp"
+#include "actors/cluster/copies/piece_copies.hpp"
+#include "actors/cluster/copies/release_check.hpp"
+#include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/support/subscription.hpp"
 #include "storage/support/crash_point.hpp"
 

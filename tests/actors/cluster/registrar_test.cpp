@@ -1,6 +1,6 @@
 // The services `member_registrar`, `leader_registrar` and `index_copier`.
-#include "actors/cluster/data/member_reads.hpp"
-#include "actors/content/ledger.hpp"
+#include "actors/cluster/copies/member_reads.hpp"
+#include "actors/holdings/ledger.hpp"
 #include "tests/actors/cluster/member_fixture.hpp"
 
 namespace weir::cluster::registrar_tests {
