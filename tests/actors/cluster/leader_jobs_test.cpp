@@ -13,7 +13,8 @@ TEST_F(leader_jobs, a_due_job_runs_only_while_the_member_leads) {
   job.settings = {.kind = "offload", .every = 10};
   ASSERT_TRUE(request(job));
   const auto finished_runs = [&] {
-    return std::ranges::count_if(all<queue_run>(), [](const auto& r) { return r.job == "often" && r.state == "done"; });
+    return std::ranges::count_if(all<queue::queue_run>(),
+                                 [](const auto& r) { return r.job == "often" && r.state == "done"; });
   };
   pass_seconds(15);
   EXPECT_EQ(finished_runs(), 0);
