@@ -27,11 +27,13 @@ result<std::uint64_t> credit_of(const records::reader& state, const owner_id& ac
 
 } // namespace fetch_work
 
-result<content> fetch_worker::fetch(const dag_fetch& request, const std::function<void(const dag_totals&)>& on_progress,
-                                    const std::stop_token& stop, std::shared_ptr<accounts::reservation> room) const {
+result<uploaded> fetch_worker::fetch(const dag_fetch& request,
+                                     const std::function<void(const dag_totals&)>& on_progress,
+                                     const std::stop_token& stop, std::shared_ptr<accounts::reservation> room) const {
   WEIR_TRY(const auto made_before, store->snapshot()->find<content>(content_id{request.id}));
   if (made_before)
-    return made_before->value;
+    return uploaded{made_before->value.cid, made_before->value.size, made_before->value.dag_size,
+                    made_before->value.blocks, made_before->value.files};
   const records::local_mutation mark{fetch_work::unreleased_table, request.id, request.owner.value};
   WEIR_CHECK(store->local_write({&mark, 1}, records::durability::lazy));
 
@@ -62,7 +64,7 @@ result<content> fetch_worker::fetch(const dag_fetch& request, const std::functio
   room->release(); // the pin or content is charged next
   crash_point("fetch.stored");
 
-  content made;
+  uploaded made;
   made.cid = request.cid;
   made.size = made.dag_size = totals.bytes;
   made.blocks = totals.blocks;
