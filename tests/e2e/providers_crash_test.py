@@ -84,7 +84,7 @@ def an_approval_a_transfer_and_a_check_stay_recorded(folder: pathlib.Path) -> No
     with running(folder, "--devnet", "--devnet-profile", "real", "--providers", "f01000") as node:
         control(node).post("/devnet/providers/f01000", {"min-piece": "1048576"})
         check(node.start(), node.process.tail())  # it asks again at its start
-        until("the ask", lambda: any(p["id"] == "f01000" and p["minPieceSize"] == 1048576
+        until("the ask", lambda: any(p["id"] == "f01000" and p["minPiece"] == 1048576
                                      for p in node.api.everything("/api/v1/providers")), node)
         store(node)
 
