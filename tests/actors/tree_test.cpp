@@ -1,4 +1,5 @@
 // The table of actors: which actors a node starts, in which order, and which handles it has.
+#include "actors/support/service/directory.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 namespace weir::test {

@@ -51,7 +51,9 @@ task<nothing> tracker_state::scrub_regularly() {
     save_scrub_state(d, scrub_finished_key, std::to_string(finished.value));
   const auto interval =
       static_cast<std::int64_t>(std::min(d.cluster->settings.scrub_interval_s, max_scrub_interval_s)) * 1000;
-  while (interval != 0) {
+  if (interval == 0)
+    co_return nothing{};
+  for (;;) { // until the actor exits
     const auto wait = std::clamp<std::int64_t>(finished.value + interval - d.world.wall().value, 0, interval);
     WEIR_AWAIT_CHECK(delay(std::chrono::milliseconds{wait}));
     WEIR_AWAIT_RESULT(const auto outcome, scrub(check_depth::paced_hash, load_scrub_state(d, scrub_cursor_key)));
@@ -60,7 +62,6 @@ task<nothing> tracker_state::scrub_regularly() {
     save_scrub_state(d, scrub_cursor_key, std::nullopt);
     save_scrub_state(d, scrub_finished_key, std::to_string(finished.value));
   }
-  co_return nothing{};
 }
 
 task<nothing> tracker_state::check_external_pins_regularly() {

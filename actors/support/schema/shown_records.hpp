@@ -50,7 +50,7 @@ using record_rule = bool (*)(const record_viewer&, const typename records::table
 namespace shown {
 
 template <class Key>
-const Key& first_of(const Key& key) {
+Key& first_of(Key& key) {
   return key;
 }
 template <class First, class... Rest>

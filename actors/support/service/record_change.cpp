@@ -1,6 +1,7 @@
 #include "actors/support/service/record_change.hpp"
 
 #include "actors/support/prepare.hpp"
+#include "actors/support/self.hpp"
 #include "actors/support/service/ask.hpp"
 
 namespace weir {
