@@ -6,6 +6,7 @@
 #include "actors/cluster/data/holders.hpp"
 #include "actors/cluster/objects/components.hpp"
 #include "actors/credentials/credentials.hpp"
+#include "actors/encryption/archive_context.hpp"
 #include "actors/holdings/pins.hpp"
 #include "actors/holdings/shared_pin_set.hpp"
 #include "actors/queue/cluster_jobs.hpp"
@@ -35,6 +36,7 @@ public:
     actors.stopping = std::make_shared<std::atomic<bool>>(false);
     actors.pool = std::make_shared<blocking_pool>(this->parts.detach);
     actors.directory = std::make_shared<service_directory>();
+    actors.archive = std::make_shared<archive_context>(archive_context{this->options.archive, this->parts.keys});
   }
 
   tree start() {
@@ -215,7 +217,8 @@ private:
             .stopping = spawning_fenced_ ? term_ended_ : actors.stopping,
             .cluster = parts.cluster,
             .pool = actors.pool,
-            .directory = actors.directory};
+            .directory = actors.directory,
+            .archive = actors.archive};
   }
 
   std::shared_ptr<const dataset_backends> backends() const {

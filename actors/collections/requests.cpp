@@ -15,7 +15,7 @@ schema::map<std::string> metadata_of(const std::vector<entry_header>& headers) {
 
 void collection_view::describe(schema::builder& f) {
   f.named("Collection");
-  collection::fields(*this, f);
+  f.record<collection>(*this);
 }
 
 collection_entry_view collection_entry_view::of(const collection_entry& entry) {

@@ -16,7 +16,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
-constexpr std::string_view named = ".piece", building = "build-", unnamed = ".part";
+constexpr std::string_view named = ".piece", plain_named = ".plain", building = "build-", unnamed = ".part";
 
 } // namespace
 
@@ -26,11 +26,27 @@ fs::path piece_path(const fs::path& folder, const cid& piece) {
 
 std::optional<cid> piece_named(const fs::path& file) {
   auto id = cid::parse(file.stem().string());
-  return id && file.extension() == named ? std::optional{*id} : std::nullopt;
+  return id && (file.extension() == named || file.extension() == plain_named) ? std::optional{*id} : std::nullopt;
+}
+
+fs::path plain_pack_path(const fs::path& folder, const cid& piece) {
+  return folder / (piece.text() + std::string{plain_named});
 }
 
 fs::path piece_shelf::path_of(const cid& piece) const {
+  auto plain = plain_pack_path(folder_, piece);
+  std::error_code failed;
+  if (fs::exists(plain, failed) || ledger_->blocks().pack_at(plain)) // a pack whose file was lost keeps its name
+    return plain;
   return piece_path(folder_, piece);
+}
+
+fs::path piece_shelf::cid_list_path(const cid& piece) const {
+  return folder_ / (piece.text() + ".cids");
+}
+
+fs::path piece_shelf::path_for(const piece& p) const {
+  return p.encrypted ? plain_pack_path(folder_, p.cid) : piece_path(folder_, p.cid);
 }
 
 bool piece_shelf::has_file(const cid& piece) const {
@@ -41,7 +57,7 @@ bool piece_shelf::has_file(const cid& piece) const {
 bool piece_shelf::has_whole(const piece& p) const {
   std::error_code failed;
   auto size = fs::file_size(path_of(p.cid), failed);
-  return !failed && size == p.unpadded_size();
+  return !failed && size == p.file_size();
 }
 
 std::optional<bool> piece_shelf::known_good(const cid& piece) const {

@@ -16,6 +16,9 @@ namespace weir {
 
 /// pieces/<cid>.piece
 std::filesystem::path piece_path(const std::filesystem::path& folder, const cid& piece);
+/// pieces/<cid>.plain: the plain CAR of an encrypted piece. It has another name than a piece file, so that code which
+/// sends `piece_path` to a provider finds nothing.
+std::filesystem::path plain_pack_path(const std::filesystem::path& folder, const cid& piece);
 /// The piece whose file has this name; nothing for other files.
 std::optional<cid> piece_named(const std::filesystem::path& file);
 
@@ -26,7 +29,11 @@ public:
 
   block_ledger& ledger() { return *ledger_; }
   block_store& blocks() { return ledger_->blocks(); }
+  /// The local file, which for an encrypted piece is plain and must not reach a provider. Use `path_for` to create one.
   std::filesystem::path path_of(const cid& piece) const;
+  std::filesystem::path path_for(const piece& p) const;
+  /// The digests of an encrypted piece's outer blocks, which can be computed again from its plain CAR.
+  std::filesystem::path cid_list_path(const cid& piece) const;
   bool has_file(const cid& piece) const;
   /// The file is here and as long as it has to be.
   bool has_whole(const piece& p) const;

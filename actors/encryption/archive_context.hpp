@@ -1,0 +1,22 @@
+#pragma once
+// What the actors of one tree share for encryption and the catalog. They reach it as `domain::archive`.
+#include "messages/types/encryption.hpp"
+
+#include <memory>
+
+namespace weir {
+
+namespace filecoin {
+class keystore;
+}
+class catalog_supplier;
+
+struct archive_context {
+  archive_options options;
+  /// Only read, through actors/encryption/archive_keys.hpp. Its files are replaced atomically, so any thread may.
+  std::shared_ptr<const filecoin::keystore> keys;
+  /// Set before the first actor starts. If it is null, pieces carry no catalog.
+  std::shared_ptr<catalog_supplier> catalog = {};
+};
+
+} // namespace weir
