@@ -6,6 +6,8 @@
 
 namespace weir::age {
 
+inline constexpr std::string_view version_line = "age-encryption.org/v1\n";
+
 /// Limits of a header that is read. Each X25519 stanza costs one key agreement for each identity.
 inline constexpr std::size_t max_header_size = 64 << 10;
 inline constexpr std::size_t max_stanzas = 128;

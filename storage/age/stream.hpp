@@ -42,7 +42,7 @@ public:
 private:
   status consume(bytes_view encrypted);
   status read_header(bytes_view& encrypted);
-  status emit(bool last);
+  status emit_chunk();
 
   std::vector<identity> keys_;
   sink out_;
@@ -50,6 +50,7 @@ private:
   std::optional<payload_cipher> cipher_;
   bytes encrypted_, plain_;
   std::uint64_t index_ = 0;
+  bool ended_ = false; ///< the last chunk has been decrypted
   status state_;
 };
 

@@ -8,6 +8,7 @@
 //
 // A user's block can imitate a directory in a CAR that has none. So an
 // attachment proves nothing by being there: verify what it says.
+#include "storage/encrypted/block_offsets.hpp"
 #include "storage/encrypted/range_reader.hpp"
 #include "storage/pieces/piece_file.hpp"
 
@@ -39,6 +40,11 @@ std::uint64_t max_attachment_size(std::uint64_t room);
 /// The plain CAR that is `car` followed by the attachments and their directory. Offsets in `car` do not move.
 /// errc::too_large over `max_attachments`. Producing it is errc::changed if a source gives another size than declared.
 result<segment_source> with_attachments(segment_source car, std::vector<attachment> attachments);
+
+/// The size that `with_attachments` gives a data CAR of `data_size` with the offsets of `blocks` and, unless
+/// `catalog_size` is zero, a catalog part. A planner compares it with `max_plain_size`.
+std::uint64_t plain_size_of(std::uint64_t data_size, std::span<const block_offset> blocks,
+                            std::uint64_t catalog_size = 0);
 
 struct attachment_entry {
   attachment_kind kind = attachment_kind::block_offsets;

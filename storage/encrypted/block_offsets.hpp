@@ -17,6 +17,9 @@ struct block_offset {
 /// errc::invalid_argument unless the blocks are in the order of the CAR and do not overlap.
 result<bytes> encode_block_offsets(std::span<const block_offset> blocks);
 
+/// The size of that encoding.
+std::uint64_t block_offsets_size(std::span<const block_offset> blocks);
+
 /// Calls `visit` for each block, in order. Its error stops the decoding.
 /// errc::malformed, also for a block that ends after `data_size`; errc::unsupported for another version.
 status decode_block_offsets(bytes_view encoded, std::uint64_t data_size,

@@ -4,7 +4,7 @@
 //   plain CAR -> age v1 file -> one UnixFS file in the outer CAR -> zero filling
 //
 //   outer CAR = front, group, group, …
-//   front     = CAR header, root node, raw leaf with the age header and nonce
+//   front     = CAR header, raw leaf with the age header and nonce, root node
 //   group     = raw leaves of one age chunk each, then the node that links them
 //
 // Every position follows from the size of the plain CAR, which the root node

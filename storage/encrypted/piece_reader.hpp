@@ -19,7 +19,7 @@ namespace weir::encrypted {
 
 struct read_plan {
   extent plain;
-  /// At most two ranges of the outer CAR: the leaves, and the node of the last group unless it is cached or near.
+  /// At most two ranges of the outer CAR: the leaves, and the node of the last group unless it is cached or adjacent.
   /// For a read within one chunk they total 64 KiB and a node of at most 52 KiB.
   std::vector<extent> fetch;
   /// The leaf digests of the last group, if the reader had them.
@@ -30,7 +30,8 @@ struct read_plan {
 class piece_reader {
 public:
   /// Opens a piece from its first bytes; more than the front does no harm. `root` is the recorded outer root or the
-  /// deal's label. Without it, any piece that opens with one of `keys` is accepted.
+  /// deal's label. Without it, any piece that opens with one of `keys` is accepted: what is read is still authentic,
+  /// but only reading the last byte proves the plain size, and only reading all of them proves the root.
   /// errc::unsupported if the bytes are not an encrypted piece (a plain one, for example); errc::forbidden if no
   /// identity opens it; errc::corrupt if the front is damaged, truncated or not that of `root`.
   static result<piece_reader> open(bytes_view front, age::identities keys, const cid& root = {});
