@@ -1,5 +1,6 @@
 #include "actors/tree.hpp"
 
+#include "actors/cluster/consensus/feature_gate.hpp"
 #include "actors/cluster/consensus/fence.hpp"
 #include "actors/cluster/context.hpp"
 #include "actors/cluster/data/data_server.hpp"
@@ -37,6 +38,8 @@ public:
     actors.pool = std::make_shared<blocking_pool>(this->parts.detach);
     actors.directory = std::make_shared<service_directory>();
     actors.archive = std::make_shared<archive_context>(archive_context{this->options.archive, this->parts.keys});
+    if (clustered())
+      actors.archive->feature_level = cluster::feature_level_in;
   }
 
   tree start() {

@@ -1,6 +1,7 @@
 #pragma once
 // What the actors of one tree share for encryption and the catalog. They reach it as `domain::archive`.
 #include "messages/types/encryption.hpp"
+#include "messages/types/result.hpp"
 
 #include <memory>
 
@@ -8,6 +9,9 @@ namespace weir {
 
 namespace filecoin {
 class keystore;
+}
+namespace records {
+class reader;
 }
 class catalog_supplier;
 
@@ -17,6 +21,8 @@ struct archive_context {
   std::shared_ptr<const filecoin::keystore> keys;
   /// Set before the first actor starts. If it is null, pieces carry no catalog.
   std::shared_ptr<catalog_supplier> catalog = {};
+  /// Reads the cluster's feature level. Null on a node that is alone.
+  result<std::uint64_t> (*feature_level)(const records::reader&) = nullptr;
 };
 
 } // namespace weir

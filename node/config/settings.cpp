@@ -52,6 +52,17 @@ status into_budget(node_options& o, text t) {
   return {};
 }
 
+/// One of the two switches `encrypt` and `no-encrypt`. False means that it is not given.
+status into_encryption(std::optional<bool>& encrypt, text t, bool meaning) {
+  bool is_given = false;
+  WEIR_CHECK(into_switch(is_given, t));
+  if (is_given)
+    encrypt = meaning;
+  else if (encrypt == meaning)
+    encrypt.reset();
+  return {};
+}
+
 constexpr auto all_settings = std::to_array<setting>({
     {"data", "DIR", "folder for all data of the node, including its keys; required", "",
      [](node_options& o, text t) { return into_path(o.data, t); }},
@@ -194,6 +205,11 @@ constexpr auto all_settings = std::to_array<setting>({
      into_budget},
     {"allow-padding", "", "pay for pieces that are over 90 % padding without `weir piece approve`", "off",
      [](node_options& o, text t) { return into_switch(o.allow_padding, t); }},
+    {"no-encrypt", "", "stop encrypting new pieces by default; the node keeps this setting", "the stored setting",
+     [](node_options& o, text t) { return into_encryption(o.archive.encrypt, t, false); }},
+    {"encrypt", "", "encrypt new pieces with a key that derives from the seed; the node keeps this setting",
+     "the stored setting, which is off at first",
+     [](node_options& o, text t) { return into_encryption(o.archive.encrypt, t, true); }},
     {"providers", "ID,…", "make deals only with these providers; they need not be in the power table", "any provider",
      [](node_options& o, text t) { return into(o.providers, parse_providers(split_provider_list(t))); }},
     {"exclude-providers", "ID,…", "make no new deals with these providers", "none",
@@ -310,6 +326,8 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
       {"chain-rate", std::to_string(o.chain_rate)},
       {"budget", o.budget_period == 0 ? "none" : o.budget.fil() + "/" + std::to_string(o.budget_period) + "epochs"},
       {"allow-padding", flag(o.allow_padding)},
+      {"encrypt", flag(o.archive.encrypt.value_or(false))},
+      {"no-encrypt", flag(!o.archive.encrypt.value_or(true))},
       {"providers", provider_list_text(o.providers)},
       {"exclude-providers", provider_list_text(o.exclude_providers)},
       {"devnet-seed", std::to_string(o.devnet_seed)},

@@ -35,7 +35,7 @@ result<std::vector<content>> by_bucket(const caller& who, const records::reader&
   if (contents.empty())
     return fail(errc::precondition, "The bucket has no contents that wait to be packed.", id);
   for (const auto& group : group_by_providers(contents)) {
-    WEIR_TRY(const auto waiting, joinable_pieces(state, b, group.contents[0].providers));
+    WEIR_TRY(const auto waiting, joinable_pieces(state, b, group.contents[0]));
     for (const auto& p : waiting) {
       WEIR_TRY(const auto more, movable_contents(state, p));
       contents.insert(contents.end(), more.begin(), more.end());
