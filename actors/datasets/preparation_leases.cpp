@@ -34,7 +34,7 @@ result<transaction_builder> register_car(const cluster_context& cluster, const r
     WEIR_CHECK(cluster::report_gained(cluster, state, id, "generated", t));
   else
     WEIR_CHECK(cluster::replicate(cluster, state,
-                                  {.id = id, .root = piece_id, .size = p->value.unpadded_size(), .reason = "generated"},
+                                  {.id = id, .root = piece_id, .size = p->value.file_size(), .reason = "generated"},
                                   true, t));
   return t;
 }
@@ -69,7 +69,7 @@ build_transaction with_replicas(const domain& d, std::vector<stored_car> cars, b
     WEIR_TRY(auto t, step(newest));
     for (std::size_t i = 0; i < cars.size() && !t.empty(); ++i)
       WEIR_CHECK(
-          cluster::replicate_piece(*cluster, newest, {.cid = cars[i].piece, .padded_size = cars[i].piece_size}, t));
+          cluster::replicate_piece(*cluster, newest, piece_of(cars[i]), t));
     return t;
   };
 }

@@ -3,6 +3,7 @@
 #include "actors/catalog/old_place.hpp"
 #include "actors/cluster/objects/pins.hpp"
 #include "actors/pieces/files/car_states.hpp"
+#include "actors/pieces/files/plain_packs.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/pieces/piece_file.hpp"
 #include "storage/support/crash_point.hpp"
@@ -33,6 +34,16 @@ fs::path plain_pack_path(const fs::path& folder, const cid& piece) {
   return folder / (piece.text() + std::string{plain_named});
 }
 
+fs::path local_piece_path(const fs::path& folder, const cid& piece) {
+  auto plain = plain_pack_path(folder, piece);
+  std::error_code failed;
+  return fs::exists(plain, failed) ? plain : piece_path(folder, piece);
+}
+
+fs::path local_piece_path(const fs::path& folder, const piece& p) {
+  return p.encrypted ? plain_pack_path(folder, p.cid) : piece_path(folder, p.cid);
+}
+
 fs::path piece_shelf::path_of(const cid& piece) const {
   auto plain = plain_pack_path(folder_, piece);
   std::error_code failed;
@@ -42,11 +53,11 @@ fs::path piece_shelf::path_of(const cid& piece) const {
 }
 
 fs::path piece_shelf::cid_list_path(const cid& piece) const {
-  return folder_ / (piece.text() + ".cids");
+  return cid_list_in(folder_, piece);
 }
 
 fs::path piece_shelf::path_for(const piece& p) const {
-  return p.encrypted ? plain_pack_path(folder_, p.cid) : piece_path(folder_, p.cid);
+  return local_piece_path(folder_, p);
 }
 
 bool piece_shelf::has_file(const cid& piece) const {
@@ -114,9 +125,12 @@ void piece_shelf::remove_unfinished(const records::reader& state) const {
       auto b = state.find<bucket>(id);
       return b && (!*b || (*b)->value.state == bucket_state::complete);
     }
-    const auto end = name.find(std::string{named} + ".fetch");
-    auto id = cid::parse(name.substr(0, end));
-    if (end == name.npos || !id)
+    const auto end = std::min(name.find('.'), name.size());
+    const auto id = cid::parse(name.substr(0, end));
+    const auto kind = name.substr(end);
+    if (id && kind.starts_with(".cids"))
+      return !claimed(*id) && !has_file(*id);
+    if (!id || !(kind.starts_with(std::string{named} + ".fetch") || kind.starts_with(std::string{plain_named} + ".fetch")))
       return false;
     auto p = state.find<piece>(*id);
     return p && (!*p || (*p)->value.local || (*p)->value.state == piece_state::retired);
@@ -175,6 +189,7 @@ result<bool> piece_shelf::take_down(const cid& piece, const std::function<bool()
   bool was = fs::remove(file, code);
   if (code)
     return fail(errc::io, "The piece file could not be deleted: " + code.message() + ".", file.string());
+  WEIR_CHECK(remove_file(cid_list_path(piece)));
   note_good(piece, std::nullopt);
   if (gone)
     WEIR_CHECK(gone());
@@ -198,9 +213,20 @@ status piece_shelf::release_packed(const records::reader& state, const content_i
   return {};
 }
 
-result<bool> is_piece(const std::filesystem::path& file, const piece& p, const std::function<status()>& go_on) {
+result<bool> is_piece(const std::filesystem::path& file, const piece& p, const std::function<status()>& go_on,
+                      const piece_keys& keys) {
+  if (p.encrypted)
+    return is_plain_pack_of(file, p, keys, go_on);
   WEIR_TRY(auto found, commp_of_file(file, go_on));
   return found.padded_size <= p.padded_size && piece_cid_v1(extended_to(found, p.padded_size).root) == p.cid;
+}
+
+result<bool> is_undamaged_piece(const std::filesystem::path& file, const piece& p, const std::function<status()>& go_on,
+                                const piece_keys& keys) {
+  auto same = is_piece(file, p, go_on, keys);
+  if (same || !p.encrypted || (same.error().code != errc::precondition && same.error().code != errc::disk_full))
+    return same;
+  return has_intact_blocks(file, p, go_on);
 }
 
 } // namespace weir

@@ -5,6 +5,7 @@
 // (restorer) and whoever takes them away (dropper). Long, synchronous;
 // thread-safe, one change at a time.
 #include "actors/holdings/ledger.hpp"
+#include "actors/pieces/files/piece_keys.hpp"
 
 #include <filesystem>
 #include <functional>
@@ -19,6 +20,9 @@ std::filesystem::path piece_path(const std::filesystem::path& folder, const cid&
 /// pieces/<cid>.plain: the plain CAR of an encrypted piece. It has another name than a piece file, so that code which
 /// sends `piece_path` to a provider finds nothing.
 std::filesystem::path plain_pack_path(const std::filesystem::path& folder, const cid& piece);
+/// Whichever of the two exists, for reading blocks. Never send it to a provider.
+std::filesystem::path local_piece_path(const std::filesystem::path& folder, const cid& piece);
+std::filesystem::path local_piece_path(const std::filesystem::path& folder, const piece& p);
 /// The piece whose file has this name; nothing for other files.
 std::optional<cid> piece_named(const std::filesystem::path& file);
 
@@ -95,7 +99,12 @@ private:
   std::function<void(const cid&)> unclaimed_;
 };
 
-/// errc::io, errc::not_found, and the error of `go_on`.
-result<bool> is_piece(const std::filesystem::path& file, const piece& p, const std::function<status()>& go_on);
+/// Whether the file is the piece's local file. errc::io, errc::not_found, and the error of `go_on`. For an encrypted
+/// piece also errc::precondition without its key, and errc::disk_full.
+result<bool> is_piece(const std::filesystem::path& file, const piece& p, const std::function<status()>& go_on,
+                      const piece_keys& keys);
+/// The same for a check that only reports. Where an encrypted piece cannot be computed, its blocks are verified.
+result<bool> is_undamaged_piece(const std::filesystem::path& file, const piece& p, const std::function<status()>& go_on,
+                                const piece_keys& keys);
 
 } // namespace weir

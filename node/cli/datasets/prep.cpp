@@ -45,6 +45,8 @@ void print_status(context& c, const json::value& set) {
     c.line(fill("problem  {problem.message}", set));
   c.line(fill("files    {files}, {bytes:size}", set));
   c.line("CARs     " + cars_of(set) + fill(", for deals of {dealSize:size}", set));
+  if (set["encryption"].text == "on")
+    c.line("pieces   encrypted");
   if (set["skipped"].text != "0")
     c.line(fill("skipped  {skipped}; `weir prep skipped {name}` lists them", set));
   if (!set["index"].text.empty())
@@ -176,7 +178,7 @@ result<int> export_cars(context& c) {
     const auto file = folder / (root.text() + ".car");
     auto size = g["carSize"].u64().value_or(0);
     size = for_deals ? datasets::download_size(size, g["pieceSize"].u64().value_or(0)) : size;
-    WEIR_CHECK(export_car(c, path + "/cars/" + root.text() + (for_deals ? "?pad=1" : ""), g, file, size));
+    WEIR_CHECK(export_car(c, path + "/cars/" + g["pieceCid"].text + (for_deals ? "?pad=1" : ""), g, file, size));
     c.print(g, file.string() + fill("  {pieceCid}  {pieceSize}", g));
   }
   if (set["skipped"].text != "0")
