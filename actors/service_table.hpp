@@ -17,6 +17,9 @@
 // Collections
 #include "actors/collections/collection_service.hpp"
 
+// Encryption
+#include "actors/encryption/service/encryption_service.hpp"
+
 // IPFS
 #include "actors/cluster/data/user_blocks.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
@@ -62,6 +65,9 @@ WEIR_SERVICE(deletions,   options.core, std::make_shared<accounts::deletion_serv
 WEIR_SERVICE(collections, true,
              std::make_shared<collections::collection_service>(
                  collections::collection_parts{actors.object_store, actors.keeper, multiparts}))
+
+// Encryption
+WEIR_SERVICE(encryption, true, make_encryption_service(actors.piece_builder))
 
 // IPFS
 WEIR_SERVICE(swarm,          parts.swarm,

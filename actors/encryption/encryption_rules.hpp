@@ -25,6 +25,12 @@ status check_placement_kind(const content& c, const placement& at, std::span<con
 result<bool> resolves_to_encryption(const records::reader& state, const archive_context* archive,
                                     encryption_choice choice);
 
+/// Whether the owner has made the content public, or its fetch is about to.
+result<bool> is_public_content(const records::reader& state, const content& c);
+
+/// Whether the content is in encrypted pieces, or will be by the present settings. `archive` may be null.
+result<bool> is_encrypted_content(const records::reader& state, const archive_context* archive, const content& c);
+
 /// Whether a content that waits for packing in a bucket with this choice has to be encrypted. Its own choice comes
 /// first. Without one, a content that its owner has made public stays plain.
 result<bool> should_encrypt(const records::reader& state, const archive_context* archive, const content& c,
@@ -32,5 +38,7 @@ result<bool> should_encrypt(const records::reader& state, const archive_context*
 
 /// errc::no_quorum while the cluster has a member that cannot encrypt, and would pack everything plain as the leader.
 status check_encryption_available(const records::reader& state, const archive_context* archive);
+/// The same for data with this choice, unless it has none and the node does not encrypt.
+status check_choice_available(const records::reader& state, const archive_context* archive, encryption_choice choice);
 
 } // namespace weir

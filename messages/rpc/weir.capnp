@@ -279,7 +279,8 @@ interface Storing {
   # Two operators (or the only one) must pass a retrieval check first, unless `force` is set.
   restoreContent @4 (id :Text) -> (content :Content);
   # Brings the local copy back from a provider.
-  createBucket @5 (name :Text, threshold :UInt64, maxCount :UInt64, every :Int64) -> (bucket :Bucket);
+  createBucket @5 (name :Text, threshold :UInt64, maxCount :UInt64, every :Int64, encryption :Encryption)
+      -> (bucket :Bucket);
   # Ready when it is over `threshold` bytes, holds `maxCount` contents, when its
   # oldest has waited for two days, or each `every` epochs. 0: the node's default
   # size, the node's most contents (2,048), no schedule.
@@ -301,6 +302,7 @@ struct UploadWish {
   mayBeDropped @3 :Bool;   # the bytes may go if it cannot be placed for three months
   providers @4 :List(Text); # only these may store it; empty: any provider
   excludeProviders @5 :List(Text);
+  encryption @6 :Encryption;
 }
 
 interface Upload {

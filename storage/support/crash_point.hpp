@@ -23,6 +23,9 @@ inline constexpr std::string_view crash_names[] = {
     // storage/support
     "file.written", // the temporary file is complete, not yet renamed
     "file.renamed", // renamed, the folder not yet synced
+    // actors/encryption
+    "seed.retired",    // the keys of the old seed are committed, the new seed is not installed
+    "reencrypt.moved", // the contents are in their encrypted pieces, the caller was not told
     // storage/blocks
     "blocks.staged",    // a group of blocks is written, not synced
     "blocks.synced",    // synced, without their names

@@ -110,7 +110,7 @@ std::vector<cid> piece_shelf::files() const {
 void piece_shelf::remove_unfinished(const records::reader& state) const {
   auto nobody_will = [&](const std::string& name) {
     if (name.starts_with(building) && name.ends_with(unnamed)) {
-      bucket_id id{name.substr(building.size(), name.size() - building.size() - unnamed.size())};
+      bucket_id id{name.substr(building.size(), name.find('.') - building.size())};
       auto b = state.find<bucket>(id);
       return b && (!*b || (*b)->value.state == bucket_state::complete);
     }

@@ -141,6 +141,8 @@ std::vector<command> ffs_cid_commands() {
         {"push", "", "also push a storage config", false, {}, not_sent},
         config[0],
         config[1],
+        {"encrypt", "", "with --push: encrypt its pieces", false, {}, not_sent},
+        {"no-encrypt", "", "with --push: do not encrypt its pieces", false, {}, not_sent},
         follow_option,
         exclude_option,
         ignore_file_option}},

@@ -2,6 +2,7 @@
 #include "node/cli/cluster/pin_commands.hpp"
 #include "node/cli/commands/cluster.hpp"
 #include "node/cli/commands/collections.hpp"
+#include "node/cli/commands/encryption.hpp"
 #include "node/cli/commands/ipfs.hpp"
 #include "node/cli/commands/queue.hpp"
 #include "node/cli/commands/routing.hpp"
@@ -20,6 +21,7 @@ constexpr std::array command_groups{
     get_commands,
     dag_commands,
     bucket_commands,
+    encryption_commands,
     collection_commands,
     preparation_commands,
     retrieve_commands,
