@@ -10,7 +10,6 @@ struct piece_options {
   /// On a real network: pack only after the first asks, and keep to the providers' maximum as well as their minimum.
   bool follow_asks = false;
   bool approve_padding = false; ///< a piece that is mostly padding waits for the operator
-  bool encrypt = false;         ///< set by the packer for each group of contents; not a setting
 };
 
 } // namespace weir
