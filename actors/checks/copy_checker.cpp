@@ -32,7 +32,8 @@ constexpr std::chrono::seconds release_check_lifetime{10};
 
 /// Errors that say nothing about the provider. errc::precondition is the missing key of an encrypted piece.
 bool is_local_failure(errc code) {
-  return code == errc::overloaded || code == errc::shutting_down || code == errc::cancelled || code == errc::internal || code == errc::precondition;
+  return code == errc::overloaded || code == errc::shutting_down || code == errc::cancelled || code == errc::internal
+         || code == errc::precondition;
 }
 
 problem as_check_problem(const error& e) {

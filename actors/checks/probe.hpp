@@ -10,8 +10,8 @@ namespace weir {
 struct probe {
   std::uint64_t offset = 0; ///< in the unpadded piece
   std::uint32_t length = 0;
-  cid block;             ///< the block in the range, or the root of the CAR that begins there
-  bool car_head = false; ///< the range is the beginning of a CAR
+  cid block;              ///< the block in the range, or the root of the CAR that begins there
+  bool car_head = false;  ///< the range is the beginning of a CAR
   bool encrypted = false; ///< the range is of a plain CAR, and the decrypting fetcher has verified what it returns
 };
 

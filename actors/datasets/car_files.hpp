@@ -31,7 +31,8 @@ status install_car(const std::filesystem::path& file, std::uint64_t piece_size, 
 /// Writes blocks to as many CARs of at most `max_size` bytes as they need, and stores these.
 class car_series : public block_sink {
 public:
-  car_series(piece_shelf& shelf, std::uint64_t max_size, std::uint64_t min_piece, std::optional<car_encryptor> encryptor)
+  car_series(piece_shelf& shelf, std::uint64_t max_size, std::uint64_t min_piece,
+             std::optional<car_encryptor> encryptor)
       : shelf_{shelf}, max_size_{max_size}, min_piece_{min_piece}, encryptor_{std::move(encryptor)} {}
 
   /// The root of each CAR is its last block. At least one block must have been put.

@@ -121,8 +121,8 @@ result<written_index> write_dataset_index(const task_environment& env, const dat
 }
 
 result<stored_car> store_generated_car(const task_environment& env, const dataset_options& options,
-                                       const std::filesystem::path& file, const built_car& car,
-                                       std::uint64_t min_piece, bool keep, const interruption& check) {
+                                       const std::filesystem::path& file, const built_car& car, std::uint64_t min_piece,
+                                       bool keep, const interruption& check) {
   if (options.is_encrypted()) {
     const auto encryptor = car_encryptor::create(env.d, *env.shelf, check);
     if (encryptor)

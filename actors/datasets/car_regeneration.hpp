@@ -24,8 +24,8 @@ result<written_index> write_dataset_index(const task_environment& env, const dat
                                           std::vector<catalog_car> cars, block_sink& sink, const interruption& check);
 /// Computes the piece of a new CAR. With `keep` the file becomes the piece's, and otherwise it is deleted.
 result<stored_car> store_generated_car(const task_environment& env, const dataset_options& options,
-                                       const std::filesystem::path& file, const built_car& car,
-                                       std::uint64_t min_piece, bool keep, const interruption& check);
+                                       const std::filesystem::path& file, const built_car& car, std::uint64_t min_piece,
+                                       bool keep, const interruption& check);
 /// Nothing for a plain data set. CARs that one of its indexes already has keep their pieces.
 result<std::optional<car_encryptor>> index_encryptor(const task_environment& env, const dataset& set,
                                                      const interruption& check);

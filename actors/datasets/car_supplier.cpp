@@ -112,7 +112,8 @@ struct car_supplier {
     commp_stream commp;
     const auto size = p.encrypted ? p.file_size() : p.payload_size;
     while (commp.size() < size) {
-      const cluster::data_request range{p.cid, commp.size(), std::min(cluster::max_piece_range, size - commp.size()), {}};
+      const cluster::data_request range{
+          p.cid, commp.size(), std::min(cluster::max_piece_range, size - commp.size()), {}};
       WEIR_TRY(const auto data, call_member(d, from, cluster::piece_method, records::encode(range)));
       if (data.size() != range.length)
         return fail(errc::corrupt, "A member's file of the CAR is incomplete.", from);
@@ -126,7 +127,8 @@ struct car_supplier {
   status verify(const piece& p, const commitment& commp, const fs::path& to) const {
     bool matches = commp.padded_size <= p.padded_size && piece_cid_v1(extended_to(commp, p.padded_size).root) == p.cid;
     if (p.encrypted) {
-      WEIR_TRY(matches, is_piece(to, p, [this] { return check(); }, piece_keys_of(d)));
+      WEIR_TRY(matches, is_piece(
+                            to, p, [this] { return check(); }, piece_keys_of(d)));
     }
     if (!matches)
       return fail(errc::changed, "The source has changed, and no longer gives this piece.", p.cid.text());

@@ -79,7 +79,8 @@ task<dataset> dataset_rules::create(const request_context& c, const new_dataset_
     wanted.deal_size = valid_piece_size(options.piece_size) ? options.piece_size : piece_options{}.max_piece;
   WEIR_CO_CHECK(complete_request(wanted));
   WEIR_CO_CHECK(check_options(wanted, options));
-  WEIR_CO_TRY(options.encryption, decide_dataset_encryption(*newest(), env().archive.get(), wanted, options.encryption));
+  WEIR_CO_TRY(options.encryption,
+              decide_dataset_encryption(*newest(), env().archive.get(), wanted, options.encryption));
   const auto check_seed = [archive = env().archive] { return check_dataset_seed(archive); };
   if (options.is_encrypted())
     WEIR_AWAIT_CHECK(run_blocking(pool_lane::file, check_seed));

@@ -304,7 +304,9 @@ bool task_runner::has_damaged_index() {
   return std::ranges::any_of(index_replicas(*state, set_).value_or({}), [&](const replica& car) {
     const auto p = state->get<piece>(car.place.piece);
     return !p
-           || !verify_car_once(env_.shelf->path_of(p->value.cid), p->value, [this] { return check(); }, piece_keys_of(env_.d)).value_or(false);
+           || !verify_car_once(
+                   env_.shelf->path_of(p->value.cid), p->value, [this] { return check(); }, piece_keys_of(env_.d))
+                   .value_or(false);
   });
 }
 

@@ -82,7 +82,8 @@ struct car_checker {
   status check_car(const cid& piece_id, const content& owner, const generation* g) {
     WEIR_TRY(const auto p, records.snapshot()->get<piece>(piece_id));
     const auto file = local_piece_path(pieces, p.value);
-    auto intact = verify_car(file, p.value, [this] { return check(); }, keys);
+    auto intact = verify_car(
+        file, p.value, [this] { return check(); }, keys);
     if (!intact && p.value.encrypted && intact.error().code == errc::precondition)
       intact = has_intact_blocks(file, p.value, options.go_on);
     if (intact ? *intact : intact.error().code != errc::not_found)
@@ -201,7 +202,8 @@ private:
 } // namespace checking
 
 status check_cars(const std::filesystem::path& data_folder, const records::record_store& records,
-                  const store_check_options& options, store_report& report, const domain* member, const piece_keys& keys) {
+                  const store_check_options& options, store_report& report, const domain* member,
+                  const piece_keys& keys) {
   return checking::car_checker{data_folder / "pieces", data_folder / "datasets", records, options, report, member, keys}
       .run();
 }

@@ -30,6 +30,7 @@ struct store_report {
 /// cannot be read is named by its root among the missing. Contents behind a damaged record are not looked at.
 /// `member` is set on a running member of a cluster. Without `keys`, only the blocks of encrypted pieces are verified.
 result<store_report> check_whole_store(block_store& blocks, const records::record_store& state,
-                                       const store_check_options& o, const domain* member = nullptr, const piece_keys& keys = {});
+                                       const store_check_options& o, const domain* member = nullptr,
+                                       const piece_keys& keys = {});
 
 } // namespace weir

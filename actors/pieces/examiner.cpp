@@ -63,7 +63,8 @@ struct examiner_state {
   }
 
   result<bool> read_through(const records::reader& state, const piece& p) {
-    WEIR_TRY(bool good, is_piece(shelf->path_for(p), p, [this] { return go_on(); }, piece_keys_of(d)));
+    WEIR_TRY(bool good, is_piece(
+                            shelf->path_for(p), p, [this] { return go_on(); }, piece_keys_of(d)));
     if (good)
       return true;
     say_damaged(p.cid);

@@ -64,7 +64,7 @@ struct host_state {
       return outer.error();
     hosted_piece hosted{{}, p.unpadded_size()};
     hosted.generate = [read = *outer, id = p.cid, files = shelf, repairer = restorer](std::uint64_t offset,
-                                                                                     std::size_t length) {
+                                                                                      std::size_t length) {
       auto data = read(offset, length);
       if (!data && data.error().code == errc::corrupt && files->known_good(id).value_or(true) && repairer)
         caf::anon_send(repairer, atom::wake_v, id);
@@ -150,7 +150,8 @@ struct host_state {
 };
 
 piece_host_actor::behavior_type piece_host(self_of<piece_host_actor, host_state> self, domain d,
-                                           std::filesystem::path folder, std::shared_ptr<transfer_meter> meter, std::shared_ptr<piece_shelf> shelf, restorer_actor restorer) {
+                                           std::filesystem::path folder, std::shared_ptr<transfer_meter> meter,
+                                           std::shared_ptr<piece_shelf> shelf, restorer_actor restorer) {
   prepare(self);
   self->state.d = std::move(d);
   self->state.folder = std::move(folder);
@@ -163,8 +164,10 @@ piece_host_actor::behavior_type piece_host(self_of<piece_host_actor, host_state>
 } // namespace
 
 piece_host_actor spawn_piece_host(caf::actor_system& system, domain d, std::filesystem::path folder,
-                                  std::shared_ptr<transfer_meter> meter, std::shared_ptr<piece_shelf> shelf, restorer_actor restorer) {
-  return system.spawn(piece_host, std::move(d), std::move(folder), std::move(meter), std::move(shelf), std::move(restorer));
+                                  std::shared_ptr<transfer_meter> meter, std::shared_ptr<piece_shelf> shelf,
+                                  restorer_actor restorer) {
+  return system.spawn(piece_host, std::move(d), std::move(folder), std::move(meter), std::move(shelf),
+                      std::move(restorer));
 }
 
 } // namespace weir

@@ -13,6 +13,7 @@ namespace weir {
 
 /// `restorer` may be null. It is told when a download finds that the pack of an encrypted piece has changed.
 piece_host_actor spawn_piece_host(caf::actor_system& system, domain d, std::filesystem::path folder,
-                                  std::shared_ptr<transfer_meter> meter, std::shared_ptr<piece_shelf> shelf, restorer_actor restorer);
+                                  std::shared_ptr<transfer_meter> meter, std::shared_ptr<piece_shelf> shelf,
+                                  restorer_actor restorer);
 
 } // namespace weir

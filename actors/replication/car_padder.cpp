@@ -114,7 +114,9 @@ struct car_padder {
 
   /// The outer CAR stays as it is, so the padded piece has the same plain CAR.
   status copy_encrypted(const piece& from, const piece& to, const std::filesystem::path& file) const {
-    const auto check = [this] { return *d.stopping ? status{fail(errc::cancelled, "The node is stopping.")} : status{}; };
+    const auto check = [this] {
+      return *d.stopping ? status{fail(errc::cancelled, "The node is stopping.")} : status{};
+    };
     WEIR_TRY(auto in, encrypted::open_range_reader(shelf->path_for(from)));
     WEIR_TRY(const auto out, open_descriptor(file, O_WRONLY | O_CREAT | O_TRUNC));
     WEIR_CHECK(encrypted::source_of(std::move(in), from.file_size()).produce([&](bytes_view data) -> status {

@@ -159,7 +159,8 @@ private:
   task<nothing> export_car(dataset set, replica car) {
     WEIR_AWAIT_RESULT(const auto file, ask(supply_timeout, supplier_, supply_car{car.place.piece}));
     WEIR_CO_TRY(const auto row_of_piece, newest()->get<piece>(car.place.piece));
-    const auto write = [d = env(), shelf = shelf_, backends = backends_, car, p = row_of_piece.value, file]() -> status {
+    const auto write = [d = env(), shelf = shelf_, backends = backends_, car, p = row_of_piece.value,
+                        file]() -> status {
       static std::mutex destination; // an export of an earlier term as leader may still write the same file
       const std::lock_guard lock{destination};
       const auto size = download_size(car.place.length, car.piece_size);

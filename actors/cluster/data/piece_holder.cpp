@@ -17,7 +17,8 @@ constexpr std::chrono::minutes piece_fetch_timeout{48 * 60};
 
 status verify_piece_file(const domain& d, piece_shelf& shelf, const piece& p, const read_observer& on_read) {
   const auto step = std::min<std::uint64_t>(8 * commp::chunk_size, p.file_size()); // what `is_piece` reads at once
-  WEIR_TRY(const bool intact, is_undamaged_piece(shelf.path_for(p), p, [&] { return on_read(step); }, piece_keys_of(d)));
+  WEIR_TRY(const bool intact, is_undamaged_piece(
+                                  shelf.path_for(p), p, [&] { return on_read(step); }, piece_keys_of(d)));
   if (intact)
     return {};
   shelf.note_good(p.cid, std::nullopt); // the restorer then examines the file, and reports and repairs the damage

@@ -14,11 +14,13 @@ struct dataset_options {
   static constexpr std::uint32_t version = 2;
   std::string dataset;
   bool preserve_mode = false, preserve_mtime = false;
-  std::uint64_t piece_size = 0; ///< smaller pieces are padded to it; 0 for no padding
+  std::uint64_t piece_size = 0;                              ///< smaller pieces are padded to it; 0 for no padding
   encryption_choice encryption = encryption_choice::inherit; ///< decided at creation: only `on` encrypts
 
   bool is_encrypted() const { return encryption == encryption_choice::on; }
-  bool is_default() const { return !preserve_mode && !preserve_mtime && piece_size == 0 && encryption == encryption_choice::inherit; }
+  bool is_default() const {
+    return !preserve_mode && !preserve_mtime && piece_size == 0 && encryption == encryption_choice::inherit;
+  }
   template <class Self, class V>
   static void fields(Self& s, V& v) {
     v("dataset", s.dataset);

@@ -278,8 +278,8 @@ void maker_state::address_parcel(proposal_parcel& parcel) const {
       return;
     const auto p = state->get<piece>(at.value.piece);
     const auto car_size = p ? datasets::as_exported(at.value, p->value).length : at.value.length;
-    parcel.transfer_size = r->value.dataset.empty() ? at.value.length
-                                                    : datasets::download_size(car_size, parcel.record.padded_size);
+    parcel.transfer_size =
+        r->value.dataset.empty() ? at.value.length : datasets::download_size(car_size, parcel.record.padded_size);
   };
   (void)state->each<placement>(note_size, {records::encode_prefix(parcel.record.content), {}});
 }

@@ -72,7 +72,8 @@ void note_car_state(const std::filesystem::path& file, std::optional<bool> intac
   car_states::note(file, car_states::version_of(file), intact);
 }
 
-result<bool> verify_car(const std::filesystem::path& file, const piece& p, const std::function<status()>& check, const piece_keys& keys) {
+result<bool> verify_car(const std::filesystem::path& file, const piece& p, const std::function<status()>& check,
+                        const piece_keys& keys) {
   const auto version = car_states::version_of(file);
   if (!version)
     return fail(errc::not_found, "The CAR is not stored on this node.", p.cid.text());
@@ -83,7 +84,8 @@ result<bool> verify_car(const std::filesystem::path& file, const piece& p, const
   return matches && *matches;
 }
 
-result<bool> verify_car_once(const std::filesystem::path& file, const piece& p, const std::function<status()>& check, const piece_keys& keys) {
+result<bool> verify_car_once(const std::filesystem::path& file, const piece& p, const std::function<status()>& check,
+                             const piece_keys& keys) {
   return known_car_state(file) == true ? result<bool>{true} : verify_car(file, p, check, keys);
 }
 

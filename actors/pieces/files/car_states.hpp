@@ -21,8 +21,10 @@ void note_car_state(const std::filesystem::path& file, std::optional<bool> intac
 
 /// Reads the whole file, compares it with the piece CID and remembers the result. A file that cannot be read is
 /// damaged. Errors: errc::not_found, those of `check`, and errc::precondition without the key of an encrypted piece.
-result<bool> verify_car(const std::filesystem::path& file, const piece& p, const std::function<status()>& check, const piece_keys& keys);
+result<bool> verify_car(const std::filesystem::path& file, const piece& p, const std::function<status()>& check,
+                        const piece_keys& keys);
 /// The same, but a file that is known to be intact is not read again.
-result<bool> verify_car_once(const std::filesystem::path& file, const piece& p, const std::function<status()>& check, const piece_keys& keys);
+result<bool> verify_car_once(const std::filesystem::path& file, const piece& p, const std::function<status()>& check,
+                             const piece_keys& keys);
 
 } // namespace weir::datasets

@@ -130,7 +130,8 @@ void piece_shelf::remove_unfinished(const records::reader& state) const {
     const auto kind = name.substr(end);
     if (id && kind.starts_with(".cids"))
       return !claimed(*id) && !has_file(*id);
-    if (!id || !(kind.starts_with(std::string{named} + ".fetch") || kind.starts_with(std::string{plain_named} + ".fetch")))
+    if (!id
+        || !(kind.starts_with(std::string{named} + ".fetch") || kind.starts_with(std::string{plain_named} + ".fetch")))
       return false;
     auto p = state.find<piece>(*id);
     return p && (!*p || (*p)->value.local || (*p)->value.state == piece_state::retired);

@@ -2,6 +2,7 @@
 #include "messages/types/cid.hpp"
 #include "messages/types/units.hpp"
 #include "node/cli/commands/api_command.hpp"
+#include "node/cli/commands/encryption.hpp"
 #include "node/cli/datasets/commands.hpp"
 #include "node/cli/progress.hpp"
 #include "node/cli/tools/output.hpp"
@@ -196,7 +197,7 @@ std::vector<command> preparation_commands() {
       "deal_preparation_service",
       {
           api_command("prep start", "datasets.create", "--name survey --path /data/survey --deal-size 32GiB",
-                      prep::then_watch("Accepted. dataset-id: {id}"), {watch}),
+                      prep::then_watch("Accepted. dataset-id: {id}"), {encrypt_option, no_encrypt_option, watch}),
           api_command("prep status DATASET", "datasets.get", "survey --watch", prep::then_watch(""), {watch}),
           api_command("prep list", "datasets.list", "",
                       as_table({{"ID", "{id}"},
