@@ -160,7 +160,7 @@ def the_store_check_finds_and_repairs_a_damaged_pack(folder: pathlib.Path) -> No
 
 def the_block_offsets_come_from_the_piece(folder: pathlib.Path) -> None:
     files = {f"file{i}": random.Random(i).randbytes(5000) for i in range(20)}
-    with devnet_node(folder, "--encrypt", "--check-interval", "0") as (node, api, watch):
+    with devnet_node(folder, "--encrypt") as (node, api, watch):
         content = api.upload("tree", files, copies=2)
         store(api, content)
         weir(api, "offload", content["id"], "--force")
