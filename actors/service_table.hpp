@@ -35,6 +35,9 @@
 #include "actors/cluster/pins/cluster_pin_service.hpp"
 #include "actors/cluster/replication/allocation_service.hpp"
 
+// The catalog
+#include "actors/recovery/catalog/catalog_service.hpp"
+
 // Data sets
 #include "actors/datasets/preparation_service.hpp"
 #include "actors/replication/auction_follower.hpp"
@@ -89,6 +92,11 @@ WEIR_SERVICE(idempotency_keys, clustered(), cluster::make_idempotency_key_servic
 WEIR_SERVICE(member_registrar, clustered(), cluster::make_replica_registrar(shelf, cluster::registrar_role::member))
 WEIR_SERVICE(leader_registrar, clustered(), cluster::make_replica_registrar(shelf, cluster::registrar_role::leader))
 WEIR_SERVICE(index_copier,     clustered(), cluster::make_index_copier())
+
+// The catalog
+WEIR_SERVICE(catalog_settings, options.archive.catalog.has_value() || options.archive.catalog_interval > 0,
+             recovery::make_catalog_settings_service())
+WEIR_SERVICE(catalog,          makes_deals(), recovery::make_catalog_service(ledger))
 
 // Data sets
 WEIR_SERVICE(datasets,          true,

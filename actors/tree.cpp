@@ -40,6 +40,8 @@ public:
     actors.archive = std::make_shared<archive_context>(archive_context{this->options.archive, this->parts.keys});
     if (clustered())
       actors.archive->feature_level = cluster::feature_level_in;
+    actors.archive->catalog = recovery::make_part_supplier(this->parts.records, *actors.archive,
+                                                           this->parts.pieces.parent_path(), actors.stopping);
   }
 
   tree start() {
@@ -89,6 +91,7 @@ private:
 #define WEIR_SERVICE(id, runs, ...)                                                                                    \
   if (runs)                                                                                                            \
     add_service(service_ids::id, [this]() -> std::shared_ptr<service> { return __VA_ARGS__; });
+#include "actors/recovery/catalog/part_supplier.hpp"
 #include "actors/service_table.hpp"
   }
 

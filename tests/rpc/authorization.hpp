@@ -35,6 +35,7 @@ inline constexpr access_row http_rows[] = {
     {"GET /api/v1/node", "ruo"},
     {"GET /api/v1/summary", "ruo"},
     {"GET /api/v1/doctor", "o"},
+    {"GET /api/v1/catalog", "o"},
     {"GET /api/v1/debug/services", "o"},
     {"GET /api/v1/estimate", "ruo"},
     {"GET /api/v1/flow", "ruo"},

@@ -56,6 +56,7 @@ inline constexpr service_id client_tracker{"client_tracker", actor_placement::le
 // Encryption and recovery
 inline constexpr service_id encryption{"encryption"};
 inline constexpr service_id catalog{"catalog", actor_placement::leader_only};
+inline constexpr service_id catalog_settings{"catalog_settings"};
 inline constexpr service_id recovery{"recovery"};
 
 // Jobs, providers and FFS

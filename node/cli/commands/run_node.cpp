@@ -67,6 +67,8 @@ result<node_options> options_of(context& c) {
   const auto contradiction = fail(errc::usage, "Give only one of encrypt and no-encrypt.");
   if (p.has("encrypt") && p.has("no-encrypt"))
     return contradiction;
+  if (p.has("catalog") && p.has("no-catalog"))
+    return fail(errc::usage, "Give only one of catalog and no-catalog.");
   node_options o;
   if (p.has("config")) {
     WEIR_TRY(auto text, read_user_file(p.get("config")));
