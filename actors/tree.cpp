@@ -40,6 +40,7 @@ public:
   }
 
   tree start() {
+    store_ = clustered() ? parts.store : cluster::guard_payments(system, parts.store, parts.records);
     ledger->hold_again(*parts.records->snapshot());
     const auto pinned = clustered() ? restore_member_pins(*parts.records, *ledger, parts.pieces.parent_path() / "pins",
                                                           parts.cluster->self)
@@ -205,7 +206,7 @@ private:
   }
 
   domain env() const {
-    committer commits{parts.store, parts.records, actors.timer};
+    committer commits{store_, parts.records, actors.timer};
     if (spawning_fenced_)
       commits.store = cluster::spawn_fence(system, commits, fence_);
     return {.commits = commits,
@@ -271,6 +272,7 @@ private:
   std::vector<child> children_;  ///< parallel to `actors.started`
   bool spawning_fenced_ = false; ///< `env` is called for a leader-only actor of a cluster
   revision fence_;
+  record_store_actor store_;
   std::shared_ptr<std::atomic<bool>> term_ended_ = std::make_shared<std::atomic<bool>>(true);
   cluster::peer_handler data_server_, job_server_;
 };

@@ -6,6 +6,7 @@
 #include "node/cli/commands/queue.hpp"
 #include "node/cli/commands/routing.hpp"
 #include "node/cli/commands/shared.hpp"
+#include "node/cli/recovery/recover.hpp"
 #include "node/cli/tools/tools.hpp"
 
 #include <array>
@@ -48,6 +49,7 @@ constexpr std::array command_groups{
     offline_commands,
     key_commands,
     store_commands,
+    recovery_commands,
     demo_commands,
     doctor_commands,
     shell_commands,
