@@ -55,7 +55,8 @@ std::vector<std::pair<std::string, definitions>> commands_by_task() {
        {{"status, explain, watch", "Show deals and what they wait for, follow events"},
         {"offload, restore, store", "Delete, retrieve or check the local copy"},
         {"deal, provider, piece", "Inspect deals, storage providers and pieces"},
-        {"wallet, estimate", "Manage addresses and keys, estimate costs"}}},
+        {"wallet, estimate", "Manage addresses and keys, estimate costs"},
+        {"recover, resume", "Rebuild a lost node from its seed words"}}},
       {"Join the IPFS network",
        {{"swarm, peering, public", "Manage peers, and choose what they may fetch"},
         {"name, routing", "Publish and resolve names, find providers"}}}};
