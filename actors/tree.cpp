@@ -1,5 +1,6 @@
 #include "actors/tree.hpp"
 
+#include "actors/cluster/consensus/feature_gate.hpp"
 #include "actors/cluster/consensus/fence.hpp"
 #include "actors/cluster/context.hpp"
 #include "actors/cluster/data/data_server.hpp"
@@ -37,6 +38,10 @@ public:
     actors.pool = std::make_shared<blocking_pool>(this->parts.detach);
     actors.directory = std::make_shared<service_directory>();
     actors.archive = std::make_shared<archive_context>(archive_context{this->options.archive, this->parts.keys});
+    if (clustered())
+      actors.archive->feature_level = cluster::feature_level_in;
+    actors.archive->catalog = recovery::make_part_supplier(this->parts.records, *actors.archive,
+                                                           this->parts.pieces.parent_path(), actors.stopping);
   }
 
   tree start() {
@@ -87,6 +92,7 @@ private:
 #define WEIR_SERVICE(id, runs, ...)                                                                                    \
   if (runs)                                                                                                            \
     add_service(service_ids::id, [this]() -> std::shared_ptr<service> { return __VA_ARGS__; });
+#include "actors/recovery/catalog/part_supplier.hpp"
 #include "actors/service_table.hpp"
   }
 
