@@ -91,10 +91,4 @@ void set_envelope(piece& p, const encrypted::envelope& envelope, const std::stri
   p.cipher = {seed, envelope.plain_size, envelope.header, envelope.nonce};
 }
 
-status require_plain(const piece& p, std::string_view refused) {
-  if (!p.encrypted)
-    return {};
-  return fail(errc::unsupported, "An encrypted piece cannot " + std::string{refused} + ".", p.cid.text());
-}
-
 } // namespace weir

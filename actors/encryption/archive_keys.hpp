@@ -32,8 +32,4 @@ inline encrypted::envelope envelope_of(const piece& p) {
 /// Marks the record as that of an encrypted piece. The piece CID and the padded size are left to the caller.
 void set_envelope(piece& p, const encrypted::envelope& envelope, const std::string& seed);
 
-/// Every path that hands a local file to anyone but a member or the owner calls this first.
-/// errc::unsupported for an encrypted piece; `refused` is the action, as in "be padded".
-status require_plain(const piece& p, std::string_view refused);
-
 } // namespace weir
