@@ -37,7 +37,10 @@ bool is_superseded(const known_part& p, const catalog_review& review) {
 /// Whether the marker, which has no piece yet, is still needed.
 result<bool> review_unpacked_marker(const records::reader& state, const content& marker, catalog_review& review) {
   WEIR_TRY(const auto b, state.find<bucket>(marker.bucket));
-  if (!review.settings.catalog || !b || b->value.owner != catalog_owner) // packing has failed, and it left its bucket
+  // A marker leaves its bucket when packing fails, and has no block after a recovery.
+  const bool can_be_packed = marker.state == content_state::in_bucket && marker.local && b
+                             && b->value.owner == catalog_owner && b->value.state == bucket_state::init;
+  if (!review.settings.catalog || !can_be_packed)
     return false;
   review.has_waiting_marker = true;
   if (const auto& why = b->value.problem; why.any())

@@ -1,5 +1,6 @@
 #include "node/operations/node/catalog_status.hpp"
 
+#include "actors/cluster/consensus/consensus_records.hpp"
 #include "actors/recovery/catalog/catalog_review.hpp"
 #include "messages/types/times.hpp"
 #include "storage/filecoin/address_text.hpp"
@@ -74,7 +75,7 @@ catalog_view view_of_catalog(const catalog_review& r) {
 
 void recovery_check::describe(schema::builder& f) {
   f.named("RecoveryCheck");
-  f("name", name).one_of("catalog seed-words payer");
+  f("name", name).one_of("catalog seed-words payer payments");
   f("status", status).one_of("ok warning skipped");
   f("detail", detail);
   f("fix", fix, "Empty unless the status is `warning`.");
@@ -94,12 +95,18 @@ void catalog_view::describe(schema::builder& f) {
 
 task<catalog_view> read_catalog_status(const context& c, const no_request&) {
   const auto& actors = c.node->actors;
-  return c.run_blocking(pool_lane::read,
-                        [store = c.node->commits.records, archive = actors.archive,
-                         stopping = actors.stopping]() -> result<catalog_view> {
-                          WEIR_TRY(const auto review, recovery::review_catalog(*store, *archive, *stopping));
-                          return view_of_catalog(review);
-                        });
+  return c.run_blocking(
+      pool_lane::read,
+      [store = c.node->commits.records, archive = actors.archive,
+       stopping = actors.stopping]() -> result<catalog_view> {
+        WEIR_TRY(const auto review, recovery::review_catalog(*store, *archive, *stopping));
+        auto view = view_of_catalog(review);
+        WEIR_TRY(const auto pause, store->snapshot()->find<cluster::payment_pause>(cluster::payment_pause::key));
+        if (pause)
+          view.checks.push_back({"payments", "warning", "Payments are paused, so nothing is repaired or renewed.",
+                                 "Make sure that the old node is off, and run `weir resume`."});
+        return view;
+      });
 }
 
 operation catalog_status_operation() {

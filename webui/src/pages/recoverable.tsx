@@ -1,13 +1,14 @@
 // What the seed words would bring back if the node were lost now. Only the operator sees it.
 import type { CatalogStatus } from '../api/generated'
-import { useResource } from '../live/resource'
+import { useRecord } from '../live/record'
 import { Said } from '../parts/text'
 import { Trouble } from '../parts/trouble'
 
-const groups = ['archive', 'catalog', 'piece', 'deal', 'wallet', 'content', 'entry']
+/// The node reads every piece record for an answer.
+const pace = 5000
 
 export function Recoverable() {
-  const loaded = useResource<CatalogStatus>('/catalog', groups)
+  const loaded = useRecord<CatalogStatus>({ path: '/catalog', concerns: () => true, pace })
   const shown = loaded.value?.checks.filter((c) => c.name === 'catalog' || c.status === 'warning') ?? []
   return (
     <section aria-label="Recovery">
