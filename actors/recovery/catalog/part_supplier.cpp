@@ -30,10 +30,12 @@ result<carrier_facts> examine_carrier(const records::reader& state, const catalo
   carrier_facts facts;
   facts.is_marker = !carrier.placements.empty();
   for (const auto& at : carrier.placements) {
-    WEIR_TRY(const auto c, state.get<content>(at.content));
-    facts.is_marker = facts.is_marker && c.value.owner == catalog_owner;
-    facts.has_own_providers = facts.has_own_providers || c.value.terms.own || !c.value.providers.only.empty();
-    facts.copies = std::max(facts.copies, c.value.copies);
+    WEIR_TRY(const auto c, state.find<content>(at.content));
+    facts.is_marker = facts.is_marker && c && c->value.owner == catalog_owner;
+    if (!c)
+      continue;
+    facts.has_own_providers = facts.has_own_providers || c->value.terms.own || !c->value.providers.only.empty();
+    facts.copies = std::max(facts.copies, c->value.copies);
     WEIR_TRY(const auto earlier, state.find<placement>({at.content, 0}));
     if (earlier)
       facts.replaced.insert(earlier->value.piece);

@@ -1,4 +1,5 @@
 #include "actors/providers/approval.hpp"
+#include "actors/support/subscription.hpp"
 #include "actors/users/requests.hpp"
 #include "storage/datasets/file_list.hpp"
 #include "storage/encrypted/piece_writer.hpp"
