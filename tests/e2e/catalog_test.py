@@ -1,10 +1,14 @@
 #!/usr/bin/env python3
 """The catalog on a devnet: what the status says, which changes buy a piece, and a change of leader."""
+import base64
+import json
 import pathlib
 
 from cluster_fixture import Cluster, eventually
 from faults import bucket_and_upload, refused
 from harness import Api, check, devnet_node, run_tests, weir
+
+LOTUS_KEY = json.dumps({"Type": "secp256k1", "PrivateKey": base64.b64encode(bytes([17] * 32)).decode()}).encode().hex()
 
 
 def catalog(api: Api) -> dict:
@@ -42,7 +46,7 @@ def the_status_warns_until_the_node_is_recoverable(folder: pathlib.Path) -> None
         check(shown.startswith("Recoverable as of 2") and "Warning" not in shown, shown)
         check(piece_count(api) == 1, "the part did not travel with the data")
 
-        (folder / "key").write_text("11" * 32)
+        (folder / "key").write_text(LOTUS_KEY)
         imported = weir(api, "wallet", "import", folder / "key")[0]["addr"]
         weir(api, "wallet", "default", imported)
         check("payer" in warnings(api), "an imported paying address raises no warning")
