@@ -62,7 +62,7 @@ def archive(folder: pathlib.Path, *options: str) -> Iterator[Archive]:
 
 
 def piece_of(content: dict[str, Any]) -> str:
-    return content["pieces"][0]["cid"]
+    return content["pieces"][0]
 
 
 def flip_bits(path: pathlib.Path, start: int) -> None:
@@ -121,7 +121,7 @@ def bad_providers_give_another_provider_or_an_error(folder: pathlib.Path) -> Non
         check(all(report[key] == expected[key] for key in ("asOf", "contents", "deals", "warnings")), f"{report} is not {expected}")
 
         for piece in pieces:
-            flip_bits(provider_files(cluster, piece)[0], 2048)
+            flip_bits(provider_files(cluster, piece)[0], 100)
         check("cannot be read" in refusal(cluster, a.words, "--data", folder / "new"), "damaged pieces were accepted")
 
 

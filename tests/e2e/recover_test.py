@@ -30,6 +30,9 @@ def fill(site: Site) -> Run:
         item.name = f"renamed-{item.name}"
     added = next(item for item in run.items.values() if item.way is WAYS["add"])
     site.as_user("PATCH", f"/api/v1/contents/{added.ref}", {"name": "renamed"})
+    tenant, pushed = WAYS["ffs"].tenant(site), next(item for item in run.items.values() if item.way is WAYS["ffs"])
+    cold = {"enabled": True, "repFactor": 2, "renew": True, "renewThreshold": RENEWAL_EPOCHS}
+    tenant.done(tenant.push(pushed.ref, {**WAYS["ffs"].config, "cold": cold}, override=True))
     run.settle()
     return run
 
@@ -70,7 +73,7 @@ def data_pieces(site: Site) -> dict[str, int]:
     pieces = {}
     for content_id, *_, copies in inventory(site)["contents"]:
         for piece in site.api.get(f"/api/v1/contents/{content_id}")["pieces"]:
-            pieces[piece["cid"]] = copies
+            pieces[piece] = copies
     return pieces
 
 
@@ -107,12 +110,8 @@ def check_upkeep(cluster: Cluster, site: Site) -> None:
 def a_node_comes_back_from_its_words(folder: pathlib.Path) -> None:
     with Cluster(folder, 0, *ARCHIVE_OPTIONS) as cluster:
         site = Site(cluster, 1)
-        tenant = WAYS["ffs"].tenant(site)
         weir(site.api, "name", "key", "new", "site")
         run = fill(site)
-        item = next(item for item in run.items.values() if item.way is WAYS["ffs"])
-        renewed = {**WAYS["ffs"].config, "cold": {"enabled": True, "repFactor": 2, "renew": {"enabled": True, "threshold": RENEWAL_EPOCHS}}}
-        tenant.done(tenant.push(item.ref, renewed, override=True))
         words = seed_words(site.api)
         await_catalog(cluster, site.api, words, "mark")
         names, deals = inventory(site), market_deals(cluster)
@@ -141,9 +140,6 @@ def a_cluster_comes_back_through_a_gateway_and_an_explorer(folder: pathlib.Path)
     with Cluster(folder, 0, *ARCHIVE_OPTIONS) as cluster:
         site = Site(cluster, 3)
         run = fill(site)
-        tenant, item = WAYS["ffs"].tenant(site), next(item for item in run.items.values() if item.way is WAYS["ffs"])
-        renewed = {**WAYS["ffs"].config, "cold": {"enabled": True, "repFactor": 2, "renew": {"enabled": True, "threshold": RENEWAL_EPOCHS}}}
-        tenant.done(tenant.push(item.ref, renewed, override=True))
         words = seed_words(site.api)
         await_catalog(cluster, site.api, words, "mark")
         names, deals = inventory(site), market_deals(cluster)

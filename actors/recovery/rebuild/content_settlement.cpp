@@ -1,6 +1,7 @@
 // The recovered node has no bytes, so nothing may wait for packing: a content is in pieces with deals, or it is lost.
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/rollup_rules.hpp"
+#include "actors/recovery/format/catalog_hooks.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
 
 #include <algorithm>
@@ -21,9 +22,13 @@ public:
     WEIR_TRY(auto places, places_of(state, before.id));
     if (places.old && !is_stored(places.parts))
       WEIR_CHECK(undo_repacking(state, after, places));
-    if (!is_complete(places.parts))
-      give_up(after, places.parts);
-    count(after, is_stored(places.parts));
+    if (after.owner != catalog_owner) {
+      if (!is_complete(places.parts))
+        give_up(after, places.parts);
+      count(after, is_stored(places.parts));
+    } else if (!is_stored(places.parts)) { // the marker of a part that never reached a provider
+      reach(after, content_state::removed, c_.chain.head, c_.chain.time);
+    }
     c_.writer.batch().put(after, &before);
     return {};
   }

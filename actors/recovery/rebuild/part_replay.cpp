@@ -6,12 +6,14 @@
 #include "storage/support/file.hpp"
 
 #include <algorithm>
+#include <fcntl.h>
 
 namespace weir::recovery {
 
 namespace {
 
-status write_extra_file(const std::filesystem::path& folder, extra_kind kind, std::string_view name, bytes_view data) {
+status store_extra_item(const std::filesystem::path& folder, extra_kind kind, std::string_view name, bytes_view data,
+                        bool continues) {
   const bool is_key = kind == extra_kind::ipns_key;
   const std::filesystem::path relative{std::string{name} + (is_key ? ".key" : "")};
   const auto is_step = [](const std::filesystem::path& part) { return !part.empty() && part != "." && part != ".."; };
@@ -22,7 +24,11 @@ status write_extra_file(const std::filesystem::path& folder, extra_kind kind, st
     WEIR_CHECK(make_folder(path, 0700));
     path /= part;
   }
-  return write_file_durably(path, data, 0600);
+  if (!continues)
+    return write_file_durably(path, data, 0600);
+  WEIR_TRY(const auto file, open_descriptor(path, O_WRONLY | O_APPEND));
+  WEIR_CHECK(write_all(file.get(), data, path));
+  return sync_file(file.get(), path);
 }
 
 } // namespace
@@ -36,9 +42,13 @@ result<std::unique_ptr<records::record_store>> replay_parts(const sources& from,
   WEIR_TRY(auto store, records::record_store::open(folder / "records"));
   batch_writer writer{*store, from.time};
   part_visitor visitor;
-  visitor.row = [&writer](const mutation& row) { return writer.add_row(row); };
-  visitor.extra = [&folder](extra_kind kind, std::string_view name, bytes_view data) {
-    return write_extra_file(folder, kind, name, data);
+  std::string open_file; // a large file is several items in a row with the same name
+  visitor.row = [&](const mutation& row) {
+    open_file.clear();
+    return writer.add_row(row);
+  };
+  visitor.extra = [&](extra_kind kind, std::string_view name, bytes_view data) {
+    return store_extra_item(folder, kind, name, data, std::exchange(open_file, name) == name);
   };
   for (std::size_t i = 0; i < order.size(); ++i) {
     from.progress("Applying part " + std::to_string(i + 1) + " of " + std::to_string(order.size()) + " of the catalog");

@@ -84,8 +84,8 @@ status remote_pieces::probe_piece(remote_piece& p) {
   return {};
 }
 
-/// A provider could hide a part of the catalog by sending any other bytes, so a piece counts as plain only after every
-/// provider was asked.
+/// A provider could hide a part of the catalog by sending any other bytes, so a piece counts as plain only if its
+/// front has the label, and after every provider was asked.
 void remote_pieces::read_front(remote_piece& p, const cid& label) {
   if (p.root.empty())
     p.root = label;
@@ -112,7 +112,7 @@ void remote_pieces::read_front(remote_piece& p, const cid& label) {
     if (front && why.code == errc::forbidden) {
       p.kind = piece_kind::foreign;
       p.problem = "It is encrypted with the key of another seed.";
-    } else if (front && why.code == errc::unsupported) {
+    } else if (front && why.code == errc::unsupported && !std::ranges::search(*front, label.data()).empty()) {
       p.kind = p.kind == piece_kind::unreadable ? piece_kind::plain : p.kind;
     } else if (auto blamed = providers_.blame(id, why); p.kind == piece_kind::unreadable) {
       p.problem = std::move(blamed.message);
