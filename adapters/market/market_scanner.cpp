@@ -57,7 +57,8 @@ status market_scanner::end_member() {
     return {};
   }
   const auto parsed = json::parse_external("{" + std::exchange(member_, {}) + "}");
-  const auto id = parsed && parsed->members.size() == 1 ? parse_number(parsed->members[0].first) : fail(errc::malformed);
+  const auto id =
+      parsed && parsed->members.size() == 1 ? parse_number(parsed->members[0].first) : fail(errc::malformed);
   if (!id)
     return bad_answer("the list of deals has an invalid entry");
   WEIR_TRY(auto found, decoding([&] { return read_deal(parsed->members[0].second, deal_id{*id}); }));

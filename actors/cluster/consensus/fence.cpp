@@ -26,7 +26,7 @@ status check_payments(const transaction& t, const records::record_store& store) 
 
 record_store_actor::behavior_type fenced_store(record_store_actor::pointer self, record_store_actor store,
                                                std::shared_ptr<records::record_store> records,
- std::optional<revision> fence) {
+                                               std::optional<revision> fence) {
   return {
       [self, store, records, fence](atom::commit, transaction& t) -> caf::result<committed_ptr> {
         if (const auto allowed = check_payments(t, *records); !allowed)

@@ -140,9 +140,9 @@ private:
       return p.kind == piece_kind::unreadable || (p.kind == piece_kind::encrypted && !p.problem.empty());
     };
     if (const auto hidden = std::ranges::find_if(all, is_hidden); hidden != all.end() && !options_.accept_no_catalog)
-      return fail(errc::unreachable,
-                  "No catalog was found, and piece " + hidden->first.text() + " may have it but cannot be read. "
-                      + hidden->second.problem + " Try again later, or pass --without-catalog.");
+      return fail(errc::unreachable, "No catalog was found, and piece " + hidden->first.text()
+                                         + " may have it but cannot be read. " + hidden->second.problem
+                                         + " Try again later, or pass --without-catalog.");
     if (!from_.list_deals)
       return fail(errc::not_found, "The piece of this deal has no catalog that opens with these words. Check the "
                                    "words, name another deal, or add --explorer.");
@@ -154,7 +154,8 @@ private:
     found_.parts = plan_.pieces.size();
     for (const auto& missing : plan_.missing) {
       found_.missing_parts.push_back(missing.piece);
-      found_.warn("missing-part", "The part of the catalog in piece " + missing.piece.text() + " cannot be read. It has "
+      found_.warn("missing-part", "The part of the catalog in piece " + missing.piece.text()
+                                      + " cannot be read. It has "
                                       + (missing.part.is_base() ? "the records" : "the changes") + " up to "
                                       + part_time_text(missing.part)
                                       + ": names from that time can be missing, and what was removed can be back.");

@@ -9,8 +9,8 @@
 namespace weir::recovery {
 
 struct rebuild_options {
-  deal_id first_deal{};       ///< a deal of a piece that carries a part; 0 if there is none
-  bool renew_unknown = false; ///< unknown contents keep as many copies as they have
+  deal_id first_deal{};           ///< a deal of a piece that carries a part; 0 if there is none
+  bool renew_unknown = false;     ///< unknown contents keep as many copies as they have
   bool accept_no_catalog = false; ///< go on although an unreadable piece may have the only catalog
 };
 

@@ -224,7 +224,8 @@ status lose_and_recover(context& c, demo_node& node) {
   WEIR_TRY(auto request, node.lose());
   c.note("The node was killed, and its folder was deleted. Only its 24 seed words are left.");
   (c.json() ? c.err() : c.out()) << "\n$ weir recover --data " << request.node.data << " --chain " << request.node.chain
-                                 << " < words\n" << std::flush;
+                                 << " < words\n"
+                                 << std::flush;
   request.progress = [&c](const std::string& text) { c.note(text); };
   WEIR_TRY(const auto found, recovery::recover_node(request));
   if (!c.json())

@@ -34,10 +34,18 @@ std::string recovery_json(const recovery::report& found) {
   w.member("deals", found.deals).member("fetchedBytes", found.fetched_bytes).member("lostCount", found.lost_count);
   w.key("lost").begin_array();
   for (const auto& lost : found.lost)
-    w.begin_object().member("id", lost.id.value).member("owner", lost.owner.value).member("name", lost.name).end_object();
+    w.begin_object()
+        .member("id", lost.id.value)
+        .member("owner", lost.owner.value)
+        .member("name", lost.name)
+        .end_object();
   w.end_array().key("unknownPieces").begin_array();
   for (const auto& p : found.unknown)
-    w.begin_object().member("piece", p.piece.text()).member("contents", p.contents).member("problem", p.problem).end_object();
+    w.begin_object()
+        .member("piece", p.piece.text())
+        .member("contents", p.contents)
+        .member("problem", p.problem)
+        .end_object();
   w.end_array().key("missingParts").begin_array();
   for (const auto& id : found.missing_parts)
     w.value(id.text());

@@ -11,7 +11,7 @@ namespace weir::recovery {
 
 /// How the deals of an address are found.
 struct deal_listing {
-  std::string explorer;    ///< base URL of a server with Filfox's API; empty: the chain node's market state
+  std::string explorer; ///< base URL of a server with Filfox's API; empty: the chain node's market state
   bool is_enabled = true;
 };
 
