@@ -11,6 +11,7 @@
 #include "actors/holdings/pins.hpp"
 #include "actors/holdings/shared_pin_set.hpp"
 #include "actors/queue/cluster_jobs.hpp"
+#include "actors/recovery/catalog/part_supplier.hpp"
 #include "actors/service_table.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/supervisor.hpp"
@@ -92,7 +93,6 @@ private:
 #define WEIR_SERVICE(id, runs, ...)                                                                                    \
   if (runs)                                                                                                            \
     add_service(service_ids::id, [this]() -> std::shared_ptr<service> { return __VA_ARGS__; });
-#include "actors/recovery/catalog/part_supplier.hpp"
 #include "actors/service_table.hpp"
   }
 
