@@ -148,7 +148,7 @@ def the_nearest_choice_decides_and_the_kinds_never_mix(folder: pathlib.Path) -> 
         weir(api, "bucket", "create", "vault", "--encrypt")
         weir(api, "sync", folder / "in", "files", "--encrypt", "--exclude", "public", "--exclude", "flagged")
         api.request("PUT", "/api/v1/collections/files/data?path=entry", secret("entry"))
-        entry = content_of(api, {"id": api.get("/api/v1/collections/files/entry", path="entry")["content"]})
+        entry = content_of(api, {"id": api.get("/api/v1/collections/files/entry?path=entry")["content"]})
         encrypted = [entry, add(api, "in-vault", bucket="vault"), weir(api, "add", folder / "in/flagged", "--encrypt")[0]]
         plain = [add(api, "default"), add(api, "opted-out", bucket="vault", encryption="off"),
                  weir(api, "add", folder / "in/public", "--bucket", "vault", "--public")[0]]
