@@ -170,7 +170,9 @@ def the_nearest_choice_decides_and_the_kinds_never_mix(folder: pathlib.Path) -> 
         check(not piece_of(api, now_plain)["encrypted"], "a plain content is in an encrypted piece")
         check(piece_of(api, twin)["cid"] == piece_of(api, encrypted[1])["cid"], "an encrypted twin is paid for twice")
 
-        estuary, uuid = Estuary(api.base), api.get("/api/v1/collections/files")["id"].encode()
+        alice = create(api, "alice")
+        estuary = Estuary(api.base, alice.token)
+        uuid = alice.post("/api/v1/collections", {"name": "hers", "encryption": "on"})["id"].encode()
         late = estuary.send("POST /content/add", **form(("data", secret("late"), "late"), ("coluuid", uuid)))
         check(late[0] == 400, f"a file that came before its encrypted collection was taken: {late}")
         estuary("POST /content/add", **form(("coluuid", uuid), ("data", secret("early"), "early")))
@@ -259,7 +261,7 @@ def the_new_seed_opens_what_the_old_one_encrypted(folder: pathlib.Path) -> None:
 def a_tenant_cannot_make_deals_for_the_encrypted_data_of_others(folder: pathlib.Path) -> None:
     with devnet_node(folder) as (_, api, _):
         content = api.upload("secret-folder", {"inner": secret("inner")}, copies=1, encryption="on")
-        inner = api.get(f"/api/v1/contents/{content['id']}/files")["items"][0]["cid"]
+        inner = weir(api, "ls", content["cid"])[0]["cid"]
         tenant = Tenant(api)
         for packed in (False, True):
             refused_call("forbidden", tenant.push, content["cid"], COLD)
@@ -281,7 +283,7 @@ def reencrypt_shows_the_cost_and_then_moves_the_data(folder: pathlib.Path) -> No
     write_tree(folder / "photos", {name: secret(name) for name in ("first-photo", "second-photo")})
     with crashing_node(folder, "reencrypt.moved") as (api, _):
         weir(api, "sync", folder / "photos", "photos")
-        photos, neighbour = list(api.everything("/api/v1/contents")), add(api, "neighbour")
+        photos, neighbour = list(api.everything("/api/v1/contents")), add(api, "neighbour", copies=6)
         store(api, *photos, neighbour)
         plain, end = piece_of(api, neighbour), max(deal["end"] for deal in api.everything("/api/v1/deals"))
         plan = weir(api, "reencrypt", "photos")[0]
