@@ -269,7 +269,7 @@ def a_tenant_cannot_make_deals_for_the_encrypted_data_of_others(folder: pathlib.
             if not packed:
                 store(api, content)
         deal = content_of(api, content)["deals"][0]
-        refused_call("forbidden", tenant.push, deal["label"], COLD, importDeals=[str(deal["id"])])
+        refused_call("forbidden", tenant.push, piece_of(api, content)["root"], COLD, importDeals=[str(deal["id"])])
         check(len(api.get("/api/v1/pieces")["items"]) == 1, "the tenant has a piece")
 
         encrypted, on = tenant.stage(secret("own")), {**COLD, "cold": {"enabled": True, "encryption": "on"}}
