@@ -1,6 +1,6 @@
 #include "node/runtime/recovery/node_recovery.hpp"
 
-#include "node/runtime/recovery/recovery_folder.hpp"
+#include "node/runtime/startup/recovery_folder.hpp"
 #include "storage/filecoin/keystore.hpp"
 #include "storage/records/store.hpp"
 #include "storage/support/crash_point.hpp"
