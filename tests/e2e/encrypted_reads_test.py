@@ -8,7 +8,7 @@ from typing import Any
 from backup_restore_test import start_again, take_backup
 from cluster_fixture import Cluster, eventually
 from datasets import fetch
-from encryption_test import add, content_of, download, piece_of, read_from_provider, store
+from encryption_test import add, close_buckets, content_of, download, piece_of, read_from_provider, store
 from harness import Api, Process, check, devnet_node, run_tests, weir
 
 Json = dict[str, Any]
@@ -108,7 +108,7 @@ def an_offloaded_piece_is_repaired_and_renewed_from_a_provider(folder: pathlib.P
         advance_until_replaced([lost], "the repair")
         eventually(lambda: not files_of(node), "the pack to be deleted again")
         ending = deals_of(api, content)
-        now = api.get("/api/v1/devnet")["epoch"]
+        now = api.get("/api/v1/devnet")["head"]
         weir(api, "devnet", "advance", f"{(min(d['end'] for d in ending) - now) // 2880 - 10}d")
         advance_until_replaced(ending, "the renewal")
         check(piece_of(api, content)["cid"] == piece["cid"] and download(api, piece) == outer, "the piece has changed")
@@ -126,8 +126,7 @@ def a_changed_pack_sends_nothing_and_a_lost_list_is_rebuilt(folder: pathlib.Path
         pack, piece = pack_of(node), piece_of(api, content)
         intact, outer = pack.read_bytes(), download(api, piece)
         set_providers("queued=on")
-        add(api, "again", DATA, copies=2)
-        weir(api, "bucket", "close", eventually(lambda: api.get("/api/v1/buckets", state="open")["items"], "the bucket")[0]["id"])
+        close_buckets(api, [add(api, "again", DATA, copies=2)])
         eventually(lambda: api.get("/api/v1/deals", state="proposed")["items"], "the second deal")
         pack.with_suffix(".cids").unlink()
         flip_byte(pack, len(intact) - 200)  # in the block offsets, where no read of a block finds it
