@@ -108,8 +108,9 @@ def an_offloaded_piece_is_repaired_and_renewed_from_a_provider(folder: pathlib.P
         advance_until_replaced([lost], "the repair")
         eventually(lambda: not files_of(node), "the pack to be deleted again")
         ending = deals_of(api, content)
-        now = api.get("/api/v1/devnet")["head"]
-        weir(api, "devnet", "advance", f"{(min(d['end'] for d in ending) - now) // 2880 - 10}d")
+        days = (min(d["end"] for d in ending) - api.get("/api/v1/devnet")["head"]) // 2880 - 10
+        for day in range(0, days, 30):
+            weir(api, "devnet", "advance", f"{min(30, days - day)}d")
         advance_until_replaced(ending, "the renewal")
         check(piece_of(api, content)["cid"] == piece["cid"] and download(api, piece) == outer, "the piece has changed")
         check(read_from_provider(api, content) == DATA, "the data differs")
@@ -164,7 +165,7 @@ def the_block_offsets_come_from_the_piece(folder: pathlib.Path) -> None:
         store(api, content)
         weir(api, "offload", content["id"], "--force")
         eventually(lambda: not files_of(node), "the pack to be deleted")
-        leaf = api.get(f"/api/v1/contents/{content['id']}/files")["items"][0]
+        leaf = api.get(f"/api/v1/contents/{content['id']}/files")["entries"][0]
         weir(api, "queue", "set", "backup", "--target", folder / "backups")
         backup = take_backup(api, watch, folder / "backups")
         watch.close()
