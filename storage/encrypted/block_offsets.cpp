@@ -15,7 +15,9 @@ error invalid_block_offsets() {
 } // namespace
 
 result<bytes> encode_block_offsets(std::span<const block_offset> blocks) {
-  bytes out{block_offsets_version};
+  bytes out;
+  out.reserve(block_offsets_size(blocks));
+  out.push_back(block_offsets_version);
   std::uint64_t end = 0;
   for (const auto& block : blocks) {
     if (block.id.empty() || block.offset < end || block.offset + block.size < block.offset)
