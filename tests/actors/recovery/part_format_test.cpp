@@ -36,7 +36,7 @@ struct catalog_part_format : testing::Test {
         WEIR_CHECK(out(bytes_view{file}.subspan(at, std::min<std::size_t>(1000, file.size() - at))));
       return {};
     };
-    return read_part(produce, {&key, 1}, visitor).error().code;
+    return recovery::read_part(produce, {&key, 1}, visitor).error().code;
   }
 };
 
