@@ -5,14 +5,20 @@ import json
 import pathlib
 
 from cluster_fixture import Cluster, eventually
-from faults import bucket_and_upload, refused
-from harness import Api, check, devnet_node, run_tests, weir
+from faults import refused
+from harness import Api, check, devnet_node, run_tests, test_tree, weir
 
 LOTUS_KEY = json.dumps({"Type": "secp256k1", "PrivateKey": base64.b64encode(bytes([17] * 32)).decode()}).encode().hex()
 
 
 def catalog(api: Api) -> dict:
     return api.get("/api/v1/catalog")
+
+
+def store_with_spare_room(api: Api) -> str:
+    """The content fills about half of a 64 KiB piece."""
+    weir(api, "bucket", "create", "tree", "--count", "1")
+    return api.upload("tree", test_tree(5, files=2, size=18_000), bucket="tree")["id"]
 
 
 def await_up_to_date(api: Api, control: Api | None = None) -> dict:
@@ -40,7 +46,7 @@ def the_status_warns_until_the_node_is_recoverable(folder: pathlib.Path) -> None
     with devnet_node(folder) as (_, api, _):
         check(catalog(api)["enabled"] and catalog(api)["recoverableAsOf"] is None, f"{catalog(api)}")
         weir(api, "wallet", "seed", "show", "--yes")
-        bucket_and_upload(api)
+        store_with_spare_room(api)
         await_up_to_date(api)
         shown = weir(api, "status", json_lines=False)
         check(shown.startswith("Recoverable as of 2") and "Warning" not in shown, shown)
@@ -55,7 +61,7 @@ def the_status_warns_until_the_node_is_recoverable(folder: pathlib.Path) -> None
 
 def only_changes_buy_a_piece(folder: pathlib.Path) -> None:
     with devnet_node(folder, "--encrypt", "--catalog", "--catalog-interval", "1d") as (_, api, _):
-        content = bucket_and_upload(api)
+        content = store_with_spare_room(api)
         first = await_up_to_date(api)
         for _ in range(3):
             weir(api, "devnet", "advance", "25h")
@@ -75,7 +81,7 @@ def a_new_leader_continues_the_catalog(folder: pathlib.Path) -> None:
         follower = cluster.add("--encrypt", "--catalog", "--catalog-interval", "1d")
         cluster.fund()
         eventually(lambda: catalog(cluster.leader().api)["enabled"], "the follower's setting")
-        content = bucket_and_upload(follower.api)
+        content = store_with_spare_room(follower.api)
         first = await_up_to_date(follower.api, cluster.control)
         follower.api.request("PATCH", f"/api/v1/contents/{content}", {"name": "renamed"})
         cluster.leader().kill()
