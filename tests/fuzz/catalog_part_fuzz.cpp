@@ -11,7 +11,7 @@ namespace {
 std::optional<std::string> decode_in_slices(bytes_view stream, std::size_t slice_size) {
   std::string encoded;
   const auto keep = [&](const result<std::string>& item) {
-    fuzz::require(item.has_value());
+    fuzz::require(item.ok());
     encoded += *item;
     return status{};
   };
@@ -38,7 +38,7 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
 
   static const auto key = *age::identity::from_bytes(bytes(age::identity::size, 7));
   const auto file = age::encrypt(input, key);
-  fuzz::require(file.has_value());
+  fuzz::require(file.ok());
   const auto read = recovery::read_part([&](const byte_sink& out) { return out(*file); }, {&key, 1}, {});
   fuzz::require(read || read.error().code != errc::forbidden);
   return 0;
