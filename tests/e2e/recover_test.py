@@ -48,12 +48,12 @@ def inventory(site: Site) -> dict[str, Any]:
                                if "catalog" not in (c["bucketName"] or "")),
             "paths": paths,
             "users": sorted(user["name"] for user in api.everything("/api/v1/users")),
-            "used": api.get("/api/v1/users/alice")["usedBytes"],
             "wallets": sorted((wallet["addr"], wallet["isDefault"]) for wallet in api.get("/api/v1/wallets")["items"])}
 
 
 def check_bytes(site: Site, run: Run, copy: str) -> None:
     """With the tokens and S3 keys from before the loss."""
+    check(run.usage() >= run.stored_by_user(), f"the usage is {run.usage()} of {run.stored_by_user()} bytes")
     for item in run.items.values():
         item.offloaded = True
         check(item.way.read(site, item) == item.data, f"{item.name} differs")
