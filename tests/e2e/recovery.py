@@ -57,7 +57,8 @@ def await_catalog(cluster: Cluster, api: Api, words: str, mark: str) -> Json:
         done = run_recover(cluster, words, "--dry-run")
         report = json.loads(done.stdout) if done.returncode == 0 else None
         return report if report and (report["asOf"] or 0) >= marked and are_deals_settled(api) else None
-    return eventually(rehearse, "the catalog to reach its providers")
+    eventually(rehearse, "the catalog to reach its providers")
+    return recover(cluster, words, "--dry-run")  # that rehearsal may have seen only some of the last deals
 
 
 def lose(cluster: Cluster) -> None:
