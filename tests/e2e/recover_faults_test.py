@@ -169,7 +169,7 @@ def pieces_without_a_catalog_are_renewed_only_after_confirmation(folder: pathlib
         weir(a.api, "resume")
         before = market_deals(cluster)
         end = max(proposal["EndEpoch"] for proposal in before.values())
-        cluster.control.post("/devnet/advance", {"epochs": end - 10 * 2880 - cluster.control.get("/devnet")["head"]})
+        cluster.control.post("/devnet/advance", {"epochs": end - 10 * 2880 - cluster.control.get("/devnet/status")["head"]})
 
         def renewed() -> dict[str, list[str]]:
             return providers_by_piece({number: deal for number, deal in market_deals(cluster).items() if number not in before})

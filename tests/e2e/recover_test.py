@@ -103,7 +103,7 @@ def check_upkeep(cluster: Cluster, site: Site) -> None:
     repaired = market_deals(cluster)
     check(set(before) - gone <= set(repaired), "a deal of the lost node has ended")
     last_end = max(proposal["EndEpoch"] for proposal in repaired.values() if proposal["PieceCID"]["/"] in wanted)
-    cluster.control.post("/devnet/advance", {"epochs": last_end - RENEWAL_EPOCHS // 2 - cluster.control.get("/devnet")["head"]})
+    cluster.control.post("/devnet/advance", {"epochs": last_end - RENEWAL_EPOCHS // 2 - cluster.control.get("/devnet/status")["head"]})
     eventually(lambda: has_copies(last_end), "the renewals")
 
 
