@@ -8,8 +8,8 @@ from typing import Any
 
 from cluster_fixture import Cluster, eventually
 from harness import CRASHED, Api, check, run_tests, weir
-from recovery import (ARCHIVE_OPTIONS, are_deals_settled, await_catalog, lose, market_deals, provider_files, providers_by_piece,
-                      recover, refusal, run_recover, seed_words, start_recovered, warnings)
+from recovery import (ARCHIVE_OPTIONS, advance_to, are_deals_settled, await_catalog, lose, market_deals, provider_files,
+                      providers_by_piece, recover, refusal, run_recover, seed_words, start_recovered, warnings)
 
 OTHER_WORDS = " ".join(["abandon"] * 23 + ["art"])
 
@@ -169,7 +169,7 @@ def pieces_without_a_catalog_are_renewed_only_after_confirmation(folder: pathlib
         weir(a.api, "resume")
         before = market_deals(cluster)
         end = max(proposal["EndEpoch"] for proposal in before.values())
-        cluster.control.post("/devnet/advance", {"epochs": end - 10 * 2880 - cluster.control.get("/devnet/status")["head"]})
+        advance_to(cluster, end - 10 * 2880)
 
         def renewed() -> dict[str, list[str]]:
             return providers_by_piece({number: deal for number, deal in market_deals(cluster).items() if number not in before})

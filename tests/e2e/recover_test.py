@@ -8,8 +8,8 @@ from harness import check, run_tests, same_trees, test_tree, weir, write_tree
 from model_site import Site
 from model_test import Run
 from model_ways import WAYS
-from recovery import (ARCHIVE_OPTIONS, are_deals_settled, await_catalog, lose, market_deals, providers_by_piece, recover, refusal,
-                      seed_words, start_recovered, warnings)
+from recovery import (ARCHIVE_OPTIONS, advance_to, are_deals_settled, await_catalog, lose, market_deals, providers_by_piece,
+                      recover, refusal, seed_words, start_recovered, warnings)
 
 EPOCHS_PER_DAY = 2880
 RENEWAL_EPOCHS = 21 * EPOCHS_PER_DAY
@@ -103,7 +103,7 @@ def check_upkeep(cluster: Cluster, site: Site) -> None:
     repaired = market_deals(cluster)
     check(set(before) - gone <= set(repaired), "a deal of the lost node has ended")
     last_end = max(proposal["EndEpoch"] for proposal in repaired.values() if proposal["PieceCID"]["/"] in wanted)
-    cluster.control.post("/devnet/advance", {"epochs": last_end - RENEWAL_EPOCHS // 2 - cluster.control.get("/devnet/status")["head"]})
+    advance_to(cluster, last_end - RENEWAL_EPOCHS // 2)
     eventually(lambda: has_copies(last_end), "the renewals")
 
 

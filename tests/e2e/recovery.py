@@ -61,6 +61,12 @@ def await_catalog(cluster: Cluster, api: Api, words: str, mark: str) -> Json:
     return recover(cluster, words, "--dry-run")  # that rehearsal may have seen only some of the last deals
 
 
+def advance_to(cluster: Cluster, epoch: int) -> None:
+    """A month at a time, because a request waits until the providers have acted."""
+    while (left := epoch - cluster.control.get("/devnet/status")["head"]) > 0:
+        cluster.control.post("/devnet/advance", {"epochs": min(left, 30 * 2880)})
+
+
 def lose(cluster: Cluster) -> None:
     for member in cluster.members:
         member.kill()
