@@ -100,6 +100,8 @@ struct transfer_monitor_state {
     auto& w = open.try_emplace(x.uuid, watched{x.bytes_served, x.bytes_served}).first->second;
     w.interrupted |= interrupted;
     w.progress_at = interrupted ? no_epoch : d.clock->now();
+    if (w.moved_at == no_epoch)
+      w.moved_at = w.progress_at; // the next tick can be many epochs later
   }
 
   void close_later(const deal_uuid& id) {

@@ -16,8 +16,8 @@ def set_providers(cluster: Cluster, settings: dict) -> None:
         cluster.control.post(f"/devnet/providers/{provider['id']}", settings)
 
 
-def pack(member: Member, folder: pathlib.Path) -> dict:
-    (folder / "file").write_bytes(random.Random(1).randbytes(200_000))
+def pack(member: Member, folder: pathlib.Path, size: int = 200_000) -> dict:
+    (folder / "file").write_bytes(random.Random(1).randbytes(size))
     weir(member.api, "bucket", "create", "b", "--count", 1)
     return weir(member.api, "add", folder / "file", "--bucket", "b")[-1]
 
@@ -89,7 +89,8 @@ def downloads_from_a_lost_member_are_given_up_without_blame(folder: pathlib.Path
         leader, survivor, _ = cluster.members
         set_providers(cluster, {"disconnect": True, "download-tries": 1})
         cluster.fund()
-        content = pack(survivor, folder)
+        # Providers disconnect halfway. The rest must not fit into socket buffers, or the piece counts as delivered.
+        content = pack(survivor, folder, 20 << 20)
         eventually(lambda: content_of(survivor, content)["state"] == "proposed", "six proposals")
         first = {d["uuid"] for d in deals(survivor)}
         leader.kill()
