@@ -61,6 +61,7 @@ def a_replication_follows_its_criteria_and_is_updated_repaired_and_removed(folde
         control(node).post("/devnet/slash", {"deal": slashed["id"]})
         advance_until("the repair", lambda: deals_of(node, "set", "slashed")
                       and len(deals_of(node, "set", "active")) == 3 * total, control(node))
+        check(len(deals_of(node, "set")) == 3 * total + 1, "the new criteria were applied with the old number of replicas")
         node.weir("rep", "remove", "set")
         check(node.weir("rep", "list") == [], "it is still listed")
         until("no copies are wanted", lambda: not any(c["copies"] for c in node.api.everything("/api/v1/contents")), node)

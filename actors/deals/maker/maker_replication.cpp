@@ -42,8 +42,10 @@ status maker_state::apply_replication(plan_in_hand& p) {
   WEIR_TRY(auto c, state->get<content>(p.key.own));
   const auto own = deals_for(p.key.own, p.present);
   c.value.terms.round.clear(); // a provider that failed is asked again after its back-off
-  p.plan = plan_deals(c.value, own, policy, now);
   const auto* r = p.replicated ? &p.replicated->value : nullptr;
+  if (r != nullptr) // a lowered number reaches the contents later than the criteria that were changed with it
+    c.value.copies = std::min(c.value.copies, r->min_replicas);
+  p.plan = plan_deals(c.value, own, policy, now);
   if (r == nullptr || (r->state != replication_state::active && r->state != replication_state::completed)
       || (r->single_deal && !own.empty()))
     p.plan.wanted = 0;
