@@ -103,7 +103,8 @@ private:
     bool changed = false;
     for (const auto& c : *members) {
       summary += c.member.id + std::to_string(c.first_seen.value);
-      for (const bool flag : {c.responsive, c.failed, c.member.draining, c.member.core, c.free_bytes == 0})
+      const bool is_measured = c.free_bytes != UINT64_MAX; // a member's first heartbeat can precede its metrics
+      for (const bool flag : {c.responsive, c.failed, c.member.draining, c.member.core, c.free_bytes == 0, is_measured})
         summary += flag ? '1' : '0';
       for (const auto& tag : c.member.tags)
         summary.append(tag.name).append(tag.value);
