@@ -56,7 +56,7 @@
 WEIR_SERVICE(credentials, true, std::make_shared<credentials::credential_service>(options.accounts))
 WEIR_SERVICE(accounts,    true, std::make_shared<accounts::account_service>(
                                     accounts::account_parts{options.accounts, parts.chain, actors.miner_selector}))
-WEIR_SERVICE(deletions,   options.core, std::make_shared<accounts::deletion_service>())
+WEIR_SERVICE(deletions,   true, std::make_shared<accounts::deletion_service>())
 
 // Collections
 WEIR_SERVICE(collections, true,
