@@ -16,11 +16,11 @@ CID = raw_cid(DATA)
 PIN = f"/api/v1/cluster/pins/{CID}"
 
 
-def crash_at(member: Member, point: str, method: str, path: str, body=None, *, through=None, headers=None) -> None:
+def crash_at(member: Member, point: str, method: str, path: str, body=None, *, headers=None) -> None:
     """Restarts the member with the crash point, sends the request that leads there, and restarts it again."""
     member.restart(WEIR_CRASH_AT=f"cluster.{point}")
     with contextlib.suppress(OSError, http.client.HTTPException):
-        (through or member).api.request(method, path, body, headers)
+        member.api.request(method, path, body, headers)
     check(member.wait_exit() == CRASHED, f"{member.name} did not reach {point}: {member.tail()}")
     member.restart()
 
@@ -60,7 +60,13 @@ def a_copy_survives_a_crash_at_each_step_of_its_move(folder):
             eventually(lambda s=source, t=target: holders(a) == {t.id} and not has_block(s), f"the move after {point}")
             check(has_block(target), f"the block was lost at {point}")
 
-        crash_at(a, "reallocated", "POST", "/api/v1/cluster/peers/a/drain", {}, through=b)
+        b.restart(WEIR_CRASH_AT="cluster.reallocated")
+        await_healthy(cluster)
+        weir(c.api, "cluster", "transfer", b.id)  # the leader gives the pins of a draining master to another member
+        with contextlib.suppress(OSError, http.client.HTTPException):
+            b.api.post("/api/v1/cluster/peers/a/drain", {})
+        check(b.wait_exit() == CRASHED, f"b did not reach reallocated: {b.tail()}")
+        b.restart()
         check(weir(b.api, "cluster", "drain", "a", "--wait")[0]["remaining"] == 0, "a is not drained")
         check(not has_block(a) and (has_block(b) or has_block(c)), "the drain did not move the block")
 

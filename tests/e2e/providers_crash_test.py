@@ -100,7 +100,8 @@ def an_approval_a_transfer_and_a_check_stay_recorded(folder: pathlib.Path) -> No
             check(node.process.wait_exit() == CRASHED, f"no crash before {point}: {node.process.tail()}")
             node.start(WEIR_CRASH_AT=point)
         check(node.process.wait_exit() == CRASHED and node.start(), node.process.tail())
-        check([(d["state"], d["check"], d["bytesServed"] > 0) for d in deals(node)] == [("active", "passed", True)], deals(node))
+        found = [(d["state"], d["checkedAt"] > 0, d["checkProblem"]["code"], d["bytesServed"] > 0) for d in deals(node)]
+        check(found == [("active", True, "none", True)], deals(node))
 
 
 def an_abandoned_transfer_stays_abandoned(folder: pathlib.Path) -> None:

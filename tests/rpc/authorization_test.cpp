@@ -208,8 +208,11 @@ private:
   admission call(const std::string& what, const credential& who) {
     const auto verb = what.find(' ') == std::string::npos ? "POST" : what.substr(0, what.find(' '));
     const auto target = target_of(what);
+    // The pins service refuses FFS tokens, and only a valid request reaches it.
+    const bool is_pin_object = target.starts_with("/pinning/pins") || target.starts_with("/api/v1/pin-objects");
     const auto body = what == "POST /api/v1/session"    ? json::object({{"token", fixture_.admin}}).dump()
                       : verb == "GET" || verb == "HEAD" ? ""
+                      : is_pin_object                   ? R"({"cid": "bafkqaaa"})"
                                                         : "{}";
     const auto got = fixture_.node->call(verb, target, body, fields_for(who, verb, target), front_.listener);
     last_body_ = std::to_string(got.status) + " " + got.body.substr(0, 300);
