@@ -10,31 +10,114 @@
 #ifndef WEIR_SERVICE
 
 // Accounts and credentials
+#include "actors/credentials/credential_service.hpp"
+#include "actors/users/account_service.hpp"
+#include "actors/users/deletion_service.hpp"
 
 // Collections
+#include "actors/collections/collection_service.hpp"
 
 // IPFS
+#include "actors/cluster/data/user_blocks.hpp"
+#include "actors/cluster/objects/data_replicas.hpp"
+#include "actors/collections/pending_entries.hpp"
+#include "actors/ipfs/pins/pin_queue.hpp"
+#include "actors/ipfs/pins/pin_service.hpp"
+#include "actors/ipfs/routing/announcer.hpp"
+#include "actors/ipfs/routing/name_service.hpp"
+#include "actors/ipfs/swarm/swarm_service.hpp"
 
 // The cluster
+#include "actors/cluster/data/index_copier.hpp"
+#include "actors/cluster/data/replica_registrar.hpp"
+#include "actors/cluster/members/idempotency_keys.hpp"
+#include "actors/cluster/members/member_service.hpp"
+#include "actors/cluster/pins/cluster_pin_service.hpp"
+#include "actors/cluster/replication/allocation_service.hpp"
 
 // Data sets
+#include "actors/datasets/preparation_service.hpp"
+#include "actors/replication/auction_follower.hpp"
+#include "actors/replication/client_tracker.hpp"
+#include "actors/replication/dataset_publisher.hpp"
+#include "actors/replication/metric_collector.hpp"
+#include "actors/replication/replication_service.hpp"
+#include "actors/replication/replicator.hpp"
 
 // Jobs, providers and FFS
+#include "actors/ffs_settings/settings_service.hpp"
+#include "actors/providers/provider_service.hpp"
+#include "actors/queue/job_service.hpp"
 
 #else
 // clang-format off
 
 // Accounts and credentials
+WEIR_SERVICE(credentials, true, std::make_shared<credentials::credential_service>(options.accounts))
+WEIR_SERVICE(accounts,    true, std::make_shared<accounts::account_service>(
+                                    accounts::account_parts{options.accounts, parts.chain, actors.miner_selector}))
+WEIR_SERVICE(deletions,   true, std::make_shared<accounts::deletion_service>())
 
 // Collections
+WEIR_SERVICE(collections, true,
+             std::make_shared<collections::collection_service>(
+                 collections::collection_parts{actors.object_store, actors.keeper, multiparts}))
 
 // IPFS
+WEIR_SERVICE(swarm,          parts.swarm,
+             ipfs::make_swarm_service(parts.swarm))
+WEIR_SERVICE(pins,           true,
+             std::make_shared<ipfs::pin_service>(
+                 ipfs::pin_service_parts{{parts.records, ledger, parts.ipfs_network}, actors.keeper,
+                                         actors.public_indexer, parts.swarm, collections::add_pending_entry}))
+WEIR_SERVICE(pin_queue,      options.api && parts.ipfs_network,
+             ipfs::make_pin_queue({{parts.records, ledger, parts.ipfs_network}, actors.keeper, actors.public_indexer,
+                                   cluster::with_user_blocks, cluster::replicate_content,
+                                   cluster::await_acknowledgement}))
+WEIR_SERVICE(names,          parts.routing.sign,
+             routing::make_name_service(parts.routing))
+WEIR_SERVICE(root_announcer, parts.routing.announces_roots,
+             routing::make_root_announcer(parts.routing.router))
+WEIR_SERVICE(name_announcer, parts.routing.announces_names,
+             routing::make_name_announcer(parts.routing.router))
 
 // The cluster
+WEIR_SERVICE(members,          true,        cluster::make_member_service())
+WEIR_SERVICE(replicated_pins,  true,        cluster::make_cluster_pin_service(parts.blocks))
+WEIR_SERVICE(allocations,      clustered(), cluster::make_allocation_service())
+WEIR_SERVICE(idempotency_keys, clustered(), cluster::make_idempotency_key_service())
+WEIR_SERVICE(member_registrar, clustered(), cluster::make_replica_registrar(shelf, cluster::registrar_role::member))
+WEIR_SERVICE(leader_registrar, clustered(), cluster::make_replica_registrar(shelf, cluster::registrar_role::leader))
+WEIR_SERVICE(index_copier,     clustered(), cluster::make_index_copier())
 
 // Data sets
+WEIR_SERVICE(datasets,          true,
+             datasets::make_preparation_service({shelf, parts.pieces.parent_path() / "datasets", backends(),
+                                                 options.core, options.prep_workers}))
+WEIR_SERVICE(dataset_publisher, options.core && parts.datasets,
+             datasets::make_dataset_publisher(shelf, actors.car_supplier, parts.routing.sign, parts.datasets))
+WEIR_SERVICE(replicator,        makes_deals() && parts.datasets,
+             datasets::make_replicator(actors.car_supplier, options.deals, parts.datasets))
+WEIR_SERVICE(auctions,          makes_deals() && backends()->submit_auction,
+             datasets::make_auction_follower(parts.chain, options.deals, parts.datasets))
+WEIR_SERVICE(metric_collector,  options.core && parts.datasets && parts.datasets->ranking,
+             datasets::make_metric_collector(parts.datasets))
+WEIR_SERVICE(client_tracker,    makes_deals() && parts.datasets && parts.datasets->tracking,
+             datasets::make_client_tracker(parts.chain, parts.datasets))
+WEIR_SERVICE(replications,      true,
+             std::make_shared<datasets::replication_service>(actors.wallet, options.deals, backends(), makes_deals()))
 
 // Jobs, providers and FFS
+WEIR_SERVICE(provider_settings, true, make_provider_service())
+WEIR_SERVICE(ffs_settings, true,
+             ffs::make_settings_service({caf::actor_cast<tenant_wallet_actor>(actors.wallet), actors.ffs, actors.eraser},
+                                        options.ffs))
+WEIR_SERVICE(jobs,              true,
+             queue::make_job_queue(clustered() ? queue::queue_scope::member
+                                   : options.core ? queue::queue_scope::all : queue::queue_scope::none,
+                                   job_services(), options.jobs))
+WEIR_SERVICE(leader_jobs,       clustered() && options.core,
+             queue::make_job_queue(queue::queue_scope::leader, job_services(), nullptr))
 
 // clang-format on
 #undef WEIR_SERVICE

@@ -4,11 +4,12 @@
 #include "actors/cluster/context.hpp"
 #include "actors/cluster/data/data_server.hpp"
 #include "actors/cluster/data/holders.hpp"
-#include "actors/cluster/data/replica_registrar.hpp"
-#include "actors/cluster/replication/components.hpp"
-#include "actors/content/pins.hpp"
+#include "actors/cluster/objects/components.hpp"
 #include "actors/credentials/credentials.hpp"
+#include "actors/holdings/pins.hpp"
+#include "actors/holdings/shared_pin_set.hpp"
 #include "actors/queue/cluster_jobs.hpp"
+#include "actors/service_table.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/supervisor.hpp"
 #include "messages/support/log.hpp"
@@ -46,7 +47,8 @@ public:
     read_table();
     if (clustered()) {
       add_replication();
-      add_member_jobs();
+      add("job_server", actor_placement::every_node, job_server_,
+          [this] { return queue::spawn_job_server(system, env(), job_services()); });
     }
     read_service_table();
     auto made = spawn_supervisor(
@@ -120,7 +122,7 @@ private:
       add(std::string{"informer "} + metrics::informed.at(i), everywhere, c.informers.at(i),
           [this, i] { return spawn_informer(system, env(), metrics::informed.at(i)); });
     add("peer_monitor", everywhere, c.monitor, [this] { return spawn_peer_monitor(system, env()); });
-    add("pin_allocator", everywhere, c.allocator, [this] { return spawn_pin_allocator(system, env()); });
+    add("pin_allocator", everywhere, c.allocator, [this] { return spawn_pin_allocator(system); });
     add_data_replication(*replication);
     add("pin_tracker", everywhere, c.tracker, [this] { return spawn_pin_tracker(system, env()); });
   }
@@ -133,22 +135,6 @@ private:
         [this] { return spawn_content_holder(system, env(), ledger); });
     add("piece_holder", everywhere, replication.pieces,
         [this] { return spawn_piece_holder(system, env(), shelf, actors.restorer); });
-    add("replica_registrar", everywhere, registrars_[0],
-        [this] { return spawn_replica_registrar(system, env(), shelf, registrar_role::member); });
-    add("replica_registrar of the leader", actor_placement::leader_only, registrars_[1],
-        [this] { return spawn_replica_registrar(system, env(), shelf, registrar_role::leader); });
-  }
-
-  void add_member_jobs() {
-    auto services = [this] {
-      return queue::job_services{actors.keeper,        actors.content,
-                                 actors.object_store,  actors.collection_editor,
-                                 parts.routing.router, parts.pieces.parent_path()};
-    };
-    add("job_server", actor_placement::every_node, job_server_,
-        [this, services] { return queue::spawn_job_server(system, env(), services()); });
-    add("job_queue of the member", actor_placement::every_node, member_jobs_,
-        [this, services] { return queue::spawn_member_job_queue(system, env(), services(), options.jobs); });
   }
 
   template <class Handle, class Spawn>
@@ -188,6 +174,7 @@ private:
             [self](bool running) {
               self->parts.cluster->leading = running;
               self->term_ended_->store(!running);
+              self->parts.cluster->on_leading_changed();
             }};
   }
 
@@ -231,6 +218,14 @@ private:
             .directory = actors.directory};
   }
 
+  std::shared_ptr<const dataset_backends> backends() const {
+    return parts.datasets ? parts.datasets : std::make_shared<dataset_backends>();
+  }
+
+  queue::job_services job_services() const {
+    return {actors.keeper, actors.content, actors.object_store, parts.routing.router, parts.pieces.parent_path()};
+  }
+
   copy_check_options check_options() const {
     auto checks = options.checks;
     checks.scheduled = checks.scheduled && makes_deals();
@@ -265,6 +260,8 @@ private:
   const tree_options options;
   pin_copy pins{parts.pieces.parent_path() / "pins"};
   std::shared_ptr<block_ledger> ledger = std::make_shared<block_ledger>(parts.records, parts.blocks);
+  std::shared_ptr<collections::multipart_store> multiparts =
+      options.api ? collections::multipart_store::open(parts.records, ledger) : nullptr;
   std::shared_ptr<piece_shelf> shelf = std::make_shared<piece_shelf>(ledger, parts.pieces);
   std::shared_ptr<transfer_meter> meter = std::make_shared<transfer_meter>(parts.records);
   tree actors;
@@ -273,8 +270,6 @@ private:
   revision fence_;
   std::shared_ptr<std::atomic<bool>> term_ended_ = std::make_shared<std::atomic<bool>>(true);
   cluster::peer_handler data_server_, job_server_;
-  queue::job_queue_actor member_jobs_;
-  std::array<cluster::registrar_actor, 2> registrars_;
 };
 
 } // namespace

@@ -15,7 +15,6 @@
 // There is no include guard. This file provides the includes when WEIR_ACTOR is undefined, and the rows otherwise.
 #ifndef WEIR_ACTOR
 
-#include "actors/accounts/user_deleter.hpp"
 #include "actors/buckets/checker.hpp"
 #include "actors/buckets/creator.hpp"
 #include "actors/buckets/gc.hpp"
@@ -23,18 +22,13 @@
 #include "actors/checks/alert_log.hpp"
 #include "actors/checks/copy_checker.hpp"
 #include "actors/checks/transfer_monitor.hpp"
-#include "actors/collections/collection_editor.hpp"
-#include "actors/collections/entry_linker.hpp"
 #include "actors/collections/object_store.hpp"
 #include "actors/content/block_importer.hpp"
 #include "actors/content/content.hpp"
 #include "actors/content/dropper.hpp"
-#include "actors/content/keeper.hpp"
 #include "actors/content/mender.hpp"
 #include "actors/datasets/car_supplier.hpp"
-#include "actors/datasets/dataset_publisher.hpp"
 #include "actors/datasets/dataset_reader.hpp"
-#include "actors/datasets/preparation_service.hpp"
 #include "actors/deals/maker/deal_maker.hpp"
 #include "actors/deals/rollup.hpp"
 #include "actors/deals/tracker/chain_watcher.hpp"
@@ -47,21 +41,13 @@
 #include "actors/ffs/jobs/job_alarm.hpp"
 #include "actors/ffs/scheduler/scheduler.hpp"
 #include "actors/ffs/webhooks/webhooks.hpp"
-#include "actors/ipfs/pin_queue.hpp"
-#include "actors/ipfs/pin_replacer.hpp"
 #include "actors/ipfs/public_indexer.hpp"
-#include "actors/ipfs/routing/announcer.hpp"
-#include "actors/ipfs/routing/name_renewer.hpp"
+#include "actors/maintenance/keeper.hpp"
 #include "actors/pieces/builder.hpp"
 #include "actors/pieces/host.hpp"
 #include "actors/pieces/prover.hpp"
 #include "actors/pieces/restorer.hpp"
 #include "actors/providers/selector.hpp"
-#include "actors/queue/job_queue.hpp"
-#include "actors/replication/auction_follower.hpp"
-#include "actors/replication/client_tracker.hpp"
-#include "actors/replication/metric_collector.hpp"
-#include "actors/replication/replicator.hpp"
 #include "actors/retrieval/retriever.hpp"
 #include "actors/support/ticker.hpp"
 #include "actors/support/timer.hpp"
@@ -135,58 +121,17 @@ WEIR_ACTOR(keeper,           keeper_actor,           every_node,  options.api,
            spawn_keeper(system, env(), ledger, pins, actors.restorer))
 WEIR_ACTOR(content,          content_actor,          every_node,  options.api,
            spawn_content(system, env(), ledger, actors.restorer, actors.copy_checker, options.contents))
-WEIR_ACTOR(user_deleter,     accounts::user_deleter_actor, leader_only, options.core,
-           accounts::spawn_user_deleter(system, env(), actors.keeper))
-WEIR_ACTOR(collection_editor, collection_editor_actor, every_node, true,
-           spawn_collection_editor(system, env()))
 WEIR_ACTOR(object_store,     object_store_actor,     every_node,  options.api,
-           spawn_object_store(system, env(), ledger, actors.collection_editor))
-WEIR_ACTOR(entry_linker,     entry_linker_actor,     leader_only, options.api && parts.ipfs_network,
-           spawn_entry_linker(system, env()))
+           spawn_object_store(system, env(), ledger, multiparts))
 
 // IPFS
 WEIR_ACTOR(public_indexer,   public_indexer_actor,   every_node,  parts.ipfs_network,
            spawn_public_indexer(system, env(), parts.blocks, parts.ipfs_network))
-WEIR_ACTOR(pin_queue,        pin_queue_actor,        leader_only, options.api && parts.ipfs_network,
-           spawn_pin_queue(system, env(), {ledger, parts.ipfs_network, actors.keeper, actors.public_indexer}))
-WEIR_ACTOR(block_fetcher,    pin_queue_actor,        every_node,  options.api && parts.ipfs_network && clustered(),
-           spawn_block_fetcher(system, env(), {ledger, parts.ipfs_network, actors.keeper, actors.public_indexer}))
-WEIR_ACTOR(pin_replacer,     pin_replacer_actor,     leader_only, options.api && parts.ipfs_network,
-           spawn_pin_replacer(system, env()))
-WEIR_ACTOR(root_announcer,   routing::announcer_actor, every_node, parts.routing.announces_roots,
-           routing::spawn_root_announcer(system, env(), parts.routing.router))
-WEIR_ACTOR(name_announcer,   routing::announcer_actor, leader_only, parts.routing.announces_names,
-           routing::spawn_name_announcer(system, env(), parts.routing.router))
-WEIR_ACTOR(name_renewer,     routing::name_renewer_actor, every_node, parts.routing.sign,
-           routing::spawn_name_renewer(system, env(), parts.routing.sign))
-
-// The job queue
-WEIR_ACTOR(job_queue,        queue::job_queue_actor, leader_only, options.core,
-           queue::spawn_job_queue(system, env(),
-                                  {actors.keeper, actors.content, actors.object_store, actors.collection_editor,
-                                   parts.routing.router, parts.pieces.parent_path()},
-                                  options.jobs))
 
 // Data sets
-WEIR_ACTOR(preparation,      preparation_actor,      leased,      options.core,
-           spawn_preparation_service(system, env(), shelf, parts.pieces.parent_path() / "datasets",
-                                     options.prep_workers, parts.datasets))
 WEIR_ACTOR(dataset_reader,   dataset_reader_actor,   every_node,  options.api,
            spawn_dataset_reader(system, env(), {parts.pieces, parts.pieces.parent_path() / "datasets", parts.fetcher,
                                                 actors.car_supplier}))
-WEIR_ACTOR(dataset_publisher, reconciler_actor,      leader_only, options.core && parts.datasets,
-           spawn_dataset_publisher(system, env(), shelf, actors.car_supplier, parts.routing.sign, parts.datasets))
-WEIR_ACTOR(replicator,       reconciler_actor,       leader_only, makes_deals() && parts.datasets,
-           spawn_replicator(system, env(), actors.car_supplier, options.deals, parts.datasets))
-WEIR_ACTOR(auction_follower, reconciler_actor,       leader_only,
-           makes_deals() && parts.datasets && parts.datasets->submit_auction,
-           spawn_auction_follower(system, env(), parts.chain, options.deals, parts.datasets))
-WEIR_ACTOR(metric_collector, reconciler_actor,       leader_only,
-           options.core && parts.datasets && parts.datasets->ranking,
-           spawn_metric_collector(system, env(), parts.datasets))
-WEIR_ACTOR(client_tracker,   reconciler_actor,       leader_only,
-           makes_deals() && parts.datasets && parts.datasets->tracking,
-           spawn_client_tracker(system, env(), parts.chain, parts.datasets))
 
 // FFS
 WEIR_ACTOR(hot_store,        ffs::hot_layer_actor,   leader_only, runs_ffs(),

@@ -1,16 +1,15 @@
 # The only place that knows everything: configuration, the API's routes, the
 # command line, and the program `weir`.
 add_library(weir_node STATIC)
-_weir_sources(_node_sources config cli operations api runtime)
+_weir_sources(_node_sources support config cli operations api runtime)
 weir_batch(_node_sources weir_node 10 ${_node_sources})
-target_sources(weir_node PRIVATE ${_node_sources} version.cpp)
+target_sources(weir_node PRIVATE ${_node_sources})
 target_link_libraries(weir_node PUBLIC weir_actors weir_adapters weir_storage weir_messages weir_webui spdlog::spdlog)
-target_link_libraries(weir_node PRIVATE PkgConfig::WEIR_ARGON2 tomlplusplus::tomlplusplus weir_wire CapnProto::kj-tls)
+target_link_libraries(weir_node PRIVATE tomlplusplus::tomlplusplus weir_wire CapnProto::kj-tls)
 find_package(pugixml CONFIG REQUIRED)
 find_package(ZLIB REQUIRED)
 pkg_check_modules(WEIR_FUSE REQUIRED IMPORTED_TARGET fuse3)
-pkg_check_modules(WEIR_UTF8PROC REQUIRED IMPORTED_TARGET libutf8proc)
-target_link_libraries(weir_node PRIVATE pugixml::pugixml ZLIB::ZLIB PkgConfig::WEIR_FUSE PkgConfig::WEIR_UTF8PROC)
+target_link_libraries(weir_node PRIVATE pugixml::pugixml ZLIB::ZLIB PkgConfig::WEIR_FUSE)
 weir_precompile(weir_node REUSE_FROM weir_messages)
 target_compile_definitions(weir_node PRIVATE WEIR_VERSION="${PROJECT_VERSION}")
 

@@ -1,15 +1,16 @@
 #include "actors/checks/transfer_monitor.hpp"
 
-#include "actors/cluster/data/transfer_claims.hpp"
-#include "actors/deals/deal_events.hpp"
-#include "actors/deals/deal_records.hpp"
-#include "actors/deals/rollup_rules.hpp"
-#include "actors/providers/operators.hpp"
-#include "actors/providers/provider_record.hpp"
+#include "actors/catalog/rollup_rules.hpp"
+#include "actors/cluster/objects/transfer_claims.hpp"
+#include "actors/deals/records/deal_events.hpp"
+#include "actors/deals/records/deal_records.hpp"
+#include "actors/deals/records/provider_record.hpp"
+#include "actors/providers/selection/operators.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
 #include "storage/filecoin/address_text.hpp"
+#include "storage/support/crash_point.hpp"
 
 #include <algorithm>
 
@@ -99,6 +100,8 @@ struct transfer_monitor_state {
     auto& w = open.try_emplace(x.uuid, watched{x.bytes_served, x.bytes_served}).first->second;
     w.interrupted |= interrupted;
     w.progress_at = interrupted ? no_epoch : d.clock->now();
+    if (w.moved_at == no_epoch)
+      w.moved_at = w.progress_at; // the next tick can be many epochs later
   }
 
   void close_later(const deal_uuid& id) {
@@ -118,7 +121,11 @@ struct transfer_monitor_state {
       }
       return t;
     };
-    d.commits.commit(self, build, [](const status&) {}, {.patient = false}); // the next count replaces a lost one
+    auto done = [](const status& s) { // the next count replaces a lost one
+      if (s)
+        crash_point("transfer.counted");
+    };
+    d.commits.commit(self, build, done, {.patient = false});
   }
 
   void on_tick(epoch now) {
@@ -211,6 +218,7 @@ struct transfer_monitor_state {
       auto x = d.look()->get<deal>(id);
       if (!x || !x->value.transfer_stalled)
         return meter->reinstate(id);
+      crash_point("transfer.abandoned");
       spdlog::warn("Deal {} with {} was abandoned: {}", id.value, filecoin::to_text(x->value.provider),
                    x->value.problem.message);
     });

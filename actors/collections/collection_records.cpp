@@ -1,7 +1,6 @@
 // Collections themselves and their names.
 #include "actors/accounts/limits.hpp"
 #include "actors/collections/entries.hpp"
-#include "actors/collections/tables.hpp"
 #include "actors/content/upload.hpp"
 #include "storage/records/transaction_batch.hpp"
 
@@ -36,13 +35,6 @@ status release_name(const records::reader& state, const collection& c, transacti
 
 } // namespace
 
-result<stored<collection>> get_collection(const records::reader& state, const collection_id& id) {
-  WEIR_TRY(auto found, state.find<collection>(id));
-  if (!found)
-    return fail(errc::not_found, "There is no such collection.", id.value);
-  return *std::move(found);
-}
-
 result<std::optional<collection>> find_by_name(const records::reader& state, const owner_id& owner,
                                                const std::string& name) {
   WEIR_TRY(auto row, state.find<collection_name>({owner, name, {}}));
@@ -57,6 +49,19 @@ result<std::optional<collection>> find_by_name(const records::reader& state, con
     return std::optional<collection>{};
   WEIR_TRY(auto found, get_collection(state, row->value.id));
   return std::optional{std::move(found.value)};
+}
+
+result<collection> find_collection(const caller& who, const records::reader& state, const std::string& id) {
+  constexpr std::size_t uuid_size = 36;
+  if (id.size() == uuid_size) {
+    WEIR_TRY(auto by_id, state.find<collection>(collection_id{id}));
+    if (by_id && who.sees(by_id->value.owner))
+      return std::move(by_id->value);
+  }
+  WEIR_TRY(auto by_name, find_by_name(state, who.owner, id));
+  if (!by_name)
+    return no_such("collection", id);
+  return *std::move(by_name);
 }
 
 result<transaction_builder> create_collection(const records::reader& state, const collection& made,
@@ -101,16 +106,6 @@ result<transaction_builder> remove_collection(const records::reader& state, cons
 
 result<transaction_builder> remove_some_of(const records::reader& state, const owner_id& owner) {
   constexpr std::size_t step = 500;
-  transaction_builder keys;
-  WEIR_CHECK(state.each<s3_key>([&](const stored<s3_key>& key) {
-    if (key.value.owner == owner)
-      keys.erase(key.value);
-    return keys.look().mutations.size() < step;
-  }));
-  WEIR_CHECK(state.each<share_link>([&](const stored<share_link>& link) { keys.erase(link.value); },
-                                    {records::encode_prefix(owner), {}}));
-  if (!keys.empty())
-    return keys;
   collection_id id;
   auto take_first = [&](const stored<collection_name>& row) {
     id = row.value.id;

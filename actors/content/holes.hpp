@@ -3,7 +3,7 @@
 // copy: who added them may still have it, and is told now, not when packing
 // fails. What is packed has the problems of its pieces (rollup). Part of the
 // mender, on its thread. Survives a restart: the problem in the content's record.
-#include "actors/pieces/shelf.hpp"
+#include "actors/pieces/files/shelf.hpp"
 #include "actors/support/domain.hpp"
 
 #include <map>
@@ -12,10 +12,6 @@ namespace weir {
 
 /// It waits to be packed, and cannot be: blocks of it are not here.
 bool has_holes(const content& c);
-
-/// Contents of buckets that are not packed yet, and of none: quicker than to look
-/// at all there are. Some may be in pieces nevertheless. The first error of `visit` is returned.
-status each_waiting(const records::reader& state, const std::function<status(const content&)>& visit);
 
 class content_holes {
 public:

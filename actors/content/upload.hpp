@@ -4,9 +4,9 @@
 // upload actor (upload_actor.hpp) gives it a thread. Memory: one chunk and the
 // open nodes for each open file, and what waits to be hashed (chunk_queue.hpp). Nothing survives a restart: the
 // ledger's list of unfinished uploads takes the blocks back.
-#include "actors/accounts/reserved_sink.hpp"
 #include "actors/content/chunk_queue.hpp"
-#include "actors/content/ledger.hpp"
+#include "actors/holdings/ledger.hpp"
+#include "actors/holdings/reserved_sink.hpp"
 #include "messages/actors/content.hpp"
 #include "storage/import/car_intake.hpp"
 #include "storage/unixfs/directory_builder.hpp"
@@ -30,6 +30,10 @@ struct uploaded {
   weir::cid cid;
   std::uint64_t size = 0, dag_size = 0, blocks = 0, files = 0;
 };
+
+/// The record of a new content whose blocks are stored. The content of an FFS instance is staged, whatever `settings`
+/// say, because a storage config decides about its deals.
+content make_content(const content_id& id, const open_upload& settings, const uploaded& dag, epoch now, unix_ms time);
 
 class upload_session {
 public:

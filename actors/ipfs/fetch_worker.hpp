@@ -3,8 +3,9 @@
 //
 // A fetch holds its blocks in the ledger under its own id, which a content inherits and a pin takes over. A local table
 // lists the fetches that may hold blocks, so that none are left behind by a crash.
-#include "actors/accounts/reservation.hpp"
-#include "actors/content/ledger.hpp"
+#include "actors/content/upload.hpp"
+#include "actors/holdings/ledger.hpp"
+#include "actors/holdings/reservation.hpp"
 #include "messages/actors/dag_fetcher.hpp"
 #include "messages/actors/ipfs.hpp"
 #include "messages/types/ipfs.hpp"
@@ -16,17 +17,28 @@ struct fetch_worker {
   std::shared_ptr<block_ledger> ledger;
   std::shared_ptr<dag_fetcher> network;
 
-  /// Makes the whole DAG durable, and returns a content with its CID and sizes. Blocks of an earlier run are not
+  /// Makes the whole DAG durable, and returns its CID and sizes. Blocks of an earlier run are not
   /// fetched again. After an error the blocks stay until `release`, and `room` keeps their bytes reserved.
   /// Without `room` they are reserved during this call.
-  result<content> fetch(const dag_fetch& request, const std::function<void(const dag_totals&)>& on_progress,
-                        const std::stop_token& stop, std::shared_ptr<accounts::reservation> room = {}) const;
+  result<uploaded> fetch(const dag_fetch& request, const std::function<void(const dag_totals&)>& on_progress,
+                         const std::stop_token& stop, std::shared_ptr<accounts::reservation> room = {}) const;
   /// Drops the blocks of a fetch, unless it has become a content.
   status release(const std::string& id) const;
   /// The owners and ids of the fetches that have not been released.
   result<std::vector<std::pair<owner_id, std::string>>> unreleased() const;
 
-  result<chunk> fetch_one(const fetch_block& request, const std::stop_token& stop) const;
+  /// Returns one block that the owner may read here, or else from the network. Nothing is stored.
+  result<chunk> fetch_one(const cid& id, const owner_id& owner, bool by_operator, const std::stop_token& stop) const;
+};
+
+/// Stops the work of a coroutine when that is destroyed, as it is when its service exits.
+struct scoped_stop {
+  scoped_stop() = default;
+  scoped_stop(const scoped_stop&) = delete;
+  scoped_stop& operator=(const scoped_stop&) = delete;
+  ~scoped_stop() { source.request_stop(); }
+
+  std::stop_source source;
 };
 
 } // namespace weir

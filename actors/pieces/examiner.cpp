@@ -1,8 +1,9 @@
 #include "actors/pieces/examiner.hpp"
 
-#include "actors/cluster/data/piece_copies.hpp"
-#include "actors/datasets/dataset_contents.hpp"
-#include "actors/deals/maker/other_bytes.hpp"
+#include "actors/cluster/copies/piece_copies.hpp"
+#include "actors/datasets/records/dataset_contents.hpp"
+#include "actors/deals/records/needs.hpp"
+#include "actors/deals/records/other_bytes.hpp"
 #include "actors/pieces/salvage.hpp"
 #include "actors/support/commit_steps.hpp"
 #include "actors/support/prepare.hpp"
@@ -20,11 +21,6 @@
 namespace weir {
 
 using records::fact;
-
-result<bool> is_piece(const std::filesystem::path& file, const piece& p, const std::function<status()>& go_on) {
-  WEIR_TRY(auto found, commp_of_file(file, go_on));
-  return found.padded_size <= p.padded_size && piece_cid_v1(extended_to(found, p.padded_size).root) == p.cid;
-}
 
 namespace {
 

@@ -9,15 +9,12 @@
 //      leave it (salvage.hpp), content.requeued
 // Minutes for a large piece, one after the other. Survives a restart: nothing;
 // the shelf remembers what was found until then.
-#include "actors/pieces/shelf.hpp"
+#include "actors/pieces/files/shelf.hpp"
 #include "actors/support/domain.hpp"
 
 namespace weir {
 
 using examiner_actor = caf::typed_actor<caf::replies_to<atom::start, cid>::with<bool>>;
-
-/// errc::io, errc::not_found, and the error of `go_on`.
-result<bool> is_piece(const std::filesystem::path& file, const piece& p, const std::function<status()>& go_on);
 
 examiner_actor spawn_examiner(caf::actor_system& system, domain d, std::shared_ptr<piece_shelf> shelf);
 

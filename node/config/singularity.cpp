@@ -4,7 +4,7 @@
 #include "adapters/http/url.hpp"
 #include "adapters/libp2p/core/peer_id.hpp"
 #include "messages/types/text.hpp"
-#include "node/cli/units.hpp"
+#include "messages/types/units.hpp"
 
 #include <algorithm>
 #include <array>
@@ -38,6 +38,7 @@ constexpr auto keys = std::to_array<key>({
   {"deal_preparation_service.bind", kind::host, "host of a listener with only the routes of preparations"},
   {"deal_preparation_service.port", kind::port, "its port; without `bind` and `port` there is no such listener"},
   {"deal_preparation_service.ipfs_api", kind::url, "Kubo RPC API at which every index is also pinned"},
+  {"deal_preparation_service.ipfs_credentials_file", kind::path, "file with its USER:PASSWORD or bearer:TOKEN"},
   {"deal_preparation_worker.enabled", kind::flag, "scan sources and generate CARs on this node"},
   {"deal_preparation_worker.parallelism", kind::workers, "number of workers, from 1 to 64 (default: 2)"},
   {"deal_preparation_worker.out_dir", kind::path, "folder that gets a copy of each CAR as DATA_CID.car"},
@@ -94,7 +95,7 @@ result<std::string> checked_value(const key& k, const std::string& text) {
   } else if (k.is == kind::path) {
     WEIR_CHECK(into_path(value, text));
   } else if (k.is == kind::workers) {
-    WEIR_TRY(const auto count, cli::parse_number(text));
+    WEIR_TRY(const auto count, parse_number(text));
     if (count < 1 || count > 64)
       return fail(errc::invalid_argument, "The number must be between 1 and 64.", text);
   } else if (k.is == kind::s3) {
@@ -166,13 +167,6 @@ std::string singularity_setting(const node_options& options, const std::string& 
 
 bool is_service_enabled(const node_options& options, const std::string& section) {
   return singularity_setting(options, section + ".enabled") != "false";
-}
-
-status require_service(const node_options& options, const std::string& section) {
-  if (is_service_enabled(options, section))
-    return {};
-  return fail(errc::unsupported,
-              "This service is turned off by `enabled = false` in [" + section + "] of the node's configuration.");
 }
 
 std::set<std::string> feed_publishers(const node_options& options) {

@@ -9,24 +9,24 @@
 #include "node/api/cluster/server.hpp"
 #include "node/api/cluster/sync.hpp"
 #include "node/api/core/idempotency.hpp"
-#include "node/api/core/server.hpp"
 #include "node/api/gateway/doors.hpp"
 #include "node/api/kubo/server.hpp"
 #include "node/api/s3/server.hpp"
+#include "node/api/server/server.hpp"
 #include "node/api/singularity/listeners.hpp"
 #include "node/api/streams/watch.hpp"
-#include "node/operations/accounts/accounts.hpp"
+#include "node/operations/accounts/remote_auth.hpp"
 #include "node/operations/core/forwarding.hpp"
+#include "node/operations/core/instance_actors.hpp"
 #include "node/operations/ffs/deal_feed.hpp"
-#include "node/operations/ffs/instance_actors.hpp"
 #include "node/operations/node/devnet.hpp"
 #include "node/operations/summary/tally.hpp"
-#include "node/runtime/ask.hpp"
 #include "node/runtime/chain_ear.hpp"
 #include "node/runtime/chain_question.hpp"
 #include "node/runtime/door.hpp"
 #include "node/runtime/process_figures.hpp"
-#include "node/runtime/wall_clock.hpp"
+#include "node/runtime/startup/ask.hpp"
+#include "node/support/wall_clock.hpp"
 #include "storage/blocks/block_store.hpp"
 
 namespace weir {
@@ -174,7 +174,9 @@ void front::impl::furnish(const node_options& options) {
   node.started = wall_clock();
   node.figures = [this] { return figures(); };
   node.tally = std::make_shared<api::tally>();
-  node.accounts = std::make_shared<api::account_services>(loop, node);
+  node.accounts = std::make_shared<api::account_services>();
+  if (!options.auth_url.empty())
+    node.accounts->remote = std::make_unique<api::remote_auth>(node);
   node.summaries = std::make_shared<api::summary_cache>();
   node.instances = std::make_shared<api::instance_actors>();
   node.deal_feed =

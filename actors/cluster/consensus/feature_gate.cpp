@@ -3,14 +3,14 @@
 
 #include "actors/accounts/tables.hpp"
 #include "actors/cluster/consensus/consensus_records.hpp"
-#include "actors/cluster/data/transfer_claims.hpp"
-#include "actors/cluster/replication/tables.hpp"
+#include "actors/cluster/objects/tables.hpp"
+#include "actors/cluster/objects/transfer_claims.hpp"
 #include "actors/collections/tables.hpp"
 #include "actors/datasets/preparation_leases.hpp"
+#include "actors/datasets/records/replication_tables.hpp"
+#include "actors/ipfs/records/tables.hpp"
 #include "actors/ipfs/service_pins.hpp"
-#include "actors/ipfs/tables.hpp"
 #include "actors/queue/job_records.hpp"
-#include "actors/replication/tables.hpp"
 #include "storage/replication/older_version.hpp"
 
 namespace weir::cluster {
@@ -65,6 +65,14 @@ bool rewrite_for_level_1(std::string& value) {
   const auto record = records::decode<R>(value);
   if (!record)
     return false;
+  // A member of level 1 looks an invitation up by its code, which has no space. The hash that replaces it has one.
+  if constexpr (std::same_as<R, accounts::invitation>)
+    if (record->code.find(' ') != std::string::npos)
+      return false;
+  // It has `url` only for a single deal, and cannot fill in a template.
+  if constexpr (std::same_as<R, replication>)
+    if (!record->single_deal && !record->url.empty())
+      return false;
   enumerator_check check{Version};
   R::fields(*record, check);
   if constexpr (R::version > Version) {
@@ -164,6 +172,11 @@ error needs_upgrade(std::string what) {
 }
 
 } // namespace
+
+result<std::uint64_t> feature_level_in(const records::reader& state) {
+  WEIR_TRY(const auto stored, state.find<cluster_level>(cluster_level::key));
+  return stored ? stored->value.level : 1;
+}
 
 status restrict_to_level(transaction& t, std::uint64_t level) {
   if (level >= 2 || (t.mutations.empty() && t.events.empty()))

@@ -1,8 +1,9 @@
 // The node's own block store as the IPFS connector's backend. A replica is a local pin of the same owner.
-#include "actors/cluster/replication/components.hpp"
-#include "actors/cluster/replication/release_check.hpp"
+#include "actors/cluster/copies/release_check.hpp"
+#include "actors/cluster/objects/components.hpp"
+#include "actors/holdings/shared_pin_set.hpp"
 #include "actors/ipfs/fetch_worker.hpp"
-#include "actors/ipfs/public_roots.hpp"
+#include "actors/ipfs/records/public_roots.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/ipld/links.hpp"
 
@@ -168,7 +169,7 @@ private:
     return {};
   }
 
-  status keep(const replicated_object& object, const content& made, const content_id& holder) const {
+  status keep(const replicated_object& object, const uploaded& made, const content_id& holder) const {
     const weir::pin wanted{object.owner,        object.root, object.pin.recursive, object.pin.name,
                            world_.wall().value, made.blocks, made.dag_size};
     const auto pinned = parts_.pins->take_over(wanted, holder);

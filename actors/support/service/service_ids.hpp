@@ -22,24 +22,42 @@ namespace service_ids {
 // Accounts and credentials
 inline constexpr service_id accounts{"accounts"};
 inline constexpr service_id credentials{"credentials"};
+inline constexpr service_id deletions{"deletions", actor_placement::leader_only};
 
 // Collections
 inline constexpr service_id collections{"collections"};
 
 // IPFS
 inline constexpr service_id pins{"pins"};
+inline constexpr service_id pin_queue{"pin_queue", actor_placement::leader_only};
 inline constexpr service_id names{"names"};
+inline constexpr service_id root_announcer{"root_announcer"};
+inline constexpr service_id name_announcer{"name_announcer", actor_placement::leader_only};
 inline constexpr service_id swarm{"swarm"};
 
 // The cluster
 inline constexpr service_id members{"members"};
+inline constexpr service_id replicated_pins{"cluster_pins"};
+inline constexpr service_id allocations{"allocations"};
+inline constexpr service_id idempotency_keys{"idempotency_keys"};
+inline constexpr service_id member_registrar{"member_registrar"};
+inline constexpr service_id leader_registrar{"leader_registrar", actor_placement::leader_only};
+inline constexpr service_id index_copier{"index_copier"};
 
 // Data sets
-inline constexpr service_id datasets{"datasets"};
-inline constexpr service_id replications{"replications", actor_placement::leader_only};
+inline constexpr service_id datasets{"datasets", actor_placement::leased};
+inline constexpr service_id dataset_publisher{"dataset_publisher", actor_placement::leader_only};
+inline constexpr service_id replications{"replications"};
+inline constexpr service_id replicator{"replicator", actor_placement::leader_only};
+inline constexpr service_id auctions{"auctions", actor_placement::leader_only};
+inline constexpr service_id metric_collector{"metric_collector", actor_placement::leader_only};
+inline constexpr service_id client_tracker{"client_tracker", actor_placement::leader_only};
 
 // Jobs, providers and FFS
 inline constexpr service_id jobs{"jobs"};
+inline constexpr service_id provider_settings{"provider_settings"};
+inline constexpr service_id ffs_settings{"ffs_settings"};
+inline constexpr service_id leader_jobs{"leader_jobs", actor_placement::leader_only};
 
 } // namespace service_ids
 

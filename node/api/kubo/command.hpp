@@ -22,8 +22,6 @@ struct command {
   bool may_fetch = false;       ///< missing blocks may be fetched from the network
   std::shared_ptr<void> slot{}; ///< counts this call as running
   bool cluster_errors = false;  ///< errors have the form and the statuses of ipfs-cluster's API
-  /// Optional. Turns the lines that an import has produced into those of the response.
-  std::function<std::string(const std::string&)> rewrite{};
 
   std::optional<std::string> option(std::string_view name, std::string_view alias = {}) const;
   result<bool> flag(std::string_view name, bool absent = false, std::string_view alias = {}) const;
@@ -37,22 +35,8 @@ struct command {
   /// Sends Kubo's error object. After a part was sent, it also breaks the connection so that no client misses it.
   void fail(const error& why, int status = 0) const;
 
-  /// Returns a reply that passes a value to `next`, which returns a status. Any error fails the command.
-  template <class T, class Next>
-  reply<T> then(Next next) const {
-    return reply<T>{[self = *this, next](const error* failure, const void* value) {
-      if (const status done = failure != nullptr ? status{*failure} : next(*static_cast<const T*>(value)); !done)
-        self.fail(done.error());
-    }};
-  }
-
-  /// Runs one of Weir's operations as the caller, with JSON in and out.
-  status invoke(std::string_view name, const json::value& request,
-                const std::function<status(const json::value&)>& next) const;
-  /// Runs `step` for each index below `count`, one after another, and then `done`. A step calls `next` to continue.
-  using continuation = std::function<status()>;
-  status for_each(std::size_t count, const std::function<status(std::size_t, const continuation& next)>& step,
-                  const continuation& done) const;
+  /// errc::cancelled once the client has gone.
+  status check_open() const;
 };
 
 std::string json_line(const json::value& object);
@@ -75,6 +59,21 @@ struct command_definition {
   body_use body = body_use::arguments;
   bool sends_bytes = false;
 };
+
+/// The handler of a definition, made from a function that returns a task. The command lives until that ends. Its value
+/// is the response: a JSON object, the bytes of a string, or `nothing` from a function that responds itself.
+template <auto Handler>
+status run_task(const command& c) {
+  const auto kept = std::make_shared<const command>(c);
+  Handler(*kept).then([kept]<class Response>(result<Response> response) {
+    if (!response)
+      kept->fail(response.error());
+    else if constexpr (!std::is_same_v<Response, nothing>)
+      kept->finish(*std::move(response));
+  });
+  return {};
+}
+
 using command_table = std::vector<command_definition>;
 
 /// Commands that replace the node's own, on one listener.
@@ -86,7 +85,7 @@ struct command_overrides {
 inline constexpr std::size_t many_arguments = 10'000;
 
 /// `name resolve`
-status resolve_name(const command& c);
+task<json::value> resolve_name(const command& c);
 
 /// The groups below together.
 const command_table& all_commands();

@@ -1,7 +1,7 @@
 // The commands that read files and folders: cat, get, ls and resolve.
 #include "adapters/json/writer.hpp"
+#include "messages/types/times.hpp"
 #include "node/api/kubo/block_output.hpp"
-#include "node/cli/times.hpp"
 #include "node/operations/dag/codecs.hpp"
 #include "storage/export/tar_stream.hpp"
 #include "storage/unixfs/any_node.hpp"
@@ -84,7 +84,7 @@ std::string modification_time(const unixfs::attributes& attr) {
   constexpr std::int64_t end_of_year_9999 = 253'402'300'799;
   if (!attr.mtime || attr.mtime->seconds < 0 || attr.mtime->seconds > end_of_year_9999)
     return "0001-01-01T00:00:00Z"; // Go's zero time
-  auto text = cli::time_text(attr.mtime->seconds);
+  auto text = weir::time_text(attr.mtime->seconds);
   if (attr.mtime->nanoseconds != 0)
     text.insert(text.size() - 1, "." + std::to_string(1'000'000'000 + attr.mtime->nanoseconds).substr(1));
   return text;
@@ -173,7 +173,7 @@ status ls(const command& c) {
 status resolve(const command& c) {
   WEIR_TRY(const bool recursive, c.flag("recursive", true, "r"));
   if (!recursive && c.arguments[0].starts_with("/ipns/"))
-    return resolve_name(c);
+    return run_task<resolve_name>(c);
   auto open = [encode = c.encode](caller_blocks&, const path_argument& at) -> result<body_producer> {
     const auto path = "/ipfs/" + encode(at.id) + (at.rest.empty() ? "" : "/") + at.rest;
     return whole_output(json_line(json::object({{"Path", path}})));

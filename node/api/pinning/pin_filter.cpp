@@ -1,8 +1,8 @@
 #include "node/api/pinning/pin_filter.hpp"
 
 #include "messages/types/text.hpp"
-#include "node/cli/times.hpp"
-#include "node/cli/units.hpp"
+#include "messages/types/times.hpp"
+#include "messages/types/units.hpp"
 
 #include <algorithm>
 #include <clocale>
@@ -51,7 +51,7 @@ std::u32string code_points(std::string_view text, bool lower_case) {
 
 status read_time(const http::query& query, const std::string& name, unix_ms now, std::int64_t& into) {
   if (const auto text = query.get(name)) {
-    const auto time = cli::parse_time(*text, now.value);
+    const auto time = parse_time(*text, now.value);
     if (!time)
       return invalid_parameter(name, "a time such as 2026-07-27T17:32:28.276Z", *text);
     into = *time;
@@ -71,7 +71,7 @@ status read_selection(const http::query& query, pin_filter& f) {
   f.request_ids = list_items(query, "requestid"); // an extension of Estuary
   if (const auto name = query.get("name")) {
     f.name = *name;
-    WEIR_CHECK(check_pin_name(std::string{*name}));
+    WEIR_CHECK(check_pin_name(*name));
   }
   const auto match = query.get("match").value_or("exact");
   f.ignore_case = match == "iexact" || match == "ipartial";
@@ -86,26 +86,10 @@ status read_selection(const http::query& query, pin_filter& f) {
 
 } // namespace
 
-std::string_view status_name(fetch_state state) {
-  constexpr std::string_view names[] = {"queued", "pinning", "pinned", "failed"};
-  return names[static_cast<std::size_t>(state)];
-}
-
-std::string request_id_of(const service_pin& pin) {
-  return std::to_string(pin.created.value) + "-" + pin.id;
-}
-
-status check_pin_name(const std::string& name) {
-  constexpr std::size_t max_characters = 255;
-  if (code_points(name, false).size() > max_characters)
-    return invalid_parameter("name", "at most 255 characters long");
-  return {};
-}
-
 result<std::vector<service_pin::meta_entry>> parse_meta(const json::value& object) {
-  constexpr std::size_t max_entries = 1000;
   const auto is_text = [](const auto& member) { return member.second.is_string(); };
-  if (!object.is_object() || object.members.size() > max_entries || !std::ranges::all_of(object.members, is_text))
+  if (!object.is_object() || object.members.size() > service_pin::max_meta_entries
+      || !std::ranges::all_of(object.members, is_text))
     return invalid_parameter("meta", "a JSON object with at most 1000 strings");
   std::vector<service_pin::meta_entry> entries;
   entries.reserve(object.members.size());
@@ -121,7 +105,7 @@ result<pin_filter> pin_filter::parse(const http::query& query, unix_ms now) {
   WEIR_CHECK(read_time(query, "before", now, f.before));
   WEIR_CHECK(read_time(query, "after", now, f.after));
   const auto limit = query.get("limit").value_or("10");
-  f.limit = cli::parse_number(limit).value_or(0);
+  f.limit = parse_number(limit).value_or(0);
   if (f.limit == 0 || f.limit > max_limit)
     return invalid_parameter("limit", "between 1 and 1000", limit);
   f.statuses = list_items(query, "status");

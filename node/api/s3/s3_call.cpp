@@ -2,6 +2,7 @@
 
 #include "adapters/http/retry_after.hpp"
 #include "messages/types/text.hpp"
+#include "node/api/streams/upload_pump.hpp"
 #include "storage/hash/md5.hpp"
 
 #include <pugixml.hpp>
@@ -36,7 +37,7 @@ result<std::uint64_t> s3_call::count(std::string_view name, std::uint64_t otherw
   const auto text = parameter(name);
   const auto number = text.empty() ? otherwise : parse_unsigned(text);
   if (!number)
-    return s3_error("InvalidArgument", std::string{name} + " must be a number that is not negative.");
+    return fail(errc::invalid_argument, std::string{name} + " must be a number that is not negative.");
   return std::min(*number, max);
 }
 
@@ -47,49 +48,42 @@ std::string s3_call::encoded(const std::string& text) const {
 result<collection> s3_call::find_bucket(const records::reader& r, const std::string& name) const {
   auto found = find_collection(who, r, name);
   if (!found && found.error().code == errc::not_found)
-    return s3_error("NoSuchBucket", "You have no bucket with this name.");
+    return refuse_as(errors::no_such_bucket, "You have no bucket with this name.");
   return found;
 }
 
-status s3_call::read_xml(std::string_view root, bool with_checksum,
-                         const std::function<status(const pugi::xml_node&)>& next) const {
-  WEIR_TRY(const auto payload, payload_reader::create(request(), payload_hash, chain, with_checksum));
-  auto parse = [payload, root, next](const result<std::string>& body) -> status {
-    if (!body)
-      return body.error();
-    std::string text;
-    WEIR_CHECK(payload->feed(as_bytes(*body), [&](bytes_view piece) { text += as_text(piece); }));
-    md5_stream md5;
-    md5.update(as_bytes(text));
-    WEIR_CHECK(payload->finish(md5.current()));
-    pugi::xml_document document;
-    if (!document.load_buffer(text.data(), text.size(), pugi::parse_default | pugi::parse_ws_pcdata_single)
-        || document.document_element().name() != root)
-      return s3_error("MalformedXML", "The body must be an XML document with the root " + std::string{root} + ".");
-    return next(document.document_element());
-  };
-  x->read_all(max_xml_body, [c = *this, parse](const result<std::string>& body) {
-    if (const auto handled = parse(body); !handled)
-      c.refuse(handled.error());
-  });
+task<nothing> s3_call::read_xml(std::string_view root, bool with_checksum, pugi::xml_document& into) const {
+  WEIR_CO_TRY(const auto payload, payload_reader::create(request(), payload_hash, chain, with_checksum, refuse_as));
+  WEIR_AWAIT(const auto body, collect_body(x, max_xml_body));
+  std::string text;
+  WEIR_CO_CHECK(payload->feed(as_bytes(body), [&](bytes_view piece) { text += as_text(piece); }));
+  md5_stream md5;
+  md5.update(as_bytes(text));
+  WEIR_CO_CHECK(payload->finish(md5.current()));
+  if (!into.load_buffer(text.data(), text.size(), pugi::parse_default | pugi::parse_ws_pcdata_single)
+      || into.document_element().name() != root)
+    co_return refuse_as(errors::malformed_xml,
+                        "The body must be an XML document with the root " + std::string{root} + ".");
+  co_return nothing{};
+}
+
+nothing s3_call::respond(int code, http::headers fields) const {
+  x->respond({code, std::move(fields), {}});
   return {};
 }
 
-void s3_call::respond(int code, http::headers fields) const {
-  x->respond({code, std::move(fields), {}});
-}
-
-void s3_call::respond(xml_writer& document, http::headers fields) const {
+nothing s3_call::respond(xml_writer& document, http::headers fields) const {
   fields.add("Content-Type", "application/xml");
   x->respond({200, std::move(fields), document.take()});
+  return {};
 }
 
 void s3_call::refuse(const error& e) const {
   if (x->begun())
     return x->abort();
-  const auto code = code_of(e, request().params.has("uploadId") ? "NoSuchUpload"
-                               : key.empty()                    ? "NoSuchBucket"
-                                                                : "NoSuchKey");
+  const auto code = refuse_as.code_for(e, request().params.has("uploadId") ? "NoSuchUpload"
+                                          : key.empty()                    ? "NoSuchBucket"
+                                                                           : "NoSuchKey");
   xml_writer document{"Error"};
   document.text("Code", code.name).text("Message", e.message.empty() ? info(e.code).title : e.message);
   document.text("Resource", http::percent_encode(request().path, true));
@@ -122,14 +116,14 @@ result<std::vector<entry_header>> stored_headers(const s3_call& c) {
       headers.push_back({std::move(name), std::move(value)});
   }
   if (const auto checked = collections::check_headers(headers); !checked && checked.error().code == errc::too_large)
-    return s3_error("MetadataTooLarge", "The metadata must not exceed " + checked.error().limit + ".");
+    return c.refuse_as(errors::metadata_too_large, "The metadata must not exceed " + checked.error().limit + ".");
   return headers;
 }
 
 result<entry_condition> write_condition(const s3_call& c) {
   const auto none_match = c.request().header("if-none-match");
   if (none_match && *none_match != "*")
-    return s3_error("NotImplemented", "If-None-Match must be `*` when an object is written.");
+    return fail(errc::unsupported, "If-None-Match must be `*` when an object is written.");
   return entry_condition{none_match.has_value(), unquoted(c.request().header("if-match").value_or(""))};
 }
 
@@ -152,18 +146,18 @@ result<collection_entry> copy_source(const s3_call& c) {
   named.remove_prefix(named.starts_with('/') ? 1 : 0);
   const auto version = std::min(named.find("?versionId="), named.size());
   if (version < named.size() && named.substr(version) != "?versionId=null")
-    return s3_error("NotImplemented", "Objects have no versions.");
+    return fail(errc::unsupported, "Objects have no versions.");
   WEIR_TRY(const auto path, http::percent_decode(named.substr(0, version), true)); // "+" is a space, as in a query
   const auto slash = path.find('/');
   if (slash == std::string::npos)
-    return s3_error("InvalidArgument", "x-amz-copy-source must be BUCKET/KEY.");
+    return fail(errc::invalid_argument, "x-amz-copy-source must be BUCKET/KEY.");
   const auto r = c.newest();
   WEIR_TRY(const auto from, c.find_bucket(*r, path.substr(0, slash)));
   WEIR_TRY(auto source, r->find<collection_entry>({from.id, path.substr(slash + 1)}));
   if (!source)
-    return s3_error("NoSuchKey", "The source of the copy does not exist.");
+    return c.refuse_as(errors::no_such_key, "The source of the copy does not exist.");
   if (evaluate_conditions(c.request(), "x-amz-copy-source-", source->value) != read_condition::holds)
-    return s3_error("PreconditionFailed", "A condition on the source of the copy does not hold.");
+    return fail(errc::precondition, "A condition on the source of the copy does not hold.");
   return std::move(source->value);
 }
 

@@ -2,8 +2,8 @@
 
 #include "actors/credentials/credentials.hpp"
 #include "messages/support/log.hpp"
+#include "messages/types/units.hpp"
 #include "node/api/core/routes.hpp"
-#include "node/cli/units.hpp"
 #include "node/operations/node/info.hpp"
 #include "node/operations/schema/json.hpp"
 #include "node/operations/summary/tally.hpp"
@@ -186,7 +186,7 @@ result<std::optional<revision>> stream_request::start(const http_call& c) const 
   const auto last = c.x->request().header("last-event-id");
   if (!last || last->empty())
     return last ? std::nullopt : from;
-  WEIR_TRY(const auto number, cli::parse_number(*last));
+  WEIR_TRY(const auto number, parse_number(*last));
   return std::optional{revision{number}};
 }
 

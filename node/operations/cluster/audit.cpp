@@ -1,8 +1,8 @@
 // Who held a CID at a past moment, and why that changed. The journal keeps the state at every revision, so the
 // revisions that changed an object are found by bisection and no separate trail is written.
 #include "actors/support/subscription.hpp"
-#include "node/cli/times.hpp"
-#include "node/cli/units.hpp"
+#include "messages/types/times.hpp"
+#include "messages/types/units.hpp"
 #include "node/operations/cluster/copy_status.hpp"
 #include "node/operations/cluster/divergence.hpp"
 
@@ -62,9 +62,9 @@ result<revision> revision_of(const context& c, const std::string& at) {
   if (at.empty())
     return store.head();
   // Unix times have nine digits or more, and 20261121 is a date unless the journal is that long.
-  if (const auto number = cli::parse_number(at); number && (at.size() < 8 || *number <= store.head().value))
+  if (const auto number = parse_number(at); number && (at.size() < 8 || *number <= store.head().value))
     return revision{*number};
-  auto time = cli::parse_time(at, c.node->clock().value);
+  auto time = parse_time(at, c.node->clock().value);
   if (!time)
     return fail(errc::invalid_argument, "`at` must be a revision or a time. " + time.error().message, at);
   WEIR_TRY(const auto next, store.first_since(unix_ms{*time + 1}));
@@ -187,8 +187,10 @@ result<audit_view> read_audit(const context& c, const audit_request& q) {
   return audit;
 }
 
-status audit(const context& c, const audit_request& q, const reply<audit_view>& done) {
-  return after_sync(c, done, [c, q, done] { return c.in_background(done, true, [c, q] { return read_audit(c, q); }); });
+task<audit_view> audit(const context& c, const audit_request& q) {
+  WEIR_AWAIT_CHECK(after_sync(c));
+  WEIR_AWAIT(auto found, c.run_blocking(pool_lane::history, [c, q] { return read_audit(c, q); }));
+  co_return found;
 }
 
 operations table() {

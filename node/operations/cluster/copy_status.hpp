@@ -1,6 +1,6 @@
 #pragma once
 // Which members hold a replicated object, according to the records of one revision. Any thread.
-#include "actors/cluster/replication/allocation.hpp"
+#include "actors/cluster/objects/allocation.hpp"
 #include "node/operations/cluster/pin_requests.hpp"
 
 namespace weir::api {
@@ -28,6 +28,18 @@ struct cid_status {
   std::vector<object_view> objects;
   revision at;
   void describe(schema::builder& f);
+};
+
+/// `only_here` is not a field of the API. It leaves the other members out.
+struct recover_cid_request {
+  using response = cid_status;
+  weir::cid cid;
+  bool only_here = false;
+  void describe(schema::builder& f) { f("cid", cid, "The CID of a pin, a content or a piece.").required(); }
+};
+struct recover_all_request : no_request {
+  using response = nothing;
+  bool only_here = false;
 };
 
 /// The ids that the caller's pins and contents of this CID, and their pieces, have or would have.

@@ -1,6 +1,7 @@
 #include "node/operations/contents/content_list.hpp"
 
-#include "actors/accounts/usage.hpp"
+#include "actors/holdings/usage.hpp"
+#include "messages/types/text.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/records/content_order.hpp"
 
@@ -73,7 +74,7 @@ private:
   }
 
   bool matches(const content& c) const {
-    if (search_.empty() || lower(c.name).find(search_) != std::string::npos)
+    if (search_.empty() || ascii_lower(c.name).find(search_) != std::string::npos)
       return true;
     const auto text = c.cid.text();
     return text.starts_with(search_) || text.starts_with(q_.search); // version 0 is case-sensitive
@@ -154,7 +155,7 @@ private:
   const content_list_request& q_;
   const records::reader& records_;
   std::size_t limit_;
-  std::string search_ = lower(q_.search);
+  std::string search_ = ascii_lower(q_.search);
   deal_lookup deals_{records_};
   page<content_with_deals> page_;
 };
@@ -181,13 +182,13 @@ void content_list_request::describe(schema::builder& f) {
   f("sort", sort, "Newest first, largest first, or by name. The default is by id.").one_of("created size name");
 }
 
-status list_contents(const context& c, const content_list_request& q, const reply<page<content_with_deals>>& done) {
+task<page<content_with_deals>> list_contents(const context& c, const content_list_request& q) {
   auto read = [](const context& c, const content_list_request& q) -> result<page<content_with_deals>> {
     const auto owned = owned_by_caller(c, q);
     WEIR_TRY(const auto r, owned ? result<snapshot>{owned->records} : c.view(q.at));
     return content_lister{c.who, q, *r}.run(owned);
   };
-  return read_page(c, q, done, q.state || !q.search.empty() || !q.bucket.empty(), read);
+  return read_page(c, q, q.state || !q.search.empty() || !q.bucket.empty(), read);
 }
 
 } // namespace weir::api

@@ -1,8 +1,8 @@
 // Evidence of how a content is stored: an explanation for people and inclusion proofs for programs.
+#include "actors/catalog/old_place.hpp"
 #include "actors/content/explain.hpp"
-#include "actors/pieces/old_place.hpp"
 #include "actors/pieces/piece_privacy.hpp"
-#include "node/cli/times.hpp"
+#include "messages/types/times.hpp"
 #include "node/operations/contents/proof.hpp"
 #include "node/operations/contents/views.hpp"
 
@@ -70,7 +70,7 @@ result<explanation_view> explain_content(const context& c, const explain_request
         "Providers accepted the deals, but none has downloaded the data. Check that they can reach "
         + c.node->options.public_url + ", or set `weir node --public-url`.");
   if (!view.next.empty() && c.on_http_thread())
-    view.step = {view.next, cli::epoch_time_text(view.next_at, c.node->figures().genesis_time), view.next_at};
+    view.step = {view.next, epoch_time_text(view.next_at, c.node->figures().genesis_time), view.next_at};
   for (const auto& p : view.pieces)
     view.rejections.insert(view.rejections.end(), p.rejections.begin(), p.rejections.end());
   WEIR_TRY(view.deals, deal_lookup{*r}.of_content(found.id));
@@ -103,23 +103,21 @@ struct content_proofs {
   }
 };
 
-status prove(const context& c, const content_request& q, const reply<content_proofs>& done) {
-  const auto r = c.newest();
-  WEIR_TRY(const auto found, find_content(c.who, *r, q.id));
-  WEIR_TRY(const auto known, places_of(*r, found.id));
-  auto convert = [c, found, places = known.readable()](const proof_list_ptr& proved) -> result<content_proofs> {
-    if (proved->parts.size() != places.size())
-      return fail(errc::conflict, "The content was repacked during the request. Try again.", found.id.value);
-    content_proofs all{found.id};
-    for (std::size_t i = 0; i < places.size(); ++i) {
-      auto proof = proved->parts[i];
-      if (!c.who.admin)
-        WEIR_CHECK(hide_other_owners(*c.newest(), c.who.owner, proof));
-      all.proofs.push_back({view_of(proof), found.id, found.name, found.cid, places[i].part, places[i].parts});
-    }
-    return all;
-  };
-  return c.ask(done.from<proof_list_ptr>(convert), slow_ask_time, c.node->actors.piece_prover, prove_content{found.id});
+task<content_proofs> prove(const context& c, const content_request& q) {
+  WEIR_CO_TRY(const auto found, find_content(c.who, *c.newest(), q.id));
+  WEIR_CO_TRY(const auto known, places_of(*c.newest(), found.id));
+  WEIR_AWAIT(const auto proved, c.ask(slow_ask_time, c.node->actors.piece_prover, prove_content{found.id}));
+  const auto& places = known.readable();
+  if (proved->parts.size() != places.size())
+    co_return fail(errc::conflict, "The content was repacked during the request. Try again.", found.id.value);
+  content_proofs all{found.id};
+  for (std::size_t i = 0; i < places.size(); ++i) {
+    auto proof = proved->parts[i];
+    if (!c.who.admin)
+      WEIR_CO_CHECK(hide_other_owners(*c.newest(), c.who.owner, proof));
+    all.proofs.push_back({view_of(proof), found.id, found.name, found.cid, places[i].part, places[i].parts});
+  }
+  co_return all;
 }
 
 operations table() {

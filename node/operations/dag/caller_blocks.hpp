@@ -24,10 +24,9 @@ public:
   /// With `may_fetch`, any other block is requested from the network. It is not stored.
   explicit caller_blocks(const context& c, bool may_fetch = false);
 
-  /// Runs `work` on the retriever's thread and then calls `done` on the caller's. If a block has to be retrieved
-  /// first, `work` runs again, so it must be able to continue after an error.
-  void run(const context& c, const step& work, const std::function<void(const status&)>& done);
-
+  /// Runs `work` on the retriever's thread. If a block has to be retrieved first, `work` runs again, so it must be able
+  /// to continue after an error.
+  task<nothing> run(context c, step work);
   // The rest may be used only inside a step.
 
   /// Starts to read at `root`, and follows names in folders, maps and lists. Does not read the last block unless the
@@ -38,9 +37,6 @@ public:
   void expect(std::span<const cid> ids) override;
 
 private:
-  using finisher = std::function<void(const status&)>;
-  void attempt(const context& c, const step& work, const finisher& done);
-  void fetch_and_retry(const context& c, const step& work, const finisher& done);
   status read(const cid& id, bytes& out) override;
   result<bool> is_own_root(const cid& id) const;
   result<bool> is_kept(const cid& id);

@@ -1,8 +1,8 @@
 // The jobs of an FFS instance and the logs of its CIDs.
 #include "node/operations/ffs/jobs.hpp"
 
-#include "node/operations/ffs/instance_actors.hpp"
-#include "node/operations/ffs/known_cid.hpp"
+#include "node/operations/core/instance_actors.hpp"
+#include "node/operations/core/known_cid.hpp"
 
 namespace weir::api {
 
@@ -101,8 +101,8 @@ result<ffs::job> get(const context& c, const job_request& q) {
   return std::move(found->value);
 }
 
-status cancel(const context& c, const job_request& q, const reply<ffs::job>& done) {
-  return c.node->instances->ask(c, done, ffs::cancel_job{c.instance, q.id});
+task<ffs::job> cancel(const context& c, const job_request& q) {
+  return c.node->instances->ask(c, ffs::cancel_job{c.instance, q.id});
 }
 
 struct log_request : page_request {

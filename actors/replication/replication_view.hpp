@@ -1,0 +1,33 @@
+#pragma once
+// A replication as the API shows it.
+
+#include "actors/content/verdict_fields.hpp"
+#include "actors/datasets/records/replications.hpp"
+
+namespace weir::schema {
+WEIR_SCHEMA_TYPE(replication_state)
+} // namespace weir::schema
+
+namespace weir::datasets {
+
+struct skipped_entry {
+  std::string path, reason;
+
+  void describe(schema::builder& f) {
+    f("path", path);
+    f("reason", reason);
+  }
+};
+
+struct replication_view : replication {
+  replication_limits limits{};
+  std::optional<data_verdict> verdict{};
+  std::uint64_t skipped = 0;
+  std::vector<skipped_entry> skipped_paths{};
+
+  /// With `assessed` it reads every CAR, so call it on the pool.
+  static result<replication_view> of(const records::reader& state, const replication& r, bool assessed = true);
+  void describe(schema::builder& f);
+};
+
+} // namespace weir::datasets

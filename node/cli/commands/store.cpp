@@ -1,0 +1,326 @@
+// store stat, check, gc: of a running node, or with --data of a stopped one; store export.
+#include "adapters/json/value.hpp"
+#include "adapters/json/writer.hpp"
+#include "messages/types/units.hpp"
+#include "node/cli/commands/api_command.hpp"
+#include "node/cli/progress.hpp"
+#include "node/cli/tools/stand_in.hpp"
+#include "node/cli/tools/tools.hpp"
+#include "node/operations/store/report.hpp"
+#include "storage/blocks/flatfs.hpp"
+#include "storage/records/repair.hpp"
+#include "storage/support/data_folder.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <filesystem>
+
+namespace weir::cli {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+/// How folders are named after what is in them, `name` in `folder`.
+bool fits(const flatfs_sharding& s, const std::string& folder, std::string name) {
+  name.resize(name.rfind('.'));
+  return s.folder_of(name) == folder;
+}
+
+/// What the block store's folders follow; a block of each tells it. That of a new store when there is none.
+flatfs_sharding sharding_of(const fs::path& blocks) {
+  using function = flatfs_sharding::function;
+  std::optional<std::vector<flatfs_sharding>> left;
+  std::error_code wrong;
+  for (fs::directory_iterator at{blocks, wrong}, end; !wrong && at != end; at.increment(wrong)) {
+    const auto folder = at->path().filename().string();
+    if (folder.starts_with('.') || !at->is_directory(wrong))
+      continue;
+    for (fs::directory_iterator file{at->path(), wrong}, last; !wrong && file != last; file.increment(wrong)) {
+      const auto name = file->path().filename().string();
+      if (!flatfs_multihash(name))
+        continue;
+      if (!left)
+        left = {{function::next_to_last, folder.size()},
+                {function::prefix, folder.size()},
+                {function::suffix, folder.size()}};
+      std::erase_if(*left, [&](const auto& s) { return !fits(s, folder, name); });
+      break;
+    }
+  }
+  return left && !left->empty() ? left->front() : flatfs_sharding{};
+}
+
+/// The two lines that say how to read all else, where they are damaged or lost. What they said is seen in the rest.
+status mend_lines(context& c, const fs::path& root) {
+  std::error_code wrong;
+  if (!fs::exists(root / "records", wrong) || !fs::exists(root / "blocks", wrong))
+    return {};
+  auto version = read_small_file(root / "version", 64);
+  if (!version || version->find_first_of("123456789") != 0) {
+    WEIR_CHECK(write_file_durably(root / "version", as_bytes(std::to_string(data_folder::format_version) + "\n")));
+    c.note("The file `version` was damaged or missing and has been rewritten.");
+  }
+  const auto path = root / "blocks" / "SHARDING";
+  auto line = read_small_file(path, 256);
+  if (line && flatfs_sharding::parse(*line))
+    return {};
+  const auto found = sharding_of(root / "blocks").text();
+  WEIR_CHECK(write_file_durably(path, as_bytes(found + "\n")));
+  c.note("The file blocks/SHARDING was damaged or missing and has been rewritten as " + found + ".");
+  return {};
+}
+
+/// What a stopped node has. A folder that is none is not made one.
+struct stopped_node {
+  std::unique_ptr<stand_in> instead; ///< of a folder that can only be read
+  data_folder folder;
+  std::unique_ptr<block_store> blocks;
+
+  static result<stopped_node> open(context& c, bool repair) {
+    const fs::path root = c.given().get("data");
+    if (repair)
+      WEIR_CHECK(mend_lines(c, root));
+    std::error_code wrong;
+    if (!fs::exists(root / "version", wrong))
+      return fail(errc::not_found, "This is not the data folder of a node.", root.string());
+    std::unique_ptr<stand_in> instead;
+    if (!repair && stand_in::is_needed(root)) {
+      WEIR_TRY(instead, stand_in::of(root));
+    }
+    WEIR_TRY(auto folder, data_folder::open(instead ? instead->path() : root));
+    if (repair)
+      WEIR_CHECK(block_store::discard_index(folder.blocks()));
+    WEIR_TRY(auto blocks, block_store::open(folder.blocks()));
+    return stopped_node{std::move(instead), std::move(folder), std::move(blocks)};
+  }
+};
+
+result<json::value> stat_of(context& c) {
+  if (!c.given().has("data"))
+    return c.node().get("/store");
+  WEIR_TRY(auto node, stopped_node::open(c, false));
+  WEIR_TRY(auto found, node.blocks->stat());
+  return json::parse(json::to_json(found));
+}
+
+std::string count_text(const json::value& v, const std::string& what, const char* count) {
+  return v[count].string() + " " + what + ", " + size_text(v["bytes"].u64().value_or(0));
+}
+
+result<int> store_stat(context& c) {
+  WEIR_TRY(const auto s, stat_of(c));
+  if (c.json())
+    return c.print(s, "");
+  c.line("loose        " + count_text(s["loose"], "blocks", "blocks"));
+  c.line("packed       " + count_text(s["packed"], "blocks", "blocks"));
+  c.line("packs        " + count_text(s["packs"], "files", "files"));
+  if (auto references = s["packs"]["references"].u64().value_or(0))
+    c.line("references   " + std::to_string(references) + " of these files refer to users' files");
+  if (auto missing = s["packs"]["missing"].u64().value_or(0))
+    c.line("missing      " + std::to_string(missing) + " of these files");
+  c.line("quarantined  " + s["quarantined"].string() + " damaged blocks");
+  return 0;
+}
+
+bool repairs(context& c) {
+  return c.given().has("repair") || c.given().has("salvage");
+}
+
+result<std::unique_ptr<records::record_store>> open_records(context& c, const fs::path& folder,
+                                                            records::repair_report& repaired) {
+  if (!repairs(c)) {
+    if (auto discarded = records::incomplete_write(folder); !discarded.empty())
+      c.note(discarded);
+    return records::record_store::open(folder);
+  }
+  using enum records::repair_mode;
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  return records::repair(folder, c.given().has("salvage") ? salvage : keep_transactions,
+                         unix_ms{now / std::chrono::milliseconds{1}}, repaired);
+}
+
+/// The JSON of a check, with what the repair did and gave up.
+std::string with_repair(const json::value& checked, const records::repair_report& repaired) {
+  json::writer w;
+  w.begin_object();
+  for (const auto& [name, value] : checked.members)
+    w.key(name).raw(value.dump());
+  w.key("repaired").begin_array();
+  for (const auto& action : repaired.actions)
+    w.value(action);
+  w.end_array().key("lost").begin_array();
+  for (const auto& loss : repaired.losses) {
+    w.begin_object().member("kind", loss.kind).member("message", loss.message);
+    w.member("firstRevision", loss.first.value).member("lastRevision", loss.last.value).end_object();
+  }
+  w.end_array().end_object();
+  return w.take();
+}
+
+std::vector<std::string> lines_of(const records::repair_report& repaired) {
+  std::vector<std::string> lines;
+  for (const auto& action : repaired.actions)
+    lines.push_back("repaired  " + action);
+  for (const auto& loss : repaired.losses)
+    lines.push_back("lost  " + loss.message);
+  return lines;
+}
+
+result<json::value> report_of(context& c, records::repair_report& repaired) {
+  bool repair = repairs(c);
+  if (c.given().has("salvage") && !c.given().has("data"))
+    return fail(errc::usage, "--salvage needs --data DIR, the folder of a stopped node.");
+  if (!c.given().has("data"))
+    return c.node().send("POST", "/store/check", repair ? R"({"repair":true})" : "{}");
+  WEIR_TRY(auto node, stopped_node::open(c, repair));
+  WEIR_TRY(auto records, open_records(c, node.folder.records(), repaired));
+  WEIR_TRY(auto found, check_whole_store(*node.blocks, *records, {.repair = repair}));
+  return json::parse(json::to_json(found));
+}
+
+void tell_records(context& c, const json::value& damaged) {
+  if (damaged.items.empty())
+    return;
+  for (const auto& d : damaged.items)
+    c.line("damaged  " + d["where"].text + ": " + d["what"].text);
+  if (!c.given().has("data") || !repairs(c))
+    c.line("Stop the node and run `weir store check --data DIR --repair` to rebuild the records from the journal.");
+  else if (std::ranges::all_of(damaged.items, [](const auto& d) { return d["where"].text.starts_with("journal/"); }))
+    c.line("The records are intact. The damaged part of the journal will be removed by compaction.");
+  else
+    c.line("The remaining damage cannot be repaired. Restore a backup with `weir store restore`.");
+}
+
+void tell(context& c, const json::value& r, const records::repair_report& repaired) {
+  c.line(count_text(r, "block copies read", "blocks"));
+  for (auto name : {"damaged", "mended", "doubled", "unreadable"})
+    for (const auto& item : r[name].items)
+      c.line(std::string{name} + "  " + item.text);
+  if (auto count = r["unindexed"].u64().value_or(0))
+    c.line(std::to_string(count) + " packed blocks were missing from the index");
+  for (const auto& m : r["missing"].items)
+    c.line("missing  " + m["cid"].text + "  of " + m["name"].text + " (" + m["content"].text + ")");
+  tell_records(c, r["records"]);
+  for (const auto& line : lines_of(repaired))
+    c.line(line);
+  if (!r["whole"].boolean())
+    c.line("Some data is missing or damaged.");
+  else
+    c.line(repaired.losses.empty() ? "Nothing is missing." : "Nothing else is missing.");
+}
+
+/// Exit status 1 when something is still wrong, or when transactions were given up.
+int check(context& c) {
+  records::repair_report repaired;
+  auto r = report_of(c, repaired);
+  if (!r) {
+    for (const auto& line : lines_of(repaired))
+      c.note(line);
+    return c.fail(r.error());
+  }
+  c.json() ? c.object(with_repair(*r, repaired)) : tell(c, *r, repaired);
+  const bool gave_up =
+      std::ranges::any_of(repaired.losses, [](const auto& loss) { return loss.kind == "transactions"; });
+  return (*r)["whole"].boolean() && !gave_up ? 0 : 1;
+}
+
+void print_collected(context& c, const json::value& collected) {
+  c.line(fill("{blocks} blocks removed, {bytes:size}; {packs} packs compacted, {packBytes:size}", collected));
+  if (const auto left = c.node().get("/store"))
+    c.note(
+        fill("Left: {loose.blocks} loose blocks ({loose.bytes:size}) and {packed.blocks} packed ({packed.bytes:size}).",
+             *left));
+}
+
+result<int> collect_or_count(context& c, const api_request& request) {
+  if (!c.given().has("dry-run"))
+    return with_printer(print_collected)(c, request);
+  const auto count = as_line("would remove {blocks} blocks, {bytes:size}, and compact {packs} packs, {packBytes:size}");
+  return count(c, {"GET", "/store/garbage", {}, {}});
+}
+
+/// Copies blocks in groups, each durable before the next. A damaged one is told and left out.
+class exporter {
+public:
+  exporter(context& c, block_store& from, flatfs& to, std::uint64_t total) : c_{c}, from_{from}, to_{to} {
+    bar_.start("exporting", total);
+  }
+  status take(bytes_view multihash, std::uint64_t size) {
+    if (auto there = to_.size_of(multihash); there && *there == size)
+      return count(size);
+    auto id = cid::v1(codec::raw, multihash);
+    if (auto read = from_.get(id, block_); !read) {
+      ++left_out;
+      c_.note(id.text() + " is left out: " + read.error().message);
+      return {};
+    }
+    WEIR_TRY(auto staged, to_.stage(multihash, block_));
+    group_.push_back(std::move(staged));
+    WEIR_CHECK(group_.size() < 256 ? status{} : publish());
+    return count(size);
+  }
+  status publish() { return to_.publish(std::exchange(group_, {})); }
+
+  std::uint64_t blocks = 0, bytes_there = 0, left_out = 0;
+
+private:
+  status count(std::uint64_t size) {
+    ++blocks;
+    bar_.update(bytes_there += size);
+    return {};
+  }
+
+  context& c_;
+  block_store& from_;
+  flatfs& to_;
+  progress bar_{c_.err(), error_is_terminal() && !c_.json()};
+  std::vector<flatfs::staged> group_;
+  bytes block_;
+};
+
+result<json::value> export_to(context& c, const std::string& folder) {
+  if (!c.given().has("data"))
+    return fail(errc::usage, "The data folder of a stopped node is required. Pass --data DIR.");
+  WEIR_TRY(auto node, stopped_node::open(c, false));
+  WEIR_TRY(auto to, flatfs::open(folder));
+  exporter all{c, *node.blocks, *to, node.blocks->bytes_used()};
+  WEIR_CHECK(node.blocks->for_each([&](bytes_view id, std::uint64_t size) { return all.take(id, size); }));
+  WEIR_CHECK(all.publish());
+  json::writer w;
+  w.begin_object().member("folder", folder).member("blocks", all.blocks).member("bytes", all.bytes_there);
+  w.member("leftOut", all.left_out).end_object();
+  return json::parse(w.take());
+}
+
+result<int> export_all(context& c) {
+  WEIR_TRY(const auto done, export_to(c, c.argument(0)));
+  c.print(done, count_text(done, "blocks are in " + c.argument(0), "blocks"));
+  return done["leftOut"].u64() == 0u ? 0 : 1;
+}
+
+} // namespace
+
+std::vector<command> store_commands() {
+  const option data{"data", "DIR", "use the data folder of a stopped node instead of the API"};
+  return {
+      {"store stat", "Show the number and size of the stored blocks.", "", store_stat, {data}},
+      {"store check",
+       "Verify every block and record, and list what is damaged, duplicated or missing.",
+       "--data ~/weir --repair",
+       check,
+       {data,
+        {"repair", "", "repair from other copies and the journal, remove duplicates and rebuild the pack index"},
+        {"salvage", "",
+         "like --repair, but also give up transactions that a damaged journal has lost, and list them"}}},
+      {"store export DIR",
+       "Copy every block into a folder in Kubo's flatfs format.",
+       "~/.ipfs/blocks --data ~/weir",
+       export_all,
+       {{"data", "DIR", "the data folder of a stopped node; required"}}},
+      store_restore_command(),
+      api_command("store gc", "store.gc", "", collect_or_count, {dry_run_option}),
+  };
+}
+
+} // namespace weir::cli

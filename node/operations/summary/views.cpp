@@ -1,0 +1,75 @@
+#include "node/operations/summary/views.hpp"
+
+#include "node/operations/summary/tally.hpp"
+
+#include <algorithm>
+
+namespace weir::api {
+
+void content_sum::describe(schema::builder& f) {
+  f.named("Sum");
+  f("count", count);
+  f("bytes", bytes);
+}
+
+void attention_item::describe(schema::builder& f) {
+  f.named("Attention");
+  f("kind", kind);
+  f("subject", subject);
+  f("name", name);
+  f("owner", owner);
+  f("count", count, "The contents, buckets or configs that are affected.");
+  f("pieces", pieces);
+  f("problem", problem);
+  f("action", action);
+}
+
+void summary_view::describe(schema::builder& f) {
+  f.named("Summary");
+  f("contents", contents);
+  schema::describe_verdict(f, verdict);
+  f("safe", safe, "Contents whose deals are all active and sound.");
+  f("onTheirWay", in_progress, "Contents whose deals are being made or replaced.");
+  f("none", unprotected, "All other contents.");
+  f.group("health", [&](schema::builder& g) {
+    std::size_t i = 0;
+    for (const char* name : {"replicated", "underReplicated", "inProgress", "lost", "unprotected"})
+      g(name, health.at(i++));
+  });
+  f("attention", attention, "The 100 worst causes.");
+  f("needs", needs, "The number of causes.");
+  f("unrepaired", unrepaired, "Contents that lost copies which nothing replaces.");
+  f("byState", by_state);
+  f.group("buckets", [&](schema::builder& g) {
+    g("open", open_buckets);
+    g("ready", ready_buckets);
+    g("complete", complete_buckets);
+  });
+  f("deals", deals);
+  f("revision", at);
+}
+
+void flow_view::describe(schema::builder& f) {
+  f.named("Flow");
+  f("step", step, "Seconds for each value.");
+  f("from", from, "When the first step begins.");
+  f.group("series", [&](schema::builder& g) {
+    std::size_t i = 0;
+    for (const char* name : {"in", "packed", "proposed", "active"})
+      g(name, series.at(i++));
+  });
+}
+
+result<summary_view> summary_cache::summary_at(const records::reader& past, const caller& who) {
+  const std::lock_guard lock{mutex_};
+  const auto owner = who.admin ? std::nullopt : std::optional{who.owner};
+  for (const auto& [of, summary] : entries_)
+    if (of == owner && summary.at == past.at())
+      return summary;
+  tally totals;
+  WEIR_CHECK(totals.load(past));
+  entries_.resize(std::min(entries_.size(), max_entries - 1));
+  return entries_.emplace_front(owner, totals.summary(who)).second;
+}
+
+} // namespace weir::api
