@@ -100,7 +100,8 @@ revision transaction_group::head() const {
 result<copy_page> read_copy_page(const record_store& source, const copy_request& request) {
   copy_page page;
   if (!request.base) {
-    if (request.at < source.head())
+    page.base = source.head();
+    if (request.at < page.base)
       WEIR_CHECK(add_journal(page, source, request.at, 4096));
     return page;
   }

@@ -39,7 +39,7 @@ struct copied_row {
 
 struct copy_page {
   static constexpr std::uint32_t version = 1;
-  revision base;
+  revision base; ///< in a page of the journal, the source's head; 0 if the source is too old to tell
   std::vector<copied_row> rows;
   bool more = false;                ///< the base has another page
   std::vector<std::string> journal; ///< the first page of a base has the oldest entry

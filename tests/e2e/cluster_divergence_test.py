@@ -114,6 +114,20 @@ def old_members_stop_when_they_meet_the_recovered_cluster(folder):
         check_refused(a, "recovered without this member")
 
 
-run_tests([a_salvaged_member_copies_the_records, a_restored_folder_does_not_vote_an_acknowledged_write_away,
+def a_member_copies_a_journal_from_which_an_instance_was_erased(folder):
+    with Cluster(folder, 1) as cluster:
+        a = cluster.members[0]
+        cluster.fund()
+        weir(a.api, "ffs", "create", "tenant")
+        for number in range(300):  # the first page of the journal ends while the instance exists
+            a.api.post("/api/v1/collections", {"name": f"c{number}", "description": "x" * 4000})
+        a.api.request("DELETE", "/api/v1/ffs/instances/" + a.api.get("/api/v1/ffs/instances")["items"][0]["id"])
+        b = cluster.add()
+        write(b, "after")
+        check_equal_records([a, b])
+        check(diverged(a) == diverged(b) == 0, f"{a.tail()}\n{b.tail()}")
+
+
+run_tests([a_member_copies_a_journal_from_which_an_instance_was_erased, a_salvaged_member_copies_the_records, a_restored_folder_does_not_vote_an_acknowledged_write_away,
            a_member_that_differs_is_reported_and_copies_the_records, a_copy_of_a_running_member_does_not_start,
            old_members_stop_when_they_meet_the_recovered_cluster])

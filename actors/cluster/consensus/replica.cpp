@@ -69,6 +69,7 @@ void raft_replica::applied(const apply_report& report) {
   applied_term_ = std::max(applied_term_, report.term);
   head_ = report.head;
   apply_problem_ = report.problem;
+  needs_copy_ = report.needs_copy;
   if (report.between_entries)
     log_->applied({report.index, report.head});
   if (report.members) {
@@ -123,7 +124,7 @@ void raft_replica::start_applying(const log_status& log) {
   if (applying_ || (apply_problem_ && now < apply_again_at_))
     return;
   const bool behind_snapshot = log.snapshot.index > applied_index_;
-  if (behind_snapshot ? head_ >= log.snapshot.head : log.commit > applied_index_) {
+  if (!needs_copy_ && (behind_snapshot ? head_ >= log.snapshot.head : log.commit > applied_index_)) {
     // While more entries arrive and nothing here waits for them, several share one sync of the journal.
     if (!log.is_leader && !flight_.exists && log.last > log.commit && now - apply_started_at_ < busy_apply_interval_ms
         && log.commit - applied_index_ < busy_apply_entries)
@@ -131,8 +132,8 @@ void raft_replica::start_applying(const log_status& log) {
     applying_ = true;
     apply_started_at_ = now;
     options_.apply({log.snapshot, log_->read(std::max(applied_index_, log.snapshot.index) + 1, max_apply_bytes)});
-  } else if (behind_snapshot || now - leader_seen_at_ > copy_without_leader_ms) {
-    // The second case is for a leader that joined while this member was down, and so is a stranger to it.
+  } else if (needs_copy_ || behind_snapshot || now - leader_seen_at_ > copy_without_leader_ms) {
+    // The last case is for a leader that joined while this member was down, and so is a stranger to it.
     start_copying();
   }
 }

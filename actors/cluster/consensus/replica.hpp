@@ -145,7 +145,7 @@ private:
   std::optional<records::stored<leader>> fence_;
   std::optional<records::stored<cluster_level>> level_;
   std::optional<error> apply_problem_;
-  bool applying_ = false, caught_up_ = false;
+  bool applying_ = false, caught_up_ = false, needs_copy_ = false;
   std::uint64_t apply_again_at_ = 0, apply_started_at_ = 0;
   std::size_t copies_ = 0;
 

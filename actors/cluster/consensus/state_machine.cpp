@@ -1,5 +1,6 @@
 #include "actors/cluster/consensus/state_machine.hpp"
 
+#include "actors/cluster/consensus/copy_target.hpp"
 #include "storage/hash/digest.hpp"
 #include "storage/replication/older_version.hpp"
 #include "storage/replication/transaction_codec.hpp"
@@ -77,7 +78,19 @@ apply_report state_machine::load() {
   return report;
 }
 
+status state_machine::raise_copy_target(revision source_head) {
+  if (source_head <= std::max(copy_target_, store_->head()))
+    return {};
+  if (!folder_.empty())
+    WEIR_CHECK(write_copy_target(folder_, source_head));
+  copy_target_ = source_head;
+  return {};
+}
+
 status state_machine::read_position() {
+  if (!folder_.empty()) {
+    WEIR_TRY(copy_target_, read_copy_target(folder_));
+  }
   WEIR_TRY(const auto stored, store_->snapshot()->find<log_position>(log_position::key));
   if (stored && std::pair{stored->value.index - 1, stored->value.done} > std::pair{index_, done_}) {
     index_ = stored->value.index - 1;
@@ -98,6 +111,10 @@ apply_report state_machine::apply(const apply_job& job) {
   apply_report report;
   if (const auto read = position_is_stale_ ? read_position() : status{}; !read) {
     report.problem = read.error();
+    finish(report);
+    return report;
+  }
+  if (store_->head() < copy_target_) {
     finish(report);
     return report;
   }
@@ -192,7 +209,8 @@ void state_machine::settle(const std::vector<step>& steps, std::vector<result<co
 
 apply_report state_machine::copy(const records::copy_page& page) {
   const auto before = store_->head();
-  auto replayed = records::replay_journal(*store_, page);
+  const auto raised = raise_copy_target(page.base);
+  auto replayed = raised ? records::replay_journal(*store_, page) : raised.error();
   position_is_stale_ = members_are_stale_ = true;
   auto report = apply({});
   report.skipped = report.head != before;
@@ -209,6 +227,7 @@ void state_machine::finish(apply_report& report) {
   report.term = term_;
   report.between_entries = done_ == 0 && !position_is_stale_;
   report.head = store_->head();
+  report.needs_copy = report.head < copy_target_;
   add_running_hashes(report.committed, report.hashes);
   for (const auto& entry : report.committed)
     for (const auto& m : entry->mutations)

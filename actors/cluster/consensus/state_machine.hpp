@@ -39,6 +39,7 @@ struct apply_report {
 
   std::uint64_t index = 0, term = 0; ///< of the last entry that is applied completely; the term may be 0
   bool between_entries = false;      ///< no part of the next entry is applied
+  bool needs_copy = false;           ///< no entry can be applied yet; see copy_target.hpp
   revision head;
   std::vector<committed_ptr> committed;
   std::vector<revision_hash> hashes; ///< of `committed`; from `load`, of the newest revisions
@@ -56,8 +57,9 @@ struct apply_report {
 
 class state_machine {
 public:
-  state_machine(std::shared_ptr<records::record_store> store, std::uint64_t session)
-      : store_{std::move(store)}, session_{session} {}
+  /// `folder` is the store's. Without it, the target of a copy does not survive a restart.
+  state_machine(std::shared_ptr<records::record_store> store, std::uint64_t session, std::filesystem::path folder = {})
+      : store_{std::move(store)}, session_{session}, folder_{std::move(folder)} {}
 
   /// Reads from the store where the machine stands. Call it first.
   apply_report load();
@@ -75,10 +77,13 @@ private:
               std::vector<step>& steps) const;
   void settle(const std::vector<step>& steps, std::vector<result<committed_ptr>> outcomes, apply_report& report);
   status read_position();
+  status raise_copy_target(revision source_head);
   void finish(apply_report& report);
 
   std::shared_ptr<records::record_store> store_;
   std::uint64_t session_;
+  std::filesystem::path folder_;
+  revision copy_target_;
   std::uint64_t index_ = 0, term_ = 0;
   std::uint64_t done_ = 0; ///< transactions of the entry after `index_`
   unix_ms time_;           ///< of the newest revision

@@ -234,7 +234,7 @@ status cluster_runtime::start() {
     spdlog::error("cluster: cannot store a shared key: {}", to_string(installed.error()));
 
   const auto session = random_session();
-  const auto machine = std::make_shared<state_machine>(store, session);
+  const auto machine = std::make_shared<state_machine>(store, session, s.given.folder->records());
   auto loaded = machine->load();
   s.context->members_changed = loaded.head.value;
   s.network = make_peer_network(*s.given.ipfs->host);

@@ -1,5 +1,6 @@
 #include "node/runtime/cluster/founding.hpp"
 
+#include "actors/cluster/consensus/copy_target.hpp"
 #include "actors/cluster/consensus/state_machine.hpp"
 #include "adapters/libp2p/core/keys.hpp"
 #include "adapters/raft/raft_log.hpp"
@@ -126,6 +127,8 @@ result<founding_report> become_only_member(const data_folder& folder, records::r
   WEIR_CHECK(reset_raft_log(*records::make_synced_map(raft_folder(folder.root())), own.id,
                             {(position ? position->value.index : 0) + 1, report.head}));
   WEIR_CHECK(remove_file(records::salvage_mark(folder.records())));
+  if (read_copy_target(folder.records()).value_or({}).value != 0)
+    WEIR_CHECK(write_copy_target(folder.records(), {}));
   // The records of a backup may lack members that the file knows, and the file those that a copy has brought.
   for (const auto* former : {&file.members, &report.removed})
     for (const auto& m : *former)
@@ -150,8 +153,9 @@ records::transaction_builder pause_payments(const char* reason) {
 /// Returns `founding_report::lost_until`.
 result<revision> apply_whole_log(const data_folder& folder, const std::shared_ptr<records::record_store>& store) {
   WEIR_TRY(auto log, read_raft_log(*records::make_synced_map(raft_folder(folder.root()))));
-  if (store->head() < log.snapshot.head)
-    return log.snapshot.head;
+  WEIR_TRY(const auto copy_target, read_copy_target(folder.records()));
+  if (const auto needed = std::max(log.snapshot.head, copy_target); store->head() < needed)
+    return needed;
   // An interrupted recovery has committed its own transaction, and had applied the log before that.
   const auto report = state_machine{store, 1}.apply({log.snapshot, std::move(log.entries)});
   return report.problem ? result<revision>{*report.problem} : revision{};

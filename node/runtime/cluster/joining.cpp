@@ -2,6 +2,7 @@
 
 #include "actors/cluster/consensus/admission.hpp"
 #include "actors/cluster/consensus/applier.hpp"
+#include "actors/cluster/consensus/copy_target.hpp"
 #include "adapters/raft/peer_network.hpp"
 #include "messages/support/log.hpp"
 #include "messages/support/retry.hpp"
@@ -152,13 +153,16 @@ status copy_records(const data_folder& folder, member_file& file, const std::fun
   WEIR_CHECK(client.start(folder, file.members));
   auto sources = file.members;
   std::ranges::stable_partition(sources, [&](const member& m) { return m.id == file.differs_from; });
-  WEIR_CHECK(try_members(sources, file.self, [&](const member_id& source) {
+  WEIR_CHECK(try_members(sources, file.self, [&](const member_id& source) -> status {
     spdlog::info("cluster: copying the records from {}", source);
     fs::remove_all(fresh, failed);
-    return records::install_base(fresh, [&](const records::copy_request& request) -> result<records::copy_page> {
+    const auto fetch = [&](const records::copy_request& request) -> result<records::copy_page> {
       WEIR_TRY(const auto answer, client.call(source, state_copy_method, records::encode(request), 600s));
       return records::decode<records::copy_page>(answer);
-    });
+    };
+    WEIR_CHECK(records::install_base(fresh, fetch));
+    WEIR_TRY(const auto end, fetch({false, revision{UINT64_MAX}, 0, {}}));
+    return write_copy_target(fresh, end.base);
   }));
   WEIR_CHECK(on_fetched());
   // After a crash in these steps the next start copies again, and finds the local tables in one of the two places.
