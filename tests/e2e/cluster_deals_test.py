@@ -36,6 +36,8 @@ def deals_wait_for_the_copies_of_their_piece(folder: pathlib.Path) -> None:
         eventually(lambda: any("--ack-replicas" in (p.get("problem") or {}).get("message", "")
                                for p in leader.api.everything("/api/v1/pieces")), "the reason for waiting")
         check(not deals(leader), "a piece that only the leader has was proposed")
+        check("role is api" not in api_only.api.get(f"/api/v1/contents/{content['id']}/explain")["next"],
+              "a member's own role is named, although the leader does the work")
         weir(leader.api, "cluster", "drain", full.id)
         cluster.control.post("/devnet/advance", {"epochs": 11})
         await_six_deals(leader, content)
@@ -101,6 +103,24 @@ def downloads_from_a_lost_member_are_given_up_without_blame(folder: pathlib.Path
         check_no_provider_is_charged(survivor)
 
 
+def postponed_deals_are_made_when_payments_resume(folder: pathlib.Path) -> None:
+    with Cluster(folder, 1) as cluster:
+        member = cluster.members[0]
+        cluster.fund()
+        check(member.stop() == 0, member.tail())
+        weir(None, "cluster", "recover-majority", "--data", member.folder, "--yes")
+        member.restart()
+        cluster.control.post("/devnet/clock", {"mode": "still"})
+        pack(member, folder)
+        eventually(lambda: cluster.control.post("/devnet/advance", {"epochs": 1})
+                   and any("paused" in p["problem"]["message"] for p in member.api.everything("/api/v1/pieces")),
+                   "the reason for waiting")
+        weir(member.api, "cluster", "resume")
+        eventually(lambda: member.api.get("/api/v1/events", **{"from": 0}, kind="message.intended")["items"],
+                   "the message that fills the escrow, without another epoch")
+
+
 if __name__ == "__main__":
-    run_tests([deals_wait_for_the_copies_of_their_piece, the_intents_of_a_lost_piece_are_cancelled,
+    run_tests([postponed_deals_are_made_when_payments_resume,
+               deals_wait_for_the_copies_of_their_piece, the_intents_of_a_lost_piece_are_cancelled,
                a_download_continues_from_another_member, downloads_from_a_lost_member_are_given_up_without_blame])
