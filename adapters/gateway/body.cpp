@@ -119,9 +119,10 @@ result<response_plan> plan_sized(const http::headers& conditions, const sized_co
     return response_plan{{}, {}, std::move(single.answer)};
   const auto ranges = multiple_ranges(conditions, etag, content.size);
   const auto start = ranges.empty() ? single.offset : ranges.front().offset;
-  if (type.empty() && start == 0 && content.size > 0) {
+  if ((type.empty() || claims_utf8(type)) && start == 0 && content.size > 0) {
     WEIR_TRY(const auto sample, content.read(0, sniff_size));
-    type = sniff_type(sample.view, sample.view.size() == content.size);
+    const bool complete = sample.view.size() == content.size;
+    type = without_wrong_charset(type.empty() ? sniff_type(sample.view, complete) : type, sample.view, complete);
   }
   if (type.empty())
     type = unknown_type;

@@ -1,6 +1,7 @@
 #include "adapters/gateway/media_type.hpp"
 
 #include "adapters/http/content.hpp"
+#include "messages/types/text.hpp"
 #include "storage/ipld/dag_json.hpp"
 #include "storage/ipld/utf8.hpp"
 
@@ -40,10 +41,33 @@ constexpr std::array magic_numbers{
     magic_number{257, "ustar", ".tar"},
 };
 
-bool is_plain_text(std::string_view text, bool complete) {
-  const auto is_binary = [](unsigned char c) { return c < 0x20 && (c < '\t' || c > '\r') && c != 0x1b; };
-  if (std::ranges::any_of(text, is_binary))
-    return false;
+constexpr std::string_view utf8_label = "; charset=utf-8";
+
+bool has_control_bytes(std::string_view text) {
+  return std::ranges::any_of(text, [](unsigned char c) { return c < 0x20 && (c < '\t' || c > '\r') && c != 0x1b; });
+}
+
+/// Looks for `@charset "NAME"` at the start of a style sheet, or for `charset=NAME` in a meta tag of a page.
+bool declares_other_charset(std::string_view sample, bool is_html) {
+  const auto text = ascii_lower(sample);
+  const auto names_other = [](std::string_view rest) {
+    rest.remove_prefix(std::min(rest.find_first_not_of("=\"' \t\r\n"), rest.size()));
+    return !rest.starts_with("utf-8") && !rest.starts_with("utf8");
+  };
+  if (!is_html)
+    return text.starts_with("@charset") && names_other(std::string_view{text}.substr(8));
+  for (auto start = text.find("<meta"); start != text.npos;) {
+    const auto end = std::min(text.find('>', start), text.size());
+    const auto tag = std::string_view{text}.substr(start, end - start);
+    for (auto at = tag.find("charset"); at != tag.npos; at = tag.find("charset", at + 1))
+      if (const auto next = tag.find_first_not_of(" \t\r\n", at + 7); next != tag.npos && tag[next] == '=')
+        return names_other(tag.substr(next));
+    start = text.find("<meta", end);
+  }
+  return false;
+}
+
+bool is_utf8_sample(std::string_view text, bool complete) {
   // The sample may end in the middle of a character.
   for (std::size_t cut = 0; cut <= (complete ? 0 : 3) && cut <= text.size(); ++cut)
     if (ipld::valid_utf8(text.substr(0, text.size() - cut)))
@@ -77,7 +101,24 @@ std::string_view sniff_type(bytes_view start, bool complete) {
   for (const auto& magic : magic_numbers)
     if (magic.offset <= text.size() && text.substr(magic.offset).starts_with(magic.text))
       return http::mime_type(magic.extension);
-  return is_plain_text(text, complete) ? http::mime_type(text_extension(text, complete)) : unknown_type;
+  if (has_control_bytes(text))
+    return unknown_type;
+  const auto extension = text_extension(text, complete);
+  return extension == ".html" || is_utf8_sample(text, complete) ? http::mime_type(extension) : unknown_type;
+}
+
+bool claims_utf8(std::string_view type) {
+  return type.ends_with(utf8_label);
+}
+
+std::string_view without_wrong_charset(std::string_view type, bytes_view start, bool complete) {
+  if (!claims_utf8(type))
+    return type;
+  const auto plain = type.substr(0, type.size() - utf8_label.size());
+  const auto text = as_text(start);
+  const bool is_html = plain == "text/html";
+  const bool declares_other = (is_html || plain == "text/css") && declares_other_charset(text, is_html);
+  return declares_other || !is_utf8_sample(text, complete) ? plain : type;
 }
 
 std::string content_disposition(bool attachment, std::string_view filename) {

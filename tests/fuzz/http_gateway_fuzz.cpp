@@ -1,4 +1,5 @@
 // A query, three headers, a path and a block become a request, and the gateway responds to it.
+#include "adapters/gateway/media_type.hpp"
 #include "adapters/gateway/responder.hpp"
 #include "storage/blocks/memory_blocks.hpp"
 #include "storage/hash/block_cid.hpp"
@@ -20,6 +21,8 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   constexpr std::array codecs{codec::raw, codec::dag_pb, codec::dag_cbor, codec::dag_json};
   const auto format = codecs.at(in.byte() % codecs.size());
   const auto block = in.chunk();
+  for (const std::string_view type : {"text/html; charset=utf-8", "text/css; charset=utf-8"})
+    fuzz::require(type.starts_with(gateway::without_wrong_charset(type, block, false)));
   memory_blocks blocks;
   target.root = *cid_of({.codec = format}, block);
   fuzz::require(blocks.put(target.root, block).ok());

@@ -48,6 +48,21 @@ TEST(gateway_negotiation, refuses_what_it_cannot_give) {
     EXPECT_EQ(negotiate("format=car&entity-bytes=" + range).error().code, errc::invalid_argument) << range;
 }
 
+TEST(gateway_media_type, has_no_charset_when_the_file_has_another_encoding) {
+  const std::string html = "text/html; charset=utf-8", css = "text/css; charset=utf-8";
+  const auto label = [](const std::string& type, std::string_view text) {
+    return std::string{gateway::without_wrong_charset(type, as_bytes(text), true)};
+  };
+  EXPECT_EQ(label(html, "<meta charset='UTF-8'><p>charset=koi8-r"), html);
+  EXPECT_EQ(label(html, "<meta name=keywords content=charset><p>caf\xc3\xa9"), html);
+  EXPECT_EQ(label(html, "<meta name=a><META CHARSET = windows-1252>"), "text/html");
+  EXPECT_EQ(label(html, R"(<meta http-equiv="Content-Type" content="text/html; charset=Shift_JIS">)"), "text/html");
+  EXPECT_EQ(label(html, "<p>K\xf6ln"), "text/html");
+  EXPECT_EQ(label(css, R"(@charset "iso-8859-15";)"), "text/css");
+  EXPECT_EQ(label(css, R"(@charset "utf-8";)"), css);
+  EXPECT_TRUE(gateway::sniff_type(as_bytes("<html>K\xf6ln"), true).starts_with("text/html"));
+}
+
 TEST(gateway_media_type, is_sniffed_from_the_first_bytes) {
   const auto sniff = [](std::string_view text, bool complete = true) { return sniff_type(as_bytes(text), complete); };
   EXPECT_EQ(sniff("\x89PNG\r\n\x1a\n...."), "image/png");
