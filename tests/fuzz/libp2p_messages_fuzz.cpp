@@ -64,6 +64,8 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   case 5:
     if (auto decoded = public_key::decode(in))
       fuzz::require(public_key::decode(decoded->encoded())->id() == decoded->id());
+    if (auto secret = decode_private_key(in))
+      fuzz::require(secret->key().verify(in, secret->sign(in)).ok());
     if (auto peer = peer_info::parse(as_text(in)))
       fuzz::require(*peer_id::parse(peer->id.text()) == peer->id);
     break;

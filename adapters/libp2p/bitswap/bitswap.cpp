@@ -55,6 +55,11 @@ result<std::unique_ptr<bitswap>> bitswap::start(host& owner, bitswap_options opt
       self->server.on_disconnected(peer);
       self->client->on_disconnected(peer);
     }
+    self->client->update_peer(peer);
+  });
+  owner.event_loop().run([&] {
+    for (const auto& peer : owner.peers())
+      self->client->update_peer(peer.info.id);
   });
   for (const auto& protocol : bitswap_wire::protocols()) {
     WEIR_CHECK(owner.add_protocol(protocol, [self](const stream_ptr& in) { self->read(in); }));
@@ -85,6 +90,13 @@ void bitswap::add_peer(fetch_id fetch, const peer_info& peer) {
   host_.event_loop().run([&] {
     if (auto session = state_->client->find(fetch))
       session->add_peer(peer);
+  });
+}
+
+void bitswap::add_provider(fetch_id fetch, const peer_info& provider) {
+  host_.event_loop().run([&] {
+    if (auto session = state_->client->find(fetch))
+      session->add_provider(provider);
   });
 }
 

@@ -39,7 +39,8 @@ struct fetch_request {
 
   cid root;
   bool recursive = true; ///< otherwise only the root block is fetched
-  /// Only these peers, and those given to `add_peer`, learn which blocks are wanted. The fetch dials them.
+  /// The fetch dials these peers, and those given to `add_peer`, and asks them first. Without `may_ask`, no other
+  /// peer learns which blocks are wanted.
   std::vector<peer_info> peers;
   address_scope scope = address_scope::any;
 
@@ -54,8 +55,18 @@ struct fetch_request {
 
   /// Called on the loop thread after each batch of blocks.
   std::function<void(const fetch_progress&)> on_progress;
-  /// Called on the loop thread, at most once per `want_timeout`, while no peer has a block. Find providers here.
+  /// Called on the loop thread while no peer has a block, at most once per fifth of `want_timeout` for the same block.
+  /// Find providers here.
   std::function<void(const cid&)> on_missing;
+  /// Called on the loop thread when the block that `on_missing` last named has arrived.
+  std::function<void()> on_found{};
+  /// Called on the loop thread when a peer sends its first block.
+  std::function<void(const peer_info&)> on_source{};
+  /// Selects the connected peers that are asked whether they have a block that `peers` lack. It runs on the loop
+  /// thread.
+  std::function<bool(const peer_id&)> may_ask{};
+  std::vector<cid> more_roots{}; ///< fetched after `root`, in the same way
+  bool find_addresses = false;   ///< of peers that are named without any; see `dial_options`
 };
 
 using fetch_id = std::uint64_t;
@@ -76,8 +87,11 @@ public:
   /// errc::too_large for a limit, errc::unsupported for a codec or hash function, errc::malformed for a block that
   /// does not decode, errc::cancelled, errc::overloaded, and those of the sink.
   fetch_id fetch(fetch_request request, handler<fetch_progress> done);
-  /// These two do nothing if the fetch has ended.
+  /// These three do nothing if the fetch has ended.
   void add_peer(fetch_id fetch, const peer_info& peer);
+  /// Queues a provider that routing has found. It is dialed while a block is missing, and then asked like any other
+  /// connected peer, so the fetch needs `may_ask`.
+  void add_provider(fetch_id fetch, const peer_info& provider);
   void cancel(fetch_id fetch);
 
   /// Makes the server look again at the wants that it could not answer with a block. Call it after the source has

@@ -112,6 +112,15 @@ void bitswap_client::on_disconnected(const peer_id& peer) {
     session->on_peer_lost(peer, false);
 }
 
+void bitswap_client::update_peer(const peer_id& peer) {
+  const auto is_bitswap = [](const std::string& protocol) { return protocol.starts_with("/ipfs/bitswap"); };
+  if (const auto state = host_.status_of(peer); !state || std::ranges::none_of(state->protocols, is_bitswap))
+    connected_.erase(peer);
+  else if (connected_.insert(peer).second)
+    for (const auto& session : all_sessions())
+      session->on_peer_connected(peer);
+}
+
 void bitswap_client::drop_peer(const peer_id& peer) {
   ++stats_.peers_dropped;
   for (const auto& session : all_sessions())
@@ -164,7 +173,9 @@ void bitswap_client::on_message(const peer_id& peer, bytes message, bitswap_wire
     return;
   for (const auto& session : all_sessions()) {
     for (const auto& presence : decoded.presences)
-      if (!presence.have)
+      if (presence.have)
+        session->on_have(peer, presence.id);
+      else
         session->on_dont_have(peer, presence.id);
     session->advance();
   }

@@ -6,6 +6,7 @@
 #include "adapters/libp2p/core/worker_pool.hpp"
 
 #include <map>
+#include <set>
 #include <unordered_set>
 
 namespace weir::libp2p {
@@ -25,6 +26,8 @@ public:
   /// `decoded` points into `message`.
   void on_message(const peer_id& peer, bytes message, bitswap_wire::message decoded);
   void on_disconnected(const peer_id& peer);
+  /// Notes whether the peer is connected and speaks bitswap.
+  void update_peer(const peer_id& peer);
   /// Calls `read` now, or once enough of the peer's blocks have been stored.
   void when_ready_to_read(const peer_id& peer, loop::task read);
   /// Disconnects a peer that broke the protocol. Running fetches do not ask it again.
@@ -61,6 +64,7 @@ private:
   worker_pool& workers_;
   std::map<peer_id, std::shared_ptr<remote>> peers_;
   std::map<fetch_id, std::shared_ptr<fetch_session>> sessions_;
+  std::set<peer_id> connected_; ///< the peers that speak bitswap
   fetch_id last_id_ = 0;
   bool closed_ = false;
 };

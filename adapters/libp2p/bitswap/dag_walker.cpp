@@ -45,7 +45,11 @@ error over_limit(const char* what, const cid& at, std::uint64_t limit) {
 
 dag_walker::dag_walker(const fetch_request& request)
     : sink_{request.sink}, local_{request.local}, limits_{request.limits}, recursive_{request.recursive},
-      pending_{{request.root, 0, typical_block_size}}, seen_{scratch_file(request.scratch_folder)} {}
+      pending_{{request.root, 0, typical_block_size}}, seen_{scratch_file(request.scratch_folder)} {
+  for (const auto& root : request.more_roots)
+    pending_.push_back({root, 0, typical_block_size});
+  std::reverse(pending_.begin(), pending_.end());
+}
 
 status dag_walker::store(const dag_link& link, bytes_view block) {
   WEIR_CHECK(count(link, block.size()));

@@ -144,6 +144,8 @@ void bitswap_server::send(const peer_id& peer, ledger& wants, answer& ready) {
     remove(wants, cid{wants.unanswered.rbegin()->second.id});
   stats_.blocks_sent += ready.blocks;
   stats_.bytes_sent += ready.block_bytes;
+  if (ready.blocks > 0)
+    host_.mark(peer, peer_value::transfer);
   if (!ready.message.empty())
     wants.out->write_message(std::move(ready.message));
   auto drained = [](bitswap_server& self, const peer_id& id, ledger& waiting, const status& sent) {

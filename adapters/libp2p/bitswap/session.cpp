@@ -22,8 +22,7 @@ fetch_session::fetch_session(bitswap_client& client, fetch_id id, fetch_request 
       walker_{std::make_shared<dag_walker>(request_)}, last_progress_{loop_.now()}, ticker_{loop_} {}
 
 void fetch_session::start() {
-  auto interval =
-      std::max(std::min(request_.limits.want_timeout, request_.limits.progress_timeout) / 4, milliseconds{1});
+  auto interval = std::max(std::min(search_delay(), request_.limits.progress_timeout) / 4, milliseconds{1});
   ticker_.start(
       interval, [this] { on_tick(); }, interval);
   for (const auto& peer : request_.peers)
@@ -38,18 +37,27 @@ std::optional<std::size_t> fetch_session::index_of(const peer_id& peer) const {
   return std::nullopt;
 }
 
+std::optional<std::size_t> fetch_session::place_of(const peer_id& peer) {
+  if (const auto known = index_of(peer))
+    return known;
+  if (sources_.size() < fetch_request::max_peers) {
+    sources_.push_back({{peer, {}}});
+    return sources_.size() - 1;
+  }
+  const auto rank = [](const source& s) {
+    return std::tuple{s.state == link_state::banned, s.state != link_state::down, s.outstanding > 0, s.last_block};
+  };
+  const auto least_useful = std::ranges::min_element(sources_, {}, rank);
+  if (least_useful->state == link_state::banned || least_useful->outstanding > 0)
+    return std::nullopt;
+  const auto index = static_cast<std::size_t>(least_useful - sources_.begin());
+  reset_source(index);
+  sources_[index] = {{peer, {}}};
+  return index;
+}
+
 void fetch_session::add_peer(const peer_info& peer) {
-  auto index = index_of(peer.id);
-  if (!index && sources_.size() < fetch_request::max_peers) {
-    index = sources_.size();
-    sources_.push_back({{peer.id, {}}});
-  }
-  for (std::size_t i = 0; !index && i < sources_.size(); ++i) { // a full list gives up an unreachable peer
-    if (sources_[i].state == link_state::down) {
-      sources_[i] = {{peer.id, {}}};
-      index = i;
-    }
-  }
+  const auto index = place_of(peer.id);
   if (!index)
     return;
   for (const auto& address : peer.addresses)
@@ -60,30 +68,43 @@ void fetch_session::add_peer(const peer_info& peer) {
 
 void fetch_session::dial(std::size_t index) {
   sources_[index].state = link_state::dialing;
-  client_.host_.connect(sources_[index].info, request_.scope, [weak = weak_from_this(), index](const status& outcome) {
+  const dial_options how{
+      .scope = request_.scope, .value = peer_value::transfer, .find_addresses = request_.find_addresses};
+  const auto& peer = sources_[index].info;
+  client_.host_.dial(peer, how, [weak = weak_from_this(), index, id = peer.id](const status& outcome) {
     auto self = weak.lock();
-    if (!self || self->sources_[index].state != link_state::dialing)
+    if (!self || self->sources_[index].info.id != id || self->sources_[index].state != link_state::dialing)
       return;
     self->sources_[index].state = outcome ? link_state::up : link_state::down;
     self->sources_[index].down_since = self->loop_.now();
     if (!outcome)
       self->dial_failure_ = outcome.error();
     self->advance();
+    if (outcome)
+      for (auto& running : self->searches_)
+        self->ask(running, id);
   });
 }
 
+void fetch_session::reset_source(std::size_t index) {
+  for (auto& [id, wanted] : wants_) {
+    wanted.asked.reset(index);
+    wanted.lacking.reset(index);
+    wanted.having.reset(index);
+    if (wanted.assigned == index)
+      unassign(wanted);
+  }
+}
+
 void fetch_session::on_peer_lost(const peer_id& peer, bool banned) {
+  for (auto& running : searches_)
+    running.unanswered.erase(peer);
   auto index = index_of(peer);
   if (!index || (!banned && sources_[*index].state != link_state::up))
     return;
   sources_[*index].state = banned ? link_state::banned : link_state::down;
   sources_[*index].down_since = loop_.now();
-  for (auto& [id, wanted] : wants_) {
-    wanted.asked.reset(*index);
-    wanted.lacking.reset(*index);
-    if (wanted.assigned == index)
-      unassign(wanted);
-  }
+  reset_source(*index);
   advance();
 }
 
@@ -94,13 +115,20 @@ void fetch_session::unassign(want& wanted) {
 }
 
 void fetch_session::on_dont_have(const peer_id& peer, const cid& id) {
-  auto found = wants_.find(id);
-  if (found == wants_.end() || !found->second.assigned || found->second.assigned != index_of(peer))
+  if (auto* running = search_for(id))
+    running->unanswered.erase(peer);
+  const auto found = wants_.find(id);
+  const auto index = index_of(peer);
+  if (found == wants_.end() || !index)
     return;
-  auto& from = sources_[*found->second.assigned];
+  auto& wanted = found->second;
+  wanted.lacking.set(*index);
+  wanted.having.reset(*index);
+  if (wanted.assigned != index)
+    return;
+  auto& from = sources_[*index];
   from.window = std::max<std::size_t>(from.window - 1, 2);
-  found->second.lacking.set(*found->second.assigned);
-  unassign(found->second);
+  unassign(wanted);
 }
 
 bool fetch_session::on_block(const peer_id& peer, const cid& id, const std::shared_ptr<const bytes>& message,
@@ -109,10 +137,14 @@ bool fetch_session::on_block(const peer_id& peer, const cid& id, const std::shar
   if (found == wants_.end())
     return false;
   auto& wanted = found->second;
-  auto sender = index_of(peer);
+  auto sender = adopt(peer, id);
   if (sender) {
     auto& from = sources_[*sender];
     from.suspect = false;
+    if (!from.last_block && request_.on_source)
+      request_.on_source(from.info);
+    if (std::exchange(from.last_block, loop_.now()) != loop_.now())
+      client_.host_.mark(peer, peer_value::transfer);
     wanted.asked.reset(*sender);
     if (wanted.assigned == sender) {
       bool quick = loop_.now() - wanted.since < request_.limits.want_timeout / 2;
@@ -130,6 +162,7 @@ bool fetch_session::on_block(const peer_id& peer, const cid& id, const std::shar
   received_bytes_ += data.size();
   received_.push_back({std::move(wanted.link), message, data});
   wants_.erase(found);
+  end_search(id, peer);
   return true;
 }
 
@@ -139,7 +172,10 @@ fetch_session::peer_set fetch_session::candidates(const want& wanted) const {
     all[i] = sources_[i].state == link_state::up && !wanted.lacking[i];
     trusted[i] = all[i] && !sources_[i].suspect;
   }
-  return trusted.any() ? trusted : all;
+  for (const auto& preferred : {trusted & wanted.having, all & wanted.having, trusted})
+    if (preferred.any())
+      return preferred;
+  return all;
 }
 
 void fetch_session::assign_wants() {
@@ -186,6 +222,9 @@ void fetch_session::advance() {
   if (!done_ || stop_reason_)
     return;
   assign_wants();
+  if (!unassigned_.empty())
+    search_if_stuck(wants_.at(unassigned_.front()));
+  find_more_peers();
   send_cancels();
   if (!stepping_)
     start_step();
@@ -249,7 +288,6 @@ void fetch_session::on_tick() {
     return stop(fail(errc::timeout, message, (unassigned_.empty() ? wants_.begin()->first : unassigned_.front()).text(),
                      std::to_string(limits.progress_timeout.count()) + " ms"));
   }
-  cid missing;
   for (auto& [id, wanted] : wants_) {
     bool overdue = now - wanted.since >= limits.want_timeout;
     if (wanted.assigned && overdue && received_.empty()) { // while the sink is behind, answers may be waiting unread
@@ -257,22 +295,23 @@ void fetch_session::on_tick() {
       peer.suspect = true;
       peer.window = std::max<std::size_t>(peer.window / 2, 2);
       wanted.lacking.set(*wanted.assigned);
+      wanted.having.reset(*wanted.assigned);
+      if (const auto* running = search_for(id)) // Sources that ignored the search would cost a timeout each.
+        for (std::size_t i = 0; i < sources_.size(); ++i)
+          if (running->unanswered.contains(sources_[i].info.id))
+            wanted.lacking.set(i);
       unassign(wanted);
     }
-    if (!wanted.assigned && candidates(wanted).none()) {
-      missing = id;
-      if (overdue) // a peer may have the block by now
-        wanted.lacking.reset();
-    }
+    search_if_stuck(wanted);
+    if (!wanted.assigned && candidates(wanted).none() && now - wanted.since >= limits.want_timeout)
+      wanted.lacking.reset(); // a peer may have the block by now
   }
+  for (auto& running : searches_)
+    if (now >= running.repeat_at)
+      start_round(running);
   for (std::size_t i = 0; i < sources_.size(); ++i)
     if (sources_[i].state == link_state::down && now - sources_[i].down_since >= limits.want_timeout)
       dial(i);
-  if (!missing.empty() && request_.on_missing
-      && (!last_missing_report_ || now - *last_missing_report_ >= limits.want_timeout)) {
-    last_missing_report_ = now;
-    request_.on_missing(missing);
-  }
   advance();
 }
 
@@ -294,6 +333,8 @@ void fetch_session::finish(const result<fetch_progress>& outcome) {
       if (wanted.asked[i])
         sources_[i].cancels.push_back(id);
   send_cancels();
+  while (!searches_.empty())
+    end_search(cid{searches_.back().id}, {});
   loop_.wake([done = std::exchange(done_, nullptr), outcome] { done(outcome); });
 }
 

@@ -3,8 +3,12 @@
 //
 // Each block is requested from one peer at a time. A peer's window of outstanding wants grows while it answers
 // quickly and shrinks when it is slow or lacks blocks, so faster peers get more of the work.
+//
+// A block that does not arrive starts a search (session_search.cpp), which sends WANT_HAVE to many peers at once: to
+// the fetch's own sources, and when those lack the block, to all connected peers. A peer that has it becomes a source.
 #include "adapters/libp2p/bitswap/client.hpp"
 #include "adapters/libp2p/bitswap/dag_walker.hpp"
+#include "adapters/libp2p/bitswap/provider_queue.hpp"
 
 #include <bitset>
 #include <deque>
@@ -18,6 +22,7 @@ public:
 
   void start();
   void add_peer(const peer_info& peer);
+  void add_provider(const peer_info& provider);
   /// Ends the fetch as soon as no worker uses its sink.
   void stop(const error& reason);
   /// Ends the fetch at once.
@@ -27,6 +32,8 @@ public:
   /// Returns whether the fetch wanted the block. `data` points into `message`. Call `advance` afterwards.
   bool on_block(const peer_id& peer, const cid& id, const std::shared_ptr<const bytes>& message, bytes_view data);
   void on_dont_have(const peer_id& peer, const cid& id);
+  void on_have(const peer_id& peer, const cid& id);
+  void on_peer_connected(const peer_id& peer);
   void on_peer_lost(const peer_id& peer, bool banned);
   /// Sends the wants that peers have room for, and hands received blocks to a worker.
   void advance();
@@ -41,12 +48,22 @@ private:
     std::size_t outstanding = 0, window = 16;
     bool suspect = false; ///< it let a want time out and has sent no block since
     std::vector<cid> cancels;
+    std::optional<milliseconds> last_block{};
   };
   struct want {
     dag_link link;
     std::optional<std::size_t> assigned; ///< the peer that is expected to answer
     milliseconds since{};                ///< when it was assigned, or when the last peer declined
     peer_set asked, lacking;
+    peer_set having{}; ///< the sources that answered HAVE
+  };
+  struct search {
+    cid id;
+    bool is_wide = false; ///< it includes the connected peers
+    milliseconds since{}; ///< when it began, or became wide
+    milliseconds repeat_at{};
+    unsigned rounds = 0;
+    std::set<peer_id> asked{}, unanswered{};
   };
   struct received_block {
     dag_link link;
@@ -61,6 +78,10 @@ private:
 
   std::optional<std::size_t> index_of(const peer_id& peer) const;
   void dial(std::size_t index);
+  /// Returns the place of a peer among the sources. A full list gives up a source that is down or has nothing to do.
+  std::optional<std::size_t> place_of(const peer_id& peer);
+  /// Takes all wants away from a source, and forgets its answers.
+  void reset_source(std::size_t index);
   /// The peers that may be asked for a block, whether or not they have room.
   peer_set candidates(const want& wanted) const;
   void assign_wants();
@@ -69,6 +90,20 @@ private:
   void start_step();
   void end_step(const step_result& step);
   void on_tick();
+
+  /// How long the fetch waits for an answer before it asks further peers.
+  milliseconds search_delay() const { return request_.limits.want_timeout / 5; }
+  search* search_for(const cid& id);
+  /// Starts or widens the search for a block, if the block needs that.
+  void search_if_stuck(const want& wanted);
+  void start_round(search& running);
+  void ask(search& running, const peer_id& peer);
+  /// Returns the source for a peer that has answered a search, and adds it if need be.
+  std::optional<std::size_t> adopt(const peer_id& peer, const cid& id);
+  /// `sender` needs no cancel. It is empty if the block has not arrived.
+  void end_search(const cid& id, const peer_id& sender);
+  /// Dials providers and calls `on_missing` while a wide search has no result.
+  void find_more_peers();
 
   bitswap_client& client_;
   loop::uv_loop& loop_;
@@ -86,7 +121,10 @@ private:
   bool stepping_ = false, exhausted_ = false;
   std::optional<error> stop_reason_, dial_failure_;
   milliseconds last_progress_;
-  std::optional<milliseconds> last_missing_report_;
+  std::vector<search> searches_; ///< oldest first
+  provider_queue providers_{search_delay(), request_.limits.want_timeout};
+  cid reported_; ///< to `on_missing`, and still missing
+  milliseconds reported_at_{};
   loop::timer ticker_;
 };
 

@@ -64,6 +64,12 @@ std::optional<sockaddr_storage> to_socket_address(const multiaddr& address) {
   return ip_endpoint(parts[0], std::stoi(parts[1].value));
 }
 
+bool is_dialable(const multiaddr& address) {
+  const auto& parts = address.parts();
+  return (parts.size() == 2 && parts[1].code == address_code::tcp)
+         || (!parts.empty() && parts[0].code == address_code::dnsaddr);
+}
+
 result<multiaddr> from_socket_address(const sockaddr_storage& address) {
   std::array<char, INET6_ADDRSTRLEN> ip{};
   if (uv_ip_name(reinterpret_cast<const sockaddr*>(&address), ip.data(), ip.size()) != 0)

@@ -130,21 +130,33 @@ result<identity> identity::from_seed(bytes_view seed) {
   return identity{std::move(secret), std::move(key)};
 }
 
+result<identity> decode_private_key(bytes_view encoded) {
+  if (encoded.size() == private_key_header.size() + 2 * ed25519_key_size
+      && std::ranges::equal(encoded.first(private_key_header.size()), private_key_header)) {
+    auto key = identity::from_seed(encoded.subspan(private_key_header.size(), ed25519_key_size));
+    if (key && std::ranges::equal(key->id().data().last(ed25519_key_size), encoded.last(ed25519_key_size)))
+      return key;
+  }
+  // The header of every key type has the same two field tags, with the type between them.
+  if (encoded.size() > private_key_header.size() && encoded[0] == private_key_header[0]
+      && encoded[2] == private_key_header[2] && encoded[1] != private_key_header[1]
+      && encoded[1] <= static_cast<std::uint8_t>(key_type::ecdsa))
+    return fail(errc::unsupported, "The private key is of type RSA, secp256k1 or ECDSA. Weir signs only with Ed25519.");
+  return fail(errc::malformed, "The key is not an Ed25519 private key in the default format of `ipfs key export`.");
+}
+
 result<identity> identity::load_or_create(const std::filesystem::path& file) {
   auto text = read_small_file(file, 4096);
   if (!text)
     return text.error().code == errc::not_found ? create_identity_file(file) : text.error();
-  auto content = as_bytes(*text);
-  result<identity> loaded = fail(errc::corrupt,
-                                 "The identity file is not a libp2p Ed25519 private key. Restore it from a backup, or "
-                                 "delete it to get a new peer id.",
-                                 file.string());
-  if (content.size() == private_key_header.size() + 2 * ed25519_key_size
-      && std::ranges::equal(content.first(private_key_header.size()), private_key_header)) {
-    auto key = from_seed(content.subspan(private_key_header.size(), ed25519_key_size));
-    if (key && std::ranges::equal(key->id().data().last(ed25519_key_size), content.last(ed25519_key_size)))
-      loaded = std::move(key);
-  }
+  auto loaded = decode_private_key(as_bytes(*text));
+  if (!loaded && loaded.error().code == errc::unsupported)
+    loaded = fail(errc::unsupported, loaded.error().message, file.string());
+  else if (!loaded)
+    loaded = fail(errc::corrupt,
+                  "The identity file is not a libp2p Ed25519 private key. Restore it from a backup, or delete it to "
+                  "get a new peer id.",
+                  file.string());
   OPENSSL_cleanse(text->data(), text->size());
   return loaded;
 }

@@ -53,6 +53,9 @@ private:
   peer_id id_;
 };
 
+/// Reads a private key in libp2p's protobuf encoding. errc::unsupported if it is not Ed25519, errc::malformed.
+result<identity> decode_private_key(bytes_view encoded);
+
 /// Fills `out` from the system's random generator.
 status random_bytes(std::span<std::uint8_t> out);
 

@@ -50,6 +50,14 @@ void host::connect(const peer_info& peer, address_scope scope, handler<void> don
   swarm_->loop.run([&] { swarm_->connect(peer, scope, std::move(done)); });
 }
 
+void host::dial(const peer_info& peer, const dial_options& how, handler<void> done) {
+  swarm_->loop.run([&] { swarm_->dial_with(peer, how, std::move(done)); });
+}
+
+void host::set_peer_finder(peer_finder finder) {
+  swarm_->loop.run([&] { swarm_->set_peer_finder(std::move(finder)); });
+}
+
 void host::disconnect(const peer_id& peer) {
   swarm_->loop.run([this, peer] { swarm_->disconnect(peer); });
 }
@@ -60,6 +68,16 @@ void host::protect(const peer_id& peer) {
 
 void host::unprotect(const peer_id& peer) {
   swarm_->loop.run([&] { swarm_->protected_peers.extract(peer); });
+}
+
+bool host::is_protected(const peer_id& peer) {
+  bool found = false;
+  swarm_->loop.run([&] { found = swarm_->protected_peers.contains(peer); });
+  return found;
+}
+
+void host::mark(const peer_id& peer, peer_value value) {
+  swarm_->loop.run([&] { swarm_->mark(peer, value); });
 }
 
 std::vector<peer_status> host::peers() {

@@ -13,7 +13,7 @@
 namespace weir::libp2p {
 
 struct host_limits {
-  /// At this number, a new connection replaces the least recently used one that is idle and not protected.
+  /// At this number, a new connection replaces that of the least valuable peer: see `peer_value`.
   std::size_t max_connections = 512;
   std::size_t max_connections_per_peer = 4; ///< a further one replaces the oldest
   std::size_t max_connections_per_ip = 64;  ///< inbound
@@ -29,6 +29,9 @@ struct host_limits {
   milliseconds stall_timeout{60'000};       ///< see stream.hpp
   milliseconds keepalive_interval{30'000};  ///< a connection is closed in its third interval of silence
   milliseconds idle_after{20'000};          ///< without stream traffic
+  // These apply to background dials only.
+  milliseconds connect_timeout{5'000};                             ///< for the TCP connect
+  milliseconds min_dial_backoff{5'000}, max_dial_backoff{300'000}; ///< for an address that failed
 };
 
 enum class security_protocol : std::uint8_t { tls, noise };
@@ -59,6 +62,29 @@ enum class peer_event : std::uint8_t {
   disconnected ///< the last connection has closed
 };
 
+/// What a connection is worth at `max_connections`, lowest first. A new connection replaces the least recently used
+/// one of the lowest value. One that is `requested` or in a `transfer` gives way only to a higher value, and a
+/// protected peer never does.
+enum class peer_value : std::uint8_t {
+  none,
+  routing,   ///< the peer has entered a routing table
+  requested, ///< `connect` named the peer, and the connection is not idle
+  transfer   ///< blocks were exchanged within `idle_after`
+};
+
+struct dial_options {
+  address_scope scope = address_scope::any;
+  peer_value value = peer_value::requested;
+  /// For peers that others have named. Addresses that failed lately are skipped, with errc::overloaded if none is
+  /// left, and a quarter of `max_dials` stays free. It has no effect on a protected peer.
+  bool background = false;
+  /// A peer without addresses is dialed at those that it last had, and then at those that the peer finder returns.
+  bool find_addresses = false;
+};
+
+/// Looks up the addresses of a peer. It is called on the loop thread, and calls `found` once, on any thread.
+using peer_finder = std::function<void(const peer_id& peer, std::function<void(std::vector<multiaddr>)> found)>;
+
 class host {
 public:
   using stream_handler = std::function<void(stream_ptr)>;
@@ -78,10 +104,17 @@ public:
   /// Succeeds once the peer is connected and identify has ended. Addresses outside `scope` are not dialed, also when
   /// DNS yields them. Errors: unreachable, timeout, unauthenticated (another peer answered), forbidden, overloaded.
   void connect(const peer_info& peer, address_scope scope, handler<void> done);
+  /// `connect` with options.
+  void dial(const peer_info& peer, const dial_options& how, handler<void> done);
+  /// Once this returns, the previous finder is no longer called, and its pending lookups have failed.
+  void set_peer_finder(peer_finder finder);
   void disconnect(const peer_id& peer);
   /// A protected peer is never dropped or refused for `max_connections`. Calls nest.
   void protect(const peer_id& peer);
   void unprotect(const peer_id& peer);
+  bool is_protected(const peer_id& peer);
+  /// Records that a connected peer has this value now.
+  void mark(const peer_id& peer, peer_value value);
 
   std::vector<peer_status> peers();
   /// Nothing if the peer is not connected.

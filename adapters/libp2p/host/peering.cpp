@@ -7,6 +7,8 @@
 namespace weir::libp2p {
 
 struct peering::state : std::enable_shared_from_this<state> {
+  static constexpr std::size_t failures_before_lookup = 3;
+
   struct entry {
     explicit entry(loop::uv_loop& loop) : retry{loop} {}
     peering_status status;
@@ -18,9 +20,16 @@ struct peering::state : std::enable_shared_from_this<state> {
   void dial(const peer_id& peer) {
     auto& listed = entries.at(peer);
     listed.retry.stop();
-    if (running)
-      owner.connect(listed.status.info, address_scope::any, [weak = weak_from_this(), peer](const status& outcome) {
-        if (auto self = weak.lock())
+    if (!running)
+      return;
+    owner.dial(listed.status.info, {.find_addresses = true}, [weak = weak_from_this(), peer](const status& outcome) {
+      if (auto self = weak.lock())
+        self->on_dialed(peer, outcome);
+    });
+    // The peer may have moved. The lookup runs beside the dial, so that it never delays the listed addresses.
+    if (listed.status.failures >= failures_before_lookup && !listed.status.info.addresses.empty())
+      owner.dial({peer, {}}, {.find_addresses = true}, [weak = weak_from_this(), peer](const status& outcome) {
+        if (auto self = weak.lock(); self && outcome)
           self->on_dialed(peer, outcome);
       });
   }

@@ -25,7 +25,8 @@ public:
   peering& operator=(const peering&) = delete;
   ~peering();
 
-  /// Adds a peer or replaces its addresses, and dials it at once.
+  /// Adds a peer or replaces its addresses, and dials it at once. The host's peer finder is asked for a peer that has
+  /// no addresses, or whose addresses keep failing.
   void add(const peer_info& peer);
   /// Returns whether the peer was listed. Its connection stays open.
   bool remove(const peer_id& peer);

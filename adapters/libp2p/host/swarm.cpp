@@ -101,6 +101,7 @@ void swarm::close() {
   resolvers_.reset();
   handlers.clear();
   subscribers.clear();
+  set_peer_finder({});
   while (!dials_.empty())
     fail_dial(peer_id{dials_.begin()->first}, shutdown_error());
   while (!connections_.empty())
@@ -142,8 +143,9 @@ result<std::shared_ptr<memory_budget>> swarm::admit(connection& upgraded) {
   if (auto known = peers_.find(peer);
       known != peers_.end() && known->second.connections.size() >= options.limits.max_connections_per_peer)
     known->second.connections.front()->close(fail(errc::overloaded, "A newer connection replaced this one."));
-  if (ready_connections_ >= options.limits.max_connections && !evict_idle_connection()
-      && !protected_peers.contains(peer))
+  const auto dialed = dials_.find(peer);
+  const auto value = dialed == dials_.end() ? peer_value::none : dialed->second->value;
+  if (ready_connections_ >= options.limits.max_connections && !make_room(value) && !protected_peers.contains(peer))
     return fail(errc::overloaded, "The host has too many connections.", {},
                 std::to_string(options.limits.max_connections));
   auto& state = peers_[peer];
@@ -151,21 +153,47 @@ result<std::shared_ptr<memory_budget>> swarm::admit(connection& upgraded) {
     state.budget = std::make_shared<memory_budget>(options.limits.max_peer_memory, budget_);
   state.connections.push_back(&upgraded);
   ++ready_connections_;
+  mark(peer, value);
   return state.budget;
 }
 
-bool swarm::evict_idle_connection() {
+void swarm::mark(const peer_id& peer, peer_value value) {
+  const auto known = peers_.find(peer);
+  if (known == peers_.end())
+    return;
+  if (value == peer_value::routing)
+    known->second.is_routing = true;
+  else if (value == peer_value::requested)
+    known->second.is_requested = true;
+  else if (value == peer_value::transfer)
+    known->second.last_transfer = loop.now();
+}
+
+peer_value swarm::value_of(const connection& link) const {
+  const auto& state = peers_.at(link.peer());
+  const auto idle_since = loop.now() - options.limits.idle_after;
+  if (state.last_transfer && *state.last_transfer > idle_since)
+    return peer_value::transfer;
+  if (state.is_requested && link.muxer()->last_used() > idle_since)
+    return peer_value::requested;
+  return state.is_routing ? peer_value::routing : peer_value::none;
+}
+
+bool swarm::make_room(peer_value newcomer) {
   connection* victim = nullptr;
-  auto oldest = loop.now() - options.limits.idle_after;
+  std::pair<peer_value, milliseconds> lowest;
   for (const auto& [link, owned] : connections_) {
-    if (link->muxer() && link->muxer()->last_used() <= oldest && !protected_peers.contains(link->peer())) {
+    if (!link->muxer() || protected_peers.contains(link->peer()))
+      continue;
+    if (const std::pair rank{value_of(*link), link->muxer()->last_used()}; !victim || rank < lowest) {
       victim = link;
-      oldest = link->muxer()->last_used();
+      lowest = rank;
     }
   }
-  if (victim)
-    victim->close(fail(errc::overloaded, "The idle connection was closed to make room for another."));
-  return victim != nullptr;
+  if (!victim || (lowest.first > peer_value::routing && lowest.first >= newcomer))
+    return false;
+  victim->close(fail(errc::overloaded, "The connection was closed to make room for another."));
+  return true;
 }
 
 void swarm::on_ready(connection& ready) {

@@ -3,6 +3,7 @@
 #include "adapters/libp2p/core/worker_pool.hpp"
 #include "adapters/libp2p/host/host.hpp"
 #include "adapters/libp2p/host/identify.hpp"
+#include "adapters/libp2p/host/peer_store.hpp"
 #include "adapters/libp2p/transport/connection.hpp"
 
 #include <map>
@@ -18,6 +19,9 @@ public:
   void close();
 
   void connect(const peer_info& peer, address_scope scope, handler<void> done);
+  void dial_with(const peer_info& peer, const dial_options& how, handler<void> done);
+  void set_peer_finder(peer_finder finder);
+  void mark(const peer_id& peer, peer_value value);
   void disconnect(const peer_id& peer);
   void open_stream(const peer_id& peer, std::vector<std::string> protocols, handler<stream_ptr> done);
   std::optional<peer_status> status_of(const peer_id& peer) const;
@@ -47,6 +51,8 @@ private:
     identify_message identified_as;
     bool identified = false;
     std::vector<handler<void>> waiting; ///< for identify
+    bool is_routing = false, is_requested = false;
+    std::optional<milliseconds> last_transfer;
   };
   struct dial_state {
     explicit dial_state(loop::uv_loop& loop) : deadline{loop}, stagger{loop} {}
@@ -55,6 +61,8 @@ private:
     std::size_t tried = 0, resolving = 0;
     std::set<connection*> attempts;
     std::optional<error> failure;
+    peer_value value = peer_value::none; ///< the highest among the callers
+    bool background = true;              ///< for all callers
     loop::timer deadline, stagger;
   };
 
@@ -66,10 +74,15 @@ private:
   std::shared_ptr<connection> add_connection(const multiaddr& remote);
   void accept(std::unique_ptr<tcp_socket> socket);
   status check_peer(const peer_id& peer) const;
-  bool evict_idle_connection();
+  /// Closes the connection that a new one of this value may replace. Returns whether there was one.
+  bool make_room(peer_value newcomer);
+  peer_value value_of(const connection& link) const;
   void open_on(connection& link, std::vector<std::string> protocols, handler<stream_ptr> done);
   void emit(peer_event event, const peer_id& peer);
 
+  void dial_addresses(const peer_info& peer, const dial_options& how, handler<void> done);
+  void dial_in_background(const peer_info& peer, const dial_options& how, handler<void> done);
+  void find_and_dial(const peer_id& peer, const dial_options& how, handler<void> done);
   void add_candidates(dial_state& dial, const std::vector<multiaddr>& addresses, address_scope scope);
   void resolve(const std::shared_ptr<dial_state>& dial, const peer_info& names, address_scope scope);
   void dial_next(const peer_id& peer);
@@ -87,6 +100,10 @@ private:
   std::map<connection*, std::shared_ptr<connection>> connections_;
   std::map<peer_id, peer_state> peers_;
   std::map<peer_id, std::shared_ptr<dial_state>> dials_;
+  peer_store store_{options.limits.min_dial_backoff, options.limits.max_dial_backoff};
+  peer_finder finder_;
+  /// The callers that wait for the finder.
+  std::map<peer_id, std::vector<std::pair<dial_options, handler<void>>>> searches_;
   std::optional<worker_pool> resolvers_;
   std::size_t ready_connections_ = 0, lookups_ = 0;
   bool closed_ = false, push_pending_ = false;

@@ -1,27 +1,109 @@
 // Dialing: all requests for one peer share a dial, which tries the addresses with staggered starts.
 #include "adapters/libp2p/host/swarm.hpp"
 
+#include <algorithm>
+
 namespace weir::libp2p {
 
 namespace {
 
 constexpr milliseconds dial_stagger{250};
 constexpr std::size_t max_parallel_attempts = 4;
+constexpr std::size_t max_peer_searches = 64;
 
 } // namespace
 
 void swarm::connect(const peer_info& peer, address_scope scope, handler<void> done) {
+  dial_addresses(peer, {.scope = scope}, std::move(done));
+}
+
+void swarm::dial_with(const peer_info& peer, const dial_options& how, handler<void> done) {
+  if (peers_.contains(peer.id) || !check_peer(peer.id))
+    return dial_addresses(peer, how, std::move(done));
+  auto direct = how;
+  direct.find_addresses = false;
+  direct.background = how.background && !protected_peers.contains(peer.id);
+  if (how.find_addresses && peer.addresses.empty()) {
+    const auto known = store_.addresses_of(peer.id);
+    if (known.addresses.empty())
+      return find_and_dial(peer.id, direct, std::move(done));
+    return dial_with(known, direct, [this, id = peer.id, direct, done = std::move(done)](const status& connected) {
+      if (connected || !finder_ || connected.error().code == errc::cancelled)
+        done(connected);
+      else
+        find_and_dial(id, direct, done);
+    });
+  }
+  if (direct.background)
+    dial_in_background(peer, direct, std::move(done));
+  else
+    dial_addresses(peer, direct, std::move(done));
+}
+
+void swarm::dial_in_background(const peer_info& peer, const dial_options& how, handler<void> done) {
+  auto left = store_.without_failed(peer, loop.now());
+  if (left.addresses.size() < peer.addresses.size() && std::ranges::none_of(left.addresses, is_dialable))
+    return complete<void>(std::move(done),
+                          fail(errc::overloaded, "The peer was unreachable a moment ago.", peer.id.text()));
+  std::erase_if(left.addresses,
+                [&](const multiaddr& address) { return !is_dialable(address) || !in_scope(address, how.scope); });
+  if (left.addresses.empty()) // The dial names the reason.
+    return dial_addresses(peer, how, std::move(done));
+  dial_addresses(left, how, [this, left, done = std::move(done)](const status& connected) {
+    const auto code = connected ? errc::none : connected.error().code;
+    if (code == errc::unreachable || code == errc::timeout || code == errc::unauthenticated || code == errc::protocol)
+      store_.on_failed(left, loop.now());
+    done(connected);
+  });
+}
+
+void swarm::find_and_dial(const peer_id& peer, const dial_options& how, handler<void> done) {
+  if (!finder_)
+    return dial_addresses({peer, {}}, how, std::move(done));
+  if (searches_.size() >= max_peer_searches && !searches_.contains(peer))
+    return complete<void>(std::move(done), fail(errc::overloaded, "Too many peers are being looked up.", {},
+                                                std::to_string(max_peer_searches)));
+  auto& callers = searches_[peer];
+  callers.emplace_back(how, std::move(done));
+  if (callers.size() > 1)
+    return;
+  finder_(peer, [this, peer](std::vector<multiaddr> addresses) {
+    loop.wake([this, found = peer_info{peer, std::move(addresses)}] {
+      auto ended = searches_.extract(found.id);
+      if (ended.empty())
+        return;
+      for (auto& [wanted, waiting] : ended.mapped()) {
+        if (found.addresses.empty() && !peers_.contains(found.id))
+          waiting(fail(errc::unreachable, "Routing has no address for the peer.", found.id.text()));
+        else
+          dial_with(found, wanted, std::move(waiting));
+      }
+    });
+  });
+}
+
+void swarm::set_peer_finder(peer_finder finder) {
+  finder_ = std::move(finder);
+  for (auto& [peer, callers] : std::exchange(searches_, {}))
+    for (auto& [how, done] : callers)
+      complete<void>(std::move(done), shutdown_error());
+}
+
+void swarm::dial_addresses(const peer_info& peer, const dial_options& how, handler<void> done) {
+  const auto scope = how.scope;
   if (auto allowed = check_peer(peer.id); !allowed)
     return complete(std::move(done), allowed);
   if (auto known = peers_.find(peer.id); known != peers_.end()) {
+    mark(peer.id, how.value);
     if (known->second.identified)
       return complete(std::move(done), status{});
     return known->second.waiting.push_back(std::move(done));
   }
   if (!dials_.contains(peer.id)) {
-    if (dials_.size() >= options.limits.max_dials)
-      return complete<void>(std::move(done), fail(errc::overloaded, "Too many peers are being dialed.", {},
-                                                  std::to_string(options.limits.max_dials)));
+    const auto max_dials = options.limits.max_dials - (how.background ? options.limits.max_dials / 4 : 0);
+    if (dials_.size() >= max_dials && !protected_peers.contains(peer.id))
+      return complete<void>(std::move(done),
+                            fail(errc::overloaded, "Too many peers are being dialed.", {}, std::to_string(max_dials)));
     auto& created = dials_[peer.id] = std::make_shared<dial_state>(loop);
     created->deadline.start(options.limits.dial_timeout, [this, id = peer.id] {
       fail_dial(id, fail(errc::timeout, "Connecting to the peer timed out.", id.text()));
@@ -29,6 +111,8 @@ void swarm::connect(const peer_info& peer, address_scope scope, handler<void> do
   }
   auto dial = dials_.at(peer.id);
   dial->waiting.push_back(std::move(done));
+  dial->value = std::max(dial->value, how.value);
+  dial->background = dial->background && how.background;
   add_candidates(*dial, peer.addresses, scope);
   peer_info names{peer.id, {}};
   for (const auto& address : peer.addresses)
@@ -83,6 +167,8 @@ void swarm::dial_next(const peer_id& peer) {
     auto attempt = add_connection(dial->candidates.addresses[dial->tried++]);
     dial->attempts.insert(attempt.get());
     dial->stagger.start(dial_stagger, [this, peer] { dial_next(peer); });
+    if (dial->background)
+      attempt->set_connect_timeout(options.limits.connect_timeout);
     attempt->dial(peer);
   } else if (dial->attempts.empty() && dial->resolving == 0) {
     fail_dial(peer, dial->failure.value_or(fail(errc::unreachable, "The peer has no TCP address.", peer.text())));

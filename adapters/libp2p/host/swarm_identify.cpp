@@ -83,6 +83,12 @@ void swarm::on_identified(const peer_id& peer, const result<identify_message>& m
   if (message)
     state.identified_as = *message;
   state.identified = true;
+  peer_info reachable{peer, {}};
+  if (const auto* newest = state.connections.back(); newest->outbound())
+    reachable.add(newest->remote_address());
+  for (const auto& address : state.identified_as.addresses)
+    reachable.add(address);
+  store_.on_connected(reachable, loop.now());
   emit(peer_event::identified, peer);
   for (auto& done : std::exchange(state.waiting, {}))
     complete(std::move(done), status{});

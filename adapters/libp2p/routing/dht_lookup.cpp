@@ -9,6 +9,8 @@ namespace {
 
 /// Unqueried candidates beyond the closest ones of this number are forgotten.
 constexpr std::size_t max_lookup_candidates = 256;
+/// A lookup passes over slow peers only when this many of the closest have answered, or a quarter in a small network.
+constexpr std::size_t min_close_answers = 3;
 
 void exchange_messages(const stream_ptr& server, const dht_message& message, milliseconds timeout,
                        const handler<dht_message>& done) {
@@ -30,15 +32,23 @@ void exchange_messages(const stream_ptr& server, const dht_message& message, mil
 
 } // namespace
 
+/// The failed peers of a lookup leave the routing table only once another has answered. Otherwise an outage of the
+/// host's own network would empty the table.
+struct dht_node::lookup_failures {
+  bool has_answer = false;
+  std::vector<peer_id> peers;
+};
+
 struct dht_node::lookup_state {
   enum class progress : std::uint8_t { known, asked, answered, failed };
   struct candidate {
     peer_info peer;
     progress state = progress::known;
+    milliseconds asked_at{};
   };
 
   lookup_state(loop::uv_loop& loop, const dht_message& message)
-      : query{message}, target{sha2_256(message.key)}, deadline{loop} {}
+      : query{message}, target{sha2_256(message.key)}, deadline{loop}, ticker{loop} {}
 
   void learn(const peer_info& peer) {
     auto& known =
@@ -53,28 +63,32 @@ struct dht_node::lookup_state {
   dht_message query;
   sha256_digest target;
   std::map<sha256_digest, candidate> candidates; ///< by distance from the target
-  std::size_t in_flight = 0;
-  response_visitor visit;
-  handler<std::vector<peer_info>> done; ///< null once the lookup has ended
-  loop::timer deadline;
+  lookup_options how;
+  std::shared_ptr<lookup_failures> failures = std::make_shared<lookup_failures>(); ///< outlives the lookup
+  handler<std::vector<peer_info>> done;                                            ///< null once the lookup has ended
+  loop::timer deadline, ticker;
 };
 
 void dht_node::request(const peer_info& peer, const dht_message& message, handler<dht_message> done) {
-  owner.connect(peer, scope_,
-                [&owner = owner, id = peer.id, protocol = protocol_, timeout = options.request_timeout, message,
-                 done = std::move(done)](const status& connected) {
-                  if (!connected)
-                    return done(connected.error());
-                  owner.open_stream(id, {protocol}, [message, timeout, done](const result<stream_ptr>& opened) {
-                    if (opened)
-                      exchange_messages(*opened, message, timeout, done);
-                    else
-                      done(opened.error());
-                  });
-                });
+  owner.dial(peer, {.scope = scope_, .value = peer_value::none, .background = true},
+             [&owner = owner, id = peer.id, protocol = protocol_, timeout = options.request_timeout, message,
+              done = std::move(done)](const status& connected) {
+               if (!connected)
+                 return done(connected.error());
+               owner.open_stream(id, {protocol}, [message, timeout, done](const result<stream_ptr>& opened) {
+                 if (opened)
+                   exchange_messages(*opened, message, timeout, done);
+                 else
+                   done(opened.error());
+               });
+             });
 }
 
 void dht_node::lookup(const dht_message& query, response_visitor visit, handler<std::vector<peer_info>> done) {
+  run_lookup(query, {std::move(visit)}, std::move(done));
+}
+
+void dht_node::run_lookup(const dht_message& query, lookup_options how, handler<std::vector<peer_info>> done) {
   if (closed_ || lookups_.size() >= options.max_lookups) {
     auto reason =
         closed_ ? shutdown_error()
@@ -83,49 +97,88 @@ void dht_node::lookup(const dht_message& query, response_visitor visit, handler<
     return;
   }
   auto state = lookups_.emplace_back(std::make_shared<lookup_state>(owner.event_loop(), query));
-  state->visit = std::move(visit);
+  state->how = std::move(how);
   state->done = std::move(done);
   state->deadline.start(options.lookup_timeout, [this, weak = std::weak_ptr{state}] { end_lookup(weak.lock()); });
+  const auto tick = std::max(options.request_timeout / 40, milliseconds{1});
+  state->ticker.start(
+      tick, [this, weak = std::weak_ptr{state}] { advance(weak.lock()); }, tick);
   for (const auto& peer : table.closest(query.key, 2 * options.bucket_size))
     state->learn(peer);
   advance(state);
 }
 
+void dht_node::on_lookup_response(lookup_failures& failures, const peer_id& peer, const result<dht_message>& response) {
+  if (response) {
+    failures.has_answer = true;
+    consider(peer);
+    end_isolation();
+  } else if (response.error().code != errc::overloaded) { // which is not the peer's fault
+    failures.peers.push_back(peer);
+  }
+  if (failures.has_answer)
+    for (const auto& failed : std::exchange(failures.peers, {}))
+      table.remove(failed);
+}
+
 void dht_node::advance(const std::shared_ptr<lookup_state>& state) {
   using progress = lookup_state::progress;
-  std::size_t closest = 0;
+  if (state->how.stop.stop_requested())
+    return end_lookup(state);
+  const auto now = owner.event_loop().now();
+  const auto slow_after = options.request_timeout / 10;
+  const auto is_silent_for = [now](const lookup_state::candidate& peer, milliseconds time) {
+    return peer.state == progress::asked && now - peer.asked_at >= time;
+  };
+  const auto max_wait = !state->how.has_result || state->how.has_result() ? slow_after : 3 * slow_after;
+  std::size_t in_flight = 0;
+  for (const auto& [distance, peer] : state->candidates)
+    in_flight += peer.state == progress::asked && !is_silent_for(peer, slow_after) ? 1 : 0;
+
+  // A slow peer gives its place to the next closest one.
+  std::size_t closest = 0, answered = 0, responsive = 0;
   bool settled = true;
   for (auto& [distance, next] : state->candidates) {
     if (next.state == progress::failed)
       continue;
-    if (++closest > options.bucket_size)
+    if (closest < options.bucket_size) {
+      ++closest;
+      answered += next.state == progress::answered ? 1 : 0;
+    }
+    if (is_silent_for(next, slow_after)) {
+      settled = settled && !state->how.waits_for_all && is_silent_for(next, max_wait);
+      continue;
+    }
+    if (++responsive > options.bucket_size)
       break;
     settled = settled && next.state == progress::answered;
-    if (next.state != progress::known || state->in_flight >= options.concurrency)
+    if (next.state != progress::known || in_flight >= options.concurrency)
       continue;
     next.state = progress::asked;
-    ++state->in_flight;
-    request(next.peer, state->query, [this, weak = std::weak_ptr{state}, &asked = next](const auto& response) {
-      auto running = weak.lock(); // the node owns it, so the node is alive too
-      if (!running)
-        return;
-      --running->in_flight;
-      asked.state = response ? progress::answered : progress::failed;
-      if (response) {
-        consider(asked.peer.id);
-        for (const auto& peer : response->closer_peers)
-          if (auto reachable = filtered(peer); !reachable.addresses.empty() && peer.id != owner.info().id)
-            running->learn(reachable);
-      } else if (response.error().code != errc::overloaded) { // which is not the peer's fault
-        table.remove(asked.peer.id);
-      }
-      if (response && running->visit && running->visit(*response))
-        end_lookup(running);
-      else
-        advance(running);
-    });
+    next.asked_at = now;
+    ++in_flight;
+    request(next.peer, state->query,
+            [node = weak_from_this(), weak = std::weak_ptr{state}, failures = state->failures, id = next.peer.id,
+             &asked = next](const result<dht_message>& response) {
+              const auto self = node.lock();
+              if (self && !self->closed_)
+                self->on_lookup_response(*failures, id, response);
+              const auto running = weak.lock(); // the node owns it, so the node is alive too
+              if (!running)
+                return;
+              asked.state = response ? progress::answered : progress::failed;
+              if (response)
+                for (const auto& peer : response->closer_peers)
+                  if (auto reachable = self->filtered(peer);
+                      !reachable.addresses.empty() && peer.id != self->owner.info().id)
+                    running->learn(reachable);
+              if (response && running->how.visit && running->how.visit(*response))
+                self->end_lookup(running);
+              else
+                self->advance(running);
+            });
   }
-  if (settled)
+  if (settled && answered >= std::min(min_close_answers, (closest + 3) / 4))
     end_lookup(state);
 }
 
@@ -134,6 +187,8 @@ void dht_node::end_lookup(const std::shared_ptr<lookup_state>& state) {
   for (const auto& [distance, next] : state->candidates)
     if (next.state == lookup_state::progress::answered && closest.size() < options.bucket_size)
       closest.push_back(next.peer);
+  if (closest.empty() && !state->how.stop.stop_requested())
+    is_isolated_ = true;
   owner.event_loop().wake([weak = weak_from_this(), done = std::move(state->done), closest = std::move(closest)] {
     if (auto self = weak.lock(); !self || self->closed_)
       done(shutdown_error());
@@ -147,23 +202,31 @@ void dht_node::end_lookup(const std::shared_ptr<lookup_state>& state) {
 
 void dht_node::store_at_closest(const dht_message& message, handler<std::size_t> done) {
   lookup({dht_message::kind::find_node, message.key}, {}, [this, message, done = std::move(done)](const auto& closest) {
-    if (!closest)
-      return done(closest.error());
-    struct counts {
-      std::size_t pending, accepted;
-    };
-    auto tally = std::make_shared<counts>(counts{closest->size(), 0});
-    for (const auto& peer : *closest)
-      request(peer, message, [tally, done](const result<dht_message>& response) {
-        tally->accepted += response ? 1 : 0;
-        if (--tally->pending > 0)
-          return;
-        if (tally->accepted > 0)
-          done(tally->accepted);
-        else
-          done(fail(errc::unreachable, "No DHT peer accepted the record. A peer may hold a newer one."));
-      });
+    if (closest)
+      store_at(*closest, message, done);
+    else
+      done(closest.error());
   });
+}
+
+void dht_node::store_at(const std::vector<peer_info>& peers, const dht_message& message, handler<std::size_t> done) {
+  struct counts {
+    std::size_t pending, accepted;
+    handler<std::size_t> done;
+  };
+  auto tally = std::make_shared<counts>(counts{peers.size(), 0, std::move(done)});
+  for (const auto& peer : peers)
+    request(peer, message, [node = weak_from_this(), id = peer.id, tally](const result<dht_message>& response) {
+      if (const auto self = node.lock(); self && !response)
+        self->remove_from_regions(id);
+      tally->accepted += response ? 1 : 0;
+      if (--tally->pending > 0)
+        return;
+      if (tally->accepted > 0)
+        tally->done(tally->accepted);
+      else
+        tally->done(fail(errc::unreachable, "No DHT peer accepted the record. A peer may hold a newer one."));
+    });
 }
 
 } // namespace weir::libp2p

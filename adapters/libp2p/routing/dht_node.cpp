@@ -9,14 +9,13 @@ namespace weir::libp2p {
 
 namespace {
 
-constexpr std::size_t max_providers_per_key = 20, record_shares = 64;
+constexpr std::size_t max_providers_per_key = 20;
 /// Finding a key for bucket n takes about 2^n hashes. The lookup of the host's own id covers the later buckets.
 constexpr std::size_t max_refreshed_buckets = 12;
 constexpr milliseconds dht_stream_idle_timeout{60'000};
 
 record_cache make_cache(const kademlia_options& options, std::size_t per_key) {
-  return record_cache{
-      {options.max_record_bytes, options.max_record_bytes / record_shares, per_key, options.record_lifetime}};
+  return record_cache{{options.max_record_bytes, options.max_record_bytes, per_key, options.record_lifetime}};
 }
 
 } // namespace
@@ -33,8 +32,11 @@ status dht_node::start() {
     WEIR_CHECK(owner.add_protocol(protocol_, [this](const stream_ptr& client) { serve(client); }));
   serving_ = options.server;
   subscription_ = owner.subscribe([this](peer_event event, const peer_id& peer) {
-    if (event == peer_event::identified)
-      consider(peer);
+    if (event != peer_event::identified)
+      return;
+    consider(peer);
+    if (is_isolated_ && table.contains(peer))
+      end_isolation();
   });
   for (const auto& peer : owner.peers())
     consider(peer.info.id);
@@ -68,12 +70,21 @@ void dht_node::consider(const peer_id& peer) {
   if (connected->outbound)
     connected->info.add(connected->remote);
   auto reachable = filtered(connected->info);
-  const bool was_empty = table.size() == 0;
-  if (std::ranges::find(connected->protocols, protocol_) != connected->protocols.end() && !reachable.addresses.empty())
-    table.update(reachable);
-  else
-    table.remove(peer);
-  if (was_empty && table.size() > 0 && options.on_first_peer)
+  const auto size_before = table.size();
+  if (std::ranges::find(connected->protocols, protocol_) == connected->protocols.end() || reachable.addresses.empty())
+    return table.remove(peer);
+  table.update(reachable);
+  if (table.contains(peer))
+    owner.mark(peer, peer_value::routing);
+  if (table.size() == size_before)
+    return;
+  forget_regions_near(peer);
+  is_isolated_ = is_isolated_ || size_before == 0;
+  end_isolation();
+}
+
+void dht_node::end_isolation() {
+  if (std::exchange(is_isolated_, false) && options.on_first_peer)
     options.on_first_peer();
 }
 
@@ -97,7 +108,8 @@ void dht_node::bootstrap(handler<std::size_t> done) {
                  });
   };
   for (const auto& peer : peers)
-    owner.connect(peer, scope_, [dialed, id = peer.id](const status&) { dialed(id); });
+    owner.dial(peer, {.scope = scope_, .value = peer_value::routing},
+               [dialed, id = peer.id](const status&) { dialed(id); });
   dialed({});
 }
 

@@ -12,16 +12,27 @@ class dht_node : public std::enable_shared_from_this<dht_node> {
 public:
   /// Sees each response of a lookup. Returning true ends the lookup.
   using response_visitor = std::function<bool(const dht_message&)>;
+  struct lookup_options {
+    response_visitor visit{};
+    /// Whether the caller has something to return. Until then, slow peers get three times as long. Null means yes.
+    std::function<bool()> has_result{};
+    bool waits_for_all = false; ///< slow peers get their whole timeout
+    std::stop_token stop{};
+  };
 
   dht_node(host& on, kademlia_options chosen);
   status start();
   /// Ends all operations. Their handlers must not use the node when they receive an error.
   void close();
 
-  /// Sends `query` to ever closer peers until the closest ones have answered, and returns those.
+  /// Sends `query` to ever closer peers until the closest ones have answered, and returns those. It passes over
+  /// slow peers once some of the closest have answered.
   void lookup(const dht_message& query, response_visitor visit, handler<std::vector<peer_info>> done);
+  void run_lookup(const dht_message& query, lookup_options how, handler<std::vector<peer_info>> done);
   /// Sends `message` to the peers that are closest to its key. Returns how many accepted it.
   void store_at_closest(const dht_message& message, handler<std::size_t> done);
+  /// The same, but it shares the lookup with keys that are close to this one.
+  void store_in_region(const dht_message& message, handler<std::size_t> done);
   void bootstrap(handler<std::size_t> done);
 
   /// Drops the addresses that do not belong to this network.
@@ -40,11 +51,28 @@ public:
 
 private:
   struct lookup_state;
+  struct lookup_failures;
+  /// The result of a recent lookup, which serves every key that shares `bits` leading bits with its target.
+  struct region {
+    sha256_digest target{};
+    std::size_t bits = 0;
+    std::vector<peer_info> peers{}; ///< empty while the lookup runs
+    milliseconds expires{};
+    std::vector<std::pair<dht_message, handler<std::size_t>>> waiting{};
+  };
 
   /// `done` is called even after the node has gone. add_provider has no response, so it yields an empty message.
   void request(const peer_info& peer, const dht_message& message, handler<dht_message> done);
   void advance(const std::shared_ptr<lookup_state>& state);
   void end_lookup(const std::shared_ptr<lookup_state>& state);
+  void on_lookup_response(lookup_failures& failures, const peer_id& peer, const result<dht_message>& response);
+  void store_at(const std::vector<peer_info>& peers, const dht_message& message, handler<std::size_t> done);
+  void on_region_found(const std::shared_ptr<region>& found, const result<std::vector<peer_info>>& closest);
+  /// Drops the finished regions that a new peer belongs to.
+  void forget_regions_near(const peer_id& peer);
+  /// Takes a peer that has failed out of the regions.
+  void remove_from_regions(const peer_id& peer);
+  void end_isolation();
   void consider(const peer_id& peer);
   void refresh_buckets(std::size_t from);
   void serve(const stream_ptr& client);
@@ -56,7 +84,10 @@ private:
   std::vector<std::shared_ptr<lookup_state>> lookups_;
   loop::timer refresh_timer_;
   std::size_t subscription_ = 0;
+  std::vector<std::shared_ptr<region>> regions_;
+  std::size_t region_bits_ = 0; ///< of the last region, as the estimate for the next
   bool serving_ = false, closed_ = false;
+  bool is_isolated_ = false; ///< no peer answered the last lookup
 };
 
 } // namespace weir::libp2p

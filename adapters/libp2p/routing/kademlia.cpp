@@ -47,14 +47,14 @@ void kademlia::find_peer(const peer_id& peer, handler<peer_info> done) {
         *found = connected->info;
       return !found->addresses.empty();
     };
-    node_->lookup({dht_message::kind::find_node, to_bytes(peer.data())}, visit,
-                  [found, done = std::move(done)](const auto& closest) {
-                    if (!found->addresses.empty())
-                      done(*found);
-                    else
-                      done(closest ? fail(errc::not_found, "The DHT has no address for the peer.", found->id.text())
-                                   : closest.error());
-                  });
+    node_->run_lookup({dht_message::kind::find_node, to_bytes(peer.data())}, {visit, [] { return false; }},
+                      [found, done = std::move(done)](const auto& closest) {
+                        if (!found->addresses.empty())
+                          done(*found);
+                        else
+                          done(closest ? fail(errc::not_found, "The DHT has no address for the peer.", found->id.text())
+                                       : closest.error());
+                      });
   });
 }
 
@@ -69,7 +69,7 @@ void kademlia::provide(const cid& content, handler<std::size_t> done) {
       return;
     }
     std::ignore = node_->store_provider(message.key, host_.info()); // the copies at other peers suffice
-    node_->store_at_closest(message, std::move(done));
+    node_->store_in_region(message, std::move(done));
   });
 }
 
@@ -89,12 +89,38 @@ void kademlia::find_providers(const cid& content, std::size_t max_count, handler
     dht_message query{dht_message::kind::get_providers, to_bytes(content.multihash())}, local;
     local.providers = node_->stored_providers(query.key);
     visit(local);
-    node_->lookup(query, visit, [found, done = std::move(done)](const auto& closest) {
-      if (closest || !found->empty())
-        done(*found);
-      else
-        done(closest.error());
-    });
+    node_->run_lookup(query, {visit, [found] { return !found->empty(); }},
+                      [found, done = std::move(done)](const auto& closest) {
+                        if (closest || !found->empty())
+                          done(*found);
+                        else
+                          done(closest.error());
+                      });
+  });
+}
+
+void kademlia::stream_providers(const cid& content, std::size_t max_count, std::stop_token stop,
+                                std::function<void(const peer_info&)> found, handler<void> done) {
+  event_loop().run([&] {
+    auto seen = std::make_shared<std::map<peer_id, bool>>(); // whether each had a TCP address
+    auto visit = [node = node_.get(), seen, max_count, found = std::move(found)](const dht_message& response) {
+      for (const auto& provider : response.providers) {
+        const auto reachable = node->filtered(provider);
+        const bool dialable = std::ranges::any_of(reachable.addresses, is_dialable);
+        if (!dialable && (!reachable.addresses.empty() || seen->size() >= 4 * max_count))
+          continue;
+        const auto [known, is_new] = seen->try_emplace(provider.id, dialable);
+        if (is_new || (dialable && !std::exchange(known->second, true)))
+          found(reachable);
+      }
+      return static_cast<std::size_t>(std::ranges::count_if(*seen, [](const auto& entry) { return entry.second; }))
+             >= max_count;
+    };
+    dht_message query{dht_message::kind::get_providers, to_bytes(content.multihash())}, local;
+    local.providers = node_->stored_providers(query.key);
+    visit(local);
+    node_->run_lookup(query, {.visit = visit, .waits_for_all = true, .stop = std::move(stop)},
+                      [done = std::move(done)](const auto& closest) { done(closest ? status{} : closest.error()); });
   });
 }
 
@@ -109,20 +135,33 @@ void kademlia::put_value(const bytes& key, const bytes& value, handler<std::size
 }
 
 void kademlia::get_value(const bytes& key, handler<bytes> done) {
-  event_loop().run([&] {
-    auto best = std::make_shared<std::optional<bytes>>(node_->stored_value(key));
-    auto visit = [node = node_.get(), best, key](const dht_message& response) {
-      if (response.value && response.value != *best && node->supersedes(key, *response.value, *best).value_or(false))
-        *best = response.value;
+  event_loop().run([&] { look_up_value(key, false, std::move(done)); });
+}
+
+void kademlia::get_value_from_peers(const bytes& key, handler<bytes> done) {
+  event_loop().run([&] { look_up_value(key, true, std::move(done)); });
+}
+
+void kademlia::look_up_value(const bytes& key, bool needs_peers, handler<bytes> done) {
+  constexpr std::size_t quorum = 16; // of valid values, as the specification has it
+  auto best = std::make_shared<std::optional<bytes>>(node_->stored_value(key));
+  auto answers = std::make_shared<std::size_t>(0);
+  auto visit = [node = node_.get(), best, answers, key](const dht_message& response) {
+    if (!response.value)
       return false;
-    };
-    node_->lookup({dht_message::kind::get_value, key}, visit, [best, done = std::move(done)](const auto& closest) {
-      if (*best)
-        done(**best);
-      else
-        done(closest ? fail(errc::not_found, "The DHT has no valid record for the key.") : closest.error());
-    });
-  });
+    const auto is_newer = response.value == *best ? result<bool>{false} : node->supersedes(key, *response.value, *best);
+    if (is_newer.value_or(false))
+      *best = response.value;
+    return is_newer.ok() && ++*answers >= quorum;
+  };
+  node_->run_lookup({dht_message::kind::get_value, key}, {visit, [answers] { return *answers > 0; }},
+                    [best, needs_peers, done = std::move(done)](const auto& closest) {
+                      if (*best && (closest || !needs_peers))
+                        done(**best);
+                      else
+                        done(closest ? fail(errc::not_found, "The DHT has no valid record for the key.")
+                                     : closest.error());
+                    });
 }
 
 } // namespace weir::libp2p

@@ -5,6 +5,8 @@
 #include "adapters/libp2p/host/host.hpp"
 #include "messages/types/cid.hpp"
 
+#include <stop_token>
+
 namespace weir::libp2p {
 
 enum class dht_network : std::uint8_t {
@@ -19,13 +21,13 @@ struct kademlia_options {
   std::size_t bucket_size = 20; ///< also the number of peers that store a record
   std::size_t concurrency = 10; ///< requests of one lookup
   std::size_t max_lookups = 128;
-  std::size_t max_record_bytes = 64 << 20; ///< for provider records, and again for values; a peer may use a 64th
-  milliseconds request_timeout{10'000};
-  milliseconds lookup_timeout{60'000}; ///< after which a lookup ends with what it has found
+  std::size_t max_record_bytes = 64 << 20; ///< for provider records, and again for values
+  milliseconds request_timeout{10'000};    ///< a lookup that has a result waits a tenth of it for a peer
+  milliseconds lookup_timeout{60'000};     ///< after which a lookup ends with what it has found
   milliseconds refresh_interval{600'000};
   std::chrono::seconds record_lifetime{48 * 3600};
   std::function<std::chrono::system_clock::time_point()> clock = std::chrono::system_clock::now;
-  std::function<void()> on_first_peer{}; ///< called on the loop thread whenever the empty routing table gets a peer
+  std::function<void()> on_first_peer{}; ///< called on the loop thread when a peer is reached after none could be
 };
 
 class dht_node;
@@ -45,21 +47,29 @@ public:
 
   /// errc::not_found.
   void find_peer(const peer_id& peer, handler<peer_info> done);
-  /// Announces this host as a provider. Returns how many peers were told.
+  /// Announces this host as a provider. Returns how many peers were told. Keys that are close in the keyspace share one
+  /// lookup for a minute, so announce many keys in the order of the SHA-256 of their multihashes.
   void provide(const cid& content, handler<std::size_t> done);
   /// Returns up to `max_count` providers; none is not an error. Use `find_peer` for one that has no addresses.
   void find_providers(const cid& content, std::size_t max_count, handler<std::vector<peer_info>> done);
+  /// Calls `found` on the loop thread with each provider as it arrives, until `max_count` have TCP addresses.
+  void stream_providers(const cid& content, std::size_t max_count, std::stop_token stop,
+                        std::function<void(const peer_info&)> found, handler<void> done);
 
   /// Keys are "/ipns/" or "/pk/" followed by a binary peer id, and values are validated accordingly. Returns how many
   /// peers stored the value. errc::conflict if this host holds a newer one.
   void put_value(const bytes& key, const bytes& value, handler<std::size_t> done);
   /// Returns the newest valid value that the closest peers have. errc::not_found.
   void get_value(const bytes& key, handler<bytes> done);
+  /// The same, but it fails if no peer answered, although this host holds a value.
+  void get_value_from_peers(const bytes& key, handler<bytes> done);
 
   loop::uv_loop& event_loop() { return host_.event_loop(); }
 
 private:
   explicit kademlia(host& owner) : host_{owner} {}
+
+  void look_up_value(const bytes& key, bool needs_peers, handler<bytes> done);
 
   host& host_;
   std::shared_ptr<dht_node> node_;

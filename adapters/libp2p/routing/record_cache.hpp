@@ -1,11 +1,13 @@
 #pragma once
 // The records that a DHT server holds for others, in bounded memory. A key has at most one record from each sender.
-// When the cache is full the oldest record goes, and one sender may fill only a share of it.
+// When the cache is full, the sender that uses the most of it loses its oldest record. So a sender can use room that is
+// free, and cannot displace the records of smaller ones.
 #include "adapters/libp2p/core/peer_id.hpp"
 
 #include <chrono>
 #include <list>
 #include <map>
+#include <set>
 
 namespace weir::libp2p {
 
@@ -26,23 +28,31 @@ public:
   std::vector<bytes> get(const bytes& key, time_point now);
 
 private:
+  struct record;
+  using position = std::list<record>::iterator;
   struct record {
     std::string key;
     peer_id sender;
     bytes value;
     time_point expires;
-
+    std::uint64_t serial = 0;
     std::size_t cost() const { return 400 + 2 * key.size() + value.size(); } ///< with the containers' overhead
   };
-  using position = std::list<record>::iterator;
+  struct sender_share {
+    std::size_t bytes = 0;
+    std::map<std::uint64_t, position> records; ///< by serial
+  };
 
   void erase(position old);
+  void set_share(const peer_id& sender, std::size_t size);
   void expire(time_point now);
 
   limits limits_;
   std::list<record> records_; ///< oldest first
   std::map<std::string, std::vector<position>, std::less<>> by_key_;
-  std::map<peer_id, std::size_t> sender_bytes_;
+  std::map<peer_id, sender_share> senders_;
+  std::set<std::pair<std::size_t, peer_id>> senders_by_size_;
+  std::uint64_t last_serial_ = 0;
   std::size_t bytes_ = 0;
 };
 

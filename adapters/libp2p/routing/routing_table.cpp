@@ -11,14 +11,18 @@ sha256_digest xor_distance(const sha256_digest& a, const sha256_digest& b) {
   return out;
 }
 
-std::size_t routing_table::bucket_of(bytes_view key) const {
+std::size_t shared_bits(const sha256_digest& a, const sha256_digest& b) {
   std::size_t shared = 0;
-  for (auto byte : xor_distance(self_, sha2_256(key))) {
+  for (auto byte : xor_distance(a, b)) {
     shared += static_cast<std::size_t>(std::countl_zero(byte));
     if (byte != 0)
       break;
   }
   return shared;
+}
+
+std::size_t routing_table::bucket_of(bytes_view key) const {
+  return shared_bits(self_, sha2_256(key));
 }
 
 void routing_table::update(const peer_info& peer) {
@@ -37,6 +41,12 @@ void routing_table::update(const peer_info& peer) {
 void routing_table::remove(const peer_id& peer) {
   if (auto index = bucket_of(peer.data()); index < buckets_.size())
     std::erase_if(buckets_[index], [&](const entry& e) { return e.peer.id == peer; });
+}
+
+bool routing_table::contains(const peer_id& peer) const {
+  const auto index = bucket_of(peer.data());
+  return index < buckets_.size()
+         && std::ranges::any_of(buckets_[index], [&](const entry& e) { return e.peer.id == peer; });
 }
 
 std::vector<peer_info> routing_table::closest(bytes_view key, std::size_t count) const {

@@ -7,6 +7,8 @@ namespace weir::libp2p {
 
 /// A position in the keyspace is the SHA-256 of a key or peer id. Distances compare as big-endian numbers.
 sha256_digest xor_distance(const sha256_digest& a, const sha256_digest& b);
+/// The number of leading bits that two positions share.
+std::size_t shared_bits(const sha256_digest& a, const sha256_digest& b);
 
 class routing_table {
 public:
@@ -16,6 +18,7 @@ public:
   /// Adds a peer if its bucket has room, or replaces its addresses.
   void update(const peer_info& peer);
   void remove(const peer_id& peer);
+  bool contains(const peer_id& peer) const;
   /// Up to `count` peers, closest first.
   std::vector<peer_info> closest(bytes_view key, std::size_t count) const;
   std::size_t size() const;

@@ -23,8 +23,16 @@ void connection::dial(const peer_id& expected) {
   peer_ = expected;
   outbound_ = true;
   socket_ = std::make_unique<tcp_socket>(loop_);
-  start_deadline();
-  check(socket_->connect(remote_, [this](const status& connected) { check(connected ? begin_upgrade() : connected); }));
+  if (connect_timeout_)
+    timer_->start(*connect_timeout_,
+                  [this] { close(fail(errc::timeout, "Connecting to the peer timed out.", remote_.text())); });
+  else
+    start_deadline();
+  check(socket_->connect(remote_, [this](const status& connected) {
+    if (connected && connect_timeout_)
+      start_deadline();
+    check(connected ? begin_upgrade() : connected);
+  }));
 }
 
 void connection::accept(std::unique_ptr<tcp_socket> socket) {

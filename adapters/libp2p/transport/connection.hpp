@@ -40,6 +40,8 @@ public:
   void dial(const peer_id& expected);
   void accept(std::unique_ptr<tcp_socket> socket);
   void close(const error& reason);
+  /// Gives the TCP connect a timeout of its own, before that of the handshake. Call it before `dial`.
+  void set_connect_timeout(milliseconds timeout) { connect_timeout_ = timeout; }
 
   /// The dialed peer or, after the handshake, the authenticated one.
   const peer_id& peer() const { return peer_; }
@@ -72,6 +74,7 @@ private:
   bool outbound_ = false, closed_ = false, flush_pending_ = false;
   unsigned silent_intervals_ = 0;
   std::uint64_t received_ = 0, sent_ = 0;
+  std::optional<milliseconds> connect_timeout_;
   std::string security_;
   std::unique_ptr<tcp_socket> socket_;
   std::optional<loop::timer> timer_;

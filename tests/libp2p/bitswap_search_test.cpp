@@ -1,0 +1,84 @@
+// Finding the peer that has a block among many, of which some are silent or gone.
+#include "adapters/libp2p/bitswap/provider_queue.hpp"
+#include "tests/libp2p/bitswap_peers.hpp"
+
+#include <atomic>
+
+namespace weir::libp2p::test {
+namespace {
+
+bool any_connected_peer(const peer_id&) {
+  return true;
+}
+
+TEST(bitswap_search, asks_all_connected_peers_at_once_and_takes_the_blocks_from_the_one_that_has_them) {
+  const auto block_wants = std::make_shared<std::atomic<int>>(0);
+  const auto count = [block_wants](auto&, const auto&, const wire::message& message) {
+    for (const auto& want : message.wants)
+      *block_wants += want.have_only || want.cancel ? 0 : 1;
+  };
+  bitswap_peer holder{1}, client{2};
+  std::deque<scripted_peer> silent;
+  for (std::uint8_t seed = 10; seed < 50; ++seed)
+    must(dial(*client.node, silent.emplace_back(seed, count).node->info()));
+  must(dial(*client.node, holder.node->info()));
+  auto request = client.request(holder.put_node(holder.put_leaves(100, 2000)), {}); // No timeout can help it.
+  request.may_ask = any_connected_peer;
+  const mailbox<peer_info> sources;
+  request.on_source = sources;
+  EXPECT_EQ(must(client.fetch(request)).blocks, 101U);
+  EXPECT_EQ(sources.take().texts(), holder.node->info().texts());
+  EXPECT_EQ(holder.exchange->stats().blocks_sent, 101U);
+  EXPECT_EQ(*block_wants, 0);
+}
+
+TEST(bitswap_search, reports_a_block_that_all_lack_and_takes_it_from_a_provider) {
+  bitswap_peer excluded{1}, empty{2}, provider{3}, client{4};
+  const auto root = provider.put(bytes(5000));
+  excluded.put(bytes(5000));
+  must(dial(*client.node, excluded.node->info()));
+  must(dial(*client.node, empty.node->info()));
+  auto request = client.request(root, {});
+  request.may_ask = [id = excluded.node->info().id](const peer_id& peer) { return peer != id; };
+  const mailbox<cid> missing;
+  const mailbox<bool> found;
+  request.on_missing = missing;
+  request.on_found = [found] { found(true); };
+  const mailbox<result<fetch_progress>> outcome;
+  const auto id = client.exchange->fetch(request, outcome);
+  EXPECT_EQ(missing.take(), root);
+  for (std::uint8_t seed = 10; seed < 50; ++seed) // Another peer answers at their address.
+    client.exchange->add_provider(id, {identity_of(seed).id(), empty.node->info().addresses});
+  client.exchange->add_provider(id, provider.node->info());
+  EXPECT_TRUE(outcome.take());
+  EXPECT_TRUE(found.take());
+  EXPECT_EQ(excluded.exchange->stats().blocks_sent, 0U);
+}
+
+TEST(bitswap_search, asks_the_other_origins_before_a_silent_one_has_timed_out) {
+  const mailbox<bool> have_only;
+  const auto note = [have_only](auto&, const auto&, const wire::message& m) { have_only(m.wants.at(0).have_only); };
+  const scripted_peer first{1, note}, second{2, note};
+  bitswap_peer client{3};
+  auto request = client.request(must(cid_of({}, as_bytes("absent"))), {first.node->info(), second.node->info()});
+  request.limits.want_timeout = milliseconds{10'000};
+  client.exchange->fetch(request, [](const auto&) {});
+  EXPECT_FALSE(have_only.take());
+  EXPECT_TRUE(have_only.take());
+}
+
+TEST(bitswap_search, dials_that_hang_do_not_keep_later_providers_waiting) {
+  provider_queue queue{milliseconds{10}, milliseconds{100}};
+  for (std::uint8_t seed = 0; seed < 40; ++seed)
+    queue.add({identity_of(seed).id(), {}});
+  EXPECT_EQ(queue.take(milliseconds{0}).size(), 16U);
+  EXPECT_TRUE(queue.take(milliseconds{9}).empty());
+  EXPECT_EQ(queue.take(milliseconds{10}).size(), 16U);
+  queue.on_dialed(identity_of(0).id(), milliseconds{10});
+  EXPECT_EQ(queue.take(milliseconds{20}).back().id, identity_of(39).id());
+  EXPECT_TRUE(queue.take(milliseconds{109}).empty());
+  EXPECT_EQ(queue.take(milliseconds{110}).size(), 1U);
+}
+
+} // namespace
+} // namespace weir::libp2p::test
