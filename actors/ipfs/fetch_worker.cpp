@@ -5,6 +5,7 @@
 #include "actors/ipfs/readable_blocks.hpp"
 #include "actors/ipfs/service_pins.hpp"
 #include "storage/blocks/memory_blocks.hpp"
+#include "storage/ipld/links.hpp"
 #include "storage/support/crash_point.hpp"
 #include "storage/unixfs/tree_reader.hpp"
 
@@ -96,17 +97,36 @@ result<std::vector<std::pair<owner_id, std::string>>> fetch_worker::unreleased()
   return found;
 }
 
-result<chunk> fetch_worker::fetch_one(const cid& id, const owner_id& owner, bool by_operator,
+result<chunk> fetch_worker::fetch_one(const cid& id, const owner_id& owner, bool by_operator, network_read& read,
                                       const std::stop_token& stop) const {
-  auto block = readable_blocks{store, ledger->blocks(), owner, by_operator}.get(id);
+  const std::lock_guard lock{read.mutex};
+  if (!read.network) {
+    read.network = network;
+    if (auto* sessions = dynamic_cast<block_session_source*>(network.get()))
+      read.session = sessions->open_session(by_operator);
+  }
+  readable_blocks local{store, ledger->blocks(), owner, by_operator};
+  auto block = local.get(id);
   if (!block) {
     const auto received = std::make_shared<memory_blocks>();
     dag_request wanted{.root = id, .recursive = false, .by_operator = by_operator, .sink = received};
     WEIR_TRY(wanted.local_only, is_private_content(store, owner, by_operator, id));
-    WEIR_TRY([[maybe_unused]] const auto totals, network->fetch(wanted, stop));
-    block = received->get(id);
+    if (read.session && !wanted.local_only) {
+      block = read.session->get(id, stop);
+    } else {
+      WEIR_TRY([[maybe_unused]] const auto totals, network->fetch(wanted, stop));
+      block = received->get(id);
+    }
   }
   WEIR_TRY(auto data, std::move(block));
+  if (std::vector<cid> links; read.session && links_of(id, data, links)) {
+    auto ahead = read.plan.on_read(id, data.size(), std::move(links));
+    std::erase_if(ahead, [&](const cid& next) {
+      return local.size_of(next).ok() || is_private_content(store, owner, by_operator, next).value_or(true);
+    });
+    if (!ahead.empty())
+      read.session->prefetch(ahead);
+  }
   return chunk{std::make_shared<const bytes>(std::move(data))};
 }
 

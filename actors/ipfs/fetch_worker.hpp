@@ -6,11 +6,24 @@
 #include "actors/content/upload.hpp"
 #include "actors/holdings/ledger.hpp"
 #include "actors/holdings/reservation.hpp"
+#include "actors/ipfs/read_ahead.hpp"
+#include "messages/actors/block_session.hpp"
 #include "messages/actors/dag_fetcher.hpp"
 #include "messages/actors/ipfs.hpp"
 #include "messages/types/ipfs.hpp"
 
+#include <mutex>
+
 namespace weir {
+
+/// What the single blocks of one request share.
+struct network_read {
+  std::stop_token stop; ///< ends the wait for a block
+  std::mutex mutex{};   ///< guards the rest
+  std::shared_ptr<dag_fetcher> network{};
+  std::unique_ptr<block_session> session{};
+  read_ahead plan{};
+};
 
 struct fetch_worker {
   std::shared_ptr<records::record_store> store;
@@ -28,7 +41,8 @@ struct fetch_worker {
   result<std::vector<std::pair<owner_id, std::string>>> unreleased() const;
 
   /// Returns one block that the owner may read here, or else from the network. Nothing is stored.
-  result<chunk> fetch_one(const cid& id, const owner_id& owner, bool by_operator, const std::stop_token& stop) const;
+  result<chunk> fetch_one(const cid& id, const owner_id& owner, bool by_operator, network_read& read,
+                          const std::stop_token& stop) const;
 };
 
 /// Stops the work of a coroutine when that is destroyed, as it is when its service exits.

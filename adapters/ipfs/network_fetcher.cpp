@@ -1,6 +1,5 @@
 #include "adapters/ipfs/network_fetcher.hpp"
 
-#include "adapters/http/url.hpp"
 #include "adapters/ipfs/gateway_fetch.hpp"
 
 #include <algorithm>
@@ -11,12 +10,21 @@ namespace weir::ipfs {
 
 namespace {
 
-constexpr std::size_t max_connected_peers = 16; ///< of a fetch's places; the others are for origins and providers
-constexpr std::size_t max_gateways = 32, max_unread_providers = 256;
-constexpr std::chrono::seconds provider_lookup_interval{20};
+constexpr std::size_t max_gateways = 32, max_unread_origins = 8192, max_session_providers = 256, max_known_peers = 8;
+constexpr std::chrono::seconds provider_lookup_interval{20}; ///< for the same block
 
 bool speaks_bitswap(const libp2p::peer_status& peer) {
   return std::ranges::any_of(peer.protocols, [](const auto& name) { return name.starts_with("/ipfs/bitswap"); });
+}
+
+/// Adds the peer, or its further addresses, unless `max` peers are listed.
+void merge_peer(std::vector<libp2p::peer_info>& into, const libp2p::peer_info& peer, std::size_t max) {
+  const auto known = std::ranges::find(into, peer.id, &libp2p::peer_info::id);
+  if (known == into.end() && into.size() < max)
+    into.push_back(peer);
+  else if (known != into.end())
+    for (const auto& address : peer.addresses)
+      known->add(address);
 }
 
 } // namespace
@@ -24,8 +32,10 @@ bool speaks_bitswap(const libp2p::peer_status& peer) {
 /// What other threads report to a fetch.
 struct fetch_news {
   std::vector<std::string> providers;
-  bool lookup_answered = false, stopped = false;
+  std::vector<libp2p::peer_info> senders;
+  std::size_t ended_lookups = 0;
   cid missing;
+  bool found = false; ///< the last missing block has arrived
   std::optional<result<libp2p::fetch_progress>> outcome;
 };
 
@@ -49,39 +59,14 @@ struct fetch_inbox {
   std::optional<fetch_news> unread;
 };
 
-result<origin> origin::parse(const std::string& text) {
-  const auto invalid = [&](const std::string& shown) {
-    return fail(errc::invalid_argument,
-                "An origin must be a multiaddr that ends in /p2p/ID, or the http or https URL of a gateway without "
-                "credentials or a query.",
-                shown);
-  };
-  if (text.size() > libp2p::multiaddr::max_size || text.find_first_of("@?#") != std::string::npos)
-    return invalid({}); // it may hold a secret
-  if (text.starts_with("http://") || text.starts_with("https://")) {
-    if (!http::parse_url(text))
-      return invalid(text);
-    return origin{std::nullopt, text.substr(0, text.find_last_not_of('/') + 1)};
-  }
-  const auto address = libp2p::multiaddr::parse(text.substr(0, text.find("/p2p/")));
-  if (address && text.find("/http") != std::string::npos)
-    if (auto url = address->base_url())
-      return origin{std::nullopt, *std::move(url)};
-  auto peer = libp2p::peer_info::parse(text);
-  if (!peer)
-    return invalid(text);
-  return origin{*std::move(peer), {}};
-}
-
 /// One call of `fetch`, on the caller's thread.
 class network_fetcher::attempt {
 public:
-  attempt(network_fetcher& owner, const dag_request& request, std::stop_token stop)
-      : owner_{owner}, options_{owner.options_}, request_{request}, stop_{std::move(stop)} {
+  attempt(network_fetcher& owner, known_sources& sources, const dag_request& request, std::stop_token stop)
+      : owner_{owner}, options_{owner.options_}, sources_{sources}, request_{request}, stop_{std::move(stop)} {
     wire_.root = request.root;
     wire_.recursive = request.recursive;
-    wire_.scope = request.by_operator || options_.private_origins ? libp2p::address_scope::any
-                                                                  : libp2p::address_scope::public_only;
+    wire_.scope = owner.scope_for(request.by_operator);
     wire_.sink = request.sink;
     wire_.local = request.local;
     wire_.scratch_folder = options_.scratch_folder;
@@ -92,10 +77,26 @@ public:
         report({p.blocks, p.bytes});
       };
     wire_.on_missing = [inbox = inbox_](const cid& block) { inbox->post([&](auto& n) { n.missing = block; }); };
+    wire_.on_found = [inbox = inbox_] {
+      inbox->post([](auto& n) {
+        n.missing = {};
+        n.found = true;
+      });
+    };
+    wire_.on_source = [inbox = inbox_](const libp2p::peer_info& peer) {
+      inbox->post([&](auto& n) { merge_peer(n.senders, peer, max_known_peers); });
+    };
+    wire_.find_addresses = !request.origins_only;
+    if (!request.origins_only)
+      wire_.may_ask = [is_member = request.by_operator ? nullptr : options_.is_cluster_member](
+                          const libp2p::peer_id& peer) { return !is_member || !is_member(peer); };
   }
+  attempt(const attempt&) = delete;
+  attempt& operator=(const attempt&) = delete;
+  ~attempt() { lookup_.request_stop(); }
 
   result<libp2p::fetch_progress> run() {
-    const std::stop_callback wake{stop_, [inbox = inbox_] { inbox->post([](auto& n) { n.stopped = true; }); }};
+    const std::stop_callback wake{stop_, [inbox = inbox_] { inbox->post([](auto&) {}); }};
     // Local blocks come first, so that a DAG that is here is never mentioned to the network.
     WEIR_TRY(auto last, fetch_from_gateway(wire_, {}, stop_));
     if (!last.missing.empty() && request_.local_only)
@@ -103,14 +104,20 @@ public:
                   "This block of a private content is not on this node, and peers are never asked for private "
                   "contents. Run `weir restore`, or fetch it with --public.",
                   last.missing.text());
-    for (const auto& text : request_.origins)
-      add_origin(text);
+    if (!sources_.gateway.empty())
+      add_gateway(sources_.gateway, sources_.gateway_scope);
+    for (const auto& peer : sources_.peers)
+      add_peer(wire_.peers, peer, libp2p::fetch_request::max_peers);
+    add_origins(request_.origins, wire_.peers, libp2p::fetch_request::max_peers);
     while (!last.missing.empty()) {
       if (request_.flush)
         WEIR_CHECK(request_.flush());
-      if (gateways_.empty() && wire_.peers.empty())
-        widen_search(last.missing);
-      if (!gateways_.empty() && (wire_.peers.empty() || peers_lack_blocks_)) {
+      bool has_peers = !wire_.peers.empty();
+      if (gateways_.empty() && !has_peers) {
+        add_operator_gateways();
+        has_peers = !gateways_.empty() && has_connected_peers();
+      }
+      if (!gateways_.empty() && (!has_peers || peers_lack_blocks_)) {
         WEIR_TRY(last, from_next_gateway());
       } else if (options_.bitswap == nullptr) {
         WEIR_CHECK(await_providers(last));
@@ -131,12 +138,14 @@ private:
     libp2p::address_scope scope;
   };
 
-  void add_origin(const std::string& text) {
-    const auto parsed = origin::parse(text);
-    if (parsed && parsed->peer)
-      add_peer(*parsed->peer);
-    else if (parsed)
-      add_gateway(parsed->gateway, wire_.scope);
+  void add_origins(const std::vector<std::string>& texts, std::vector<libp2p::peer_info>& peers, std::size_t max) {
+    for (const auto& text : texts) {
+      const auto parsed = origin::parse(text);
+      if (parsed && parsed->peer)
+        add_peer(peers, *parsed->peer, max);
+      else if (parsed)
+        add_gateway(parsed->gateway, wire_.scope);
+    }
   }
 
   void add_gateway(const std::string& url, libp2p::address_scope scope) {
@@ -144,53 +153,64 @@ private:
       gateways_.push_back({url, scope});
   }
 
-  void add_peer(const libp2p::peer_info& peer) {
-    if (options_.host == nullptr || peer.id == options_.host->info().id
-        || (!request_.by_operator && options_.is_cluster_member && options_.is_cluster_member(peer.id)))
-      return;
-    if (wire_.peers.size() < libp2p::fetch_request::max_peers)
-      wire_.peers.push_back(peer);
-    if (session_)
-      options_.bitswap->add_peer(*session_, peer);
+  void add_peer(std::vector<libp2p::peer_info>& peers, const libp2p::peer_info& peer, std::size_t max) const {
+    if (options_.host != nullptr && peer.id != options_.host->info().id
+        && (request_.by_operator || !options_.is_cluster_member || !options_.is_cluster_member(peer.id)))
+      merge_peer(peers, peer, max);
   }
 
-  void add_connected_peers() {
-    auto peers = options_.host->peers();
-    const auto listed = options_.peering->list();
-    std::ranges::stable_partition(peers, [&](const libp2p::peer_status& peer) {
-      return std::ranges::any_of(listed, [&](const auto& entry) { return entry.info.id == peer.info.id; });
-    });
-    for (const auto& peer : peers)
-      if (speaks_bitswap(peer) && asked_peers_.size() < max_connected_peers && asked_peers_.insert(peer.info.id).second)
-        add_peer(peer.info);
+  bool has_connected_peers() const {
+    const auto may_ask = [this](const auto& peer) { return speaks_bitswap(peer) && wire_.may_ask(peer.info.id); };
+    return options_.host != nullptr && wire_.may_ask && std::ranges::any_of(options_.host->peers(), may_ask);
   }
 
-  void widen_search(const cid& block) {
-    if (request_.origins_only)
-      return;
-    if (options_.host != nullptr)
-      add_connected_peers();
-    for (const auto& url : options_.gateways)
-      add_gateway(url, libp2p::address_scope::any);
+  void add_operator_gateways() {
+    if (!request_.origins_only)
+      for (const auto& url : options_.gateways)
+        add_gateway(url, libp2p::address_scope::any);
+  }
+
+  /// Many providers announce only roots, so the root is looked up too.
+  void find_providers(const cid& block) {
     const auto now = std::chrono::steady_clock::now();
     const std::lock_guard lock{owner_.mutex_};
-    if (!owner_.finder_ || now < next_lookup_)
+    if (request_.origins_only || !owner_.finder_ || (block == looked_up_ && now < next_lookup_))
       return;
+    std::exchange(lookup_, {}).request_stop();
+    looked_up_ = block;
     next_lookup_ = now + provider_lookup_interval;
-    lookup_pending_ = true;
-    owner_.finder_(block, [inbox = inbox_](std::vector<std::string> found) {
+    start_lookup(block);
+    if (block != request_.root && now >= next_root_lookup_) {
+      next_root_lookup_ = next_lookup_;
+      start_lookup(request_.root);
+    }
+  }
+
+  void start_lookup(const cid& block) {
+    ++running_lookups_;
+    owner_.finder_(block, lookup_.get_token(), [inbox = inbox_](std::vector<std::string> found) {
       inbox->post([&](auto& n) {
-        found.resize(std::min(found.size(), max_unread_providers - n.providers.size()));
+        n.ended_lookups += found.empty() ? 1 : 0;
+        found.resize(std::min(found.size(), max_unread_origins - n.providers.size()));
         n.providers.insert(n.providers.end(), found.begin(), found.end());
-        n.lookup_answered = true;
       });
     });
   }
 
   fetch_news receive() {
     auto news = inbox_->take(wire_.limits.progress_timeout);
-    for (const auto& text : news.providers)
-      add_origin(text);
+    running_lookups_ -= news.ended_lookups;
+    if (news.found)
+      lookup_.request_stop();
+    std::vector<libp2p::peer_info> found;
+    add_origins(news.providers, found, max_session_providers);
+    for (const auto& provider : found) {
+      merge_peer(providers_, provider, max_session_providers);
+      if (session_)
+        options_.bitswap->add_provider(*session_, provider);
+    }
+    if (!news.senders.empty()) // Earlier ones may have gone silent, and would delay every later block.
+      sources_.peers = news.senders;
     return news;
   }
 
@@ -199,12 +219,20 @@ private:
     gateways_.pop_front();
     auto scoped = wire_;
     scoped.scope = next.scope;
-    return fetch_from_gateway(scoped, next.url, stop_);
+    auto outcome = fetch_from_gateway(scoped, next.url, stop_);
+    if (outcome && outcome->missing.empty())
+      sources_ = {{}, next.url, next.scope};
+    else
+      sources_.gateway.clear();
+    return outcome;
   }
 
   /// Without a swarm only gateways can help. Succeeds when routing has found another one.
   status await_providers(const gateway_outcome& last) {
-    if (std::exchange(lookup_pending_, false) && !stop_.stop_requested())
+    const auto deadline = std::chrono::steady_clock::now() + wire_.limits.progress_timeout;
+    find_providers(last.missing);
+    while (running_lookups_ > 0 && gateways_.empty() && !stop_.stop_requested()
+           && std::chrono::steady_clock::now() < deadline)
       receive();
     if (stop_.stop_requested())
       return fail(errc::cancelled, "The fetch was cancelled.");
@@ -222,6 +250,8 @@ private:
       inbox->post([&](auto& n) { n.outcome = outcome; });
     });
     session_ = id;
+    for (const auto& provider : providers_)
+      options_.bitswap->add_provider(id, provider);
     for (;;) {
       if (stop_.stop_requested() || switching_)
         options_.bitswap->cancel(id);
@@ -232,28 +262,45 @@ private:
         switching_ = peers_lack_blocks_ = !gateways_.empty() && (code == errc::cancelled || code == errc::timeout);
         return *std::move(news.outcome);
       }
-      if (!news.missing.empty())
-        widen_search(news.missing);
-      switching_ = switching_ || (!news.missing.empty() && !gateways_.empty());
+      if (news.missing.empty())
+        continue;
+      add_operator_gateways();
+      switching_ = !gateways_.empty();
+      if (!switching_)
+        find_providers(news.missing);
     }
   }
 
   network_fetcher& owner_;
   const fetcher_options& options_;
+  known_sources& sources_;
   const dag_request& request_;
   const std::stop_token stop_;
   const std::shared_ptr<fetch_inbox> inbox_ = std::make_shared<fetch_inbox>();
   libp2p::fetch_request wire_;
   std::optional<libp2p::fetch_id> session_;
-  std::set<libp2p::peer_id> asked_peers_; ///< of the connected ones
-  std::deque<gateway> gateways_;          ///< not tried yet
+  std::vector<libp2p::peer_info> providers_;
+  std::deque<gateway> gateways_; ///< not tried yet
   std::set<std::string> known_gateways_;
   std::string gateway_reason_;
-  std::chrono::steady_clock::time_point next_lookup_;
-  bool lookup_pending_ = false, peers_lack_blocks_ = false, switching_ = false;
+  cid looked_up_;
+  std::stop_source lookup_;
+  std::size_t running_lookups_ = 0;
+  std::chrono::steady_clock::time_point next_lookup_, next_root_lookup_;
+  bool peers_lack_blocks_ = false, switching_ = false;
 };
 
+libp2p::address_scope network_fetcher::scope_for(bool by_operator) const {
+  return by_operator || options_.private_origins ? libp2p::address_scope::any : libp2p::address_scope::public_only;
+}
+
 result<dag_totals> network_fetcher::fetch(const dag_request& request, const std::stop_token& stop) {
+  known_sources none;
+  return fetch_from(none, request, stop);
+}
+
+result<dag_totals> network_fetcher::fetch_from(known_sources& sources, const dag_request& request,
+                                               const std::stop_token& stop) {
   {
     const std::lock_guard lock{mutex_};
     if (stopping_.stop_requested())
@@ -263,7 +310,7 @@ result<dag_totals> network_fetcher::fetch(const dag_request& request, const std:
   std::stop_source either;
   const auto forward = [&either] { either.request_stop(); };
   const std::stop_callback by_caller{stop, forward}, by_shutdown{stopping_.get_token(), forward};
-  attempt current{*this, request, either.get_token()};
+  attempt current{*this, sources, request, either.get_token()};
   const auto fetched = current.run();
   const std::lock_guard lock{mutex_};
   --running_;

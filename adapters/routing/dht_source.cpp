@@ -67,6 +67,21 @@ void dht_source::providers_of(const find_providers& wanted, const callback<peer_
                        }));
 }
 
+void dht_source::stream_providers(const cid& block, const std::stop_token& stop,
+                                  const std::function<void(const peer_routes&)>& found, const callback<nothing>& done) {
+  constexpr std::size_t max_providers = 100;
+  // The callback for the end owns `found`, so that it is used and destroyed on this loop only.
+  const auto kept = std::make_shared<std::function<void(const peer_routes&)>>(found);
+  auto on_provider = [loop = loop_, weak = std::weak_ptr{kept}](const libp2p::peer_info& provider) {
+    loop->wake([weak, route = dht_route(provider)] {
+      if (const auto report = weak.lock())
+        (*report)({route});
+    });
+  };
+  dht_->stream_providers(block, max_providers, stop, on_provider,
+                         on_loop<void>([kept, done](const status&) { done(nothing{}); }));
+}
+
 void dht_source::addresses_of(const std::string& name, const callback<peer_routes>& done) {
   const auto id = libp2p::peer_id::parse(name);
   if (!id)
@@ -81,6 +96,11 @@ void dht_source::addresses_of(const std::string& name, const callback<peer_route
 void dht_source::record_of(const std::string& name, const callback<bytes>& done) {
   const auto id = libp2p::peer_id::parse(name);
   id ? dht_->get_value(libp2p::ipns::routing_key(*id), on_loop(done)) : done(id.error());
+}
+
+void dht_source::remote_record_of(const std::string& name, const callback<bytes>& done) {
+  const auto id = libp2p::peer_id::parse(name);
+  id ? dht_->get_value_from_peers(libp2p::ipns::routing_key(*id), on_loop(done)) : done(id.error());
 }
 
 void dht_source::publish(const announce& what, const callback<std::size_t>& done) {

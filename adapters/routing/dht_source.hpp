@@ -17,10 +17,15 @@ public:
   status start(libp2p::host& host, libp2p::kademlia_options options,
                const std::vector<libp2p::peer_info>& bootstrap_peers);
   std::uint32_t table_size() const { return static_cast<std::uint32_t>(dht_->routing_peers().size()); }
+  /// Whether the node has peers on this network, or bootstrap peers for it.
+  bool is_in_use() const { return !bootstrap_peers_.empty() || table_size() > 0; }
 
   void providers_of(const find_providers& wanted, const callback<peer_routes>& done) override;
+  void stream_providers(const cid& block, const std::stop_token& stop,
+                        const std::function<void(const peer_routes&)>& found, const callback<nothing>& done) override;
   void addresses_of(const std::string& name, const callback<peer_routes>& done) override;
   void record_of(const std::string& name, const callback<bytes>& done) override;
+  void remote_record_of(const std::string& name, const callback<bytes>& done) override;
   void publish(const announce& what, const callback<std::size_t>& done) override;
 
 private:

@@ -36,6 +36,35 @@ status keyring::remove(const std::string& name) {
   return remove_file(folder_ / (name + ".key"));
 }
 
+status keyring::import_key(const bytes& key) {
+  WEIR_TRY(const auto name, name_of_private_key(key));
+  const std::scoped_lock lock{mutex_};
+  WEIR_CHECK(make_folder(folder_, 0700));
+  return write_file_durably(folder_ / (name + ".key"), key, 0600);
+}
+
+result<bytes> keyring::export_key(const std::string& name) {
+  const std::scoped_lock lock{mutex_};
+  const auto file = folder_ / (name + ".key");
+  const auto content = read_small_file(file, 4096);
+  if (!content && content.error().code == errc::not_found)
+    return fail(errc::precondition, "This node lacks the private key of the name.", name);
+  if (!content)
+    return content.error();
+  auto key = to_bytes(as_bytes(*content));
+  if (name_of_private_key(key).value_or({}) != name)
+    return fail(errc::corrupt, "The file of this IPNS key is damaged. Import the key again from a backup.", name);
+  return key;
+}
+
+result<std::string> name_of_private_key(const bytes& key) {
+  const auto decoded = libp2p::decode_private_key(key);
+  if (decoded)
+    return decoded->id().ipns_name();
+  return fail(decoded.error().code == errc::unsupported ? errc::unsupported : errc::invalid_argument,
+              decoded.error().message);
+}
+
 result<ipns_record> keyring::sign(ipns_record content) {
   const std::scoped_lock lock{mutex_};
   for (const auto& file : {folder_ / (content.name + ".key"), identity_file_}) {

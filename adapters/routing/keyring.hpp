@@ -20,6 +20,10 @@ public:
   /// Returns the name of a new key.
   result<std::string> create();
   status remove(const std::string& name);
+  /// Stores a key in the format of `ipfs key export`. The errors are those of `name_of_private_key`.
+  status import_key(const bytes& key);
+  /// errc::precondition if this node lacks the key.
+  result<bytes> export_key(const std::string& name);
   /// Returns `content` with its `data`. errc::precondition if this node lacks the key.
   result<ipns_record> sign(ipns_record content);
 
@@ -27,6 +31,9 @@ private:
   std::filesystem::path folder_, identity_file_;
   std::mutex mutex_;
 };
+
+/// Returns the name that a key signs. errc::invalid_argument, or errc::unsupported if it is not Ed25519.
+result<std::string> name_of_private_key(const bytes& key);
 
 /// Validates a record of `name`, which is in base36. Fails with errc::invalid_argument and the reason.
 result<ipns_record> read_record(const std::string& name, const bytes& data, unix_ms now);

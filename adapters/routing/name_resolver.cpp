@@ -51,17 +51,48 @@ void name_resolver::cached_lookup(const std::string& name, bool use_cache, const
 }
 
 /// The stored record competes with those of the network, so a name that only this node knows is cached too.
+void name_resolver::choose_newest(const std::string& name, const std::vector<bytes>& answers,
+                                  const callback<ipns_record>& done) {
+  auto best = stored_record(name).value_or({});
+  for (const auto& data : answers)
+    if (auto record = read_record(name, data, options_.clock()); record && (!best || record->supersedes(*best)))
+      best = *std::move(record);
+  best ? done(*best) : done(fail(errc::not_found, "No valid IPNS record was found for this name.", name));
+}
+
 void name_resolver::ask_network(const std::string& name, const callback<ipns_record>& done) {
   const auto ask = [&](const auto& from, const callback<bytes>& answer) { from->record_of(name, answer); };
   ask_all<bytes>(network_, ask, [this, name, done](const result<std::vector<bytes>>& answers) {
-    auto best = stored_record(name).value_or({});
-    for (const auto& data : answers.value_or({}))
-      if (auto record = read_record(name, data, options_.clock()); record && (!best || record->supersedes(*best)))
-        best = *std::move(record);
-    if (best)
-      return done(*best);
     const bool busy = !answers && answers.error().code == errc::overloaded;
-    done(busy ? answers.error() : fail(errc::not_found, "No valid IPNS record was found for this name.", name));
+    choose_newest(name, answers.value_or({}),
+                  [&](const result<ipns_record>& best) { !best&& busy ? done(answers.error()) : done(best); });
+  });
+}
+
+void name_resolver::require_network(const std::string& name, const callback<ipns_record>& done) {
+  const auto ask = [&](const auto& from, const callback<bytes>& answer) {
+    from->remote_record_of(name, [answer](const result<bytes>& data) {
+      !data&& data.error().code == errc::not_found ? answer(bytes{}) : answer(data); // "None" is an answer.
+    });
+  };
+  ask_all<bytes>(network_, ask, [this, name, done](const result<std::vector<bytes>>& answers) {
+    if (answers || answers.error().code == errc::precondition) // The node may have no source for names.
+      choose_newest(name, answers.value_or({}), done);
+    else
+      done(fail(errc::unreachable, "No peer or router answered: " + answers.error().message, name));
+  });
+}
+
+void name_resolver::get_newest(const std::string& text, const callback<ipns_record>& done) {
+  const auto name = canonical_name(text);
+  if (!name)
+    return done(name.error());
+  newest_lookups_.call(*name, done, [&](const callback<ipns_record>& finish) {
+    require_network(*name, [this, finish](const result<ipns_record>& found) {
+      if (found)
+        remember(*found);
+      finish(found);
+    });
   });
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 // Resolves IPNS names and DNSLink domains, on the router's loop. Answers are cached for their TTL, and concurrent
-// lookups of one name are merged. A name that this node signs is answered from its stored record alone.
+// lookups of one name are merged. A name that this node signs is answered from its stored record alone, except by
+// `get_newest`.
 #include "adapters/libp2p/core/worker_pool.hpp"
 #include "adapters/routing/paths.hpp"
 #include "adapters/routing/source.hpp"
@@ -29,6 +30,8 @@ public:
       : network_{network}, options_{std::move(options)}, dns_threads_{loop, 8} {}
 
   void get(const get_record& wanted, const callback<ipns_record>& done);
+  /// Always asks the network. errc::unreachable if no source answers.
+  void get_newest(const std::string& text, const callback<ipns_record>& done);
   void resolve(const resolve_path& wanted, const callback<resolved_path>& done);
 
 private:
@@ -44,6 +47,8 @@ private:
               const callback<resolved_path>& done);
   void get_dnslink(const std::string& domain, bool use_cache, const callback<ipns_record>& done);
   void ask_network(const std::string& name, const callback<ipns_record>& done);
+  void require_network(const std::string& name, const callback<ipns_record>& done);
+  void choose_newest(const std::string& name, const std::vector<bytes>& answers, const callback<ipns_record>& done);
   result<std::optional<ipns_record>> stored_record(const std::string& name) const;
   /// Answers from the cache, or else through `lookup`.
   void cached_lookup(const std::string& name, bool use_cache, const callback<ipns_record>& done,
@@ -53,7 +58,7 @@ private:
   const sources& network_;
   resolver_options options_;
   std::map<std::string, cached> cache_;
-  merged_calls<ipns_record> lookups_{max_lookups};
+  merged_calls<ipns_record> lookups_{max_lookups}, newest_lookups_{max_lookups / 2};
   /// By domain. A DNS job can outlive the resolver, so it holds only a weak pointer to them.
   std::shared_ptr<dns_callbacks> dns_queries_ = std::make_shared<dns_callbacks>();
   libp2p::worker_pool dns_threads_;

@@ -3,6 +3,7 @@
 #include "adapters/loop/hosted.hpp"
 #include "adapters/routing/dht_source.hpp"
 #include "adapters/routing/http_source.hpp"
+#include "messages/support/log.hpp"
 
 #include <algorithm>
 
@@ -21,12 +22,17 @@ struct router::core {
 
   status open() {
     if (options.host != nullptr) {
-      const bool is_reachable = std::ranges::any_of(options.host->info().addresses, [](const auto& address) {
+      has_public_address = std::ranges::any_of(options.host->info().addresses, [](const auto& address) {
         return libp2p::in_scope(address, libp2p::address_scope::public_only);
       });
-      serves_public_dht = options.dht == "server" || (options.dht == "auto" && is_reachable);
+      serves_public_dht = options.dht == "server" || (options.dht == "auto" && has_public_address);
       WEIR_TRY(public_dht, add_dht({.network = libp2p::dht_network::wan, .server = serves_public_dht}));
       WEIR_TRY(local_dht, add_dht({.network = libp2p::dht_network::lan, .server = options.dht != "client"}));
+      if (!has_public_address && public_dht->is_in_use()) {
+        warning = "This node has no public address, so it announces nothing on the public DHT, and peers there cannot "
+                  "find its data. Forward its swarm port, and name the outside address in --swarm-announce.";
+        spdlog::warn("routing: {}", warning);
+      }
     }
     for (const auto& url : options.routers)
       network.push_back(make_http_source(*client, url, http_api::delegated));
@@ -83,11 +89,22 @@ struct router::core {
   void publish(const announce& what, const callback<announced>& done) {
     const auto key = what.cid.empty() ? std::string{as_text(what.record.data)} : what.cid.text();
     announcements.call(key, done, [&](const callback<announced>& finish) {
-      const auto ask = [&](const auto& to, const callback<std::size_t>& answer) { to->publish(what, answer); };
-      ask_all<std::size_t>(network, ask, [finish](const result<std::vector<std::size_t>>& counts) {
+      const auto is_partial = std::make_shared<bool>(false);
+      const auto ask = [&](const auto& to, const callback<std::size_t>& answer) {
+        to->publish(what, [this, is_public = to.get() == public_dht, is_partial,
+                           answer](const result<std::size_t>& sent) {
+          // Without a public address a retry cannot help.
+          if (is_public && !sent && sent.error().code != errc::precondition && sent.error().code != errc::shutting_down)
+            *is_partial = public_dht->is_in_use();
+          answer(sent);
+        });
+      };
+      ask_all<std::size_t>(network, ask, [finish, is_partial](const result<std::vector<std::size_t>>& counts) {
         announced total;
         for (const auto count : counts.value_or({}))
           total.peers += static_cast<std::uint32_t>(count);
+        if (counts && *is_partial)
+          return finish(partial_announcement(total.peers));
         counts ? finish(total) : finish(counts.error());
       });
     });
@@ -104,11 +121,15 @@ struct router::core {
   std::vector<std::string> origins_of(const peer_routes& providers) const {
     const auto own = options.host != nullptr ? options.host->info().id.text() : std::string{};
     std::vector<std::string> origins;
-    for (const auto& provider : providers)
+    for (const auto& provider : providers) {
+      if (provider.id == own)
+        continue;
+      if (provider.addresses.empty()) // The host looks it up when it is dialed.
+        origins.push_back("/p2p/" + provider.id);
       for (const auto& address : provider.addresses)
-        if (provider.id != own)
-          origins.push_back(
-              address.ends_with("/http") || address.ends_with("/https") ? address : address + "/p2p/" + provider.id);
+        origins.push_back(address.ends_with("/http") || address.ends_with("/https") ? address
+                                                                                    : address + "/p2p/" + provider.id);
+    }
     return origins;
   }
 
@@ -119,7 +140,8 @@ struct router::core {
 
   sources network;
   dht_source *public_dht = nullptr, *local_dht = nullptr; ///< in `network`
-  bool serves_public_dht = false;
+  bool has_public_address = false, serves_public_dht = false;
+  std::string warning; ///< constant after `open`
   std::unique_ptr<name_resolver> names;
   merged_calls<announced> announcements{max_requests};
   std::vector<caf::weak_actor_ptr> listeners;
@@ -156,7 +178,9 @@ router_actor::behavior_type router_behavior(router_actor::pointer self, router::
         return answer_later<announced>(self, r->other_requests, [&](const auto& done) { r->publish(q, done); });
       },
       [self, r](const get_record& q) {
-        return answer_later<ipns_record>(self, r->name_requests, [&](const auto& done) { r->names->get(q, done); });
+        return answer_later<ipns_record>(self, r->name_requests, [&](const auto& done) {
+          q.use_cache ? r->names->get(q, done) : r->names->get_newest(q.name, done);
+        });
       },
       [self, r](const resolve_path& q) {
         return answer_later<resolved_path>(self, r->name_requests,
@@ -194,16 +218,45 @@ void router::stop() {
   core_.reset();
 }
 
-void router::find_origins(const cid& block, const std::function<void(std::vector<std::string>)>& found) {
-  core_->thread->post([r = core_.get(), block, found] {
+const std::string& router::warning() const {
+  return core_->warning;
+}
+
+void router::find_origins(const cid& block, const std::stop_token& stop,
+                          const std::function<void(std::vector<std::string>)>& found) {
+  core_->thread->wake([r = core_.get(), block, stop, found] {
+    const auto report = [r, found](const peer_routes& providers) {
+      if (auto origins = r->origins_of(providers); !origins.empty())
+        found(std::move(origins));
+    };
     const auto ask = [&](const auto& from, const callback<nothing>& done) {
-      from->providers_of({block}, [r, found, done](const result<peer_routes>& providers) {
-        if (auto origins = r->origins_of(providers.value_or({})); !origins.empty())
-          found(std::move(origins));
+      from->stream_providers(block, stop, report, done);
+    };
+    ask_all<nothing>(r->network, ask, [found](const auto&) { found({}); });
+  });
+}
+
+void router::find_addresses(const libp2p::peer_id& peer,
+                            const std::function<void(std::vector<libp2p::multiaddr>)>& found) {
+  core_->thread->wake([r = core_.get(), peer, found] {
+    const auto is_answered = std::make_shared<bool>(false);
+    const auto ask = [&](const auto& from, const callback<nothing>& done) {
+      from->addresses_of(peer.ipns_name(), [peer, found, is_answered, done](const result<peer_routes>& routes) {
+        libp2p::peer_info dialable{peer, {}};
+        for (const auto& route : routes.value_or({}))
+          for (const auto& text : route.addresses)
+            if (const auto address = libp2p::multiaddr::parse(text);
+                address && route.id == peer.text() && libp2p::is_dialable(*address))
+              dialable.add(*address);
+        if (!dialable.addresses.empty() && !std::exchange(*is_answered, true))
+          found(dialable.addresses);
         done(nothing{});
       });
     };
-    ask_all<nothing>(r->network, ask, [found](const auto&) { found({}); });
+    ask_all<nothing>(r->network, ask, [found, is_answered](const auto&) {
+      if (!*is_answered)
+        found({});
+    });
   });
 }
 

@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <stop_token>
 
 namespace weir::routing {
 
@@ -16,10 +17,20 @@ class source {
 public:
   virtual ~source() = default;
   virtual void providers_of(const find_providers& wanted, const callback<peer_routes>& done) = 0;
+  /// Passes providers to `found` as they arrive. They may lack addresses.
+  virtual void stream_providers(const cid& block, const std::stop_token& /* stop */,
+                                const std::function<void(const peer_routes&)>& found, const callback<nothing>& done) {
+    providers_of({block}, [found, done](const result<peer_routes>& providers) {
+      found(providers.value_or({}));
+      done(nothing{});
+    });
+  }
   /// `name` is the peer's id in base36. Returns no route for an unknown peer.
   virtual void addresses_of(const std::string& name, const callback<peer_routes>& done) = 0;
   /// The caller validates the record. errc::not_found.
   virtual void record_of(const std::string& name, const callback<bytes>& done) = 0;
+  /// The same, but never from the source's own memory alone.
+  virtual void remote_record_of(const std::string& name, const callback<bytes>& done) { record_of(name, done); }
   /// Returns how many peers accepted it.
   virtual void publish(const announce& what, const callback<std::size_t>& done) = 0;
 };

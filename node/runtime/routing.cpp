@@ -46,6 +46,8 @@ routing_runtime::routing_runtime(api::ipfs_services& ipfs) : ipfs_{ipfs} {}
 
 routing_runtime::~routing_runtime() {
   ipfs_.fetcher->set_provider_finder({});
+  if (ipfs_.host)
+    ipfs_.host->set_peer_finder({});
   services->parts.router = routing::router_actor{}; // the actor system waits for every handle
 }
 
@@ -65,12 +67,18 @@ result<std::unique_ptr<routing_runtime>> routing_runtime::start(caf::actor_syste
   parts.names = {.own_name = std::bind_front(&routing::keyring::own_name, keys),
                  .create_key = std::bind_front(&routing::keyring::create, keys),
                  .remove_key = std::bind_front(&routing::keyring::remove, keys),
+                 .import_key = std::bind_front(&routing::keyring::import_key, keys),
+                 .export_key = std::bind_front(&routing::keyring::export_key, keys),
+                 .name_of_key = routing::name_of_private_key,
                  .canonical_name = routing::canonical_name,
                  .canonical_path = canonical_content_path,
                  .read_record = routing::read_record};
   WEIR_TRY(started->router_, routing::router::start(system, std::move(settings)));
   parts.router = started->router_->actor();
+  parts.warning = started->router_->warning();
   ipfs.fetcher->set_provider_finder(std::bind_front(&routing::router::find_origins, started->router_.get()));
+  if (ipfs.host)
+    ipfs.host->set_peer_finder(std::bind_front(&routing::router::find_addresses, started->router_.get()));
   return started;
 }
 

@@ -156,6 +156,8 @@ inline constexpr access_row http_rows[] = {
     {"DELETE /api/v1/names/{name}", "o"},
     {"GET /api/v1/name-keys", "o"},
     {"POST /api/v1/name-keys", "o"},
+    {"POST /api/v1/name-keys/import", "o"},
+    {"POST /api/v1/name-keys/{label}/export", "o"},
     {"DELETE /api/v1/name-keys/{label}", "o"},
     {"GET /api/v1/routing", "o"},
     {"GET /api/v1/routing/providers/{cid}", "o"},

@@ -189,8 +189,10 @@ task<chunk> pin_service::fetch_block(const request_context& c, const fetch_block
     co_return fail(errc::overloaded, "Too many single blocks are being fetched. Try again later.", {},
                    std::to_string(max_single_blocks));
   const scoped_stop stop;
-  auto work = [worker = parts_.worker, who = c.who, id = q.cid, token = stop.source.get_token()] {
-    return worker.fetch_one(id, who.owner, who.admin, token);
+  const auto read = q.read ? q.read : std::make_shared<network_read>();
+  auto work = [worker = parts_.worker, who = c.who, id = q.cid, read, source = stop.source] {
+    const std::stop_callback by_caller{read->stop, [either = source]() mutable { either.request_stop(); }};
+    return worker.fetch_one(id, who.owner, who.admin, *read, source.get_token());
   };
   ++single_blocks_;
   WEIR_AWAIT_RESULT(auto block, c.run_blocking(pool_lane::transfer, work));

@@ -6,6 +6,10 @@
 #include "messages/actors/ipfs.hpp"
 #include "messages/types/collections.hpp"
 
+namespace weir {
+struct network_read;
+}
+
 namespace weir::ipfs {
 
 // Pins
@@ -83,6 +87,7 @@ struct fetch_block_request {
   static constexpr auto service = service_ids::pins;
   using response = chunk;
   weir::cid cid;
+  std::shared_ptr<network_read> read{}; ///< the same for all blocks of a request; optional
 };
 
 // Public roots

@@ -1,11 +1,26 @@
 #pragma once
 // The services that keep routing records alive on the network: one for the public roots, and one for the stored IPNS
-// records. Each announces an item when it is committed, and all items at its start, when the DHT is joined, and at an
-// interval. After a failure that interval starts at a minute and doubles.
+// records. Each announces an item when it is committed, and sweeps over all items at its start, when the DHT is joined,
+// and at an interval. Items that failed are retried after a minute, and then at doubling intervals.
+//
+// A sweep goes through the roots in the order of their DHT positions, so that neighbours share a lookup. It starts
+// where the last one stopped, also after a restart, and wraps around.
 #include "actors/ipfs/routing/routing_parts.hpp"
 #include "actors/support/service/service.hpp"
 
 namespace weir::routing {
+
+struct announcer_status {
+  std::uint64_t waiting = 0;         ///< new items, and those that the current sweep has not reached
+  std::uint64_t failed = 0;          ///< items that wait for a retry
+  std::optional<unix_ms> last_sweep; ///< when the last complete one began, since the start
+  std::string last_error;            ///< empty once nothing waits for a retry
+};
+
+struct get_root_announcer_status {
+  static constexpr auto service = service_ids::root_announcer;
+  using response = announcer_status;
+};
 
 std::shared_ptr<service> make_root_announcer(const router_actor& router);
 std::shared_ptr<service> make_name_announcer(const router_actor& router);

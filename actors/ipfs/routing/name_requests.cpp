@@ -32,11 +32,23 @@ void publish_name_request::describe(schema::builder& f) {
       .in(schema::unit::seconds)
       .range(2, max_lifetime_s);
   f("ttl", ttl_s, "How long resolvers may cache it, 5m by default.").in(schema::unit::seconds).range(0, max_lifetime_s);
+  f("sequence", sequence, "The sequence number. The default is the one after the highest that the node or a peer has.");
 }
 
 void put_name_request::describe(schema::builder& f) {
   name_reference::describe(f);
   f("record", record, "The signed record.").required();
+}
+
+void import_name_key_request::describe(schema::builder& f) {
+  key_reference::describe(f);
+  f("secret", secret, "The Ed25519 private key, in the default format of `ipfs key export`.").required();
+}
+
+void exported_name_key::describe(schema::builder& f) {
+  f("label", label);
+  f("name", name, "The IPNS name that the key signs.");
+  f("secret", secret, "The private key, in the default format of `ipfs key export`.");
 }
 
 } // namespace weir::routing

@@ -41,6 +41,7 @@ struct publish_name_request {
   std::string key = "self"; ///< the label or the name of a key
   std::uint32_t lifetime_s = 48 * 3600, ttl_s = 300;
   bool balanced = false; ///< it came through `weir proxy`; the operation sets it
+  std::optional<std::uint64_t> sequence{};
   void describe(schema::builder& f);
 };
 
@@ -77,6 +78,24 @@ struct key_reference {
 struct create_name_key_request : key_reference {
   static constexpr auto service = service_ids::names;
   using response = key_view;
+};
+
+/// Importing the same key under the same label again restores its file.
+struct import_name_key_request : key_reference {
+  static constexpr auto service = service_ids::names;
+  using response = key_view;
+  schema::binary secret;
+  void describe(schema::builder& f);
+};
+
+struct exported_name_key : key_view {
+  schema::binary secret;
+  void describe(schema::builder& f);
+};
+
+struct export_name_key_request : key_reference {
+  static constexpr auto service = service_ids::names;
+  using response = exported_name_key;
 };
 
 struct remove_name_key_request : key_reference {

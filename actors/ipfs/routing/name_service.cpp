@@ -20,6 +20,7 @@ namespace name_rules {
 
 constexpr std::size_t max_names = 1024, max_label = 64;
 constexpr unsigned max_publish_attempts = 100;
+constexpr std::chrono::milliseconds sequence_check_retry = std::chrono::minutes{1};
 
 using stored_name = std::optional<stored<ipns_record>>;
 
@@ -53,6 +54,18 @@ result<transaction_builder> succeed_name(const records::reader& state, const sto
   return is_stored ? replace_name(state, current, record) : transaction_builder{};
 }
 
+result<std::uint64_t> next_sequence(const result<ipns_record>& on_network, const stored_name& own,
+                                    const std::optional<std::uint64_t>& chosen) {
+  if (!on_network && !own)
+    return chosen.value_or(0);
+  const auto highest = std::max(on_network ? on_network->sequence : 0, own ? own->value.sequence : 0);
+  const auto sequence = chosen.value_or(highest + 1);
+  if (sequence <= highest)
+    return fail(errc::precondition, "`sequence` must be higher than that of the newest record of this name.",
+                std::to_string(sequence), std::to_string(highest));
+  return sequence;
+}
+
 class name_service : public service {
 public:
   explicit name_service(routing_parts parts)
@@ -65,6 +78,8 @@ public:
     serve(&name_service::remove);
     serve(&name_service::list_keys);
     serve(&name_service::create_key);
+    serve(&name_service::import_key);
+    serve(&name_service::export_key);
     serve(&name_service::remove_key);
   }
 
@@ -77,6 +92,8 @@ private:
 
   /// A renewal, or a change that came first, leads to the next pass through its event.
   task<nothing> reconcile(const std::string& name) override {
+    if (unchecked_.contains(name))
+      WEIR_AWAIT_CHECK(check_sequence(name));
     WEIR_CO_TRY(const auto before, newest()->find<ipns_record>(name));
     if (!before)
       co_return nothing{};
@@ -101,6 +118,32 @@ private:
     co_return nothing{};
   }
 
+  /// Gives a record that was published without a network a higher sequence number if peers turn out to have a newer
+  /// one, as they do after a restore.
+  task<nothing> check_sequence(std::string name) {
+    const get_record request{name, false};
+    WEIR_AWAIT_RESULT(const auto known, ask(request_timeout, parts_.router, request));
+    WEIR_CO_TRY(const auto before, newest()->find<ipns_record>(name));
+    const auto published = unchecked_.find(name);
+    const bool is_current = before && published != unchecked_.end() && published->second == before->value.sequence;
+    if (is_current && !known && known.error().code != errc::not_found) {
+      mark_at(name, unix_ms{now().value + sequence_check_retry.count()});
+      co_return nothing{};
+    }
+    if (is_current && known && known->supersedes(before->value) && known->sequence < UINT64_MAX) {
+      auto raised = before->value;
+      raised.sequence = known->sequence + 1;
+      WEIR_AWAIT(const auto record, sign(raised));
+      bool is_stored = false;
+      WEIR_AWAIT_CHECK(
+          commit([&](const records::reader& state) { return succeed_name(state, before, record, is_stored); }));
+      if (!is_stored)
+        co_return nothing{};
+    }
+    unchecked_.erase(name);
+    co_return nothing{};
+  }
+
   /// Signs the record for a whole lifetime from now.
   task<ipns_record> sign(ipns_record record) const {
     record.expires = unix_ms{now().value + std::int64_t{1000} * record.lifetime_s};
@@ -112,20 +155,22 @@ private:
     crash_point("name.stored");
     WEIR_AWAIT_RESULT(const auto sent, ask(request_timeout, parts_.router, announce{{}, record}));
     auto view = name_view::of(record);
-    view.peers = sent ? sent->peers : 0;
+    view.peers = accepted_by(sent);
     co_return view;
   }
 
-  /// The sequence number continues from the newest record. The router asks the network only if none is stored.
+  /// The sequence number continues from the newest record. Peers can have a newer one than this node: after a restore,
+  /// or when the key is also used elsewhere.
   task<name_view> publish(const request_context& c, const publish_name_request& q) {
     WEIR_CO_TRY(const auto path, parts_.names.canonical_path(q.path));
     if (q.lifetime_s < 2)
       co_return fail(errc::invalid_argument, "`lifetime` must be at least 2 seconds.", std::to_string(q.lifetime_s));
     WEIR_AWAIT(const auto name, name_of_key(c, q));
-    WEIR_AWAIT_RESULT(const auto known, ask(request_timeout, parts_.router, get_record{name, false}));
+    const get_record request{name, false};
+    WEIR_AWAIT_RESULT(const auto known, ask(request_timeout, parts_.router, request));
     for (unsigned attempt = 0; attempt < max_publish_attempts; ++attempt) {
       WEIR_CO_TRY(const auto before, newest()->find<ipns_record>(name));
-      const auto sequence = std::max(known ? known->sequence + 1 : 0, before ? before->value.sequence + 1 : 0);
+      WEIR_CO_TRY(const auto sequence, next_sequence(known, before, q.sequence));
       WEIR_AWAIT(
           const auto record,
           sign({.name = name, .value = path, .sequence = sequence, .ttl_s = q.ttl_s, .lifetime_s = q.lifetime_s}));
@@ -133,6 +178,11 @@ private:
       WEIR_AWAIT_CHECK(
           c.commit([&](const records::reader& state) { return succeed_name(state, before, record, is_stored); }));
       if (is_stored) {
+        unchecked_.erase(name);
+        if (!known && known.error().code != errc::not_found && !q.sequence) {
+          unchecked_[name] = sequence;
+          mark(name);
+        }
         WEIR_AWAIT(auto view, announce_stored(record));
         co_return view;
       }
@@ -213,18 +263,59 @@ private:
   task<key_view> create_key(const request_context& c, const create_name_key_request& q) {
     WEIR_CO_CHECK(check_new_label(*newest(), q.label));
     WEIR_AWAIT(const auto name, run_blocking(pool_lane::file, parts_.names.create_key));
+    WEIR_AWAIT(auto key, list_key(c, q.label, name));
+    co_return key;
+  }
+
+  /// Two labels must not share a name, because removing either would delete the file of both.
+  status check_new_key(const records::reader& state, const std::string& label, const std::string& name) const {
+    std::string other;
+    WEIR_CHECK(state.each<ipns_key>([&](const stored<ipns_key>& key) {
+      if (key.value.name == name)
+        other = key.value.label;
+    }));
+    if (other.empty())
+      return check_new_label(state, label);
+    return other == label ? status{} : fail(errc::already_exists, "The node has this key under another label.", other);
+  }
+
+  /// Commits the record of a key whose file has been written.
+  task<key_view> list_key(const request_context& c, std::string label, std::string name) {
     crash_point("name.key_written");
     WEIR_AWAIT_CHECK(c.commit([&](const records::reader& state) -> result<transaction_builder> {
       transaction_builder t;
-      WEIR_TRY(const auto existing, state.find<ipns_key>(q.label));
+      WEIR_TRY(const auto existing, state.find<ipns_key>(label));
       if (existing && existing->value.name == name)
         return t;
-      WEIR_CHECK(check_new_label(state, q.label));
-      t.create(ipns_key{q.label, name, now()});
-      t.say(event_kind::name_key_created, name, operator_owner, {{"label", q.label}});
+      WEIR_CHECK(check_new_key(state, label, name));
+      t.create(ipns_key{label, name, now()});
+      t.say(event_kind::name_key_created, name, operator_owner, {{"label", label}});
       return t;
     }));
-    co_return key_view{q.label, name};
+    co_return key_view{label, name};
+  }
+
+  task<key_view> import_key(const request_context& c, const import_name_key_request& q) {
+    WEIR_CO_TRY(const auto name, parts_.names.name_of_key(q.secret.data));
+    WEIR_AWAIT(const auto own, run_blocking(pool_lane::file, parts_.names.own_name));
+    if (name == own)
+      co_return fail(errc::already_exists, "The node has this key under another label.", "self");
+    WEIR_CO_CHECK(check_new_key(*newest(), q.label, name));
+    WEIR_AWAIT_CHECK(run_blocking(pool_lane::file, std::bind_front(parts_.names.import_key, q.secret.data)));
+    WEIR_AWAIT(auto key, list_key(c, q.label, name));
+    co_return key;
+  }
+
+  task<exported_name_key> export_key(const request_context& /* c */, const export_name_key_request& q) {
+    if (q.label == "self")
+      co_return fail(errc::invalid_argument, "The key `self` is the node's identity. Copy the file swarm.key instead.");
+    WEIR_CO_TRY(const auto key, newest()->find<ipns_key>(q.label));
+    if (!key)
+      co_return no_such("IPNS key", q.label);
+    exported_name_key exported{{q.label, key->value.name}, {}};
+    WEIR_AWAIT(exported.secret.data,
+               run_blocking(pool_lane::file, std::bind_front(parts_.names.export_key, exported.name)));
+    co_return exported;
   }
 
   task<nothing> remove_key(const request_context& c, const remove_name_key_request& q) {
@@ -249,6 +340,8 @@ private:
   }
 
   routing_parts parts_;
+  /// The sequence numbers of the names that were published while no peer answered. A restart forgets them.
+  std::map<std::string, std::uint64_t> unchecked_;
 };
 
 } // namespace name_rules

@@ -14,7 +14,10 @@ struct name_functions {
   // These use files.
   std::function<result<std::string>()> own_name, create_key;
   std::function<status(const std::string& name)> remove_key;
+  std::function<status(const bytes& key)> import_key;
+  std::function<result<bytes>(const std::string& name)> export_key;
 
+  result<std::string> (*name_of_key)(const bytes& key) = nullptr;
   result<std::string> (*canonical_name)(std::string_view text) = nullptr;
   result<std::string> (*canonical_path)(std::string_view text) = nullptr; ///< a bare CID is in /ipfs
   result<ipns_record> (*read_record)(const std::string& name, const bytes& data, unix_ms now) = nullptr;
@@ -26,6 +29,7 @@ struct routing_parts {
   name_functions names;
   bool announces_roots = false; ///< the node has a DHT
   bool announces_names = false; ///< it has a DHT or a delegated router
+  std::string warning{};        ///< why peers of the public network cannot find the node, or empty
 };
 
 } // namespace weir::routing

@@ -55,7 +55,7 @@ struct peering_list {
   }
 
   status add(peer_address peer) const {
-    if (peer.addresses.empty() || peer.id == host->sample().id)
+    if (peer.id == host->sample().id)
       return fail(errc::invalid_argument,
                   "A peering entry needs the address of another peer, as in /ip4/192.0.2.1/tcp/4001/p2p/ID.", peer.id);
     WEIR_TRY(auto peers, read());

@@ -2,6 +2,7 @@
 
 #include "actors/holdings/pins.hpp"
 #include "actors/holdings/unpinned.hpp"
+#include "actors/ipfs/fetch_worker.hpp"
 #include "actors/ipfs/pins/requests.hpp"
 #include "node/operations/dag/codecs.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
@@ -30,9 +31,12 @@ result<std::optional<cid>> follow_to_link(const ipld::value& root, std::string_v
 
 } // namespace
 
-caller_blocks::caller_blocks(const context& c, bool may_fetch)
+caller_blocks::caller_blocks(const context& c, bool may_fetch, std::stop_token stop)
     : records_{c.node->commits.records}, ipfs_{c.node->ipfs}, scope_{c.who.owner, c.who.instance, c.who.admin},
-      may_fetch_{may_fetch} {}
+      network_{may_fetch ? std::make_shared<network_read>() : nullptr} {
+  if (network_)
+    network_->stop = std::move(stop);
+}
 
 task<nothing> caller_blocks::run(context c, step work) {
   if (!c.node->actors.retriever)
@@ -51,9 +55,10 @@ task<nothing> caller_blocks::run(context c, step work) {
       co_return outcome;
     if (search_failed_) // Its error would reveal that the block exists.
       co_return block_not_found(searched_);
-    if (!may_fetch_ || missing_.empty() || c.is_cancelled() || !requested_.insert(missing_).second)
+    if (!network_ || missing_.empty() || c.is_cancelled() || !requested_.insert(missing_).second)
       co_return outcome;
-    WEIR_AWAIT(const auto block, c.ask(ipfs::fetch_block_request{missing_}));
+    const ipfs::fetch_block_request request{missing_, network_};
+    WEIR_AWAIT(const auto block, c.ask(request));
     fetched_.put(missing_, *block);
   }
 }

@@ -7,6 +7,11 @@
 #include "node/operations/core/context.hpp"
 
 #include <set>
+#include <stop_token>
+
+namespace weir {
+struct network_read;
+}
 
 namespace weir::api {
 
@@ -21,8 +26,8 @@ class caller_blocks : public block_source, public std::enable_shared_from_this<c
 public:
   using step = std::function<status(caller_blocks&)>;
 
-  /// With `may_fetch`, any other block is requested from the network. It is not stored.
-  explicit caller_blocks(const context& c, bool may_fetch = false);
+  /// With `may_fetch`, any other block is requested from the network. It is not stored. `stop` ends such requests.
+  explicit caller_blocks(const context& c, bool may_fetch = false, std::stop_token stop = {});
 
   /// Runs `work` on the retriever's thread. If a block has to be retrieved first, `work` runs again, so it must be able
   /// to continue after an error.
@@ -53,9 +58,9 @@ private:
   std::optional<block_search> search_; ///< for `searched_`
   bool search_failed_ = false;
 
-  bool may_fetch_;
-  cid missing_;             ///< the block that the last attempt could not read
-  std::set<cid> requested_; ///< from the network, for the current step
+  std::shared_ptr<network_read> network_; ///< null if nothing may be fetched
+  cid missing_;                           ///< the block that the last attempt could not read
+  std::set<cid> requested_;               ///< from the network, for the current step
   block_cache fetched_{8 << 20};
 };
 

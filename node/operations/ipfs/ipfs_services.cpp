@@ -8,6 +8,7 @@
 #include "storage/blocks/block_store.hpp"
 
 #include <array>
+#include <sstream>
 
 namespace weir::api {
 
@@ -44,6 +45,30 @@ result<libp2p::host_options> host_options_of(const node_options& options) {
   chosen.limits.max_connections = options.swarm_connections;
   if (options.cluster.create) // a transaction of 16 MiB may be on its way in both directions
     chosen.limits.max_peer_memory = 96U << 20U;
+  return chosen;
+}
+
+/// The saved peers are one local record, of multiaddrs that are separated by spaces. Losing it does no harm.
+libp2p::bootstrap_options bootstrap_options_of(const std::vector<libp2p::peer_info>& peers,
+                                               const std::shared_ptr<records::record_store>& store) {
+  static constexpr const char *table = "saved-peers", *key = "addresses";
+  libp2p::bootstrap_options chosen{peers};
+  std::istringstream words{store->local_find(table, key).value_or(std::nullopt).value_or("")};
+  for (std::string word; words >> word;)
+    if (const auto peer = libp2p::peer_info::parse(word))
+      chosen.saved_peers.push_back(*peer);
+  chosen.save = [store](const std::vector<libp2p::peer_info>& saved) {
+    std::string text;
+    for (const auto& peer : saved)
+      for (const auto& address : peer.texts())
+        text += address + " ";
+    const records::local_mutation row{table, key, text};
+    if (const auto written = store->local_write({&row, 1}, records::durability::lazy); !written)
+      spdlog::debug("cannot save the peers for the next start: {}", to_string(written.error()));
+  };
+  chosen.on_failure = [](const libp2p::peer_id& peer, const error& why) {
+    spdlog::warn("cannot connect to the bootstrap peer {}: {}", peer.text(), to_string(why));
+  };
   return chosen;
 }
 
@@ -86,7 +111,6 @@ result<std::shared_ptr<ipfs_services>> ipfs_services::start(const node_options& 
   ipfs::fetcher_options fetching;
   fetching.host = self->host.get();
   fetching.bitswap = self->bitswap.get();
-  fetching.peering = self->peering.get();
   fetching.gateways = options.fetch_gateways;
   fetching.private_origins = options.private_origins;
   fetching.limits.max_bytes = options.max_fetch_size;
@@ -113,17 +137,15 @@ status ipfs_services::start_host(const node_options& options) {
     if (const auto listener = peer_listener_.exchange({}))
       (*listener)();
   });
-  for (const auto& peer : bootstrap_peers)
-    host->connect(peer, libp2p::address_scope::any, [id = peer.id](const status& connected) {
-      if (!connected && connected.error().code != errc::shutting_down)
-        spdlog::warn("cannot connect to the bootstrap peer {}: {}", id.text(), to_string(connected.error()));
-    });
+  if (!bootstrap_peers.empty())
+    bootstrapper_ = std::make_unique<libp2p::bootstrapper>(*host, bootstrap_options_of(bootstrap_peers, records_));
   return {};
 }
 
 void ipfs_services::stop() {
   if (fetcher)
     fetcher->stop();
+  bootstrapper_.reset();
   peering.reset();
   bitswap.reset();
   host.reset();
@@ -214,7 +236,7 @@ ipfs::swarm_sample ipfs_services::sample() {
 
 void ipfs_services::connect(const ipfs::peer_address& peer, std::function<void(const status&)> done) {
   const auto info = peer_info_of(peer);
-  info ? host->connect(*info, libp2p::address_scope::any, std::move(done)) : done(info.error());
+  info ? host->dial(*info, {.find_addresses = true}, std::move(done)) : done(info.error());
 }
 
 bool ipfs_services::disconnect(const std::string& id) {

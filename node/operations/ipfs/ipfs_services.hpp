@@ -6,6 +6,7 @@
 #include "actors/ipfs/swarm/swarm_host.hpp"
 #include "adapters/ipfs/network_fetcher.hpp"
 #include "adapters/libp2p/bitswap/bitswap.hpp"
+#include "adapters/libp2p/host/bootstrapper.hpp"
 #include "adapters/libp2p/host/peering.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
 
@@ -74,6 +75,7 @@ private:
 
   std::shared_ptr<records::record_store> records_;
   std::set<libp2p::peer_id> allowed_;
+  std::unique_ptr<libp2p::bootstrapper> bootstrapper_; ///< null without bootstrap peers
   bool private_origins_ = false;
   mutable std::mutex identity_mutex_; ///< keeps two threads from creating the identity file
   mutable std::atomic<std::shared_ptr<const own_peer>> self_;

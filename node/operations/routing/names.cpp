@@ -25,7 +25,15 @@ task<name_view> publish(const context& c, const routing::publish_name_request& q
 }
 
 task<name_view> get(const context& c, const get_request& q) {
-  return c.node->routing->ask(c, routing::get_record{q.name, false}).map(name_view::of);
+  routing::get_record request{q.name, false};
+  WEIR_AWAIT_RESULT(auto record, c.node->routing->ask(c, request));
+  if (!record && record.error().code == errc::unreachable) { // The node itself may have one.
+    request.use_cache = true;
+    WEIR_AWAIT_RESULT(record, c.node->routing->ask(c, request));
+  }
+  if (!record)
+    co_return record.error();
+  co_return name_view::of(*record);
 }
 
 task<resolution> resolve(const context& c, const resolve_request& q) {
@@ -59,6 +67,10 @@ operations table() {
       define<list_keys>("names.keys.list", "GET /name-keys", allow::admin, "List the IPNS keys."),
       define<routing::create_name_key_request>("names.keys.create", "POST /name-keys", allow::admin,
                                                "Create an IPNS key.", {.status = 201}),
+      define<routing::import_name_key_request>("names.keys.import", "POST /name-keys/import", allow::admin,
+                                               "Import an IPNS key.", {.status = 201}),
+      define<routing::export_name_key_request>("names.keys.export", "POST /name-keys/{label}/export", allow::admin,
+                                               "Export the private key of an IPNS name.", {.secret = true}),
       define<routing::remove_name_key_request>(
           "names.keys.remove", "DELETE /name-keys/{label}", allow::admin,
           "Delete an IPNS key and its record. Its name can never be published again."),

@@ -1,5 +1,6 @@
 // Finding providers and peers, and announcing public roots.
 #include "actors/ipfs/records/public_roots.hpp"
+#include "actors/ipfs/routing/announcer.hpp"
 #include "actors/ipfs/routing/name_requests.hpp"
 #include "node/operations/routing/routing_services.hpp"
 
@@ -15,17 +16,31 @@ struct route_view : routing::peer_route {
 };
 
 struct status_view : routing::router_status {
+  routing::announcer_status roots{};
+  std::string warning{};
   void describe(schema::builder& f) {
     f("dht", dht, "The node's role in the public DHT.").one_of("off client server");
     f("publicPeers", public_peers, "Peers in the routing table of the public DHT.");
     f("localPeers", local_peers, "Peers in the routing table of the DHT on private addresses.");
     f("routers", routers);
     f("ipni", indexers);
+    f("rootsWaiting", roots.waiting, "Public roots that are due to be announced.");
+    f("rootsFailed", roots.failed, "Public roots whose announcement failed and will be retried, up to 4096.");
+    f("lastSweep", roots.last_sweep, "When the last complete pass over the public roots began.").omit_empty();
+    f("lastError", roots.last_error, "Why the last of those announcements failed.").omit_empty();
+    f("warning", warning, "Why peers of the public network cannot find this node.").omit_empty();
   }
 };
 
 task<status_view> show(const context& c, const no_request&) {
-  return c.node->routing->ask(c, routing::get_status{}).map(as_view<status_view>{});
+  WEIR_AWAIT(const auto current, c.node->routing->ask(c, routing::get_status{}));
+  status_view view{current};
+  view.warning = c.node->routing->parts.warning;
+  if (c.node->routing->parts.announces_roots) {
+    WEIR_AWAIT_RESULT(const auto roots, c.ask(routing::get_root_announcer_status{})); // It may not have started yet.
+    view.roots = roots.value_or({});
+  }
+  co_return view;
 }
 
 struct providers_request {

@@ -17,6 +17,8 @@ struct names_service : ipfs_fixture {
     ipfs_fixture::dress(parts);
     router = sys.spawn([this]() -> caf::behavior {
       return {[this](const routing::get_record&) -> caf::result<ipns_record> {
+                if (!has_peers)
+                  return to_caf(fail(errc::unreachable));
                 if (!on_network)
                   return to_caf(fail(errc::not_found));
                 return *on_network;
@@ -94,6 +96,25 @@ TEST_F(names_service, repeats_a_failed_announcement_with_back_off_and_when_the_d
   caf::anon_send(join_listener, atom::wake_v);
   run();
   EXPECT_EQ(announcements.size(), 2U);
+}
+
+TEST_F(names_service, raises_the_sequence_of_a_record_that_was_published_without_a_network) {
+  has_peers = false;
+  on_network = ipns_record{.value = "/ipfs/old", .sequence = 7};
+  EXPECT_EQ(request(routing::publish_name_request{"/ipfs/a"}).value_or({.sequence = 1}).sequence, 0U);
+  has_peers = true;
+  elapse(std::chrono::minutes{1});
+  ASSERT_FALSE(announcements.empty());
+  EXPECT_EQ(announcements.back().sequence, 8U);
+  EXPECT_EQ(announcements.back().value, "/ipfs/a");
+
+  // A newer record from elsewhere is not overridden without a request.
+  on_network->sequence = 20;
+  restart();
+  elapse(std::chrono::hours{25});
+  EXPECT_EQ(get<ipns_record>("k51self").sequence, 8U);
+  EXPECT_EQ(request(routing::publish_name_request{.path = "/ipfs/b", .sequence = 20}).error().code, errc::precondition);
+  EXPECT_EQ(request(routing::publish_name_request{.path = "/ipfs/b", .sequence = 30}).value_or({}).sequence, 30U);
 }
 
 TEST_F(names_service, removes_a_key_with_its_file_and_its_record) {

@@ -1,4 +1,6 @@
 #include "actors/ipfs/pins/requests.hpp"
+#include "actors/ipfs/routing/announcer.hpp"
+#include "storage/hash/digest.hpp"
 #include "tests/actors/ipfs/ipfs_fixture.hpp"
 
 namespace weir::test {
@@ -7,15 +9,19 @@ namespace {
 struct root_announcer : ipfs_fixture {
   std::vector<cid> announced_roots;
   bool has_peers = true;
+  cid refused_in_public;
+  std::size_t max_announcements = SIZE_MAX;
   caf::actor router;
 
   void dress(tree_parts& parts) override {
     ipfs_fixture::dress(parts);
     router = sys.spawn([this]() -> caf::behavior {
       return {[this](const routing::announce& q) -> caf::result<routing::announced> {
-                if (!has_peers)
+                if (!has_peers || announced_roots.size() >= max_announcements)
                   return to_caf(fail(errc::unreachable));
                 announced_roots.push_back(q.cid);
+                if (q.cid == refused_in_public)
+                  return to_caf(routing::partial_announcement(1));
                 return routing::announced{1};
               },
               [](const routing::watch_joins&) {}};
@@ -57,6 +63,41 @@ TEST_F(root_announcer, repeats_a_failed_announcement_after_a_minute) {
   EXPECT_TRUE(announced_roots.empty());
   elapse(std::chrono::seconds{1});
   EXPECT_EQ(announced_roots, std::vector{root});
+}
+
+TEST_F(root_announcer, retries_only_the_root_that_the_public_dht_did_not_take_and_reports_it) {
+  publish();
+  const auto refused = refused_in_public = publish();
+  publish();
+  restart();
+  const auto shown = request(routing::get_root_announcer_status{}).value_or({});
+  EXPECT_EQ(shown.failed, 1U);
+  EXPECT_FALSE(shown.last_error.empty());
+  announced_roots.clear();
+  refused_in_public = {};
+  elapse(std::chrono::minutes{1});
+  elapse(std::chrono::hours{1});
+  EXPECT_EQ(announced_roots, std::vector{refused});
+  EXPECT_EQ(request(routing::get_root_announcer_status{}).value_or({.failed = 1}).failed, 0U);
+}
+
+TEST_F(root_announcer, sweeps_in_the_order_of_the_dht_and_continues_after_a_restart) {
+  std::vector<cid> roots(150);
+  std::ranges::generate(roots, [this] { return publish(); });
+  std::ranges::sort(roots, {}, [](const cid& root) { return sha2_256(root.multihash()); });
+  const auto batch_of = [](const std::vector<cid>& all, std::ptrdiff_t first) {
+    return std::set(all.begin() + first, all.begin() + first + 64);
+  };
+  announced_roots.clear();
+  max_announcements = 64;
+  restart();
+  EXPECT_EQ(std::set(announced_roots.begin(), announced_roots.end()), batch_of(roots, 0));
+  EXPECT_EQ(request(routing::get_root_announcer_status{}).value_or({}).waiting, 22U);
+  announced_roots.clear();
+  max_announcements = SIZE_MAX;
+  restart();
+  ASSERT_EQ(announced_roots.size(), roots.size());
+  EXPECT_EQ(batch_of(announced_roots, 0), batch_of(roots, 64));
 }
 
 } // namespace
