@@ -113,7 +113,7 @@ def blocks_and_dags(rpc: Rpc) -> None:
     same(rpc("dag/resolve", node + "/a/n"), [{"Cid": {"/": node}, "RemPath": "a/n"}])
     same(rpc.raw("cat", node + "/a/link"), b"leaf")
     same(read_blocks(rpc.raw("dag/export", node))[1:], [leaf])
-    same(rpc("block/rm", key), [{"Hash": key, "Error": ""}])
+    same(rpc("block/rm", key), [{"Hash": key}])
     rpc.refused(500, "block/get", key)
 
     leaf = block(RAW, b"comes later")

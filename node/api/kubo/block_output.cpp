@@ -101,7 +101,7 @@ void append(body_part& part, std::string_view text) {
 }
 
 void send_blocks(const command& c, const block_output::producer& produce) {
-  block_output::read_part(c, std::make_shared<caller_blocks>(c.http, c.may_fetch),
+  block_output::read_part(c, std::make_shared<caller_blocks>(c.http, c.may_fetch, c.timed_out),
                           std::make_shared<block_output::step_state>(block_output::step_state{produce}));
 }
 
@@ -129,7 +129,7 @@ task<std::vector<cid>> resolve_arguments(const command& c) {
     }
     return {};
   };
-  WEIR_AWAIT_CHECK(std::make_shared<caller_blocks>(c.http, c.may_fetch)->run(c.http, step));
+  WEIR_AWAIT_CHECK(std::make_shared<caller_blocks>(c.http, c.may_fetch, c.timed_out)->run(c.http, step));
   co_return *ids;
 }
 

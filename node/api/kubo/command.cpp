@@ -81,6 +81,23 @@ result<std::int64_t> command::number(std::string_view name, std::int64_t absent,
   return value;
 }
 
+result<std::optional<double>> command::seconds(std::string_view name, std::string_view alias) const {
+  static const std::map<std::string, double> units{{"ns", 1e-9}, {"us", 1e-6}, {"µs", 1e-6}, {"ms", 1e-3},
+                                                   {"s", 1},     {"m", 60},    {"h", 3600},  {"d", 86400}};
+  const auto text = option(name, alias).value_or("");
+  double total = 0;
+  for (auto rest = text == "0" ? "" : text; !rest.empty();) {
+    const auto digits = std::min(rest.find_first_not_of("0123456789."), rest.size());
+    const auto end = std::min(rest.find_first_of("0123456789.", digits), rest.size());
+    const auto unit = units.find(rest.substr(digits, end - digits));
+    if (digits == 0 || unit == units.end())
+      return invalid_option(name, "a duration such as 1h30m", text);
+    total += std::strtod(rest.substr(0, digits).c_str(), nullptr) * unit->second;
+    rest.erase(0, end);
+  }
+  return text.empty() ? std::nullopt : std::optional{std::min(total, double{UINT32_MAX})};
+}
+
 void command::finish(http::owned_bytes rest) const {
   if (!http.x->begun())
     return http.x->respond({200, response_fields(sends_bytes), std::move(rest)});

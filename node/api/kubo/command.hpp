@@ -4,6 +4,8 @@
 #include "adapters/json/build.hpp"
 #include "node/api/core/http_call.hpp"
 
+#include <stop_token>
+
 namespace weir::api::kubo {
 
 /// Writes CIDs as the `cid-base` option asks. Any thread may use it.
@@ -22,10 +24,13 @@ struct command {
   bool may_fetch = false;       ///< missing blocks may be fetched from the network
   std::shared_ptr<void> slot{}; ///< counts this call as running
   bool cluster_errors = false;  ///< errors have the form and the statuses of ipfs-cluster's API
+  std::stop_token timed_out{};  ///< by the option `timeout`, after which the call has been answered
 
   std::optional<std::string> option(std::string_view name, std::string_view alias = {}) const;
   result<bool> flag(std::string_view name, bool absent = false, std::string_view alias = {}) const;
   result<std::int64_t> number(std::string_view name, std::int64_t absent, std::string_view alias = {}) const;
+  /// Reads a duration such as "1h30m" or "1.5h", in seconds. Nothing if the option is absent.
+  result<std::optional<double>> seconds(std::string_view name, std::string_view alias = {}) const;
 
   /// Sends the rest of the response.
   void finish(http::owned_bytes rest) const;

@@ -89,29 +89,20 @@ task<json::value> list_peering(const command& c) {
 /// Reads an option such as "1h30m" or "1.5h" in whole seconds.
 result<std::uint32_t> seconds_of(const command& c, std::uint32_t absent, std::string_view name,
                                  std::string_view alias = {}) {
-  static const std::map<std::string, double> units{{"ns", 1e-9}, {"us", 1e-6}, {"ms", 1e-3}, {"s", 1},
-                                                   {"m", 60},    {"h", 3600},  {"d", 86400}};
-  const auto text = c.option(name, alias).value_or("");
-  double seconds = 0;
-  for (auto rest = text == "0" ? "" : text; !rest.empty();) {
-    const auto digits = std::min(rest.find_first_not_of("0123456789."), rest.size());
-    const auto end = std::min(rest.find_first_of("0123456789.", digits), rest.size());
-    const auto unit = units.find(rest.substr(digits, end - digits));
-    if (digits == 0 || unit == units.end())
-      return fail(errc::invalid_argument, "The option `" + std::string{name} + "` must be a duration such as 1h30m.",
-                  text);
-    seconds += std::strtod(rest.substr(0, digits).c_str(), nullptr) * unit->second;
-    rest.erase(0, end);
-  }
-  return text.empty() ? absent : static_cast<std::uint32_t>(std::llround(std::min(seconds, double{UINT32_MAX})));
+  WEIR_TRY(const auto seconds, c.seconds(name, alias));
+  return seconds ? static_cast<std::uint32_t>(std::llround(*seconds)) : absent;
 }
 
 task<json::value> publish(const command& c) {
   routing::publish_name_request request{c.arguments[0], c.option("key", "k").value_or("self")};
   WEIR_CO_TRY(request.lifetime_s, seconds_of(c, request.lifetime_s, "lifetime", "t"));
   WEIR_CO_TRY(request.ttl_s, seconds_of(c, request.ttl_s, "ttl"));
-  if (c.option("sequence"))
-    co_return fail(errc::unsupported, "`name publish` chooses the sequence number itself. Remove `--sequence`.");
+  if (c.option("sequence")) {
+    WEIR_CO_TRY(const auto sequence, c.number("sequence", 0));
+    if (sequence < 0)
+      co_return fail(errc::invalid_argument, "The option `sequence` must not be negative.");
+    request.sequence = static_cast<std::uint64_t>(sequence);
+  }
   WEIR_AWAIT(const auto record, call(c.http, request));
   co_return json::object({{"Name", record.name}, {"Value", record.value}});
 }

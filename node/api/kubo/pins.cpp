@@ -226,8 +226,10 @@ task<std::string> remove_blocks(const command& c) {
     WEIR_CO_TRY(const auto pinned, own_pin(c, id));
     const bool gone = force || std::ranges::binary_search(deleted, cid::v1(codec::raw, id.multihash()));
     const auto problem = pinned ? "pinned via " + pinned->cid.text() : gone ? "" : "unpinned block not found";
-    if (!quiet || !problem.empty())
+    if (!problem.empty()) // Some clients take any member `Error` for a failure.
       lines += json_line(json::object({{"Hash", c.encode(id)}, {"Error", problem}}));
+    else if (!quiet)
+      lines += json_line(json::object({{"Hash", c.encode(id)}}));
   }
   co_return lines;
 }

@@ -11,14 +11,17 @@ std::string mode_of(const pin_request& request) {
   return request.recursive ? "recursive" : "direct";
 }
 
-/// Cancels the fetch if the client disconnects while the result exists.
-std::shared_ptr<std::string> cancel_on_close(const command& c, const std::string& id) {
-  auto awaited = std::make_shared<std::string>(id);
+/// Cancels the fetch if the client disconnects or the call times out while the result exists.
+std::shared_ptr<void> cancel_on_close(const command& c, const std::string& id) {
   context owner{c.http.who, c.http.node, c.http.self};
   owner.who.token_hash.clear(); // The end of the token also closes the connection.
-  c.http.x->on_close([owner, weak = std::weak_ptr{awaited}] {
-    if (const auto fetch = weak.lock())
-      std::ignore = call(owner, ipfs::remove_fetch_request{{*fetch}}); // If this fails, the fetch runs to its end.
+  const std::function<void()> cancel = [owner, id] {
+    std::ignore = call(owner, ipfs::remove_fetch_request{{id}}); // If this fails, the fetch runs to its end.
+  };
+  auto awaited = std::make_shared<std::stop_callback<std::function<void()>>>(c.timed_out, cancel);
+  c.http.x->on_close([cancel, weak = std::weak_ptr{awaited}] {
+    if (!weak.expired())
+      cancel();
   });
   c.http.x->close_on_eof();
   return awaited;

@@ -59,6 +59,33 @@ result<std::shared_ptr<void>> take_slot(const std::shared_ptr<running_calls>& ru
   return std::shared_ptr<void>{nullptr, [running, place = running->insert(owner)](void*) { running->erase(place); }};
 }
 
+/// Applies the option `timeout`. The timer does nothing once the last copy of the command has gone.
+status start_timeout(command& c, const command_definition& definition) {
+  struct timed_call {
+    command call;
+    std::stop_source expired{};
+  };
+  WEIR_TRY(const auto seconds, c.seconds("timeout"));
+  if (seconds.value_or(0) <= 0)
+    return {};
+  const auto timed = std::make_shared<timed_call>(timed_call{c});
+  c.slot = timed;
+  c.timed_out = timed->expired.get_token();
+  const auto time = std::chrono::ceil<std::chrono::milliseconds>(std::chrono::duration<double>{*seconds});
+  run_after(c.http.self, c.http.node->commits.timer, time,
+            [weak = std::weak_ptr{timed}, reads_body = definition.body == body_use::stream] {
+              const auto running = weak.lock();
+              if (!running || !running->call.http.x->open())
+                return;
+              if (reads_body || running->call.http.x->begun()) // Only a broken connection stops those.
+                running->call.http.x->abort();
+              else
+                running->call.fail(fail(errc::timeout, "context deadline exceeded")); // Clients look for these words.
+              running->expired.request_stop();
+            });
+  return {};
+}
+
 result<cid_encoder> encoder_of(const command& c) {
   static const std::map<std::string, multibase> bases{
       {"base16", multibase::base16}, {"base32", multibase::base32},       {"base32upper", multibase::base32_upper},
@@ -138,6 +165,7 @@ status start(command& c, const access_rules& rules, const command_overrides& ove
   c.http.balanced = is_balanced(request);
   c.http.has_waited_for_log = true; // in `with_cluster_sync`
   c.sends_bytes = definition->sends_bytes;
+  WEIR_CHECK(start_timeout(c, *definition));
   std::ranges::copy(request.params.all("arg"), std::back_inserter(c.arguments));
   const auto boundary = http::multipart_boundary(request.header("Content-Type").value_or(""));
   if (!boundary && definition->body == body_use::small_file)

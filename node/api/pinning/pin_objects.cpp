@@ -7,6 +7,7 @@
 #include "messages/types/times.hpp"
 #include "node/api/pinning/pin_filter.hpp"
 #include "node/operations/core/call.hpp"
+#include "node/operations/ipfs/ipfs_services.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
 #include "node/operations/ipfs/requests.hpp"
 
@@ -63,10 +64,8 @@ result<ipfs::pin_object_fields> parse_pin_object(const json::value& body) {
     return fail(errc::invalid_argument, "`name` must be a string.");
   pin.name = body["name"].text;
   const auto& origins = body["origins"];
-  if (!origins.is_null()
-      && (!origins.is_array() || origins.items.size() > max_origins
-          || !std::ranges::all_of(origins.items, &json::value::is_string)))
-    return fail(errc::invalid_argument, "`origins` must be a list of at most 20 multiaddrs.");
+  if (!origins.is_null() && (!origins.is_array() || !std::ranges::all_of(origins.items, &json::value::is_string)))
+    return fail(errc::invalid_argument, "`origins` must be a list of multiaddrs.");
   for (const auto& origin : origins.items)
     pin.origins.push_back(origin.text);
   if (body.has("meta")) {
@@ -75,6 +74,17 @@ result<ipfs::pin_object_fields> parse_pin_object(const json::value& body) {
       pin.meta.emplace_back(key, value);
   }
   return pin;
+}
+
+/// The specification allows 20 origins, but Kubo sends all of its addresses. Those that a fetch can use are kept first.
+void limit_origins(const context& c, std::vector<std::string>& origins) {
+  if (origins.size() <= max_origins)
+    return;
+  std::ranges::stable_partition(origins, [&c](const std::string& text) {
+    const auto parsed = ipfs::origin::parse(text);
+    return parsed && parsed->is_dialable() && c.node->ipfs->check_origin(text, c.who.admin);
+  });
+  origins.resize(max_origins);
 }
 
 /// A `meta.collection` that names no collection of the caller is ordinary metadata.
@@ -128,6 +138,7 @@ result<std::string> entry_path(const std::string& dir, const std::string& name) 
 task<json::value> add_pin_object(const context& c, const json::value& body, const std::string& replaces,
                                  bool overwrite) {
   WEIR_TRY(auto pin, parse_pin_object(body));
+  limit_origins(c, pin.origins);
   WEIR_CHECK(read_collection(c, body["meta"], pin));
   pin.overwrite = overwrite;
   return replaces.empty() ? call_for_status(c, ipfs::add_pin_object_request{pin})

@@ -1,0 +1,150 @@
+#!/usr/bin/env python3
+"""A node among other peers: reads over Kubo's RPC, providers without addresses, timeouts, and restored names."""
+import contextlib
+import http.server
+import json
+import pathlib
+import random
+import shutil
+import threading
+import urllib.request
+from collections.abc import Callable, Iterator
+
+from harness import DEADLINE, check, run_tests
+from ipfs_test import NOWHERE, await_peers, unknown_peer_id
+from kubo_rpc_test import Rpc, same
+from routing_test import wait_until
+from swarm import Json, SwarmNode, swarm_node
+
+KUBO = ("--kubo-api", "127.0.0.1:0")
+
+
+@contextlib.contextmanager
+def router(answer: Callable[[str], list[Json]]) -> Iterator[tuple[str, list[str]]]:
+    """A delegated router. Yields its URL and the paths that it was asked for."""
+    asked: list[str] = []
+
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            asked.append(self.path)
+            self.send_response(200)
+            self.end_headers()
+            self.wfile.write(json.dumps({"Peers" if "/peers/" in self.path else "Providers": answer(self.path)}).encode())
+
+        def log_message(self, *_: object) -> None:
+            pass
+
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
+        threading.Thread(target=server.serve_forever, args=[0.05], daemon=True).start()
+        yield f"http://127.0.0.1:{server.server_port}", asked
+        server.shutdown()
+
+
+def join(node: SwarmNode) -> None:
+    wait_until(node.process, "the node has joined", lambda: node.api.get("/api/v1/routing")["localPeers"])
+
+
+def a_read_keeps_its_provider_and_reads_ahead(folder: pathlib.Path) -> None:
+    data = random.Random(1).randbytes(400 * 2048)
+    with swarm_node(folder / "holder", "--dht", "off", *KUBO) as holder:
+        root = Rpc(holder)("add", files={"file": data}, chunker="size-2048", cid_version=1)[0]["Hash"]
+
+        def answer(path: str) -> list[Json]:
+            """Only the root has a provider, and its record has no address."""
+            if "/peers/" in path:
+                return [{"ID": holder.id, "Addrs": [holder.address]}]
+            return [{"ID": holder.id, "Addrs": []}] if root in path else []
+
+        with router(answer) as (url, asked), swarm_node(folder / "reader", "--dht", "off", "--routers", url, *KUBO) as reader:
+            same(Rpc(reader).raw("cat", root), data)
+            check(len(asked) < 10, f"the router was asked {len(asked)} times")
+            sent = holder.traffic("blocksSent")
+            same(Rpc(reader).raw("cat", root, offset=5000, length=10 * 2048), data[5000:5000 + 10 * 2048])
+            needed = 2 + 11
+            wait_until(holder.process, "blocks are read ahead", lambda: holder.traffic("blocksSent") > sent + needed)
+        with router(answer) as (url, _), swarm_node(folder / "other", "--dht", "off", "--routers", url) as other:
+            other("swarm", "connect", f"/p2p/{holder.id}")
+            other("swarm", "connect", f"/p2p/{unknown_peer_id()}", expect=1)
+        with router(answer) as (url, _), swarm_node(folder / "other", "--dht", "off", "--routers", url) as other:
+            other("peering", "add", f"/p2p/{holder.id}")
+            await_peers(other, lambda sample: [peer["id"] for peer in sample["items"]] == [holder.id])
+
+
+def the_option_timeout_ends_a_command_and_its_fetch(folder: pathlib.Path) -> None:
+    with swarm_node(folder / "node", "--fetch-timeout", 3600, *KUBO) as node:
+        rpc = Rpc(node)
+        for _ in range(34):  # more than the single blocks that can be fetched at once
+            same(rpc.refused(500, "block/stat", NOWHERE, timeout="30ms"), "context deadline exceeded")
+        for command in ("cat", "pin/add"):
+            same(rpc.refused(500, command, NOWHERE, timeout="1s"), "context deadline exceeded")
+        node.watch.wait_for(lambda event: event["kind"] == "fetch.removed")
+        rpc.refused(400, "cat", NOWHERE, timeout="soon")
+        added = rpc("add", files={"file": b"in time"}, timeout="1h")[0]["Hash"]
+        same(rpc.raw("cat", added, timeout="1h"), b"in time")
+
+
+def the_pinning_service_keeps_the_origins_that_it_can_dial(folder: pathlib.Path) -> None:
+    (folder / "file").write_bytes(b"from a node with many addresses")
+    with swarm_node(folder / "holder", "--dht", "off") as holder, swarm_node(folder / "node", "--private-origins") as node:
+        root = holder("add", folder / "file", "--public")[0]["cid"]
+        origins = [f"/ip4/127.0.0.1/udp/{port}/quic-v1/p2p/{holder.id}" for port in range(1, 50)] + [holder.address]
+        token = node.api.post("/api/v1/tokens", {"name": "laptop"})["token"]
+        request = urllib.request.Request(f"{node.api.base}/pinning/pins", json.dumps({"cid": root, "origins": origins}).encode(),
+                                         {"Authorization": f"Bearer {token}", "Content-Type": "application/json"})
+        with urllib.request.urlopen(request, timeout=DEADLINE) as response:
+            kept = json.load(response)["pin"]["origins"]
+        same((len(kept), kept[0]), (20, holder.address))
+        node.watch.wait_for(lambda event: event["kind"] == "fetch.done")
+
+
+def a_name_continues_after_a_restore_and_on_another_node(folder: pathlib.Path) -> None:
+    key = folder / "blog.key"
+    with swarm_node(folder / "hub") as hub:
+        options = ("--bootstrap", hub.address, "--dht", "client")
+
+        def publish(node: SwarmNode, *more: object) -> int:
+            join(node)
+            record = node("name", "publish", NOWHERE, "--key", "blog", *more)[0]
+            same(record["peers"], 1)
+            return record["sequence"]
+
+        with swarm_node(folder / "node", *options) as node:
+            name = node("name", "key", "new", "blog")[0]["name"]
+            same(publish(node), 0)
+            node("name", "key", "export", "blog", key)
+            same((key.read_bytes(), key.stat().st_mode & 0o777), ((folder / f"node/ipns/{name}.key").read_bytes(), 0o600))
+            node("name", "key", "export", "blog", key, expect=1)
+            node("name", "key", "export", "self", folder / "self.key", expect=1)
+        shutil.copytree(folder / "node", folder / "copy", ignore=shutil.ignore_patterns("reserve", "*.sock"))
+        with swarm_node(folder / "node", *options) as node:
+            same(publish(node, "--sequence", 5), 5)
+        with swarm_node(folder / "copy", *options) as restored:
+            same(publish(restored), 6)
+            restored("name", "publish", NOWHERE, "--key", "blog", "--sequence", 6, expect=1)
+        with swarm_node(folder / "new", *options) as new:
+            for wrong in (b"", key.read_bytes()[:-1], b"\x08\x00\x12" + bytes(1200), (folder / "new/swarm.key").read_bytes()):
+                (folder / "wrong").write_bytes(wrong)
+                new("name", "key", "import", "blog", folder / "wrong", expect=1)
+            for _ in range(2):
+                same(new("name", "key", "import", "blog", key)[0]["name"], name)
+            new("name", "key", "import", "second", key, expect=1)
+            same(publish(new), 7)
+
+
+def a_node_without_a_public_address_says_so(folder: pathlib.Path) -> None:
+    (folder / "file").write_bytes(b"public")
+    with swarm_node(folder / "hub") as hub:
+        hub("add", folder / "file", "--public")
+        wait_until(hub.process, "the failure is shown", lambda: hub.api.get("/api/v1/routing")["rootsFailed"] == 1)
+        check("warning" not in hub.api.get("/api/v1/routing"), "a private network needs no public address")
+        # A name may lead to the public network.
+        with swarm_node(folder / "node", "--bootstrap", hub.address.replace("/ip4/127.0.0.1", "/dns4/localhost")) as node:
+            check("--swarm-announce" in node.api.get("/api/v1/routing")["warning"], "the status has no warning")
+            check("no public address" in node.process.log.read_text(), "the log has no warning")
+            wait_until(hub.process, "the root is announced", lambda: hub.api.get("/api/v1/routing")["rootsFailed"] == 0)
+
+
+if __name__ == "__main__":
+    run_tests([a_read_keeps_its_provider_and_reads_ahead, the_option_timeout_ends_a_command_and_its_fetch,
+               the_pinning_service_keeps_the_origins_that_it_can_dial, a_name_continues_after_a_restore_and_on_another_node,
+               a_node_without_a_public_address_says_so])
