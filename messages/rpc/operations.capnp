@@ -433,6 +433,12 @@ interface NamesApi @0x92c17bee09c0bc9e {
   keysRemove @8 (request :NamesKeysRemoveRequest);
   # Delete an IPNS key and its record. Its name can never be published again.
   # `names.keys.remove`. For the operator.
+  keysImport @9 (request :NamesKeysImportRequest) -> IpnsKey;
+  # Import an IPNS key.
+  # `names.keys.import`. For the operator.
+  keysExport @10 (request :NamesKeysExportRequest) -> NamesKeysExportResult;
+  # Export the private key of an IPNS name.
+  # `names.keys.export`. For the operator.
 }
 
 interface NodeApi @0x815829eb825007ca {
@@ -2571,6 +2577,21 @@ struct NamesKeysCreateRequest @0xdaa5ef5078c7fc11 {
   label @0 :Text; # Required. The label of the key.
 }
 
+struct NamesKeysExportRequest @0xde905186281aced6 {
+  label @0 :Text; # Required. The label of the key.
+}
+
+struct NamesKeysExportResult @0xfddf45d46b037320 {
+  label @0 :Text;
+  name @1 :Text; # The IPNS name that the key signs.
+  secret @2 :Data; # The private key, in the default format of `ipfs key export`.
+}
+
+struct NamesKeysImportRequest @0x9f57c5d70bf1513c {
+  label @0 :Text; # Required. The label of the key.
+  secret @1 :Data; # Required. The Ed25519 private key, in the default format of `ipfs key export`.
+}
+
 struct NamesKeysListResult @0x8f5aefc79143d958 {
   items @0 :List(IpnsKey);
 }
@@ -2588,6 +2609,7 @@ struct NamesPublishRequest @0x83fe268f2633fe2c {
   key @1 :Text; # The label or name of the key. The default is self, the node's own.
   lifetime @2 :UInt64 = 172800; # How long each record is valid, 48h by default. In seconds.
   ttl @3 :UInt64 = 300; # How long resolvers may cache it, 5m by default. In seconds.
+  sequence @4 :OptionalUInt64; # The sequence number. The default is the one after the highest that the node or a peer has.
 }
 
 struct NamesPutRequest @0xeb663b21a12e0b41 {
@@ -3545,6 +3567,11 @@ struct RoutingStatusResult @0xf50048a1be80ebb3 {
   localPeers @2 :UInt64; # Peers in the routing table of the DHT on private addresses.
   routers @3 :List(Text);
   ipni @4 :List(Text);
+  rootsWaiting @5 :UInt64; # Public roots that are due to be announced.
+  rootsFailed @6 :UInt64; # Public roots whose announcement failed and will be retried, up to 4096.
+  lastSweep @7 :OptionalInt64; # When the last complete pass over the public roots began.
+  lastError @8 :Text; # Why the last of those announcements failed.
+  warning @9 :Text; # Why peers of the public network cannot find this node.
 }
 
 struct S3Key @0xdf2fdc0d0853a3eb {

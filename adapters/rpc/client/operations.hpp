@@ -390,6 +390,14 @@ public:
   template <class Fill = no_parameters>
   auto names_keys_create(Fill fill = {}) { return call(api().getNames().keysCreateRequest(), fill); }
 
+  /// Import an IPNS key.
+  template <class Fill = no_parameters>
+  auto names_keys_import(Fill fill = {}) { return call(api().getNames().keysImportRequest(), fill); }
+
+  /// Export the private key of an IPNS name.
+  template <class Fill = no_parameters>
+  auto names_keys_export(Fill fill = {}) { return call(api().getNames().keysExportRequest(), fill); }
+
   /// Delete an IPNS key and its record. Its name can never be published again.
   template <class Fill = no_parameters>
   auto names_keys_remove(Fill fill = {}) { return call(api().getNames().keysRemoveRequest(), fill); }
