@@ -16,8 +16,8 @@ def set_providers(cluster: Cluster, settings: dict) -> None:
         cluster.control.post(f"/devnet/providers/{provider['id']}", settings)
 
 
-def pack(member: Member, folder: pathlib.Path) -> dict:
-    (folder / "file").write_bytes(random.Random(1).randbytes(200_000))
+def pack(member: Member, folder: pathlib.Path, size: int = 200_000) -> dict:
+    (folder / "file").write_bytes(random.Random(1).randbytes(size))
     weir(member.api, "bucket", "create", "b", "--count", 1)
     return weir(member.api, "add", folder / "file", "--bucket", "b")[-1]
 
@@ -36,6 +36,8 @@ def deals_wait_for_the_copies_of_their_piece(folder: pathlib.Path) -> None:
         eventually(lambda: any("--ack-replicas" in (p.get("problem") or {}).get("message", "")
                                for p in leader.api.everything("/api/v1/pieces")), "the reason for waiting")
         check(not deals(leader), "a piece that only the leader has was proposed")
+        check("role is api" not in api_only.api.get(f"/api/v1/contents/{content['id']}/explain")["next"],
+              "a member's own role is named, although the leader does the work")
         weir(leader.api, "cluster", "drain", full.id)
         cluster.control.post("/devnet/advance", {"epochs": 11})
         await_six_deals(leader, content)
@@ -89,7 +91,8 @@ def downloads_from_a_lost_member_are_given_up_without_blame(folder: pathlib.Path
         leader, survivor, _ = cluster.members
         set_providers(cluster, {"disconnect": True, "download-tries": 1})
         cluster.fund()
-        content = pack(survivor, folder)
+        # Providers disconnect halfway. The rest must not fit into socket buffers, or the piece counts as delivered.
+        content = pack(survivor, folder, 20 << 20)
         eventually(lambda: content_of(survivor, content)["state"] == "proposed", "six proposals")
         first = {d["uuid"] for d in deals(survivor)}
         leader.kill()
@@ -100,6 +103,24 @@ def downloads_from_a_lost_member_are_given_up_without_blame(folder: pathlib.Path
         check_no_provider_is_charged(survivor)
 
 
+def postponed_deals_are_made_when_payments_resume(folder: pathlib.Path) -> None:
+    with Cluster(folder, 1) as cluster:
+        member = cluster.members[0]
+        cluster.fund()
+        check(member.stop() == 0, member.tail())
+        weir(None, "cluster", "recover-majority", "--data", member.folder, "--yes")
+        member.restart()
+        cluster.control.post("/devnet/clock", {"mode": "still"})
+        pack(member, folder)
+        eventually(lambda: cluster.control.post("/devnet/advance", {"epochs": 1})
+                   and any("paused" in p["problem"]["message"] for p in member.api.everything("/api/v1/pieces")),
+                   "the reason for waiting")
+        weir(member.api, "cluster", "resume")
+        eventually(lambda: member.api.get("/api/v1/events", **{"from": 0}, kind="message.intended")["items"],
+                   "the message that fills the escrow, without another epoch")
+
+
 if __name__ == "__main__":
-    run_tests([deals_wait_for_the_copies_of_their_piece, the_intents_of_a_lost_piece_are_cancelled,
+    run_tests([postponed_deals_are_made_when_payments_resume,
+               deals_wait_for_the_copies_of_their_piece, the_intents_of_a_lost_piece_are_cancelled,
                a_download_continues_from_another_member, downloads_from_a_lost_member_are_given_up_without_blame])
