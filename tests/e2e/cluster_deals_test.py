@@ -36,7 +36,7 @@ def deals_wait_for_the_copies_of_their_piece(folder: pathlib.Path) -> None:
         eventually(lambda: any("--ack-replicas" in (p.get("problem") or {}).get("message", "")
                                for p in leader.api.everything("/api/v1/pieces")), "the reason for waiting")
         check(not deals(leader), "a piece that only the leader has was proposed")
-        check("role is api" not in api_only.api.get(f"/api/v1/contents/{content['id']}/explain")["next"],
+        check("role is api" not in api_only.api.get(f"/api/v1/contents/{content['id']}/explain")["next"]["what"],
               "a member's own role is named, although the leader does the work")
         weir(leader.api, "cluster", "drain", full.id)
         cluster.control.post("/devnet/advance", {"epochs": 11})
