@@ -128,6 +128,7 @@ def a_member_copies_a_journal_from_which_an_instance_was_erased(folder):
         check(diverged(a) == diverged(b) == 0, f"{a.tail()}\n{b.tail()}")
 
 
-run_tests([a_member_copies_a_journal_from_which_an_instance_was_erased, a_salvaged_member_copies_the_records, a_restored_folder_does_not_vote_an_acknowledged_write_away,
+run_tests([a_member_copies_a_journal_from_which_an_instance_was_erased, a_salvaged_member_copies_the_records,
+           a_restored_folder_does_not_vote_an_acknowledged_write_away,
            a_member_that_differs_is_reported_and_copies_the_records, a_copy_of_a_running_member_does_not_start,
            old_members_stop_when_they_meet_the_recovered_cluster])
