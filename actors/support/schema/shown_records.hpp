@@ -51,7 +51,7 @@ namespace shown {
 
 template <class Key>
 Key& first_of(Key& key) {
-  return key;
+  return key; // NOLINT(bugprone-return-const-ref-from-parameter): it cannot bind a temporary
 }
 template <class First, class... Rest>
 const First& first_of(const std::tuple<First, Rest...>& key) {
