@@ -16,7 +16,7 @@ constexpr std::size_t max_prefetches = 24, max_session_prefetches = 6;
 constexpr std::size_t max_prefetched_bytes = 256 << 20, max_session_prefetched_bytes = 32 << 20;
 constexpr std::size_t max_session_prefetched_blocks = 1024;
 
-/// The blocks that have been fetched ahead or are on their way. Any thread may use it.
+/// Holds prefetched blocks, and tracks those that are still being fetched. Thread-safe.
 class prefetch_buffer : public block_sink {
 public:
   /// `total_bytes` counts the buffers of all sessions.
