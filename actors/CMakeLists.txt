@@ -1,5 +1,6 @@
 # The domain: actors over messages/ and storage/, no sockets, no HTTP, no JSON.
 weir_library(weir_actors BATCH 8 FOLDERS . LIBS weir_messages weir_storage CAF::core spdlog::spdlog)
 pkg_check_modules(WEIR_UTF8PROC REQUIRED IMPORTED_TARGET libutf8proc)
-target_link_libraries(weir_actors PRIVATE PkgConfig::WEIR_ARGON2 PkgConfig::WEIR_UTF8PROC)
+find_package(ZLIB REQUIRED)
+target_link_libraries(weir_actors PRIVATE PkgConfig::WEIR_ARGON2 PkgConfig::WEIR_UTF8PROC ZLIB::ZLIB)
 weir_precompile(weir_actors REUSE_FROM weir_messages)

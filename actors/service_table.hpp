@@ -17,6 +17,9 @@
 // Collections
 #include "actors/collections/collection_service.hpp"
 
+// Encryption
+#include "actors/encryption/service/encryption_service.hpp"
+
 // IPFS
 #include "actors/cluster/data/user_blocks.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
@@ -34,6 +37,9 @@
 #include "actors/cluster/members/member_service.hpp"
 #include "actors/cluster/pins/cluster_pin_service.hpp"
 #include "actors/cluster/replication/allocation_service.hpp"
+
+// The catalog
+#include "actors/recovery/catalog/catalog_service.hpp"
 
 // Data sets
 #include "actors/datasets/preparation_service.hpp"
@@ -63,6 +69,9 @@ WEIR_SERVICE(collections, true,
              std::make_shared<collections::collection_service>(
                  collections::collection_parts{actors.object_store, actors.keeper, multiparts}))
 
+// Encryption
+WEIR_SERVICE(encryption, true, make_encryption_service(actors.piece_builder))
+
 // IPFS
 WEIR_SERVICE(swarm,          parts.swarm,
              ipfs::make_swarm_service(parts.swarm))
@@ -89,6 +98,11 @@ WEIR_SERVICE(idempotency_keys, clustered(), cluster::make_idempotency_key_servic
 WEIR_SERVICE(member_registrar, clustered(), cluster::make_replica_registrar(shelf, cluster::registrar_role::member))
 WEIR_SERVICE(leader_registrar, clustered(), cluster::make_replica_registrar(shelf, cluster::registrar_role::leader))
 WEIR_SERVICE(index_copier,     clustered(), cluster::make_index_copier())
+
+// The catalog
+WEIR_SERVICE(catalog_settings, options.archive.catalog.has_value() || options.archive.catalog_interval > 0,
+             recovery::make_catalog_settings_service())
+WEIR_SERVICE(catalog,          makes_deals(), recovery::make_catalog_service(ledger))
 
 // Data sets
 WEIR_SERVICE(datasets,          true,

@@ -1,14 +1,17 @@
 #include "actors/tree.hpp"
 
+#include "actors/cluster/consensus/feature_gate.hpp"
 #include "actors/cluster/consensus/fence.hpp"
 #include "actors/cluster/context.hpp"
 #include "actors/cluster/data/data_server.hpp"
 #include "actors/cluster/data/holders.hpp"
 #include "actors/cluster/objects/components.hpp"
 #include "actors/credentials/credentials.hpp"
+#include "actors/encryption/archive_context.hpp"
 #include "actors/holdings/pins.hpp"
 #include "actors/holdings/shared_pin_set.hpp"
 #include "actors/queue/cluster_jobs.hpp"
+#include "actors/recovery/catalog/part_supplier.hpp"
 #include "actors/service_table.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/supervisor.hpp"
@@ -35,9 +38,15 @@ public:
     actors.stopping = std::make_shared<std::atomic<bool>>(false);
     actors.pool = std::make_shared<blocking_pool>(this->parts.detach);
     actors.directory = std::make_shared<service_directory>();
+    actors.archive = std::make_shared<archive_context>(archive_context{this->options.archive, this->parts.keys});
+    if (clustered())
+      actors.archive->feature_level = cluster::feature_level_in;
+    actors.archive->catalog = recovery::make_part_supplier(this->parts.records, *actors.archive,
+                                                           this->parts.pieces.parent_path(), actors.stopping);
   }
 
   tree start() {
+    store_ = clustered() ? parts.store : cluster::guard_payments(system, parts.store, parts.records);
     ledger->hold_again(*parts.records->snapshot());
     const auto pinned = clustered() ? restore_member_pins(*parts.records, *ledger, parts.pieces.parent_path() / "pins",
                                                           parts.cluster->self)
@@ -203,7 +212,7 @@ private:
   }
 
   domain env() const {
-    committer commits{parts.store, parts.records, actors.timer};
+    committer commits{store_, parts.records, actors.timer};
     if (spawning_fenced_)
       commits.store = cluster::spawn_fence(system, commits, fence_);
     return {.commits = commits,
@@ -215,7 +224,8 @@ private:
             .stopping = spawning_fenced_ ? term_ended_ : actors.stopping,
             .cluster = parts.cluster,
             .pool = actors.pool,
-            .directory = actors.directory};
+            .directory = actors.directory,
+            .archive = actors.archive};
   }
 
   std::shared_ptr<const dataset_backends> backends() const {
@@ -268,6 +278,7 @@ private:
   std::vector<child> children_;  ///< parallel to `actors.started`
   bool spawning_fenced_ = false; ///< `env` is called for a leader-only actor of a cluster
   revision fence_;
+  record_store_actor store_;
   std::shared_ptr<std::atomic<bool>> term_ended_ = std::make_shared<std::atomic<bool>>(true);
   cluster::peer_handler data_server_, job_server_;
 };

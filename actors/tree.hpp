@@ -59,6 +59,7 @@ struct tree_options {
   ffs::ffs_options ffs;
   std::size_t prep_workers = 2;
   queue::configured_jobs jobs;
+  archive_options archive;
 };
 
 /// What the node opened. `chain`, `carrier`, `fetcher` are null in a node
@@ -100,6 +101,7 @@ struct tree {
   std::vector<started_actor> started;  ///< in start order
   std::shared_ptr<blocking_pool> pool; ///< stop it after the supervisor has ended
   std::shared_ptr<service_directory> directory;
+  std::shared_ptr<archive_context> archive;
 
 #define WEIR_ACTOR(name, interface, ...) interface name;
 #define WEIR_ACTOR_PER_SCHEDULER(name, interface, ...) std::vector<interface> name;

@@ -33,6 +33,7 @@
 #include "actors/deals/rollup.hpp"
 #include "actors/deals/tracker/chain_watcher.hpp"
 #include "actors/deals/tracker/deal_tracker.hpp"
+#include "actors/encryption/reading/decrypting_fetcher.hpp"
 #include "actors/ffs/cold/cold_fil.hpp"
 #include "actors/ffs/hot/hot_store.hpp"
 #include "actors/ffs/instances/eraser.hpp"
@@ -68,20 +69,22 @@ WEIR_ACTOR(miner_selector,   miner_selector_actor,   leader_only, makes_deals(),
            spawn_miner_selector(system, env(), parts.chain, parts.carrier, {.limits = options.limits}))
 
 // Pieces and local storage
+WEIR_ACTOR(piece_fetcher,    fetcher_actor,          every_node,  parts.fetcher,
+           spawn_decrypting_fetcher(system, env(), parts.fetcher))
 WEIR_ACTOR(piece_builder,    piece_builder_actor,    leased,      options.core,
            spawn_piece_builder(system, env(), shelf, options.pieces, options.limits))
 WEIR_ACTOR(piece_host,       piece_host_actor,       every_node,  options.core,
-           spawn_piece_host(system, env(), parts.pieces, meter))
+           spawn_piece_host(system, env(), parts.pieces, meter, shelf, actors.restorer))
 WEIR_ACTOR(piece_prover,     piece_prover_actor,     every_node,  options.core,
            spawn_piece_prover(system, env(), parts.pieces))
 WEIR_ACTOR(restorer,         restorer_actor,         every_node,  parts.fetcher || clustered(),
-           spawn_restorer(system, env(), shelf, parts.fetcher))
+           spawn_restorer(system, env(), shelf, actors.piece_fetcher))
 WEIR_ACTOR(evictor,          dropper_actor,          every_node,  true,
            spawn_dropper(system, env(), shelf, actors.restorer, options.deals))
 WEIR_ACTOR(car_supplier,     car_supplier_actor,     every_node,  parts.datasets,
            spawn_car_supplier(system, env(), shelf, parts.pieces.parent_path() / "datasets", parts.datasets))
 WEIR_ACTOR(block_repairer,   mender_actor,           every_node,  true,
-           spawn_mender(system, env(), shelf, parts.fetcher))
+           spawn_mender(system, env(), shelf, actors.piece_fetcher))
 
 // Deals
 WEIR_ACTOR(rollup,           rollup_actor,           leader_only, options.core,
@@ -89,7 +92,7 @@ WEIR_ACTOR(rollup,           rollup_actor,           leader_only, options.core,
 WEIR_ACTOR(transfer_monitor, transfer_monitor_actor, every_node,  makes_deals(),
            spawn_transfer_monitor(system, env(), meter, options.transfers, options.deals))
 WEIR_ACTOR(copy_checker,     copy_checker_actor,     leader_only, parts.chain && parts.fetcher,
-           spawn_copy_checker(system, env(), parts.chain, parts.fetcher, check_options()))
+           spawn_copy_checker(system, env(), parts.chain, actors.piece_fetcher, check_options()))
 WEIR_ACTOR(deal_maker,       deal_maker_actor,       leader_only, makes_deals(),
            spawn_deal_maker(system, env(),
                             {parts.chain, parts.carrier, actors.wallet, actors.miner_selector, actors.restorer,
@@ -113,7 +116,7 @@ WEIR_ACTOR(bucket_gc,        bucket_gc_actor,        leader_only, options.core,
 
 // Uploads and downloads
 WEIR_ACTOR(retriever,        retriever_actor,        every_node,  options.api,
-           spawn_retriever(system, env(), {parts.blocks, parts.pieces, parts.fetcher, actors.block_repairer},
+           spawn_retriever(system, env(), {parts.blocks, parts.pieces, actors.piece_fetcher, actors.block_repairer},
                            options.contents))
 WEIR_ACTOR(block_importer,   block_importer_actor,   every_node,  options.api,
            spawn_block_importer(system, env(), ledger))
@@ -130,8 +133,8 @@ WEIR_ACTOR(public_indexer,   public_indexer_actor,   every_node,  parts.ipfs_net
 
 // Data sets
 WEIR_ACTOR(dataset_reader,   dataset_reader_actor,   every_node,  options.api,
-           spawn_dataset_reader(system, env(), {parts.pieces, parts.pieces.parent_path() / "datasets", parts.fetcher,
-                                                actors.car_supplier}))
+           spawn_dataset_reader(system, env(), {parts.pieces, parts.pieces.parent_path() / "datasets",
+                                                actors.piece_fetcher, actors.car_supplier}))
 
 // FFS
 WEIR_ACTOR(hot_store,        ffs::hot_layer_actor,   leader_only, runs_ffs(),

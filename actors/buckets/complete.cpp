@@ -4,6 +4,7 @@
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/piece_records.hpp"
 #include "actors/catalog/rollup_rules.hpp"
+#include "actors/encryption/encryption_rules.hpp"
 #include "actors/pieces/repacker.hpp"
 
 #include <set>
@@ -58,6 +59,25 @@ status join_waiting_pieces(const records::reader& state, const std::set<content_
 
 } // namespace
 
+result<transaction_builder> mark_for_encryption(const records::reader& state, const archive_context* archive,
+                                                const bucket_id& id, std::span<const content_id> contents) {
+  transaction_builder t;
+  WEIR_TRY(const auto b, state.get<bucket>(id));
+  for (const auto& each : contents) {
+    WEIR_TRY(const auto c, state.find<content>(each));
+    if (!c || c->value.encryption != encryption_choice::inherit)
+      continue;
+    WEIR_TRY(const bool waits, waits_in(id, state, c->value));
+    WEIR_TRY(const bool encrypt, should_encrypt(state, archive, c->value, b.value.encryption));
+    if (!waits || !encrypt)
+      continue;
+    auto after = c->value;
+    after.encryption = encryption_choice::on;
+    t.update(*c, after);
+  }
+  return t;
+}
+
 result<transaction_builder> complete_bucket(const records::reader& state, const bucket_id& id,
                                             const built_pieces& built, epoch now, unix_ms time) {
   transaction_builder t;
@@ -79,6 +99,7 @@ result<transaction_builder> complete_bucket(const records::reader& state, const 
       more = true;
       continue;
     }
+    WEIR_CHECK(check_placement_kind(c.value, p, built.pieces));
     taken.insert(p.content);
     places.emplace_back(p, std::move(c));
   }

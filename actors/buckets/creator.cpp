@@ -124,7 +124,7 @@ struct creator_state {
       if (!std::exchange(fresh, false)) {
         WEIR_TRY(open, find_open_buckets(newest));
       }
-      bucket_draft draft{newest, open, {policy, d.clock->now(), d.world.wall(), d.world.uuid}};
+      bucket_draft draft{newest, open, {policy, d.clock->now(), d.world.wall(), d.world.uuid, d.archive.get()}};
       WEIR_CHECK(step(draft));
       return std::move(draft).take(*changed);
     };

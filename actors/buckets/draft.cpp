@@ -5,6 +5,7 @@
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/content/options.hpp"
 #include "actors/content/upload.hpp"
+#include "actors/encryption/encryption_rules.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
 namespace weir {
@@ -103,6 +104,10 @@ status bucket_draft::assign(const content_id& id) {
   d->filled = true;
   c.bucket = d->after.id;
   c.providers = combine(d->after.providers, std::move(c.providers));
+  WEIR_TRY(const bool encrypt, should_encrypt(state_, set_.archive, c, d->after.encryption));
+  // If the cluster cannot store the decision yet, the processor holds the bucket back until it can.
+  if (encrypt && check_encryption_available(state_, set_.archive))
+    c.encryption = encryption_choice::on;
   if (c.state < content_state::packed) // else the deals of its old piece keep it where it is
     reach(c, content_state::in_bucket, set_.now, set_.time);
   made_.update(*found, c);

@@ -10,6 +10,8 @@
 
 namespace weir {
 
+struct archive_context;
+
 /// Every open bucket of the state.
 result<open_buckets> find_open_buckets(const records::reader& state);
 
@@ -20,6 +22,7 @@ public:
     epoch now;
     unix_ms time;
     std::function<std::string()> uuid;
+    const archive_context* archive = nullptr;
   };
 
   /// `state` and `open` outlive it.

@@ -1,5 +1,6 @@
 #include "actors/buckets/processor.hpp"
 
+#include "actors/encryption/encryption_rules.hpp"
 #include "actors/pieces/bucket_packing.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
@@ -79,10 +80,44 @@ struct processor_state {
     auto contents = contents_of_bucket(*d.look(), id);
     if (!contents)
       return fail_bucket(id, contents.error());
+    auto unmarked = unmarked_of(id, *contents);
+    if (!unmarked)
+      return fail_bucket(id, unmarked.error());
+    if (!unmarked->empty())
+      return mark_and_build(id, std::make_shared<std::vector<content_id>>(*std::move(unmarked)));
     self->request(builder, packing_time, build_pieces{id, *std::move(contents)})
         .then(
             [this, id](const built_pieces& built) { built.refused.empty() ? complete(id, built) : refuse(id, built); },
             [this, id](const caf::error& e) { packing_failed(id, from_caf(e)); });
+  }
+
+  /// The contents that have to be encrypted, although they did not when they were assigned.
+  result<std::vector<content_id>> unmarked_of(const bucket_id& id, const std::vector<content>& contents) const {
+    const auto state = d.look();
+    WEIR_TRY(const auto b, state->get<bucket>(id));
+    std::vector<content_id> unmarked;
+    for (const auto& c : contents) {
+      WEIR_TRY(const bool encrypt, should_encrypt(*state, d.archive.get(), c, b.value.encryption));
+      if (encrypt && !needs_encryption(c))
+        unmarked.push_back(c.id);
+    }
+    if (!unmarked.empty())
+      WEIR_CHECK(check_encryption_available(*state, d.archive.get()));
+    return unmarked;
+  }
+
+  void mark_and_build(const bucket_id& id, const std::shared_ptr<std::vector<content_id>>& unmarked) {
+    if (unmarked->empty())
+      return build(id);
+    constexpr std::size_t marks_per_transaction = 2048;
+    const auto rest = unmarked->size() - std::min(unmarked->size(), marks_per_transaction);
+    auto mark = [this, id, unmarked, rest](const records::reader& newest) {
+      return mark_for_encryption(newest, d.archive.get(), id, std::span{*unmarked}.subspan(rest));
+    };
+    d.commits.commit(self, mark, [this, id, unmarked, rest](const status& s) {
+      unmarked->resize(rest);
+      s ? mark_and_build(id, unmarked) : fail_bucket(id, s.error());
+    });
   }
 
   void complete(const bucket_id& id, const built_pieces& built) {

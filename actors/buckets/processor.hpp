@@ -23,6 +23,10 @@ bucket_processor_actor spawn_bucket_processor(caf::actor_system& system, domain 
 /// The contents that wait in the bucket.
 result<std::vector<content>> contents_of_bucket(const records::reader& state, const bucket_id& id);
 
+/// Sets `encryption` on those of `contents` that wait in the bucket and have to be encrypted.
+result<transaction_builder> mark_for_encryption(const records::reader& state, const archive_context* archive,
+                                                const bucket_id& id, std::span<const content_id> contents);
+
 /// The transaction that completes a bucket. Contents that left it meanwhile are not placed. A large bucket takes
 /// several: call this again until the bucket is complete.
 result<transaction_builder> complete_bucket(const records::reader& state, const bucket_id& id,

@@ -26,6 +26,7 @@ bucket new_bucket(const create_bucket& spec, const bucket_policy& policy, bucket
   b.name = spec.name;
   b.providers = spec.providers;
   b.allow_padding = spec.allow_padding;
+  b.encryption = spec.encryption;
   b.threshold = spec.threshold != 0 ? spec.threshold : policy.threshold;
   b.max_count = spec.max_count != 0 ? std::min(spec.max_count, policy.max_count) : policy.max_count;
   b.every = std::min(spec.every, longest_every);
@@ -35,7 +36,7 @@ bucket new_bucket(const create_bucket& spec, const bucket_policy& policy, bucket
 }
 
 create_bucket successor_of(const bucket& b) {
-  return {b.owner, b.name, b.threshold, b.max_count, b.every, b.providers, b.allow_padding};
+  return {b.owner, b.name, b.threshold, b.max_count, b.every, b.providers, b.allow_padding, b.encryption};
 }
 
 void fill(bucket& b, const content& c, const bucket_policy& policy, epoch now) {

@@ -1,6 +1,7 @@
 #include "actors/buckets/twins.hpp"
 
 #include "actors/deals/records/needs.hpp"
+#include "actors/encryption/encryption_rules.hpp"
 #include "actors/pieces/salvage.hpp"
 
 namespace weir {
@@ -35,13 +36,15 @@ status lost_twins::move_out(const content& c) {
 
 status lost_twins::follow(const content& c, const placement& at) {
   // The first content of a CID takes all its lost twins, so the others need not read them again.
-  if (c.terms.own || first_of_cid_.try_emplace(c.cid, c.id).first->second != c.id)
+  if (c.terms.own || first_of_cid_.try_emplace({c.cid, needs_encryption(c)}, c.id).first->second != c.id)
     return {};
   WEIR_TRY(auto keys, state_.keys<records::cid_contents>(c.cid));
   for (auto& [root, id] : keys) {
+    WEIR_TRY(auto twin, state_.get<content>(id));
+    if (needs_encryption(twin.value) != needs_encryption(c))
+      continue;
     auto [whom, fresh] = follows_.try_emplace(id);
     if (fresh && id != c.id) {
-      WEIR_TRY(auto twin, state_.get<content>(id));
       WEIR_TRY(bool lost, is_lost(twin.value));
       if (lost) {
         whom->second = c.id;

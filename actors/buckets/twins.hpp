@@ -28,9 +28,9 @@ private:
   const records::reader& state_;
   std::set<cid> built_;
   transaction_builder& made_;
-  std::map<content_id, content_id> follows_; ///< whom; empty: it has lost nothing
-  std::map<cid, content_id> first_of_cid_;
-  std::map<cid, std::set<content_id>> left_; ///< piece → who was in it
+  std::map<content_id, content_id> follows_;                ///< whom; empty: it has lost nothing
+  std::map<std::pair<cid, bool>, content_id> first_of_cid_; ///< by CID and encryption
+  std::map<cid, std::set<content_id>> left_;                ///< piece → who was in it
 };
 
 } // namespace weir

@@ -12,6 +12,9 @@ status record_piece(const records::reader& state, const piece& made, transaction
     t.create(made);
     t.say(event_kind::piece_built, made.cid.text(), {},
           {fact("bucket", made.bucket), fact("paddedSize", made.padded_size), fact("contents", made.contents)});
+    if (const auto& part = made.catalog; part.exists())
+      t.say(event_kind::catalog_written, made.cid.text(), {},
+            {fact("generation", part.generation), fact("revision", part.through.value), fact("base", part.is_base())});
     return {};
   }
   auto again = known->value;

@@ -4,6 +4,7 @@
 #include "actors/checks/copy_health.hpp"
 #include "actors/checks/probe.hpp"
 #include "actors/deals/records/deal_records.hpp"
+#include "actors/encryption/reading/block_offsets_loader.hpp"
 #include "actors/providers/selection/endpoint.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
@@ -29,9 +30,10 @@ constexpr std::size_t max_release_requests = 1000;
 /// Contents of one piece that are offloaded together share a check that is at most this old.
 constexpr std::chrono::seconds release_check_lifetime{10};
 
-/// Errors that say nothing about the provider.
+/// Errors that say nothing about the provider. errc::precondition is the missing key of an encrypted piece.
 bool is_local_failure(errc code) {
-  return code == errc::overloaded || code == errc::shutting_down || code == errc::cancelled || code == errc::internal;
+  return code == errc::overloaded || code == errc::shutting_down || code == errc::cancelled || code == errc::internal
+         || code == errc::precondition;
 }
 
 problem as_check_problem(const error& e) {
@@ -108,6 +110,8 @@ struct copy_checker_state {
   void fetch(const round_ptr& r, const deal_uuid& id, const provider_endpoint& from, std::size_t number) {
     if (number == r->probes.size()) {
       last_passed[from.provider] = r->round.now;
+      if (offsets->is_needed(*d.look(), r->round.piece))
+        return offsets->load(r->round.piece, {from}, [this, r, id] { conclude(r, id, {}); });
       return conclude(r, id, {});
     }
     const auto& next = r->probes[number];
@@ -120,6 +124,8 @@ struct copy_checker_state {
             },
             [this, r, id](const caf::error& e) {
               auto why = from_caf(e);
+              if (why.code == errc::precondition)
+                spdlog::error("Piece {} cannot be checked: {}", r->round.piece.text(), to_string(why));
               is_local_failure(why.code) ? answered(r) : conclude(r, id, as_check_problem(why));
             });
   }
@@ -346,6 +352,7 @@ struct copy_checker_state {
   domain d;
   chain_actor chain;
   fetcher_actor fetcher;
+  std::unique_ptr<block_offsets_loader> offsets;
   copy_check_options options;
   std::map<address, epoch> last_probed, last_passed;
 
@@ -365,6 +372,7 @@ copy_checker_impl::behavior_type copy_checker(self_of<copy_checker_impl, copy_ch
                                               chain_actor chain, fetcher_actor fetcher, copy_check_options options) {
   prepare(self);
   auto& state = self->state;
+  state.offsets = std::make_unique<block_offsets_loader>(self, d, fetcher);
   state.d = std::move(d);
   state.chain = std::move(chain);
   state.fetcher = std::move(fetcher);

@@ -1,6 +1,7 @@
 #include "actors/checks/probe.hpp"
 
 #include "actors/pieces/files/block_index.hpp"
+#include "storage/age/payload.hpp"
 #include "storage/car/car_parser.hpp"
 #include "storage/hash/block_cid.hpp"
 
@@ -20,15 +21,34 @@ result<probe> car_head_of(const records::reader& state, const cid& piece_id) {
   return probe{0, static_cast<std::uint32_t>(std::min(p.value.unpadded_size(), max_probe_length)), p.value.root, true};
 }
 
+std::uint64_t draw_probe_number(const domain& d) {
+  std::array<std::uint8_t, sizeof(std::uint64_t)> random{};
+  d.world.random(random);
+  return std::bit_cast<std::uint64_t>(random);
+}
+
+/// Every chunk can be verified against the outer root, so these probes need no block index.
+std::vector<probe> encrypted_probes(const domain& d, const piece& p, std::size_t count) {
+  const auto size = p.cipher.pack_size;
+  std::vector<probe> probes;
+  for (std::size_t draw = 0; draw < count * draws_per_probe && probes.size() < count; ++draw) {
+    const std::uint64_t offset = draw_probe_number(d) % age::chunk_count(size) * age::chunk_size;
+    const auto length = static_cast<std::uint32_t>(std::min<std::uint64_t>(age::chunk_size, size - offset));
+    if (std::ranges::find(probes, offset, &probe::offset) == probes.end())
+      probes.push_back({offset, length, {}, false, true});
+  }
+  return probes;
+}
+
 } // namespace
 
 result<std::vector<probe>> choose_probes(const domain& d, const cid& piece_id, std::size_t count) {
+  if (const auto p = d.look()->get<piece>(piece_id); p && p->value.encrypted)
+    return encrypted_probes(d, p->value, std::max<std::size_t>(count, 1));
   const block_index index{d.commits.records};
   std::vector<probe> probes;
   for (std::size_t draw = 0; draw < count * draws_per_probe && probes.size() < count; ++draw) {
-    std::array<std::uint8_t, sizeof(std::uint64_t)> random{};
-    d.world.random(random);
-    WEIR_TRY(auto found, index.sample(piece_id, std::bit_cast<std::uint64_t>(random)));
+    WEIR_TRY(auto found, index.sample(piece_id, draw_probe_number(d)));
     if (!found || found->length == 0 || found->length > max_probe_length
         || std::ranges::any_of(probes, [&](const probe& p) { return p.offset == found->offset; }))
       continue;
@@ -42,6 +62,8 @@ result<std::vector<probe>> choose_probes(const domain& d, const cid& piece_id, s
 }
 
 bool verify_probe(const probe& p, bytes_view data) {
+  if (p.encrypted)
+    return data.size() == p.length;
   if (!p.car_head)
     return verify_block(p.block, data).ok();
   bool verified = false;

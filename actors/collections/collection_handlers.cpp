@@ -1,6 +1,7 @@
 // The requests that create, change, remove and commit a collection.
 #include "actors/collections/collection_service.hpp"
 #include "actors/collections/objects.hpp"
+#include "actors/encryption/encryption_rules.hpp"
 #include "actors/holdings/pins.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -10,8 +11,16 @@ namespace {
 
 constexpr std::string_view pin_label = "collection ";
 
+/// The commit would be refused too, but together with the edits of other callers.
+status check_collection_choice(const request_context& c, encryption_choice choice) {
+  return choice == encryption_choice::inherit ? status{}
+                                              : check_encryption_available(*c.newest(), c.env().archive.get());
+}
+
 task<collection_view> on_create(const request_context& c, const create_request& q) {
-  const collection made{collection_id{c.env().world.uuid()}, c.who.owner, q.name, q.description, c.now()};
+  collection made{collection_id{c.env().world.uuid()}, c.who.owner, q.name, q.description, c.now()};
+  made.encryption = q.encryption;
+  WEIR_CHECK(check_collection_choice(c, made.encryption));
   return edit<collection_view>(c, [made, &q](const records::reader& r, const change_time&, collection_view& out) {
     out = {made};
     return create_collection(r, made, q.allow_duplicate_name);
@@ -30,7 +39,9 @@ task<collection_view> edit_record(const request_context& c, const collection_id&
 
 task<collection_view> on_change(const request_context& c, const change_request& q) {
   WEIR_TRY(const auto found, find_collection(c.who, *c.newest(), q.id));
+  WEIR_CHECK(check_collection_choice(c, q.encryption.value_or(encryption_choice::inherit)));
   return edit_record(c, found.id, [&q](collection& changed) {
+    changed.encryption = q.encryption.value_or(changed.encryption);
     changed.name = q.name.empty() ? changed.name : q.name;
     changed.description = q.description.value_or(changed.description);
   });

@@ -3,6 +3,7 @@
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/collections/collection_service.hpp"
 #include "actors/content/content.hpp"
+#include "actors/encryption/encryption_rules.hpp"
 #include "actors/holdings/usage.hpp"
 #include "storage/hash/md5.hpp"
 #include "storage/records/transaction_batch.hpp"
@@ -62,12 +63,16 @@ task<commit_object_request::response> on_commit_object(const request_context& c,
   entry.owns_content = true;
   auto build = [&](const records::reader& newest) -> result<transaction_builder> {
     records::transaction_batch batch{newest};
-    WEIR_CHECK(batch.add(create_uncharged(batch, q.made))); // the queue charges the whole edit
-    if (batch.mutations() == 0)                             // a try with an unknown outcome has committed it
+    auto made = q.made;
+    WEIR_TRY(const auto into, newest.find<collection>(entry.collection));
+    made.encryption = into ? into->value.encryption : encryption_choice::inherit;
+    WEIR_CHECK(check_choice_available(newest, c.env().archive.get(), made.encryption));
+    WEIR_CHECK(batch.add(create_uncharged(batch, made))); // the queue charges the whole edit
+    if (batch.mutations() == 0)                           // a try with an unknown outcome has committed it
       return transaction_builder{};
     WEIR_CHECK(batch.add(put_entry(batch, entry, q.object.condition, {q.made.created_at, q.made.created})));
     transaction_builder replication;
-    WEIR_CHECK(cluster::replicate_content(c.env(), newest, q.made, replication));
+    WEIR_CHECK(cluster::replicate_content(c.env(), newest, made, replication));
     batch.add(std::move(replication));
     return std::move(batch).take();
   };

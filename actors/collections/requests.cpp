@@ -15,7 +15,7 @@ schema::map<std::string> metadata_of(const std::vector<entry_header>& headers) {
 
 void collection_view::describe(schema::builder& f) {
   f.named("Collection");
-  collection::fields(*this, f);
+  f.record<collection>(*this);
 }
 
 collection_entry_view collection_entry_view::of(const collection_entry& entry) {
@@ -53,12 +53,14 @@ void create_request::describe(schema::builder& f) {
   f("name", name, "The name of the collection. S3 clients see it as a bucket of this name.").required();
   f("description", description, "What the collection is for.");
   f("allowDuplicateName", allow_duplicate_name, "Create it even if the name is taken. Only its id will find it.");
+  f("encryption", encryption, "Whether providers get its files encrypted. The default is the node's setting.");
 }
 
 void change_request::describe(schema::builder& f) {
   collection_request::describe(f);
   f("name", name, "The new name.");
   f("description", description, "The new description.");
+  f("encryption", encryption, "Whether providers get the files encrypted that are uploaded from now on.");
 }
 
 void remove_request::describe(schema::builder& f) {

@@ -47,6 +47,7 @@ struct create_request {
   using response = collection_view;
   std::string name, description;
   bool allow_duplicate_name = false;
+  encryption_choice encryption = encryption_choice::inherit;
   void describe(schema::builder& f);
 };
 
@@ -54,6 +55,7 @@ struct change_request : collection_request {
   using response = collection_view;
   std::string name;
   std::optional<std::string> description;
+  std::optional<encryption_choice> encryption{};
   void describe(schema::builder& f);
 };
 

@@ -6,9 +6,11 @@
 #include "actors/content/content.hpp"
 #include "actors/content/upload.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
+#include "actors/encryption/archive_records.hpp"
 #include "actors/ffs/disowned.hpp"
 #include "actors/ffs/instances.hpp"
 #include "actors/holdings/usage.hpp"
+#include "actors/recovery/format/catalog_hooks.hpp"
 
 namespace weir {
 
@@ -29,6 +31,18 @@ result<stored<content>> find_alive(const records::reader& state, const owner_id&
   if (found.value.state == content_state::removed)
     return fail(errc::not_found, "The content was removed.", id.value);
   return found;
+}
+
+status check_not_of_catalog(const records::reader& state, const content& c) {
+  if (c.owner != recovery::catalog_owner)
+    return {};
+  WEIR_TRY(const auto settings, effective_archive_settings(state, nullptr));
+  if (!settings.catalog)
+    return {};
+  return fail(errc::precondition,
+              "The content keeps a part of the catalog stored, and the node removes it when it is no longer needed. To "
+              "manage it yourself, start the node with --no-catalog.",
+              c.id.value);
 }
 
 } // namespace
@@ -79,6 +93,7 @@ result<transaction_builder> change(const records::reader& state, const change_co
     WEIR_CHECK(check_not_kept(state, out.owner, out.cid,
                               "Push a config with a different cold.repFactor instead: `weir ffs push CID`."));
     WEIR_CHECK(datasets::check_not_managed(state, out.id, "Its replications set the number of copies."));
+    WEIR_CHECK(check_not_of_catalog(state, out));
     out.copies = wanted.copies;
   }
   transaction_builder t;
@@ -121,6 +136,8 @@ result<transaction_builder> remove(const records::reader& state, const remove_co
   if (!wanted.kept_too)
     WEIR_CHECK(
         check_not_kept(state, out.owner, out.cid, "Remove it from the instance instead: `weir ffs remove CID`."));
+  if (!wanted.kept_too)
+    WEIR_CHECK(check_not_of_catalog(state, out));
   WEIR_TRY(bool waits, awaits_packing(state, out));
   if (waits) {
     WEIR_TRY(auto b, state.find<bucket>(out.bucket));

@@ -3,6 +3,7 @@
 #include "actors/accounts/limits.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/content/upload_actor.hpp"
+#include "actors/encryption/encryption_rules.hpp"
 #include "actors/pieces/borrowed.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
@@ -39,6 +40,7 @@ struct content_actor_state {
                   "The number of copies must be between 1 and " + std::to_string(options.max_copies) + ".",
                   std::to_string(wanted.copies), std::to_string(options.max_copies));
     WEIR_CHECK(check_bucket(wanted));
+    WEIR_CHECK(check_choice_available(*d.look(), d.archive.get(), wanted.encryption));
     content_id id{d.world.uuid()};
     WEIR_CHECK(ledger->start_upload(id));
     auto worker = spawn_upload(self->system(), d, ledger, {id, wanted, options});

@@ -3,6 +3,8 @@
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/content/holes.hpp"
+#include "actors/encryption/encryption_rules.hpp"
+#include "actors/pieces/plain_copies.hpp"
 #include "actors/pieces/wanted_part.hpp"
 #include "messages/types/ffs.hpp"
 #include "storage/filecoin/address_text.hpp"
@@ -213,6 +215,8 @@ status explain_old_place(const records::reader& state, explanation& e, const pla
   auto why = p.piece.state == piece_state::retired
                  ? "most of piece " + old.piece.text() + " is no longer needed"
                  : "it requires more copies than the other contents of piece " + old.piece.text();
+  if (!is_same_kind(e.content, p.piece))
+    why = "piece " + old.piece.text() + " is not encrypted";
   e.sentences.push_back("The content is being repacked, because " + why + "; "
                         + count_of(tally(p.deals).active, "active deal")
                         + " of that piece will keep it until its new deals are active.");
@@ -264,6 +268,17 @@ status explain_config(const records::reader& state, explanation& e) {
   else if (last != no_epoch && !wanted.cold.renew && !wanted.repairable)
     e.next =
         "The deals are not renewed: the last one" + ends + " Push a config with repairable=true to keep it for longer.";
+  return {};
+}
+
+status explain_plain_copies(const records::reader& state, explanation& e) {
+  if (!needs_encryption(e.content))
+    return {};
+  WEIR_TRY(const auto plain, plain_copies_of(state, e.content));
+  if (plain.deals != 0)
+    e.sentences.push_back("The content is encrypted, but providers also hold the same data unencrypted, at least until "
+                          "epoch "
+                          + std::to_string(plain.until.value) + ".");
   return {};
 }
 
@@ -335,6 +350,7 @@ result<explanation> explain(const records::reader& state, const content_id& id, 
       && std::ranges::find(e.sentences, assessed.problem.message) == e.sentences.end())
     e.sentences.push_back(assessed.problem.message);
   WEIR_CHECK(explain_config(state, e));
+  WEIR_CHECK(explain_plain_copies(state, e));
   if (!core && !e.next.empty() && e.content.state != content_state::failed) {
     e.next =
         "Nothing happens while this node's role is api. Start it with --role both to pack contents and make deals.";

@@ -88,6 +88,7 @@ content make_content(const content_id& id, const open_upload& settings, const up
   c.use = ffs::instance_of(settings.owner).value.empty() ? settings.use : content_use::stage;
   c.providers = settings.providers;
   c.allow_padding = settings.allow_padding;
+  c.encryption = settings.encryption;
   c.created_at = now;
   c.created = time;
   reach(c, content_state::stored, now, time);

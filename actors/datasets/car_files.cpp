@@ -88,7 +88,8 @@ status car_series::write(const cid& id, bytes_view block) {
 
 status car_series::close() {
   WEIR_TRY(const auto car, std::exchange(open_, nullptr)->finish(last_));
-  WEIR_TRY(auto made, store_car(shelf_, path_, car, min_piece_));
+  WEIR_TRY(auto made,
+           encryptor_ ? encryptor_->store(path_, car, min_piece_) : store_car(shelf_, path_, car, min_piece_));
   stored_.push_back(std::move(made));
   return {};
 }

@@ -1,5 +1,6 @@
 #pragma once
 // Puts the CARs of data sets into the folder of pieces, where the piece host, eviction and repair find them.
+#include "actors/datasets/encrypted_cars.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
 #include "actors/pieces/files/shelf.hpp"
 #include "messages/actors/dataset_backends.hpp"
@@ -30,8 +31,9 @@ status install_car(const std::filesystem::path& file, std::uint64_t piece_size, 
 /// Writes blocks to as many CARs of at most `max_size` bytes as they need, and stores these.
 class car_series : public block_sink {
 public:
-  car_series(piece_shelf& shelf, std::uint64_t max_size, std::uint64_t min_piece)
-      : shelf_{shelf}, max_size_{max_size}, min_piece_{min_piece} {}
+  car_series(piece_shelf& shelf, std::uint64_t max_size, std::uint64_t min_piece,
+             std::optional<car_encryptor> encryptor)
+      : shelf_{shelf}, max_size_{max_size}, min_piece_{min_piece}, encryptor_{std::move(encryptor)} {}
 
   /// The root of each CAR is its last block. At least one block must have been put.
   result<std::vector<stored_car>> finish();
@@ -42,6 +44,7 @@ private:
 
   piece_shelf& shelf_;
   std::uint64_t max_size_, min_piece_;
+  std::optional<car_encryptor> encryptor_;
   std::filesystem::path path_;
   std::unique_ptr<car_builder> open_;
   cid last_;

@@ -4,6 +4,7 @@
 #include "actors/datasets/car_files.hpp"
 #include "actors/datasets/car_supplier.hpp"
 #include "actors/datasets/list_exchange.hpp"
+#include "actors/datasets/records/dataset_cleanup.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
 #include "actors/datasets/records/dataset_options.hpp"
 #include "actors/datasets/records/dataset_records.hpp"
@@ -35,7 +36,7 @@ status regenerate_files(const task_environment& env, const car_owner& owner, con
   const auto progress = [&check](std::uint64_t) { return check(); };
   return regenerate_from_source(g->value.manifest,
                                 {owner.set.path, env.folder / owner.set.id, false, progress, std::move(remote)}, p,
-                                env.shelf->path_of(p.cid));
+                                env.shelf->path_for(p), piece_keys_of(env.d));
 }
 
 /// An index describes the CARs up to some scan. Which scan that was is found by trying, newest first.
@@ -51,7 +52,8 @@ status regenerate_index(const task_environment& env, const car_owner& owner, con
     std::erase_if(cars, [scan = cars.back().scan](const catalog_car& car) { return car.scan == scan; });
   }
   if (!cars.empty()) {
-    car_series series{*env.shelf, set.max_size, p.padded_size};
+    WEIR_TRY(auto encryptor, index_encryptor(env, set, check));
+    car_series series{*env.shelf, set.max_size, p.padded_size, std::move(encryptor)};
     WEIR_CHECK(write_dataset_index(env, set, std::move(cars), series, check));
     WEIR_TRY(const auto written, series.finish());
     if (std::ranges::find(written, p.cid, &stored_car::piece) != written.end())
@@ -72,7 +74,7 @@ result<bool> has_remote_copy(const task_environment& env, const records::reader&
 /// Returns whether the piece's file is intact afterwards.
 result<bool> verify_or_regenerate(const task_environment& env, const piece& p, bool regenerate,
                                   const interruption& check) {
-  auto intact = verify_car_once(env.shelf->path_of(p.cid), p, check);
+  auto intact = verify_car_once(env.shelf->path_for(p), p, check, piece_keys_of(env.d));
   if (intact ? *intact : intact.error().code != errc::not_found)
     return intact;
   if (!regenerate)
@@ -118,11 +120,43 @@ result<written_index> write_dataset_index(const task_environment& env, const dat
                      options.preserve_mtime ? precision : mtime_precision::omitted);
 }
 
+result<stored_car> store_generated_car(const task_environment& env, const dataset_options& options,
+                                       const std::filesystem::path& file, const built_car& car, std::uint64_t min_piece,
+                                       bool keep, const interruption& check) {
+  if (options.is_encrypted()) {
+    const auto encryptor = car_encryptor::create(env.d, *env.shelf, check);
+    if (encryptor)
+      return encryptor->store(file, car, min_piece, keep);
+    (void)remove_file(file);
+    return encryptor.error();
+  }
+  if (keep)
+    return store_car(*env.shelf, file, car, min_piece);
+  WEIR_CHECK(remove_file(file));
+  return describe_car(car, min_piece);
+}
+
+result<std::optional<car_encryptor>> index_encryptor(const task_environment& env, const dataset& set,
+                                                     const interruption& check) {
+  const auto state = env.d.look();
+  WEIR_TRY(const auto options, options_of(*state, set.id));
+  if (!options.is_encrypted())
+    return std::optional<car_encryptor>{};
+  WEIR_TRY(auto encryptor, car_encryptor::create(env.d, *env.shelf, check));
+  WEIR_TRY(const auto indexes, indexes_of(*state, set.id));
+  for (const auto& index : indexes)
+    WEIR_CHECK(encryptor.reuse_pieces_of(*state, index.id));
+  return std::optional{std::move(encryptor)};
+}
+
 status regenerate_from_source(const cid& manifest, generation_options options, const piece& p,
-                              const std::filesystem::path& target) {
+                              const std::filesystem::path& target, const piece_keys& keys) {
   options.any_version = true;
   const auto file = unfinished_car_path(target.parent_path());
   WEIR_TRY(const auto made, generate_car(manifest, file, options));
+  if (p.encrypted)
+    return install_encrypted_car(file, p, keys, target,
+                                 [&] { return options.progress ? options.progress(made.car.size) : status{}; });
   if (describe_car(made.car, p.padded_size).piece != p.cid) {
     WEIR_CHECK(remove_file(file));
     return fail(errc::changed, "The source has changed, and no longer gives this piece.", p.cid.text());
@@ -140,6 +174,13 @@ status regenerate_car(const task_environment& env, const piece& p, const interru
   if (made)
     spdlog::info("piece {}: its CAR was generated again", p.cid.text());
   return made;
+}
+
+result<build_transaction> regenerate_recorded_car(const task_environment& env, const cid& piece_id,
+                                                  const interruption& check) {
+  WEIR_TRY(const auto p, env.d.look()->get<piece>(piece_id));
+  WEIR_CHECK(regenerate_car(env, p.value, check));
+  return build_transaction{[](const records::reader&) { return transaction_builder{}; }};
 }
 
 result<bool> ensure_stored_car(const task_environment& env, const piece& p, bool restore) {

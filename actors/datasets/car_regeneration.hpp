@@ -1,7 +1,9 @@
 #pragma once
 // Writes a damaged or missing CAR of a data set again: a CAR of files from the source, and a CAR of an index from the
 // manifests. The result replaces the piece's file only if it has the recorded piece CID. All functions block.
+#include "actors/datasets/encrypted_cars.hpp"
 #include "actors/datasets/preparation_task.hpp"
+#include "actors/datasets/records/dataset_options.hpp"
 #include "storage/datasets/car_generator.hpp"
 #include "storage/datasets/index_writer.hpp"
 
@@ -20,13 +22,24 @@ result<std::vector<catalog_car>> generated_cars(const task_environment& env, con
                                                 std::uint32_t before_scan);
 result<written_index> write_dataset_index(const task_environment& env, const dataset& set,
                                           std::vector<catalog_car> cars, block_sink& sink, const interruption& check);
+/// Computes the piece of a new CAR. With `keep` the file becomes the piece's, and otherwise it is deleted.
+result<stored_car> store_generated_car(const task_environment& env, const dataset_options& options,
+                                       const std::filesystem::path& file, const built_car& car, std::uint64_t min_piece,
+                                       bool keep, const interruption& check);
+/// Nothing for a plain data set. CARs that one of its indexes already has keep their pieces.
+result<std::optional<car_encryptor>> index_encryptor(const task_environment& env, const dataset& set,
+                                                     const interruption& check);
 
 /// Generates the CAR of a manifest as the file `target`. errc::changed if the source no longer gives the piece.
 status regenerate_from_source(const cid& manifest, generation_options options, const piece& p,
-                              const std::filesystem::path& target);
+                              const std::filesystem::path& target, const piece_keys& keys);
 /// Tries each data set that has the piece. errc::not_found if there is none. The evictor records a lost piece as local
 /// again when it finds the new file.
 status regenerate_car(const task_environment& env, const piece& p, const interruption& check);
+
+/// The step for a recorded CAR that no member has any more. It commits nothing.
+result<build_transaction> regenerate_recorded_car(const task_environment& env, const cid& piece_id,
+                                                  const interruption& check);
 
 /// Returns whether the piece's file is on this node and verified. A damaged file is generated again, and with `restore`
 /// so is a missing one. Errors say why that failed. CARs for which `has_car_source` holds are only verified.

@@ -8,6 +8,7 @@
 #include "actors/datasets/records/dataset_contents.hpp"
 #include "actors/datasets/records/dataset_records.hpp"
 #include "actors/datasets/records/replication_tables.hpp"
+#include "actors/pieces/files/plain_packs.hpp"
 #include "actors/support/prepare.hpp"
 #include "storage/car/car_parser.hpp"
 #include "storage/datasets/car_generator.hpp"
@@ -109,9 +110,10 @@ struct car_supplier {
   status copy_from_member(const piece& p, const cluster::member_id& from, const fs::path& to) const {
     WEIR_TRY(const auto out, open_descriptor(to, O_WRONLY | O_CREAT | O_TRUNC));
     commp_stream commp;
-    while (commp.size() < p.payload_size) {
+    const auto size = p.encrypted ? p.file_size() : p.payload_size;
+    while (commp.size() < size) {
       const cluster::data_request range{
-          p.cid, commp.size(), std::min(cluster::max_piece_range, p.payload_size - commp.size()), {}};
+          p.cid, commp.size(), std::min(cluster::max_piece_range, size - commp.size()), {}};
       WEIR_TRY(const auto data, call_member(d, from, cluster::piece_method, records::encode(range)));
       if (data.size() != range.length)
         return fail(errc::corrupt, "A member's file of the CAR is incomplete.", from);
@@ -121,12 +123,17 @@ struct car_supplier {
     return verify(p, commp.finish(), to);
   }
 
-  /// Also extends the file to the size of the piece.
-  static status verify(const piece& p, const commitment& commp, const fs::path& to) {
-    if (commp.padded_size > p.padded_size || piece_cid_v1(extended_to(commp, p.padded_size).root) != p.cid)
+  /// Also extends the file to the size of the piece, unless it is encrypted.
+  status verify(const piece& p, const commitment& commp, const fs::path& to) const {
+    bool matches = commp.padded_size <= p.padded_size && piece_cid_v1(extended_to(commp, p.padded_size).root) == p.cid;
+    if (p.encrypted) {
+      WEIR_TRY(matches, is_piece(
+                            to, p, [this] { return check(); }, piece_keys_of(d)));
+    }
+    if (!matches)
       return fail(errc::changed, "The source has changed, and no longer gives this piece.", p.cid.text());
     WEIR_TRY(const auto file, open_descriptor(to, O_WRONLY));
-    WEIR_CHECK(cut_file(file.get(), p.unpadded_size(), to));
+    WEIR_CHECK(cut_file(file.get(), p.file_size(), to));
     return sync_file(file.get(), to);
   }
 
@@ -135,8 +142,10 @@ struct car_supplier {
     if (std::error_code code; std::erase(cache, path) == 0 || !fs::exists(path, code)) {
       WEIR_CHECK(make_folder(lists, 0700));
       WEIR_CHECK(make_folder(cache_folder(), 0700));
-      for (; cache.size() >= cached_cars; cache.pop_front())
+      for (; cache.size() >= cached_cars; cache.pop_front()) {
         WEIR_CHECK(remove_file(cache.front()));
+        WEIR_CHECK(remove_file(cache.front().string() + ".cids"));
+      }
       WEIR_CHECK(produce_from_any(p, path));
     }
     cache.push_back(path);
@@ -159,7 +168,7 @@ struct car_supplier {
 
   result<supplied_car> supply(const supply_car& wanted) {
     WEIR_TRY(const auto p, d.look()->get<piece>(wanted.piece));
-    const auto path = shelf->path_of(wanted.piece);
+    const auto path = shelf->path_for(p.value);
     WEIR_TRY(const bool is_stored, ensure_stored_car({d, shelf, lists, backends}, p.value, wanted.keep));
     if (is_stored)
       return supplied_car{path.string()};

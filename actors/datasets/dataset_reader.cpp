@@ -38,14 +38,14 @@ struct reader_state {
       return fetch(r, answer);
     if (r->local_failed)
       return read_from_members(r, answer, holders(r->piece));
-    auto data = read_local(*r, piece_path(parts.pieces, r->piece));
+    auto data = read_local(*r, local_piece_path(parts.pieces, r->piece));
     if (data)
       return deliver(r, *std::move(data), answer);
     r->local_failed = true;
     if (data.error().code != errc::not_found) {
       spdlog::error("piece {}: its local file is damaged: {}", r->piece.text(), to_string(data.error()));
       if (data.error().code == errc::corrupt)
-        note_car_state(piece_path(parts.pieces, r->piece), false);
+        note_car_state(local_piece_path(parts.pieces, r->piece), false);
       r->problems += " The local CAR: " + data.error().message + " Run `weir store check --repair`.";
     }
     read_from_members(r, answer, holders(r->piece));

@@ -93,6 +93,9 @@ void new_dataset_request::describe(schema::builder& f) {
   f("preserveMtime", options.preserve_mtime, "Keep their modification times in the index.");
   f("pieceSize", options.piece_size, "Pad smaller pieces to this size, a power of two up to the deal size.")
       .in(schema::unit::bytes);
+  f("encryption", options.encryption,
+    "Whether providers and exports get only ciphertext. The default is the node's setting, unless the data set is "
+    "public.");
   f("owner", wanted.owner, "The user who gets the data set. The default is the caller.");
 }
 

@@ -2,6 +2,8 @@
 
 #include "actors/datasets/records/dataset_records.hpp"
 #include "actors/datasets/sources.hpp"
+#include "actors/encryption/archive_keys.hpp"
+#include "actors/encryption/encryption_rules.hpp"
 #include "actors/pieces/options.hpp"
 #include "storage/datasets/remote_source.hpp"
 #include "storage/pieces/piece_tree.hpp"
@@ -9,6 +11,27 @@
 namespace weir::datasets {
 
 namespace {
+
+/// Returns the choice to store. `off` is kept where the records can hold it, so that a replication need not repeat it.
+result<encryption_choice> decide_dataset_encryption(const records::reader& state, const archive_context* archive,
+                                                    const dataset& wanted, encryption_choice choice) {
+  if (wanted.is_public && choice == encryption_choice::on)
+    return fail(errc::invalid_argument, "A public data set cannot be encrypted. Leave out `public` or `encryption`.");
+  WEIR_TRY(const bool encrypts, resolves_to_encryption(state, archive, choice));
+  if (wanted.is_public || !encrypts)
+    return check_encryption_available(state, archive) ? choice : encryption_choice::inherit;
+  WEIR_CHECK(check_encryption_available(state, archive));
+  if (const auto room = encrypted::max_plain_size(wanted.deal_size); wanted.max_size > room)
+    return fail(errc::invalid_argument, "`minSize` and `maxSize` must leave room in `dealSize` for the encryption.",
+                std::to_string(wanted.max_size), std::to_string(room));
+  return encryption_choice::on;
+}
+
+status check_dataset_seed(const std::shared_ptr<archive_context>& archive) {
+  if (!archive)
+    return fail(errc::precondition, "Encryption needs the node's seed, and there is none.");
+  return to_status(current_keys(*archive));
+}
 
 task<dataset> commit_dataset_state(const request_context& c, const std::string& name, dataset_state to,
                                    bool skip_unreadable) {
@@ -56,6 +79,11 @@ task<dataset> dataset_rules::create(const request_context& c, const new_dataset_
     wanted.deal_size = valid_piece_size(options.piece_size) ? options.piece_size : piece_options{}.max_piece;
   WEIR_CO_CHECK(complete_request(wanted));
   WEIR_CO_CHECK(check_options(wanted, options));
+  WEIR_CO_TRY(options.encryption,
+              decide_dataset_encryption(*newest(), env().archive.get(), wanted, options.encryption));
+  const auto check_seed = [archive = env().archive] { return check_dataset_seed(archive); };
+  if (options.is_encrypted())
+    WEIR_AWAIT_CHECK(run_blocking(pool_lane::file, check_seed));
   WEIR_AWAIT(wanted.path, check_source(wanted.path));
   const auto build = [&wanted, &options, &q](const records::reader& state) {
     auto t = create_dataset(state, wanted);

@@ -33,9 +33,8 @@ result<transaction_builder> register_car(const cluster_context& cluster, const r
   if (cluster::is_replicated(state, id))
     WEIR_CHECK(cluster::report_gained(cluster, state, id, "generated", t));
   else
-    WEIR_CHECK(cluster::replicate(cluster, state,
-                                  {.id = id, .root = piece_id, .size = p->value.unpadded_size(), .reason = "generated"},
-                                  true, t));
+    WEIR_CHECK(cluster::replicate(
+        cluster, state, {.id = id, .root = piece_id, .size = p->value.file_size(), .reason = "generated"}, true, t));
   return t;
 }
 
@@ -68,8 +67,7 @@ build_transaction with_replicas(const domain& d, std::vector<stored_car> cars, b
           step = std::move(step)](const records::reader& newest) -> result<transaction_builder> {
     WEIR_TRY(auto t, step(newest));
     for (std::size_t i = 0; i < cars.size() && !t.empty(); ++i)
-      WEIR_CHECK(
-          cluster::replicate_piece(*cluster, newest, {.cid = cars[i].piece, .padded_size = cars[i].piece_size}, t));
+      WEIR_CHECK(cluster::replicate_piece(*cluster, newest, piece_of(cars[i]), t));
     return t;
   };
 }

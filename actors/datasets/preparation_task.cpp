@@ -219,6 +219,8 @@ result<build_transaction> task_runner::generate() {
   if (task_.planned.done() && !is_car_missing(*env_.d.cluster, *env_.d.look(), *env_.shelf, task_.planned.piece))
     return build_transaction{[](const records::reader&) { return transaction_builder{}; }}; // only its lease was left
   WEIR_CHECK(fetch_list(env_.d, env_.folder, set_.id, task_.planned.plan));
+  if (task_.planned.done() && options_.is_encrypted())
+    return regenerate_recorded_car(env_, task_.planned.piece, [this] { return check(); });
   const auto progress = [this](std::uint64_t bytes) {
     task_.bytes = bytes;
     return check();
@@ -229,10 +231,8 @@ result<build_transaction> task_runner::generate() {
   WEIR_TRY(auto output,
            generate_car(task_.planned.plan, file, {set_.path, lists_, set_.skip_unreadable, progress, remote}));
   const bool keep = !output.is_empty && (!publication || !publication->value.no_store);
-  if (!keep)
-    WEIR_CHECK(remove_file(file));
   const auto min_size = std::max(min_piece(), task_.planned.piece_size); // it may have been padded for its deals
-  WEIR_TRY(auto car, keep ? store_car(*env_.shelf, file, output.car, min_size) : describe_car(output.car, min_size));
+  WEIR_TRY(auto car, store_generated_car(env_, options_, file, output.car, min_size, keep, [this] { return check(); }));
   if (car.piece_size > set_.deal_size)
     return fail(errc::too_large, "A CAR exceeds the deal size. Prepare the data set with a smaller `maxSize`.");
   auto done = task_.planned;
@@ -304,7 +304,9 @@ bool task_runner::has_damaged_index() {
   return std::ranges::any_of(index_replicas(*state, set_).value_or({}), [&](const replica& car) {
     const auto p = state->get<piece>(car.place.piece);
     return !p
-           || !verify_car_once(env_.shelf->path_of(p->value.cid), p->value, [this] { return check(); }).value_or(false);
+           || !verify_car_once(
+                   env_.shelf->path_of(p->value.cid), p->value, [this] { return check(); }, piece_keys_of(env_.d))
+                   .value_or(false);
   });
 }
 
@@ -315,7 +317,8 @@ result<build_transaction> task_runner::index() {
                 set_.path);
   remove_other_lists(generated);
   const bool replaces_damaged = has_damaged_index();
-  car_series series{*env_.shelf, set_.max_size, min_piece()};
+  WEIR_TRY(auto encryptor, index_encryptor(env_, set_, [this] { return check(); }));
+  car_series series{*env_.shelf, set_.max_size, min_piece(), std::move(encryptor)};
   WEIR_TRY(const auto index, write_dataset_index(env_, set_, generated, series, [this] { return check(); }));
   std::set<cid> unused;
   for (std::size_t i = 0; i < generated.size(); ++i)

@@ -1,6 +1,7 @@
 #include "actors/ffs/instances.hpp"
 
 #include "actors/content/content.hpp"
+#include "actors/recovery/format/catalog_hooks.hpp"
 
 #include <algorithm>
 
@@ -273,6 +274,7 @@ result<transaction_builder> remove_slice(const records::reader& state, const ins
     bare.id = id;
     bare.deleting = true;
     t.update(*before, bare);
+    WEIR_CHECK(recovery::require_new_base(state, t)); // an increment would miss what is erased from the journal
     return t;
   }
   how.more = false;
@@ -280,6 +282,7 @@ result<transaction_builder> remove_slice(const records::reader& state, const ins
     return t;
   t.remove(*before);
   t.say(event_kind::instance_deleted, id.value);
+  WEIR_CHECK(recovery::require_new_base(state, t));
   return t;
 }
 

@@ -8,6 +8,7 @@
 #include "actors/datasets/records/dataset_contents.hpp"
 #include "actors/datasets/records/dataset_records.hpp"
 #include "actors/pieces/files/car_states.hpp"
+#include "actors/pieces/files/plain_packs.hpp"
 #include "actors/support/request.hpp"
 #include "messages/support/log.hpp"
 
@@ -42,6 +43,7 @@ struct car_checker {
   const store_check_options& options;
   store_report& report;
   const domain* member;
+  const piece_keys& keys;
 
   status check() const { return options.go_on ? options.go_on() : status{}; }
 
@@ -51,7 +53,7 @@ struct car_checker {
       return false;
     const auto made = regenerate_from_source(
         g.manifest, {set->value.path, lists / g.dataset, false, [this](std::uint64_t) { return check(); }}, p,
-        piece_path(pieces, p.cid));
+        local_piece_path(pieces, p), keys);
     WEIR_CHECK(check());
     return made.ok();
   }
@@ -78,9 +80,12 @@ struct car_checker {
 
   /// `g` is null for the CAR of an index and for a CAR file.
   status check_car(const cid& piece_id, const content& owner, const generation* g) {
-    const auto file = piece_path(pieces, piece_id);
     WEIR_TRY(const auto p, records.snapshot()->get<piece>(piece_id));
-    const auto intact = verify_car(file, p.value, [this] { return check(); });
+    const auto file = local_piece_path(pieces, p.value);
+    auto intact = verify_car(
+        file, p.value, [this] { return check(); }, keys);
+    if (!intact && p.value.encrypted && intact.error().code == errc::precondition)
+      intact = has_intact_blocks(file, p.value, options.go_on);
     if (intact ? *intact : intact.error().code != errc::not_found)
       return intact ? status{} : intact.error();
     // The piece may have been offloaded meanwhile.
@@ -197,8 +202,9 @@ private:
 } // namespace checking
 
 status check_cars(const std::filesystem::path& data_folder, const records::record_store& records,
-                  const store_check_options& options, store_report& report, const domain* member) {
-  return checking::car_checker{data_folder / "pieces", data_folder / "datasets", records, options, report, member}
+                  const store_check_options& options, store_report& report, const domain* member,
+                  const piece_keys& keys) {
+  return checking::car_checker{data_folder / "pieces", data_folder / "datasets", records, options, report, member, keys}
       .run();
 }
 

@@ -7,10 +7,13 @@
 namespace weir::datasets {
 
 /// Compares each local CAR with its piece CID, and each file list with its CID, and adds what is wrong to `report`.
-/// With `repair`, a CAR whose source is a folder is generated again. That also works while the node is stopped.
-/// `member` is as for `check_whole_store`. With `repair`, a member also gets a damaged file list from another one.
+/// With `repair`, a CAR whose source is a folder is generated again. That also works while the node is stopped,
+/// unless the CAR is encrypted.
+/// `member` and `keys` are as for `check_whole_store`. With `repair`, a member also gets a damaged file list from
+/// another one.
 status check_cars(const std::filesystem::path& data_folder, const records::record_store& records,
-                  const store_check_options& options, store_report& report, const domain* member);
+                  const store_check_options& options, store_report& report, const domain* member,
+                  const piece_keys& keys);
 
 /// The actors that repair CARs. Either may be null.
 struct car_repairers {

@@ -64,7 +64,7 @@ worker_actor::behavior_type worker(worker_actor::pointer self, domain d, std::sh
       },
       [done, d, ledger, restorer](const check_store& wanted) {
         auto found = check_whole_store(ledger->blocks(), d.records(), {wanted.repair, until_stopped(d)},
-                                       d.cluster ? &d : nullptr);
+                                       d.cluster ? &d : nullptr, piece_keys_of(d));
         if (found && wanted.repair && restorer)
           bring_missing(*found, d.records(), restorer);
         return done(found ? result<store_report_ptr>{std::make_shared<store_report>(*std::move(found))}

@@ -45,7 +45,7 @@ status find_missing(block_store& blocks, const content& c, const store_check_opt
 
 /// Blocks are not all of a piece: no provider takes one whose index, or what lies between the blocks, is damaged.
 status compare_pieces(const block_store& blocks, const records::reader& state, const store_check_options& o,
-                      store_report& out) {
+                      const piece_keys& keys, store_report& out) {
   auto& bad = out.blocks.unreadable;
   for (auto& pack : blocks.packs()) {
     auto id = piece_named(pack.file);
@@ -54,7 +54,7 @@ status compare_pieces(const block_store& blocks, const records::reader& state, c
     auto p = state.find<piece>(*id);
     if (!p || !*p)
       continue;
-    auto same = is_piece(pack.file, (*p)->value, o.go_on);
+    auto same = is_undamaged_piece(pack.file, (*p)->value, o.go_on, keys);
     if (!same && same.error().code == errc::cancelled)
       return same.error();
     if (!same || !*same)
@@ -100,16 +100,16 @@ bool store_report::whole() const {
 }
 
 result<store_report> check_whole_store(block_store& blocks, const records::record_store& state,
-                                       const store_check_options& o, const domain* member) {
+                                       const store_check_options& o, const domain* member, const piece_keys& keys) {
   store_report out;
   auto of_blocks = o;
   of_blocks.is_needed = [&state](bytes_view multihash) { return is_block_held(state, multihash).value_or(true); };
   WEIR_TRY(out.blocks, blocks.check_all(of_blocks));
   WEIR_TRY(out.records, state.check());
   if (o.repair)
-    WEIR_CHECK(compare_pieces(blocks, *state.snapshot(), o, out));
+    WEIR_CHECK(compare_pieces(blocks, *state.snapshot(), o, keys, out));
   WEIR_CHECK(find_lost(state, out));
-  if (const auto cars = datasets::check_cars(blocks.folder().parent_path(), state, o, out, member);
+  if (const auto cars = datasets::check_cars(blocks.folder().parent_path(), state, o, out, member, keys);
       !cars && (cars.error().code == errc::cancelled || out.records.empty()))
     return cars.error();
   status failed;

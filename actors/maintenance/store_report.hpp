@@ -2,6 +2,7 @@
 // What a check of everything found: every copy of every block, the records with
 // their journal, and whether contents have all their blocks. For the node and for the tool that works
 // on a stopped one.
+#include "actors/pieces/files/piece_keys.hpp"
 #include "messages/types/records.hpp"
 #include "storage/blocks/block_store.hpp"
 #include "storage/records/store.hpp"
@@ -27,8 +28,9 @@ struct store_report {
 
 /// Long; with `repair` the commitments of all pieces are computed, too. Errors: those of the check; a content whose DAG
 /// cannot be read is named by its root among the missing. Contents behind a damaged record are not looked at.
-/// `member` is set on a running member of a cluster.
+/// `member` is set on a running member of a cluster. Without `keys`, only the blocks of encrypted pieces are verified.
 result<store_report> check_whole_store(block_store& blocks, const records::record_store& state,
-                                       const store_check_options& o, const domain* member = nullptr);
+                                       const store_check_options& o, const domain* member = nullptr,
+                                       const piece_keys& keys = {});
 
 } // namespace weir

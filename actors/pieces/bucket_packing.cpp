@@ -1,5 +1,6 @@
 #include "actors/pieces/bucket_packing.hpp"
 
+#include "actors/encryption/encryption_rules.hpp"
 #include "actors/pieces/packed_before.hpp"
 #include "actors/pieces/repacker.hpp"
 #include "storage/filecoin/provider_filter.hpp"
@@ -19,7 +20,7 @@ status add_waiting_contents(const packing_context& context, const bucket_id& id,
   WEIR_TRY(auto b, context.state.find<bucket>(id));
   if (!b || group.terms.own)
     return {};
-  WEIR_TRY(auto waiting, joinable_pieces(context.state, b->value, group.contents[0].providers));
+  WEIR_TRY(auto waiting, joinable_pieces(context.state, b->value, group.contents[0]));
   for (const auto& p : waiting) {
     WEIR_TRY(auto contents, movable_contents(context.state, p));
     if (contents.size() > room || std::ranges::find(placed.pieces, p.cid, &piece::cid) != placed.pieces.end())
@@ -59,9 +60,10 @@ status refuse_other_providers(const records::reader& state, const built_pieces& 
 } // namespace
 
 std::vector<packing_group> group_by_providers(const std::vector<content>& contents) {
-  std::map<provider_filter, packing_group> by_filter;
+  // Encrypted groups come first: without a seed they fail before anything is written.
+  std::map<std::pair<bool, provider_filter>, packing_group> by_filter;
   for (const auto& c : contents) {
-    auto& group = by_filter[c.providers];
+    auto& group = by_filter[{!needs_encryption(c), c.providers}];
     group.terms = c.terms.own ? c.terms : terms_for(c.providers); // an FFS content is alone in its bucket
     group.copies = std::max(group.copies, c.copies);
     group.contents.push_back(c);
@@ -73,11 +75,11 @@ std::vector<packing_group> group_by_providers(const std::vector<content>& conten
   return groups;
 }
 
-result<std::vector<piece>> joinable_pieces(const records::reader& state, const bucket& b,
-                                           const provider_filter& providers) {
+result<std::vector<piece>> joinable_pieces(const records::reader& state, const bucket& b, const content& like) {
   std::vector<piece> waiting, found;
   WEIR_CHECK(state.each<piece>([&](const stored<piece>& p) {
-    if (p.value.awaits_approval && p.value.copies != 0 && p.value.providers == providers)
+    if (p.value.awaits_approval && p.value.copies != 0 && p.value.providers == like.providers
+        && is_same_kind(like, p.value))
       waiting.push_back(p.value);
   }));
   for (auto& p : waiting) {

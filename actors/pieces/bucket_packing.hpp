@@ -1,6 +1,7 @@
 #pragma once
-// Packs the contents of a bucket. Contents with different provider lists go into different pieces. Pieces of the same
-// bucket name that wait for approval are packed again with the new contents, so that small uploads fill one piece.
+// Packs the contents of a bucket. Contents with different provider lists go into different pieces, and so do encrypted
+// and plain ones. Pieces of the same bucket name that wait for approval are packed again with the new contents, so that
+// small uploads fill one piece.
 #include "actors/pieces/builder.hpp"
 #include "actors/pieces/piece_sizes.hpp"
 
@@ -25,8 +26,7 @@ struct packing_group {
 };
 std::vector<packing_group> group_by_providers(const std::vector<content>& contents);
 
-/// The pieces that wait for approval and that contents of this bucket with this filter can join.
-result<std::vector<piece>> joinable_pieces(const records::reader& state, const bucket& b,
-                                           const provider_filter& providers);
+/// The pieces that wait for approval and that contents of this bucket can join, if they are in one group with `like`.
+result<std::vector<piece>> joinable_pieces(const records::reader& state, const bucket& b, const content& like);
 
 } // namespace weir

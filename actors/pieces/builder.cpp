@@ -1,8 +1,11 @@
 #include "actors/pieces/builder.hpp"
 
 #include "actors/cluster/copies/dag_copy.hpp"
+#include "actors/encryption/encryption_rules.hpp"
 #include "actors/pieces/bucket_packing.hpp"
 #include "actors/pieces/by_copies.hpp"
+#include "actors/pieces/encrypted_pack.hpp"
+#include "actors/pieces/encrypted_plan.hpp"
 #include "actors/pieces/piece_privacy.hpp"
 #include "actors/pieces/piece_sizes.hpp"
 #include "actors/support/prepare.hpp"
@@ -14,6 +17,7 @@
 #include "storage/pieces/piece_file.hpp"
 #include "storage/support/crash_point.hpp"
 
+#include <algorithm>
 #include <set>
 
 namespace weir {
@@ -154,14 +158,46 @@ status piece_packer::pack_piece(const planned_piece& plan, const build_pieces& o
   if (shelf_.blocks().pack_at(shelf_.path_of(written.id))) // of the file before, which may have been damaged
     WEIR_CHECK(shelf_.put_up(written.id, true));
   shelf_.note_good(written.id, true);
-  WEIR_TRY(auto source, domain_.look()->find<bucket>(order.bucket));
-  bool allowed = source && source->value.allow_padding;
-  out.pieces.push_back(make_piece(plan, written, order, domain_, options.approve_padding && !allowed));
+  WEIR_TRY(const bool approve, needs_padding_approval(order.bucket, options));
+  out.pieces.push_back(make_piece(plan, written, order, domain_, approve));
+  add_placements(plan, written, out.placements);
+  return {};
+}
+
+result<bool> piece_packer::needs_padding_approval(const bucket_id& id, const piece_options& options) const {
+  WEIR_TRY(const auto source, domain_.look()->find<bucket>(id));
+  return options.approve_padding && !(source && source->value.allow_padding);
+}
+
+status piece_packer::pack_encrypted(const planned_piece& plan, const build_pieces& order, const piece_options& options,
+                                    built_pieces& out) {
+  if (!domain_.archive)
+    return fail(errc::precondition, "Encryption needs the node's seed, and there is none.");
+  const auto& car = plan[0];
+  written_piece written{.segments = {{.length = car.car_size}}};
+  encrypted_pack_order wanted{order.bucket,
+                              {car.car_size, [this, &car](const auto& sink) { return write_segment(car, sink); }},
+                              index_entries(plan, written),
+                              {}};
+  add_placements(plan, written, wanted.placements);
+  WEIR_TRY(auto pack, write_encrypted_pack(shelf_, index_, *domain_.archive, wanted, options));
+  out.claims.push_back(std::move(pack.claim));
+  written.id = pack.record.cid;
+  written.padded_size = pack.record.padded_size;
+  written.payload_size = pack.record.payload_size;
+  WEIR_TRY(const bool approve, needs_padding_approval(order.bucket, options));
+  auto made = make_piece(plan, written, order, domain_, approve);
+  set_envelope(made, envelope_of(pack.record), pack.record.cipher.seed);
+  made.catalog = pack.record.catalog;
+  out.pieces.push_back(std::move(made));
   add_placements(plan, written, out.placements);
   return {};
 }
 
 result<built_pieces> piece_packer::pack(const build_pieces& order, const piece_options& options) {
+  const bool encrypt = std::ranges::any_of(order.contents, needs_encryption);
+  if (encrypt && !std::ranges::all_of(order.contents, needs_encryption))
+    return fail(errc::internal, "Encrypted and plain contents cannot share a piece.", order.bucket.value);
   std::vector<content_blocks> contents;
   cluster::temporary_blocks from_members{domain_, shelf_.ledger()};
   for (auto& c : order.contents) {
@@ -170,17 +206,19 @@ result<built_pieces> piece_packer::pack(const build_pieces& order, const piece_o
     contents.push_back(std::move(blocks));
   }
   built_pieces out;
-  out.refused = too_large_of(contents, options);
+  out.refused = encrypt ? too_large_to_encrypt(contents, options) : too_large_of(contents, options);
   if (!out.refused.empty())
     return out;
   std::map<content_id, std::uint32_t> copies;
   for (auto& c : order.contents)
     copies[c.id] = c.copies;
   for (auto& together : by_copies(std::move(contents), copies, options)) {
-    WEIR_TRY(auto plan, plan_pieces(std::move(together), options));
-    for (auto& p : plan)
-      if (auto packed = pack_piece(p, order, options, out); !packed)
+    WEIR_TRY(auto plan, (encrypt ? plan_encrypted_pieces : plan_pieces)(std::move(together), options));
+    for (auto& p : plan) {
+      const auto packed = encrypt ? pack_encrypted(p, order, options, out) : pack_piece(p, order, options, out);
+      if (!packed)
         return blame(order, packed.error());
+    }
   }
   crash_point("piece.before_record");
   return out;

@@ -8,7 +8,7 @@
 // again by the next try, with the same bytes and name; where that makes another
 // piece of them, the dropper takes it away. Until the asker has committed the
 // answer's claims keep the files, also from a drop of the same piece that was
-// needed no longer.
+// needed no longer. An encrypted piece has a new CID on every try.
 #include "actors/pieces/files/block_index.hpp"
 #include "actors/pieces/files/rehashed_blocks.hpp"
 #include "actors/pieces/files/shelf.hpp"
@@ -27,12 +27,16 @@ public:
   piece_packer(piece_shelf& shelf, block_index& index, const domain& d)
       : shelf_{shelf}, blocks_{shelf.blocks()}, index_{index}, domain_{d} {}
 
+  /// The pieces are encrypted if the contents need it; errc::internal if only some of them do.
   result<built_pieces> pack(const build_pieces& order, const piece_options& options);
 
 private:
   result<content_blocks> list(const content& c);
   status pack_piece(const planned_piece& plan, const build_pieces& order, const piece_options& options,
                     built_pieces& out);
+  status pack_encrypted(const planned_piece& plan, const build_pieces& order, const piece_options& options,
+                        built_pieces& out);
+  result<bool> needs_padding_approval(const bucket_id& id, const piece_options& options) const;
   status write_segment(const planned_segment& s, const std::function<status(bytes_view)>& sink);
   /// Names the content that cannot be packed for this.
   error blame(const build_pieces& order, const error& e);

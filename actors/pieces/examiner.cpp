@@ -63,11 +63,12 @@ struct examiner_state {
   }
 
   result<bool> read_through(const records::reader& state, const piece& p) {
-    WEIR_TRY(bool good, is_piece(shelf->path_of(p.cid), p, [this] { return go_on(); }));
+    WEIR_TRY(bool good, is_piece(
+                            shelf->path_for(p), p, [this] { return go_on(); }, piece_keys_of(d)));
     if (good)
       return true;
     say_damaged(p.cid);
-    return write_anew(state, p);
+    return p.encrypted ? result<bool>{false} : write_anew(state, p); // a pack has nothing between its blocks
   }
 
   /// Once: it is asked for again and again.

@@ -4,10 +4,12 @@
 #include "actors/cluster/objects/transfer_claims.hpp"
 #include "actors/deals/records/deal_records.hpp"
 #include "actors/pieces/builder.hpp"
+#include "actors/pieces/files/plain_packs.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "actors/support/service/record_change.hpp"
 
+#include <caf/send.hpp>
 #include <caf/typed_response_promise.hpp>
 
 namespace weir {
@@ -42,17 +44,44 @@ struct host_state {
     return *shown;
   }
 
-  result<hosted_piece> file_of(const result<deal>& shown) const {
-    if (!shown)
-      return shown.error();
-    auto path = piece_path(folder, shown->piece);
+  result<hosted_piece> host_plain(const cid& id) const {
+    auto path = piece_path(folder, id);
     std::error_code failed;
     auto size = std::filesystem::file_size(path, failed);
     if (failed)
-      return fail(errc::not_found, "The piece file is not stored on this node.", shown->piece.text());
+      return fail(errc::not_found, "The piece file is not stored on this node.", id.text());
+    return hosted_piece{path.string(), size};
+  }
+
+  result<hosted_piece> host_encrypted(const piece& p) const {
+    const auto check = [stopping = d.stopping] {
+      return stopping->load() ? status{fail(errc::shutting_down, "The node is stopping.")} : status{};
+    };
+    const auto outer = open_outer_car(plain_pack_path(folder, p.cid), p, piece_keys_of(d), check);
+    if (!outer && outer.error().code == errc::not_found)
+      return fail(errc::not_found, "The piece file is not stored on this node.", p.cid.text());
+    if (!outer)
+      return outer.error();
+    hosted_piece hosted{{}, p.unpadded_size()};
+    hosted.generate = [read = *outer, id = p.cid, files = shelf, repairer = restorer](std::uint64_t offset,
+                                                                                      std::size_t length) {
+      auto data = read(offset, length);
+      if (!data && data.error().code == errc::corrupt && files->known_good(id).value_or(true) && repairer)
+        caf::anon_send(repairer, atom::wake_v, id);
+      return data;
+    };
+    return hosted;
+  }
+
+  result<hosted_piece> file_of(const result<deal>& shown) const {
+    if (!shown)
+      return shown.error();
+    WEIR_TRY(const auto p, d.look()->find<piece>(shown->piece));
+    WEIR_TRY(auto hosted, p && p->value.encrypted ? host_encrypted(p->value) : host_plain(shown->piece));
     if (shown->state <= deal_state::proposed)
       meter->open(*shown); // the provider can be quicker than the transfer monitor
-    return hosted_piece{path.string(), size, std::bind_front(&transfer_meter::report, meter, shown->uuid)};
+    hosted.report = std::bind_front(&transfer_meter::report, meter, shown->uuid);
+    return hosted;
   }
 
   using file_promise = caf::typed_response_promise<hosted_piece>;
@@ -77,7 +106,7 @@ struct host_state {
     std::error_code ignored;
     if (!d.cluster)
       serve({});
-    else if (!exists(piece_path(folder, wanted.piece), ignored) && cluster::is_held_elsewhere(d, wanted.piece)
+    else if (!exists(local_piece_path(folder, wanted.piece), ignored) && cluster::is_held_elsewhere(d, wanted.piece)
              && deal_of(wanted).ok() && deal_of(wanted)->state < deal_state::activated)
       cluster::fetch_piece_to_serve(self, d, wanted.piece, claim_and_serve);
     else
@@ -116,22 +145,29 @@ struct host_state {
   domain d;
   std::filesystem::path folder;
   std::shared_ptr<transfer_meter> meter;
+  std::shared_ptr<piece_shelf> shelf;
+  restorer_actor restorer;
 };
 
 piece_host_actor::behavior_type piece_host(self_of<piece_host_actor, host_state> self, domain d,
-                                           std::filesystem::path folder, std::shared_ptr<transfer_meter> meter) {
+                                           std::filesystem::path folder, std::shared_ptr<transfer_meter> meter,
+                                           std::shared_ptr<piece_shelf> shelf, restorer_actor restorer) {
   prepare(self);
   self->state.d = std::move(d);
   self->state.folder = std::move(folder);
   self->state.meter = std::move(meter);
+  self->state.shelf = std::move(shelf);
+  self->state.restorer = std::move(restorer);
   return {[self](const piece_access& wanted) { return self->state.open(wanted); }};
 }
 
 } // namespace
 
 piece_host_actor spawn_piece_host(caf::actor_system& system, domain d, std::filesystem::path folder,
-                                  std::shared_ptr<transfer_meter> meter) {
-  return system.spawn(piece_host, std::move(d), std::move(folder), std::move(meter));
+                                  std::shared_ptr<transfer_meter> meter, std::shared_ptr<piece_shelf> shelf,
+                                  restorer_actor restorer) {
+  return system.spawn(piece_host, std::move(d), std::move(folder), std::move(meter), std::move(shelf),
+                      std::move(restorer));
 }
 
 } // namespace weir

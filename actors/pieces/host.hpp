@@ -3,6 +3,7 @@
 // its deals that is still alive. Nothing of its own survives or needs to: the
 // answer is in the records and in the folder.
 #include "actors/checks/transfer_meter.hpp"
+#include "actors/pieces/restorer.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/pieces.hpp"
 
@@ -10,7 +11,9 @@
 
 namespace weir {
 
+/// `restorer` may be null. It is told when a download finds that the pack of an encrypted piece has changed.
 piece_host_actor spawn_piece_host(caf::actor_system& system, domain d, std::filesystem::path folder,
-                                  std::shared_ptr<transfer_meter> meter);
+                                  std::shared_ptr<transfer_meter> meter, std::shared_ptr<piece_shelf> shelf,
+                                  restorer_actor restorer);
 
 } // namespace weir

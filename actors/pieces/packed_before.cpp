@@ -3,6 +3,7 @@
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/deals/records/deal_records.hpp"
+#include "actors/encryption/encryption_rules.hpp"
 
 #include <algorithm>
 
@@ -47,7 +48,7 @@ struct joining {
   /// Providers have as many copies as are promised, or can be sent to the file that is here. Where there is none the
   /// content keeps its blocks itself.
   result<bool> can_take(const piece& p, const content& c) const {
-    if (p.providers != c.providers)
+    if (p.providers != c.providers || !is_same_kind(c, p))
       return false;
     if (p.local && !is_whole(p))
       return false;

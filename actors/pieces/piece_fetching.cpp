@@ -115,7 +115,7 @@ void piece_fetching::next_member(const cid& id) {
   auto& x = downloads_[id];
   const auto from = x.members.front();
   x.members.pop_front();
-  const auto into = shelf_->path_of(id).string() + ".fetch-member";
+  const auto into = shelf_->path_for(x.what).string() + ".fetch-member";
   cluster::copy_piece_from_member(self_, domain_, from, x.what, into, [this, id, from, into](const status& copied) {
     const auto kept = copied ? keep_if_piece(id, into) : result<bool>{copied.error()};
     if (kept && *kept)
@@ -134,10 +134,10 @@ result<bool> piece_fetching::keep_if_piece(const cid& id, const std::filesystem:
   auto go_on = [this]() -> status {
     return domain_.stopping->load() ? status{fail(errc::cancelled, "The node is stopping.")} : status{};
   };
-  WEIR_TRY(const bool matches, is_piece(file, downloads_[id].what, go_on));
+  WEIR_TRY(const bool matches, is_piece(file, downloads_[id].what, go_on, piece_keys_of(domain_)));
   if (!matches)
     return false;
-  WEIR_CHECK(name_piece_file(file, shelf_->path_of(id)));
+  WEIR_CHECK(name_piece_file(file, shelf_->path_for(downloads_[id].what)));
   shelf_->note_good(id, true);
   return true;
 }
@@ -154,7 +154,7 @@ void piece_fetching::next_source(const cid& id) {
   }
   auto from = x.sources.front();
   x.sources.pop_front();
-  auto into = shelf_->path_of(id).string() + ".fetch";
+  auto into = shelf_->path_for(x.what).string() + ".fetch";
   self_->request(fetcher_, download_time, fetch_piece{from, id, x.what.unpadded_size(), into})
       .then([this, id, from, into](nothing) { verify(id, from, into); },
             [this, id, from](const caf::error& e) { failed(id, from, from_caf(e)); });
@@ -164,9 +164,9 @@ void piece_fetching::verify(const cid& id, const provider_endpoint& from, const 
   auto go_on = [this]() -> status {
     return domain_.stopping->load() ? status{fail(errc::cancelled, "The node is stopping.")} : status{};
   };
-  auto found = is_piece(file, downloads_[id].what, go_on);
+  auto found = is_piece(file, downloads_[id].what, go_on, piece_keys_of(domain_));
   if (found && *found) {
-    auto named = name_piece_file(file, shelf_->path_of(id));
+    auto named = name_piece_file(file, shelf_->path_for(downloads_[id].what));
     if (named)
       shelf_->note_good(id, true);
     count(from.provider, id, fail(errc::none));
@@ -181,7 +181,8 @@ void piece_fetching::verify(const cid& id, const provider_endpoint& from, const 
 }
 
 void piece_fetching::failed(const cid& id, const provider_endpoint& from, const error& e) {
-  if (e.code == errc::cancelled || e.code == errc::disk_full) {
+  const bool lacks_key = e.code == errc::precondition && downloads_[id].what.encrypted;
+  if (e.code == errc::cancelled || e.code == errc::disk_full || lacks_key) {
     finish(id, e);
     return;
   }
@@ -200,7 +201,7 @@ void piece_fetching::count(const address& from, const cid& id, const error& e) {
 
 /// Its blocks are served out of it before the record says that it is here.
 void piece_fetching::here(const cid& id, bool fresh) {
-  if (const auto& p = downloads_[id].what; fresh) // a download has written the padding out
+  if (const auto& p = downloads_[id].what; fresh && !p.encrypted) // a download has written the padding out
     (void)free_zero_runs(shelf_->path_of(id), p.segments > 1 ? 0 : p.payload_size);
   if (!datasets::is_unindexed_piece(*domain_.look(), id)) {
     if (auto shelved = shelf_->put_up(id, fresh); !shelved)

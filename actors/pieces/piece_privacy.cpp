@@ -34,6 +34,9 @@ result<bool> owns_part(const records::reader& state, const owner_id& owner, cons
 result<cid> root_shown_to(const records::reader& state, const owner_id& owner, const cid& piece, const cid& root) {
   if (root.empty() || root == neutral_root())
     return root;
+  WEIR_TRY(const auto record, state.find<weir::piece>(piece));
+  if (record && record->value.encrypted && record->value.root == root) // it names only ciphertext
+    return root;
   WEIR_TRY(const bool is_content, owns_root(state, owner, root));
   if (is_content)
     return root;

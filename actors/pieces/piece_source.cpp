@@ -14,7 +14,7 @@ status piece_source::read(const cid& id, bytes& out) {
   for (auto& place : places) {
     if (place.length > max_block_size)
       continue;
-    auto path = piece_path(folder_, place.piece);
+    auto path = local_piece_path(folder_, place.piece);
     auto file = open_descriptor(path, O_RDONLY);
     if (!file)
       continue;

@@ -17,6 +17,11 @@ struct prover_state {
     if (last && last->piece() == id)
       return {};
     WEIR_TRY(auto found, state.get<piece>(id));
+    if (found.value.encrypted)
+      return fail(errc::unsupported,
+                  "There is no inclusion proof for an encrypted content: its piece commits to the ciphertext, which "
+                  "does not contain the content's CID or bytes.",
+                  id.text());
     auto opened = piece_prover::open(piece_path(folder, id), id, found.value.padded_size, found.value.segments);
     if (!opened && opened.error().code == errc::not_found)
       return fail(errc::precondition,

@@ -4,6 +4,7 @@
 #include "actors/catalog/piece_records.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
 #include "actors/deals/records/needs.hpp"
+#include "actors/encryption/encryption_rules.hpp"
 #include "actors/pieces/builder.hpp"
 #include "actors/pieces/piece_sizes.hpp"
 #include "actors/support/prepare.hpp"
@@ -59,6 +60,8 @@ result<bool> piece_replacement::move_from(const piece& old, std::set<cid>& neede
     return false;
   WEIR_TRY(bool running, has_running_deals(state_, old.cid));
   for (const auto& c : contents) {
+    for (const auto* at : packed[c.id])
+      WEIR_CHECK(check_placement_kind(c, *at, built_.pieces));
     WEIR_TRY(auto places, places_of(state_, c.id));
     const auto& parts = packed[c.id];
     if (running && parts[0]->piece != old.cid) { // these deals count until those of the new piece are active

@@ -29,11 +29,20 @@ result<bool> can_be_packed_anew(const records::reader& state, const content& c, 
   return is_settled(c) && !c.terms.own && at.parts == 1 && !old;
 }
 
+/// About what a content takes in an encrypted piece of its own. It includes the fixed overhead, so that a piece that
+/// is wanted as a whole never counts as little.
+std::uint64_t encrypted_share(const content& c) {
+  constexpr std::uint64_t per_block = 80, per_content = 1024;
+  return c.dag_size + c.blocks * per_block + per_content;
+}
+
 } // namespace
 
 result<wanted_part> wanted_part_of(const records::reader& state, const cid& piece_id) {
   wanted_part found;
   std::map<std::uint32_t, std::uint64_t> segments; // small contents share them
+  std::map<cid, std::uint64_t> dags;               // all contents of an encrypted piece share one segment
+  WEIR_TRY(const auto p, state.find<piece>(piece_id));
   WEIR_TRY(auto keys, state.keys<records::piece_contents>(piece_id));
   for (auto& [of, id, part] : keys) {
     if (part == old_part) // it is on its way into another piece
@@ -45,8 +54,13 @@ result<wanted_part> wanted_part_of(const records::reader& state, const cid& piec
     WEIR_TRY(bool can, can_be_packed_anew(state, c->value, at.value));
     found.can_leave &= can;
     found.who.insert(id);
-    segments[at.value.segment] = at.value.length;
+    if (p && p->value.encrypted)
+      dags[c->value.cid] = encrypted_share(c->value);
+    else
+      segments[at.value.segment] = at.value.length;
   }
+  for (const auto& [root, size] : dags)
+    found.bytes += size;
   for (auto& [number, length] : segments)
     found.bytes += length;
   return found;
@@ -116,7 +130,8 @@ result<std::set<content_id>> promised_too_much_for(const records::reader& state,
 }
 
 bool is_little(const wanted_part& wanted, const piece& of) {
-  return wanted.bytes * least_wanted_part < of.payload_size;
+  // A part of the catalog is no reason to repack: the catalog decides when it needs a new one.
+  return (wanted.bytes + of.catalog.size) * least_wanted_part < of.payload_size;
 }
 
 } // namespace weir

@@ -2,6 +2,7 @@
 
 #include "actors/cluster/objects/pins.hpp"
 #include "actors/pieces/files/block_index.hpp"
+#include "actors/recovery/format/catalog_hooks.hpp"
 #include "messages/types/times.hpp"
 #include "storage/records/backup.hpp"
 #include "storage/support/data_folder.hpp"
@@ -134,6 +135,11 @@ result<data_folder> open_restore_target(const fs::path& backup, const fs::path& 
   return data_folder::open(data);
 }
 
+status mark_as_restored(const fs::path& records_folder) {
+  WEIR_TRY(const auto store, records::record_store::open(records_folder));
+  return recovery::set_restored_mark(*store, true);
+}
+
 status bind_to_backup_network(const fs::path& backup, data_folder& folder) {
   const auto text = read_small_file(backup / "files" / "network");
   if (!text) // older backups do not name their network
@@ -225,6 +231,7 @@ result<restored_backup> restore_backup(const fs::path& backup, const fs::path& d
     fs::remove_all(aside, ignored);
     return copied.error();
   }
+  WEIR_CHECK(mark_as_restored(aside));
   WEIR_CHECK(exchange_folders(aside, folder.records()));
   const bool was_empty = fs::is_empty(aside, ignored) && fs::remove(aside, ignored);
   WEIR_TRY(const auto store, records::record_store::open(folder.records()));

@@ -8,6 +8,7 @@
 #include "actors/deals/records/deal_records.hpp"
 #include "actors/pieces/repacker.hpp"
 #include "actors/support/prepare.hpp"
+#include "storage/encrypted/piece_writer.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/pieces/piece_file.hpp"
 #include "storage/support/file.hpp"
@@ -111,6 +112,24 @@ struct car_padder {
     return name_piece_file(file, shelf->path_of(to.cid));
   }
 
+  /// The outer CAR stays as it is, so the padded piece has the same plain CAR.
+  status copy_encrypted(const piece& from, const piece& to, const std::filesystem::path& file) const {
+    const auto check = [this] {
+      return *d.stopping ? status{fail(errc::cancelled, "The node is stopping.")} : status{};
+    };
+    WEIR_TRY(auto in, encrypted::open_range_reader(shelf->path_for(from)));
+    WEIR_TRY(const auto out, open_descriptor(file, O_WRONLY | O_CREAT | O_TRUNC));
+    WEIR_CHECK(encrypted::source_of(std::move(in), from.file_size()).produce([&](bytes_view data) -> status {
+      WEIR_CHECK(check());
+      return write_all(out.get(), data, file);
+    }));
+    WEIR_CHECK(sync_file(out.get(), file));
+    WEIR_TRY(const bool matches, is_piece(file, to, check, piece_keys_of(d)));
+    if (!matches)
+      return fail(errc::corrupt, "The CAR's file is damaged. Run `weir store check --repair`.", from.cid.text());
+    return name_piece_file(file, shelf->path_for(to));
+  }
+
   /// `claim` keeps the new file until its record is committed.
   result<piece> pad(const cid& id, const content_id& own, std::uint64_t size,
                     std::shared_ptr<const void>& claim) const {
@@ -129,7 +148,8 @@ struct car_padder {
       return padded;
     claim = shelf->claim(padded.cid);
     const auto file = unfinished_car_path(*shelf);
-    if (const auto copied = copy(old.value, padded, file); !copied) {
+    const auto copied = padded.encrypted ? copy_encrypted(old.value, padded, file) : copy(old.value, padded, file);
+    if (!copied) {
       (void)remove_file(file);
       return copied.error();
     }

@@ -1,9 +1,14 @@
 #include "actors/replication/dataset_publisher.hpp"
 
+#include "actors/datasets/car_files.hpp"
+#include "actors/datasets/records/dataset_options.hpp"
 #include "actors/datasets/records/replications.hpp"
 #include "actors/ipfs/records/public_roots.hpp"
 #include "actors/ipfs/routing/name_service.hpp"
+#include "actors/pieces/files/car_states.hpp"
+#include "actors/pieces/files/plain_packs.hpp"
 #include "storage/support/crash_point.hpp"
+#include "storage/support/file.hpp"
 
 #include <mutex>
 
@@ -32,6 +37,17 @@ result<transaction_builder> forget(const records::reader& state, const std::stri
   WEIR_CHECK(state.each<exported_car>([&t](const stored<exported_car>& car) { t.erase(car.value); },
                                       {records::encode_prefix(id), {}}));
   return t;
+}
+
+/// Generates the outer CAR of an encrypted piece from the plain one at `pack`.
+status write_exported_car(const domain& d, const piece& p, const std::string& pack, const file_prefix& to) {
+  const auto check = [&d] { return *d.stopping ? status{fail(errc::cancelled, "The node is stopping.")} : status{}; };
+  WEIR_TRY(const auto outer, open_outer_car(pack, p, piece_keys_of(d), check));
+  const auto& [path, size] = to;
+  auto written = write_outer_car(outer, size, path);
+  if (!written && written.error().code == errc::corrupt)
+    note_car_state(pack, false); // the supplier generates it again for the next attempt
+  return written;
 }
 
 /// Each pass does one step, and marks the data set again.
@@ -73,7 +89,9 @@ private:
       if (!exported)
         return export_car(set, cars[i]);
     }
-    if (backends_->pin_index && publication.pinned != set.index)
+    WEIR_TRY(const auto options, options_of(*state, id));
+    // The IPFS node would announce the index, which has every name.
+    if (backends_->pin_index && !options.is_encrypted() && publication.pinned != set.index)
       return pin(set, publication.pinned, cars);
     return nothing{};
   }
@@ -140,11 +158,22 @@ private:
 
   task<nothing> export_car(dataset set, replica car) {
     WEIR_AWAIT_RESULT(const auto file, ask(supply_timeout, supplier_, supply_car{car.place.piece}));
-    const auto write = [backends = backends_, car, file]() -> status {
+    WEIR_CO_TRY(const auto row_of_piece, newest()->get<piece>(car.place.piece));
+    const auto write = [d = env(), shelf = shelf_, backends = backends_, car, p = row_of_piece.value,
+                        file]() -> status {
       static std::mutex destination; // an export of an earlier term as leader may still write the same file
       const std::lock_guard lock{destination};
       const auto size = download_size(car.place.length, car.piece_size);
-      return file ? backends->export_car(car.place.root.text() + ".car", {file->path, size}) : file.error();
+      if (!file)
+        return file.error();
+      const auto name = car.place.root.text() + ".car";
+      if (!p.encrypted)
+        return backends->export_car(name, {file->path, size});
+      const auto outer = unfinished_car_path(*shelf);
+      WEIR_CHECK(write_exported_car(d, p, file->path, {outer.string(), size}));
+      auto exported = backends->export_car(name, {outer.string(), size});
+      (void)remove_file(outer);
+      return exported;
     };
     WEIR_AWAIT_RESULT(const auto written, run_blocking(pool_lane::transfer, write));
     const auto apply = [row = exported_car{set.id, car.place.piece}](auto&, auto&, transaction_builder& t) {

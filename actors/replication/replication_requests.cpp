@@ -64,6 +64,7 @@ void new_replication_request::describe(schema::builder& f) {
   f("urlPrefix", wanted.url_prefix, "Providers download PREFIX/DATA_CID.car from another server.");
   f("urlTemplate", wanted.url, "Providers download this URL, with {PIECE_CID} or {DATA_CID} filled in.");
   f("auction", wanted.auction, "Hand the CARs to the node's auctioneer, which makes the deals.");
+  f("encryption", encryption, "On a node that encrypts, `off` is required to send data that is not encrypted.");
 }
 
 void change_replication_request::describe(schema::builder& f) {
@@ -88,6 +89,7 @@ void new_deal_request::describe(schema::builder& f) {
   f("verified", wanted.verified, "Make a verified deal with the wallet's DataCap.");
   f("duration", wanted.duration, "The default is 519d.").in(schema::unit::epochs);
   f("startDelay", wanted.start_delay, "The time for transfer and sealing. The default is 3d.").in(schema::unit::epochs);
+  f("encryption", encryption, "On a node that encrypts, `off` is required to send data that is not encrypted.");
 }
 
 } // namespace weir::datasets

@@ -37,6 +37,7 @@ struct new_replication_request {
   using response = replication_view;
   replication wanted;
   replication_settings settings;
+  encryption_choice encryption = encryption_choice::inherit;
 
   void describe(schema::builder& f);
 };
@@ -64,6 +65,7 @@ struct new_deal_request {
   address provider;
   std::string key_path;
   std::uint64_t car_size = 0;
+  encryption_choice encryption = encryption_choice::inherit;
 
   void describe(schema::builder& f);
 };

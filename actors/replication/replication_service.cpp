@@ -5,6 +5,7 @@
 #include "actors/datasets/sources.hpp"
 #include "actors/replication/auction_follower.hpp"
 #include "actors/replication/metric_collector.hpp"
+#include "actors/replication/plain_cars.hpp"
 #include "actors/replication/replication_pass.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/support/crash_point.hpp"
@@ -127,6 +128,7 @@ task<replication_view> replication_service::create(const request_context& c, con
     WEIR_AWAIT(wanted, c.run_blocking(pool_lane::file, check));
   }
   WEIR_CO_CHECK(check_replication(wanted));
+  WEIR_CO_CHECK(check_encryption_choice(*newest(), env().archive.get(), wanted, q.encryption));
   WEIR_CO_CHECK(check_settings(c, q.settings));
   WEIR_CO_CHECK(require_deals());
   WEIR_CO_CHECK(choose_hosting(c, wanted));

@@ -1,5 +1,6 @@
 // One deal with a named provider, and the tracking of any client address.
 #include "actors/datasets/first_of.hpp"
+#include "actors/replication/plain_cars.hpp"
 #include "actors/replication/replication_service.hpp"
 #include "messages/types/text.hpp"
 #include "storage/filecoin/address_text.hpp"
@@ -107,6 +108,7 @@ task<deal> replication_service::propose(const request_context& c, const new_deal
   WEIR_CO_CHECK(check_replication(wanted));
   WEIR_CO_TRY(wanted.piece_cid, to_piece_cid_v1(wanted.piece_cid));
   WEIR_CO_TRY(auto car, car_of(c, q, wanted));
+  WEIR_CO_CHECK(check_encryption_choice(*newest(), env().archive.get(), wanted, q.encryption));
   if (!wanted.url.empty())
     WEIR_CO_CHECK(backends_->check_url(wanted.url));
   WEIR_CO_CHECK(require_deals());

@@ -203,6 +203,7 @@ retriever_impl::behavior_type retriever(self_of<retriever_impl, retriever_state>
   auto& state = self->state;
   state.index = std::make_unique<block_index>(d.commits.records);
   state.pieces = std::make_unique<piece_source>(d.commits.records, parts.pieces);
+  state.offsets = std::make_unique<block_offsets_loader>(self, d, parts.fetcher);
   state.d = std::move(d);
   state.parts = std::move(parts);
   state.options = options;

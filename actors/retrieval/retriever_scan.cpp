@@ -32,6 +32,26 @@ void retriever_state::fetch_by_scan(const read_ptr& r, const cid& block, bool da
   search->is_certain = !search->segments.empty();
   if (!search->is_certain) // a reader whose root came from the folder cache has not named it
     search->segments = scans.unfinished();
+  load_offsets(search, 0);
+}
+
+void retriever_state::load_offsets(const search_ptr& search, std::size_t next) {
+  const auto state = d.look();
+  for (; next < search->segments.size() && !search->read->closed; ++next) {
+    const auto id = search->segments[next].piece;
+    if (!offsets->is_needed(*state, id))
+      continue;
+    auto providers = sources_of(*state, id).value_or({});
+    std::erase_if(providers, [&](const provider_endpoint& from) { return search->avoid.contains(from.provider); });
+    if (!providers.empty())
+      return offsets->load(id, std::move(providers), [this, search, next] { load_offsets(search, next + 1); });
+  }
+  auto ranges = ranges_of(*state, *index, search->block, search->avoid).value_or({});
+  if (!ranges.empty())
+    return next_source(search->read, search->block, search->damaged,
+                       std::make_shared<std::vector<fetch_range>>(std::move(ranges)), {}, search->done);
+  if (search->is_certain)
+    std::erase_if(search->segments, [this](const placement& at) { return index->contains(at.piece); });
   continue_search(search);
 }
 

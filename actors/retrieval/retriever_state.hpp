@@ -1,5 +1,6 @@
 #pragma once
 // The retriever's logic (internal to actors/retrieval; see retriever.hpp).
+#include "actors/encryption/reading/block_offsets_loader.hpp"
 #include "actors/retrieval/retrieval_queue.hpp"
 #include "actors/retrieval/retriever.hpp"
 #include "actors/retrieval/segment_scans.hpp"
@@ -128,6 +129,8 @@ struct retriever_state {
   struct offset_search;
   using search_ptr = std::shared_ptr<offset_search>;
   void fetch_by_scan(const read_ptr& r, const cid& block, bool damaged, const finish& done);
+  /// Indexes the encrypted pieces among the segments, from `next` on. Only other segments have to be scanned.
+  void load_offsets(const search_ptr& search, std::size_t next);
   void continue_search(const search_ptr& search);
   void advance_scan(const search_ptr& search, const scan_ptr& scan);
   void fetched(read_ptr r, const cid& block, bool damaged, const fetch_range& from, bytes data);
@@ -150,6 +153,7 @@ struct retriever_state {
   bool awaits_idle_read = false;
   retrieval_queue retrievals;
   segment_scans scans;
+  std::unique_ptr<block_offsets_loader> offsets;
   std::deque<std::function<void()>> later; ///< one for each `wake` on its way
   std::uint64_t last = 0;
 };

@@ -56,7 +56,7 @@ result<transaction_builder> count_retrieval(const records::reader& state, const 
                                             const error& problem) {
   transaction_builder t;
   WEIR_TRY(auto p, state.find<provider>(from));
-  if (!p)
+  if (!p || problem.code == errc::precondition) // this node lacks the key of an encrypted piece
     return t;
   auto after = p->value;
   bool good = problem.code == errc::none;

@@ -17,6 +17,7 @@ struct cluster_context;
 
 namespace weir {
 
+struct archive_context;
 class blocking_pool;
 class service_directory;
 
@@ -54,6 +55,8 @@ struct domain {
   std::shared_ptr<cluster::cluster_context> cluster = {};
   std::shared_ptr<blocking_pool> pool = {};
   std::shared_ptr<service_directory> directory = {};
+  /// See actors/encryption/archive_context.hpp. Set in every tree.
+  std::shared_ptr<archive_context> archive = {};
 
   snapshot look() const { return commits.records->snapshot(); }
   records::record_store& records() const { return *commits.records; }

@@ -3,6 +3,7 @@
 #include "actors/accounts/users.hpp"
 #include "actors/content/content.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
+#include "actors/recovery/format/catalog_hooks.hpp"
 #include "storage/records/transaction_batch.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -67,9 +68,11 @@ result<transaction_builder> finish_deletion(const records::reader& state, const 
       t.remove(b).say(event_kind::bucket_collected, b.value.id.value, owner);
   }));
   WEIR_TRY(const auto account, state.find<user>(owner));
-  if (account && !account->value.deleted)
+  if (account && !account->value.deleted) {
     t.update(*account, user{.name = owner, .disabled = true, .deleted = true})
         .say(event_kind::user_deleted, owner.value, owner);
+    WEIR_CHECK(recovery::require_new_base(state, t));
+  }
   return t;
 }
 

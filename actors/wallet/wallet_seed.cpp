@@ -1,7 +1,10 @@
 // The seed that keys come from: shown, and brought back from its words.
 #include "actors/deals/secret_text.hpp"
+#include "actors/encryption/archive_keys.hpp"
+#include "actors/encryption/encryption_rules.hpp"
 #include "actors/wallet/wallet_state.hpp"
 #include "storage/filecoin/address_text.hpp"
+#include "storage/support/crash_point.hpp"
 
 namespace weir {
 
@@ -21,6 +24,24 @@ error none_known(std::uint32_t gap) {
   return fail(errc::not_found, "None of the first " + std::to_string(gap)
                                    + " addresses of this seed exists on chain, so none was restored. Check the seed "
                                      "phrase, or give the number of addresses with --addresses NUMBER (`addresses`).");
+}
+
+/// The record that lets `words` open what the present seed has encrypted. Nothing if they do not replace a seed.
+result<std::optional<retired_seed>> retire_present_seed(const filecoin::keystore& keys, const std::string& words) {
+  auto present_words = keys.seed_words();
+  if (!present_words && present_words.error().code == errc::not_found)
+    return std::optional<retired_seed>{};
+  if (!present_words)
+    return present_words.error();
+  const auto present = keys_from_words(*present_words);
+  age::wipe(*present_words);
+  if (!present)
+    return present.error();
+  WEIR_TRY(const auto successor, keys_from_words(words));
+  if (present->seed == successor.seed)
+    return std::optional<retired_seed>{};
+  WEIR_TRY(auto retired, retire_seed(*present, successor));
+  return std::optional{std::move(retired)};
 }
 
 } // namespace
@@ -122,8 +143,42 @@ void wallet_state::looked(restoring_ptr r, bool used) {
                                 std::to_string(most_addresses))));
 }
 
-/// The seed first: after a crash its keys come back with the same command.
+/// The keys of the replaced seed are committed first, so that its pieces stay readable after a crash.
 void wallet_state::take_seed(restoring_ptr r, std::uint32_t count) {
+  const auto retired = retire_present_seed(*keys, r->words);
+  if (!retired) {
+    r->answer.deliver(to_caf(retired.error()));
+    return;
+  }
+  if (!*retired)
+    return install_seed(r, count, false);
+  auto build = [this, record = **retired](const records::reader& newest) -> result<transaction_builder> {
+    transaction_builder t;
+    const auto available = check_encryption_available(newest, d.archive.get());
+    if (!available) // such a cluster has no encrypted piece
+      return available.error().code == errc::no_quorum ? result<transaction_builder>{t} : available.error();
+    t.put(record);
+    t.say(event_kind::archive_changed, "seed");
+    return t;
+  };
+  auto next = [this, r, count](const status& s) {
+    if (!s) {
+      r->answer.deliver(to_caf(s.error()));
+      return;
+    }
+    crash_point("seed.retired");
+    // Another request may have installed a seed during the commit.
+    const auto still = d.look()->find<retired_seed>(keys->seed().value_or({}).id);
+    const bool is_covered = still && *still && (*still)->value.successor == r->line.id();
+    if (!is_covered && check_encryption_available(*d.look(), d.archive.get()))
+      return take_seed(r, count);
+    install_seed(r, count, true);
+  };
+  d.commits.commit(self, build, next, {.patient = false});
+}
+
+/// The seed first: after a crash its keys come back with the same command.
+void wallet_state::install_seed(restoring_ptr r, std::uint32_t count, bool replaces) {
   auto taken = keys->take_over(r->words, count);
   auto out = std::make_shared<restored_seed>();
   status kept = taken ? status{} : taken.error();
@@ -139,7 +194,7 @@ void wallet_state::take_seed(restoring_ptr r, std::uint32_t count) {
   }
   out->id = taken->id;
   out->next = taken->next;
-  auto build = [this, out](const records::reader& newest) -> result<transaction_builder> {
+  auto build = [this, out, replaces](const records::reader& newest) -> result<transaction_builder> {
     transaction_builder t;
     WEIR_TRY(auto others, newest.list<wallet_address>());
     bool first = std::none_of(others.begin(), others.end(), [](auto& w) { return w.value.is_default; });
@@ -151,6 +206,8 @@ void wallet_state::take_seed(restoring_ptr r, std::uint32_t count) {
       t.create(wallet_address{addr, label, std::exchange(first, false), d.world.wall(), {}});
       t.say(event_kind::wallet_created, filecoin::to_text(addr), {}, {fact("name", label)});
     }
+    if (replaces && t.empty() && !others.empty()) // a cluster shares the seed whenever an address is written
+      t.update(others[0], others[0].value);
     return t;
   };
   auto finish = [r, out](const status& s) {

@@ -80,6 +80,7 @@ struct wallet_state {
   void look_for_next(restoring_ptr r);
   void looked(restoring_ptr r, bool used);
   void take_seed(restoring_ptr r, std::uint32_t count);
+  void install_seed(restoring_ptr r, std::uint32_t count, bool replaces);
 
   // addresses of instances, and sending: wallet_tenants.cpp
   caf::typed_response_promise<wallet_address> create_for(const create_address& wanted);

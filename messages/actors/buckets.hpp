@@ -13,6 +13,7 @@ struct create_bucket {
   epoch_delta every = 0; ///< schedule, epochs
   provider_filter providers{};
   bool allow_padding = false;
+  encryption_choice encryption = encryption_choice::inherit;
 };
 struct close_bucket {
   owner_id owner;

@@ -27,6 +27,7 @@ struct open_upload {
   content_use use = content_use::promise;
   provider_filter providers{};
   bool allow_padding = false;
+  encryption_choice encryption = encryption_choice::inherit;
 };
 
 /// Paths are relative, `/`-separated, UTF-8, without `.` and `..`; "" is a

@@ -2,6 +2,7 @@
 // Building pieces and hosting them for providers.
 #include "messages/actors/caf.hpp"
 #include "messages/types/records.hpp"
+#include "messages/types/result.hpp"
 
 #include <functional>
 #include <memory>
@@ -36,6 +37,9 @@ struct hosted_piece {
   /// Called before a range is sent (`sent` false) and after. Returns false when the token has been revoked.
   /// Thread-safe.
   std::function<bool(std::uint64_t offset, std::uint64_t length, bool sent)> report = {};
+  /// Set for an encrypted piece, whose `path` is empty. Returns verified bytes of the outer CAR and its padding.
+  /// Thread-safe, and it blocks.
+  std::function<result<bytes>(std::uint64_t offset, std::size_t length)> generate = {};
 };
 struct prove_content {
   content_id content;

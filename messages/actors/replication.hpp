@@ -15,7 +15,9 @@ struct supply_car {
 };
 
 struct supplied_car {
-  std::string path; ///< of a file that has the CAR and zeros. Open it at once: it can be deleted later.
+  /// A file that has the CAR and zeros. Open it at once: it can be deleted later. For an encrypted piece it has the
+  /// plain CAR, which only `open_outer_car` may export.
+  std::string path;
 };
 
 /// Reads a CAR file once, verifying its blocks.

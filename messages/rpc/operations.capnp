@@ -67,6 +67,8 @@ struct Api @0xaa3c62d65ff55bb5 {
   events @33 :EventsApi;
   ffs @34 :FfsApi;
   monitoring @35 :MonitoringApi;
+  catalog @36 :CatalogApi;
+  encryption @37 :EncryptionApi;
 }
 
 interface BlocksApi @0x83b0ee1acfe6c405 {
@@ -85,6 +87,12 @@ interface BlocksApi @0x83b0ee1acfe6c405 {
   get @4 (request :BlocksGetRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
   # Download one block.
   # `blocks.get`. For any caller. An FFS token needs the scope `read`.
+}
+
+interface CatalogApi @0xf1d3c26374f98244 {
+  status @0 () -> CatalogStatus;
+  # Show as of when the seed words would recover the node, and what is in the way.
+  # `catalog.status`. For the operator.
 }
 
 interface ClientsApi @0xb7aa71e3c8e1b284 {
@@ -190,6 +198,12 @@ interface ContentsApi @0xa331cbcb2f5953ac {
   copy @2 (request :ContentsCopyRequest) -> Content;
   # Add one copy of a content, with a named provider. Another provider gets the copy if this one rejects the deal.
   # `contents.copy`. For the operator.
+  encryption @3 (request :ContentsEncryptionRequest) -> ContentEncryption;
+  # Show whether a content is encrypted, and whether it also has plain deals.
+  # `contents.encryption`. For any caller. An FFS token needs the scope `read`.
+  reencrypt @4 (request :ContentsReencryptRequest) -> Reencryption;
+  # Move contents from plain into encrypted pieces, or show what that would cost. One request packs one batch of up to 16,384 contents and about one piece. Repeat it until `done` equals `contents`.
+  # `contents.reencrypt`. For any caller. An FFS token needs the scope `store`.
 }
 
 interface DagApi @0xb80806352a116615 {
@@ -259,6 +273,15 @@ interface DebugApi @0x9d2c7d5ed4fa4956 {
   services @0 () -> Services;
   # List the queue and last error of each service, and the load of the pool.
   # `debug.services`. For the operator.
+}
+
+interface EncryptionApi @0xdbcbac9cf331d6b1 {
+  get @0 () -> EncryptionSettings;
+  # Show whether the node encrypts by default.
+  # `encryption.get`. For any caller. An FFS token needs the scope `read`.
+  export @1 (request :EncryptionExportRequest) -> ExportedIdentities;
+  # Export the age identities that open the node's encrypted pieces.
+  # `encryption.export`. For the operator.
 }
 
 interface EntriesApi @0xc82234ad74b3bf89 {
@@ -829,6 +852,16 @@ struct Bucket @0xbf4aeb5d744471be {
   providers @17 :List(Text);
   excludeProviders @18 :List(Text);
   allowPadding @19 :Bool;
+  encryption @20 :Text; # One of: inherit, on, off.
+}
+
+struct CatalogStatus @0x82516f4b8f697364 {
+  enabled @0 :Bool;
+  recoverableAsOf @1 :OptionalInt64; # The time of the newest records that retrievable parts hold. Null if there are none. Data without active deals is not recoverable.
+  upToDate @2 :Bool; # No content, name, owner, credential or setting has changed since then.
+  interval @3 :Int64; # Epochs until changes that no piece has carried get their own.
+  pieces @4 :List(Text); # The pieces that carry those parts, from the base on.
+  checks @5 :List(RecoveryCheck);
 }
 
 struct ChainMessagesRecord @0x9b3bc819a631e76f {
@@ -1140,6 +1173,7 @@ struct ColdConfig @0xe98190527d304d7e {
   acceptTimeout @15 :Int64; # In epochs.
   publishTimeout @16 :Int64; # In epochs.
   sealTimeout @17 :Int64; # In epochs.
+  encryption @18 :Text; # One of: inherit, on, off.
 }
 
 struct Collection @0xe25f17b529caac13 {
@@ -1152,6 +1186,7 @@ struct Collection @0xe25f17b529caac13 {
   size @6 :UInt64;
   cid @7 :Text;
   committed @8 :Int64;
+  encryption @9 :Text; # One of: inherit, on, off.
 }
 
 struct CollectionEntriesRecord @0x83c2825cb3d48880 {
@@ -1201,12 +1236,14 @@ struct CollectionWithVerdict @0xf79f4d77e032d77d {
   committed @8 :Int64;
   verdict @9 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
   problem @10 :Problem; # Why the data cannot become safe.
+  encryption @11 :Text; # One of: inherit, on, off.
 }
 
 struct CollectionsChangeRequest @0x857003583fb6ddc2 {
   id @0 :Text; # The id or the name of the collection.
   name @1 :Text; # The new name.
   description @2 :Text; # The new description.
+  encryption @3 :Text; # Whether providers get the files encrypted that are uploaded from now on. One of: inherit, on, off.
 }
 
 struct CollectionsCommitRequest @0xb9d51ba85fa8cc81 {
@@ -1217,6 +1254,7 @@ struct CollectionsCreateRequest @0xa2f9285cc1b4a1c8 {
   name @0 :Text; # Required. The name of the collection. S3 clients see it as a bucket of this name.
   description @1 :Text; # What the collection is for.
   allowDuplicateName @2 :Bool; # Create it even if the name is taken. Only its id will find it.
+  encryption @3 :Text; # Whether providers get its files encrypted. The default is the node's setting. One of: inherit, on, off.
 }
 
 struct CollectionsGetRequest @0xaac9f335c75eace3 {
@@ -1245,6 +1283,7 @@ struct CollectionsRecord @0xa03fb7a2a01da5e3 {
   size @6 :UInt64;
   cid @7 :Text;
   committed @8 :Int64;
+  encryption @9 :Text; # One of: inherit, on, off.
 }
 
 struct CollectionsRemoveRequest @0x97ad056435db71c6 {
@@ -1281,6 +1320,13 @@ struct Content @0xf2eef15283df9d76 {
   excludeProviders @24 :List(Text);
   allowPadding @25 :Bool;
   verdict @26 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  encryption @27 :Text; # One of: inherit, on, off.
+}
+
+struct ContentEncryption @0xdbf8ac7ed1af7e69 {
+  encrypted @0 :Bool; # Whether it is in encrypted pieces, or will be by the present settings.
+  plainDeals @1 :UInt64; # The deals in which the owner stores the same CID without encryption.
+  plainUntil @2 :Int64 = -1; # The epoch at which the last of them ends.
 }
 
 struct ContentLife @0xf1bffcc56c695eaa {
@@ -1319,6 +1365,7 @@ struct ContentWithDeals @0xdf477917d5398be1 {
   deals @26 :List(DealBrief);
   pieces @27 :List(Text);
   verdict @28 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  encryption @29 :Text; # One of: inherit, on, off.
 }
 
 struct ContentWithDealsLife @0xc4c54a3bf4847292 {
@@ -1330,6 +1377,10 @@ struct ContentWithDealsLife @0xc4c54a3bf4847292 {
 struct ContentsCopyRequest @0xecfad768b85aa783 {
   id @0 :Text; # Content id.
   provider @1 :Text; # Required. The provider that gets the copy.
+}
+
+struct ContentsEncryptionRequest @0xd49782859c3c175a {
+  id @0 :Text; # Content id.
 }
 
 struct ContentsProveRequest @0xd66f1bcefe7882e4 {
@@ -1352,6 +1403,12 @@ struct ContentsReclaimResult @0xd167a7ca63284df6 {
   bytes @1 :UInt64; # The size of their DAGs.
   candidates @2 :UInt64; # The number of contents that could be offloaded, up to 10,000.
   problem @3 :Problem; # Why it stopped early.
+}
+
+struct ContentsReencryptRequest @0x831b0c27bc15a524 {
+  names @0 :List(Text); # Ids or CIDs of contents, and ids of collections.
+  all @1 :Bool; # Select all your contents, except those that were added without encryption on purpose.
+  yes @2 :Bool; # Encrypt the next batch. Without this, nothing changes.
 }
 
 struct Copy @0xd5ca4071a2d71a9e {
@@ -1489,6 +1546,7 @@ struct DatasetDetails @0xf0e817bb4c3bc642 {
   pieceSize @28 :UInt64; # Smaller pieces are padded to this size; 0 if none was chosen.
   earlierIndexes @29 :List(Text); # The indexes that rescans have replaced, oldest first. Empty during a scan.
   sourceMissing @30 :Bool; # The source folder is gone or empty.
+  encryption @31 :Text; # With `on`, providers and exports get only ciphertext. One of: inherit, on, off.
 }
 
 struct DatasetDetailsIndexCars @0x8efc46efb832826d {
@@ -1533,6 +1591,7 @@ struct DatasetOptionsRecord @0xc68b1d46f79960ca {
   preserveMode @1 :Bool;
   preserveMtime @2 :Bool;
   pieceSize @3 :UInt64;
+  encryption @4 :Text; # One of: inherit, on, off.
 }
 
 struct DatasetPublicationsRecord @0x827389a50f096976 {
@@ -1593,6 +1652,7 @@ struct DatasetsCreateRequest @0xa2b60aa30e370aaa {
   preserveMtime @9 :Bool; # Keep their modification times in the index.
   pieceSize @10 :UInt64; # Pad smaller pieces to this size, a power of two up to the deal size. In bytes.
   owner @11 :Text; # The user who gets the data set. The default is the caller.
+  encryption @12 :Text; # Whether providers and exports get only ciphertext. The default is the node's setting, unless the data set is public. One of: inherit, on, off.
 }
 
 struct DatasetsDownloadRequest @0xf2b0954a38f03a79 {
@@ -1818,6 +1878,7 @@ struct DealsProposeRequest @0xd6f9c2a68b639c0a {
   verified @9 :Bool; # Make a verified deal with the wallet's DataCap.
   duration @10 :Int64; # The default is 519d. In epochs.
   startDelay @11 :Int64; # The time for transfer and sealing. The default is 3d. In epochs.
+  encryption @12 :Text; # On a node that encrypts, `off` is required to send data that is not encrypted. One of: inherit, on, off.
 }
 
 struct DealsResolveRequest @0x94b835d6d7a467cc {
@@ -1836,6 +1897,15 @@ struct DoctorResultChecks @0xaf20f20bf27d0bfa {
   status @1 :Text; # One of: ok, warning, failed, skipped.
   detail @2 :Text;
   fix @3 :Text;
+}
+
+struct EncryptionExportRequest @0xcaa01ca9607242e2 {
+  yes @0 :Bool; # Confirms that the secret may be shown.
+}
+
+struct EncryptionSettings @0xe00b3e40b1e965d8 {
+  encrypt @0 :Bool; # Whether data without a choice of its own is encrypted.
+  available @1 :Bool = true; # False while a member of the cluster runs a version that cannot encrypt.
 }
 
 struct EntriesCopyOneRequest @0xb82351165d3200aa {
@@ -2020,6 +2090,7 @@ struct EstimateRequest @0xa809a0c96155faad {
   copies @4 :OptionalUInt64; # The number of copies.
   providers @5 :Text; # Use only these providers, separated by commas.
   excludeProviders @6 :Text; # Never use these providers, separated by commas.
+  encryption @7 :Text; # Estimate for encrypted or for plain pieces. The default follows the settings. One of: inherit, on, off.
 }
 
 struct Event @0xe4de22ed17fa27e4 {
@@ -2047,6 +2118,15 @@ struct EventsListResult @0x8f6914cc519a1acc {
   next @1 :OptionalUInt64; # Pass this as `from` to get the next page. Null on the last page.
   oldest @2 :UInt64;
   revision @3 :UInt64;
+}
+
+struct ExportedIdentities @0x826dfa6082b4d4b4 {
+  identities @0 :List(ExportedIdentitiesIdentities); # That of the present seed, and then those of the seeds that it has replaced.
+}
+
+struct ExportedIdentitiesIdentities @0xfd2b24a708799aec {
+  seed @0 :Text; # The id of the seed that it derives from.
+  identity @1 :Text; # As `age -i` reads it.
 }
 
 struct Fetch @0x9d23bc22b40cfe54 {
@@ -2090,6 +2170,7 @@ struct FetchesCreateRequestContent @0xbf983f2fbc7588db {
   providers @5 :List(Text); # Use only these providers.
   excludeProviders @6 :List(Text); # Never use these providers.
   allowPadding @7 :Bool; # Make deals even for a piece that is over 90% padding. Operator only.
+  encryption @8 :Text; # Whether providers get the data encrypted. The default is the bucket's or node's setting. One of: inherit, on, off.
 }
 
 struct FetchesGetRequest @0xb3b20199b063db68 {
@@ -2741,6 +2822,7 @@ struct Piece @0xb8f8144348b84ac0 {
   providers @14 :List(Text);
   excludeProviders @15 :List(Text);
   awaitsApproval @16 :Bool;
+  encrypted @17 :Bool;
 }
 
 struct PieceWithContents @0xccfd121c9d2a8557 {
@@ -2764,6 +2846,7 @@ struct PieceWithContents @0xccfd121c9d2a8557 {
   deals @17 :List(DealBrief);
   contentList @18 :List(PlacedContent); # The contents in the piece that the caller may see.
   selection @19 :Selection; # Which providers were last selected, and why the others were not.
+  encrypted @20 :Bool;
 }
 
 struct PiecesApproveRequest @0xe4f3cb7d62c3cae4 {
@@ -3288,6 +3371,30 @@ struct Record @0xd7283f5e91c6b40a {
   }
 }
 
+struct RecoveryCheck @0x8256f5f5e86e8dde {
+  name @0 :Text; # One of: catalog, seed-words, payer, payments.
+  status @1 :Text; # One of: ok, warning, skipped.
+  detail @2 :Text;
+  fix @3 :Text; # Empty unless the status is `warning`.
+}
+
+struct Reencryption @0xe3a9e71905026078 {
+  contents @0 :UInt64; # The selected contents that were plain and can be encrypted.
+  done @1 :UInt64; # How many of them this request has encrypted.
+  estimate @2 :Estimate; # The cost of the new deals. Null with `yes`, without a network, or if there are none.
+  plainDeals @3 :UInt64; # The deals that keep the contents unencrypted until they end.
+  plainUntil @4 :Int64 = -1; # The epoch at which the last of them ends.
+  sharedPieces @5 :List(Text); # Up to 100 plain pieces that are renewed, because other contents need them.
+  skippedCount @6 :UInt64; # The selected contents that stay plain.
+  skipped @7 :List(ReencryptionSkipped); # The first 100 of them.
+}
+
+struct ReencryptionSkipped @0xe0e585d842a89aa4 {
+  id @0 :Text;
+  name @1 :Text;
+  reason @2 :Text;
+}
+
 struct Rejection @0xaf048fdd1ea066d1 {
   provider @0 :Text;
   code @1 :Text;
@@ -3481,6 +3588,7 @@ struct ReplicationsCreateRequest @0xcb8d5f0fc3deff13 {
   urlPrefix @17 :Text; # Providers download PREFIX/DATA_CID.car from another server.
   urlTemplate @18 :Text; # Providers download this URL, with {PIECE_CID} or {DATA_CID} filled in.
   auction @19 :Bool; # Hand the CARs to the node's auctioneer, which makes the deals.
+  encryption @20 :Text; # On a node that encrypts, `off` is required to send data that is not encrypted. One of: inherit, on, off.
 }
 
 struct ReplicationsGetRequest @0xd134743cfc496239 {
@@ -3953,6 +4061,7 @@ struct UploadsOpenRequest @0xdf3852b78aba31de {
   providers @5 :List(Text); # Use only these providers.
   excludeProviders @6 :List(Text); # Never use these providers.
   allowPadding @7 :Bool; # Make deals even for a piece that is over 90% padding. Operator only.
+  encryption @8 :Text; # Whether providers get the data encrypted. The default is the bucket's or node's setting. One of: inherit, on, off.
 }
 
 struct UploadsOpenResult @0xc1d9bc08311d9938 {

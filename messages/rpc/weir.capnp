@@ -279,7 +279,8 @@ interface Storing {
   # Two operators (or the only one) must pass a retrieval check first, unless `force` is set.
   restoreContent @4 (id :Text) -> (content :Content);
   # Brings the local copy back from a provider.
-  createBucket @5 (name :Text, threshold :UInt64, maxCount :UInt64, every :Int64) -> (bucket :Bucket);
+  createBucket @5 (name :Text, threshold :UInt64, maxCount :UInt64, every :Int64, encryption :Encryption)
+      -> (bucket :Bucket);
   # Ready when it is over `threshold` bytes, holds `maxCount` contents, when its
   # oldest has waited for two days, or each `every` epochs. 0: the node's default
   # size, the node's most contents (2,048), no schedule.
@@ -301,6 +302,7 @@ struct UploadWish {
   mayBeDropped @3 :Bool;   # the bytes may go if it cannot be placed for three months
   providers @4 :List(Text); # only these may store it; empty: any provider
   excludeProviders @5 :List(Text);
+  encryption @6 :Encryption;
 }
 
 interface Upload {
@@ -624,6 +626,7 @@ struct ColdConfig {
   acceptTimeout @15 :Int64;           # epochs that it waits for a provider to accept one; 0: no limit of its own
   publishTimeout @16 :Int64;          # the same from there until the deal is on the chain
   sealTimeout @17 :Int64;             # the same from there until its sector has started
+  encryption @18 :Encryption;         # of the pieces that are packed from now on
 }
 
 struct CidConfig {
@@ -910,6 +913,12 @@ struct Moment {
   time @2 :Int64;
 }
 
+enum Encryption {
+  inherit @0; # as the bucket or the node says
+  on @1;
+  off @2;
+}
+
 enum ContentState {
   stored @0;    # bytes are durable here, no bucket yet
   inBucket @1;
@@ -949,6 +958,7 @@ struct Content {
   excludeProviders @23 :List(Text);
   allowPadding @24 :Bool;
   verdict @25 :Text; # safe, in-progress, unprotected, at-risk or lost
+  encryption @26 :Encryption; # on: it goes into encrypted pieces
 }
 
 enum BucketState {
@@ -986,6 +996,7 @@ struct Bucket {
   providers @17 :List(Text); # only these may store it; empty: any provider
   excludeProviders @18 :List(Text);
   allowPadding @19 :Bool;
+  encryption @20 :Encryption; # for contents without a choice of their own
 }
 
 enum PieceState {
@@ -1013,6 +1024,7 @@ struct Piece {
   providers @14 :List(Text); # only these may store it; empty: any provider
   excludeProviders @15 :List(Text);
   awaitsApproval @16 :Bool; # mostly padding: no deals until the operator approves it
+  encrypted @17 :Bool;
 }
 
 struct Placement {

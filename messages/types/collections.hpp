@@ -2,6 +2,7 @@
 // Collections keep contents under paths. A path is plain text, as an S3 key is: only listings and commits give "/" a
 // meaning.
 #include "messages/types/cid.hpp"
+#include "messages/types/encryption.hpp"
 #include "messages/types/ids.hpp"
 
 #include <string>
@@ -12,7 +13,7 @@ namespace weir {
 using collection_id = strong<struct collection_id_tag, std::string>;
 
 struct collection {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 2;
   collection_id id;
   owner_id owner;
   std::string name;
@@ -22,6 +23,7 @@ struct collection {
   std::uint64_t size = 0; ///< the sum of the entries' sizes
   weir::cid cid;          ///< the UnixFS root of the last commit; empty before the first
   unix_ms committed;
+  encryption_choice encryption = encryption_choice::inherit; ///< for the contents that are uploaded into it
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -34,6 +36,7 @@ struct collection {
     v("size", s.size);
     v("cid", s.cid);
     v("committed", s.committed);
+    v("encryption", s.encryption, 2);
   }
 };
 

@@ -130,7 +130,8 @@ constexpr std::array kinds{
     event_info{member_removed, "member.removed", "A member was removed from the cluster."},
     event_info{member_invited, "member.invited", "An invitation to the cluster was created."},
     event_info{leader_elected, "leader.elected", "A member became the leader of the cluster."},
-    event_info{payments_paused, "payments.paused", "The cluster was recovered or imported and pays for nothing."},
+    event_info{payments_paused, "payments.paused",
+               "The node or cluster was recovered or imported, and pays for nothing."},
     event_info{payments_resumed, "payments.resumed", "The operator allowed payments again."},
     event_info{allocation_changed, "allocation.changed",
                "A pin, content or piece got its members, or its terms, members or master changed."},
@@ -161,6 +162,11 @@ constexpr std::array kinds{
     event_info{client_tracked, "client.tracked", "The tracking of a client address began or ended."},
     event_info{client_changed, "client.changed", "Deals of a tracked client changed, or could not be read."},
     event_info{member_diverged, "member.diverged", "A member's records differ from the cluster's."},
+    event_info{archive_changed, "archive.changed",
+               "The setting of encryption or of the catalog changed, or the seed was replaced or shown."},
+    event_info{catalog_written, "catalog.written", "A piece was built that carries a part of the catalog."},
+    event_info{catalog_problem, "catalog.problem", "The catalog cannot be stored, or its piece waits for approval."},
+    event_info{node_recovered, "node.recovered", "The records were rebuilt from the catalog and the chain."},
 };
 
 } // namespace listed
@@ -173,7 +179,7 @@ constexpr bool kinds_in_order() {
   return true;
 }
 static_assert(kinds_in_order(), "the kinds follow the order of the enumeration");
-static_assert(kinds.back().kind == event_kind::member_diverged, "a kind without an entry");
+static_assert(kinds.back().kind == event_kind::node_recovered, "a kind without an entry");
 
 } // namespace
 

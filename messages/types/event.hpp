@@ -157,6 +157,10 @@ enum class event_kind : std::uint16_t {
   client_tracked,
   client_changed,
   member_diverged,
+  archive_changed,
+  catalog_written,
+  catalog_problem,
+  node_recovered,
 };
 
 struct event_info {

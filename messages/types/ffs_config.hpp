@@ -3,6 +3,7 @@
 // levels: the node's default, the instance's default, the one that was pushed.
 // What contradicts itself is refused by `check`, one error a rule.
 #include "messages/types/address.hpp"
+#include "messages/types/encryption.hpp"
 #include "messages/types/ids.hpp"
 #include "messages/types/result.hpp"
 #include "messages/types/token_amount.hpp"
@@ -51,6 +52,8 @@ struct cold_config {
   epoch_delta publish_timeout = 0; ///< `proposed`: until it has the piece and the deal is on the chain
   epoch_delta seal_timeout = 0;    ///< `published`: until its sector has started
 
+  encryption_choice encryption = encryption_choice::inherit;
+
   template <class Self, class V>
   static void fields(Self& s, V& v) {
     v("enabled", s.enabled);
@@ -71,6 +74,7 @@ struct cold_config {
     v("acceptTimeout", s.accept_timeout, 3);
     v("publishTimeout", s.publish_timeout, 3);
     v("sealTimeout", s.seal_timeout, 3);
+    v("encryption", s.encryption, 4);
   }
   friend bool operator==(const cold_config&, const cold_config&) = default;
 };

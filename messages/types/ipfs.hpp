@@ -27,7 +27,7 @@ enum class fetch_state : std::uint8_t { queued, fetching, done, failed };
 
 /// An entry of the pin queue: a DAG to fetch from the network and to keep as a pin or a content.
 struct dag_fetch {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 2;
   std::string id; ///< a UUID, which is also the id of the content
   owner_id owner;
   weir::cid cid;
@@ -47,6 +47,7 @@ struct dag_fetch {
   std::uint64_t blocks = 0, bytes = 0; ///< of the DAG so far
   weir::problem problem;               ///< why it failed
   unix_ms created, finished;
+  encryption_choice encryption = encryption_choice::inherit; ///< of the content
 
   bool is_finished() const { return state == fetch_state::done || state == fetch_state::failed; }
 
@@ -73,6 +74,7 @@ struct dag_fetch {
     v("problem", s.problem);
     v("created", s.created);
     v("finished", s.finished);
+    v("encryption", s.encryption, 2);
   }
 };
 

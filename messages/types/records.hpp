@@ -7,6 +7,7 @@
 #include "messages/types/address.hpp"
 #include "messages/types/cid.hpp"
 #include "messages/types/deal_terms.hpp"
+#include "messages/types/encryption.hpp"
 #include "messages/types/ids.hpp"
 #include "messages/types/states.hpp"
 #include "messages/types/token_amount.hpp"
@@ -59,7 +60,7 @@ struct provider_filter {
 };
 
 struct content {
-  static constexpr std::uint32_t version = 4;
+  static constexpr std::uint32_t version = 5;
   content_id id;
   owner_id owner;
   std::string name;           ///< what its owner called it; UTF-8
@@ -86,6 +87,8 @@ struct content {
   bool at_risk = false;    ///< active, but too few of its copies are independent and retrievable
   provider_filter providers;  ///< from its upload, combined with its bucket's once it is assigned
   bool allow_padding = false; ///< its piece needs no approval, however much of it is padding
+  /// Decided when it is assigned to a bucket. From then on it is packed into encrypted pieces only if this is `on`.
+  encryption_choice encryption = encryption_choice::inherit;
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -116,11 +119,12 @@ struct content {
     v("providers", s.providers.only, 4);
     v("excludeProviders", s.providers.excluded, 4);
     v("allowPadding", s.allow_padding, 4);
+    v("encryption", s.encryption, 5);
   }
 };
 
 struct bucket {
-  static constexpr std::uint32_t version = 2;
+  static constexpr std::uint32_t version = 3;
   bucket_id id;
   owner_id owner;   ///< of a dedicated bucket; empty for the global one
   std::string name; ///< of a dedicated bucket, kept by its successors; empty is global
@@ -140,6 +144,8 @@ struct bucket {
   weir::problem problem;
   provider_filter providers;  ///< applies to its contents; kept by its successors
   bool allow_padding = false; ///< its pieces need no approval, however much of them is padding
+  /// For those of its contents that have no choice of their own. Its successors keep it.
+  encryption_choice encryption = encryption_choice::inherit;
 
   bool global() const { return name.empty(); }
   template <class Self, class V>
@@ -164,12 +170,13 @@ struct bucket {
     v("providers", s.providers.only, 2);
     v("excludeProviders", s.providers.excluded, 2);
     v("allowPadding", s.allow_padding, 2);
+    v("encryption", s.encryption, 3);
   }
 };
 
 /// A piece: an FRC-0058 aggregate of CARs, filled with zeros to its padded size.
 struct piece {
-  static constexpr std::uint32_t version = 2;
+  static constexpr std::uint32_t version = 3;
   weir::cid cid;                  ///< piece CID v1
   std::uint64_t padded_size = 0;  ///< power of two, bytes
   std::uint64_t payload_size = 0; ///< bytes before the filling, without the index
@@ -187,9 +194,16 @@ struct piece {
   epoch failing_since = no_epoch;
   provider_filter providers;    ///< shared by all of its contents
   bool awaits_approval = false; ///< mostly padding: it gets no deals until the operator approves it
+  /// The CID, the sizes and `root` are then those of the outer CAR. Placements, the block index and the local file
+  /// refer to the plain CAR inside it.
+  bool encrypted = false;
+  piece_cipher cipher{};  ///< of an encrypted piece
+  catalog_part catalog{}; ///< the part of the catalog that it carries, if any
 
   /// What a provider downloads: exactly the unpadded bytes.
   std::uint64_t unpadded_size() const { return padded_size / 128 * 127; }
+  /// The size of its local file.
+  std::uint64_t file_size() const { return encrypted ? cipher.pack_size : unpadded_size(); }
   template <class Self, class V>
   static void fields(Self& s, V& v) {
     v("cid", s.cid);
@@ -209,6 +223,9 @@ struct piece {
     v("providers", s.providers.only, 2);
     v("excludeProviders", s.providers.excluded, 2);
     v("awaitsApproval", s.awaits_approval, 2);
+    v("encrypted", s.encrypted, 3);
+    v("cipher", s.cipher, 3);
+    v("catalogPart", s.catalog, 3);
   }
 };
 

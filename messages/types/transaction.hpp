@@ -101,6 +101,10 @@ enum class table_id : std::uint8_t {
   user_budgets = 125,
   deal_charges = 126,
   replication_limits = 127,
+  archive_settings = 130,
+  retired_seeds = 131,
+  catalog_state = 132,
+  recovery_findings = 133,
 };
 
 /// Puts `value`, or deletes when there is none.

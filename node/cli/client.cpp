@@ -122,7 +122,7 @@ result<json::value> client::send(const std::string& verb, const std::string& pat
   auto attempt = [&] {
     auto r = impl_->request(verb, root_ + path);
     r.fields.add("Idempotency-Key", key);
-    if (path == "/store/check") // it reads all data, which can take days
+    if (path == "/store/check" || path == "/contents/reencrypt") // they read all data, which can take days
       r.stall_timeout = std::chrono::days{20};
     if (!body.empty())
       r.fields.add("Content-Type", "application/json");

@@ -44,7 +44,8 @@ std::vector<std::pair<std::string, definitions>> commands_by_task() {
       {"Run a node",
        {{"node, cluster, proxy", "Start a node, manage a cluster, spread its load"},
         {"demo, devnet, doctor", "Try Weir, simulate a network, check the set-up"},
-        {"user, token, ffs, s3", "Manage users, tokens, tenants and S3 keys"}}},
+        {"user, token, ffs, s3", "Manage users, tokens, tenants and S3 keys"},
+        {"swarm, peering, public", "Manage IPFS peers, and choose what they may fetch"}}},
       {"Store and read files",
        {{"add, rm, bucket, pin", "Add, remove, group and pin files and folders"},
         {"ls, cat, get, retrieve", "List, print or download them"},
@@ -55,10 +56,8 @@ std::vector<std::pair<std::string, definitions>> commands_by_task() {
        {{"status, explain, watch", "Show deals and what they wait for, follow events"},
         {"offload, restore, store", "Delete, retrieve or check the local copy"},
         {"deal, provider, piece", "Inspect deals, storage providers and pieces"},
-        {"wallet, estimate", "Manage addresses and keys, estimate costs"}}},
-      {"Join the IPFS network",
-       {{"swarm, peering, public", "Manage peers, and choose what they may fetch"},
-        {"name, routing", "Publish and resolve names, find providers"}}}};
+        {"wallet, estimate", "Manage addresses and keys, estimate costs"},
+        {"recover, resume", "Rebuild a lost node from its seed words"}}}};
   std::set<std::string> others;
   for (const auto& c : commands())
     others.insert(c.name.substr(0, c.name.find(' ')));

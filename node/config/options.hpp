@@ -4,6 +4,7 @@
 // line wins over the file; the file over the defaults.
 #include "messages/types/address.hpp"
 #include "messages/types/cluster_settings.hpp"
+#include "messages/types/encryption.hpp"
 #include "messages/types/ids.hpp"
 #include "messages/types/result.hpp"
 #include "messages/types/token_amount.hpp"
@@ -92,6 +93,8 @@ struct node_options {
 
   std::map<std::string, std::string> singularity; ///< the sections of node/config/singularity.hpp, by "SECTION.KEY"
   std::string preparation_api, replication_api;   ///< listeners that those sections turn on; empty: off
+
+  archive_options archive;
 };
 
 struct setting {

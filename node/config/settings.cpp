@@ -37,6 +37,14 @@ status into_max_fee(token_amount& fee, text t) {
   return {};
 }
 
+status into_catalog_interval(node_options& o, text t) {
+  WEIR_TRY(const auto interval, parse_duration(t));
+  if (interval <= 0 || interval > 365 * epochs_per_day)
+    return fail(errc::invalid_argument, "The interval must be above zero and at most 365d.", t);
+  o.archive.catalog_interval = interval;
+  return {};
+}
+
 status into_budget(node_options& o, text t) {
   if (t == "none") {
     o.budget_period = 0;
@@ -49,6 +57,17 @@ status into_budget(node_options& o, text t) {
     return fail(errc::invalid_argument, "The budget must be AMOUNT/DURATION, such as 10FIL/30d, or none.", t);
   o.budget = *amount;
   o.budget_period = *period;
+  return {};
+}
+
+/// One of two opposite switches, such as `encrypt` and `no-encrypt`. False means that it is not given.
+status into_switch_pair(std::optional<bool>& setting, text t, bool meaning) {
+  bool is_given = false;
+  WEIR_CHECK(into_switch(is_given, t));
+  if (is_given)
+    setting = meaning;
+  else if (setting == meaning)
+    setting.reset();
   return {};
 }
 
@@ -194,6 +213,11 @@ constexpr auto all_settings = std::to_array<setting>({
      into_budget},
     {"allow-padding", "", "pay for pieces that are over 90 % padding without `weir piece approve`", "off",
      [](node_options& o, text t) { return into_switch(o.allow_padding, t); }},
+    {"no-encrypt", "", "stop encrypting new pieces by default; the node keeps this setting", "the stored setting",
+     [](node_options& o, text t) { return into_switch_pair(o.archive.encrypt, t, false); }},
+    {"encrypt", "", "encrypt new pieces with a key that derives from the seed; the node keeps this setting",
+     "the stored setting, which is off at first",
+     [](node_options& o, text t) { return into_switch_pair(o.archive.encrypt, t, true); }},
     {"providers", "ID,…", "make deals only with these providers; they need not be in the power table", "any provider",
      [](node_options& o, text t) { return into(o.providers, parse_providers(split_provider_list(t))); }},
     {"exclude-providers", "ID,…", "make no new deals with these providers", "none",
@@ -225,6 +249,14 @@ constexpr auto all_settings = std::to_array<setting>({
      [](node_options& o, text t) { return into_switch(o.private_providers, t); }},
     {"journal", "DURATION", "how long events and past revisions are kept; 0d keeps all", "0d",
      [](node_options& o, text t) { return into(o.journal_epochs, parse_duration(t)); }},
+    {"no-catalog", "", "stop storing the catalog; the node keeps this setting", "the stored setting",
+     [](node_options& o, text t) { return into_switch_pair(o.archive.catalog, t, false); }},
+    {"catalog", "", "store the node's records, encrypted, in deals for `weir recover`; the node keeps this setting",
+     "the stored setting, which is off at first",
+     [](node_options& o, text t) { return into_switch_pair(o.archive.catalog, t, true); }},
+    {"catalog-interval", "DURATION",
+     "time after which changes that no piece has carried get a piece of their own; the node keeps this setting",
+     "the stored setting, which is 7d at first", into_catalog_interval},
 });
 
 } // namespace
@@ -310,10 +342,15 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
       {"chain-rate", std::to_string(o.chain_rate)},
       {"budget", o.budget_period == 0 ? "none" : o.budget.fil() + "/" + std::to_string(o.budget_period) + "epochs"},
       {"allow-padding", flag(o.allow_padding)},
+      {"encrypt", flag(o.archive.encrypt.value_or(false))},
+      {"no-encrypt", flag(!o.archive.encrypt.value_or(true))},
       {"providers", provider_list_text(o.providers)},
       {"exclude-providers", provider_list_text(o.exclude_providers)},
       {"devnet-seed", std::to_string(o.devnet_seed)},
       {"devnet-profile", o.devnet_profile},
+      {"catalog", flag(o.archive.catalog.value_or(false))},
+      {"no-catalog", flag(!o.archive.catalog.value_or(true))},
+      {"catalog-interval", o.archive.catalog_interval > 0 ? std::to_string(o.archive.catalog_interval) + "epochs" : ""},
       {"journal", std::to_string(o.journal_epochs) + "epochs"}});
   return out;
 }

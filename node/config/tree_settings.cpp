@@ -26,6 +26,7 @@ tree_options tree_settings(const node_options& o, std::string_view network) {
   t.pieces.approve_padding = t.pieces.follow_asks && !o.allow_padding;
   t.ffs.schedulers = schedulers_of(o.schedulers, o.hot_layer);
   t.ffs.history = o.history;
+  t.archive = o.archive;
   t.ffs.share_address = o.ffs_share_address;
   t.ffs.first_funds = o.ffs_first_funds;
   t.jobs = std::make_shared<const std::vector<queue::queue_job>>(jobs_of(o.jobs).value_or({}));

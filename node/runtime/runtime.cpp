@@ -10,6 +10,7 @@
 #include "node/runtime/runtime_parts.hpp"
 #include "node/runtime/startup/ask.hpp"
 #include "node/runtime/startup/first_start.hpp"
+#include "node/runtime/startup/recovery_folder.hpp"
 #include "node/support/version.hpp"
 #include "node/support/wall_clock.hpp"
 #include "storage/blocks/block_store.hpp"
@@ -36,6 +37,7 @@ runtime::~runtime() {
 result<std::unique_ptr<runtime>> runtime::start(node_options options) {
   WEIR_CHECK(check_options(options));
   WEIR_TRY(auto folder, data_folder::open(options.data));
+  WEIR_CHECK(recovery::check_not_interrupted(folder.root()));
   std::unique_ptr<runtime> out{new runtime{std::make_unique<impl>(std::move(options), std::move(folder))}};
   auto& i = *out->impl_;
   remove_addresses(i.folder.root());

@@ -1,4 +1,4 @@
-## bench [NAME] [--json]: benchmarks, as ratios within one run; http: against nginx; node: a whole node; rpc: the remote API; ffs: jobs and watchers over it; kubo: against Kubo; ipfs: bitswap and the gateway; cluster: against ipfs-cluster; growth: cost at size n and 10 n; s3: against MinIO; datasets: preparation
+## bench [NAME] [--json]: benchmarks, as ratios within one run; http: against nginx; node: a whole node; rpc: the remote API; ffs: jobs and watchers over it; kubo: against Kubo; ipfs: bitswap and the gateway; cluster: against ipfs-cluster; growth: cost at size n and 10 n; s3: against MinIO; datasets: preparation; recovery: 100,000 entries from the catalog
 dev_bench() {
   case "${1:-}" in
     http)
@@ -20,6 +20,10 @@ dev_bench() {
     datasets)
       [ -n "${WEIR_BINARY:-}" ] || dev_build weir
       python3 tests/bench/datasets_bench.py "${@:2}"
+      ;;
+    recovery)
+      [ -n "${WEIR_BINARY:-}" ] || dev_build weir
+      python3 tests/bench/recovery_bench.py "${@:2}"
       ;;
     growth)
       [ -n "${WEIR_BINARY:-}" ] || dev_build weir

@@ -41,6 +41,8 @@ inline constexpr std::uint64_t enum_size<message_state> = static_cast<std::uint6
 template <>
 inline constexpr std::uint64_t enum_size<content_use> = static_cast<std::uint64_t>(content_use::stage) + 1;
 template <>
+inline constexpr std::uint64_t enum_size<encryption_choice> = static_cast<std::uint64_t>(encryption_choice::off) + 1;
+template <>
 inline constexpr std::uint64_t enum_size<ffs::job_state> = static_cast<std::uint64_t>(ffs::job_state::done) + 1;
 template <>
 inline constexpr std::uint64_t enum_size<ffs::job_cause> = static_cast<std::uint64_t>(ffs::job_cause::move) + 1;

@@ -118,6 +118,10 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::user_budgets, "user-budgets"},
     {table_id::deal_charges, "deal-charges"},
     {table_id::replication_limits, "replication-limits"},
+    {table_id::archive_settings, "archive-settings"},
+    {table_id::retired_seeds, "retired-seeds"},
+    {table_id::catalog_state, "catalog-state"},
+    {table_id::recovery_findings, "recovery-findings"},
 });
 
 } // namespace

@@ -23,6 +23,9 @@ inline constexpr std::string_view crash_names[] = {
     // storage/support
     "file.written", // the temporary file is complete, not yet renamed
     "file.renamed", // renamed, the folder not yet synced
+    // actors/encryption
+    "seed.retired",    // the keys of the old seed are committed, the new seed is not installed
+    "reencrypt.moved", // the contents are in their encrypted pieces, the caller was not told
     // storage/blocks
     "blocks.staged",    // a group of blocks is written, not synced
     "blocks.synced",    // synced, without their names
@@ -170,6 +173,10 @@ inline constexpr std::string_view crash_names[] = {
     "client.untracked",      // its removal is committed, the caller was not told
     "proposal.key_imported", // the key of a single deal is in the keystore, the deal is not committed
     "proposal.committed",    // a single deal is committed, the caller was not told
+    // actors/recovery/rebuild, node/runtime/recovery
+    "recover.part_applied", // a part of the catalog is in the records of the work folder
+    "recover.keys_written", // the data folder has the keys, and not the records
+    "recover.installed",    // it has both, and the work folder is still there
     // actors/queue
     "job.started",  // a run is committed, its work has not begun
     "job.finished", // its work is done, its end is not committed

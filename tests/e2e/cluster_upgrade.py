@@ -125,6 +125,17 @@ def forward_changed_operations(follower, name, content):
     check(offloaded["cid"] == content["cid"] and not offloaded["local"], f"the content is {offloaded}")
 
 
+def check_encryption_is_refused(member, content):
+    """A choice that an old member would not see must not be dropped, however deep in the request it is."""
+    on, instance = {"encryption": "on"}, member.api.post("/api/v1/ffs/instances", {})["id"]
+    requests = [("POST", path, {"name": "secret", **on}) for path in ("uploads", "buckets", "collections")]
+    requests.append(("PUT", f"ffs/instances/{instance}/cids/{content['cid']}", {"config": {"cold": on}}))
+    for verb, path, body in requests:
+        refusal = problem_of(lambda verb=verb, path=path, body=body: member.api.request(verb, f"/api/v1/{path}", body))
+        check("Upgrade all members" in refusal["detail"], f"the refusal of {path} is {refusal}")
+    check(member.api.post("/api/v1/buckets", {"name": instance})["encryption"] == "inherit", "a plain bucket is refused")
+
+
 def members_of_both_versions_forward_requests_to_each_other(folder):
     (folder / "sources").mkdir()
     with Cluster(folder, 0, "--reference-root", folder / "sources") as cluster:
@@ -139,8 +150,10 @@ def members_of_both_versions_forward_requests_to_each_other(folder):
         for path, body in (("replications", {"datasetId": dataset, "maxDeals": 1}), ("invitations", {})):
             refusal = problem_of(lambda path=path, body=body: new.api.post(f"/api/v1/{path}", body))
             check("Upgrade all members" in refusal["detail"], f"the refusal of {path} is {refusal}")
+        check_encryption_is_refused(new, content)
         weir(new.api, "cluster", "transfer", new.id)
         forward_changed_operations(old, "to-new", content)
+        check_encryption_is_refused(new, content)
 
         upgrade(old)
         eventually(lambda: level(old) == level(new) == 2, "the new level")

@@ -52,6 +52,15 @@ def a_cluster_keeps_the_data_and_its_deals_when_the_leader_is_killed(folder):
     check(not list((folder / "tmp").iterdir()), "the temporary folder is still there")
 
 
+def a_deleted_node_is_recovered(folder):
+    write_tree(folder / "photos", test_tree(3))
+    done = subprocess.run([WEIR, "demo", folder / "photos", "--recover", "--once"], env=demo_environment(folder),
+                          capture_output=True, text=True, timeout=DEADLINE, check=False)
+    check(done.returncode == 0, f"the demo failed: {done.stderr}")
+    check("photos" in done.stdout.split("$ weir recover")[1].split("$ weir get")[0] and "byte for byte" in done.stdout, done.stdout)
+    check(not list((folder / "tmp").iterdir()), "the temporary folder is still there")
+
+
 def a_missing_path_is_named(folder):
     done = subprocess.run([WEIR, "demo", folder / "absent"], capture_output=True, text=True, timeout=DEADLINE,
                           check=False)
@@ -60,4 +69,4 @@ def a_missing_path_is_named(folder):
 
 if __name__ == "__main__":
     run_tests([once_reports_the_cid_and_leaves_nothing, the_node_stays_until_it_is_interrupted, a_missing_path_is_named,
-               a_cluster_keeps_the_data_and_its_deals_when_the_leader_is_killed])
+               a_cluster_keeps_the_data_and_its_deals_when_the_leader_is_killed, a_deleted_node_is_recovered])

@@ -63,7 +63,7 @@ class Site:
 
     def data_files(self) -> list[pathlib.Path]:
         """The files of `node` that hold users' bytes."""
-        patterns = ("blocks/??/*.data", "blocks/.packs/*.car", "pieces/*.piece")
+        patterns = ("blocks/??/*.data", "blocks/.packs/*.car", "pieces/*.piece", "pieces/*.plain")
         return [path for pattern in patterns for path in self.node.folder.glob(pattern)]
 
     def flip_bit(self, data: bytes) -> int:

@@ -16,6 +16,7 @@ from harness import Failure, check, run_tests, weir
 from ipld import RAW, block, text
 from model_site import Site
 from model_ways import WAYS, Item
+from recovery import ARCHIVE_OPTIONS, await_catalog, lose, recover, seed_words, start_recovered, warnings
 
 STEPS = int(os.environ.get("WEIR_MODEL_STEPS", "14"))
 MAX_COPIES = 6
@@ -241,6 +242,41 @@ class Run:
         self.step(self.settle)
 
 
+class ArchiveRun(Run):
+    """A node with encryption and the catalog, which is lost at least once and recovered from its seed words."""
+
+    def lose_node(self) -> None:
+        self.settle()
+        cluster, name = self.site.cluster, next(self.names).replace("file", "node")
+        words = seed_words(self.site.api)
+        await_catalog(cluster, self.site.api, words, name)
+        lose(cluster)
+        report = recover(cluster, words, "--data", self.site.folder / name)
+        check(not report["lost"] and not report["unknownPieces"] and not warnings(report), f"the recovery reports {report}")
+        self.site.node = start_recovered(cluster, name)
+        weir(self.site.api, "resume")
+        self.items = {name: item for name, item in self.items.items() if item.way.has_deals}
+        for item in self.items.values():
+            item.may_be_local = item.offloaded = True
+
+    def weights(self) -> dict[Callable[[], None], int]:
+        return {self.store: 4, self.overwrite: 3, self.move: 1, self.remove: 3, self.settle: 1, self.offload: 2, self.kill: 2,
+                self.slash: 1, self.pause_provider: 1, self.lose_node: 1}
+
+    def run(self) -> None:
+        super().run()
+        for action in (self.lose_node, self.store, self.remove, self.slash):
+            self.step(action)
+
+
+def archive_test_of(seed: int) -> Callable[[pathlib.Path], None]:
+    def test(folder: pathlib.Path) -> None:
+        with Cluster(folder, 0, *ARCHIVE_OPTIONS) as cluster:
+            ArchiveRun(Site(cluster, 1), seed).run()
+    test.__name__ = f"archive_seed_{seed}"
+    return test
+
+
 def test_of(seed: int) -> Callable[[pathlib.Path], None]:
     def test(folder: pathlib.Path) -> None:
         with Cluster(folder, 0) as cluster:
@@ -255,4 +291,4 @@ def seeds() -> range:
 
 
 if __name__ == "__main__":
-    run_tests([test_of(seed) for seed in seeds()])
+    run_tests([test_of(seed) for seed in seeds()] + [archive_test_of(seed) for seed in seeds()[::3]])

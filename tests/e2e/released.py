@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Records what a released binary offers and writes, for released_test.py.
 
-usage: WEIR_BINARY=PATH released.py NAME
+usage: WEIR_BINARY=PATH released.py NAME [--no-cluster]
 
 Writes tests/data/released/NAME/: surface.json (commands, flags, routes and their schemas), node.tar.gz (a data
 folder), node.json (what is in that folder, and what the release answered about it) and cluster.tar.gz (the folders of
@@ -160,7 +160,7 @@ def archive(folder, names, path):
             tar.add(folder / name, name, filter=portable)
 
 
-def record(target):
+def record(target, with_cluster):
     target.mkdir(parents=True)
     with scratch() as folder:
         with open_node(folder) as (node, api, watch):
@@ -176,10 +176,11 @@ def record(target):
             write_json(target / "node.json", {"known": known, "records": stored_records(api), "fields": fields})
             node.kill()
         archive(folder, ["node"], target / "node.tar.gz")
-    with scratch() as folder:
-        archive(folder, fill_cluster(folder), target / "cluster.tar.gz")
+    if with_cluster:
+        with scratch() as folder:
+            archive(folder, fill_cluster(folder), target / "cluster.tar.gz")
 
 
 if __name__ == "__main__":
-    check(len(sys.argv) == 2, __doc__)
-    record(RELEASES / sys.argv[1])
+    check(len(sys.argv) >= 2 and sys.argv[2:] in ([], ["--no-cluster"]), __doc__)
+    record(RELEASES / sys.argv[1], with_cluster=len(sys.argv) == 2)

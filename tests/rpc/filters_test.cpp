@@ -61,6 +61,8 @@ struct field_changer {
   void operator()(const char*, T& field, std::uint32_t = 1) {
     if constexpr (std::same_as<T, bool>)
       field = !field;
+    else if constexpr (std::same_as<T, encryption_choice>)
+      field = encryption_choice::on;
     else if constexpr (std::integral<T>)
       field += static_cast<T>(++last);
     else if constexpr (std::same_as<T, address>)

@@ -22,6 +22,12 @@ test('the overview says how much is safe, in one sentence', async () => {
   await soon(() => page.locator('.levels .level').count(), 3)
 })
 
+test('the overview says as of when the node is recoverable, and warns', async () => {
+  await show(scenes.working(), '/')
+  await says('section[aria-label="Recovery"]', 'Recoverable as of 2026-01-02')
+  await says('section[aria-label="Recovery"]', 'weir wallet seed show')
+})
+
 test('without a chain nobody is told to wait: no copies will be made', async () => {
   const world = Object.assign(scenes.empty(), { network: 'none' })
   world.addContent('letters.tar', 9 * 2 ** 20)

@@ -1,6 +1,7 @@
 #include "actors/cluster/consensus/fence.hpp"
 
 #include "actors/cluster/consensus/replica.hpp"
+#include "messages/support/log.hpp"
 
 #include <caf/typed_event_based_actor.hpp>
 
@@ -18,18 +19,20 @@ status check_payments(const transaction& t, const records::record_store& store) 
     // The committer retries errc::overloaded, so a deal waits. A message may have a user who waits for the answer.
     return fail(e.kind == event_kind::deal_intended ? errc::overloaded : errc::precondition,
                 "Payments are paused since the " + paused->value.reason
-                    + " of the cluster. Run `weir cluster resume` when no other copy of it is running.");
+                    + ". Run `weir resume` when no other copy of this node or cluster is running.");
   }
   return {};
 }
 
 record_store_actor::behavior_type fenced_store(record_store_actor::pointer self, record_store_actor store,
-                                               std::shared_ptr<records::record_store> records, revision fence) {
+                                               std::shared_ptr<records::record_store> records,
+                                               std::optional<revision> fence) {
   return {
       [self, store, records, fence](atom::commit, transaction& t) -> caf::result<committed_ptr> {
         if (const auto allowed = check_payments(t, *records); !allowed)
           return to_caf(allowed.error());
-        add_fence(t, fence);
+        if (fence)
+          add_fence(t, *fence);
         return self->delegate(store, atom::commit_v, std::move(t));
       },
       [self, store](const fold_log& request) { self->send(store, request); },
@@ -40,7 +43,15 @@ record_store_actor::behavior_type fenced_store(record_store_actor::pointer self,
 } // namespace
 
 record_store_actor spawn_fence(caf::actor_system& system, const committer& unfenced, revision fence) {
-  return system.spawn(fenced_store, unfenced.store, unfenced.records, fence);
+  return system.spawn(fenced_store, unfenced.store, unfenced.records, std::optional{fence});
+}
+
+record_store_actor guard_payments(caf::actor_system& system, const record_store_actor& store,
+                                  const std::shared_ptr<records::record_store>& records) {
+  if (const auto paused = records->snapshot()->find<payment_pause>(payment_pause::key); paused && !*paused)
+    return store;
+  spdlog::warn("payments are paused, so nothing is repaired or renewed until you run `weir resume`");
+  return system.spawn(fenced_store, store, records, std::optional<revision>{});
 }
 
 } // namespace weir::cluster

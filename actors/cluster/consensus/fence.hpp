@@ -12,4 +12,9 @@ namespace weir::cluster {
 
 record_store_actor spawn_fence(caf::actor_system& system, const committer& unfenced, revision fence);
 
+/// The store of a node that is alone, behind the same refusal of payments. A pause begins only while the node is
+/// stopped, so without one this returns `store` itself.
+record_store_actor guard_payments(caf::actor_system& system, const record_store_actor& store,
+                                  const std::shared_ptr<records::record_store>& records);
+
 } // namespace weir::cluster

@@ -170,7 +170,7 @@ void copy_piece_from_member(caf::scheduled_actor* self, const domain& d, const m
   const auto copy = std::make_shared<member_piece_copy>(self, d);
   copy->from = from;
   copy->range.id = wanted.cid;
-  copy->size = wanted.unpadded_size();
+  copy->size = wanted.file_size();
   copy->path = into;
   copy->file = *std::move(file);
   copy->done = done;

@@ -21,7 +21,7 @@ status replicate_piece(const cluster_context& cluster, const records::reader& st
   const auto id = piece_object(p.cid);
   if (is_replicated(state, id))
     return {};
-  return replicate(cluster, state, {.id = id, .root = p.cid, .size = p.unpadded_size(), .reason = "packed"}, true, t);
+  return replicate(cluster, state, {.id = id, .root = p.cid, .size = p.file_size(), .reason = "packed"}, true, t);
 }
 
 bool has_acknowledged_copies(const domain& d, const cid& piece_id) {

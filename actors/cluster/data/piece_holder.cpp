@@ -15,9 +15,10 @@ namespace {
 
 constexpr std::chrono::minutes piece_fetch_timeout{48 * 60};
 
-status verify_piece_file(piece_shelf& shelf, const piece& p, const read_observer& on_read) {
-  const auto step = std::min<std::uint64_t>(8 * commp::chunk_size, p.unpadded_size()); // what `is_piece` reads at once
-  WEIR_TRY(const bool intact, is_piece(shelf.path_of(p.cid), p, [&] { return on_read(step); }));
+status verify_piece_file(const domain& d, piece_shelf& shelf, const piece& p, const read_observer& on_read) {
+  const auto step = std::min<std::uint64_t>(8 * commp::chunk_size, p.file_size()); // what `is_piece` reads at once
+  WEIR_TRY(const bool intact, is_undamaged_piece(
+                                  shelf.path_for(p), p, [&] { return on_read(step); }, piece_keys_of(d)));
   if (intact)
     return {};
   shelf.note_good(p.cid, std::nullopt); // the restorer then examines the file, and reports and repairs the damage
@@ -29,7 +30,7 @@ status check_piece_copy(const domain& d, piece_shelf& shelf, const check_replica
   WEIR_TRY(const auto p, d.look()->find<piece>(id));
   if (!p || !shelf.has_whole(p->value) || !shelf.known_good(id).value_or(true))
     return fail(errc::not_found, "The piece file is missing or damaged on this member.", id.text());
-  return request.on_read ? verify_piece_file(shelf, p->value, request.on_read) : status{};
+  return request.on_read ? verify_piece_file(d, shelf, p->value, request.on_read) : status{};
 }
 
 status release_piece_copy(const domain& d, piece_shelf& shelf, const object_id& object) {

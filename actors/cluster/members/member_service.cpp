@@ -134,7 +134,6 @@ task<leader_view> transfer(const request_context& c, const transfer_request& q) 
 }
 
 task<nothing> resume_payments(const request_context& c, const resume_payments_request& /*q*/) {
-  WEIR_CHECK(require_membership(c.env().cluster.get()));
   return c.commit([](const records::reader& newest) -> result<transaction_builder> {
     WEIR_TRY(const auto pause, newest.find<payment_pause>(payment_pause::key));
     transaction_builder t;

@@ -3,6 +3,7 @@
 #include "actors/catalog/piece_records.hpp"
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/datasets/records/replications.hpp"
+#include "actors/encryption/archive_keys.hpp"
 #include "storage/hash/digest.hpp"
 
 #include <algorithm>
@@ -46,6 +47,17 @@ content_id content_id_for(const std::string& dataset_id, const cid& stored) {
   return content_id{std::move(text)};
 }
 
+piece piece_of(const stored_car& car) {
+  piece p;
+  p.cid = car.piece;
+  p.padded_size = car.piece_size;
+  p.payload_size = car.car_size;
+  p.root = car.root;
+  if (!car.outer_root.empty())
+    set_envelope(p, {car.outer_root, car.cipher.header, car.cipher.nonce, car.cipher.pack_size}, car.cipher.seed);
+  return p;
+}
+
 status add_content(const records::reader& state, content made, const dataset_content& mark,
                    std::span<const stored_car> parts, transaction_builder& t) {
   WEIR_TRY(const auto before, state.find<content>(made.id));
@@ -53,6 +65,8 @@ status add_content(const records::reader& state, content made, const dataset_con
     return {};
   made.copies = 0; // a replication raises it
   made.terms.own = true;
+  if (!parts.front().outer_root.empty())
+    made.encryption = encryption_choice::on;
   for (const auto step : {content_state::stored, content_state::packed})
     reach(made, step, made.created_at, made.created);
   before ? t.update(*before, made) : t.create(made);
@@ -60,11 +74,7 @@ status add_content(const records::reader& state, content made, const dataset_con
   const auto count = static_cast<std::uint32_t>(parts.size());
   for (std::uint32_t i = 0; i < count; ++i) {
     const auto& car = parts[i];
-    piece p;
-    p.cid = car.piece;
-    p.padded_size = car.piece_size;
-    p.payload_size = car.car_size;
-    p.root = car.root;
+    auto p = piece_of(car);
     p.copies = 0;
     p.local = made.local;
     p.segments = p.contents = 1;
@@ -73,7 +83,7 @@ status add_content(const records::reader& state, content made, const dataset_con
     WEIR_TRY(const auto known, state.find<piece>(p.cid));
     WEIR_TRY(const auto in_use, piece_in_use(state, p.cid));
     // The request for a single deal only claims what its piece is. A later CAR or claim replaces a wrong one.
-    if (known && !known->value.local && (!in_use || made.local) && known->value.copies == 0)
+    if (known && !known->value.local && (!in_use || made.local) && known->value.copies == 0 && !known->value.encrypted)
       t.update(*known, p).say(event_kind::piece_built, p.cid.text(), {},
                               {fact("bucket", p.bucket), fact("again", true)});
     else

@@ -21,7 +21,12 @@ struct stored_car {
   cid piece;
   std::uint64_t piece_size = 0, car_size = 0, blocks = 0;
   std::shared_ptr<const void> claim{}; ///< keeps the file until its record is committed
+  cid outer_root{}; ///< set if the piece is encrypted; `root` and `car_size` are then those of the plain CAR
+  piece_cipher cipher{};
 };
+
+/// The fields of the piece's record that describe its bytes.
+weir::piece piece_of(const stored_car& car);
 
 /// The same for the same arguments, so a repeated step creates no second content.
 content_id content_id_for(const std::string& dataset_id, const cid& stored);

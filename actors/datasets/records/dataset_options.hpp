@@ -2,6 +2,7 @@
 // The optional settings of a data set, and the tables of its publication. A data set with the defaults has no such
 // record.
 #include "messages/types/datasets.hpp"
+#include "messages/types/encryption.hpp"
 #include "messages/types/replication.hpp"
 #include "storage/records/reader.hpp"
 #include "storage/records/tables.hpp"
@@ -10,18 +11,23 @@ namespace weir {
 
 /// Key: dataset.
 struct dataset_options {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 2;
   std::string dataset;
   bool preserve_mode = false, preserve_mtime = false;
-  std::uint64_t piece_size = 0; ///< smaller pieces are padded to it; 0 for no padding
+  std::uint64_t piece_size = 0;                              ///< smaller pieces are padded to it; 0 for no padding
+  encryption_choice encryption = encryption_choice::inherit; ///< decided at creation: only `on` encrypts
 
-  bool is_default() const { return !preserve_mode && !preserve_mtime && piece_size == 0; }
+  bool is_encrypted() const { return encryption == encryption_choice::on; }
+  bool is_default() const {
+    return !preserve_mode && !preserve_mtime && piece_size == 0 && encryption == encryption_choice::inherit;
+  }
   template <class Self, class V>
   static void fields(Self& s, V& v) {
     v("dataset", s.dataset);
     v("preserveMode", s.preserve_mode);
     v("preserveMtime", s.preserve_mtime);
     v("pieceSize", s.piece_size);
+    v("encryption", s.encryption, 2);
   }
 };
 

@@ -145,7 +145,7 @@ result<transaction_builder> begin_rescan(const records::reader& state, const res
   const auto forget = [&](const generation& g) -> result<bool> {
     if (!g.done() || !request.forget_lost)
       return !g.done();
-    const bool damaged = !clustered && known_car_state(piece_path(request.pieces, g.piece)) == false;
+    const bool damaged = !clustered && known_car_state(local_piece_path(request.pieces, g.piece)) == false;
     return damaged ? is_with_nobody(state, g.piece) : has_no_copy(state, g.piece);
   };
   WEIR_CHECK(forget_generations(state, after, forget, now, time, t));

@@ -1,5 +1,6 @@
 #include "actors/datasets/records/replications.hpp"
 
+#include "actors/datasets/records/dataset_options.hpp"
 #include "actors/datasets/records/dataset_records.hpp"
 #include "actors/datasets/records/ranking.hpp"
 #include "actors/deals/records/deal_records.hpp"
@@ -32,12 +33,20 @@ status add_replicas(const records::reader& state, const content_id& id, std::uin
     WEIR_TRY(auto place, state.get<placement>({id, part}));
     WEIR_TRY(const auto p, state.get<piece>(place.value.piece));
     parts = place.value.parts;
-    into.push_back({index + part, is_index, std::move(place.value), p.value.padded_size});
+    into.push_back({index + part, is_index, as_exported(std::move(place.value), p.value), p.value.padded_size});
   }
   return {};
 }
 
 } // namespace
+
+placement as_exported(placement place, const piece& p) {
+  if (p.encrypted) {
+    place.root = p.root;
+    place.length = p.payload_size;
+  }
+  return place;
+}
 
 result<stored<replication>> find_replication(const records::reader& state, const std::string& name) {
   WEIR_TRY(auto found, state.find<replication>(name.substr(0, 64)));
@@ -99,6 +108,10 @@ status add_replication_car(const records::reader& state, const replication& r, s
   if (known && (known->segments != 1 || known->padded_size != car.piece_size))
     return fail(errc::invalid_argument, "The node knows this piece with another size, or as the piece of a bucket.",
                 car.piece.text());
+  WEIR_TRY(const auto recorded, state.find<piece>(car.piece));
+  if (recorded && recorded->value.encrypted && !r.single_deal)
+    return fail(errc::invalid_argument, "The file is an encrypted piece of this node. Replicate its data set instead.",
+                car.piece.text());
   content made;
   made.id = content_id_for(r.id, car.piece);
   made.owner = r.owner;
@@ -124,9 +137,17 @@ result<std::vector<replica>> index_replicas(const records::reader& state, const 
 result<std::vector<replica>> dataset_replicas(const records::reader& state, const dataset& set) {
   std::vector<replica> found;
   WEIR_TRY(const auto generations, generations_of(state, set.id));
-  for (const auto& [g, written] : generations)
-    if (g.done())
-      found.push_back({g.index, false, {g.content, 0, 1, g.piece, 0, 0, g.car_size, g.root}, g.piece_size});
+  WEIR_TRY(const auto options, options_of(state, set.id));
+  for (const auto& [g, written] : generations) {
+    if (!g.done())
+      continue;
+    placement place{g.content, 0, 1, g.piece, 0, 0, g.car_size, g.root};
+    if (options.is_encrypted()) {
+      WEIR_TRY(const auto p, state.get<piece>(g.piece));
+      place = as_exported(std::move(place), p.value);
+    }
+    found.push_back({g.index, false, std::move(place), g.piece_size});
+  }
   WEIR_TRY(const auto index, index_replicas(state, set));
   found.insert(found.end(), index.begin(), index.end());
   return found;

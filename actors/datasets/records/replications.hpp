@@ -36,9 +36,12 @@ status add_replication_car(const records::reader& state, const replication& r, s
 struct replica {
   std::uint32_t index = 0; ///< of the generation or the CAR file; the index's CARs follow the last generation
   bool is_index = false;
-  placement place;
+  placement place; ///< `root` and `length` are those of the CAR that providers get: the outer one, if it is encrypted
   std::uint64_t piece_size = 0;
 };
+
+/// The placement of a CAR as providers see it.
+placement as_exported(placement place, const piece& p);
 
 result<std::vector<replica>> index_replicas(const records::reader& state, const dataset& set);
 /// The CARs that are generated, and those of the index.

@@ -3,6 +3,7 @@
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/piece_records.hpp"
 #include "actors/deals/records/needs.hpp"
+#include "actors/encryption/encryption_rules.hpp"
 #include "actors/pieces/builder.hpp"
 #include "actors/pieces/packed_before.hpp"
 #include "actors/pieces/piece_sizes.hpp"
@@ -70,6 +71,8 @@ result<transaction_builder> move_contents(const records::reader& state, const ci
     const auto& parts = packed[c.id];
     if (parts.empty() || parts.size() != parts[0].parts)
       continue;
+    for (const auto& at : parts)
+      WEIR_CHECK(check_placement_kind(c, at, built.pieces));
     WEIR_TRY(const auto places, places_of(state, c.id));
     if (members.has_deals) { // they count until the deals of the new piece are active
       auto previous = places.parts[0];
@@ -119,6 +122,10 @@ struct piece_splitter {
     std::map<bool, std::vector<content>> groups;
     for (const auto& c : members.movable)
       groups[paid_for.contains(c.cid)].push_back(c);
+    // Packing the same contents again gives the same plain piece, but another encrypted one each time.
+    WEIR_TRY(const auto placed, state->keys<records::piece_contents>(id));
+    if (old.value.encrypted && groups.size() == 1 && members.movable.size() == placed.size())
+      return built_pieces{};
 
     WEIR_TRY(const auto sizer, piece_sizer::load(*state, options, limits, d.clock->now()));
     const auto sizes = sizer.for_packing(terms_for(old.value.providers), old.value.copies);

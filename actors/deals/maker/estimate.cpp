@@ -1,8 +1,11 @@
 #include "actors/deals/maker/estimate.hpp"
 
+#include "actors/encryption/encryption_rules.hpp"
 #include "actors/pieces/by_copies.hpp"
+#include "actors/pieces/encrypted_plan.hpp"
 #include "actors/pieces/piece_room.hpp"
 #include "actors/providers/provider_choices.hpp"
+#include "storage/encrypted/outer_layout.hpp"
 
 #include <set>
 
@@ -59,6 +62,34 @@ std::vector<piece_batch> batches_for(const std::vector<content_blocks>& contents
   return batches;
 }
 
+/// The same for encrypted pieces. `blocks` has the number of blocks of each content.
+std::vector<piece_batch> encrypted_batches_for(const std::vector<content_blocks>& contents,
+                                               const std::map<content_id, std::uint64_t>& blocks,
+                                               const piece_options& options) {
+  constexpr std::uint64_t block_offset_bytes = 40, car_root_bytes = 42, fixed_bytes = 512;
+  const auto room = std::max(encrypted::max_plain_size(options.max_piece), 2 * fixed_bytes) - fixed_bytes;
+  piece_batch full{0, options.max_piece, options.max_piece / 128 * 127};
+  std::vector<plain_measure> items;
+  std::set<cid> seen;
+  for (const auto& c : contents) {
+    if (!seen.insert(c.root).second)
+      continue;
+    const auto size = std::max<std::uint64_t>(c.blocks[0].size + blocks.at(c.content) * block_offset_bytes, 1);
+    full.count += (size - 1) / room;
+    items.push_back({car_root_bytes, (size - 1) % room + 1, 0});
+  }
+  std::vector<piece_batch> batches;
+  if (full.count != 0)
+    batches.push_back(full);
+  for (const auto& chosen : distribute_encrypted(items, options)) {
+    plain_measure sum;
+    for (const auto i : chosen)
+      sum = sum + items[i];
+    batches.push_back({1, sum.padded_size(options), encrypted::outer_size(sum.plain_size())});
+  }
+  return batches;
+}
+
 struct estimator {
   const records::reader& state;
   const estimate_settings& settings;
@@ -92,10 +123,12 @@ struct estimator {
   void add(const packing_group& group, const piece_options& options) {
     std::vector<content_blocks> sizes;
     std::map<content_id, std::uint32_t> copies;
+    std::map<content_id, std::uint64_t> blocks;
     std::set<content_id> allowing;
     for (const auto& c : group.contents) {
       sizes.push_back({c.id, c.cid, {{c.cid, c.dag_size + c.blocks * car_frame_bytes}}});
       copies[c.id] = c.copies;
+      blocks[c.id] = c.blocks;
       if (c.allow_padding)
         allowing.insert(c.id);
     }
@@ -106,7 +139,9 @@ struct estimator {
         most = std::max(most, copies[c.content]);
         allowed |= allowing.contains(c.content);
       }
-      for (const auto& batch : batches_for(together, options))
+      const auto batches = needs_encryption(group.contents[0]) ? encrypted_batches_for(together, blocks, options)
+                                                               : batches_for(together, options);
+      for (const auto& batch : batches)
         add(batch, group.terms, most, allowed);
     }
   }
@@ -116,11 +151,17 @@ struct estimator {
 
 result<cost_estimate> estimate_cost(const records::reader& state, const std::vector<content>& contents,
                                     const estimate_settings& settings) {
+  return estimate_batches(state, {&contents, 1}, settings);
+}
+
+result<cost_estimate> estimate_batches(const records::reader& state, std::span<const std::vector<content>> batches,
+                                       const estimate_settings& settings) {
   estimator e{state, settings, {}, {}};
   WEIR_CHECK(state.each<provider>([&](const stored<provider>& p) { e.known.push_back(p.value); }));
   WEIR_TRY(auto sizer, piece_sizer::load(state, settings.pieces, settings.limits, settings.now));
-  for (const auto& group : group_by_providers(contents))
-    e.add(group, sizer.for_packing(group.terms, group.copies));
+  for (const auto& contents : batches)
+    for (const auto& group : group_by_providers(contents))
+      e.add(group, sizer.for_packing(group.terms, group.copies));
   return std::move(e.sum);
 }
 

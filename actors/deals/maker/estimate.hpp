@@ -4,6 +4,8 @@
 #include "actors/deals/records/plan.hpp"
 #include "actors/pieces/bucket_packing.hpp"
 
+#include <span>
+
 namespace weir {
 
 struct cost_estimate {
@@ -31,6 +33,10 @@ struct estimate_settings {
 
 result<cost_estimate> estimate_cost(const records::reader& state, const std::vector<content>& contents,
                                     const estimate_settings& settings);
+
+/// The sum for groups of contents that are packed one after the other.
+result<cost_estimate> estimate_batches(const records::reader& state, std::span<const std::vector<content>> batches,
+                                       const estimate_settings& settings);
 
 /// Approximates the content that `size` bytes in `files` files become.
 content content_of_size(std::uint64_t size, std::uint64_t files);

@@ -2,6 +2,7 @@
 #include "actors/catalog/old_place.hpp"
 #include "actors/datasets/car_supplier.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
+#include "actors/datasets/records/replications.hpp"
 #include "actors/deals/maker/maker_state.hpp"
 #include "actors/pieces/piece_sizes.hpp"
 #include "actors/providers/selection/select.hpp"
@@ -275,10 +276,12 @@ void maker_state::address_parcel(proposal_parcel& parcel) const {
     return;
   parcel.transfer_url = url;
   const auto note_size = [&](const stored<placement>& at) {
-    if (at.value.piece == parcel.record.piece)
-      parcel.transfer_size = r->value.dataset.empty()
-                                 ? at.value.length
-                                 : datasets::download_size(at.value.length, parcel.record.padded_size);
+    if (at.value.piece != parcel.record.piece)
+      return;
+    const auto p = state->get<piece>(at.value.piece);
+    const auto car_size = p ? datasets::as_exported(at.value, p->value).length : at.value.length;
+    parcel.transfer_size =
+        r->value.dataset.empty() ? at.value.length : datasets::download_size(car_size, parcel.record.padded_size);
   };
   (void)state->each<placement>(note_size, {records::encode_prefix(parcel.record.content), {}});
 }

@@ -70,6 +70,9 @@ status add_place(const records::reader& state, const import_order& order, transa
   if (known && known->parts > 1)
     return fail(errc::unsupported, "The CID spans several pieces, so its deals cannot be imported.", order.cid.text());
   WEIR_TRY(auto before, state.find<piece>(d.piece));
+  if (before && before->value.encrypted)
+    return fail(errc::forbidden, "The deals of an encrypted piece cannot be imported. Stage the data instead.",
+                d.piece.text());
   auto p = before ? before->value : piece{};
   if (!before) {
     p.cid = d.piece;
@@ -205,7 +208,10 @@ result<transaction_builder> import_deals(const records::reader& state, const rec
       continue;
     taken.push_back(found.what.id);
     auto x = new_deal(id, found, at, finalized);
-    if (x.label != order.cid.text()) // it may be the CID of another owner's content in the same piece
+    if (x.label != order.cid.text()
+        && !(own
+             && own->encryption
+                    == encryption_choice::on)) // it may be the CID of another owner's content in the same piece
       x.label = neutral_root().text();
     t.create(x);
     t.say(event_of(x.state), x.uuid.value, owner_of(order.instance),

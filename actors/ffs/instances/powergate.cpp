@@ -1,4 +1,5 @@
 #include "actors/ffs/disowned.hpp"
+#include "actors/ffs/hot/tenant_encryption.hpp"
 #include "actors/ffs/instances.hpp"
 #include "actors/ffs/instances/powergate_state.hpp"
 #include "actors/ffs/instances/push_rules.hpp"
@@ -68,6 +69,7 @@ result<powergate_state::order> powergate_state::order_of(const push_config& m) {
   enqueue wish{of, m.cid, wanted_config(m.config, i->defaults), job_cause::push, {}, m.override_config, m.no_exec};
   bool names_payer = !wish.config.cold.wallet.empty(); // only that needs the records
   WEIR_CHECK(names_payer ? check_push(*d.look(), of, wish.config, parts.limits) : check(wish.config, parts.limits));
+  WEIR_CHECK(check_push_encryption(*d.look(), d.archive.get(), of, m.cid, wish.config));
   WEIR_TRY(auto to, wiring_of(*i));
   return order{std::move(wish), std::move(to)};
 }
@@ -105,6 +107,7 @@ result<enqueue> powergate_state::wish_of(const replace_cid& m) const {
   WEIR_TRY(auto from, d.look()->find<cid_entry>({of, m.from}));
   if (!from || is_disowned(from->value))
     return fail(errc::not_found, "The instance has no storage config for the CID to be replaced.", m.from.text());
+  WEIR_CHECK(check_push_encryption(*d.look(), d.archive.get(), of, m.to, from->value.config));
   return enqueue{of, m.to, from->value.config, job_cause::replace, m.from, true, false};
 }
 

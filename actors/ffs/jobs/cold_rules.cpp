@@ -3,6 +3,7 @@
 #include "actors/deals/records/deal_records.hpp"
 #include "actors/ffs/jobs/cold_timeouts.hpp"
 #include "actors/ffs/jobs/jobs.hpp"
+#include "actors/pieces/plain_copies.hpp"
 #include "actors/providers/selection/select.hpp"
 #include "storage/filecoin/address_text.hpp"
 
@@ -126,6 +127,21 @@ status look_at_shared(const records::reader& state, const piece& p, cold_view& s
   return {};
 }
 
+/// A config cannot change the kind of a piece that exists, or take back the decision to encrypt.
+status apply_encryption(const records::reader& state, encryption_choice wanted, content& c) {
+  if (c.encryption == encryption_choice::on || wanted == encryption_choice::inherit)
+    return {};
+  if (c.state < content_state::packed) {
+    c.encryption = wanted;
+    return {};
+  }
+  WEIR_TRY(const auto plain, plain_copies_of(state, c));
+  if (wanted == encryption_choice::on && plain.deals == 0)
+    return fail(errc::precondition, "The CID is already in a plain piece, so no encrypted deals can be made for it.",
+                c.cid.text());
+  return {};
+}
+
 } // namespace
 
 result<std::optional<content>> cold_content(const records::reader& state, const instance_id& of, const cid& id) {
@@ -195,6 +211,7 @@ result<transaction_builder> open_terms(const records::reader& state, const conte
   if (after.state >= content_state::packed)
     after.terms.own = own;
   after.problem = {};
+  WEIR_CHECK(apply_encryption(state, wish.config.encryption, after));
   if (before.value.terms.open && before.value.terms.round == after.terms.round)
     return t;
   t.update(before, after);

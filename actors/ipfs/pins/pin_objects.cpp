@@ -1,5 +1,7 @@
 // The requests of the `pins` service that change pin objects.
+#include "actors/catalog/content_entries.hpp"
 #include "actors/content/upload.hpp"
+#include "actors/encryption/encryption_rules.hpp"
 #include "actors/ipfs/fetches.hpp"
 #include "actors/ipfs/pins/pin_service.hpp"
 #include "storage/support/crash_point.hpp"
@@ -49,6 +51,11 @@ task<pin_object_view> pin_service::commit_object(const request_context& c, const
   fetch.name = check_name(q.name, upload_limits{}.name) ? q.name : "";
   fetch.is_public = authorize(c.who, allow::writer).ok(); // an upload-only key must not publish
   fetch.as_content = true;
+  if (!fetch.is_public) {
+    WEIR_CO_TRY(const auto into, newest()->find<collection>(q.collection));
+    fetch.encryption = into ? into->value.encryption : encryption_choice::inherit;
+    WEIR_CO_CHECK(check_choice_available(*newest(), env().archive.get(), fetch.encryption));
+  }
   request.owner = fetch.owner;
   request.id = fetch.id;
   // Requests of the same millisecond get different keys, so that their commits do not conflict.

@@ -44,7 +44,8 @@ content content_of(const dag_fetch& request, const uploaded& dag, epoch now, uni
                              .copies = request.copies,
                              .may_be_dropped = request.may_be_dropped,
                              .providers = request.providers,
-                             .allow_padding = request.allow_padding};
+                             .allow_padding = request.allow_padding,
+                             .encryption = request.encryption};
   return make_content(content_id{request.id}, settings, dag, now, time);
 }
 

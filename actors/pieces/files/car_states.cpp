@@ -72,19 +72,21 @@ void note_car_state(const std::filesystem::path& file, std::optional<bool> intac
   car_states::note(file, car_states::version_of(file), intact);
 }
 
-result<bool> verify_car(const std::filesystem::path& file, const piece& p, const std::function<status()>& check) {
+result<bool> verify_car(const std::filesystem::path& file, const piece& p, const std::function<status()>& check,
+                        const piece_keys& keys) {
   const auto version = car_states::version_of(file);
   if (!version)
     return fail(errc::not_found, "The CAR is not stored on this node.", p.cid.text());
-  auto matches = static_cast<std::uint64_t>(version->size) == p.unpadded_size() ? is_piece(file, p, check) : false;
+  auto matches = static_cast<std::uint64_t>(version->size) == p.file_size() ? is_piece(file, p, check, keys) : false;
   if (!matches && matches.error().code != errc::io)
     return matches;
   car_states::note(file, version, matches && *matches);
   return matches && *matches;
 }
 
-result<bool> verify_car_once(const std::filesystem::path& file, const piece& p, const std::function<status()>& check) {
-  return known_car_state(file) == true ? result<bool>{true} : verify_car(file, p, check);
+result<bool> verify_car_once(const std::filesystem::path& file, const piece& p, const std::function<status()>& check,
+                             const piece_keys& keys) {
+  return known_car_state(file) == true ? result<bool>{true} : verify_car(file, p, check, keys);
 }
 
 } // namespace weir::datasets

@@ -4,8 +4,7 @@
 //
 // The blocks of these CARs are not in the block store, so no read of a block would reveal their damage. The piece
 // shelf therefore takes their state from here.
-#include "messages/types/records.hpp"
-#include "messages/types/result.hpp"
+#include "actors/pieces/files/piece_keys.hpp"
 
 #include <filesystem>
 #include <functional>
@@ -21,9 +20,11 @@ std::optional<bool> known_car_state(const std::filesystem::path& file);
 void note_car_state(const std::filesystem::path& file, std::optional<bool> intact);
 
 /// Reads the whole file, compares it with the piece CID and remembers the result. A file that cannot be read is
-/// damaged. Errors: errc::not_found, and those of `check`.
-result<bool> verify_car(const std::filesystem::path& file, const piece& p, const std::function<status()>& check);
+/// damaged. Errors: errc::not_found, those of `check`, and errc::precondition without the key of an encrypted piece.
+result<bool> verify_car(const std::filesystem::path& file, const piece& p, const std::function<status()>& check,
+                        const piece_keys& keys);
 /// The same, but a file that is known to be intact is not read again.
-result<bool> verify_car_once(const std::filesystem::path& file, const piece& p, const std::function<status()>& check);
+result<bool> verify_car_once(const std::filesystem::path& file, const piece& p, const std::function<status()>& check,
+                             const piece_keys& keys);
 
 } // namespace weir::datasets

@@ -3,6 +3,7 @@
 #include "actors/catalog/old_place.hpp"
 #include "actors/cluster/objects/pins.hpp"
 #include "actors/pieces/files/car_states.hpp"
+#include "actors/pieces/files/plain_packs.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/pieces/piece_file.hpp"
 #include "storage/support/crash_point.hpp"
@@ -16,7 +17,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
-constexpr std::string_view named = ".piece", building = "build-", unnamed = ".part";
+constexpr std::string_view named = ".piece", plain_named = ".plain", building = "build-", unnamed = ".part";
 
 } // namespace
 
@@ -26,11 +27,37 @@ fs::path piece_path(const fs::path& folder, const cid& piece) {
 
 std::optional<cid> piece_named(const fs::path& file) {
   auto id = cid::parse(file.stem().string());
-  return id && file.extension() == named ? std::optional{*id} : std::nullopt;
+  return id && (file.extension() == named || file.extension() == plain_named) ? std::optional{*id} : std::nullopt;
+}
+
+fs::path plain_pack_path(const fs::path& folder, const cid& piece) {
+  return folder / (piece.text() + std::string{plain_named});
+}
+
+fs::path local_piece_path(const fs::path& folder, const cid& piece) {
+  auto plain = plain_pack_path(folder, piece);
+  std::error_code failed;
+  return fs::exists(plain, failed) ? plain : piece_path(folder, piece);
+}
+
+fs::path local_piece_path(const fs::path& folder, const piece& p) {
+  return p.encrypted ? plain_pack_path(folder, p.cid) : piece_path(folder, p.cid);
 }
 
 fs::path piece_shelf::path_of(const cid& piece) const {
+  auto plain = plain_pack_path(folder_, piece);
+  std::error_code failed;
+  if (fs::exists(plain, failed) || ledger_->blocks().pack_at(plain)) // a pack whose file was lost keeps its name
+    return plain;
   return piece_path(folder_, piece);
+}
+
+fs::path piece_shelf::cid_list_path(const cid& piece) const {
+  return cid_list_in(folder_, piece);
+}
+
+fs::path piece_shelf::path_for(const piece& p) const {
+  return local_piece_path(folder_, p);
 }
 
 bool piece_shelf::has_file(const cid& piece) const {
@@ -41,7 +68,7 @@ bool piece_shelf::has_file(const cid& piece) const {
 bool piece_shelf::has_whole(const piece& p) const {
   std::error_code failed;
   auto size = fs::file_size(path_of(p.cid), failed);
-  return !failed && size == p.unpadded_size();
+  return !failed && size == p.file_size();
 }
 
 std::optional<bool> piece_shelf::known_good(const cid& piece) const {
@@ -94,13 +121,17 @@ std::vector<cid> piece_shelf::files() const {
 void piece_shelf::remove_unfinished(const records::reader& state) const {
   auto nobody_will = [&](const std::string& name) {
     if (name.starts_with(building) && name.ends_with(unnamed)) {
-      bucket_id id{name.substr(building.size(), name.size() - building.size() - unnamed.size())};
+      bucket_id id{name.substr(building.size(), name.find('.') - building.size())};
       auto b = state.find<bucket>(id);
       return b && (!*b || (*b)->value.state == bucket_state::complete);
     }
-    const auto end = name.find(std::string{named} + ".fetch");
-    auto id = cid::parse(name.substr(0, end));
-    if (end == name.npos || !id)
+    const auto end = std::min(name.find('.'), name.size());
+    const auto id = cid::parse(name.substr(0, end));
+    const auto kind = name.substr(end);
+    if (id && kind.starts_with(".cids"))
+      return !claimed(*id) && !has_file(*id);
+    if (!id
+        || !(kind.starts_with(std::string{named} + ".fetch") || kind.starts_with(std::string{plain_named} + ".fetch")))
       return false;
     auto p = state.find<piece>(*id);
     return p && (!*p || (*p)->value.local || (*p)->value.state == piece_state::retired);
@@ -159,6 +190,7 @@ result<bool> piece_shelf::take_down(const cid& piece, const std::function<bool()
   bool was = fs::remove(file, code);
   if (code)
     return fail(errc::io, "The piece file could not be deleted: " + code.message() + ".", file.string());
+  WEIR_CHECK(remove_file(cid_list_path(piece)));
   note_good(piece, std::nullopt);
   if (gone)
     WEIR_CHECK(gone());
@@ -182,9 +214,20 @@ status piece_shelf::release_packed(const records::reader& state, const content_i
   return {};
 }
 
-result<bool> is_piece(const std::filesystem::path& file, const piece& p, const std::function<status()>& go_on) {
+result<bool> is_piece(const std::filesystem::path& file, const piece& p, const std::function<status()>& go_on,
+                      const piece_keys& keys) {
+  if (p.encrypted)
+    return is_plain_pack_of(file, p, keys, go_on);
   WEIR_TRY(auto found, commp_of_file(file, go_on));
   return found.padded_size <= p.padded_size && piece_cid_v1(extended_to(found, p.padded_size).root) == p.cid;
+}
+
+result<bool> is_undamaged_piece(const std::filesystem::path& file, const piece& p, const std::function<status()>& go_on,
+                                const piece_keys& keys) {
+  auto same = is_piece(file, p, go_on, keys);
+  if (same || !p.encrypted || (same.error().code != errc::precondition && same.error().code != errc::disk_full))
+    return same;
+  return has_intact_blocks(file, p, go_on);
 }
 
 } // namespace weir

@@ -5,6 +5,7 @@
 // (restorer) and whoever takes them away (dropper). Long, synchronous;
 // thread-safe, one change at a time.
 #include "actors/holdings/ledger.hpp"
+#include "actors/pieces/files/piece_keys.hpp"
 
 #include <filesystem>
 #include <functional>
@@ -16,6 +17,12 @@ namespace weir {
 
 /// pieces/<cid>.piece
 std::filesystem::path piece_path(const std::filesystem::path& folder, const cid& piece);
+/// pieces/<cid>.plain: the plain CAR of an encrypted piece. It has another name than a piece file, so that code which
+/// sends `piece_path` to a provider finds nothing.
+std::filesystem::path plain_pack_path(const std::filesystem::path& folder, const cid& piece);
+/// Whichever of the two exists, for reading blocks. Never send it to a provider.
+std::filesystem::path local_piece_path(const std::filesystem::path& folder, const cid& piece);
+std::filesystem::path local_piece_path(const std::filesystem::path& folder, const piece& p);
 /// The piece whose file has this name; nothing for other files.
 std::optional<cid> piece_named(const std::filesystem::path& file);
 
@@ -26,7 +33,11 @@ public:
 
   block_ledger& ledger() { return *ledger_; }
   block_store& blocks() { return ledger_->blocks(); }
+  /// The local file, which for an encrypted piece is plain and must not reach a provider. Use `path_for` to create one.
   std::filesystem::path path_of(const cid& piece) const;
+  std::filesystem::path path_for(const piece& p) const;
+  /// The digests of an encrypted piece's outer blocks, which can be computed again from its plain CAR.
+  std::filesystem::path cid_list_path(const cid& piece) const;
   bool has_file(const cid& piece) const;
   /// The file is here and as long as it has to be.
   bool has_whole(const piece& p) const;
@@ -88,7 +99,12 @@ private:
   std::function<void(const cid&)> unclaimed_;
 };
 
-/// errc::io, errc::not_found, and the error of `go_on`.
-result<bool> is_piece(const std::filesystem::path& file, const piece& p, const std::function<status()>& go_on);
+/// Whether the file is the piece's local file. errc::io, errc::not_found, and the error of `go_on`. For an encrypted
+/// piece also errc::precondition without its key, and errc::disk_full.
+result<bool> is_piece(const std::filesystem::path& file, const piece& p, const std::function<status()>& go_on,
+                      const piece_keys& keys);
+/// The same for a check that only reports. Where an encrypted piece cannot be computed, its blocks are verified.
+result<bool> is_undamaged_piece(const std::filesystem::path& file, const piece& p, const std::function<status()>& go_on,
+                                const piece_keys& keys);
 
 } // namespace weir

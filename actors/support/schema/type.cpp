@@ -12,8 +12,8 @@ namespace weir::schema {
 namespace {
 
 /// Record fields that no interface shows: secrets, message bytes, and what other records show better.
-constexpr std::array<std::string_view, 6> hidden_fields{"transferToken", "hash",   "params",
-                                                        "signedMessage", "secret", "terms"};
+constexpr std::array<std::string_view, 8> hidden_fields{"transferToken", "hash",  "params", "signedMessage",
+                                                        "secret",        "terms", "cipher", "catalogPart"};
 
 std::vector<std::string_view> split_names(std::string_view names) {
   std::vector<std::string_view> all;

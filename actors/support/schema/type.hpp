@@ -9,6 +9,7 @@
 //       f("name", name, "The new name.").required();
 //     }
 //   };
+#include "messages/types/encryption.hpp"
 #include "messages/types/record_states.hpp"
 #include "messages/types/result.hpp"
 
@@ -303,5 +304,8 @@ WEIR_SCHEMA_TYPE(errc)
 WEIR_SCHEMA_TYPE(boxed)
 WEIR_SCHEMA_TYPE(content_state)
 WEIR_SCHEMA_TYPE(deal_state)
+WEIR_SCHEMA_TYPE(encryption_choice)
+WEIR_SCHEMA_TYPE(piece_cipher)
+WEIR_SCHEMA_TYPE(catalog_part)
 
 } // namespace weir::schema

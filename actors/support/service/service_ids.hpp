@@ -53,6 +53,12 @@ inline constexpr service_id auctions{"auctions", actor_placement::leader_only};
 inline constexpr service_id metric_collector{"metric_collector", actor_placement::leader_only};
 inline constexpr service_id client_tracker{"client_tracker", actor_placement::leader_only};
 
+// Encryption and recovery
+inline constexpr service_id encryption{"encryption"};
+inline constexpr service_id catalog{"catalog", actor_placement::leader_only};
+inline constexpr service_id catalog_settings{"catalog_settings"};
+inline constexpr service_id recovery{"recovery"};
+
 // Jobs, providers and FFS
 inline constexpr service_id jobs{"jobs"};
 inline constexpr service_id provider_settings{"provider_settings"};

@@ -113,7 +113,8 @@ void dispatcher::run(const json::value& id, const std::string& name, const argum
     return;
   }
   auto found = name.starts_with(prefix) ? table_.find(name.substr(prefix.size())) : table_.end();
-  if (found == table_.end() || (context_.gateway.on && found->first == "StateMinerFaults"))
+  if (found == table_.end()
+      || (context_.gateway.on && (found->first == "StateMinerFaults" || found->first == "StateMarketDeals")))
     throw rpc_failure{method_not_found, "method '" + name + "' not found"};
   if (params.size() != found->second.params)
     throw wrong_count(name, params.size(), found->second.params);

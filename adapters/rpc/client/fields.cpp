@@ -39,6 +39,8 @@ cold_config read_cold(wire::ColdConfig::Reader from) {
   to.accept_timeout = from.getAcceptTimeout();
   to.publish_timeout = from.getPublishTimeout();
   to.seal_timeout = from.getSealTimeout();
+  if (from.getEncryption() != wire::Encryption::INHERIT)
+    to.encrypt = from.getEncryption() == wire::Encryption::ON;
   return to;
 }
 
@@ -69,6 +71,8 @@ void fill_cold(wire::ColdConfig::Builder to, const cold_config& from) {
   to.setAcceptTimeout(from.accept_timeout);
   to.setPublishTimeout(from.publish_timeout);
   to.setSealTimeout(from.seal_timeout);
+  if (from.encrypt)
+    to.setEncryption(*from.encrypt ? wire::Encryption::ON : wire::Encryption::OFF);
 }
 
 } // namespace

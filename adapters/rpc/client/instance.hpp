@@ -34,6 +34,7 @@ struct cold_config {
   std::int64_t deal_start_offset = 8'640;
   bool verified_deal = false, share_piece = false;
   std::int64_t deal_timeout = 0, accept_timeout = 0, publish_timeout = 0, seal_timeout = 0;
+  std::optional<bool> encrypt{}; ///< empty: as the node is set
 };
 struct cid_config {
   hot_config hot;

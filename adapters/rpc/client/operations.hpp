@@ -22,6 +22,10 @@ public:
   template <class Fill = no_parameters>
   auto debug_services(Fill fill = {}) { return call(api().getDebug().servicesRequest(), fill); }
 
+  /// Show as of when the seed words would recover the node, and what is in the way.
+  template <class Fill = no_parameters>
+  auto catalog_status(Fill fill = {}) { return call(api().getCatalog().statusRequest(), fill); }
+
   /// Summarise the replication status of your contents and what needs attention.
   template <class Fill = no_parameters>
   auto node_summary(Fill fill = {}) { return call(api().getNode().summaryRequest(), fill); }
@@ -177,6 +181,22 @@ public:
   /// Revoke a share link.
   template <class Fill = no_parameters>
   auto shares_revoke(Fill fill = {}) { return call(api().getShares().revokeRequest(), fill); }
+
+  /// Show whether the node encrypts by default.
+  template <class Fill = no_parameters>
+  auto encryption_get(Fill fill = {}) { return call(api().getEncryption().getRequest(), fill); }
+
+  /// Export the age identities that open the node's encrypted pieces.
+  template <class Fill = no_parameters>
+  auto encryption_export(Fill fill = {}) { return call(api().getEncryption().exportRequest(), fill); }
+
+  /// Show whether a content is encrypted, and whether it also has plain deals.
+  template <class Fill = no_parameters>
+  auto contents_encryption(Fill fill = {}) { return call(api().getContents().encryptionRequest(), fill); }
+
+  /// Move contents from plain into encrypted pieces, or show what that would cost.
+  template <class Fill = no_parameters>
+  auto contents_reencrypt(Fill fill = {}) { return call(api().getContents().reencryptRequest(), fill); }
 
   /// Estimate the cost, padding and upload volume at today's asks.
   template <class Fill = no_parameters>

@@ -129,6 +129,8 @@ private:
 
   status open(bool car) {
     WEIR_TRY(auto wanted, settings());
+    WEIR_TRY(const auto entry, target("name"));
+    wanted.encryption = encryption_ = entry.into ? entry.into->encryption : encryption_choice::inherit;
     opened_ = true;
     pump_->open(open_single_file(r_, state_, std::move(wanted), car));
     return {};
@@ -173,6 +175,9 @@ private:
       sent_name_ = file.cid.text();
     WEIR_CO_TRY(const auto wanted, settings());
     WEIR_CO_TRY(const auto entry, target(wanted.name));
+    if (entry.into && entry.into->encryption == encryption_choice::on && encryption_ != encryption_choice::on)
+      co_return fail(errc::invalid_argument,
+                     "The collection is encrypted, so `coluuid` must be in the query or come before the file.");
     WEIR_CO_TRY(const bool overwrite,
                 entry.into&& field("overwrite") == "true" ? may_replace(r_, entry.into->id, entry.path) : false);
     if (entry.into && !overwrite && collections::get_entry(*r_.newest(), entry.into->id, entry.path))
@@ -206,6 +211,7 @@ private:
   std::string current_, sent_name_{default_name};
   std::shared_ptr<upload_pump> pump_ = std::make_shared<upload_pump>();
   std::shared_ptr<opening_upload> state_ = std::make_shared<opening_upload>();
+  encryption_choice encryption_ = encryption_choice::inherit;
   bool opened_ = false, committed_ = false;
 };
 

@@ -8,6 +8,7 @@
 #include "node/api/core/http_call.hpp"
 #include "node/api/gateway/access.hpp"
 #include "node/api/streams/dataset_downloads.hpp"
+#include "node/api/streams/generated_download.hpp"
 #include "node/operations/core/token_uses.hpp"
 #include "node/operations/routing/routing_services.hpp"
 #include "storage/support/file.hpp"
@@ -57,7 +58,10 @@ void add_name_hooks(gateway::backend& backend, services& node) {
   };
 }
 
-void send_piece(const http::exchange_ptr& x, const cid& id, const hosted_piece& piece) {
+void send_piece(services& node, const http::exchange_ptr& x, const cid& id, const hosted_piece& piece) {
+  if (piece.generate)
+    return send_generated(node, x,
+                          {"application/piece", http::entity_tag(id.text()), piece.size, piece.generate, piece.report});
   auto file = open_descriptor(piece.path, O_RDONLY);
   if (!file)
     return x->respond(http::response::problem(file.error()));
@@ -79,7 +83,7 @@ void serve_piece(services& node, const piece_host_actor& host, const http::excha
       .then(
           [x, id = *id, &node](const hosted_piece& piece) {
             node.uses->note(token_uses::of_deals, node.clock());
-            send_piece(x, id, piece);
+            send_piece(node, x, id, piece);
           },
           refused);
 }

@@ -4,13 +4,16 @@
 #include "actors/credentials/tokens.hpp"
 #include "actors/datasets/car_supplier.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
+#include "actors/datasets/records/dataset_options.hpp"
 #include "actors/datasets/records/replications.hpp"
 #include "actors/pieces/files/car_states.hpp"
+#include "actors/pieces/files/plain_packs.hpp"
 #include "actors/pieces/files/shelf.hpp"
 #include "adapters/http/content.hpp"
 #include "adapters/http/ranges.hpp"
 #include "adapters/http/url.hpp"
 #include "node/api/core/routes.hpp"
+#include "node/api/streams/generated_download.hpp"
 #include "node/api/streams/streamed_answer.hpp"
 #include "node/config/singularity.hpp"
 #include "node/operations/datasets/index_reads.hpp"
@@ -142,15 +145,41 @@ status send_car_file(http::exchange& x, const std::string& path, const placement
   return {};
 }
 
+/// Sends the outer CAR, which is generated from the plain one at `path`.
+status send_encrypted_car(services& node, const http::exchange_ptr& x, const std::string& path, const piece& p,
+                          bool pad, const loop::file_observer& observer) {
+  const auto check = [stopping = node.actors.stopping] {
+    return stopping->load() ? status{fail(errc::shutting_down, "The node is stopping.")} : status{};
+  };
+  const auto outer = open_outer_car(path, p, piece_keys_of(node.commits.records, node.actors.archive), check);
+  if (!outer)
+    return fail(errc::not_found, "The CAR is not stored on this node.", p.root.text());
+  const auto generate = [read = *outer, path](std::uint64_t offset, std::size_t length) {
+    auto data = read(offset, length);
+    if (!data && data.error().code == errc::corrupt)
+      datasets::note_car_state(path, false); // the next request has the supplier generate it again
+    return data;
+  };
+  const auto size = pad ? datasets::download_size(p.payload_size, p.padded_size) : p.payload_size;
+  const auto etag = http::entity_tag(p.cid.text() + (size == p.payload_size ? ".car" : ""));
+  send_generated(node, x, {std::string{car_type}, etag, size, generate, observer});
+  return {};
+}
+
 /// The supplier first verifies a CAR that is not known to be intact, and generates one that the node does not keep.
 /// A member of a cluster first copies a CAR that only others have.
 void send_car(services& node, const http::exchange_ptr& x, const placement& place, bool pad,
               const loop::file_observer& observer) {
-  const auto send = [x, place, pad, observer](const std::string& path) {
-    if (const auto sent = send_car_file(*x, path, place, pad, observer); !sent)
+  const auto record = node.newest()->get<piece>(place.piece);
+  if (!record)
+    return x->respond(http::response::problem(record.error()));
+  const auto send = [&node, x, place, p = record->value, pad, observer](const std::string& path) {
+    const auto sent = p.encrypted ? send_encrypted_car(node, x, path, p, pad, observer)
+                                  : send_car_file(*x, path, place, pad, observer);
+    if (!sent)
       x->respond(http::response::problem(sent.error()));
   };
-  const auto path = piece_path(std::filesystem::path{node.options.data} / "pieces", place.piece);
+  const auto path = local_piece_path(std::filesystem::path{node.options.data} / "pieces", record->value);
   if (std::error_code code;
       node.cluster && !std::filesystem::exists(path, code)
       && !cluster::holders_of(*node.cluster, *node.newest(), cluster::piece_object(place.piece)).value_or({}).empty())
@@ -177,10 +206,21 @@ struct car_request : dataset_request {
   }
 };
 
+/// Also finds an encrypted CAR by its outer root, which has no index.
+result<placement> find_exported_car(const records::reader& state, const dataset& set, const cid& name) {
+  auto found = datasets::find_car(state, set.id, name);
+  WEIR_TRY(const auto options, datasets::options_of(state, set.id));
+  if (found || !options.is_encrypted())
+    return found;
+  WEIR_TRY(const auto cars, datasets::dataset_replicas(state, set));
+  const auto outer = std::ranges::find(cars, name, [](const datasets::replica& each) { return each.place.root; });
+  return outer == cars.end() ? found : datasets::find_car(state, set.id, outer->place.piece);
+}
+
 status car(const http_call& c, const car_request& q) {
   const auto state = c.newest();
   WEIR_TRY(const auto set, visible_dataset(c.who, *state, q.id));
-  WEIR_TRY(const auto place, datasets::find_car(*state, set.id, q.cid));
+  WEIR_TRY(const auto place, find_exported_car(*state, set, q.cid));
   // The socket gets the whole file at once, so the request is no longer open while it is sent.
   auto while_valid = [reader = context{c.who, c.node}](std::uint64_t, std::uint64_t, bool sent) {
     return sent || reader.check_caller().ok();

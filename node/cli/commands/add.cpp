@@ -1,6 +1,7 @@
 // add: streams files and folders to the node, one content per argument.
 #include "node/cli/commands/add_preserved.hpp"
 #include "node/cli/commands/add_tree.hpp"
+#include "node/cli/commands/encryption.hpp"
 #include "node/cli/commands/ipfs.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/commands/wait.hpp"
@@ -69,6 +70,7 @@ result<int> add(context& c) {
     WEIR_TRY(const auto made, is_ipfs_path(path) ? add_from_network(c, bar, path) : add_local(c, bar, path));
     c.print(made, fill(g.has("quiet") ? "{cid}" : "{cid}  {name}", made));
     c.out() << std::flush; // it is safe here, whatever the wait brings
+    warn_of_plain_copies(c, made);
     ids.push_back(made["id"].text);
   }
   return g.has("wait") && g.get("wait") != "stored" ? wait_for_all(c, bar, ids) : 0;

@@ -3,6 +3,7 @@
 #include "adapters/json/writer.hpp"
 #include "node/cli/commands/add_preserved.hpp"
 #include "node/cli/commands/copies_warning.hpp"
+#include "node/cli/commands/encryption.hpp"
 #include "node/cli/commands/file_sender.hpp"
 #include "node/cli/commands/path_filter.hpp"
 #include "node/cli/commands/placement.hpp"
@@ -189,7 +190,9 @@ std::vector<option> upload_options(const std::vector<option>& own) {
                           {"copies", "N", "number of copies on distinct providers (default: 6)"},
                           providers_option,
                           exclude_providers_option,
-                          allow_padding_option};
+                          allow_padding_option,
+                          encrypt_option,
+                          no_encrypt_option};
   for (const auto& o : own)
     all.emplace_back(o).field = not_sent;
   return all;
@@ -201,6 +204,13 @@ result<std::string> upload_request(context& c, const std::string& name) {
   warn_of_missing_providers(c);
   WEIR_TRY(auto request, request_for(c, "POST /uploads -"));
   member_at(request.body, "name") = json_string(c.given().get("name", name));
+  if (c.given().has("public") && c.given().has("encrypt"))
+    return fail(errc::usage, "A public content is not encrypted. Leave out --public or --encrypt.");
+  if (c.given().has("public")) { // it is declared public only after it has been put in a bucket
+    const auto node = c.node().get("/encryption").value_or({});
+    if (node["available"].boolean() && (node["encrypt"].boolean() || c.given().has("bucket")))
+      member_at(request.body, "encryption") = json_string("off");
+  }
   if (c.given().has("instance"))
     member_at(request.body, "instance") = json_string(c.given().get("instance"));
   return request.body.dump();

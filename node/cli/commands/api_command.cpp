@@ -86,6 +86,8 @@ result<json::value> api_request::send(context& c) const {
 result<api_request> request_for(context& c, std::string_view route) {
   const auto words = split_at(route, ' ');
   const auto& given = c.given();
+  if (given.has("encrypt") && given.has("no-encrypt"))
+    return fail(errc::usage, "Give only one of --encrypt and --no-encrypt.");
   api_request request{words[0], {}, {}, {}};
   if (request.verb != "GET" && request.verb != "DELETE")
     request.body.type = json::value::kind::object;

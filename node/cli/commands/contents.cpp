@@ -148,7 +148,23 @@ result<int> show_pinned(context& c, const error& otherwise) {
   return 0;
 }
 
+result<int> show_recovery(context& c) {
+  WEIR_TRY(const auto catalog, c.node().get("/catalog"));
+  if (c.json()) {
+    c.object(catalog);
+    return 0;
+  }
+  for (const auto& check : catalog["checks"].items)
+    if (check["status"].text == "warning")
+      c.line("Warning: " + check["detail"].text + " " + check["fix"].text);
+    else if (check["name"].text == "catalog")
+      c.line(check["detail"].text);
+  return 0;
+}
+
 result<int> show_whole(context& c) {
+  if (c.given().arguments.empty())
+    return show_recovery(c);
   auto found = contents_of(c.node(), take_apart(c.argument(0)).name);
   if (!found)
     return show_pinned(c, found.error());
@@ -283,7 +299,9 @@ std::vector<command> content_commands() {
         {"bucket", "BUCKET", "filter by bucket"},
         {"search", "TEXT", "filter by a part of the name or a CID prefix"},
         {"sort", "ORDER", "newest first, largest first, or by name", false, {"created", "size", "name"}}}},
-      {"status CONTENT", "Show the state, bucket, pieces and deals of a content.", "photos", show_whole},
+      {"status [CONTENT]",
+       "Show the state, bucket, pieces and deals of a content. Without one, show as of when the node is recoverable.",
+       "photos", show_whole},
       {"explain CONTENT", "Explain what a content is waiting for, and what happens next.", "photos", explain},
       {"offload CONTENT…",
        "Delete the local copy of contents. All their deals must be active and pass a retrieval check.",

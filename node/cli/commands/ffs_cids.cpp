@@ -95,6 +95,8 @@ result<int> stage(context& c) {
   const auto& g = c.given();
   if (!g.has("push") && (g.has("config") || g.has("set") || g.has("watch")))
     return fail(errc::usage, "--config, --set and --watch need --push.");
+  if (!g.has("push") && (g.has("encrypt") || g.has("no-encrypt")))
+    return fail(errc::usage, "--encrypt and --no-encrypt need --push.");
   WEIR_CHECK(check_instance(c));
   progress bar{c.err(), error_is_terminal() && !c.json()};
   WEIR_TRY(const auto made, add_tree(c, bar, c.argument(0)));
@@ -141,6 +143,8 @@ std::vector<command> ffs_cid_commands() {
         {"push", "", "also push a storage config", false, {}, not_sent},
         config[0],
         config[1],
+        {"encrypt", "", "with --push: encrypt its pieces", false, {}, not_sent},
+        {"no-encrypt", "", "with --push: do not encrypt its pieces", false, {}, not_sent},
         follow_option,
         exclude_option,
         ignore_file_option}},

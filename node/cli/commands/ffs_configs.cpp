@@ -1,6 +1,7 @@
 // ffs config, push: what an instance wants of its CIDs.
 #include "adapters/json/writer.hpp"
 #include "messages/types/text.hpp"
+#include "node/cli/commands/encryption.hpp"
 #include "node/cli/commands/ffs_shared.hpp"
 #include "node/config/document.hpp"
 #include "node/operations/ffs/powergate_config.hpp"
@@ -26,6 +27,9 @@ result<json::value> config_of(context& c) {
     const auto text = set.substr(equals + 1); // what is not JSON is a string
     member_at(config, set.substr(0, equals)) = json::parse(text).value_or(json_string(text));
   }
+  WEIR_TRY(const auto encryption, chosen_encryption(c));
+  if (!encryption.empty())
+    member_at(config, "cold.encryption") = json_string(encryption);
   return config;
 }
 
@@ -63,7 +67,7 @@ std::vector<option> config_options() {
            "Seconds: hot.addTimeout. attoFIL or an amount such as 2nanoFIL: cold.maxPrice (per GiB and epoch), "
            "hot.unfreezeMaxPrice. "
            "JSON lists such as '[\"f01007\"]': cold.trustedMiners, cold.excludedMiners, cold.countryCodes. The paying "
-           "address: cold.address",
+           "address: cold.address. on, off or inherit: cold.encryption",
            true,
            {},
            not_sent}};
@@ -99,6 +103,8 @@ std::vector<command> ffs_config_commands() {
        {instance_option,
         file,
         set,
+        encrypt_option,
+        no_encrypt_option,
         {"override", "", "replace the CID's existing config"},
         {"no-exec", "", "save the config without starting a job"},
         follow_option,
@@ -107,7 +113,12 @@ std::vector<command> ffs_config_commands() {
        "Show or change the default storage config.",
        "--set cold.repFactor=3",
        config,
-       {instance_option, {"node", "", "use the default for new instances (operator only)"}, file, set}},
+       {instance_option,
+        {"node", "", "use the default for new instances (operator only)"},
+        file,
+        set,
+        encrypt_option,
+        no_encrypt_option}},
   };
 }
 

@@ -41,6 +41,7 @@ constexpr lookup_rule lookup_rules[] = {
     {"pin add", "CID", "content", "/contents?q", "cid"},
     {"estimate", "PATH|CID", "file or content", "/contents?q", "cid"},
     {"", "FILE|CONTENT|PIECE", "file, content or piece", "/contents?q /contents?after /pieces", "id cid"},
+    {"reencrypt", "NAME", "content or collection", "/contents?q /contents?after /collections", "id cid"},
     {"", "CONTENT", "content", "/contents?q /contents?after", "id cid"},
     {"", "CID[/PATH]", "content or pin", "/contents?q /contents?after /pins", "cid id"},
 };

@@ -2,6 +2,7 @@
 
 #include "messages/types/cid.hpp"
 #include "messages/types/units.hpp"
+#include "node/cli/commands/encryption.hpp"
 #include "node/cli/tree_walk.hpp"
 
 #include <filesystem>
@@ -33,6 +34,14 @@ result<query> estimate_subject(context& c) {
   return query{{"size", std::to_string(size)}, {"files", std::to_string(std::max<std::uint64_t>(files, 1))}};
 }
 
+result<int> run_estimate(context& c, api_request request) {
+  WEIR_TRY(auto subject, estimate_subject(c));
+  request.parameters.insert(request.parameters.end(), subject.begin(), subject.end());
+  return with_printer(print_estimate)(c, request);
+}
+
+} // namespace
+
 void print_estimate(context& c, const json::value& e) {
   for (const char* pattern :
        {"data      {size:size}", "pieces    {pieces}, {paddedSize:size} in all",
@@ -49,19 +58,13 @@ void print_estimate(context& c, const json::value& e) {
     c.line(e["problem"]["message"].text);
 }
 
-result<int> run_estimate(context& c, api_request request) {
-  WEIR_TRY(auto subject, estimate_subject(c));
-  request.parameters.insert(request.parameters.end(), subject.begin(), subject.end());
-  return with_printer(print_estimate)(c, request);
-}
-
-} // namespace
-
 command estimate_command() {
   return api_command("estimate [PATH|CID]", "estimate files cid -", "photos --copies 3", run_estimate,
                      {{"bucket", "BUCKET", "estimate what closing this bucket would cost", false, {}, not_sent},
                       providers_option,
-                      exclude_providers_option})
+                      exclude_providers_option,
+                      encrypt_option,
+                      no_encrypt_option})
       .with_summary("Estimate the cost, padding and upload volume at the current asks. Stores nothing.");
 }
 

@@ -12,6 +12,7 @@ inline const option allow_padding_option{
 /// The id of the bucket with this id, or of the open one with this name (buckets.cpp).
 result<std::string> find_open_bucket(context& c, const std::string& name);
 
+void print_estimate(context& c, const json::value& e);
 command estimate_command();
 
 } // namespace weir::cli

@@ -64,6 +64,11 @@ void warn_of_bare_amount(context& c, const std::string& name, const std::string&
 /// The file, then the command line over it.
 result<node_options> options_of(context& c) {
   const auto& p = c.given();
+  const auto contradiction = fail(errc::usage, "Give only one of encrypt and no-encrypt.");
+  if (p.has("encrypt") && p.has("no-encrypt"))
+    return contradiction;
+  if (p.has("catalog") && p.has("no-catalog"))
+    return fail(errc::usage, "Give only one of catalog and no-catalog.");
   node_options o;
   if (p.has("config")) {
     WEIR_TRY(auto text, read_user_file(p.get("config")));
@@ -71,7 +76,10 @@ result<node_options> options_of(context& c) {
     if (values.empty())
       c.note("warning: the configuration has no settings.");
     for (const auto& [name, value] : values) {
+      const bool encrypted = o.archive.encrypt.value_or(false);
       WEIR_CHECK(apply_setting(o, name, value));
+      if (encrypted && !o.archive.encrypt.value_or(false))
+        return contradiction;
       warn_of_bare_amount(c, name, value);
     }
   }

@@ -4,6 +4,7 @@
 #include "node/cli/commands/add_tree.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/collections.hpp"
+#include "node/cli/commands/encryption.hpp"
 #include "node/cli/commands/file_sender.hpp"
 #include "node/cli/commands/path_filter.hpp"
 #include "storage/hash/md5.hpp"
@@ -271,6 +272,7 @@ result<int> run(context& c) {
   if (std::error_code ignored; !std::filesystem::is_directory(c.argument(0), ignored))
     return fail(errc::invalid_argument, "The first argument must be a folder.", printable(c.argument(0)));
   WEIR_TRY(const auto excluded, exclude_rules(c));
+  WEIR_TRY(const auto encryption, chosen_encryption(c));
   const bool dry_run = c.given().has("dry-run");
   auto target = c.node().get("/collections/" + coded(c.argument(1)));
   const bool missing = !target && target.error().code == errc::not_found;
@@ -279,6 +281,11 @@ result<int> run(context& c) {
   if (!target)
     return target.error();
   const auto route = missing && dry_run ? std::string{} : "/collections/" + (*target)["id"].text;
+  if (!dry_run && !encryption.empty() && (*target)["encryption"].text != encryption) {
+    WEIR_CHECK(c.node().send("PATCH", route, one_member("encryption", encryption)));
+    if (encryption == "on" && (*target)["entries"].u64().value_or(0) != 0)
+      c.note("Files that the collection already has are not changed. `weir reencrypt` encrypts them.");
+  }
   WEIR_TRY(auto plan, make_plan(c, route, excluded));
 
   auto sent = plan.bytes;
@@ -323,11 +330,13 @@ command sync_command() {
       "sync DIR COLLECTION",
       "Upload the new and changed files of a folder to a collection, which is created if needed. An interrupted "
       "large file is resumed. Nothing is removed from the collection. Files that cannot be stored are named, and the "
-      "exit status is then 1. The files get deals, which are public.",
+      "exit status is then 1. The files get deals, which are public unless they are encrypted.",
       "~/Pictures photos",
       folder_sync::run,
       {{"to", "PATH", "put the files below this folder of the collection"},
        {"checksum", "", "compare the bytes of every file, even if its modification time is unchanged"},
+       {"encrypt", "", "encrypt what is uploaded into the collection from now on"},
+       {"no-encrypt", "", "do not encrypt what is uploaded into the collection from now on"},
        exclude_option,
        ignore_file_option,
        {"dry-run", "", "list what would be sent, and change nothing"}}};

@@ -2,6 +2,7 @@
 #include "messages/types/cid.hpp"
 #include "messages/types/units.hpp"
 #include "node/cli/commands/api_command.hpp"
+#include "node/cli/commands/encryption.hpp"
 #include "node/cli/datasets/commands.hpp"
 #include "node/cli/progress.hpp"
 #include "node/cli/tools/output.hpp"
@@ -45,6 +46,8 @@ void print_status(context& c, const json::value& set) {
     c.line(fill("problem  {problem.message}", set));
   c.line(fill("files    {files}, {bytes:size}", set));
   c.line("CARs     " + cars_of(set) + fill(", for deals of {dealSize:size}", set));
+  if (set["encryption"].text == "on")
+    c.line("pieces   encrypted");
   if (set["skipped"].text != "0")
     c.line(fill("skipped  {skipped}; `weir prep skipped {name}` lists them", set));
   if (!set["index"].text.empty())
@@ -176,7 +179,7 @@ result<int> export_cars(context& c) {
     const auto file = folder / (root.text() + ".car");
     auto size = g["carSize"].u64().value_or(0);
     size = for_deals ? datasets::download_size(size, g["pieceSize"].u64().value_or(0)) : size;
-    WEIR_CHECK(export_car(c, path + "/cars/" + root.text() + (for_deals ? "?pad=1" : ""), g, file, size));
+    WEIR_CHECK(export_car(c, path + "/cars/" + g["pieceCid"].text + (for_deals ? "?pad=1" : ""), g, file, size));
     c.print(g, file.string() + fill("  {pieceCid}  {pieceSize}", g));
   }
   if (set["skipped"].text != "0")
@@ -194,7 +197,7 @@ std::vector<command> preparation_commands() {
       "deal_preparation_service",
       {
           api_command("prep start", "datasets.create", "--name survey --path /data/survey --deal-size 32GiB",
-                      prep::then_watch("Accepted. dataset-id: {id}"), {watch}),
+                      prep::then_watch("Accepted. dataset-id: {id}"), {encrypt_option, no_encrypt_option, watch}),
           api_command("prep status DATASET", "datasets.get", "survey --watch", prep::then_watch(""), {watch}),
           api_command("prep list", "datasets.list", "",
                       as_table({{"ID", "{id}"},

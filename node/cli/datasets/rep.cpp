@@ -1,6 +1,7 @@
 // weir rep, and the commands for single deals, tracked clients and provider metrics.
 #include "messages/types/text.hpp"
 #include "node/cli/commands/api_command.hpp"
+#include "node/cli/commands/encryption.hpp"
 #include "node/cli/datasets/commands.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 #include "storage/support/text_file.hpp"
@@ -202,7 +203,7 @@ std::vector<command> replication_commands() {
           api_command("rep start", "replications.create",
                       "--dataset-id survey --min-replicas 3 --criteria 'success_rate > 0.5'",
                       rep::then_watch("Accepted. replication request-id: {id}"),
-                      {min_replicas, replicas, pieces, pieces_file, watch}),
+                      {min_replicas, replicas, pieces, pieces_file, no_encrypt_option, watch}),
           api_command("rep status REPLICATION", "replications.get brief", "survey --watch", rep::then_watch(""),
                       {watch}),
           api_command("rep list", "replications.list", "",
@@ -254,7 +255,8 @@ std::vector<command> replication_commands() {
                                 {"UPDATED", "{updated:time}"},
                                 {"PROBLEM", "{problem.message}"}})),
           api_command("provider refresh", "providers.refresh", "", rep::refresh),
-          api_command("deal propose", "deals.propose", "--provider f01234 --piece-cid baga… --offline", rep::propose),
+          api_command("deal propose", "deals.propose", "--provider f01234 --piece-cid baga… --offline", rep::propose,
+                      {no_encrypt_option}),
           api_command("deal track CLIENT", "clients.track", "f1…", as_line("{client}  is tracked. {problem.message}")),
           api_command("deal untrack CLIENT", "clients.untrack", "f1…", as_line("{0}  is no longer tracked")),
           api_command("deal clients", "clients.list", "",

@@ -2,10 +2,12 @@
 #include "node/cli/cluster/pin_commands.hpp"
 #include "node/cli/commands/cluster.hpp"
 #include "node/cli/commands/collections.hpp"
+#include "node/cli/commands/encryption.hpp"
 #include "node/cli/commands/ipfs.hpp"
 #include "node/cli/commands/queue.hpp"
 #include "node/cli/commands/routing.hpp"
 #include "node/cli/commands/shared.hpp"
+#include "node/cli/recovery/recover.hpp"
 #include "node/cli/tools/tools.hpp"
 
 #include <array>
@@ -20,6 +22,7 @@ constexpr std::array command_groups{
     get_commands,
     dag_commands,
     bucket_commands,
+    encryption_commands,
     collection_commands,
     preparation_commands,
     retrieve_commands,
@@ -48,6 +51,7 @@ constexpr std::array command_groups{
     offline_commands,
     key_commands,
     store_commands,
+    recovery_commands,
     demo_commands,
     doctor_commands,
     shell_commands,

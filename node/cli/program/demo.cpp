@@ -1,15 +1,20 @@
 // weir demo: runs a temporary node with a devnet and takes one file or folder to six deals and back.
-// With --cluster there are three nodes, and the leader is killed on the way.
+// With --cluster there are three nodes, and the leader is killed on the way. With --recover the node is deleted and
+// recovered from its seed words.
 // Every step is an ordinary command line, which is printed before it runs.
 #include "adapters/json/writer.hpp"
 #include "messages/support/log.hpp"
 #include "node/cli/child_process.hpp"
+#include "node/cli/commands/api_command.hpp"
+#include "node/cli/commands/await_event.hpp"
 #include "node/cli/commands/node_log.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/interrupt.hpp"
 #include "node/cli/program/run.hpp"
+#include "node/cli/recovery/recovery_report.hpp"
 #include "node/cli/tree_compare.hpp"
 #include "node/runtime/open_files.hpp"
+#include "node/runtime/recovery/node_recovery.hpp"
 #include "node/runtime/runtime.hpp"
 #include "storage/support/file.hpp"
 
@@ -62,7 +67,7 @@ public:
   demo_node& operator=(const demo_node&) = delete;
   ~demo_node() { close(); }
 
-  status open(bool clustered) {
+  status open(bool clustered, bool recoverable) {
     std::error_code failed;
     auto pattern = (std::filesystem::temp_directory_path(failed) / "weir-demo-XXXXXX").string();
     if (failed || ::mkdtemp(pattern.data()) == nullptr)
@@ -70,6 +75,11 @@ public:
     folder_ = pattern;
     if (clustered)
       return start_cluster();
+    if (recoverable) {
+      WEIR_CHECK(start_devnet());
+      WEIR_CHECK(start_member(0, {"--encrypt", "--catalog", "--catalog-interval", "10m"}));
+      return fund_wallet();
+    }
     node_options options;
     options.data = folder_ / "node";
     options.devnet = true;
@@ -92,6 +102,39 @@ public:
     return fail(errc::no_quorum, "The cluster has no leader.");
   }
 
+  /// Moves the devnet's clock, because the catalog and its retrieval check are due by epochs.
+  status await_catalog() {
+    constexpr int max_rounds = 300;
+    client node{api_, ""};
+    for (int round = 0; round < max_rounds; ++round) {
+      WEIR_TRY(const auto about, node.get("/node"));
+      WEIR_TRY(const auto catalog, node.get("/catalog"));
+      if (catalog.has("recoverableAsOf") && catalog["upToDate"].boolean())
+        return {};
+      WEIR_CHECK(client(control_, "", "").send("POST", "/devnet/advance", R"({"epochs":20})"));
+      const query filter{{"kind", "deal.checked"}, {"from", about["revision"].string()}};
+      WEIR_CHECK(await_event(node, filter, std::chrono::seconds{1}, [](const json::value&) { return true; }));
+    }
+    return fail(errc::timeout, "The catalog did not reach its providers.");
+  }
+
+  /// Kills the node and deletes its folder. Returns the request that recovers it into the next member's folder.
+  result<recovery::recovery_request> lose() {
+    WEIR_TRY(const auto seed, client(api_, "").send("POST", "/wallets/seed/show", R"({"yes":true})"));
+    WEIR_CHECK(await_catalog());
+    members_.front().kill();
+    member_apis_.clear();
+    std::error_code ignored;
+    std::filesystem::remove_all(folder_ / member_name(0), ignored);
+    recovery::recovery_request request;
+    request.words.words = seed["words"].text;
+    request.node.data = folder_ / member_name(1);
+    request.node.chain = chain_;
+    return request;
+  }
+
+  status start_recovered() { return start_member(1, {}); }
+
   void close() {
     node_.reset();
     for (auto& member : members_)
@@ -108,31 +151,43 @@ public:
 private:
   static std::string member_name(std::size_t i) { return {static_cast<char>('a' + i)}; }
 
-  status start_cluster() {
+  status start_devnet() {
     WEIR_TRY(const auto devnet, devnet_.start({"devnet", "--data", folder_ / "devnet"}, folder_ / "devnet.log"));
-    for (std::size_t i = 0; i < members_.size(); ++i) {
-      const auto data = folder_ / member_name(i);
-      std::vector<std::string> words{
-          "node", "--data", data, "--chain", devnet["rpc"].text, "--swarm", "/ip4/127.0.0.1/tcp/0"};
-      for (const auto* listener : {"--api", "--gateway", "--pieces"})
-        words.insert(words.end(), {listener, "127.0.0.1:0"});
-      if (i == 0) {
-        words.emplace_back("--cluster");
-      } else {
-        WEIR_TRY(const auto invitation, client(api_, "").send("POST", "/cluster/invitations", "{}"));
-        WEIR_CHECK(write_file_durably(folder_ / "token", as_bytes(invitation["token"].text), 0600));
-        words.insert(words.end(), {"--join-file", folder_ / "token"});
-      }
-      WEIR_TRY(const auto addresses, members_.at(i).start(words, data.string() + ".log"));
-      member_apis_.push_back(addresses["api"].text);
-      api_ = member_apis_.front();
-    }
+    chain_ = devnet["rpc"].text;
+    control_ = devnet["control"].text;
+    return {};
+  }
+
+  status start_member(std::size_t i, std::vector<std::string> words) {
+    const auto data = folder_ / member_name(i);
+    words.insert(words.begin(), {"node", "--data", data, "--chain", chain_, "--swarm", "/ip4/127.0.0.1/tcp/0"});
+    for (const auto* listener : {"--api", "--gateway", "--pieces"})
+      words.insert(words.end(), {listener, "127.0.0.1:0"});
+    WEIR_TRY(const auto addresses, members_.at(i).start(words, data.string() + ".log"));
+    member_apis_.push_back(addresses["api"].text);
+    api_ = member_apis_.front();
+    return {};
+  }
+
+  status fund_wallet() {
     WEIR_TRY(const auto wallet, client(api_, "").send("POST", "/wallets", R"({"name":"default"})"));
-    WEIR_CHECK(client(devnet["control"].text, "", "")
+    WEIR_CHECK(client(control_, "", "")
                    .send("POST", "/devnet/fund", R"({"amount":"100FIL","address":")" + wallet["addr"].text + "\"}"));
     return {};
   }
 
+  status start_cluster() {
+    WEIR_CHECK(start_devnet());
+    WEIR_CHECK(start_member(0, {"--cluster"}));
+    for (std::size_t i = 1; i < members_.size(); ++i) {
+      WEIR_TRY(const auto invitation, client(api_, "").send("POST", "/cluster/invitations", "{}"));
+      WEIR_CHECK(write_file_durably(folder_ / "token", as_bytes(invitation["token"].text), 0600));
+      WEIR_CHECK(start_member(i, {"--join-file", folder_ / "token"}));
+    }
+    return fund_wallet();
+  }
+
+  std::string chain_, control_;
   child_process devnet_;
   std::array<child_process, 3> members_;
   std::vector<std::string> member_apis_;
@@ -165,18 +220,34 @@ status survive_failover(context& c, demo_node& node, const std::filesystem::path
   return demo_step(c, node, {"cluster", "peers"});
 }
 
+status lose_and_recover(context& c, demo_node& node) {
+  WEIR_TRY(auto request, node.lose());
+  c.note("The node was killed, and its folder was deleted. Only its 24 seed words are left.");
+  (c.json() ? c.err() : c.out()) << "\n$ weir recover --data " << request.node.data << " --chain " << request.node.chain
+                                 << " < words\n"
+                                 << std::flush;
+  request.progress = [&c](const std::string& text) { c.note(text); };
+  WEIR_TRY(const auto found, recovery::recover_node(request));
+  if (!c.json())
+    print_recovery(c, found);
+  WEIR_CHECK(node.start_recovered());
+  WEIR_CHECK(demo_step(c, node, {"resume"}));
+  return demo_step(c, node, {"ls"});
+}
+
 /// Returns the CID once the copy from a provider has been compared with the input.
 result<std::string> store_and_retrieve(context& c, demo_node& node, const std::filesystem::path& input) {
   WEIR_CHECK(demo_step(c, node, {"bucket", "create", "demo", "--count", "1"}));
   WEIR_CHECK(demo_step(c, node, {"add", input, "--bucket", "demo", "--wait", "active"}));
   WEIR_TRY(auto contents, client(node.api(), "").get("/contents"));
+  std::erase_if(member_at(contents, "items").items, [](const auto& item) { return item["bucketName"].text != "demo"; });
   if (contents["items"].items.empty())
     return fail(errc::not_found, "The content was removed while the demo was running.");
   auto id = contents["items"].items.front()["cid"].text;
   const auto copy = node.folder() / "retrieved";
   if (c.given().has("cluster"))
     WEIR_CHECK(survive_failover(c, node, input, id));
-  WEIR_CHECK(demo_step(c, node, {"offload", id}));
+  WEIR_CHECK(c.given().has("recover") ? lose_and_recover(c, node) : demo_step(c, node, {"offload", id}));
   WEIR_CHECK(demo_step(c, node, {"get", id, "-o", copy, "--from", "provider"}));
   WEIR_CHECK(compare_trees(input, copy));
   WEIR_CHECK(demo_step(c, node, {"status", id}));
@@ -184,13 +255,15 @@ result<std::string> store_and_retrieve(context& c, demo_node& node, const std::f
 }
 
 result<int> run_demo(context& c) {
+  if (c.given().has("cluster") && c.given().has("recover"))
+    return fail(errc::usage, "--cluster cannot be combined with --recover.");
   WEIR_TRY(const auto input, demo_input(c.given()));
   ::unsetenv("WEIR_TOKEN"); // it belongs to another node
   std::signal(SIGPIPE, SIG_IGN);
   allow_open_files();
   log_to_stderr("warn");
   demo_node node;
-  WEIR_CHECK(node.open(c.given().has("cluster")));
+  WEIR_CHECK(node.open(c.given().has("cluster"), c.given().has("recover")));
   const when_interrupted cleanup{[&node] { node.close(); }};
   c.note(std::string{"A temporary "} + (c.given().has("cluster") ? "cluster" : "node")
          + " is running with a simulated chain and providers. Dashboard: " + node.api());
@@ -225,7 +298,8 @@ std::vector<command> demo_commands() {
            "photos --once",
            run_demo,
            {{"once", "", "exit when done instead of keeping the dashboard running"},
-            {"cluster", "", "run three nodes as a cluster, and kill the leader on the way"}}}};
+            {"cluster", "", "run three nodes as a cluster, and kill the leader on the way"},
+            {"recover", "", "encrypt the data, delete the node, and recover it from its seed words"}}}};
 }
 
 } // namespace weir::cli

@@ -18,8 +18,8 @@ constexpr std::size_t largest_list = 64 << 20; ///< of the CARs in a pack
 /// Tables of LevelDB and CARs are never changed; of the journal only the newest file is.
 bool is_for_ever(const fs::path& file, const fs::path& newest_journal) {
   const auto kind = file.extension();
-  return kind == ".ldb" || kind == ".sst" || kind == ".data" || kind == ".car" || kind == ".piece" || kind == ".refs"
-         || (kind == ".journal" && file != newest_journal);
+  return kind == ".ldb" || kind == ".sst" || kind == ".data" || kind == ".car" || kind == ".piece" || kind == ".plain"
+         || kind == ".refs" || (kind == ".journal" && file != newest_journal);
 }
 
 fs::path newest_journal_in(const fs::path& folder) {

@@ -1,6 +1,7 @@
 // Uploads: open one, add to it, and commit it to make a content. The bytes arrive by each transport's own streams.
 #include "node/operations/contents/uploads.hpp"
 
+#include "actors/encryption/encryption_rules.hpp"
 #include "actors/ffs/instances.hpp"
 #include "node/operations/contents/reference_paths.hpp"
 #include "storage/filecoin/provider_filter.hpp"
@@ -13,6 +14,8 @@ void placement_options::describe(schema::builder& f) {
   f("providers", providers, "Use only these providers.");
   f("excludeProviders", excluded, "Never use these providers.");
   f("allowPadding", allow_padding, "Make deals even for a piece that is over 90% padding. Operator only.");
+  f("encryption", encryption,
+    "Whether providers get the data encrypted. The default is the bucket's or node's setting.");
 }
 
 result<provider_filter> placement_options::checked(const caller& who) const {
@@ -42,6 +45,8 @@ result<open_upload> prepare_upload(const context& c, const upload_request& q) {
   opened.copies = q.copies.value_or(default_copies_for(opened.providers));
   opened.may_be_dropped = q.may_be_dropped;
   opened.allow_padding = q.allow_padding;
+  opened.encryption = q.encryption;
+  WEIR_CHECK(check_choice_available(*c.newest(), c.node->actors.archive.get(), q.encryption));
   return opened;
 }
 

@@ -10,6 +10,7 @@ inline constexpr std::uint32_t max_content_copies = 64;
 struct placement_options {
   std::vector<std::string> providers, excluded;
   bool allow_padding = false;
+  encryption_choice encryption = encryption_choice::inherit;
 
   void describe(schema::builder& f);
   /// Also errc::forbidden for `allow_padding`, unless the caller is the operator, whose money the approval protects.

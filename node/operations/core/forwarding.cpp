@@ -22,25 +22,25 @@ constexpr std::chrono::seconds forward_leader_wait{5};
 
 /// The fields that an operation of level 1 has gained since.
 schema::omitted_fields later_fields(std::string_view operation) {
-  static constexpr auto of_content = std::to_array<std::string_view>({"verdict"});
-  static constexpr auto of_replication = std::to_array<std::string_view>(
-      {"maxDeals", "allowedPieces", "allowPadding", "urlTemplate", "verdict", "skipped", "skippedPaths"});
+  static constexpr auto of_any = std::to_array<std::string_view>({"encryption", "encrypted"});
+  static constexpr auto of_content = std::to_array<std::string_view>({"verdict", "encryption", "encrypted"});
+  static constexpr auto of_replication =
+      std::to_array<std::string_view>({"maxDeals", "allowedPieces", "allowPadding", "urlTemplate", "verdict", "skipped",
+                                       "skippedPaths", "encryption", "encrypted"});
   if (operation == "contents.offload" || operation == "contents.copy" || operation == "ffs.cids.stage")
     return of_content;
-  return operation == "replications.create" ? of_replication : schema::omitted_fields{};
+  return operation == "replications.create" ? schema::omitted_fields{of_replication} : of_any;
 }
 
 /// A field that cannot be sent must have its default, or the leader would do something else than the caller asked.
 status check_not_used(const schema::boxed& request, schema::omitted_fields omitted) {
-  for (const auto& f : request.of->fields)
-    if (std::ranges::count(omitted, f.name) > 0
-        && schema::to_binary(*f.of, f.member(request.value.get()))
-               != schema::to_binary(*f.of, f.member(request.of->create().get())))
-      return fail(errc::no_quorum,
-                  "This field needs a feature that some members of the cluster lack. Upgrade all members, or remove "
-                  "those that are gone. Nothing was written.",
-                  std::string{f.name});
-  return {};
+  const auto used = schema::find_used_field(*request.of, request.value.get(), omitted);
+  if (used.empty())
+    return {};
+  return fail(errc::no_quorum,
+              "This field needs a feature that some members of the cluster lack. Upgrade all members, or remove "
+              "those that are gone. Nothing was written.",
+              std::string{used});
 }
 
 struct forwarded_call {

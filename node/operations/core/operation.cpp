@@ -18,6 +18,7 @@ namespace weir::api {
   X(s3_key)                                                                                                            \
   X(share)                                                                                                             \
   X(bucket)                                                                                                            \
+  X(encryption)                                                                                                        \
   X(estimate)                                                                                                          \
   X(piece)                                                                                                             \
   X(deal)                                                                                                              \

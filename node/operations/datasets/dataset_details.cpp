@@ -43,6 +43,7 @@ void dataset_details::describe(schema::builder& f) {
   f("preserveMode", options.preserve_mode);
   f("preserveMtime", options.preserve_mtime);
   f("pieceSize", options.piece_size, "Smaller pieces are padded to this size; 0 if none was chosen.");
+  f("encryption", options.encryption, "With `on`, providers and exports get only ciphertext.");
   f("earlierIndexes", earlier_indexes, "The indexes that rescans have replaced, oldest first. Empty during a scan.");
   f("sourceMissing", source_missing, "The source folder is gone or empty.");
 }

@@ -75,9 +75,15 @@ task<page<generation_view>> generations(const context& c, const generations_requ
         WEIR_TRY(const auto set, visible_dataset(c.who, *state, q.id));
         WEIR_TRY(const auto range, range_in(set, q.page));
         page<generation_view> found;
-        const auto take = [&](const generation& g) {
+        WEIR_TRY(const auto options, datasets::options_of(*state, set.id));
+        const auto take = [&](const generation& g) -> status {
           auto& view = found.items.emplace_back(generation_view{g, {}});
           view.state = generation_state(set, g, running, view.worker);
+          if (g.done() && options.is_encrypted()) { // shows the CAR that providers and exports get
+            WEIR_TRY(const auto p, state->get<piece>(g.piece));
+            view.root = p.value.root;
+            view.car_size = p.value.payload_size;
+          }
           return status{};
         };
         WEIR_CHECK(scan_page<generation>(*state, range, q.page.limit, found, take,

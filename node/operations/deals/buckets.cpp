@@ -62,6 +62,7 @@ task<bucket> create(const context& c, const create_request& q) {
   auto request = q.wanted;
   request.owner = c.who.owner;
   request.allow_padding = q.allow_padding;
+  request.encryption = q.encryption;
   WEIR_TRY(request.providers, q.checked(c.who));
   return c.ask(ask_time, c.node->actors.bucket_creator, std::move(request));
 }

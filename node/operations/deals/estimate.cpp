@@ -3,6 +3,7 @@
 
 #include "actors/buckets/processor.hpp"
 #include "actors/deals/budget/budget.hpp"
+#include "actors/encryption/encryption_rules.hpp"
 #include "actors/pieces/repacker.hpp"
 #include "node/config/tree_settings.hpp"
 #include "node/operations/contents/uploads.hpp"
@@ -29,13 +30,18 @@ result<std::vector<content>> by_cid(const caller& who, const records::reader& st
 }
 
 /// What closing the bucket now would pack, including the waiting pieces that its contents join.
-result<std::vector<content>> by_bucket(const caller& who, const records::reader& state, const std::string& id) {
+result<std::vector<content>> by_bucket(const caller& who, const records::reader& state, const archive_context* archive,
+                                       const std::string& id) {
   WEIR_TRY(const auto b, find_bucket(who, state, id));
   WEIR_TRY(auto contents, contents_of_bucket(state, b.id));
   if (contents.empty())
     return fail(errc::precondition, "The bucket has no contents that wait to be packed.", id);
+  for (auto& each : contents) {
+    WEIR_TRY(const bool encrypt, should_encrypt(state, archive, each, b.encryption));
+    each.encryption = encrypt ? encryption_choice::on : encryption_choice::off;
+  }
   for (const auto& group : group_by_providers(contents)) {
-    WEIR_TRY(const auto waiting, joinable_pieces(state, b, group.contents[0].providers));
+    WEIR_TRY(const auto waiting, joinable_pieces(state, b, group.contents[0]));
     for (const auto& p : waiting) {
       WEIR_TRY(const auto more, movable_contents(state, p));
       contents.insert(contents.end(), more.begin(), more.end());
@@ -46,27 +52,32 @@ result<std::vector<content>> by_bucket(const caller& who, const records::reader&
   return contents;
 }
 
-result<std::vector<content>> contents_of(const caller& who, const estimate_request& q, const records::reader& state) {
+result<std::vector<content>> contents_of(const context& c, const estimate_request& q, const records::reader& state) {
+  const auto& who = c.who;
+  const auto* archive = c.node->actors.archive.get();
   if (int{q.size.has_value()} + int{q.cid.has_value()} + int{!q.bucket.empty()} != 1)
     return fail(errc::invalid_argument, "Give exactly one of `size`, `cid` and `bucket`.");
   WEIR_TRY(auto contents, q.size  ? std::vector{content_of_size(*q.size, q.files)}
                           : q.cid ? by_cid(who, state, *q.cid)
-                                  : by_bucket(who, state, q.bucket));
+                                  : by_bucket(who, state, archive, q.bucket));
   WEIR_TRY(const auto filter, parse_provider_filter(split_provider_list(q.providers), split_provider_list(q.excluded)));
   for (auto& each : contents) {
+    WEIR_TRY(const bool encrypt, resolves_to_encryption(state, archive, first_choice(q.encryption, each.encryption)));
+    each.encryption = encrypt ? encryption_choice::on : encryption_choice::off;
     each.providers = combine(each.providers, filter);
     each.copies = q.copies.value_or(filter.only.empty() ? each.copies : default_copies_for(filter));
   }
   return contents;
 }
 
-result<estimate_view> compute(const context& c, const estimate_request& q, const estimate_settings& settings) {
+result<estimate_view> compute(const context& c, std::span<const std::vector<content>> batches,
+                              const estimate_settings& settings) {
   const auto state = c.newest();
-  WEIR_TRY(const auto contents, contents_of(c.who, q, *state));
-  WEIR_TRY(auto cost, estimate_cost(*state, contents, settings));
+  WEIR_TRY(auto cost, estimate_batches(*state, batches, settings));
   estimate_view view{std::move(cost)};
-  for (const auto& each : contents)
-    view.size += each.size;
+  for (const auto& contents : batches)
+    for (const auto& each : contents)
+      view.size += each.size;
   view.duration = settings.policy.duration;
   view.padding_percent = view.padding * 100 / (view.padded_size / 128 * 127);
   for (const auto& [id, share] : view.providers)
@@ -89,17 +100,31 @@ result<estimate_view> compute(const context& c, const estimate_request& q, const
   return view;
 }
 
-/// Goes through the selector first, which answers at once unless providers have yet to be asked.
-task<estimate_view> estimate(const context& c, const estimate_request& q) {
+status require_asks(const context& c) {
   if (!c.node->has_network())
-    co_return fail(errc::no_network, "There are no asks without a network. Start with --chain or --devnet.");
-  WEIR_CO_TRY(const auto contents, contents_of(c.who, q, *c.newest()));
-  const selection_request request{{}, 0, contents.front().copies, {}, false, terms_for(contents.front().providers)};
+    return fail(errc::no_network, "There are no asks without a network. Start with --chain or --devnet.");
+  return {};
+}
+
+/// Goes through the selector first, which answers at once unless providers have yet to be asked.
+task<estimate_view> estimate_packing(const context& c,
+                                     std::shared_ptr<const std::vector<std::vector<content>>> batches) {
+  WEIR_CO_CHECK(require_asks(c));
+  const auto& first = batches->front().front();
+  const selection_request request{{}, 0, first.copies, {}, false, terms_for(first.providers)};
   WEIR_AWAIT_RESULT(std::ignore, c.ask(first_ask_timeout, c.node->actors.miner_selector, request));
   const auto options = tree_settings(c.node->options, c.node->figures().network);
   const estimate_settings settings{options.pieces, options.limits, options.deals, c.current_epoch()};
-  WEIR_AWAIT_RESULT(auto view, c.run_blocking(pool_lane::read, [c, q, settings] { return compute(c, q, settings); }));
+  auto work = [c, batches, settings] { return compute(c, *batches, settings); };
+  WEIR_AWAIT_RESULT(auto view, c.run_blocking(pool_lane::read, std::move(work)));
   co_return view;
+}
+
+task<estimate_view> estimate(const context& c, const estimate_request& q) {
+  WEIR_CHECK(require_asks(c));
+  const auto batches = std::make_shared<std::vector<std::vector<content>>>(1);
+  WEIR_TRY(batches->front(), contents_of(c, q, *c.newest()));
+  return estimate_packing(c, batches);
 }
 
 operations table() {

@@ -46,6 +46,7 @@ struct estimate_request {
   std::optional<std::string> cid;
   std::optional<std::uint32_t> copies;
   std::string bucket, providers, excluded;
+  encryption_choice encryption = encryption_choice::inherit;
   void describe(schema::builder& f) {
     f("size", size, "Estimate for this much data.").in(schema::unit::bytes).range(0, 1LL << 50);
     f("files", files, "The number of files in that data.").range(1, 1LL << 32);
@@ -54,7 +55,12 @@ struct estimate_request {
     f("copies", copies, "The number of copies.").range(1, max_content_copies);
     f("providers", providers, "Use only these providers, separated by commas.");
     f("excludeProviders", excluded, "Never use these providers, separated by commas.");
+    f("encryption", encryption, "Estimate for encrypted or for plain pieces. The default follows the settings.");
   }
 };
+
+/// Estimates for groups of contents that are packed one after the other. No group is empty. errc::no_network.
+task<estimate_view> estimate_packing(const context& c,
+                                     std::shared_ptr<const std::vector<std::vector<content>>> batches);
 
 } // namespace weir::api::estimate_ops

@@ -6,6 +6,7 @@
 #include "adapters/json/writer.hpp"
 #include "node/operations/cluster/condition.hpp"
 #include "node/operations/cluster/divergence.hpp"
+#include "node/operations/node/catalog_status.hpp"
 #include "node/operations/node/info.hpp"
 #include "node/operations/node/setup_checks.hpp"
 
@@ -55,6 +56,7 @@ public:
       request(node.actors.wallet, atom::list_v, facts_.wallets);
       request(node.actors.miner_selector, selection_request{.wanted = default_copies}, facts_.providers);
     }
+    check_recovery();
     if (!node.options.chain.empty())
       call_chain("ChainHead", "[]", facts_.head, [this] { probe_endpoint(); });
     finish_one();
@@ -115,6 +117,19 @@ private:
         });
   }
 
+  void check_recovery() {
+    ++pending_;
+    read_catalog_status(call_).then([self = shared_from_this()](const result<catalog_view>& view) {
+      if (view)
+        self->recovery_checks_ = view->checks;
+      else
+        self->recovery_checks_ = {{"catalog", "warning",
+                                   "The catalog's condition cannot be read. " + view.error().message,
+                                   "Check again. If the error stays, run `weir store check`."}};
+      self->finish_one();
+    });
+  }
+
   void finish_one() {
     if (--pending_ > 0)
       return;
@@ -124,6 +139,8 @@ private:
       report.ok = report.ok && one.status != check_status::failed;
       report.checks.push_back({std::string{one.name}, std::string{to_string(one.status)}, one.detail, one.fix});
     }
+    for (const auto& one : recovery_checks_)
+      report.checks.push_back({one.name, one.status, one.detail, one.fix});
     for (const auto& one : check_consensus(*call_.node)) {
       report.ok = report.ok && one.status != "failed";
       report.checks.push_back({one.name, one.status, one.detail, one.fix});
@@ -145,6 +162,7 @@ private:
   context call_;
   task_promise<doctor_report> done_;
   setup_facts facts_;
+  std::vector<recovery_check> recovery_checks_;
   std::string token_;
   unsigned pending_ = 1; ///< `start` counts as one
 };

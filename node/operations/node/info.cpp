@@ -1,6 +1,7 @@
 // The node itself: its version, network, resources and configuration.
 #include "node/operations/node/info.hpp"
 
+#include "node/operations/node/catalog_status.hpp"
 #include "node/support/version.hpp"
 
 namespace weir::schema {
@@ -80,7 +81,7 @@ result<node_view> get(const context& c, const no_request&) {
 
 operations table() {
   return {define<get>("node", "GET /node", allow::reader, "Show the node's version, network, resources and settings."),
-          doctor_operation(), service_status_operation()};
+          doctor_operation(), service_status_operation(), catalog_status_operation()};
 }
 
 } // namespace node_ops

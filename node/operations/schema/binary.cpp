@@ -64,7 +64,42 @@ void read_binary(records::wire_reader& in, const type& of, void* value, omitted_
   }
 }
 
+std::string_view find_json_member(const json::value& object, omitted_fields names) {
+  for (const auto& [name, value] : object.members) {
+    const auto found = std::ranges::find(names, name);
+    if (const auto used = found != names.end() ? *found : find_json_member(value, names); !used.empty())
+      return used;
+  }
+  return {};
+}
+
+/// `defaults` is a default value of the type, or null if only the type can create one.
+std::string_view find_changed_field(const type& of, const void* value, const void* defaults, omitted_fields names) {
+  const auto own_defaults = of.create != nullptr ? of.create() : nullptr;
+  defaults = own_defaults ? own_defaults.get() : defaults;
+  for (const auto& f : of.fields) {
+    const auto* standard = defaults != nullptr ? f.member(defaults) : nullptr;
+    if (std::ranges::count(names, f.name) == 0) {
+      if (const auto used = find_changed_field(*f.of, f.member(value), standard, names); !used.empty())
+        return used;
+    } else if (standard == nullptr || to_binary(*f.of, f.member(value)) != to_binary(*f.of, standard)) {
+      return f.name;
+    }
+  }
+  if (of.is == type::kind::patch)
+    if (const auto used = find_json_member(static_cast<const patch_members*>(value)->members, names); !used.empty())
+      return used;
+  for (std::size_t i = 0; of.item != nullptr && i < of.size(value); ++i)
+    if (const auto used = find_changed_field(*of.item, of.at(value, i), nullptr, names); !used.empty())
+      return used;
+  return {};
+}
+
 } // namespace
+
+std::string_view find_used_field(const type& of, const void* value, omitted_fields names) {
+  return names.empty() ? std::string_view{} : find_changed_field(of, value, nullptr, names);
+}
 
 std::string to_binary(const type& of, const void* value, omitted_fields omitted) {
   records::wire_writer out;

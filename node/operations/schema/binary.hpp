@@ -14,5 +14,8 @@ using omitted_fields = std::span<const std::string_view>;
 std::string to_binary(const type& of, const void* value, omitted_fields omitted = {});
 /// `of` is an object type. Omitted fields keep their defaults. errc::protocol.
 result<std::shared_ptr<void>> from_binary(const type& of, std::string_view data, omitted_fields omitted = {});
+/// The first of `names` that `value` uses at any depth: a field that is not at its default, or a member of a patch.
+/// Empty if there is none.
+std::string_view find_used_field(const type& of, const void* value, omitted_fields names);
 
 } // namespace weir::schema

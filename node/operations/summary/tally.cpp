@@ -273,7 +273,7 @@ void tally::put(const bucket& b) {
 void tally::put(const piece& p) {
   auto key = std::string{as_text(p.cid.data())};
   forget_piece(key);
-  auto bytes = p.local ? p.unpadded_size() : 0;
+  auto bytes = p.local ? p.file_size() : 0;
   pieces_[key] = bytes;
   local_piece_bytes_ += bytes;
   troubles_.put("p" + p.cid.text(), {"piece",

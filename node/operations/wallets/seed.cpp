@@ -1,4 +1,5 @@
 // The seed that the node's keys come from, and the secrets that can leave the node.
+#include "actors/encryption/service/encryption_service.hpp"
 #include "messages/actors/wallets.hpp"
 #include "node/operations/wallets/payments.hpp"
 
@@ -58,8 +59,10 @@ struct confirmation {
 };
 
 task<seed_with_words> show_words(const context& c, const confirmation& q) {
-  WEIR_CHECK(q.check());
-  return c.ask(ask_time, wallet_of(c), show_seed{true}).map([](const seed_answer& s) { return seed_with_words{{s}}; });
+  WEIR_CO_CHECK(q.check());
+  WEIR_AWAIT(const auto shown, c.ask(ask_time, wallet_of(c), show_seed{true}));
+  WEIR_AWAIT_RESULT(std::ignore, c.ask(note_seed_shown{shown.id})); // the words are shown even on a full disk
+  co_return seed_with_words{{shown}};
 }
 
 struct restore_request {
@@ -73,7 +76,9 @@ struct restore_request {
 };
 
 task<restored_seed> restore(const context& c, const restore_request& q) {
-  return c.ask(restore_timeout, wallet_of(c), q.seed);
+  WEIR_AWAIT(const auto restored, c.ask(restore_timeout, wallet_of(c), q.seed));
+  WEIR_AWAIT_RESULT(std::ignore, c.ask(note_seed_shown{restored.id}));
+  co_return restored;
 }
 
 struct export_request : address_request {

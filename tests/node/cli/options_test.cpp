@@ -59,7 +59,7 @@ TEST(command_line, help_of_a_command_and_of_several) {
 }
 
 TEST(command_line, wrong_use_is_exit_status_2) {
-  EXPECT_EQ(typed({"status"}).status, 2) << "something is missing";
+  EXPECT_EQ(typed({"explain"}).status, 2) << "something is missing";
   EXPECT_EQ(typed({"status", "a", "b"}).status, 2) << "too much";
   EXPECT_EQ(typed({"ls", "--state"}).status, 2) << "no value";
   EXPECT_EQ(typed({"ls", "--json=yes"}).status, 2) << "a flag takes none";

@@ -7,9 +7,11 @@
 #include "actors/datasets/records/dataset_options.hpp"
 #include "actors/datasets/records/replication_tables.hpp"
 #include "actors/deals/budget/tables.hpp"
+#include "actors/encryption/archive_records.hpp"
 #include "actors/ipfs/records/tables.hpp"
 #include "actors/ipfs/service_pins.hpp"
 #include "actors/queue/job_records.hpp"
+#include "actors/recovery/format/catalog_state.hpp"
 #include "storage/records/codec.hpp"
 #include "storage/records/tables.hpp"
 #include "storage/records/usage.hpp"
@@ -101,6 +103,9 @@ TEST(lasting, records_of_every_version_are_read) {
   WEIR_EXPECT_(budgets::user_budget)
   WEIR_EXPECT_(budgets::deal_charge)
   WEIR_EXPECT_(pin_claim)
+  WEIR_EXPECT_(archive_settings)
+  WEIR_EXPECT_(retired_seed)
+  WEIR_EXPECT_(catalog_state)
 #undef WEIR_EXPECT_
 }
 

@@ -156,6 +156,14 @@ export class Mock {
     json(res, this.world.ffs.tenant ? rest : { ...rest, config }) // for admins only
   }
 
+  get_catalog({ res }) {
+    const checks = [
+      { name: 'catalog', status: 'ok', detail: 'Recoverable as of 2026-01-02T03:04:05Z.', fix: '' },
+      { name: 'seed-words', status: 'warning', detail: 'There is no record that the seed words were ever shown.', fix: 'Run `weir wallet seed show --yes`.' },
+      { name: 'payer', status: 'ok', detail: 'The paying address derives from the seed.', fix: '' },
+    ]
+    json(res, { enabled: true, recoverableAsOf: 1767323045000, upToDate: true, interval: 20160, pieces: [], checks })
+  },
   get_summary({ res, tables }) {
     json(res, views.summary(tables))
   }

@@ -52,6 +52,16 @@ export type Bucket = {
   providers: string[]
   excludeProviders: string[]
   allowPadding: boolean
+  encryption: Encryption
+}
+
+export type CatalogStatus = {
+  enabled: boolean
+  recoverableAsOf: number | null // The time of the newest records that retrievable parts hold. Null if there are none. Data without active deals is not recoverable.
+  upToDate: boolean // No content, name, owner, credential or setting has changed since then.
+  interval: number // Epochs until changes that no piece has carried get their own.
+  pieces: string[] // The pieces that carry those parts, from the base on.
+  checks: RecoveryCheck[]
 }
 
 export type Change = {
@@ -212,6 +222,7 @@ export type ColdConfig = {
   acceptTimeout: number
   publishTimeout: number
   sealTimeout: number
+  encryption: Encryption
 }
 
 export type Collection = {
@@ -224,6 +235,7 @@ export type Collection = {
   size: number
   cid: string
   committed: number
+  encryption: Encryption
 }
 
 export type CollectionEntry = {
@@ -249,6 +261,7 @@ export type CollectionWithVerdict = {
   size: number
   cid: string
   committed: number
+  encryption: Encryption
   verdict: Verdict // Whether the data is safe with providers.
   problem: Problem // Why the data cannot become safe.
 }
@@ -284,7 +297,14 @@ export type Content = {
   providers: string[]
   excludeProviders: string[]
   allowPadding: boolean
+  encryption: Encryption
   verdict: Verdict // Whether the data is safe with providers.
+}
+
+export type ContentEncryption = {
+  encrypted: boolean // Whether it is in encrypted pieces, or will be by the present settings.
+  plainDeals: number // The deals in which the owner stores the same CID without encryption.
+  plainUntil: number // The epoch at which the last of them ends.
 }
 
 export type ContentState = 'stored' | 'in_bucket' | 'packed' | 'proposed' | 'published' | 'active' | 'degraded' | 'failed' | 'removed'
@@ -320,6 +340,7 @@ export type ContentWithDeals = {
   providers: string[]
   excludeProviders: string[]
   allowPadding: boolean
+  encryption: Encryption
   deals: DealBrief[]
   pieces: string[]
   verdict: Verdict // Whether the data is safe with providers.
@@ -356,6 +377,7 @@ export type ContentWithPlacements = {
   providers: string[]
   excludeProviders: string[]
   allowPadding: boolean
+  encryption: Encryption
   deals: DealBrief[]
   pieces: string[]
   verdict: Verdict // Whether the data is safe with providers.
@@ -491,6 +513,7 @@ export type DatasetDetails = {
   preserveMode: boolean
   preserveMtime: boolean
   pieceSize: number // Smaller pieces are padded to this size; 0 if none was chosen.
+  encryption: Encryption // With `on`, providers and exports get only ciphertext.
   earlierIndexes: string[] // The indexes that rescans have replaced, oldest first. Empty during a scan.
   sourceMissing: boolean // The source folder is gone or empty.
 }
@@ -671,6 +694,13 @@ export type DealRecord = {
 
 export type DealState = 'intended' | 'proposed' | 'published' | 'activated' | 'active' | 'rejected' | 'failed' | 'slashed' | 'expired'
 
+export type Encryption = 'inherit' | 'on' | 'off'
+
+export type EncryptionSettings = {
+  encrypt: boolean // Whether data without a choice of its own is encrypted.
+  available: boolean // False while a member of the cluster runs a version that cannot encrypt.
+}
+
 export type Entry = {
   name: string
   type: 'file' | 'dir' | 'symlink'
@@ -744,6 +774,13 @@ export type Explanation = {
   } | null
   rejections: Rejection[] // Why providers were not selected.
   deals: DealBrief[]
+}
+
+export type ExportedIdentities = {
+  identities: {
+    seed: string // The id of the seed that it derives from.
+    identity: string // As `age -i` reads it.
+  }[] // That of the present seed, and then those of the seeds that it has replaced.
 }
 
 export type Fetch = {
@@ -1149,6 +1186,7 @@ export type PieceWithContents = {
   providers: string[]
   excludeProviders: string[]
   awaitsApproval: boolean
+  encrypted: boolean
   deals: DealBrief[]
   contentList: PlacedContent[] // The contents in the piece that the caller may see.
   selection: Selection | null // Which providers were last selected, and why the others were not.
@@ -1172,6 +1210,7 @@ export type PieceWithDeals = {
   providers: string[]
   excludeProviders: string[]
   awaitsApproval: boolean
+  encrypted: boolean
   deals: DealBrief[]
 }
 
@@ -1398,6 +1437,28 @@ export type Quota = {
 export type RankedProvider = {
   id: string
   metrics: unknown // Numbers, booleans and strings by name.
+}
+
+export type RecoveryCheck = {
+  name: 'catalog' | 'seed-words' | 'payer' | 'payments'
+  status: 'ok' | 'warning' | 'skipped'
+  detail: string
+  fix: string // Empty unless the status is `warning`.
+}
+
+export type Reencryption = {
+  contents: number // The selected contents that were plain and can be encrypted.
+  done: number // How many of them this request has encrypted.
+  estimate: Estimate | null // The cost of the new deals. Null with `yes`, without a network, or if there are none.
+  plainDeals: number // The deals that keep the contents unencrypted until they end.
+  plainUntil: number // The epoch at which the last of them ends.
+  sharedPieces: string[] // Up to 100 plain pieces that are renewed, because other contents need them.
+  skippedCount: number // The selected contents that stay plain.
+  skipped: {
+    id: string
+    name: string
+    reason: string
+  }[] // The first 100 of them.
 }
 
 export type Rejection = {

@@ -8,7 +8,7 @@ import { Six } from './six'
 const example: Bucket = {
   id: '', owner: '', name: '', state: 'init', ready: 'open', threshold: 100, maxCount: 0, every: 0, dueAt: -1, size: 62, count: 3,
   createdAt: -1, created: 0, readyAt: -1, completeAt: -1, pieces: [], problem: { code: 'none', message: '' },
-  providers: [], excludeProviders: [], allowPadding: false,
+  providers: [], excludeProviders: [], allowPadding: false, encryption: 'inherit',
 }
 
 function six(state: DealState): DealBrief[] {

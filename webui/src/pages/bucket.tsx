@@ -38,6 +38,7 @@ function BucketFacts({ b }: { b: Bucket }) {
         ['Size threshold', b.threshold ? bytes(b.threshold) : 'None'],
         ['Max contents', count(b.maxCount)],
         ['Schedule', b.every ? `Every ${duration(seconds)}` : 'None'],
+        ...(b.encryption === 'on' || b.encryption === 'off' ? [['Encryption', b.encryption === 'on' ? 'On' : 'Off'] as Row] : []),
         ['Closes by', <EpochTime epoch={b.dueAt} />],
         ['Created', <When ms={b.created} />],
         ...(b.readyAt < 0 ? [] : [['Closed', <EpochTime epoch={b.readyAt} />] as Row]),

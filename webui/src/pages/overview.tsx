@@ -27,6 +27,7 @@ import { weir } from '../words/shell'
 import { shortName } from '../words/shown'
 import { ApproveButton } from './approve'
 import { LookAt } from './ffs/lookat'
+import { Recoverable } from './recoverable'
 import { FirstStaged, Staged } from './staged'
 import { AddButtons } from '../upload/drop'
 
@@ -229,6 +230,7 @@ export function OverviewPage() {
           </div>
           <div>
             <Attention s={s} />
+            {at.value === null && session.value?.admin && <Recoverable />}
             {at.value === null && <LookAt all />}
           </div>
           <div>

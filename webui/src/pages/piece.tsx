@@ -83,6 +83,7 @@ export function PiecePage({ cid }: { cid: string }) {
                 ['Piece CID', <Cid cid={p.cid} head={16} />],
                 ['Root CID', <Cid cid={p.root} head={16} />],
                 ['Padded size', <Bytes n={p.paddedSize} />],
+                ['Encrypted', p.encrypted ? 'Yes. Providers get only ciphertext.' : 'No. Anyone can fetch its data from a provider.'],
                 ['Payload size', <Bytes n={p.payloadSize} />],
                 ['Local file', p.local ? 'On this node, available to providers' : 'Offloaded'],
                 ['Bucket', p.bucket ? <a href={link('buckets', p.bucket)}>{shortId(p.bucket)}</a> : '—'],

@@ -6,7 +6,7 @@ import { shortCid, subjectRoute, withShort, type Tone } from './names'
 import { shortName } from './shown'
 
 /// Named "alerts" by the API.
-export const alertKinds = ['wallet.low', 'deal.failed', 'deal.slashed', 'deal.unhealthy', 'deal.unresolved', 'content.degraded', 'content.lost', 'job.failed', 'job.stuck', 'member.silent', 'member.failed', 'member.diverged']
+export const alertKinds = ['wallet.low', 'deal.failed', 'deal.slashed', 'deal.unhealthy', 'deal.unresolved', 'content.degraded', 'content.lost', 'job.failed', 'job.stuck', 'member.silent', 'member.failed', 'member.diverged', 'catalog.problem']
 
 /** The alerts of one transaction. The loss of a content hides the loss of its last copy, which would promise a repair. */
 export function alertsAmong(events: WeirEvent[]): WeirEvent[] {
@@ -36,6 +36,7 @@ export function alertWords({ kind, subject, owner, fields = {} }: WeirEvent, nam
     case 'member.silent': return { what: `Member ${fields.name} does not respond`, said: 'It gets no new data.', tone: 'wait' }
     case 'member.failed': return { what: `Member ${fields.name} has failed`, said: 'Its copies are made again on other members.', tone: lost }
     case 'member.diverged': return { what: `The records of member ${fields.name} differ`, said: 'It accepts no writes until it has copied them again.', tone: 'wait' }
+    case 'catalog.problem': return { what: 'The catalog is not being stored', said, tone: 'wait' }
     default: return { what: `${job} failed`, said, tone: 'wait' }
   }
 }
@@ -67,6 +68,7 @@ export function manyRoute({ kind, owner, fields = {} }: WeirEvent): string {
 /// `of`: seen from the page of that instance, whose addresses have a page of their own.
 export function alertRoute(e: WeirEvent, of = ''): string {
   if (e.kind === 'wallet.low') return of ? `/ffs/${of}/wallets` : '/node'
+  if (e.kind === 'catalog.problem') return '/'
   if (e.kind.startsWith('member.')) return '/cluster'
   return subjectRoute(e.kind, e.subject, e.owner) ?? '/events'
 }

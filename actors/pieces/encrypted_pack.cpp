@@ -1,0 +1,72 @@
+#include "actors/pieces/encrypted_pack.hpp"
+
+#include "actors/encryption/catalog_supplier.hpp"
+#include "storage/encrypted/block_offsets.hpp"
+#include "storage/encrypted/piece_writer.hpp"
+
+#include <algorithm>
+
+namespace weir {
+
+namespace {
+
+result<encrypted::attachment> offsets_attachment(const std::vector<block_index::entry>& blocks) {
+  std::vector<encrypted::block_offset> offsets;
+  offsets.reserve(blocks.size());
+  for (const auto& b : blocks)
+    offsets.push_back({b.block, b.offset, b.length});
+  WEIR_TRY(auto encoded, encrypted::encode_block_offsets(offsets));
+  return encrypted::attachment_of(encrypted::attachment_kind::block_offsets, std::move(encoded));
+}
+
+/// Asks for a part of the catalog for a plain CAR that has `plain_size` without it.
+result<std::optional<supplied_part>> catalog_part_for(const archive_context& archive, const encrypted_pack_order& order,
+                                                      std::uint64_t plain_size, const piece_limits& limits) {
+  if (!archive.catalog)
+    return std::optional<supplied_part>{};
+  WEIR_TRY(const auto padded_size, encrypted::planned_size(plain_size, limits));
+  const auto room_in_piece = [plain_size](std::uint64_t padded) {
+    return encrypted::max_attachment_size(std::max(encrypted::max_plain_size(padded), plain_size) - plain_size);
+  };
+  auto part = archive.catalog->part_for(
+      {order.bucket, order.placements, room_in_piece(padded_size), room_in_piece(limits.most)});
+  // The packer reads these two codes as damage to a content.
+  if (!part && (part.error().code == errc::not_found || part.error().code == errc::corrupt))
+    return fail(errc::internal, "The catalog could not be added to the piece. " + part.error().message);
+  return part;
+}
+
+} // namespace
+
+result<encrypted_pack> write_encrypted_pack(piece_shelf& shelf, block_index& index, const archive_context& archive,
+                                            const encrypted_pack_order& order, const piece_options& options) {
+  WEIR_TRY(const auto keys, current_keys(archive));
+  const piece_limits limits{options.min_piece, options.max_piece};
+  encrypted_pack made;
+  std::vector<encrypted::attachment> attachments(1);
+  WEIR_TRY(attachments[0], offsets_attachment(order.blocks));
+  WEIR_TRY(const auto without_catalog, encrypted::with_attachments(order.car, attachments));
+  WEIR_TRY(auto part, catalog_part_for(archive, order, without_catalog.size, limits));
+  if (part) {
+    made.record.catalog = part->part;
+    attachments.push_back({encrypted::attachment_kind::catalog, std::move(part->contents)});
+  }
+  WEIR_TRY(const auto plain, encrypted::with_attachments(order.car, std::move(attachments)));
+
+  const auto pack = shelf.unfinished(order.bucket);
+  const auto cid_list = shelf.unfinished(bucket_id{order.bucket.value + ".cids"});
+  WEIR_TRY(const auto built, encrypted::write_piece(plain, keys.pieces, cid_list, pack, limits));
+  made.record.cid = built.id;
+  made.record.padded_size = built.padded_size;
+  set_envelope(made.record, built.envelope, keys.seed);
+
+  // The dropper finds a piece without a record by its pack, so the pack is named before the list and the index exist.
+  made.claim = shelf.claim(built.id);
+  WEIR_CHECK(name_piece_file(pack, shelf.path_for(made.record)));
+  WEIR_CHECK(name_piece_file(cid_list, shelf.cid_list_path(built.id)));
+  WEIR_CHECK(index.add(built.id, order.blocks));
+  shelf.note_good(built.id, true);
+  return made;
+}
+
+} // namespace weir

@@ -1,0 +1,28 @@
+#pragma once
+// Writes the local files of an encrypted piece: the plain CAR with its attachments, and the list of its outer CIDs.
+#include "actors/encryption/archive_keys.hpp"
+#include "actors/pieces/files/block_index.hpp"
+#include "actors/pieces/files/shelf.hpp"
+#include "actors/pieces/options.hpp"
+#include "storage/pieces/piece_file.hpp"
+
+namespace weir {
+
+struct encrypted_pack_order {
+  bucket_id bucket;
+  segment_source car;                     ///< the data, without attachments
+  std::vector<block_index::entry> blocks; ///< in the order of `car`
+  std::vector<placement> placements;      ///< with an empty `piece`
+};
+
+struct encrypted_pack {
+  piece record; ///< has only the CID, the sizes, the envelope and the part of the catalog
+  std::shared_ptr<const void> claim;
+};
+
+/// Blocks. The files and the block index are durable when it returns. Every call gives another piece CID, and the
+/// dropper deletes the files if the claim ends before the piece has a record. It returns the errors of `car` unchanged.
+result<encrypted_pack> write_encrypted_pack(piece_shelf& shelf, block_index& index, const archive_context& archive,
+                                            const encrypted_pack_order& order, const piece_options& options);
+
+} // namespace weir

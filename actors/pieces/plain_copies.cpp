@@ -1,0 +1,43 @@
+#include "actors/pieces/plain_copies.hpp"
+
+#include "actors/catalog/old_place.hpp"
+#include "actors/deals/records/deal_records.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace weir {
+
+status plain_copies::add_piece(const records::reader& state, const cid& piece) {
+  WEIR_TRY(const auto all, deals_of_piece(state, piece));
+  for (const auto& d : all)
+    if (is_good(d.state)) {
+      ++deals;
+      until = std::max(until, d.end);
+    }
+  return {};
+}
+
+result<plain_copies> plain_copies_of(const records::reader& state, const content& c) {
+  std::set<cid> pieces;
+  WEIR_TRY(const auto keys, state.keys<records::cid_contents>(c.cid));
+  for (const auto& [root, id] : keys) {
+    WEIR_TRY(const auto twin, state.find<content>(id));
+    if (!twin || twin->value.owner != c.owner)
+      continue;
+    WEIR_TRY(const auto places, places_of(state, id));
+    for (const auto& at : places.parts)
+      pieces.insert(at.piece);
+    if (places.old)
+      pieces.insert(places.old->piece);
+  }
+  plain_copies found;
+  for (const auto& id : pieces) {
+    WEIR_TRY(const auto p, state.find<piece>(id));
+    if (p && !p->value.encrypted)
+      WEIR_CHECK(found.add_piece(state, id));
+  }
+  return found;
+}
+
+} // namespace weir

@@ -1,0 +1,20 @@
+#pragma once
+// Makes and removes markers. A marker is alone in a bucket that is closed from the start, and the part is attached when
+// that bucket is packed. So budget, approval, checks, repair and renewal treat the catalog like any other data.
+#include "actors/holdings/ledger.hpp"
+#include "actors/support/domain.hpp"
+
+namespace weir::recovery {
+
+/// Stores the marker's block, as an unfinished upload, and returns its record. It blocks.
+result<content> store_marker_block(block_ledger& ledger, const content_id& id, std::uint32_t copies, epoch now,
+                                   unix_ms time);
+
+/// Records the marker and its bucket, unless it exists.
+result<transaction_builder> record_marker(const domain& d, const records::reader& state, content marker,
+                                          const bucket_id& id);
+
+/// Its deals run until they end, and are not renewed.
+result<transaction_builder> remove_marker(const records::reader& state, const content_id& id, epoch now, unix_ms time);
+
+} // namespace weir::recovery

@@ -1,0 +1,241 @@
+#include "actors/recovery/catalog/catalog_tables.hpp"
+
+#include "actors/datasets/records/replication_tables.hpp"
+#include "actors/recovery/format/catalog_hooks.hpp"
+#include "messages/types/queue.hpp"
+
+#include <algorithm>
+
+namespace weir::recovery {
+
+namespace {
+
+// A summary holds the fields of a record that count. An empty one is equal to no record.
+
+template <class... Fields>
+std::string summary_of_fields(const Fields&... fields) {
+  records::wire_writer out;
+  records::detail::encoder encoder{out, UINT32_MAX};
+  (encoder.value(fields), ...);
+  return out.take();
+}
+
+std::string counted_fields(const content& c) {
+  if (c.state == content_state::removed || c.owner == catalog_owner)
+    return {};
+  return summary_of_fields(c.owner, c.name, c.cid, c.copies, c.use, c.unverified, c.encryption);
+}
+
+std::string counted_fields(const provider& p) {
+  return p.country;
+}
+
+std::string counted_fields(const ipns_record& r) {
+  return r.lifetime_s == 0 ? std::string{} : summary_of_fields(r.value, r.ttl_s, r.lifetime_s);
+}
+
+std::string counted_fields(const accounts::user_key& k) {
+  return k.session ? std::string{} : records::encode(k);
+}
+
+std::string counted_fields(const ffs::cid_entry& e) {
+  return summary_of_fields(e.config, e.cold.enabled, e.cold.content);
+}
+
+std::string counted_fields(const ffs::webhook& w) {
+  return summary_of_fields(w.url, w.secret, w.events);
+}
+
+std::string counted_fields(const dataset& d) {
+  return summary_of_fields(d.name, d.path, d.is_public, d.index, d.state == dataset_state::removed);
+}
+
+std::string counted_fields(const generation& g) {
+  return g.done() ? summary_of_fields(g.manifest, g.content) : std::string{};
+}
+
+std::string counted_fields(const dataset_publication& p) {
+  return summary_of_fields(p.no_store, p.ipns_name);
+}
+
+std::string counted_fields(replication r) {
+  if (r.state != replication_state::paused && r.state != replication_state::removed)
+    r.state = replication_state::active;
+  r.problem = {};
+  r.total = r.completed = r.in_progress = r.active_deals = r.pending_deals = 0;
+  return records::encode(r);
+}
+
+std::string counted_fields(const queue::queue_job& j) {
+  return summary_of_fields(j.settings, j.paused);
+}
+
+/// Judges the mutations of one transaction.
+class change_counter {
+public:
+  change_counter(const records::record_store& store, const records::reader& newest, const committed& transaction)
+      : store_{store}, newest_{newest}, transaction_{transaction} {}
+
+  result<bool> counts(const mutation& m) {
+    using enum table_id;
+    switch (m.table) {
+    case wallets:
+    case users:
+    case invitations:
+    case user_budgets:
+    case provider_profiles:
+    case preferred_providers:
+    case collections:
+    case collection_entries:
+    case s3_keys:
+    case share_links:
+    case service_pins:
+    case public_roots:
+    case ipns_keys:
+    case ffs_instances:
+    case ffs_defaults:
+    case dataset_options:
+    case replication_limits:
+    case archive_settings:
+    case retired_seeds:
+      return differs(m, [](const std::string& value) { return result<std::string>{value}; });
+    case contents:
+      return differs_in_counted_fields<content>(m);
+    case providers:
+      return differs_in_counted_fields<provider>(m);
+    case ipns_records:
+      return differs_in_counted_fields<ipns_record>(m);
+    case user_keys:
+      return differs_in_counted_fields<accounts::user_key>(m);
+    case ffs_cids:
+      return differs_in_counted_fields<ffs::cid_entry>(m);
+    case ffs_webhooks:
+      return differs_in_counted_fields<ffs::webhook>(m);
+    case datasets:
+      return differs_in_counted_fields<dataset>(m);
+    case generations:
+      return differs_in_counted_fields<generation>(m);
+    case dataset_publications:
+      return differs_in_counted_fields<dataset_publication>(m);
+    case replications:
+      return differs_in_counted_fields<replication>(m);
+    case queue_jobs:
+      return differs_in_counted_fields<queue::queue_job>(m);
+    case tracked_clients:
+      return m.value ? is_new(m) : result<bool>{true};
+    case tokens:
+      return is_lasting_token(m);
+    case buckets:
+      return is_new_dedicated_bucket(m);
+    case pieces:
+      return is_new_piece_without_part(m);
+    case placements:
+      return is_placement_outside_header(m);
+    default:
+      return false;
+    }
+  }
+
+private:
+  result<const records::reader*> before() {
+    if (!before_) {
+      WEIR_TRY(before_, store_.view_at(revision{transaction_.rev.value - 1}));
+    }
+    return before_.get();
+  }
+
+  result<std::optional<std::string>> value_before(table_id table, std::string_view key) {
+    WEIR_TRY(const auto* state, before());
+    WEIR_TRY(auto row, state->find_raw(table, key));
+    return row ? std::optional{std::move(row->value)} : std::nullopt;
+  }
+
+  result<bool> is_new(const mutation& m) {
+    WEIR_TRY(const auto old, value_before(m.table, m.key));
+    return !old;
+  }
+
+  result<bool> differs(const mutation& m, result<std::string> (*summarize)(const std::string&)) {
+    WEIR_TRY(const auto old, value_before(m.table, m.key));
+    WEIR_TRY(const auto from, old ? summarize(*old) : result<std::string>{std::string{}});
+    WEIR_TRY(const auto to, m.value ? summarize(*m.value) : result<std::string>{std::string{}});
+    return from != to;
+  }
+
+  template <class Record>
+  result<bool> differs_in_counted_fields(const mutation& m) {
+    return differs(m, [](const std::string& value) -> result<std::string> {
+      WEIR_TRY(const auto record, records::decode<Record>(value));
+      return counted_fields(record);
+    });
+  }
+
+  /// The token of a login session does not count.
+  result<bool> is_lasting_token(const mutation& m) {
+    WEIR_TRY(const auto old, value_before(m.table, m.key));
+    if (old == m.value)
+      return false;
+    WEIR_TRY(const auto token, records::decode<access_token>(m.value ? *m.value : *old));
+    WEIR_TRY(const auto state, store_.view_at(revision{transaction_.rev.value - (old ? 1 : 0)}));
+    WEIR_TRY(const auto key, state->find<accounts::user_key>({token.owner, token.hash}));
+    return !key || !key->value.session;
+  }
+
+  result<bool> is_new_dedicated_bucket(const mutation& m) {
+    if (!m.value)
+      return false;
+    WEIR_TRY(const auto b, records::decode<bucket>(*m.value));
+    return b.global() || b.ready != bucket_ready::open ? result<bool>{false} : is_new(m);
+  }
+
+  result<bool> is_new_piece_without_part(const mutation& m) {
+    if (!m.value)
+      return false;
+    WEIR_TRY(const auto p, records::decode<piece>(*m.value));
+    return p.catalog.exists() ? result<bool>{false} : is_new(m);
+  }
+
+  /// The header of a part lists the contents that were packed into its piece, but not those that share it later.
+  result<bool> is_placement_outside_header(const mutation& m) {
+    if (!m.value)
+      return false;
+    WEIR_TRY(const auto at, records::decode<placement>(*m.value));
+    WEIR_TRY(const auto placed, newest_.find<content>(at.content));
+    WEIR_TRY(const auto carrier, newest_.find<piece>(at.piece));
+    if (!placed || !carrier || placed->value.owner == catalog_owner)
+      return false;
+    if (!carrier->value.catalog.exists())
+      return true;
+    if (placed->value.bucket == carrier->value.bucket)
+      return false;
+    WEIR_TRY(const auto existed, value_before(table_id::pieces, records::encode_key(at.piece)));
+    return existed.has_value();
+  }
+
+  const records::record_store& store_;
+  const records::reader& newest_;
+  const committed& transaction_;
+  std::shared_ptr<const records::reader> before_;
+};
+
+} // namespace
+
+bool is_in_catalog(table_id table) {
+  using enum table_id;
+  static constexpr std::array excluded{cluster_members,    cluster_leader,     cluster_identity, cluster_invitations,
+                                       cluster_keys,       cluster_state,      cluster_payments, replicas,
+                                       member_health,      replicated_objects, pin_expiries,     pin_claims,
+                                       preparation_leases, idempotency,        transfer_claims,  usage};
+  return !records::table_name(table).empty() && std::ranges::find(excluded, table) == excluded.end();
+}
+
+result<bool> has_counted_change(const records::record_store& store, const records::reader& newest,
+                                const committed& transaction) {
+  change_counter counter{store, newest, transaction};
+  for (const auto& m : transaction.mutations)
+    if (auto counts = counter.counts(m); !counts || *counts)
+      return counts;
+  return false;
+}
+
+} // namespace weir::recovery

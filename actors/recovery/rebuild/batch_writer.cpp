@@ -1,0 +1,42 @@
+#include "actors/recovery/rebuild/batch_writer.hpp"
+
+namespace weir::recovery {
+
+namespace {
+
+constexpr std::size_t full_batch_bytes = 2 << 20;
+
+/// With an overhead, which also bounds the number of mutations in a batch.
+std::size_t batched_size(const mutation& m) {
+  return 64 + m.key.size() + (m.value ? m.value->size() : 0);
+}
+
+} // namespace
+
+status batch_writer::add_row(const mutation& row) {
+  if (size_ + batched_size(row) > full_batch_bytes)
+    WEIR_CHECK(commit());
+  size_ += batched_size(row);
+  rows_.mutations.push_back({row.table, row.key, row.value});
+  return {};
+}
+
+status batch_writer::commit(transaction t) {
+  if (!t.mutations.empty() || !t.events.empty())
+    WEIR_CHECK(store_.commit(std::move(t), time_));
+  return {};
+}
+
+status batch_writer::commit() {
+  measured_ = size_ = 0;
+  WEIR_CHECK(commit(std::exchange(rows_, {})));
+  return commit(std::exchange(batch_, records::transaction_builder{}).take());
+}
+
+status batch_writer::commit_if_full() {
+  for (const auto& mutations = batch_.look().mutations; measured_ < mutations.size(); ++measured_)
+    size_ += batched_size(mutations[measured_]);
+  return size_ < full_batch_bytes ? status{} : commit();
+}
+
+} // namespace weir::recovery

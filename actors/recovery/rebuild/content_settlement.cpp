@@ -1,0 +1,145 @@
+// The recovered node has no bytes, so nothing may wait for packing: a content is in pieces with deals, or it is lost.
+#include "actors/catalog/old_place.hpp"
+#include "actors/catalog/rollup_rules.hpp"
+#include "actors/recovery/format/catalog_hooks.hpp"
+#include "actors/recovery/rebuild/steps.hpp"
+
+#include <algorithm>
+
+namespace weir::recovery {
+
+namespace {
+
+class content_settler {
+public:
+  explicit content_settler(const step_context& c) : c_{c} {}
+
+  status settle(const records::reader& state, const content& before) {
+    if (before.state == content_state::removed)
+      return {};
+    auto after = before;
+    after.local = false;
+    WEIR_TRY(auto places, places_of(state, before.id));
+    if (places.old && !is_stored(places.parts))
+      WEIR_CHECK(undo_repacking(state, after, places));
+    if (after.owner != catalog_owner) {
+      if (!is_complete(places.parts))
+        give_up(after, places.parts);
+      count(after, is_stored(places.parts));
+    } else if (!is_stored(places.parts)) { // the marker of a part that never reached a provider
+      reach(after, content_state::removed, c_.chain.head, c_.chain.time);
+    }
+    c_.writer.batch().put(after, &before);
+    return {};
+  }
+
+  /// The pieces that contents have moved back to.
+  std::set<cid> revived;
+
+private:
+  static bool is_complete(const std::vector<placement>& parts) {
+    return !parts.empty() && parts.size() == parts.front().parts;
+  }
+
+  bool is_stored(const std::vector<placement>& parts) const {
+    return is_complete(parts)
+           && std::ranges::all_of(parts, [this](const placement& at) { return c_.is_stored(at.piece); });
+  }
+
+  /// The new piece never reached a provider, so the old one has to be renewed.
+  status undo_repacking(const records::reader& state, content& moved, content_places& places) {
+    auto& batch = c_.writer.batch();
+    auto back = places.old.value();
+    batch.erase(back);
+    for (const auto& at : places.parts)
+      batch.erase(at);
+    back.part = 0;
+    batch.put(back, static_cast<const placement*>(nullptr));
+    places = {{back}, {}};
+    revived.insert(back.piece);
+    WEIR_TRY(const auto old, state.get<piece>(back.piece));
+    if (moved.encryption == encryption_choice::on && !old.value.encrypted) {
+      moved.encryption = encryption_choice::inherit;
+      if (!std::exchange(has_warned_, true))
+        c_.found.warn("not-reencrypted", "Some contents were being moved into encrypted pieces, and are still in their "
+                                         "plain ones. Restore them and run `weir reencrypt` again.");
+    }
+    return {};
+  }
+
+  /// The pieces that have a part of the content are kept as unknown contents.
+  void give_up(content& lost, const std::vector<placement>& parts) {
+    for (const auto& at : parts) {
+      c_.writer.batch().erase(at);
+      if (!c_.is_stored(at.piece))
+        continue;
+      add_unknown_content(c_, at);
+      c_.found.unknown.push_back({at.piece, 1, {}});
+    }
+    if (lost.state == content_state::failed)
+      return;
+    reach(lost, content_state::failed, c_.chain.head, c_.chain.time);
+    lost.lost = true;
+    lost.problem = {errc::not_found, "The node was lost before the content had a deal that the recovery could find. "
+                                     "Add it again."};
+  }
+
+  void count(const content& settled, bool has_deals) {
+    auto& found = c_.found;
+    if (has_deals && !settled.unverified) {
+      ++found.contents;
+      found.bytes += settled.size;
+    } else if (has_deals) {
+      found.contents += settled.name != settled.cid.text() ? 1 : 0;
+    } else if (settled.use == content_use::promise && ++found.lost_count <= report::max_listed_lost) {
+      found.lost.push_back({settled.id, settled.owner, settled.name});
+    }
+  }
+
+  const step_context& c_;
+  bool has_warned_ = false;
+};
+
+} // namespace
+
+status settle_contents(const step_context& c) {
+  content_settler settler{c};
+  // The unknown contents that the pass adds are settled already, so it does no harm if it meets them.
+  WEIR_CHECK(c.writer.for_each<content>(
+      [&settler](const records::reader& state, const content& record) { return settler.settle(state, record); }));
+  std::map<bucket_id, std::vector<cid>> pieces_of_buckets;
+  WEIR_CHECK(c.writer.change_each<piece>([&](piece& p) {
+    p.local = false;
+    if (p.state == piece_state::retired && settler.revived.contains(p.cid))
+      p.state = piece_state::built;
+    if (c.is_stored(p.cid)) {
+      p.awaits_approval = false;
+      p.problem = {};
+      ++c.found.pieces;
+    }
+    pieces_of_buckets[p.bucket].push_back(p.cid);
+    return true;
+  }));
+  WEIR_CHECK(c.writer.change_each<bucket>([&](bucket& b) {
+    if (b.state == bucket_state::complete)
+      return false;
+    b.problem = {};
+    if (b.ready == bucket_ready::open) {
+      b.size = b.count = 0;
+      b.due_at = no_epoch;
+    } else {
+      b.state = bucket_state::complete;
+      b.complete_at = c.chain.head;
+      b.pieces = pieces_of_buckets[b.id];
+    }
+    return true;
+  }));
+  // The root of a commit was a pin, and went with the disk.
+  return c.writer.change_each<collection>([&c](collection& record) {
+    c.found.entries += record.entries;
+    record.committed = {};
+    return !std::exchange(record.cid, {}).empty();
+  });
+}
+
+} // namespace weir::recovery

@@ -1,0 +1,74 @@
+#include "actors/recovery/rebuild/deal_search.hpp"
+
+namespace weir::recovery {
+
+bool is_live(const chain_deal& d, const sources& chain) {
+  return d.slashed == no_epoch && d.end > chain.head && (d.sector_start != no_epoch || d.start > chain.finalized);
+}
+
+result<bool> deal_search::look_up(const address& key) {
+  asked_clients_.insert(key);
+  const auto id = from_.lookup_id(key);
+  if (!id)
+    return id.error().code == errc::not_found ? result<bool>{false} : id.error();
+  if (clients_.emplace(*id, key).second)
+    unlisted_.emplace(*id, key);
+  return true;
+}
+
+status deal_search::add_seed(const filecoin::key_line& line) {
+  constexpr std::uint32_t gap_limit = 20, max_seed_addresses = 100'000;
+  for (std::uint32_t index = 0; index < used_keys_ + gap_limit; ++index) {
+    if (index == max_seed_addresses)
+      return fail(errc::too_large, "The chain knows too many addresses of this seed.", {}, std::to_string(index));
+    WEIR_TRY(const auto key, line.at(index));
+    WEIR_TRY(const bool exists, look_up(key.address()));
+    if (exists)
+      used_keys_ = index + 1;
+  }
+  return {};
+}
+
+status deal_search::add_client(const address& key) {
+  if (!asked_clients_.contains(key))
+    WEIR_CHECK(look_up(key));
+  return {};
+}
+
+status deal_search::add_deal(deal_id id) {
+  if (deals_.contains(id) || absent_.contains(id))
+    return {};
+  auto found = from_.get_deal(id);
+  if (found)
+    deals_.emplace(id, *std::move(found));
+  else if (found.error().code == errc::not_found)
+    absent_.insert(id);
+  else
+    return found.error();
+  return {};
+}
+
+status deal_search::list_new_clients() {
+  const auto wanted = std::exchange(unlisted_, {});
+  if (wanted.empty() || !from_.list_deals)
+    return {};
+  WEIR_TRY(const auto listed, from_.list_deals(wanted));
+  for (const auto& d : listed)
+    if (wanted.contains(d.client))
+      deals_.insert_or_assign(d.id, d);
+  return {};
+}
+
+result<token_amount> deal_search::unexplained_funds(const address& client_id) const {
+  WEIR_TRY(const auto balance, from_.get_market_balance(client_id));
+  auto rest = balance.locked;
+  for (const auto& [id, d] : deals_) {
+    if (d.client != client_id)
+      continue;
+    const auto unpaid = std::max<epoch_delta>(0, d.end - std::max(d.start, d.last_updated));
+    rest = rest - d.client_collateral - d.price_per_epoch * token_amount{static_cast<std::uint64_t>(unpaid)};
+  }
+  return rest.negative() ? token_amount{} : rest;
+}
+
+} // namespace weir::recovery

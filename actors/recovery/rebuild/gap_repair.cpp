@@ -1,0 +1,101 @@
+// A part has the final values of the rows that changed in its time. Without an earlier part, a row can lack its index
+// entries and the records that it refers to.
+#include "actors/recovery/rebuild/steps.hpp"
+#include "storage/records/content_order.hpp"
+
+namespace weir::recovery {
+
+namespace {
+
+template <class R>
+result<bool> lacks_record(const records::reader& state, const typename records::table_of<R>::key_type& key) {
+  WEIR_TRY(const auto found, state.find<R>(key));
+  return !found.has_value();
+}
+
+status clear_index_table(batch_writer& writer, table_id table) {
+  constexpr std::size_t keys_at_once = 4000;
+  for (std::string after;;) {
+    std::vector<std::string> keys;
+    WEIR_CHECK(writer.state()->scan_raw(table, {{}, after}, [&keys](std::string_view key, std::string_view, revision) {
+      keys.emplace_back(key);
+      return keys.size() < keys_at_once;
+    }));
+    if (keys.empty())
+      return {};
+    for (const auto& key : keys)
+      WEIR_CHECK(writer.add_row({table, key, std::nullopt}));
+    WEIR_CHECK(writer.commit());
+    after = keys.back();
+  }
+}
+
+template <class R>
+status index_again(batch_writer& writer) {
+  return writer.for_each<R>([&writer](const records::reader&, const R& record) -> status {
+    for (auto& [table, key] : records::index_of(record))
+      WEIR_CHECK(writer.add_row({table, std::move(key), std::string{}}));
+    return {};
+  });
+}
+
+status rebuild_indexes(batch_writer& writer) {
+  using enum table_id;
+  for (const auto table : {piece_contents, piece_deals, bucket_contents, cid_contents, content_order, content_entries,
+                           ffs_cid_jobs, ffs_open_jobs, ffs_due})
+    WEIR_CHECK(clear_index_table(writer, table));
+  WEIR_CHECK(index_again<content>(writer));
+  WEIR_CHECK(index_again<placement>(writer));
+  WEIR_CHECK(index_again<deal>(writer));
+  WEIR_CHECK(index_again<collection_entry>(writer));
+  WEIR_CHECK(index_again<ffs::job>(writer));
+  return index_again<ffs::cid_entry>(writer);
+}
+
+result<bool> is_dangling_entry(const records::reader& state, const collection_entry& entry) {
+  WEIR_TRY(const auto found, state.find<content>(entry.content));
+  if (!found || found->value.state == content_state::removed)
+    return true;
+  return lacks_record<collection>(state, entry.collection);
+}
+
+/// Counts the entries again, and restores the row that finds the collection by its name.
+status repair_collection(batch_writer& writer, const records::reader& state, collection repaired) {
+  repaired.entries = repaired.size = 0;
+  const auto count = [&repaired](const records::stored<collection_entry>& entry) {
+    ++repaired.entries;
+    repaired.size += entry.value.size;
+  };
+  WEIR_CHECK(state.each<collection_entry>(count, {records::encode_prefix(repaired.id), {}}));
+  writer.batch().put(repaired);
+  WEIR_TRY(const auto first, writer.state()->find<collection_name>({repaired.owner, repaired.name, ""}));
+  WEIR_TRY(const auto later, state.find<collection_name>({repaired.owner, repaired.name, repaired.id.value}));
+  if (later || (first && first->value.id == repaired.id))
+    return {};
+  writer.batch().put(collection_name{repaired.owner, repaired.name, first ? repaired.id.value : "", repaired.id});
+  return writer.commit();
+}
+
+} // namespace
+
+status repair_gaps(const step_context& c) {
+  auto& writer = c.writer;
+  WEIR_CHECK(rebuild_indexes(writer));
+  WEIR_CHECK(writer.erase_each<placement>([](const records::reader& state, const placement& at) -> result<bool> {
+    WEIR_TRY(const bool lacks_content, lacks_record<content>(state, at.content));
+    return lacks_content ? result<bool>{true} : lacks_record<piece>(state, at.piece);
+  }));
+  WEIR_CHECK(writer.erase_each<deal>([](const records::reader& state, const deal& d) -> result<bool> {
+    WEIR_TRY(const bool lacks_piece, lacks_record<piece>(state, d.piece));
+    return lacks_piece || d.content.value.empty() ? result<bool>{lacks_piece} : lacks_record<content>(state, d.content);
+  }));
+  WEIR_CHECK(writer.erase_each<collection_entry>(is_dangling_entry));
+  WEIR_CHECK(writer.erase_each<collection_name>([](const records::reader& state, const collection_name& name) {
+    return lacks_record<collection>(state, name.id);
+  }));
+  return writer.for_each<collection>([&writer](const records::reader& state, const collection& record) {
+    return repair_collection(writer, state, record);
+  });
+}
+
+} // namespace weir::recovery

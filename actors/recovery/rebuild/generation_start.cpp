@@ -1,0 +1,85 @@
+// Resets the records that refer to the lost machine's disk or journal, and commits the recovery itself.
+#include "actors/cluster/consensus/consensus_records.hpp"
+#include "actors/ffs/options.hpp"
+#include "actors/ipfs/records/tables.hpp"
+#include "actors/queue/job_records.hpp"
+#include "actors/recovery/format/catalog_state.hpp"
+#include "actors/recovery/rebuild/steps.hpp"
+#include "storage/records/facts.hpp"
+
+#include <algorithm>
+
+namespace weir::recovery {
+
+namespace {
+
+/// A folder job would read a missing or empty folder as the deletion of its files, and a data set would be prepared
+/// from whatever is at its path now.
+status pause_folder_readers(const step_context& c) {
+  WEIR_CHECK(c.writer.change_each<queue::queue_job>([&c](queue::queue_job& job) {
+    if (job.settings.kind != "folder" || std::exchange(job.paused, true))
+      return false;
+    c.found.warn("paused-job", "The job " + job.name + " is paused. Resume it when its files are back in "
+                                   + job.settings.source + ".");
+    return true;
+  }));
+  return c.writer.change_each<dataset>([&c](dataset& set) {
+    if (set.state != dataset_state::active)
+      return false;
+    set.state = dataset_state::paused;
+    c.found.warn("paused-dataset", "The data set " + set.name + " was not completely prepared, and is paused.");
+    return true;
+  });
+}
+
+/// Pins had no deals, and neither had the hot copies in the node's own store.
+status forget_pins(batch_writer& writer) {
+  WEIR_CHECK(writer.erase_each<public_root>(
+      [](const records::reader&, const public_root& root) { return root.content.value.empty(); }));
+  return writer.change_each<ffs::cid_entry>([](ffs::cid_entry& entry) {
+    if (!entry.hot.enabled || entry.hot.layer != ffs::own_layer)
+      return false;
+    entry.hot = {};
+    return true;
+  });
+}
+
+/// The new journal has its own revisions.
+status reset_journal_positions(batch_writer& writer) {
+  const auto head = writer.state()->at();
+  WEIR_CHECK(writer.change_each<ffs::webhook>([head](ffs::webhook& hook) {
+    hook.told = head;
+    return true;
+  }));
+  return writer.change_each<queue::queue_job>([head](queue::queue_job& job) {
+    job.seen = head;
+    return true;
+  });
+}
+
+} // namespace
+
+status start_generation(const step_context& c) {
+  WEIR_CHECK(pause_folder_readers(c));
+  WEIR_CHECK(forget_pins(c.writer));
+  WEIR_CHECK(reset_journal_positions(c.writer));
+
+  WEIR_TRY(const auto stored, c.writer.state()->find<archive_settings>(archive_settings::key));
+  auto settings = stored ? stored->value : archive_settings{};
+  if (!stored) { // without the setting, new data must not be less protected than the old
+    settings.encrypt = std::ranges::any_of(
+        c.pieces.all(), [](const auto& entry) { return entry.second.kind == piece_kind::encrypted; });
+    settings.catalog = c.found.newest.exists();
+  }
+  settings.shown_seed = c.pieces.current_keys().seed;
+  c.found.generation = c.found.newest.generation + 1;
+  c.writer.batch()
+      .put(settings)
+      .put(catalog_state{c.found.generation, make_uuid()})
+      .put(cluster::payment_pause{"recovery", c.chain.time})
+      .say(event_kind::payments_paused, "cluster", {}, {records::fact("reason", "recovery")})
+      .say(event_kind::node_recovered, "node", {}, {records::fact("generation", c.found.generation)});
+  return c.writer.commit();
+}
+
+} // namespace weir::recovery

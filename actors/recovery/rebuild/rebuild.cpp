@@ -1,0 +1,212 @@
+#include "actors/recovery/rebuild/rebuild.hpp"
+
+#include "actors/recovery/rebuild/part_replay.hpp"
+#include "actors/recovery/rebuild/part_selection.hpp"
+#include "actors/recovery/rebuild/steps.hpp"
+#include "messages/types/times.hpp"
+#include "storage/filecoin/address_text.hpp"
+#include "storage/records/usage_recount.hpp"
+
+#include <algorithm>
+
+namespace weir::recovery {
+
+namespace {
+
+std::string part_time_text(const catalog_part& part) {
+  return time_text(std::int64_t{part.time.value / 1000});
+}
+
+class node_rebuilder {
+public:
+  node_rebuilder(const sources& from, const rebuild_options& options, std::filesystem::path folder, seed_keys keys)
+      : from_{from}, options_{options}, folder_{std::move(folder)}, search_{from}, pieces_{from, std::move(keys)} {}
+
+  result<rebuilt_node> run(const filecoin::key_line& line) {
+    WEIR_CHECK(find_first_deals(line));
+    // The catalog names further addresses, deals and keys, and those can lead to a newer part.
+    for (bool again = true; again;) {
+      WEIR_CHECK(pieces_.probe(search_));
+      const auto replayed = replay_newest();
+      if (!replayed && !lost_a_part())
+        return replayed.error();
+      WEIR_TRY(again, replayed ? follow_records() : result<bool>{true});
+    }
+    WEIR_CHECK(check_findings());
+    WEIR_CHECK(warn_of_gaps());
+    from_.progress("Adopting the deals");
+    batch_writer writer{*store_, from_.time};
+    const step_context c{from_, search_, pieces_, writer, found_, options_.renew_unknown};
+    if (!plan_.missing.empty())
+      WEIR_CHECK(repair_gaps(c));
+    WEIR_CHECK(adopt_pieces(c));
+    WEIR_CHECK(settle_contents(c));
+    WEIR_CHECK(adopt_deals(c));
+    WEIR_TRY(const auto keys, restore_wallets(c, line));
+    WEIR_CHECK(start_generation(c));
+    warn_of_unreadable_pieces();
+    store_.reset();
+    WEIR_CHECK(records::mark_usage_stale(folder_ / "records")); // rows came in any order
+    found_.fetched_bytes = pieces_.providers().fetched_bytes();
+    return rebuilt_node{std::move(found_), keys};
+  }
+
+private:
+  status find_first_deals(const filecoin::key_line& line) {
+    from_.progress("Looking up the addresses of the seed");
+    WEIR_CHECK(search_.add_seed(line));
+    if (options_.first_deal != deal_id{}) {
+      WEIR_CHECK(search_.add_deal(options_.first_deal));
+      const auto named = search_.deals().find(options_.first_deal);
+      if (named == search_.deals().end() || !is_live(named->second, from_))
+        return fail(errc::not_found, "The chain has no live deal with this id. Check --deal and --chain.",
+                    std::to_string(options_.first_deal.value));
+      WEIR_TRY(const auto client, from_.account_key(named->second.client));
+      WEIR_CHECK(search_.add_client(client));
+    }
+    if (search_.clients().empty())
+      return fail(errc::not_found, "No address of these seed words exists on the chain '" + from_.network
+                                       + "'. Check the words and --chain. If an imported address paid for the deals, "
+                                         "name one of them with --deal.");
+    from_.progress("Listing the deals");
+    return search_.list_new_clients();
+  }
+
+  std::vector<found_part> readable_parts() {
+    std::vector<found_part> parts;
+    for (const auto& [id, p] : pieces_.all())
+      if (p.part.exists())
+        parts.push_back({id, p.part, p.has_current_key, p.deals.front().id});
+    return parts;
+  }
+
+  /// A part that could not be read has left the list, so another round can do without it.
+  bool lost_a_part() { return readable_parts().size() < parts_.size(); }
+
+  status replay_newest() {
+    parts_ = readable_parts();
+    replay_plan plan;
+    found_.newest = {};
+    if (const auto* newest = newest_part(parts_)) {
+      const auto start = *newest;
+      WEIR_TRY(const auto header, pieces_.read_header(pieces_.all().at(start.piece)));
+      for (const auto& earlier : header.earlier)
+        for (const auto id : earlier.deals)
+          WEIR_CHECK(search_.add_deal(id));
+      WEIR_CHECK(pieces_.probe(search_));
+      parts_ = readable_parts();
+      plan = plan_replay(parts_, start, header.earlier);
+      found_.newest = start.part;
+    }
+    const bool is_applied = store_ && plan.pieces == plan_.pieces;
+    plan_ = std::move(plan);
+    if (!is_applied) {
+      store_.reset();
+      WEIR_TRY(store_, replay_parts(from_, pieces_, plan_.pieces, folder_));
+    }
+    return {};
+  }
+
+  /// Returns whether the records have led to new deals or keys.
+  result<bool> follow_records() {
+    const auto state = store_->snapshot();
+    const auto known_deals = search_.deals().size();
+    WEIR_TRY(const auto wallets, state->list<wallet_address>());
+    for (const auto& w : wallets)
+      WEIR_CHECK(search_.add_client(w.value.addr));
+    WEIR_CHECK(search_.list_new_clients());
+    std::vector<deal_id> ids;
+    WEIR_CHECK(state->each<deal>([&ids](const records::stored<deal>& d) {
+      if (is_good(d.value.state) && d.value.id != deal_id{})
+        ids.push_back(d.value.id);
+    }));
+    for (const auto id : ids)
+      WEIR_CHECK(search_.add_deal(id));
+    WEIR_TRY(auto keys, with_retired_keys(*state, pieces_.current_keys()));
+    const bool has_new_keys = pieces_.set_keys(std::move(keys));
+    return has_new_keys || search_.deals().size() > known_deals;
+  }
+
+  status check_findings() {
+    const auto& all = pieces_.all();
+    if (all.empty())
+      return fail(errc::not_found, "The addresses of these seed words have no live deal on the chain '" + from_.network
+                                       + "'. To restore only their funds, start a node and run `weir wallet restore`.");
+    if (found_.newest.exists())
+      return {};
+    // Going on would start a catalog without names, so a part that may only be out of reach stops the recovery.
+    const auto is_hidden = [](const auto& entry) {
+      const auto& p = entry.second;
+      return p.kind == piece_kind::unreadable || (p.kind == piece_kind::encrypted && !p.problem.empty());
+    };
+    if (const auto hidden = std::ranges::find_if(all, is_hidden); hidden != all.end() && !options_.accept_no_catalog)
+      return fail(errc::unreachable, "No catalog was found, and piece " + hidden->first.text()
+                                         + " may have it but cannot be read. " + hidden->second.problem
+                                         + " Try again later, or pass --without-catalog.");
+    if (!from_.list_deals)
+      return fail(errc::not_found, "The piece of this deal has no catalog that opens with these words. Check the "
+                                   "words, name another deal, or add --explorer.");
+    found_.warn("no-catalog", "No catalog was found, so the contents are named by their CIDs.");
+    return {};
+  }
+
+  status warn_of_gaps() {
+    found_.parts = plan_.pieces.size();
+    for (const auto& missing : plan_.missing) {
+      found_.missing_parts.push_back(missing.piece);
+      found_.warn("missing-part", "The part of the catalog in piece " + missing.piece.text()
+                                      + " cannot be read. It has "
+                                      + (missing.part.is_base() ? "the records" : "the changes") + " up to "
+                                      + part_time_text(missing.part)
+                                      + ": names from that time can be missing, and what was removed can be back.");
+    }
+    const auto* newest = newest_part(parts_);
+    if (const auto* fork = newest != nullptr ? find_fork(parts_, *newest) : nullptr)
+      found_.warn("fork", "The catalog has a second history, written at " + part_time_text(fork->part)
+                              + " by another node or after a restore. It was not applied. To recover that one, pass "
+                                "--deal "
+                              + std::to_string(fork->first_deal.value) + ".");
+    if (!from_.list_deals)
+      found_.warn("single-deal", "The recovery started from one deal, so newer parts of the catalog may exist. Deals "
+                                 "that the catalog does not name were not found, and would be bought again. If you "
+                                 "can, repeat it with --explorer or with a chain node that lists the market's deals.");
+    for (const auto& [id, key] : search_.clients()) {
+      WEIR_TRY(const auto unexplained, search_.unexplained_funds(id));
+      if (!unexplained.zero())
+        found_.warn("missing-deals", "The market has locked " + unexplained.fil() + " of " + filecoin::to_text(key)
+                                         + " for deals that were not found. The list of deals is incomplete, or the "
+                                           "old node still runs. Repeat the recovery before you resume payments.");
+    }
+    return {};
+  }
+
+  void warn_of_unreadable_pieces() {
+    const auto count = std::ranges::count_if(found_.unknown, [](const auto& p) { return !p.problem.empty(); });
+    if (count > 0)
+      found_.warn("unreadable-pieces",
+                  "Pieces that the catalog does not know could not be read: " + std::to_string(count)
+                      + ". They can hold a newer catalog, and contents that are listed as lost. If their deals are "
+                        "not active yet or their providers are down, repeat the recovery later.");
+  }
+
+  const sources& from_;
+  const rebuild_options& options_;
+  std::filesystem::path folder_;
+  deal_search search_;
+  remote_pieces pieces_;
+  std::vector<found_part> parts_;
+  replay_plan plan_;
+  std::unique_ptr<records::record_store> store_;
+  report found_;
+};
+
+} // namespace
+
+result<rebuilt_node> rebuild(const std::string& words, const sources& from, const rebuild_options& options,
+                             const std::filesystem::path& folder) {
+  WEIR_TRY(const auto line, filecoin::key_line::of(words));
+  WEIR_TRY(auto keys, keys_from_words(words));
+  return node_rebuilder{from, options, folder, std::move(keys)}.run(line);
+}
+
+} // namespace weir::recovery

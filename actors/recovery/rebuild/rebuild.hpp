@@ -1,0 +1,31 @@
+#pragma once
+// Rebuilds the records of a lost node from its seed words, the chain and the catalog that providers hold
+// (docs/backup-and-recovery.md). It blocks, downloads no file data and sends nothing to the chain.
+#include "actors/recovery/rebuild/report.hpp"
+#include "actors/recovery/rebuild/sources.hpp"
+
+#include <filesystem>
+
+namespace weir::recovery {
+
+struct rebuild_options {
+  deal_id first_deal{};           ///< a deal of a piece that carries a part; 0 if there is none
+  bool renew_unknown = false;     ///< unknown contents keep as many copies as they have
+  bool accept_no_catalog = false; ///< go on although an unreadable piece may have the only catalog
+};
+
+struct rebuilt_node {
+  report found;
+  std::uint32_t keys = 0; ///< the number of keys to derive from the seed
+};
+
+/// The subfolders of a data folder that `rebuild` writes.
+inline constexpr const char* rebuilt_folders[] = {"datasets", "ipns", "records"};
+
+/// Writes `rebuilt_folders` below `folder`, and replaces those of an earlier call.
+/// errc::malformed for words that are no seed phrase; errc::not_found if the chain has no deal of theirs;
+/// errc::unreachable if no piece can be read; errc::wrong_network, errc::data_too_new and the errors of `from`.
+result<rebuilt_node> rebuild(const std::string& words, const sources& from, const rebuild_options& options,
+                             const std::filesystem::path& folder);
+
+} // namespace weir::recovery

@@ -1,0 +1,184 @@
+#include "actors/recovery/rebuild/remote_pieces.hpp"
+
+#include "actors/recovery/rebuild/deal_search.hpp"
+#include "storage/encrypted/piece_reader.hpp"
+#include "storage/pieces/commp.hpp"
+
+#include <algorithm>
+
+namespace weir::recovery {
+
+namespace {
+
+result<bytes> fetch_piece_front(const encrypted::range_reader& outer, const remote_piece& p) {
+  bytes front(std::min(encrypted::max_front_size(p.padded_size), p.unpadded_size()));
+  WEIR_CHECK(outer(0, front));
+  return front;
+}
+
+const encrypted::attachment_entry* catalog_entry_of(const remote_piece& p) {
+  const auto& entries = p.directory.entries;
+  const auto found =
+      std::ranges::find(entries, encrypted::attachment_kind::catalog, &encrypted::attachment_entry::kind);
+  return found == entries.end() ? nullptr : &*found;
+}
+
+} // namespace
+
+bool remote_pieces::set_keys(std::vector<seed_keys> keys) {
+  if (keys.size() <= keys_.size())
+    return false;
+  keys_ = std::move(keys);
+  return true;
+}
+
+status remote_pieces::probe(const deal_search& search) {
+  for (auto& [id, p] : pieces_)
+    p.deals.clear();
+  for (const auto& [id, d] : search.deals()) {
+    if (!is_live(d, from_) || !valid_piece_size(d.padded_size))
+      continue;
+    WEIR_CHECK(providers_.add(d.provider));
+    auto& p = pieces_.try_emplace(d.piece, remote_piece{d.piece, d.padded_size}).first->second;
+    if (d.padded_size == p.padded_size)
+      p.deals.push_back(d);
+  }
+  std::size_t number = 0;
+  for (auto& [id, p] : pieces_) {
+    ++number;
+    const bool is_settled = p.part.exists() || (p.kind == piece_kind::encrypted && p.problem.empty());
+    const bool keys_may_help = p.kind != piece_kind::plain && p.tried_keys < keys_.size();
+    if (is_settled || (p.tried_deals == p.deals.size() && !keys_may_help))
+      continue;
+    from_.progress("Reading piece " + std::to_string(number) + " of " + std::to_string(pieces_.size()));
+    WEIR_CHECK(probe_piece(p));
+  }
+  return {};
+}
+
+status remote_pieces::probe_piece(remote_piece& p) {
+  p.tried_deals = p.deals.size();
+  p.tried_keys = keys_.size();
+  p.kind = piece_kind::unreadable;
+  std::set<std::string> labels;
+  for (const auto& d : p.deals)
+    if (p.kind != piece_kind::encrypted && labels.insert(d.label).second)
+      read_front(p, cid::parse(d.label).value_or({}));
+  if (p.kind != piece_kind::encrypted)
+    return {};
+  const auto plain = open_plain(p);
+  const auto directory = plain ? encrypted::read_directory(*plain, p.envelope.plain_size) : plain.error();
+  p.problem = directory || directory.error().code == errc::not_found ? "" : directory.error().message;
+  p.directory = directory.value_or({p.envelope.plain_size, {}});
+  const auto* entry = catalog_entry_of(p);
+  if (entry == nullptr)
+    return {};
+  const auto header = read_header(p);
+  if (!header)
+    return header.error().code == errc::unreachable ? status{} : header.error();
+  if (!header->network.empty() && header->network != from_.network)
+    return fail(errc::wrong_network, "The catalog belongs to another network than the chain node.", from_.network,
+                header->network);
+  p.part = header->part;
+  p.part.size = entry->size;
+  return {};
+}
+
+/// A provider could hide a part of the catalog by sending any other bytes, so a piece counts as plain only if its
+/// front has the label, and after every provider was asked.
+void remote_pieces::read_front(remote_piece& p, const cid& label) {
+  if (p.root.empty())
+    p.root = label;
+  if (label.empty() || label.codec() != codec::dag_pb) {
+    p.kind = piece_kind::plain;
+    return;
+  }
+  for (const auto& id : providers_.ranked(p.deals)) {
+    if (p.kind != piece_kind::unreadable && providers_.is_down(id))
+      continue;
+    const auto front = fetch_piece_front(providers_.reader(id, p.id), p);
+    auto why = front ? error{errc::none} : front.error();
+    for (std::size_t i = 0; front && i < keys_.size() && (i == 0 || why.code == errc::forbidden); ++i) {
+      const auto opened = encrypted::piece_reader::open(*front, {&keys_[i].pieces, 1}, label);
+      if (opened) {
+        p.kind = piece_kind::encrypted;
+        p.root = label;
+        p.seed = keys_[i].seed;
+        p.envelope = opened->envelope();
+        return;
+      }
+      why = opened.error();
+    }
+    if (front && why.code == errc::forbidden) {
+      p.kind = piece_kind::foreign;
+      p.problem = "It is encrypted with the key of another seed.";
+    } else if (front && why.code == errc::unsupported && !std::ranges::search(*front, label.data()).empty()) {
+      p.kind = p.kind == piece_kind::unreadable ? piece_kind::plain : p.kind;
+    } else if (auto blamed = providers_.blame(id, why); p.kind == piece_kind::unreadable) {
+      p.problem = std::move(blamed.message);
+    }
+  }
+}
+
+result<encrypted::range_reader> remote_pieces::open_plain(const remote_piece& p) {
+  const auto keys = std::ranges::find(keys_, p.seed, &seed_keys::seed);
+  auto why = fail(errc::unreachable, "The piece has no provider.");
+  for (const auto& first : providers_.ranked(p.deals)) {
+    const auto front = fetch_piece_front(providers_.reader(first, p.id), p);
+    const auto opened = front ? encrypted::piece_reader::open(*front, {&keys->pieces, 1}, p.root) : front.error();
+    if (!opened) {
+      why = providers_.blame(first, opened.error());
+      continue;
+    }
+    return encrypted::range_reader{[this, &p, reader = *opened](std::uint64_t offset, std::span<std::uint8_t> out) {
+      status outcome;
+      for (const auto& id : providers_.ranked(p.deals)) {
+        outcome = reader.plain_reader(providers_.reader(id, p.id))(offset, out);
+        if (outcome)
+          break;
+        outcome = providers_.blame(id, outcome.error());
+      }
+      return outcome;
+    }};
+  }
+  return why;
+}
+
+status remote_pieces::read_with(const remote_piece& p, std::span<const seed_keys> keys, const part_visitor& visitor) {
+  std::vector<age::identity> identities;
+  for (const auto& each : keys)
+    identities.push_back(each.catalog);
+  WEIR_TRY(const auto plain, open_plain(p));
+  const auto produce = [&](const byte_sink& out) {
+    return encrypted::read_attachment(plain, *catalog_entry_of(p), out);
+  };
+  return read_part(produce, identities, visitor);
+}
+
+status remote_pieces::read(remote_piece& p, const part_visitor& visitor) {
+  auto outcome = read_with(p, std::span{keys_}.first(1), visitor);
+  p.has_current_key = outcome || outcome.error().code != errc::forbidden;
+  if (!p.has_current_key && keys_.size() > 1)
+    outcome = read_with(p, std::span{keys_}.subspan(1), visitor);
+  const auto code = outcome ? errc::none : outcome.error().code;
+  if (code != errc::unreachable && code != errc::forbidden && code != errc::corrupt && code != errc::malformed)
+    return outcome;
+  p.part = {};
+  p.problem = "Its part of the catalog cannot be read: " + outcome.error().message;
+  return fail(errc::unreachable, p.problem, p.id.text());
+}
+
+result<part_header> remote_pieces::read_header(remote_piece& p) {
+  std::optional<part_header> found;
+  part_visitor visitor;
+  visitor.header = [&found](const part_header& header) -> status {
+    found = header;
+    return fail(errc::cancelled);
+  };
+  const auto outcome = read(p, visitor);
+  if (found)
+    return *std::move(found);
+  return outcome ? fail(errc::internal, "A part of the catalog has no header.") : outcome.error();
+}
+
+} // namespace weir::recovery

@@ -1,0 +1,70 @@
+#pragma once
+// The pieces that have live deals, and what can be read of them by range. Paying for a piece proves nothing about it:
+// an encrypted piece counts only if it opens with a key of the seed and matches its deal's label, and a part of the
+// catalog only if it opens with the catalog's own key.
+#include "actors/encryption/archive_keys.hpp"
+#include "actors/recovery/format/part_format.hpp"
+#include "actors/recovery/rebuild/deal_search.hpp"
+#include "actors/recovery/rebuild/provider_pool.hpp"
+#include "storage/encrypted/attachments.hpp"
+
+namespace weir::recovery {
+
+enum class piece_kind : std::uint8_t {
+  unreadable, ///< no provider has sent a valid front
+  plain,
+  encrypted,
+  foreign, ///< encrypted for another key
+};
+
+struct remote_piece {
+  cid id;
+  std::uint64_t padded_size = 0;
+  std::vector<chain_deal> deals{}; ///< live, in the order of their ids
+  piece_kind kind = piece_kind::unreadable;
+  cid root{};            ///< the label; empty if that is no CID
+  std::string problem{}; ///< the last failure to read the piece or its part
+
+  // Of an encrypted piece.
+  std::string seed{};
+  encrypted::envelope envelope{};
+  encrypted::attachment_directory directory{};
+  catalog_part part{};          ///< does not exist if the piece has none, or if it cannot be read
+  bool has_current_key = false; ///< the part opens with the key of the words, and not only with a replaced seed's
+
+  std::size_t tried_deals = 0, tried_keys = 0;
+
+  std::uint64_t unpadded_size() const { return padded_size / 128 * 127; }
+};
+
+class remote_pieces {
+public:
+  remote_pieces(const sources& from, seed_keys current) : from_{from}, providers_{from}, keys_{std::move(current)} {}
+
+  /// `keys` begins with those of the words. Returns whether there are more than before.
+  bool set_keys(std::vector<seed_keys> keys);
+  const seed_keys& current_keys() const { return keys_.front(); }
+
+  /// Reads the front and the part's header of each piece that is new, or that new deals or keys may open.
+  status probe(const deal_search& search);
+  /// Streams the piece's part. errc::unreachable if no provider has it intact; the piece then counts as without one.
+  status read(remote_piece& p, const part_visitor& visitor);
+  result<part_header> read_header(remote_piece& p);
+  /// The verified plain CAR of an encrypted piece. Each range comes from the first provider that has it intact.
+  result<encrypted::range_reader> open_plain(const remote_piece& p);
+
+  std::map<cid, remote_piece>& all() { return pieces_; }
+  provider_pool& providers() { return providers_; }
+
+private:
+  status probe_piece(remote_piece& p);
+  void read_front(remote_piece& p, const cid& label);
+  status read_with(const remote_piece& p, std::span<const seed_keys> keys, const part_visitor& visitor);
+
+  const sources& from_;
+  provider_pool providers_;
+  std::vector<seed_keys> keys_;
+  std::map<cid, remote_piece> pieces_;
+};
+
+} // namespace weir::recovery

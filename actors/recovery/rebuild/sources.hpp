@@ -1,0 +1,33 @@
+#pragma once
+// What a recovery reads from outside: the chain and the providers. Every function blocks, and has done its own retries.
+#include "messages/actors/chain.hpp"
+#include "messages/actors/fetch.hpp"
+
+#include <functional>
+#include <map>
+
+namespace weir::recovery {
+
+/// The key address of each client, by its id address.
+using client_keys = std::map<address, address>;
+
+struct sources {
+  std::string network;
+  epoch head = no_epoch, finalized = no_epoch;
+  unix_ms time;
+
+  /// These three are errc::not_found for what the chain does not have.
+  std::function<result<address>(const address&)> lookup_id;
+  std::function<result<std::uint64_t>(const address&)> next_nonce;
+  std::function<result<chain_deal>(deal_id)> get_deal;
+
+  std::function<result<address>(const address& id)> account_key;
+  std::function<result<market_balance>(const address&)> get_market_balance;
+  std::function<result<miner_info>(const address&)> get_miner;
+  /// The deals of these clients. Null if the recovery starts from one deal and has no way to list others.
+  std::function<result<std::vector<chain_deal>>(const client_keys&)> list_deals;
+  std::function<result<bytes>(const fetch_range&)> fetch;
+  std::function<void(const std::string&)> progress;
+};
+
+} // namespace weir::recovery

@@ -1,0 +1,38 @@
+#pragma once
+// The steps that turn the replayed records of the lost node into those of a node that has no bytes yet. The chain
+// outranks the catalog. They run in the order of this file.
+#include "actors/recovery/rebuild/batch_writer.hpp"
+#include "actors/recovery/rebuild/remote_pieces.hpp"
+#include "actors/recovery/rebuild/report.hpp"
+
+namespace weir::recovery {
+
+struct step_context {
+  const sources& chain;
+  const deal_search& search;
+  remote_pieces& pieces;
+  batch_writer& writer;
+  report& found;
+  bool renew_unknown = false;
+
+  /// A provider has the piece under a live deal.
+  bool is_stored(const cid& piece_id) const { return pieces.all().contains(piece_id); }
+};
+
+/// After a missing part: builds the indexes again, and removes the records that refer to missing ones.
+status repair_gaps(const step_context& c);
+/// Records the pieces that the catalog lacks, and places contents in them.
+status adopt_pieces(const step_context& c);
+/// Marks everything as offloaded, takes what had no deal out of its bucket, and lists it as lost.
+status settle_contents(const step_context& c);
+/// Brings the catalog's deals up to date, adds those that only the chain has, and derives the states of the contents.
+status adopt_deals(const step_context& c);
+/// Returns the number of keys to derive from the seed.
+result<std::uint32_t> restore_wallets(const step_context& c, const filecoin::key_line& line);
+/// Resets what depended on the lost machine, starts the next generation and pauses the payments.
+status start_generation(const step_context& c);
+
+/// Adds a content of the operator that is named by its CID, and lies at `at`.
+void add_unknown_content(const step_context& c, placement at);
+
+} // namespace weir::recovery

@@ -1,0 +1,64 @@
+#pragma once
+// The settings of encryption and of the catalog, and what the record of an encrypted piece holds.
+#include "messages/types/bytes.hpp"
+#include "messages/types/ids.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+namespace weir {
+
+/// Whether data goes into encrypted pieces. The nearest choice other than `inherit` applies, in this order: the
+/// content's, its collection's, its bucket's, the node's.
+enum class encryption_choice : std::uint8_t { inherit, on, off };
+
+constexpr encryption_choice first_choice(encryption_choice nearer, encryption_choice farther) {
+  return nearer != encryption_choice::inherit ? nearer : farther;
+}
+
+/// What the node was started with. A setting that is not given keeps its stored value.
+struct archive_options {
+  std::optional<bool> encrypt{};
+  std::optional<bool> catalog{};
+  epoch_delta catalog_interval = 0; ///< until changes that no piece has carried get their own; 0: not given
+};
+
+/// What is needed, besides the keys, to generate an encrypted piece again and to read ranges of it. It holds no secret.
+struct piece_cipher {
+  std::string seed;            ///< id of the seed whose identity opens the piece
+  std::uint64_t pack_size = 0; ///< of the plain CAR with its attachments, which is the local file
+  bytes header{}, nonce{};     ///< of the age file
+
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("seed", s.seed);
+    v("packSize", s.pack_size);
+    v("header", s.header);
+    v("nonce", s.nonce);
+  }
+};
+
+/// Identifies a part of the catalog: the changes of the shared records after revision `after`, up to `through`.
+struct catalog_part {
+  std::uint64_t generation = 0; ///< 0: there is no part. The first is 1, and each recovery starts another
+  std::string lineage;          ///< random for each generation: two values in one generation are a fork
+  revision after{};             ///< 0 for a base, which has all records
+  revision through{};
+  unix_ms time{};         ///< when the state at `through` was read
+  std::uint64_t size = 0; ///< bytes in the piece
+
+  bool exists() const { return generation != 0; }
+  bool is_base() const { return after.value == 0; }
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("generation", s.generation);
+    v("lineage", s.lineage);
+    v("after", s.after);
+    v("through", s.through);
+    v("time", s.time);
+    v("size", s.size);
+  }
+};
+
+} // namespace weir

@@ -1,0 +1,20 @@
+#pragma once
+// Sends bytes that are generated on the blocking pool, such as the outer CAR of an encrypted piece. It supports HEAD,
+// Range and ETag like a file, and holds one part of 1 MiB at a time.
+#include "adapters/http/exchange.hpp"
+#include "node/operations/core/services.hpp"
+
+namespace weir::api {
+
+struct generated_download {
+  std::string type;
+  std::string etag; ///< with its quotes
+  std::uint64_t size = 0;
+  std::function<result<bytes>(std::uint64_t offset, std::size_t length)> generate;
+  loop::file_observer observer; ///< may be null
+};
+
+/// An error in the first part gets its own status. A later one cuts the connection.
+void send_generated(services& node, const http::exchange_ptr& x, generated_download what);
+
+} // namespace weir::api

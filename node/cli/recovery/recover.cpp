@@ -1,0 +1,128 @@
+#include "node/cli/recovery/recover.hpp"
+
+#include "messages/types/units.hpp"
+#include "node/cli/commands/api_command.hpp"
+#include "node/cli/commands/node_log.hpp"
+#include "node/cli/interrupt.hpp"
+#include "node/cli/recovery/recovery_report.hpp"
+#include "node/cli/secret_input.hpp"
+#include "node/runtime/open_files.hpp"
+#include "node/runtime/recovery/node_recovery.hpp"
+#include "node/runtime/startup/first_start.hpp"
+#include "storage/support/file.hpp"
+
+#include <csignal>
+#include <cstdlib>
+
+namespace weir::cli {
+
+namespace {
+
+/// Shows each stage, and within a stage a line every two seconds. A stage is known by its first words.
+class recovery_progress {
+public:
+  explicit recovery_progress(context& c) : c_{&c} {}
+
+  void operator()(const std::string& text) {
+    const auto now = std::chrono::steady_clock::now();
+    auto stage = text.substr(0, text.find(' ', text.find(' ') + 1));
+    if (stage == stage_ && now - shown_ < std::chrono::seconds{2})
+      return;
+    stage_ = std::move(stage);
+    shown_ = now;
+    c_->note(text);
+  }
+
+private:
+  context* c_;
+  std::string stage_;
+  std::chrono::steady_clock::time_point shown_;
+};
+
+status read_recovery_options(const parsed& given, recovery::recovery_request& request) {
+  if (!given.has("chain") || (!given.has("data") && !given.has("dry-run")))
+    return fail(errc::usage, "A recovery needs --chain URL, and --data DIR or --dry-run.");
+  for (const char* name : {"data", "chain", "chain-token-file", "chain-rate"})
+    if (given.has(name))
+      WEIR_CHECK(apply_setting(request.node, name, given.get(name)));
+  request.node.private_providers = given.has("private-providers");
+  auto& explorer = request.listing.explorer = given.get("explorer");
+  if (given.has("explorer") && !explorer.starts_with("http://") && !explorer.starts_with("https://"))
+    return fail(errc::usage, "--explorer must be an http or https URL.");
+  while (explorer.ends_with('/'))
+    explorer.pop_back();
+  if (given.has("deal")) {
+    request.options.first_deal = deal_id{parse_number(given.get("deal")).value_or(0)};
+    if (request.options.first_deal == deal_id{})
+      return fail(errc::usage, "--deal must be the number of a deal on chain.", given.get("deal"));
+    request.listing.is_enabled = false;
+  }
+  request.options.renew_unknown = given.has("renew-unknown");
+  request.options.accept_no_catalog = given.has("without-catalog");
+  return {};
+}
+
+/// The records have credentials, so their folder is private and is removed on every way out.
+result<recovery::report> rehearse_in_temporary_folder(const recovery::recovery_request& request) {
+  std::error_code code;
+  auto scratch = (std::filesystem::temp_directory_path(code) / "weir-recover-XXXXXX").string();
+  if (code || ::mkdtemp(scratch.data()) == nullptr)
+    return os_error(code ? code.value() : errno, "No temporary folder can be created (check TMPDIR)", scratch);
+  const auto remove_scratch = [&scratch] {
+    std::error_code ignored;
+    std::filesystem::remove_all(scratch, ignored);
+  };
+  const when_interrupted cleanup{remove_scratch};
+  auto found = recovery::rehearse_recovery(request, scratch);
+  remove_scratch();
+  return found;
+}
+
+result<int> run_recovery(context& c) {
+  recovery::recovery_request request;
+  WEIR_CHECK(read_recovery_options(c.given(), request));
+  WEIR_TRY(request.passphrase, wallet_secret(c.given().get("wallet-key-file")));
+  WEIR_TRY(request.words.words, read_secret_text("-", "seed words"));
+  request.progress = recovery_progress{c};
+  std::signal(SIGPIPE, SIG_IGN);
+  allow_open_files();
+  log_to_stderr("error");
+  const bool is_rehearsal = c.given().has("dry-run");
+  WEIR_TRY(const auto found, is_rehearsal ? rehearse_in_temporary_folder(request) : recovery::recover_node(request));
+  c.json() ? c.object(recovery_json(found)) : print_recovery(c, found);
+  if (!found.unknown.empty() && !request.options.renew_unknown)
+    c.note("The unknown contents may have been removed on purpose, so they are not renewed. To keep all of them, "
+           "repeat the recovery with --renew-unknown. To keep one, run `weir api contents.change ID --copies N`.");
+  c.note(is_rehearsal ? "This was a rehearsal. Nothing was changed."
+                      : "Start the node on this folder. Its data is offloaded, and is read from the providers. Nothing "
+                        "is repaired or renewed until you run `weir resume`.");
+  return 0;
+}
+
+} // namespace
+
+std::vector<command> recovery_commands() {
+  return {
+      {"recover",
+       "Rebuild a lost node from the seed words on standard input, the chain and the catalog.",
+       "--data ~/new --chain http://127.0.0.1:1234/rpc/v1 < words",
+       run_recovery,
+       {{"data", "DIR", "the new data folder"},
+        {"chain", "URL", "the JSON-RPC of a Lotus node or gateway; required"},
+        {"explorer", "URL", "list the deals with this chain explorer, such as https://filfox.info; a gateway needs it"},
+        {"deal", "ID", "start from this deal of a piece with a catalog; without --explorer, newer deals are not found"},
+        {"dry-run", "", "report what would be recovered, and change nothing"},
+        {"renew-unknown", "", "also renew the contents that the catalog does not know"},
+        {"without-catalog", "", "go on if no catalog is found, although some pieces cannot be read"},
+        {"chain-token-file", "FILE", "as for `weir node`"},
+        {"chain-rate", "NUMBER", "as for `weir node`"},
+        {"private-providers", "", "as for `weir node`"},
+        {"wallet-key-file", "FILE", "as for `weir node`"}}},
+      api_command("resume", "cluster.resume", "",
+                  as_line("payments are allowed",
+                          "The old node must never run again. Providers can still publish its signed proposals for "
+                          "three days after it stopped; this node does not adopt those, and buys such copies again.")),
+  };
+}
+
+} // namespace weir::cli

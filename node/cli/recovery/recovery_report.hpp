@@ -1,0 +1,12 @@
+#pragma once
+// Shows what a recovery has found.
+#include "actors/recovery/rebuild/report.hpp"
+#include "node/cli/context.hpp"
+
+namespace weir::cli {
+
+std::string recovery_json(const recovery::report& found);
+/// Lists only the first items of each kind.
+void print_recovery(context& c, const recovery::report& found);
+
+} // namespace weir::cli

@@ -1,0 +1,117 @@
+#include "node/operations/node/catalog_status.hpp"
+
+#include "actors/cluster/consensus/consensus_records.hpp"
+#include "actors/recovery/catalog/catalog_review.hpp"
+#include "messages/types/times.hpp"
+#include "storage/filecoin/address_text.hpp"
+
+namespace weir::api {
+
+namespace {
+
+using recovery::catalog_review;
+
+bool is_catalog_up_to_date(const catalog_review& r) {
+  return !r.pending_since && !r.retrievable.empty() && !r.current.empty() && r.retrievable.back().is_current
+         && r.retrievable.back().part.through >= r.current.back().part.through;
+}
+
+recovery_check check_catalog(const catalog_review& r) {
+  recovery_check check{"catalog", "warning", "Nothing is recoverable from the seed words yet.", {}};
+  if (!r.retrievable.empty())
+    check.detail = "Recoverable as of " + time_text(r.retrievable.back().part.time.value / 1000) + ".";
+  if (!r.settings.catalog) {
+    check.detail = r.retrievable.empty() ? "The catalog is off, so the seed words do not recover names or settings."
+                                         : "The catalog is off. " + check.detail;
+    check.fix = "Start the node once with --catalog.";
+  } else if (r.waiting_for.any()) {
+    check.fix = r.waiting_for.message;
+  } else if (r.retrievable.empty()) {
+    check.fix = r.current.empty() && !r.has_waiting_marker
+                    ? "Add data and let its bucket be packed. The catalog follows within --catalog-interval."
+                    : "Wait until a deal of the catalog's piece is active and has passed a retrieval check.";
+  } else {
+    check.status = "ok";
+    check.detail +=
+        is_catalog_up_to_date(r) ? " No name or setting has changed since." : " Later changes are not recoverable yet.";
+  }
+  return check;
+}
+
+recovery_check check_seed_words(const catalog_review& r) {
+  if (r.survey.seed.empty())
+    return {"seed-words", "warning", "The node has no seed yet.", "Run `weir wallet new`."};
+  if (r.settings.shown_seed != r.survey.seed)
+    return {"seed-words", "warning", "There is no record that the seed words were ever shown.",
+            "Run `weir wallet seed show --yes`, and keep the words away from this machine."};
+  return {"seed-words", "ok", "The seed words were shown or entered.", {}};
+}
+
+recovery_check check_paying_address(const catalog_review& r) {
+  if (r.survey.payer.empty())
+    return {"payer", "skipped", "The node has no wallet.", {}};
+  const auto name = filecoin::to_text(r.survey.payer);
+  if (!r.survey.is_payer_from_seed)
+    return {"payer", "warning",
+            "The paying address " + name + " does not derive from the seed, so the words do not find its deals.",
+            "Create an address with `weir wallet new`, fund it, and select it with `weir wallet default`."};
+  return {"payer", "ok", "The paying address " + name + " derives from the seed.", {}};
+}
+
+catalog_view view_of_catalog(const catalog_review& r) {
+  catalog_view view;
+  view.enabled = r.settings.catalog;
+  if (!r.retrievable.empty())
+    view.recoverable_as_of = r.retrievable.back().part.time;
+  view.up_to_date = is_catalog_up_to_date(r);
+  view.interval = r.settings.catalog_interval;
+  for (const auto& p : r.retrievable)
+    view.pieces.push_back(p.piece);
+  view.checks = {check_catalog(r), check_seed_words(r), check_paying_address(r)};
+  return view;
+}
+
+} // namespace
+
+void recovery_check::describe(schema::builder& f) {
+  f.named("RecoveryCheck");
+  f("name", name).one_of("catalog seed-words payer payments");
+  f("status", status).one_of("ok warning skipped");
+  f("detail", detail);
+  f("fix", fix, "Empty unless the status is `warning`.");
+}
+
+void catalog_view::describe(schema::builder& f) {
+  f.named("CatalogStatus");
+  f("enabled", enabled);
+  f("recoverableAsOf", recoverable_as_of,
+    "The time of the newest records that retrievable parts hold. Null if there are none. Data without active deals is "
+    "not recoverable.");
+  f("upToDate", up_to_date, "No content, name, owner, credential or setting has changed since then.");
+  f("interval", interval, "Epochs until changes that no piece has carried get their own.");
+  f("pieces", pieces, "The pieces that carry those parts, from the base on.");
+  f("checks", checks);
+}
+
+task<catalog_view> read_catalog_status(const context& c, const no_request&) {
+  const auto& actors = c.node->actors;
+  return c.run_blocking(
+      pool_lane::read,
+      [store = c.node->commits.records, archive = actors.archive,
+       stopping = actors.stopping]() -> result<catalog_view> {
+        WEIR_TRY(const auto review, recovery::review_catalog(*store, *archive, *stopping));
+        auto view = view_of_catalog(review);
+        WEIR_TRY(const auto pause, store->snapshot()->find<cluster::payment_pause>(cluster::payment_pause::key));
+        if (pause)
+          view.checks.push_back({"payments", "warning", "Payments are paused, so nothing is repaired or renewed.",
+                                 "Make sure that the old node is off, and run `weir resume`."});
+        return view;
+      });
+}
+
+operation catalog_status_operation() {
+  return define<read_catalog_status>("catalog.status", "GET /catalog", allow::admin,
+                                     "Show as of when the seed words would recover the node, and what is in the way.");
+}
+
+} // namespace weir::api

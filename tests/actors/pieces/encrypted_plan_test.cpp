@@ -1,0 +1,107 @@
+#include "actors/pieces/encrypted_plan.hpp"
+
+#include "storage/car/car_header.hpp"
+#include "storage/encrypted/attachments.hpp"
+#include "storage/encrypted/block_offsets.hpp"
+#include "storage/encrypted/piece_writer.hpp"
+#include "storage/hash/block_cid.hpp"
+
+#include <gtest/gtest.h>
+
+namespace weir::test {
+namespace {
+
+content_blocks blocks_to_encrypt(const std::string& name, std::uint64_t size, std::uint64_t block_size = 1 << 20) {
+  content_blocks c{content_id{name}, {}, {}};
+  for (std::uint64_t at = 0; at < size; at += block_size)
+    c.blocks.push_back({*cid_of({}, as_bytes(name + "/" + std::to_string(at))), std::min(block_size, size - at)});
+  c.root = c.blocks[0].id;
+  return c;
+}
+
+/// The padded size of the piece, from the attachment as it is really encoded.
+std::uint64_t encrypted_size_of(const planned_piece& plan) {
+  EXPECT_EQ(plan.size(), 1U);
+  std::vector<encrypted::block_offset> offsets;
+  std::uint64_t end = car_header(plan[0].roots()).size();
+  for (const auto& b : plan[0].blocks) {
+    end += car_frame_size(b.id, b.size);
+    offsets.push_back({b.id, end - b.size, b.size});
+  }
+  EXPECT_EQ(end, plan[0].car_size);
+  const auto attached = encrypted::attachment_frames_size(encrypted::encode_block_offsets(offsets)->size());
+  return *encrypted::planned_size(end + attached + encrypted::directory_frame_size);
+}
+
+TEST(encrypted_plan, nine_tenths_of_a_piece_fit_it) {
+  for (unsigned bits = 14; bits <= 35; bits += 3) {
+    const auto size = std::uint64_t{1} << bits;
+    const auto plan =
+        plan_encrypted_pieces({blocks_to_encrypt("a", size / 10 * 6), blocks_to_encrypt("b", size / 10 * 3)}, {});
+    ASSERT_EQ(plan->size(), 1U) << bits;
+    EXPECT_EQ(encrypted_size_of(plan->front()), size) << bits;
+  }
+}
+
+TEST(encrypted_plan, no_piece_exceeds_the_largest_size_and_no_block_is_left_out) {
+  const piece_options options{.max_piece = 64 << 10};
+  for (std::uint64_t block_size = 100; block_size < 60'000; block_size = block_size * 9 / 8) {
+    const auto large = blocks_to_encrypt("large", 200'000, block_size);
+    const auto plan = plan_encrypted_pieces({blocks_to_encrypt("small", 50), large}, options);
+    ASSERT_TRUE(plan) << block_size;
+    std::size_t blocks = 0;
+    std::uint32_t next_part = 0;
+    for (const auto& each : *plan) {
+      EXPECT_LE(encrypted_size_of(each), options.max_piece) << block_size;
+      blocks += each[0].blocks.size();
+      for (const auto& part : each[0].contents)
+        if (part.content == large.content) {
+          EXPECT_EQ(part.part, next_part++);
+        }
+    }
+    EXPECT_EQ(blocks, large.blocks.size() + 1);
+    EXPECT_EQ(plan->back()[0].contents.back().parts, next_part);
+  }
+}
+
+TEST(encrypted_plan, the_same_bytes_are_in_a_piece_once) {
+  auto twin = blocks_to_encrypt("a", 3000, 1000), overlapping = blocks_to_encrypt("c", 1000);
+  twin.content = content_id{"b"};
+  overlapping.blocks.push_back(twin.blocks[1]);
+  const auto plan = plan_encrypted_pieces({blocks_to_encrypt("a", 3000, 1000), overlapping, twin}, {});
+  ASSERT_EQ(plan->size(), 1U);
+  const auto& car = plan->front()[0];
+  EXPECT_EQ(car.contents.size(), 3U);
+  EXPECT_EQ(car.roots().size(), 2U);
+  EXPECT_EQ(car.blocks.size(), 4U);
+}
+
+TEST(encrypted_plan, a_header_stays_within_what_a_reader_accepts) {
+  std::vector<content_blocks> contents;
+  for (int i = 0; i < 30'000; ++i)
+    contents.push_back(blocks_to_encrypt(std::to_string(i), 10));
+  const auto plan = plan_encrypted_pieces(std::move(contents), {});
+  ASSERT_EQ(plan->size(), 2U);
+  EXPECT_GT(plan->front()[0].contents.size(), 16'384U);
+  EXPECT_LE(car_header(plan->front()[0].roots()).size(), max_car_header);
+}
+
+TEST(encrypted_plan, a_little_over_a_large_piece_becomes_two_pieces) {
+  const auto plan =
+      plan_encrypted_pieces({blocks_to_encrypt("film", 2000ULL << 20), blocks_to_encrypt("photos", 300 << 20)}, {});
+  ASSERT_EQ(plan->size(), 2U);
+  EXPECT_EQ(encrypted_size_of(plan->front()) + encrypted_size_of(plan->back()), 2560ULL << 20);
+}
+
+TEST(encrypted_plan, a_block_that_fits_only_a_plain_piece_is_refused) {
+  const piece_options options{.max_piece = 64 << 10};
+  const std::vector contents{blocks_to_encrypt("fits", 1000), blocks_to_encrypt("tight", 64'800)};
+  EXPECT_TRUE(too_large_of(contents, options).empty());
+  const auto refused = too_large_to_encrypt(contents, options);
+  ASSERT_EQ(refused.size(), 1U);
+  EXPECT_EQ(refused[0].content.value, "tight");
+  EXPECT_EQ(plan_encrypted_pieces(contents, options).error().code, errc::too_large);
+}
+
+} // namespace
+} // namespace weir::test
