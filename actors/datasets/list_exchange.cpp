@@ -185,11 +185,14 @@ status mirror_lists(const domain& d, const std::filesystem::path& folder) {
   status all; // a list that is missing does not hold up other data sets
   for (const auto& [set, written] : state->list<dataset>().value_or({}))
     if (set.state == dataset_state::completed)
-      for (const auto& g : generations_of(*state, set.id).value_or({}))
-        if (const auto fetched = fetch_list(d, folder, set.id, g.value.manifest); !fetched) {
+      for (const auto& [g, revision] : generations_of(*state, set.id).value_or({})) {
+        if (const auto fetched = fetch_list(d, folder, set.id, g.manifest); !fetched) {
           all = fetched;
           break;
         }
+        if (g.plan != g.manifest) // the manifest replaces the plan
+          std::filesystem::remove(list_path(folder / set.id, g.plan), code);
+      }
   return all;
 }
 

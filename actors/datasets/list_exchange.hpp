@@ -20,7 +20,7 @@ status replace_list(const domain& d, const std::filesystem::path& folder, const 
                     const cid& list);
 /// errc::unreachable if fewer than --ack-replicas members have it then, although more are up.
 status share_list(const domain& d, const std::filesystem::path& folder, const std::string& dataset_id, const cid& list);
-/// Fetches the manifests of all completed data sets, and deletes the lists of removed ones.
+/// Fetches the manifests of all completed data sets, and deletes their plans and the lists of removed data sets.
 status mirror_lists(const domain& d, const std::filesystem::path& folder);
 
 /// Answers the other members' calls of these functions.

@@ -83,6 +83,11 @@ def a_car_has_a_holder_from_its_first_transaction(folder):
         check(any(reader.id in names for names in holders(leader, "piece")), "no member holds the CAR")
 
 
+def has_only_manifests(cluster, count):
+    lists = [{path.name for path in member.folder.glob("datasets/*/*.list")} for member in cluster.members]
+    return all(names == lists[0] for names in lists) and len(lists[0]) == count
+
+
 def any_member_exports_checks_and_repairs_a_data_set(folder):
     with Cluster(folder, 0, "--replication", "2") as cluster:
         site = Site(cluster, 3)
@@ -91,13 +96,14 @@ def any_member_exports_checks_and_repairs_a_data_set(folder):
         weir(site.api, "prep", "start", "--name", "survey", "--path", site.source, "--deal-size", "1MiB", "--watch")
         eventually(lambda: all(len(names) == 2 for names in holders(site, "piece")), "two copies of each CAR")
         cars = list(site.api.everything("/api/v1/datasets/survey/generations"))
+        eventually(lambda: has_only_manifests(cluster, len(cars)), "every member to keep one file list for each CAR")
         for member in cluster.members:
             weir(member.api, "prep", "export", "survey", "--for-deals", "-o", folder / f"export-{member.name}")
             check(len(list((folder / f"export-{member.name}").glob("*.car"))) > len(cars), f"{member.name} exported too few")
 
         status = next(s for s in site.api.everything("/api/v1/cluster/status") if s["cid"] == cars[0]["pieceCid"])
         member = next(m for m in cluster.members if m.id == status["holders"][0])
-        file_list = eventually(lambda: next(member.folder.glob("datasets/*/*.list"), None), "a file list")
+        file_list = min(member.folder.glob("datasets/*/*.list"))
         intact = file_list.read_bytes()
         file_list.chmod(0o600)
         file_list.write_bytes(intact[:-3] + bytes([intact[-3] ^ 1]) + intact[-2:])
