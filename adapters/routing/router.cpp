@@ -100,11 +100,9 @@ struct router::core {
         });
       };
       ask_all<std::size_t>(network, ask, [finish, is_partial](const result<std::vector<std::size_t>>& counts) {
-        announced total;
+        announced total{0, *is_partial};
         for (const auto count : counts.value_or({}))
           total.peers += static_cast<std::uint32_t>(count);
-        if (counts && *is_partial)
-          return finish(partial_announcement(total.peers));
         counts ? finish(total) : finish(counts.error());
       });
     });

@@ -33,25 +33,17 @@ struct find_peer {
 
 /// Announces this node as a provider of `cid`, or publishes `record` if `cid` is empty.
 /// errc::precondition if there is nowhere to announce it, errc::unreachable if no peer or router accepted it.
-/// It also fails, with `partial_announcement`, if the node uses the public DHT and only others accepted it.
 struct announce {
   weir::cid cid;
   ipns_record record;
 };
 struct announced {
   std::uint32_t peers = 0; ///< DHT peers and HTTP routers that accepted it
+  bool is_partial = false; ///< the node uses the public DHT, and only others accepted it
 };
 
-inline error partial_announcement(std::uint32_t peers) {
-  return fail(errc::unreachable, "No peer of the public DHT accepted the announcement, only other peers or routers.",
-              std::to_string(peers));
-}
-/// The peers and routers that accepted an announcement, also if it was partial.
-inline std::uint32_t accepted_by(const result<announced>& outcome) {
-  if (outcome)
-    return outcome->peers;
-  const bool is_partial = outcome.error().message == partial_announcement(0).message;
-  return is_partial ? static_cast<std::uint32_t>(std::stoul(outcome.error().value)) : 0;
+inline error partial_announcement() {
+  return fail(errc::unreachable, "No peer of the public DHT accepted the announcement, only other peers or routers.");
 }
 
 /// Returns the newest valid record of an IPNS name. errc::not_found, errc::invalid_argument. Without `use_cache` it

@@ -137,12 +137,12 @@ private:
     result<announced> sent = announced{};
     if (what) {
       WEIR_AWAIT_RESULT(sent, ask(request_timeout, router_, *what));
-      failures_ = sent || accepted_by(sent) > 0 ? 0 : failures_ + 1;
+      failures_ = sent ? 0 : failures_ + 1;
     }
-    if (sent)
+    if (sent && !sent->is_partial)
       failed_.erase(item);
     else
-      on_failure(item, sent.error().message);
+      on_failure(item, (sent ? partial_announcement() : sent.error()).message);
     co_return nothing{};
   }
 

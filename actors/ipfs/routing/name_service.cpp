@@ -155,7 +155,7 @@ private:
     crash_point("name.stored");
     WEIR_AWAIT_RESULT(const auto sent, ask(request_timeout, parts_.router, announce{{}, record}));
     auto view = name_view::of(record);
-    view.peers = accepted_by(sent);
+    view.peers = sent ? sent->peers : 0;
     co_return view;
   }
 

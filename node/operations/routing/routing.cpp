@@ -77,13 +77,21 @@ struct provided_view : routing::announced {
   void describe(schema::builder& f) { f("peers", peers, "The DHT peers that accepted the announcement."); }
 };
 
+task<provided_view> announce_root(const context& c, cid root) {
+  const routing::announce request{std::move(root), {}};
+  WEIR_AWAIT(const auto sent, c.node->routing->ask(c, request));
+  if (sent.is_partial)
+    co_return routing::partial_announcement();
+  co_return provided_view{sent};
+}
+
 task<provided_view> provide(const context& c, const provide_request& q) {
   if (!c.node->routing->parts.announces_roots)
     return fail(errc::precondition, "This node has no DHT. Start it with --swarm, and without --dht off.");
   WEIR_TRY(const auto declarations, find_public_roots(*c.newest(), q.cid));
   if (declarations.empty())
     return fail(errc::precondition, "Only a public root can be announced. Add or pin it with --public.", q.cid.text());
-  return c.node->routing->ask(c, routing::announce{q.cid, {}}).map(as_view<provided_view>{});
+  return announce_root(c, q.cid);
 }
 
 operations table() {

@@ -20,9 +20,7 @@ struct root_announcer : ipfs_fixture {
                 if (!has_peers || announced_roots.size() >= max_announcements)
                   return to_caf(fail(errc::unreachable));
                 announced_roots.push_back(q.cid);
-                if (q.cid == refused_in_public)
-                  return to_caf(routing::partial_announcement(1));
-                return routing::announced{1};
+                return routing::announced{1, q.cid == refused_in_public};
               },
               [](const routing::watch_joins&) {}};
     });
