@@ -60,9 +60,9 @@ bool path_filter::skip(const std::string& inside, bool is_folder) {
 void path_filter::report(context& c) const {
   if (excluded_.count > 0 && !c.given().has("quiet"))
     c.note("Excluded " + counted(excluded_.count, "path") + ": " + excluded_.text());
-  if (secret_.count > 0)
-    c.note("warning: deals are public and cannot be withdrawn, and these paths may hold secrets: " + secret_.text()
-           + ". Leave them out with --exclude, or run `weir rm` before the bucket is packed.");
+  if (secret_.count > 0 && !c.given().has("encrypt"))
+    c.note("warning: unless encrypted, deals are public and cannot be withdrawn, and these paths may hold secrets: "
+           + secret_.text() + ". Leave them out with --exclude, or run `weir rm` before the bucket is packed.");
 }
 
 } // namespace weir::cli

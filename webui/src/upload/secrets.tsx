@@ -3,7 +3,7 @@ import { signal } from '@preact/signals'
 import { shown } from '../words/shown'
 import type { Parcel } from './walk'
 
-export const dealsArePublic = 'Deals are public: anyone can fetch the data from a provider. Encrypt secrets first.'
+export const dealsArePublic = 'Deals are public: anyone can fetch the data from a provider, unless the node encrypts it.'
 
 // The patterns of node/cli/commands/path_filter.cpp.
 const secretName = /^(\.(git|env(\..*)?|ssh|gnupg|aws|netrc)|id_(rsa|dsa|ecdsa|ed25519)|.*\.(pem|key|p12|pfx|kdbx))$/
@@ -26,7 +26,7 @@ export function SecretWarning() {
   if (paths.length === 0) return null
   return (
     <div class="problem" role="alert">
-      <b>Deals are public and cannot be withdrawn, and these paths may hold secrets.</b>
+      <b>Unless encrypted, deals are public and cannot be withdrawn, and these paths may hold secrets.</b>
       <p>{paths.slice(0, maxNamed).map((path) => shown(path)).join(', ')}{paths.length > maxNamed && ` and ${paths.length - maxNamed} more`}</p>
       <p>Cancel the upload, or remove the files before their bucket is packed.</p>
       <button type="button" class="text" onClick={() => (secretPaths.value = [])}>Dismiss</button>

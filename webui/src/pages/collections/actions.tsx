@@ -81,7 +81,7 @@ export function askShare(entry: Located): void {
   ask(
     <FormDialog title={`Share ${titleOf([entry])}`} verb="Create link" run={run}>
       <Select label="The link expires after" name="expires" options={[['7d', '7 days'], ['1h', '1 hour'], ['1d', '1 day'], ['30d', '30 days'], ['365d', '1 year']]} />
-      <p class="quiet">The link does not reveal the file's CID, and does not offer the file to IPFS peers. Its deals are public in any case.</p>
+      <p class="quiet">The link does not reveal the file's CID, and does not offer the file to IPFS peers. Its deals are public unless they are encrypted.</p>
     </FormDialog>,
   )
 }

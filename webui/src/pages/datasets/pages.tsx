@@ -149,7 +149,7 @@ function One({ id }: { id: string }) {
               ['Deal size', <Bytes n={set.dealSize} />],
               ['Skipped', set.skipped ? <Command line={weir('prep skipped', [set.name])} /> : 'Nothing'],
               ['Index', set.index ? <Cid cid={set.index} href={link('dag', set.index)} /> : 'Not written yet'],
-              ['IPNS name', set.ipns ? <Cid cid={set.ipns} /> : set.public ? 'Not published yet' : 'None, because the data set is not published. Its deals are public in any case.'],
+              ['IPNS name', set.ipns ? <Cid cid={set.ipns} /> : set.public ? 'Not published yet' : 'None, because the data set is not published. Its deals are public unless they are encrypted.'],
             ]} />
           </section>
           {set.index && <FileBrowser key={set.index} set={set} />}
