@@ -1,4 +1,5 @@
 // Planning of the deal maker: from a piece to committed intents.
+#include "actors/cluster/consensus/consensus_records.hpp"
 #include "actors/deals/maker/maker_state.hpp"
 #include "actors/deals/records/needs.hpp"
 #include "actors/holdings/quota.hpp"
@@ -87,6 +88,10 @@ void maker_state::look(const promise_key& key) {
 }
 
 void maker_state::ask_wallet(plan_ptr p) {
+  // A plan that waited for the end of a pause would have old start epochs, and miss the deals adopted meanwhile.
+  if (const auto pause = d.look()->find<cluster::payment_pause>(cluster::payment_pause::key); pause && *pause)
+    return wait_with(p->key, fail(errc::precondition, "Payments are paused since the " + (*pause)->value.reason
+                                                          + ", so no deal is made until you run `weir resume`."));
   if (!p->terms.client.empty()) {
     p->client = p->terms.client;
     take_turn(p);
