@@ -1,68 +1,16 @@
 #!/usr/bin/env python3
 """`weir recover` with wrong input, bad providers, missing parts and interruptions: an error or a report, never wrong data."""
-import contextlib
 import pathlib
 import random
-from collections.abc import Iterator
-from typing import Any
+import re
 
 from cluster_fixture import Cluster, eventually
-from harness import CRASHED, Api, check, run_tests, weir
+from harness import CRASHED, check, run_tests, weir, write_tree
 from recovery import (ARCHIVE_OPTIONS, advance_to, are_deals_settled, await_catalog, lose, market_deals, provider_files,
-                      providers_by_piece, recover, refusal, run_recover, seed_words, start_recovered, warnings)
+                      providers_by_piece, recover, refusal, run_recover, start_recovered, warnings)
+from recovery_archive import archive, piece_of
 
 OTHER_WORDS = " ".join(["abandon"] * 23 + ["art"])
-
-
-class Archive:
-    """A funded node on a standalone devnet. Each file is stored in a bucket of its own."""
-
-    def __init__(self, cluster: Cluster) -> None:
-        self.cluster, self.files = cluster, {}
-        cluster.members.append(cluster.node("old").restart())
-        cluster.control.post("/devnet/fund", {"address": self.api.post("/api/v1/wallets", {"name": "default"})["addr"],
-                                              "amount": "1000FIL"})
-        self.words = seed_words(self.api)
-
-    @property
-    def api(self) -> Api:
-        return self.cluster.members[0].api
-
-    def store(self, *names: str, data: bytes = b"", size: int = 140_000) -> list[dict[str, Any]]:
-        self.api.post("/api/v1/buckets", {"name": names[0], "maxCount": len(names)})
-        ids = []
-        for name in names:
-            self.files[name] = data or random.Random(name).randbytes(size)
-            ids.append(self.api.upload(name, {"": self.files[name]}, bucket=names[0])["id"])
-        eventually(lambda: all(self.content(each)["state"] == "active" for each in ids), f"the deals of {names}")
-        return [self.content(each) for each in ids]
-
-    def content(self, content_id: str) -> dict[str, Any]:
-        return self.api.get(f"/api/v1/contents/{content_id}")
-
-    def named(self) -> dict[str, dict[str, Any]]:
-        return {c["name"]: c for c in self.api.everything("/api/v1/contents") if c["state"] != "removed"}
-
-    def read(self, name: str) -> bytes:
-        return self.api.request("GET", f"/api/v1/contents/{self.named()[name]['id']}/data/", raw=True)
-
-    def check_files(self, *names: str) -> None:
-        for name in names or self.files:
-            check(self.read(name) == self.files[name], f"{name} differs")
-
-    def enable_archive(self) -> None:
-        self.cluster.members[0].arguments += ARCHIVE_OPTIONS
-        self.cluster.members[0].restart()
-
-
-@contextlib.contextmanager
-def archive(folder: pathlib.Path, *options: str) -> Iterator[Archive]:
-    with Cluster(folder, 0, *options) as cluster:
-        yield Archive(cluster)
-
-
-def piece_of(content: dict[str, Any]) -> str:
-    return content["pieces"][0]
 
 
 def flip_bits(path: pathlib.Path, start: int) -> None:
@@ -76,9 +24,12 @@ def flip_bits(path: pathlib.Path, start: int) -> None:
 def wrong_input_is_refused_and_a_recovery_can_be_repeated(folder: pathlib.Path) -> None:
     with archive(folder, *ARCHIVE_OPTIONS) as a:
         cluster, new = a.cluster, folder / "new"
+        (folder / "tmp").mkdir()
         a.store("first")
         await_catalog(cluster, a.api, a.words, "mark")
         check("in use" in refusal(cluster, a.words, "--data", folder / "old"), "the folder of a running node was taken")
+        recover(cluster, a.words, "--dry-run", "--data", new, TMPDIR=str(folder / "tmp"))
+        check(not new.exists() and not any((folder / "tmp").iterdir()), "a rehearsal left something")
         cluster.members[0].stop()
         check("new folder" in refusal(cluster, a.words, "--data", folder / "old"), "the folder of a stopped node was taken")
         lose(cluster)
@@ -123,6 +74,9 @@ def bad_providers_give_another_provider_or_an_error(folder: pathlib.Path) -> Non
         for piece in pieces:
             flip_bits(provider_files(cluster, piece)[0], 100)
         check("cannot be read" in refusal(cluster, a.words, "--data", folder / "new"), "damaged pieces were accepted")
+        report = recover(cluster, a.words, "--data", folder / "new", "--without-catalog")
+        check(warnings(report) == {"no-catalog", "unreadable-pieces"} and report["deals"] == expected["deals"], str(report))
+        check({unknown["piece"] for unknown in report["unknownPieces"]} == set(pieces), str(report))
 
 
 def a_missing_part_leaves_the_rest(folder: pathlib.Path) -> None:
@@ -161,6 +115,10 @@ def pieces_without_a_catalog_are_renewed_only_after_confirmation(folder: pathlib
         lose(cluster)
         report = recover(cluster, a.words, "--data", folder / "new")
         check(warnings(report) == {"no-catalog"} and sorted(p["contents"] for p in report["unknownPieces"]) == [1, 2], str(report))
+        recover(cluster, a.words, "--data", folder / "confirmed", "--renew-unknown")
+        start_recovered(cluster, "confirmed")
+        check([(c["copies"], c["state"]) for c in a.named().values()] == [(6, "active")] * 3, str(a.named()))
+        lose(cluster)
         start_recovered(cluster, "new")
         found = a.named()[kept["cid"]]
         weir(a.api, "restore", found["id"])
@@ -225,6 +183,42 @@ def one_deal_is_enough_and_a_fork_is_reported(folder: pathlib.Path) -> None:
             return len(market_deals(cluster)) > before and "fork" in warnings(recover(cluster, a.words, "--dry-run"))
         eventually(is_forked, "the warning of the fork")
 
+        old.kill()
+        lose(cluster)
+        fork, = (warning["message"] for warning in recover(cluster, a.words, "--data", folder / "main")["warnings"]
+                 if warning["code"] == "fork")
+        recover(cluster, a.words, "--data", folder / "fork", "--deal", re.search(r"--deal (\d+)", fork)[1])
+        for name, wanted in (("main", "on the new node"), ("fork", "on the old node")):
+            start_recovered(cluster, name)
+            found = {each["name"] for each in a.api.everything("/api/v1/collections")}
+            check(found == {"mark", "second mark", wanted}, f"{name} has {found}")
+            a.check_files()
+            lose(cluster)
+
+
+def missing_files_are_reported_and_a_removed_key_stays_removed(folder: pathlib.Path) -> None:
+    write_tree(folder / "source", {"a": b"a" * 1000})
+    with archive(folder, "--reference-root", str(folder / "source")) as a:
+        cluster, old = a.cluster, a.cluster.members[0]
+        keys = {label: weir(a.api, "name", "key", "new", label)[0]["name"] for label in ("kept", "missing", "removed")}
+        weir(a.api, "prep", "start", "--name", "survey", "--path", folder / "source", "--deal-size", "1MiB", "--watch")
+        for number in range(150):  # a base that the increments do not outgrow
+            a.api.post("/api/v1/collections", {"name": random.Random(number).randbytes(30).hex()})
+        old.stop()
+        for path in (old.folder / f"ipns/{keys['missing']}.key", *old.folder.glob("datasets/*/*.list")):
+            path.unlink()
+        old.arguments += ARCHIVE_OPTIONS
+        old.restart()
+        await_catalog(cluster, a.api, a.words, "mark")
+        weir(a.api, "name", "key", "rm", "removed")
+        await_catalog(cluster, a.api, a.words, "second mark")
+        lose(cluster)
+        report = recover(cluster, a.words, "--data", folder / "new")
+        said = {warning["code"]: warning["message"] for warning in report["warnings"]}
+        check(set(said) == {"missing-ipns-key", "missing-file-list"} and report["parts"] > 1, str(report))
+        check("'missing'" in said["missing-ipns-key"] and "survey" in said["missing-file-list"], str(said))
+        check([path.stem for path in (folder / "new/ipns").iterdir()] == [keys["kept"]], "the files of the keys differ")
+
 
 def new_words_recover_what_an_older_seed_encrypted(folder: pathlib.Path) -> None:
     with archive(folder, *ARCHIVE_OPTIONS) as a:
@@ -248,4 +242,4 @@ if __name__ == "__main__":
     run_tests([wrong_input_is_refused_and_a_recovery_can_be_repeated, bad_providers_give_another_provider_or_an_error,
                a_missing_part_leaves_the_rest, pieces_without_a_catalog_are_renewed_only_after_confirmation,
                data_without_a_deal_is_lost_and_a_copy_of_a_part_is_only_data, one_deal_is_enough_and_a_fork_is_reported,
-               new_words_recover_what_an_older_seed_encrypted])
+               missing_files_are_reported_and_a_removed_key_stays_removed, new_words_recover_what_an_older_seed_encrypted])

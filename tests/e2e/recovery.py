@@ -25,8 +25,8 @@ def run_recover(cluster: Cluster, words: str, *options: object, **environment: s
                           timeout=DEADLINE, env=dict(os.environ, **environment), check=False)
 
 
-def recover(cluster: Cluster, words: str, *options: object) -> Json:
-    done = run_recover(cluster, words, *options)
+def recover(cluster: Cluster, words: str, *options: object, **environment: str) -> Json:
+    done = run_recover(cluster, words, *options, **environment)
     check(done.returncode == 0, f"the recovery ended with {done.returncode}: {done.stderr}")
     return json.loads(done.stdout)
 

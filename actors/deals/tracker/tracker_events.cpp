@@ -1,5 +1,6 @@
 // How the deal tracker reads the market's events, and remembers across a restart how far it came.
 #include "actors/deals/tracker/tracker_state.hpp"
+#include "actors/deals/tracker/unrecorded_deals.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/varint.hpp"
 
@@ -30,14 +31,23 @@ std::vector<epoch> read_epochs(const domain& d, const char* key, std::int64_t of
 
 } // namespace
 
+/// The row has no second epoch, so nothing counts as read for a deal that has no id yet.
+status read_events_after(records::record_store& store, epoch from) {
+  std::string value;
+  put_varint(value, static_cast<std::uint64_t>(from.value + 1));
+  const records::local_mutation row{cursor_table, cursor_key, std::move(value)};
+  return store.local_write({&row, 1}, records::durability::synced);
+}
+
 /// Goes on where the last run ended. For a deal of unknown fate the past is read again: this chain node may have more.
 void tracker_state::start_cursor() {
   auto saved = read_epochs(d, cursor_key, 1);
   bool complete = saved.size() == 2;
-  if (!complete)
+  if (saved.empty())
     saved = read_epochs(d, gapless_cursor_key, 0);
   auto from = saved.empty() ? now - 1 : std::min(now - 1, saved[0]);
   forget_late(from);
+  begin_adoption(from);
   if (complete && std::none_of(deals.begin(), deals.end(), [](auto& x) { return x.second.fate_unknown; })) {
     cursor.emplace(from, saved[1]);
     return;
@@ -80,7 +90,8 @@ void tracker_state::read_events() {
   }
   if (deals.empty()) {
     cursor->skip(now - 1);
-  } else if (awaiting_ids.empty() && cursor->can_request(now) && now - cursor->read_until() > epochs_per_day) {
+  } else if (awaiting_ids.empty() && cursor->read_until() >= adopt_until && cursor->can_request(now)
+             && now - cursor->read_until() > epochs_per_day) {
     cursor->skip(now - noticeable_gap); // the deals themselves say what became of them
     mark_due(true, false);
   }
@@ -153,7 +164,7 @@ void tracker_state::on_events(const std::vector<market_event>& events) {
           due.mark(uuid);
         }
       }
-    } else if (e.what == market_event::kind::published && may_be_ours(e)) {
+    } else if (e.what == market_event::kind::published && (may_be_ours(e) || may_be_unrecorded(e))) {
       candidates.try_emplace(e.id, candidate{address::from_id(e.provider), e.message, e.height});
     }
   }

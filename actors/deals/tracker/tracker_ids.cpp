@@ -44,7 +44,13 @@ void tracker_state::check_candidates() {
     self->request(parts.chain, tracker_timeout, chain::get_deal{id})
         .then(
             [this, id = id, message = c.message](const chain_deal& theirs) {
-              match(theirs, message, [this, id](const result<bool>& ours) { checked(id, ours.ok()); });
+              const auto done = [this, id](const result<bool>& ours) { checked(id, ours.ok()); };
+              match(theirs, message, [this, id, theirs, done](const result<bool>& ours) {
+                if (ours && !*ours && candidates.at(id).seen_at <= adopt_until)
+                  adopt_unrecorded(theirs, done);
+                else
+                  done(ours);
+              });
             },
             [this, id = id](const caf::error& e) {
               // The node that answers may be behind the one that had the event.

@@ -81,6 +81,13 @@ struct tracker_state {
   void note_delay(const deal_uuid& uuid, const provider_deal_status& s);
   void on_provider_status(const deal_uuid& uuid, const provider_deal_status& s);
 
+  // deals that a lost node has signed: tracker_adoption.cpp
+  void begin_adoption(epoch read_until);
+  bool may_be_unrecorded(const market_event& e) const;
+  /// The wallet address with this f0 address, if it has paid for a followed deal; otherwise empty.
+  address payer_of(const address& client_id) const;
+  void adopt_unrecorded(const chain_deal& theirs, const match_done& done);
+
   // deals without an id: tracker_fate.cpp
   void mark_undecided();
   void decide_without_id(const deal& x);
@@ -112,6 +119,7 @@ struct tracker_state {
   bool in_work = false;
   std::optional<event_cursor> cursor; ///< from the first head on
   epoch saved_until = no_epoch;       ///< where a restart goes on
+  epoch adopt_until = no_epoch;       ///< deals without a record that are published until then are adopted
   bool resolving_client = false, events_failing = false;
   std::map<deal_id, candidate> candidates;
   std::size_t open_candidates = 0;

@@ -1,7 +1,9 @@
 // The recovered node has no bytes, so nothing may wait for packing: a content is in pieces with deals, or it is lost.
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/rollup_rules.hpp"
+#include "actors/deals/rollup.hpp"
 #include "actors/recovery/format/catalog_hooks.hpp"
+#include "actors/recovery/rebuild/deal_adoption.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
 
 #include <algorithm>
@@ -100,6 +102,18 @@ private:
   bool has_warned_ = false;
 };
 
+status roll_up_piece(const step_context& c, const cid& id) {
+  constexpr std::size_t contents_at_once = 2000;
+  content_id after;
+  do {
+    WEIR_TRY(auto t, roll_up(*c.writer.state(), id, c.chain.head, c.chain.time, contents_at_once, after));
+    auto changes = t.take();
+    changes.events.clear(); // these things happened on the lost node
+    WEIR_CHECK(c.writer.commit(std::move(changes)));
+  } while (!after.value.empty());
+  return {};
+}
+
 } // namespace
 
 status settle_contents(const step_context& c) {
@@ -140,6 +154,14 @@ status settle_contents(const step_context& c) {
     record.committed = {};
     return !std::exchange(record.cid, {}).empty();
   });
+}
+
+status settle_deals(const step_context& c) {
+  const bool is_listing_complete =
+      c.chain.list_deals && std::ranges::count(c.found.warnings, "missing-deals", &warning::code) == 0;
+  WEIR_TRY(const auto adopted, adopt_deals(c.chain, c.search, is_listing_complete, c.pieces.providers(), c.writer));
+  c.found.deals = adopted.recorded;
+  return c.writer.for_each<piece>([&c](const records::reader&, const piece& p) { return roll_up_piece(c, p.cid); });
 }
 
 } // namespace weir::recovery

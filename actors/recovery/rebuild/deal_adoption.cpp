@@ -1,12 +1,11 @@
 // Every live deal on chain gets exactly one record, which counts for the promise that paid for it. Otherwise the deal
 // maker would buy that copy again.
+#include "actors/recovery/rebuild/deal_adoption.hpp"
+
 #include "actors/catalog/rollup_rules.hpp"
-#include "actors/deals/records/deal_records.hpp"
-#include "actors/deals/records/plan.hpp"
 #include "actors/deals/records/provider_rules.hpp"
-#include "actors/deals/rollup.hpp"
 #include "actors/deals/tracker/judge.hpp"
-#include "actors/recovery/rebuild/steps.hpp"
+#include "actors/deals/tracker/unrecorded_deals.hpp"
 
 #include <algorithm>
 
@@ -24,7 +23,7 @@ void take_chain_state(const sources& chain, const chain_deal& theirs, deal& ours
   reach(ours, judged.state, chain.head, chain.time);
 }
 
-/// A deal of the catalog that the chain does not have.
+/// A recorded deal that the chain does not have.
 void settle_absent_deal(const sources& chain, bool is_listing_complete, deal& ours) {
   const auto end_as = [&](deal_state state, problem why) {
     ours.problem = std::move(why);
@@ -41,153 +40,134 @@ void settle_absent_deal(const sources& chain, bool is_listing_complete, deal& ou
     reach(ours, deal_state::proposed, chain.head, chain.time);
 }
 
-/// The content with its own terms that the deal was made for, or null if it belongs to the piece's promise.
-const content* promise_of_deal(const deal& made, const piece& p, const std::vector<content>& own,
-                               const std::vector<deal>& others) {
-  const auto rank = [&](const content* c) {
-    const auto counted = deals_for(c != nullptr ? c->id : content_id{}, others);
-    const bool has_payer = c != nullptr && !c->terms.client.empty();
-    const auto copies = c == nullptr ? p.copies : c->state == content_state::removed ? 0 : c->copies;
-    const auto same_term = std::ranges::count_if(counted, [&](const deal& d) {
-      return is_good(d.state) && std::abs(d.start - made.start) < (made.end - made.start) / 2;
-    });
-    const int payer = !has_payer ? 1 : c->terms.client == made.client ? 0 : 2;
-    return std::tuple{payer == 2, same_term >= copies, copies == 0, payer, c == nullptr};
-  };
-  const content* best = nullptr;
-  for (const auto& c : own)
-    if (rank(&c) < rank(best))
-      best = &c;
-  return best;
+bool has_record(const std::vector<deal>& known, const chain_deal& theirs) {
+  return std::ranges::any_of(known, [&](const deal& d) { return d.id == theirs.id && is_good(d.state); });
 }
 
-deal record_of_chain_deal(const step_context& c, const chain_deal& theirs) {
-  const auto client = c.search.clients().find(theirs.client);
-  deal made;
-  made.uuid = deal_uuid{make_uuid()};
-  made.piece = theirs.piece;
-  made.padded_size = theirs.padded_size;
-  made.imported = client == c.search.clients().end();
-  made.client = made.imported ? theirs.client : client->second;
-  made.provider = theirs.provider;
-  made.label = theirs.label;
-  made.verified = theirs.verified;
-  made.start = theirs.start;
-  made.end = theirs.end;
-  made.price_per_epoch = theirs.price_per_epoch;
-  made.provider_collateral = theirs.provider_collateral;
-  made.client_collateral = theirs.client_collateral;
-  made.replaceable = !made.imported;
-  // The chain does not say when it was proposed, and the budget counts it from then.
-  made.created_at = std::max(epoch{0}, std::min(c.chain.head, theirs.start - deal_policy{}.start_delay));
-  made.created = unix_ms{c.chain.time.value - (c.chain.head - made.created_at) * epoch_seconds * 1000};
-  take_chain_state(c.chain, theirs, made);
-  return made;
-}
-
-void link_to_renewed_deal(deal& made, const std::vector<deal>& others) {
-  for (const auto& old : others)
-    if (is_good(old.state) && old.content == made.content && old.provider == made.provider && old.end < made.end
-        && std::ranges::find(others, old.uuid, &deal::replaces) == others.end())
-      made.replaces = old.uuid;
-}
-
-/// Of several proposals with the same terms, the one that was not refused gets the deal.
-void match_proposals(const step_context& c, const remote_piece& remote, std::vector<deal>& known) {
-  for (const bool good : {true, false})
-    for (const auto& theirs : remote.deals) {
-      const auto client = c.search.clients().find(theirs.client);
-      const auto is_recorded = [&](const deal& d) { return d.id == theirs.id && is_good(d.state); };
-      if (client == c.search.clients().end() || std::ranges::any_of(known, is_recorded))
-        continue;
-      const auto proposal = std::ranges::find_if(known, [&](const deal& d) {
-        return (d.id == deal_id{} || !good) && is_good(d.state) == good && d.client == client->second
-               && same_deal(d, theirs, {});
-      });
-      if (proposal != known.end())
-        take_chain_state(c.chain, theirs, *proposal);
-    }
-}
-
-status add_chain_deals(const step_context& c, const piece& p, const remote_piece& remote, std::vector<deal>& known) {
-  WEIR_TRY(const auto own, contents_on_own_terms(*c.writer.state(), p));
-  for (const auto& theirs : remote.deals) {
-    ++c.found.deals;
-    if (std::ranges::any_of(known, [&](const deal& d) { return d.id == theirs.id && is_good(d.state); }))
-      continue;
-    auto made = record_of_chain_deal(c, theirs);
-    if (const auto* promised = promise_of_deal(made, p, own, known)) {
-      made.content = promised->id;
-      made.round = promised->terms.round;
-      made.keep_unsealed = promised->terms.fast_retrieval;
-    }
-    link_to_renewed_deal(made, known);
-    known.push_back(std::move(made));
+class deal_adopter {
+public:
+  deal_adopter(const sources& chain, const deal_search& search, bool is_listing_complete, batch_writer& writer)
+      : chain_{chain}, search_{search}, is_listing_complete_{is_listing_complete}, writer_{writer} {
+    for (const auto& [id, d] : search.deals())
+      if (is_live(d, chain)) {
+        live_[{d.piece, d.padded_size}].push_back(&d);
+        ++counts.unknown;
+      }
   }
-  return {};
-}
 
-status adopt_deals_of_piece(const step_context& c, const records::reader& state, const piece& p,
-                            bool is_listing_complete) {
-  WEIR_TRY(auto known, deals_of_piece(state, p.cid));
-  const auto remote = c.pieces.all().find(p.cid);
-  if (remote != c.pieces.all().end())
-    match_proposals(c, remote->second, known);
-  for (auto& ours : known) {
-    if (!is_good(ours.state))
-      continue;
-    const auto theirs = c.search.deals().find(ours.id);
-    if (theirs != c.search.deals().end() && same_deal(ours, theirs->second, {}))
-      take_chain_state(c.chain, theirs->second, ours);
+  status adopt_deals_of(const records::reader& state, const piece& p) {
+    WEIR_TRY(const auto before, deals_of_piece(state, p.cid));
+    const auto& live = live_[{p.cid, p.padded_size}];
+    auto known = before;
+    match_proposals(live, known);
+    for (auto& ours : known)
+      if (is_good(ours.state))
+        update(ours);
+    WEIR_CHECK(add_unrecorded(state, p, live, known));
+    for (std::size_t i = 0; i < known.size(); ++i)
+      writer_.batch().put(known[i], i < before.size() ? &before[i] : nullptr);
+    for (const auto* theirs : live)
+      providers.insert(theirs->provider);
+    counts.recorded += live.size();
+    counts.unknown -= live.size();
+    counts.added += known.size() - before.size();
+    return {};
+  }
+
+  adopted_deals counts;
+  std::set<address> providers; ///< of the recorded deals
+
+private:
+  using live_deals = std::vector<const chain_deal*>;
+
+  /// Empty for a deal that another client has paid.
+  address client_of(const chain_deal& theirs) const {
+    const auto found = search_.clients().find(theirs.client);
+    return found == search_.clients().end() ? address{} : found->second;
+  }
+
+  /// Of several proposals with the same terms, the one that was not refused gets the deal.
+  void match_proposals(const live_deals& live, std::vector<deal>& known) const {
+    for (const bool good : {true, false})
+      for (const auto* theirs : live) {
+        const auto client = client_of(*theirs);
+        if (client.empty() || has_record(known, *theirs))
+          continue;
+        const auto proposal = std::ranges::find_if(known, [&](const deal& d) {
+          return (d.id == deal_id{} || !good) && is_good(d.state) == good && d.client == client
+                 && same_deal(d, *theirs, {});
+        });
+        if (proposal != known.end())
+          take_chain_state(chain_, *theirs, *proposal);
+      }
+  }
+
+  void update(deal& ours) const {
+    const auto theirs = search_.deals().find(ours.id);
+    if (theirs != search_.deals().end() && same_deal(ours, theirs->second, {}))
+      take_chain_state(chain_, theirs->second, ours);
     else
-      settle_absent_deal(c.chain, is_listing_complete, ours);
+      settle_absent_deal(chain_, is_listing_complete_, ours);
   }
-  if (remote != c.pieces.all().end())
-    WEIR_CHECK(add_chain_deals(c, p, remote->second, known));
-  for (const auto& d : known)
-    c.writer.batch().put(d);
-  return {};
-}
+
+  status add_unrecorded(const records::reader& state, const piece& p, const live_deals& live,
+                        std::vector<deal>& known) const {
+    if (std::ranges::all_of(live, [&known](const chain_deal* theirs) { return has_record(known, *theirs); }))
+      return {};
+    WEIR_TRY(const auto own, contents_on_own_terms(state, p));
+    for (const auto* theirs : live) {
+      if (has_record(known, *theirs))
+        continue;
+      auto made = record_of_chain_deal(*theirs, client_of(*theirs), p, own, known, {chain_.head, chain_.time});
+      made.uuid = deal_uuid{make_uuid()};
+      take_chain_state(chain_, *theirs, made);
+      known.push_back(std::move(made));
+    }
+    return {};
+  }
+
+  const sources& chain_;
+  const deal_search& search_;
+  bool is_listing_complete_;
+  batch_writer& writer_;
+  std::map<std::pair<cid, std::uint64_t>, live_deals> live_;
+};
 
 /// Reads need the providers' present addresses before the node has asked the chain for them.
-status record_deal_providers(const step_context& c) {
-  std::set<address> ids;
-  for (const auto& [id, remote] : c.pieces.all())
-    for (const auto& d : remote.deals)
-      ids.insert(d.provider);
-  const auto state = c.writer.state();
+status record_deal_providers(const std::set<address>& ids, provider_pool& providers, batch_writer& writer) {
+  const auto state = writer.state();
   for (const auto& id : ids) {
+    WEIR_CHECK(providers.add(id));
     WEIR_TRY(const auto known, state->find<provider>(id));
     auto record = known ? known->value : provider{};
     record.id = id;
-    c.writer.batch().put(with_chain_entry(record, c.pieces.providers().entry_of(id)));
-    WEIR_CHECK(c.writer.commit_if_full());
+    writer.batch().put(with_chain_entry(record, providers.entry_of(id)));
+    WEIR_CHECK(writer.commit_if_full());
   }
-  return {};
-}
-
-status roll_up_piece(const step_context& c, const cid& id) {
-  constexpr std::size_t contents_at_once = 2000;
-  content_id after;
-  do {
-    WEIR_TRY(auto t, roll_up(*c.writer.state(), id, c.chain.head, c.chain.time, contents_at_once, after));
-    auto changes = t.take();
-    changes.events.clear(); // these things happened on the lost node
-    WEIR_CHECK(c.writer.commit(std::move(changes)));
-  } while (!after.value.empty());
-  return {};
+  return writer.commit();
 }
 
 } // namespace
 
-status adopt_deals(const step_context& c) {
-  const bool is_listing_complete =
-      c.chain.list_deals && std::ranges::count(c.found.warnings, "missing-deals", &warning::code) == 0;
-  WEIR_CHECK(record_deal_providers(c));
-  WEIR_CHECK(c.writer.for_each<piece>([&](const records::reader& state, const piece& p) {
-    return adopt_deals_of_piece(c, state, p, is_listing_complete);
-  }));
-  return c.writer.for_each<piece>([&c](const records::reader&, const piece& p) { return roll_up_piece(c, p.cid); });
+result<adopted_deals> adopt_deals(const sources& chain, const deal_search& search, bool is_listing_complete,
+                                  provider_pool& providers, batch_writer& writer) {
+  deal_adopter adopter{chain, search, is_listing_complete, writer};
+  WEIR_CHECK(writer.for_each<piece>(
+      [&adopter](const records::reader& state, const piece& p) { return adopter.adopt_deals_of(state, p); }));
+  WEIR_CHECK(record_deal_providers(adopter.providers, providers, writer));
+  return adopter.counts;
+}
+
+result<adopted_deals> adopt_deals_of_wallets(const sources& chain, records::record_store& store) {
+  deal_search search{chain};
+  chain.progress("Listing the deals");
+  WEIR_CHECK(search.add_recorded(*store.snapshot()));
+  WEIR_TRY(const auto first_deal, store.snapshot()->list<deal>(1));
+  if (search.clients().empty() && !first_deal.empty())
+    return fail(errc::not_found, "No wallet address of the records exists on the chain '" + chain.network + "'.");
+  provider_pool providers{chain};
+  batch_writer writer{store, chain.time};
+  return adopt_deals(chain, search, false, providers, writer);
 }
 
 } // namespace weir::recovery

@@ -1,5 +1,7 @@
 #include "actors/recovery/rebuild/deal_search.hpp"
 
+#include "storage/records/tables.hpp"
+
 namespace weir::recovery {
 
 bool is_live(const chain_deal& d, const sources& chain) {
@@ -56,6 +58,21 @@ status deal_search::list_new_clients() {
   for (const auto& d : listed)
     if (wanted.contains(d.client))
       deals_.insert_or_assign(d.id, d);
+  return {};
+}
+
+status deal_search::add_recorded(const records::reader& state) {
+  WEIR_TRY(const auto wallets, state.list<wallet_address>());
+  for (const auto& w : wallets)
+    WEIR_CHECK(add_client(w.value.addr));
+  WEIR_CHECK(list_new_clients());
+  std::vector<deal_id> ids;
+  WEIR_CHECK(state.each<deal>([&ids](const records::stored<deal>& d) {
+    if (is_good(d.value.state) && d.value.id != deal_id{})
+      ids.push_back(d.value.id);
+  }));
+  for (const auto id : ids)
+    WEIR_CHECK(add_deal(id));
   return {};
 }
 

@@ -2,6 +2,7 @@
 // Finds the addresses of a seed on chain, and collects their deals.
 #include "actors/recovery/rebuild/sources.hpp"
 #include "storage/filecoin/keystore.hpp"
+#include "storage/records/reader.hpp"
 
 #include <set>
 
@@ -22,6 +23,8 @@ public:
   status add_deal(deal_id id);
   /// Lists the deals of the clients that were added since the last call.
   status list_new_clients();
+  /// Adds the wallet addresses of a store with their deals, and each of its deals that has not ended.
+  status add_recorded(const records::reader& state);
 
   /// The funds that the market has locked for the client beyond the price of the deals that were found.
   result<token_amount> unexplained_funds(const address& client_id) const;

@@ -59,8 +59,8 @@ const found_part* find_fork(std::span<const found_part> parts, const found_part&
     if (p.part.lineage == newest.part.lineage)
       generation_began = std::min(generation_began, p.part.time);
   const auto is_fork = [&](const found_part& p) {
-    if (p.part.generation != newest.part.generation) // the old node went on after a recovery
-      return p.part.time > generation_began;
+    if (p.part.generation != newest.part.generation) // the old node went on after a recovery, or it missed this part
+      return p.part.time > generation_began || p.is_unrecorded;
     if (p.part.lineage != newest.part.lineage) // two recoveries
       return true;
     return p.part.through < newest.part.through && p.part.time > newest.part.time; // a backup was restored

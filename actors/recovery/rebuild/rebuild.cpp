@@ -1,5 +1,6 @@
 #include "actors/recovery/rebuild/rebuild.hpp"
 
+#include "actors/deals/tracker/unrecorded_deals.hpp"
 #include "actors/recovery/rebuild/part_replay.hpp"
 #include "actors/recovery/rebuild/part_selection.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
@@ -12,6 +13,9 @@
 namespace weir::recovery {
 
 namespace {
+
+/// The node looks for deals that were published this long before the recovery, or later.
+constexpr epoch_delta max_explorer_lag = 240;
 
 std::string part_time_text(const catalog_part& part) {
   return time_text(std::int64_t{part.time.value / 1000});
@@ -41,10 +45,12 @@ public:
       WEIR_CHECK(repair_gaps(c));
     WEIR_CHECK(adopt_pieces(c));
     WEIR_CHECK(settle_contents(c));
-    WEIR_CHECK(adopt_deals(c));
+    WEIR_CHECK(settle_deals(c));
+    WEIR_CHECK(check_files(c, folder_));
     WEIR_TRY(const auto keys, restore_wallets(c, line));
     WEIR_CHECK(start_generation(c));
     warn_of_unreadable_pieces();
+    WEIR_CHECK(read_events_after(*store_, std::max(epoch{0}, from_.head - max_explorer_lag)));
     store_.reset();
     WEIR_CHECK(records::mark_usage_stale(folder_ / "records")); // rows came in any order
     found_.fetched_bytes = pieces_.providers().fetched_bytes();
@@ -111,17 +117,7 @@ private:
   result<bool> follow_records() {
     const auto state = store_->snapshot();
     const auto known_deals = search_.deals().size();
-    WEIR_TRY(const auto wallets, state->list<wallet_address>());
-    for (const auto& w : wallets)
-      WEIR_CHECK(search_.add_client(w.value.addr));
-    WEIR_CHECK(search_.list_new_clients());
-    std::vector<deal_id> ids;
-    WEIR_CHECK(state->each<deal>([&ids](const records::stored<deal>& d) {
-      if (is_good(d.value.state) && d.value.id != deal_id{})
-        ids.push_back(d.value.id);
-    }));
-    for (const auto id : ids)
-      WEIR_CHECK(search_.add_deal(id));
+    WEIR_CHECK(search_.add_recorded(*state));
     WEIR_TRY(auto keys, with_retired_keys(*state, pieces_.current_keys()));
     const bool has_new_keys = pieces_.set_keys(std::move(keys));
     return has_new_keys || search_.deals().size() > known_deals;
@@ -160,12 +156,16 @@ private:
                                       + part_time_text(missing.part)
                                       + ": names from that time can be missing, and what was removed can be back.");
     }
+    for (auto& p : parts_) {
+      WEIR_TRY(const auto record, store_->snapshot()->find<piece>(p.piece));
+      p.is_unrecorded = plan_.missing.empty() && !(record && record->value.catalog.exists());
+    }
     const auto* newest = newest_part(parts_);
     if (const auto* fork = newest != nullptr ? find_fork(parts_, *newest) : nullptr)
       found_.warn("fork", "The catalog has a second history, written at " + part_time_text(fork->part)
                               + " by another node or after a restore. It was not applied. To recover that one, pass "
                                 "--deal "
-                              + std::to_string(fork->first_deal.value) + ".");
+                              + std::to_string(fork->first_deal.value) + " without --explorer.");
     if (!from_.list_deals)
       found_.warn("single-deal", "The recovery started from one deal, so newer parts of the catalog may exist. Deals "
                                  "that the catalog does not name were not found, and would be bought again. If you "

@@ -5,6 +5,8 @@
 #include "actors/recovery/rebuild/remote_pieces.hpp"
 #include "actors/recovery/rebuild/report.hpp"
 
+#include <filesystem>
+
 namespace weir::recovery {
 
 struct step_context {
@@ -26,7 +28,9 @@ status adopt_pieces(const step_context& c);
 /// Marks everything as offloaded, takes what had no deal out of its bucket, and lists it as lost.
 status settle_contents(const step_context& c);
 /// Brings the catalog's deals up to date, adds those that only the chain has, and derives the states of the contents.
-status adopt_deals(const step_context& c);
+status settle_deals(const step_context& c);
+/// Warns of the IPNS keys and file lists that the records name and `folder` lacks, and deletes removed IPNS keys.
+status check_files(const step_context& c, const std::filesystem::path& folder);
 /// Returns the number of keys to derive from the seed.
 result<std::uint32_t> restore_wallets(const step_context& c, const filecoin::key_line& line);
 /// Resets what depended on the lost machine, starts the next generation and pauses the payments.

@@ -318,7 +318,6 @@ std::vector<command> store_commands() {
        "~/.ipfs/blocks --data ~/weir",
        export_all,
        {{"data", "DIR", "the data folder of a stopped node; required"}}},
-      store_restore_command(),
       api_command("store gc", "store.gc", "", collect_or_count, {dry_run_option}),
   };
 }

@@ -2,55 +2,23 @@
 
 #include "messages/types/units.hpp"
 #include "node/cli/commands/api_command.hpp"
-#include "node/cli/commands/node_log.hpp"
 #include "node/cli/interrupt.hpp"
+#include "node/cli/recovery/chain_options.hpp"
 #include "node/cli/recovery/recovery_report.hpp"
 #include "node/cli/secret_input.hpp"
-#include "node/runtime/open_files.hpp"
 #include "node/runtime/recovery/node_recovery.hpp"
 #include "node/runtime/startup/first_start.hpp"
 #include "storage/support/file.hpp"
 
-#include <csignal>
 #include <cstdlib>
 
 namespace weir::cli {
 
 namespace {
 
-/// Shows each stage, and within a stage a line every two seconds. A stage is known by its first words.
-class recovery_progress {
-public:
-  explicit recovery_progress(context& c) : c_{&c} {}
-
-  void operator()(const std::string& text) {
-    const auto now = std::chrono::steady_clock::now();
-    auto stage = text.substr(0, text.find(' ', text.find(' ') + 1));
-    if (stage == stage_ && now - shown_ < std::chrono::seconds{2})
-      return;
-    stage_ = std::move(stage);
-    shown_ = now;
-    c_->note(text);
-  }
-
-private:
-  context* c_;
-  std::string stage_;
-  std::chrono::steady_clock::time_point shown_;
-};
-
 status read_recovery_options(const parsed& given, recovery::recovery_request& request) {
   if (!given.has("chain") || (!given.has("data") && !given.has("dry-run")))
     return fail(errc::usage, "A recovery needs --chain URL, and --data DIR or --dry-run.");
-  for (const char* name : {"data", "chain", "chain-token-file", "chain-rate"})
-    if (given.has(name))
-      WEIR_CHECK(apply_setting(request.node, name, given.get(name)));
-  request.node.private_providers = given.has("private-providers");
-  auto& explorer = request.listing.explorer = given.get("explorer");
-  if (given.has("explorer") && !explorer.starts_with("http://") && !explorer.starts_with("https://"))
-    return fail(errc::usage, "--explorer must be an http or https URL.");
-  while (explorer.ends_with('/'))
-    explorer.pop_back();
   if (given.has("deal")) {
     request.options.first_deal = deal_id{parse_number(given.get("deal")).value_or(0)};
     if (request.options.first_deal == deal_id{})
@@ -81,12 +49,9 @@ result<recovery::report> rehearse_in_temporary_folder(const recovery::recovery_r
 result<int> run_recovery(context& c) {
   recovery::recovery_request request;
   WEIR_CHECK(read_recovery_options(c.given(), request));
+  WEIR_CHECK(prepare_chain_access(c, request));
   WEIR_TRY(request.passphrase, wallet_secret(c.given().get("wallet-key-file")));
   WEIR_TRY(request.words.words, read_secret_text("-", "seed words"));
-  request.progress = recovery_progress{c};
-  std::signal(SIGPIPE, SIG_IGN);
-  allow_open_files();
-  log_to_stderr("error");
   const bool is_rehearsal = c.given().has("dry-run");
   WEIR_TRY(const auto found, is_rehearsal ? rehearse_in_temporary_folder(request) : recovery::recover_node(request));
   c.json() ? c.object(recovery_json(found)) : print_recovery(c, found);
@@ -121,7 +86,8 @@ std::vector<command> recovery_commands() {
       api_command("resume", "cluster.resume", "",
                   as_line("payments are allowed",
                           "The old node must never run again. Providers can still publish its signed proposals for "
-                          "three days after it stopped; this node does not adopt those, and buys such copies again.")),
+                          "three days after it stopped; this node adopts those, but may buy the same copies first.")),
+      store_restore_command(),
   };
 }
 

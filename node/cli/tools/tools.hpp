@@ -14,7 +14,6 @@ std::vector<command> car_verify_commands();
 std::vector<command> car_extract_commands();
 std::vector<command> piece_commands();
 std::vector<command> store_commands();
-command store_restore_command();
 std::vector<command> proof_commands();
 std::vector<command> offline_commands();
 std::vector<command> key_commands();

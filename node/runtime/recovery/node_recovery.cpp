@@ -79,6 +79,14 @@ result<rebuilt_node> rebuild_for_folder(const recovery_request& request, data_fo
   return rebuilt;
 }
 
+result<adopted_deals> adopt_into_folder(const recovery_request& request, data_folder& folder, const fs::path& scratch) {
+  WEIR_TRY(const auto outside, remote_sources::open(request.node, request.listing, scratch, request.progress));
+  if (!folder.network().empty())
+    WEIR_CHECK(folder.belong_to(outside->get().network, outside->genesis()));
+  WEIR_TRY(const auto store, records::record_store::open(folder.records()));
+  return adopt_deals_of_wallets(outside->get(), *store);
+}
+
 } // namespace
 
 result<report> recover_node(const recovery_request& request) {
@@ -106,6 +114,16 @@ result<report> rehearse_recovery(const recovery_request& request, const fs::path
   WEIR_TRY(const auto outside, remote_sources::open(request.node, request.listing, scratch, request.progress));
   WEIR_TRY(auto rebuilt, rebuild(request.words.words, outside->get(), request.options, scratch));
   return std::move(rebuilt.found);
+}
+
+result<adopted_deals> adopt_later_deals(const recovery_request& request) {
+  WEIR_TRY(auto folder, data_folder::open(request.node.data));
+  const auto scratch = folder.root() / "adopting"; // a wrong chain must not leave its checkpoint in the data folder
+  WEIR_CHECK(remove_recovery_tree(scratch));
+  WEIR_CHECK(make_folder(scratch, 0700));
+  auto adopted = adopt_into_folder(request, folder, scratch);
+  (void)remove_recovery_tree(scratch);
+  return adopted;
 }
 
 } // namespace weir::recovery

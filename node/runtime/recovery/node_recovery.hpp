@@ -1,5 +1,6 @@
 #pragma once
 // `weir recover`: makes a data folder out of the seed words.
+#include "actors/recovery/rebuild/deal_adoption.hpp"
 #include "actors/recovery/rebuild/rebuild.hpp"
 #include "node/runtime/recovery/remote_sources.hpp"
 #include "storage/filecoin/key_lock.hpp"
@@ -20,5 +21,9 @@ struct recovery_request {
 result<report> recover_node(const recovery_request& request);
 /// Does the same work in `scratch`, an empty private folder, and ignores the data folder.
 result<report> rehearse_recovery(const recovery_request& request, const std::filesystem::path& scratch);
+
+/// Adopts the deals that the records of a stopped node lack, after they were restored from a backup. It uses only the
+/// request's `node`, `listing` and `progress`. The node must not be a member of a cluster.
+result<adopted_deals> adopt_later_deals(const recovery_request& request);
 
 } // namespace weir::recovery

@@ -46,6 +46,14 @@ TEST(part_selection, every_kind_of_fork_is_found) {
   }
 }
 
+TEST(part_selection, a_part_that_the_last_recovery_missed_is_a_fork) {
+  std::vector parts{part_at(1, 1, "a", 0, 5), part_at(2, 1, "a", 5, 9), part_at(3, 2, "b", 0, 4)};
+  parts[2].is_unrecorded = true; // no part has the record of its own piece
+  EXPECT_EQ(find_fork(parts, parts[2]), nullptr);
+  parts[1].is_unrecorded = true;
+  EXPECT_EQ(find_fork(parts, parts[2]), &parts[1]);
+}
+
 TEST(part_selection, a_whole_chain_is_applied_without_other_parts) {
   const std::vector parts{part_at(1, 1, "a", 0, 5), part_at(2, 1, "a", 5, 7), part_at(3, 1, "a", 5, 9)};
   const auto plan = plan_replay(parts, parts[2], {as_earlier_part(parts[0])});
