@@ -93,7 +93,9 @@ def check_upkeep(cluster: Cluster, site: Site) -> None:
 
     def has_copies(ending_after: int) -> bool:
         cluster.control.post("/devnet/advance", {"epochs": 10})
-        holders = providers_by_piece({n: deal for n, deal in market_deals(cluster).items() if deal["EndEpoch"] > ending_after})
+        # The first deals of the new catalog can be made, and so end, a little later than the last repair.
+        holders = providers_by_piece({n: deal for n, deal in market_deals(cluster).items() if deal["EndEpoch"] > ending_after
+                                      + (0 if deal["PieceCID"]["/"] in wanted else RENEWAL_EPOCHS)})
         for piece, providers in holders.items():
             check(len(set(providers)) == len(providers) <= wanted.get(piece, 6), f"{piece} is paid for at {providers}")
         return all(len(holders[piece]) == copies for piece, copies in wanted.items()) and are_deals_settled(site.api)
