@@ -33,6 +33,7 @@ dev_test_long() {
     WEIR_SEED=$seed WEIR_OPERATIONS=1000 build/release/actors_test --gtest_filter='ffs_random.*'
   done
   WEIR_MODEL_SEEDS=1-200 python3 tests/e2e/model_test.py
+  WEIR_RECOVER_ALL=1 python3 tests/e2e/recover_test.py
   python3 tests/e2e/kill_test.py --all --random 200 "$@"
   python3 tests/e2e/ffs_kill_test.py --all --random 200 "$@"
   WEIR_CLUSTER_SEEDS=1000 build/release/node_test --gtest_filter='cluster_simulation.*'

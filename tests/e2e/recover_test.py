@@ -1,5 +1,9 @@
 #!/usr/bin/env python3
-"""A node or a cluster is lost, and comes back from its seed words with every name, byte and deal."""
+"""A node or a cluster is lost, and comes back from its seed words with every name, byte and deal.
+
+WEIR_RECOVER_ALL=1, which `./dev test long` sets, also passes the renewal date and recovers a cluster.
+"""
+import os
 import pathlib
 from typing import Any
 
@@ -13,6 +17,7 @@ from recovery import (ARCHIVE_OPTIONS, advance_to, are_deals_settled, await_cata
 
 EPOCHS_PER_DAY = 2880
 RENEWAL_EPOCHS = 21 * EPOCHS_PER_DAY
+RUN_ALL = os.environ.get("WEIR_RECOVER_ALL") == "1"
 
 
 def fill(site: Site) -> Run:
@@ -104,6 +109,8 @@ def check_upkeep(cluster: Cluster, site: Site) -> None:
     eventually(lambda: has_copies(0), "the repairs")
     repaired = market_deals(cluster)
     check(set(before) - gone <= set(repaired), "a deal of the lost node has ended")
+    if not RUN_ALL:
+        return
     last_end = max(proposal["EndEpoch"] for proposal in repaired.values() if proposal["PieceCID"]["/"] in wanted)
     advance_to(cluster, last_end - RENEWAL_EPOCHS // 2)
     eventually(lambda: has_copies(last_end), "the renewals")
@@ -162,4 +169,4 @@ def a_cluster_comes_back_through_a_gateway_and_an_explorer(folder: pathlib.Path)
 
 
 if __name__ == "__main__":
-    run_tests([a_node_comes_back_from_its_words, a_cluster_comes_back_through_a_gateway_and_an_explorer])
+    run_tests([a_node_comes_back_from_its_words] + [a_cluster_comes_back_through_a_gateway_and_an_explorer] * RUN_ALL)
