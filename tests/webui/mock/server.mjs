@@ -163,7 +163,8 @@ export class Mock {
       { name: 'payer', status: 'ok', detail: 'The paying address derives from the seed.', fix: '' },
     ]
     json(res, { enabled: true, recoverableAsOf: 1767323045000, upToDate: true, interval: 20160, pieces: [], checks })
-  },
+  }
+
   get_summary({ res, tables }) {
     json(res, views.summary(tables))
   }
