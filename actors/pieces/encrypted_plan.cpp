@@ -5,6 +5,7 @@
 #include "storage/car/car_header.hpp"
 #include "storage/encrypted/attachments.hpp"
 #include "storage/encrypted/outer_layout.hpp"
+#include "storage/filecoin/cbor.hpp"
 #include "storage/pieces/piece_tree.hpp"
 
 #include <algorithm>
@@ -25,7 +26,8 @@ constexpr std::uint64_t block_offsets_overhead = 4;
 using item_indexes = std::vector<std::size_t>;
 
 bool fits_plain_car(const plain_measure& measure, std::uint64_t room) {
-  return measure.plain_size() <= room && car_header_overhead + measure.roots <= max_car_header;
+  return measure.plain_size() <= room && car_header_overhead + measure.roots <= max_car_header
+         && measure.root_count <= filecoin::cbor_max_elements;
 }
 
 /// Appends the piece, or several if they save a provider at least `worth_a_piece`.
@@ -104,7 +106,7 @@ planned_segment merge_encrypted(std::vector<encrypted_item>& items, const item_i
 } // namespace
 
 plain_measure plain_measure::of_root(const cid& root) {
-  return {root.data().size() + car_root_overhead, 0, 0};
+  return {root.data().size() + car_root_overhead, 0, 0, 1};
 }
 
 plain_measure plain_measure::of_block(const planned_block& block) {

@@ -12,12 +12,13 @@ struct plain_measure {
   std::uint64_t roots = 0;   ///< in the CAR's header
   std::uint64_t frames = 0;  ///< the blocks with their lengths and CIDs
   std::uint64_t offsets = 0; ///< in the attachment of block offsets
+  std::uint64_t root_count = 0;
 
   static plain_measure of_root(const cid& root);
   static plain_measure of_block(const planned_block& block);
 
   plain_measure operator+(const plain_measure& more) const {
-    return {roots + more.roots, frames + more.frames, offsets + more.offsets};
+    return {roots + more.roots, frames + more.frames, offsets + more.offsets, root_count + more.root_count};
   }
   /// The size of a plain CAR with only this in it, and without a part of the catalog.
   std::uint64_t plain_size() const;

@@ -76,7 +76,7 @@ std::vector<piece_batch> encrypted_batches_for(const std::vector<content_blocks>
       continue;
     const auto size = std::max<std::uint64_t>(c.blocks[0].size + blocks.at(c.content) * block_offset_bytes, 1);
     full.count += (size - 1) / room;
-    items.push_back({car_root_bytes, (size - 1) % room + 1, 0});
+    items.push_back({car_root_bytes, (size - 1) % room + 1, 0, 1});
   }
   std::vector<piece_batch> batches;
   if (full.count != 0)

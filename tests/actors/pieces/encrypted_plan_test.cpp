@@ -1,5 +1,6 @@
 #include "actors/pieces/encrypted_plan.hpp"
 
+#include "messages/types/varint.hpp"
 #include "storage/car/car_header.hpp"
 #include "storage/encrypted/attachments.hpp"
 #include "storage/encrypted/block_offsets.hpp"
@@ -78,12 +79,17 @@ TEST(encrypted_plan, the_same_bytes_are_in_a_piece_once) {
 
 TEST(encrypted_plan, a_header_stays_within_what_a_reader_accepts) {
   std::vector<content_blocks> contents;
+  contents.reserve(30'000);
   for (int i = 0; i < 30'000; ++i)
     contents.push_back(blocks_to_encrypt(std::to_string(i), 10));
   const auto plan = plan_encrypted_pieces(std::move(contents), {});
-  ASSERT_EQ(plan->size(), 2U);
-  EXPECT_GT(plan->front()[0].contents.size(), 16'384U);
-  EXPECT_LE(car_header(plan->front()[0].roots()).size(), max_car_header);
+  ASSERT_EQ(plan->size(), 4U);
+  for (const auto& planned : *plan) {
+    const auto header = car_header(planned[0].roots());
+    bytes_view body = header;
+    EXPECT_LE(take_varint(body).value_or(0), max_car_header);
+    EXPECT_EQ(decode_car_header(body).value_or({}), planned[0].roots());
+  }
 }
 
 TEST(encrypted_plan, a_little_over_a_large_piece_becomes_two_pieces) {
