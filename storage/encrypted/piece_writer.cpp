@@ -27,7 +27,7 @@ public:
                 commp_stream* commitment, byte_sink plain_copy)
       : layout_{layout}, cipher_{cipher}, list_{std::move(list)}, commitment_{commitment}, plain_copy_{
                                                                                                std::move(plain_copy)} {
-    plain_.reserve(std::min<std::uint64_t>(batch_plain_size, layout.plain_size()));
+    frames_.resize(frames_size(0, std::min<std::uint64_t>(batch_chunks, layout.chunks())));
   }
 
   /// Consumes the source and completes the CID list. Returns the digests of the group nodes.
@@ -44,23 +44,58 @@ private:
     if (data.size() > layout_.plain_size() - taken_)
       return fail(errc::changed, "A content produced more bytes than its declared size.");
     while (!data.empty()) {
-      const auto part = data.first(std::min(data.size(), batch_plain_size - plain_.size()));
-      plain_.insert(plain_.end(), part.begin(), part.end());
+      // Whole chunks are encrypted where they are. Only a chunk that spans two calls is copied.
+      const bool is_direct = partial_.empty() && data.size() >= age::chunk_size;
+      const auto part = data.first(is_direct ? data.size() / age::chunk_size * age::chunk_size
+                                             : std::min(data.size(), age::chunk_size - partial_.size()));
       data = data.subspan(part.size());
       taken_ += part.size();
-      if (plain_.size() == batch_plain_size || taken_ == layout_.plain_size())
-        WEIR_CHECK(flush());
+      if (!is_direct)
+        partial_.insert(partial_.end(), part.begin(), part.end());
+      if (is_direct || partial_.size() == age::chunk_size || taken_ == layout_.plain_size()) {
+        WEIR_CHECK(encrypt_chunks(is_direct ? part : bytes_view{partial_}));
+        partial_.clear();
+      }
     }
     return {};
   }
 
-  status flush() {
+  /// The frame of a chunk of the open batch.
+  std::span<std::uint8_t> frame_of(std::uint64_t chunk) {
+    const auto frame = layout_.leaf_frame(chunk);
+    const auto batch_start = layout_.leaf_frame(chunk / batch_chunks * batch_chunks).offset;
+    return std::span{frames_}.subspan(frame.offset - batch_start, frame.size);
+  }
+
+  /// Each chunk is encrypted into its frame, whose CID is filled in when the batch is complete.
+  status encrypt_chunks(bytes_view plain) {
     if (plain_copy_)
-      WEIR_CHECK(plain_copy_(plain_));
-    WEIR_CHECK(encode_leaves());
-    plain_.clear();
+      WEIR_CHECK(plain_copy_(plain));
+    while (!plain.empty()) {
+      const auto chunk = plain.first(std::min<std::size_t>(plain.size(), age::chunk_size));
+      plain = plain.subspan(chunk.size());
+      const auto index = next_chunk_++;
+      const bool is_last = next_chunk_ == layout_.chunks();
+      const auto block = frame_of(index).last(chunk.size() + age::tag_size);
+      WEIR_CHECK(cipher_.encrypt_chunk(index, is_last, chunk, block));
+      blocks_.emplace_back(block);
+      if (blocks_.size() == batch_chunks || is_last)
+        WEIR_CHECK(finish_batch());
+    }
+    return {};
+  }
+
+  status finish_batch() {
+    const auto count = blocks_.size();
+    const auto first = next_chunk_ - count;
+    leaves_.resize(leaves_.size() + count);
+    const auto digests = std::span{leaves_}.last(count);
+    sha2_256_many(blocks_, digests);
+    for (std::size_t i = 0; i < count; ++i)
+      std::ranges::copy(frame_prefix(codec::raw, digests[i], blocks_[i].size()), frame_of(first + i).begin());
+    blocks_.clear();
     if (commitment_ != nullptr)
-      commitment_->update(frames_);
+      commitment_->update(bytes_view{frames_}.first(frames_size(first, count)));
     const auto group = groups_.size();
     if (leaves_.size() < layout_.chunks_in(group))
       return {};
@@ -73,29 +108,8 @@ private:
     return {};
   }
 
-  /// Turns `plain_` into `frames_`. Each chunk is encrypted into its place, and its CID is filled in afterwards.
-  status encode_leaves() {
-    const auto count = age::chunk_count(plain_.size());
-    const auto first = groups_.size() * layout_.group_chunks() + leaves_.size();
-    const auto start = layout_.leaf_frame(first).offset;
-    frames_.resize(layout_.leaf_frame(first + count - 1).end() - start);
-    const auto frame_of = [&](std::size_t i) {
-      const auto frame = layout_.leaf_frame(first + i);
-      return std::span{frames_}.subspan(frame.offset - start, frame.size);
-    };
-    std::vector<bytes_view> blocks;
-    for (std::size_t i = 0; i < count; ++i) {
-      const auto plain = bytes_view{plain_}.subspan(i * age::chunk_size, layout_.plain_extent(first + i).size);
-      const auto block = frame_of(i).last(plain.size() + age::tag_size);
-      WEIR_CHECK(cipher_.encrypt_chunk(first + i, first + i + 1 == layout_.chunks(), plain, block));
-      blocks.emplace_back(block);
-    }
-    leaves_.resize(leaves_.size() + count);
-    const auto digests = std::span{leaves_}.last(count);
-    sha2_256_many(blocks, digests);
-    for (std::size_t i = 0; i < count; ++i)
-      std::ranges::copy(frame_prefix(codec::raw, digests[i], blocks[i].size()), frame_of(i).begin());
-    return {};
+  std::size_t frames_size(std::uint64_t first, std::uint64_t count) const {
+    return layout_.leaf_frame(first + count - 1).end() - layout_.leaf_frame(first).offset;
   }
 
   outer_layout layout_;
@@ -103,9 +117,10 @@ private:
   cid_list_file list_;
   commp_stream* commitment_;
   byte_sink plain_copy_;
-  std::uint64_t taken_ = 0;
-  bytes plain_, frames_;
-  digest_list leaves_, groups_; ///< the leaves of the open group, and the nodes of the finished ones
+  std::uint64_t taken_ = 0, next_chunk_ = 0;
+  bytes partial_, frames_;
+  std::vector<bytes_view> blocks_; ///< of the open batch, in `frames_`
+  digest_list leaves_, groups_;    ///< the leaves of the open group, and the nodes of the finished ones
 };
 
 result<built_piece> write_piece_files(const segment_source& plain, const age::identity& recipient,
