@@ -43,7 +43,8 @@ result<seed_keys> keys_from_words(const std::string& words) {
 result<seed_keys> current_keys(const archive_context& archive) {
   auto words = archive.keys ? archive.keys->seed_words() : result<std::string>{fail(errc::not_found)};
   if (!words && words.error().code == errc::not_found)
-    return fail(errc::precondition, "Encryption needs the node's seed, and there is none yet. Run `weir wallet new`.");
+    return fail(errc::precondition, "Encryption needs the node's seed, and there is none. Run `weir wallet restore` if "
+                                    "you have its words, or `weir wallet new` on a new node.");
   if (!words)
     return words.error();
   auto keys = keys_from_words(*words);

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Deals that a backup or a recovered catalog does not know are adopted, and their copies are not bought again."""
 import pathlib
+import shutil
 
 from cluster_fixture import Cluster, eventually
 from faults import run_weir
@@ -90,14 +91,32 @@ def deals_after_a_long_pause_start_in_the_future(folder: pathlib.Path) -> None:
         check(not ended, f"deals have failed: {ended}")
 
 
+def back_up(a: Archive, folder: pathlib.Path) -> pathlib.Path:
+    a.api.request("PUT", "/api/v1/queue/jobs/backup", {"target": str(folder / "backups")})
+    a.api.post("/api/v1/queue/jobs/backup/run")
+    eventually(lambda: (a.api.get("/api/v1/queue/jobs/backup")["lastRun"] or {}).get("state") == "done", "the backup")
+    return max((folder / "backups").iterdir()).rename(folder / "backup.1")
+
+
+def a_backup_on_a_new_disk_asks_for_the_old_words(folder: pathlib.Path) -> None:
+    with archive(folder, *ARCHIVE_OPTIONS) as a:
+        node, content = a.cluster.members[0], a.store("first")[0]
+        backup = back_up(a, folder)
+        node.kill()
+        shutil.rmtree(node.folder)
+        weir(None, "store", "restore", backup, "--data", node.folder)
+        api = node.restart().api
+        fixes = {each["name"]: each["fix"] for each in api.get("/api/v1/catalog")["checks"]}
+        check("wallet restore" in fixes["seed-words"] and "wallet restore" in fixes["payer"], str(fixes))
+        read = run_weir("get", content["id"], "-o", folder / "copy", "--api", api.base)
+        check(read.returncode == 1 and "wallet restore" in read.stderr, str(read))
+
+
 def a_restored_backup_adopts_later_repairs_and_renewals(folder: pathlib.Path) -> None:
     with archive(folder) as a:
         cluster, node = a.cluster, a.cluster.members[0]
         piece = piece_of(a.store("first")[0])
-        a.api.request("PUT", "/api/v1/queue/jobs/backup", {"target": str(folder / "backups")})
-        a.api.post("/api/v1/queue/jobs/backup/run")
-        eventually(lambda: (a.api.get("/api/v1/queue/jobs/backup")["lastRun"] or {}).get("state") == "done", "the backup")
-        backup = max((folder / "backups").iterdir()).rename(folder / "backup.1")
+        backup = back_up(a, folder)
         slash_a_deal(a, piece)
         await_copies(a, piece)
         end = max(proposal["EndEpoch"] for proposal in market_deals(cluster).values())
@@ -126,4 +145,4 @@ def a_restored_backup_adopts_later_repairs_and_renewals(folder: pathlib.Path) ->
 
 if __name__ == "__main__":
     run_tests([a_proposal_that_is_published_after_the_recovery_is_adopted, deals_after_a_long_pause_start_in_the_future,
-               a_restored_backup_adopts_later_repairs_and_renewals])
+               a_backup_on_a_new_disk_asks_for_the_old_words, a_restored_backup_adopts_later_repairs_and_renewals])

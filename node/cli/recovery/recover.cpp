@@ -51,7 +51,7 @@ result<int> run_recovery(context& c) {
   WEIR_CHECK(read_recovery_options(c.given(), request));
   WEIR_CHECK(prepare_chain_access(c, request));
   WEIR_TRY(request.passphrase, wallet_secret(c.given().get("wallet-key-file")));
-  WEIR_TRY(request.words.words, read_secret_text("-", "seed words"));
+  WEIR_TRY(request.words.words, read_secret_text("-", "seed phrase"));
   const bool is_rehearsal = c.given().has("dry-run");
   WEIR_TRY(const auto found, is_rehearsal ? rehearse_in_temporary_folder(request) : recovery::recover_node(request));
   c.json() ? c.object(recovery_json(found)) : print_recovery(c, found);

@@ -39,6 +39,9 @@ recovery_check check_catalog(const catalog_review& r) {
 }
 
 recovery_check check_seed_words(const catalog_review& r) {
+  if (r.survey.seed.empty() && !r.survey.payer.empty())
+    return {"seed-words", "warning", "The node has a wallet, but no seed.",
+            "If its records come from a backup, run `weir wallet restore`. Otherwise run `weir wallet new`."};
   if (r.survey.seed.empty())
     return {"seed-words", "warning", "The node has no seed yet.", "Run `weir wallet new`."};
   if (r.settings.shown_seed != r.survey.seed)
@@ -51,6 +54,9 @@ recovery_check check_paying_address(const catalog_review& r) {
   if (r.survey.payer.empty())
     return {"payer", "skipped", "The node has no wallet.", {}};
   const auto name = filecoin::to_text(r.survey.payer);
+  if (r.survey.seed.empty())
+    return {"payer", "warning", "The node has no seed from which the paying address " + name + " derives.",
+            "If you have its seed words, run `weir wallet restore`."};
   if (!r.survey.is_payer_from_seed)
     return {"payer", "warning",
             "The paying address " + name + " does not derive from the seed, so the words do not find its deals.",
