@@ -121,7 +121,6 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::archive_settings, "archive-settings"},
     {table_id::retired_seeds, "retired-seeds"},
     {table_id::catalog_state, "catalog-state"},
-    {table_id::recovery_findings, "recovery-findings"},
 });
 
 } // namespace

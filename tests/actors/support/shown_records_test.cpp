@@ -11,7 +11,8 @@ namespace {
 /// The reason by the table's name.
 std::map<std::string, std::string> unwatched_tables() {
   const std::map<std::string, std::string> by_reason{
-      {"it has secrets", "idempotency user-keys cluster-invitations cluster-keys retrieval-servers"},
+      {"it has secrets", "idempotency user-keys cluster-invitations cluster-keys retrieval-servers retired-seeds"},
+      {"`catalog.status` and `encryption.get` show it, after the event `archive.changed`", "archive-settings"},
       {"it is an index", "piece-contents piece-deals bucket-contents cid-contents content-order content-entries "
                          "collection-names dataset-names dataset-contents ffs-cid-jobs ffs-open-jobs ffs-due "
                          "pin-expiries serial-numbers numbered-objects"},
@@ -19,8 +20,9 @@ std::map<std::string, std::string> unwatched_tables() {
       {"it is the node's accounting", "quota-shares pin-claims deal-charges provider-usage"},
       {"it coordinates the members of a cluster", "cluster-identity cluster-state cluster-payments "
                                                   "transfer-claims preparation-leases"},
-      {"it is the bookkeeping of a background task", "content-selections replaced-contents pending-entries "
-                                                     "preferred-providers feed-entries auction-jobs exported-cars"},
+      {"it is the bookkeeping of a background task",
+       "content-selections replaced-contents pending-entries "
+       "preferred-providers feed-entries auction-jobs exported-cars catalog-state"},
   };
   std::map<std::string, std::string> reasons;
   for (const auto& [reason, names] : by_reason) {
