@@ -4,6 +4,8 @@
 #include "messages/support/log.hpp"
 #include "storage/hash/digest.hpp"
 
+#include <caf/typed_event_based_actor.hpp>
+
 #include <set>
 
 namespace weir::routing {
