@@ -4,6 +4,7 @@
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/cluster/replication/respond.hpp"
 #include "actors/support/prepare.hpp"
+#include "storage/support/crash_point.hpp"
 
 #include <caf/typed_event_based_actor.hpp>
 
@@ -37,6 +38,7 @@ status release_content(const domain& d, block_ledger& ledger, const object_id& o
       return {};
   }
   WEIR_CHECK(ledger.release(id));
+  crash_point("cluster.blocks_released"); // the member's registrar may have been quicker
   return {};
 }
 
