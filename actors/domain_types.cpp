@@ -13,6 +13,7 @@
 #include "messages/actors/replication.hpp"
 #include "messages/actors/routing.hpp"
 #include "messages/actors/signing.hpp"
+#include "messages/actors/warm.hpp"
 
 #include <caf/actor_system_config.hpp>
 
@@ -40,6 +41,7 @@ void add_domain_types(caf::actor_system_config& config) {
   config.add_message_types<caf::id_block::weir_attributes>();
   config.add_message_types<caf::id_block::weir_routing>();
   config.add_message_types<caf::id_block::weir_signing>();
+  config.add_message_types<caf::id_block::weir_warm>();
   config.add_message_types<caf::id_block::weir_ipfs>();
   config.add_message_types<caf::id_block::weir_datasets>();
   config.add_message_types<caf::id_block::weir_consensus>();
