@@ -50,6 +50,9 @@
 #include "actors/replication/replication_service.hpp"
 #include "actors/replication/replicator.hpp"
 
+// Warm Storage
+#include "actors/warm/warm_services.hpp"
+
 // Jobs, providers and FFS
 #include "actors/ffs_settings/settings_service.hpp"
 #include "actors/providers/provider_service.hpp"
@@ -120,6 +123,15 @@ WEIR_SERVICE(client_tracker,    makes_deals() && parts.datasets && parts.dataset
              datasets::make_client_tracker(parts.chain, parts.datasets))
 WEIR_SERVICE(replications,      true,
              std::make_shared<datasets::replication_service>(actors.wallet, options.deals, backends(), makes_deals()))
+
+// Warm Storage
+WEIR_SERVICE(warm_settings, options.archive.storage != storage_choice::inherit
+                                || options.archive.catalog_storage != storage_choice::inherit,
+             warm::make_settings_service())
+WEIR_SERVICE(warm_accounts, options.core,  warm::make_account_service({parts.chain, actors.wallet}, options.limits))
+WEIR_SERVICE(warm_sets,     makes_deals(), warm::make_set_service({parts.chain, actors.wallet}, options.deals))
+WEIR_SERVICE(warm_uploads,  makes_deals(),
+             warm::make_upload_service({parts.chain, actors.wallet}, shelf, options.deals))
 
 // Jobs, providers and FFS
 WEIR_SERVICE(provider_settings, true, make_provider_service())

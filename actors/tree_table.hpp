@@ -53,6 +53,7 @@
 #include "actors/support/ticker.hpp"
 #include "actors/support/timer.hpp"
 #include "actors/wallet/wallet.hpp"
+#include "actors/warm/warm_fetcher.hpp"
 
 #else
 // clang-format off
@@ -69,8 +70,10 @@ WEIR_ACTOR(miner_selector,   miner_selector_actor,   leader_only, makes_deals(),
            spawn_miner_selector(system, env(), parts.chain, parts.carrier, {.limits = options.limits}))
 
 // Pieces and local storage
+WEIR_ACTOR(warm_fetcher,     fetcher_actor,          every_node,  parts.fetcher,
+           warm::spawn_warm_fetcher(system, env(), parts.fetcher))
 WEIR_ACTOR(piece_fetcher,    fetcher_actor,          every_node,  parts.fetcher,
-           spawn_decrypting_fetcher(system, env(), parts.fetcher))
+           spawn_decrypting_fetcher(system, env(), actors.warm_fetcher))
 WEIR_ACTOR(piece_builder,    piece_builder_actor,    leased,      options.core,
            spawn_piece_builder(system, env(), shelf, options.pieces, options.limits))
 WEIR_ACTOR(piece_host,       piece_host_actor,       every_node,  options.core,

@@ -6,6 +6,7 @@
 #include "actors/content/options.hpp"
 #include "actors/content/upload.hpp"
 #include "actors/encryption/encryption_rules.hpp"
+#include "actors/warm/records/storage_rules.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
 namespace weir {
@@ -70,6 +71,15 @@ result<bucket_draft::draft*> bucket_draft::bucket_for(const content& c) {
   if (!c.bucket_name.empty())
     if (auto own = find_open({c.owner, c.bucket_name}))
       return look(*own);
+  // Warm buckets close within minutes, which would pad market data. So the global one has only the node's kind.
+  WEIR_TRY(const bool is_warm, warm::resolves_to_warm(state_, set_.archive, c.providers.storage));
+  WEIR_TRY(const bool is_warm_node, warm::resolves_to_warm(state_, set_.archive, storage_choice::inherit));
+  if (is_warm != is_warm_node) {
+    create_bucket other{c.owner, is_warm ? "storage/warm" : "storage/market"};
+    other.providers.storage = c.providers.storage;
+    const auto open = find_open({other.owner, other.name});
+    return open ? look(*open) : result<draft*>{&make(other)};
+  }
   if (auto global = find_open({}))
     return look(*global);
   return &make({});
@@ -91,6 +101,20 @@ std::optional<bucket_id> bucket_draft::find_open(const bucket_name& name) {
   return named->id; // or its record cannot be read, which `look` will say
 }
 
+/// A content that is repacked keeps its kind.
+status bucket_draft::decide_storage(content& c, bucket& into) const {
+  if (c.terms.own)
+    return {};
+  WEIR_TRY(const bool is_warm_bucket, warm::resolves_to_warm(state_, set_.archive, into.providers.storage));
+  if (!is_warm_bucket)
+    return {};
+  if (c.providers.storage == storage_choice::inherit && c.state < content_state::packed)
+    warm::make_warm(c.providers, c.copies);
+  if (c.providers.is_warm() && into.every == 0)
+    into.due_at = std::min(into.due_at, set_.now + warm::bucket_delay);
+  return {};
+}
+
 status bucket_draft::assign(const content_id& id) {
   WEIR_TRY(auto found, state_.find<content>(id));
   if (!found)
@@ -103,6 +127,7 @@ status bucket_draft::assign(const content_id& id) {
   fill(d->after, c, set_.policy, set_.now);
   d->filled = true;
   c.bucket = d->after.id;
+  WEIR_CHECK(decide_storage(c, d->after));
   c.providers = combine(d->after.providers, std::move(c.providers));
   WEIR_TRY(const bool encrypt, should_encrypt(state_, set_.archive, c, d->after.encryption));
   // If the cluster cannot store the decision yet, the processor holds the bucket back until it can.

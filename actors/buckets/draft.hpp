@@ -51,6 +51,7 @@ private:
   result<draft*> look(const bucket_id& id);
   draft& make(const create_bucket& spec);
   result<draft*> bucket_for(const content& c);
+  status decide_storage(content& c, bucket& into) const;
   std::optional<bucket_id> find_open(const bucket_name& name);
   void settle(draft& d, bucket_ready why);
 

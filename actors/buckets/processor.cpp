@@ -55,6 +55,7 @@ struct processor_state {
       return;
     }
     auto groups = selector ? group_by_providers(*contents) : std::vector<packing_group>{};
+    std::erase_if(groups, [](const packing_group& group) { return group.terms.warm; }); // they have no asks
     await_asks(id, std::make_shared<std::vector<packing_group>>(std::move(groups)));
   }
 

@@ -38,7 +38,7 @@ deal_tally tally(std::span<const deal> deals) {
     auto [at, fresh] = best.try_emplace(d.provider, d.state);
     at->second = std::max(at->second, d.state);
     if (d.state == deal_state::active && !d.check_problem.any() && d.faulty_since == no_epoch
-        && d.same_operator_as.empty())
+        && d.same_operator_as.empty() && !d.warm.unpaid)
       sound.insert(d.provider);
   }
   t.sound = static_cast<std::uint32_t>(sound.size());

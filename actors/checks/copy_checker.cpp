@@ -240,7 +240,8 @@ struct copy_checker_state {
     auto state = d.look();
     auto deals = active_deals_of(*state, piece_id).value_or({});
     for (const auto& x : deals)
-      query_sector(r, x);
+      if (!x.is_warm()) // the warm service reads its proofs
+        query_sector(r, x);
     if (std::ranges::any_of(deals, [&](const deal& x) { return needs_retrieval(*state, x, now); })) {
       std::erase_if(deals,
                     [&](const deal& x) { return x.checked_at != no_epoch && now - x.checked_at < epochs_per_hour; });

@@ -2,6 +2,7 @@
 
 #include "actors/deals/records/deal_records.hpp"
 #include "actors/providers/selection/operators.hpp"
+#include "actors/warm/records/copies.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/records/belongings.hpp"
 
@@ -21,6 +22,10 @@ constexpr epoch_delta max_counted_gap = 3 * epochs_per_day;
 
 std::string days_text(epoch_delta epochs) {
   return std::to_string(epochs / epochs_per_day) + " days";
+}
+
+std::string fault_text(const deal& d) {
+  return d.is_warm() ? "The last proof is missing." : "The sector is faulty.";
 }
 
 void apply_retrieval(deal& d, const problem& outcome, bool others_answered, epoch now) {
@@ -139,11 +144,14 @@ struct health_update {
   problem defect_of(const deal& d) const {
     auto name = "Provider " + filecoin::to_text(d.provider);
     auto duration = " for " + days_text(options.replace_after) + " or more.";
+    if (d.is_warm() && d.end != open_end)
+      return warm::termination_notice(d);
     if (!d.same_operator_as.empty())
       return {errc::precondition, name + " has the same operator as " + filecoin::to_text(d.same_operator_as)
                                       + ", so their copies count as one."};
     if (faulty_for_long(d))
-      return {errc::chain_error, name + " has not proven the sector of this copy" + duration};
+      return {errc::chain_error,
+              name + " has not proven " + (d.is_warm() ? "" : "the sector of ") + "this copy" + duration};
     if (d.check_failing_since != no_epoch && d.checked_at - d.check_failing_since >= options.replace_after)
       return {errc::unreachable, name + " has failed retrieval checks" + duration};
     return {};
@@ -158,7 +166,7 @@ struct health_update {
     if (!d.written_off && d.same_operator_as.empty()) {
       if (!fails_for_long(d) && !faulty_for_long(d))
         return "It is not replaced yet, because no other provider answered for part of that time.";
-      if (replaced_recently())
+      if (replaced_recently() && !(d.is_warm() && faulty_for_long(d)))
         return "It is not replaced yet, because another copy of the piece was replaced in the last "
                + days_text(options.replacement_gap) + ".";
       d.written_off_at = round.now;
@@ -206,7 +214,7 @@ struct health_update {
     bool faulty = d.faulty_since != no_epoch;
     bool healthy = !faulty && !d.check_problem.any() && !d.alert.any();
     return emit(event_kind::deal_checked, d, fact("healthy", healthy),
-                faulty ? "The sector is faulty." : d.check_problem.message);
+                faulty ? fault_text(d) : d.check_problem.message);
   }
 };
 
@@ -215,7 +223,9 @@ std::string objection_to(const deal& d, const check_results& results) {
   if (!d.keep_unsealed)
     return "The deal is sealed-only.";
   if (d.faulty_since != no_epoch)
-    return "The sector is faulty.";
+    return fault_text(d);
+  if (d.is_warm() && (d.warm.unpaid || d.end != open_end))
+    return d.warm.unpaid ? "The rent is not paid." : "The data set was terminated.";
   auto found = results.find(d.uuid);
   if (found == results.end() || !found->second.retrieval)
     return "The check could not be run; try again.";

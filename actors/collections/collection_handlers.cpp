@@ -3,6 +3,7 @@
 #include "actors/collections/objects.hpp"
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/holdings/pins.hpp"
+#include "actors/warm/records/storage_rules.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::collections {
@@ -21,6 +22,8 @@ task<collection_view> on_create(const request_context& c, const create_request& 
   collection made{collection_id{c.env().world.uuid()}, c.who.owner, q.name, q.description, c.now()};
   made.encryption = q.encryption;
   WEIR_CHECK(check_collection_choice(c, made.encryption));
+  made.storage = q.storage;
+  WEIR_CHECK(warm::check_storage_choice(*c.newest(), c.env().archive.get(), q.storage));
   return edit<collection_view>(c, [made, &q](const records::reader& r, const change_time&, collection_view& out) {
     out = {made};
     return create_collection(r, made, q.allow_duplicate_name);
@@ -40,8 +43,10 @@ task<collection_view> edit_record(const request_context& c, const collection_id&
 task<collection_view> on_change(const request_context& c, const change_request& q) {
   WEIR_TRY(const auto found, find_collection(c.who, *c.newest(), q.id));
   WEIR_CHECK(check_collection_choice(c, q.encryption.value_or(encryption_choice::inherit)));
+  WEIR_CHECK(warm::check_storage_choice(*c.newest(), c.env().archive.get(), q.storage.value_or(storage_choice{})));
   return edit_record(c, found.id, [&q](collection& changed) {
     changed.encryption = q.encryption.value_or(changed.encryption);
+    changed.storage = q.storage.value_or(changed.storage);
     changed.name = q.name.empty() ? changed.name : q.name;
     changed.description = q.description.value_or(changed.description);
   });

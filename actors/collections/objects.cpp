@@ -5,6 +5,7 @@
 #include "actors/content/content.hpp"
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/holdings/usage.hpp"
+#include "actors/warm/records/storage_rules.hpp"
 #include "storage/hash/md5.hpp"
 #include "storage/records/transaction_batch.hpp"
 #include "storage/support/crash_point.hpp"
@@ -67,6 +68,7 @@ task<commit_object_request::response> on_commit_object(const request_context& c,
     WEIR_TRY(const auto into, newest.find<collection>(entry.collection));
     made.encryption = into ? into->value.encryption : encryption_choice::inherit;
     WEIR_CHECK(check_choice_available(newest, c.env().archive.get(), made.encryption));
+    warm::inherit_storage(into ? into->value.storage : storage_choice::inherit, made.providers, made.copies);
     WEIR_CHECK(batch.add(create_uncharged(batch, made))); // the queue charges the whole edit
     if (batch.mutations() == 0)                           // a try with an unknown outcome has committed it
       return transaction_builder{};

@@ -54,6 +54,7 @@ void create_request::describe(schema::builder& f) {
   f("description", description, "What the collection is for.");
   f("allowDuplicateName", allow_duplicate_name, "Create it even if the name is taken. Only its id will find it.");
   f("encryption", encryption, "Whether providers get its files encrypted. The default is the node's setting.");
+  f("storage", storage, "The kind of its files' copies. The default is the node's setting.");
 }
 
 void change_request::describe(schema::builder& f) {
@@ -61,6 +62,7 @@ void change_request::describe(schema::builder& f) {
   f("name", name, "The new name.");
   f("description", description, "The new description.");
   f("encryption", encryption, "Whether providers get the files encrypted that are uploaded from now on.");
+  f("storage", storage, "The kind of the copies of the files that are uploaded from now on.");
 }
 
 void remove_request::describe(schema::builder& f) {

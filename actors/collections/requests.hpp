@@ -48,6 +48,7 @@ struct create_request {
   std::string name, description;
   bool allow_duplicate_name = false;
   encryption_choice encryption = encryption_choice::inherit;
+  storage_choice storage = storage_choice::inherit;
   void describe(schema::builder& f);
 };
 
@@ -56,6 +57,7 @@ struct change_request : collection_request {
   std::string name;
   std::optional<std::string> description;
   std::optional<encryption_choice> encryption{};
+  std::optional<storage_choice> storage{};
   void describe(schema::builder& f);
 };
 

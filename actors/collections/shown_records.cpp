@@ -8,7 +8,7 @@ shown_records shown_collection_records() {
     return c != nullptr ? v.who.sees(c->owner) : v.sees_event(event_kind::collection_removed, id.value);
   };
   return {
-      show_fields<collection>({"id owner name description created entries size cid committed encryption"},
+      show_fields<collection>({"id owner name description created entries size cid committed encryption storage"},
                               allow::reader, owns_collection),
       show_fields<collection_entry>({"collection path content cid size etag modified ownsContent headers"},
                                     allow::reader, shown::to_owner_of<collection>),

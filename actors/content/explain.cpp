@@ -80,7 +80,18 @@ void explain_stored(explanation& e) {
   }
 }
 
+std::string warm_copy_sentence(const deal& d) {
+  if (d.state < deal_state::published)
+    return d.state == deal_state::intended ? "is being uploaded" : "was uploaded and is being added on chain";
+  if (d.state != deal_state::active)
+    return d.state == deal_state::published ? "is on chain and is waiting for chain finality"
+                                            : "is on chain and is waiting for its first proof";
+  return "is active and was last proven at epoch " + std::to_string(d.warm.proven_at.value);
+}
+
 std::string deal_sentence(const deal& d, epoch now) {
+  if (d.is_warm() && is_good(d.state))
+    return warm_copy_sentence(d);
   switch (d.state) {
   case deal_state::intended:
     return "is being proposed";
@@ -116,9 +127,13 @@ std::string defect_sentence(const deal& d) {
     return "It is not known whether " + filecoin::to_text(d.provider) + " published deal " + d.uuid.value
            + ". The deal is not replaced until that is resolved.";
   if (d.state != deal_state::active)
-    return {};
+    return is_good(d.state) && d.is_warm() ? d.alert.message : std::string{};
   if (d.alert.any())
     return d.alert.message;
+  if (d.warm.unpaid)
+    return "The rent at " + filecoin::to_text(d.provider) + " is not paid. Add funds with `weir wallet deposit`.";
+  if (d.is_warm() && d.faulty_since != no_epoch)
+    return name + " has missed its proofs since epoch " + std::to_string(d.faulty_since.value) + ".";
   if (d.faulty_since != no_epoch)
     return name + " has had a faulty sector since epoch " + std::to_string(d.faulty_since.value) + ".";
   return d.check_problem.any() ? name + " failed its last retrieval check: " + d.check_problem.message : std::string{};
@@ -149,6 +164,8 @@ void explain_deals(explanation& e, piece_explanation& p, bool kept, epoch now) {
   auto missing = copies > t.good ? copies - t.good : 0;
   if (p.piece.problem.code == errc::corrupt)
     e.next = "The piece is damaged and cannot be sent to providers. Add the content again from its source.";
+  else if (missing > 0 && p.piece.providers.is_warm() && p.piece.problem.code == errc::insufficient_funds)
+    e.next = "The copies are made after `weir wallet deposit`.";
   else if (missing > 0 && p.piece.problem.code == errc::insufficient_funds)
     e.next = "Send the missing FIL to the wallet. The deals are made when the funds arrive.";
   else if (missing > 0 && p.piece.problem.code == errc::needs_approval)
@@ -161,7 +178,7 @@ void explain_deals(explanation& e, piece_explanation& p, bool kept, epoch now) {
                                     : "Weir retries when a provider or the chain changes.");
   for (auto& d : p.deals)
     if (is_good(d.state) && d.state != deal_state::active && (e.next_at == no_epoch || d.start < e.next_at)) {
-      e.next_at = d.start;
+      e.next_at = d.is_warm() ? e.next_at : d.start;
       if (missing == 0)
         e.next = "The next deal " + deal_sentence(d, now) + ".";
     }
@@ -265,7 +282,7 @@ status explain_config(const records::reader& state, explanation& e) {
   if (!wanted.cold.enabled)
     e.next =
         "Cold storage is disabled for this CID: " + (last == no_epoch ? "no deals are made." : "the last deal" + ends);
-  else if (last != no_epoch && !wanted.cold.renew && !wanted.repairable)
+  else if (last != no_epoch && last != open_end && !wanted.cold.renew && !wanted.repairable)
     e.next =
         "The deals are not renewed: the last one" + ends + " Push a config with repairable=true to keep it for longer.";
   return {};
@@ -338,6 +355,10 @@ result<explanation> explain(const records::reader& state, const content_id& id, 
                            : "All required copies are active and final.");
     e.next = "The deals are monitored, and renewed before they expire.";
     e.next_at = kept_until(e);
+    if (e.next_at == open_end) {
+      e.next = "The proofs are monitored. The copies stay as long as their rent is paid.";
+      e.next_at = no_epoch;
+    }
   }
   if (places.old && e.content.state <= content_state::degraded)
     WEIR_CHECK(explain_old_place(state, e, *places.old, now));

@@ -8,12 +8,14 @@ namespace weir {
 
 /// Stored, so that they hold for every member, after a start without the flags, and after a recovery.
 struct archive_settings {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 2;
   static constexpr const char* key = "node";
   bool encrypt = false;
   bool catalog = false;
   epoch_delta catalog_interval = 0; ///< 0: the default
   std::string shown_seed{};         ///< id of the last seed whose words were shown or entered
+  storage_choice storage = storage_choice::inherit;
+  storage_choice catalog_storage = storage_choice::inherit; ///< of the catalog's own pieces; `inherit` is `storage`
 
   friend bool operator==(const archive_settings&, const archive_settings&) = default;
   template <class Self, class V>
@@ -22,6 +24,8 @@ struct archive_settings {
     v("catalog", s.catalog);
     v("catalogInterval", s.catalog_interval);
     v("shownSeed", s.shown_seed);
+    v("storage", s.storage, 2);
+    v("catalogStorage", s.catalog_storage, 2);
   }
 };
 
@@ -65,6 +69,8 @@ inline result<archive_settings> effective_archive_settings(const records::reader
   if (archive != nullptr) {
     settings.encrypt = settings.encrypt || archive->options.encrypt.value_or(false);
     settings.catalog = settings.catalog || archive->options.catalog.value_or(false);
+    settings.storage = first_choice(settings.storage, archive->options.storage);
+    settings.catalog_storage = first_choice(settings.catalog_storage, archive->options.catalog_storage);
   }
   return settings;
 }

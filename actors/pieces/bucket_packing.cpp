@@ -41,7 +41,8 @@ result<bool> has_other_providers(const records::reader& state, const piece& made
     return twin->providers != made.providers;
   WEIR_TRY(auto known, state.find<piece>(made.cid));
   return known && known->value.state != piece_state::retired && known->value.copies != 0
-         && made.providers != provider_filter{} && made.providers != known->value.providers;
+         && (made.providers != provider_filter{} || (made.copies != 0 && known->value.providers.is_warm()))
+         && made.providers != known->value.providers;
 }
 
 status refuse_other_providers(const records::reader& state, const built_pieces& earlier, built_pieces& made) {
@@ -50,9 +51,10 @@ status refuse_other_providers(const records::reader& state, const built_pieces& 
     for (const auto& at : made.placements)
       if (conflict && at.piece == p.cid)
         made.refused.push_back(
-            {at.content, fail(errc::precondition, "The same data is already stored as piece " + p.cid.text()
-                                                      + " with another list of providers. Remove one of the two "
-                                                        "contents, or add this one with that piece's list.")});
+            {at.content,
+             fail(errc::precondition, "The same data is already stored as piece " + p.cid.text()
+                                          + " with another list of providers or kind of storage. Remove one "
+                                            "of the two contents, or add this one with that piece's choices.")});
   }
   return {};
 }

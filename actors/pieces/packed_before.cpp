@@ -41,7 +41,9 @@ struct joining {
   /// Of a piece that nobody wanted no deal was renewed.
   result<bool> has_copies(const piece& p, std::uint32_t copies) const {
     WEIR_TRY(auto deals, deals_of_piece(state, p.cid));
-    std::erase_if(deals, [&](const deal& d) { return d.end - deal_policy{}.renew_before <= now; });
+    std::erase_if(deals, [&](const deal& d) { // the warm copies of a retired piece are about to be removed
+      return d.end - deal_policy{}.renew_before <= now || (d.is_warm() && p.state == piece_state::retired);
+    });
     return tally(deals_for({}, deals)).active >= copies;
   }
 

@@ -35,6 +35,8 @@ piece_sizer::size_range piece_sizer::best_range(const deal_terms& terms, std::ui
 }
 
 piece_options piece_sizer::for_packing(const deal_terms& terms, std::uint32_t copies) const {
+  if (terms.warm) // the providers take any size, and zeros are not sent
+    return {.max_piece = std::min(options_.max_piece, max_warm_piece)};
   // Where padding costs nothing, leave room for more copies later.
   auto wanted = options_.follow_asks ? copies : std::max(copies, default_copies);
   return best_range(terms, wanted, options_.min_piece).options;
@@ -42,6 +44,8 @@ piece_options piece_sizer::for_packing(const deal_terms& terms, std::uint32_t co
 
 std::optional<piece_options> piece_sizer::for_repacking(const deal_terms& terms, std::uint32_t copies,
                                                         std::uint64_t padded_size) const {
+  if (terms.warm)
+    return padded_size > max_warm_piece ? std::optional{for_packing(terms, copies)} : std::nullopt;
   auto larger = best_range(terms, copies, padded_size);
   auto any = best_range(terms, copies, options_.min_piece);
   if (any.operators > larger.operators && any.options.max_piece < padded_size)

@@ -97,7 +97,7 @@ struct selector_state {
   std::vector<address> ours(const std::vector<provider>& recorded) const {
     std::vector<address> found;
     for (auto& p : recorded)
-      if (p.reachable)
+      if (p.reachable && !p.is_warm())
         found.push_back(p.id);
     auto seen = d.look()->each<deal>([&](const stored<deal>& x) {
       if (is_good(x.value.state))

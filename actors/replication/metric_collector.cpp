@@ -132,7 +132,7 @@ private:
     std::vector<provider_metrics> results;
     std::string encoded;
     WEIR_CHECK(state.each<provider>([&](const stored<provider>& p) {
-      if (auto values = own_results(p.value, current_epoch()); !values.empty())
+      if (auto values = own_results(p.value, current_epoch()); !values.empty() && !p.value.is_warm())
         encoded += records::encode(results.emplace_back(provider_metrics{{}, p.value.id, std::move(values)}));
     }));
     const auto digest = to_bytes(sha2_256(as_bytes(encoded)));

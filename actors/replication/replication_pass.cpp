@@ -128,7 +128,8 @@ struct replication_pass : pass_context {
                  .verified = after.verified,
                  .duration = after.duration,
                  .start_offset = after.start_delay,
-                 .renew_before = policy.renew_before};
+                 .renew_before = policy.renew_before,
+                 .warm = after.storage == storage_choice::warm};
     }
     if (records::encode(c) == records::encode(before.value))
       return false;

@@ -64,6 +64,7 @@ void new_replication_request::describe(schema::builder& f) {
   f("urlPrefix", wanted.url_prefix, "Providers download PREFIX/DATA_CID.car from another server.");
   f("urlTemplate", wanted.url, "Providers download this URL, with {PIECE_CID} or {DATA_CID} filled in.");
   f("auction", wanted.auction, "Hand the CARs to the node's auctioneer, which makes the deals.");
+  f("storage", wanted.storage, "The kind of the copies. The default is the node's setting.");
   f("encryption", encryption, "On a node that encrypts, `off` is required to send data that is not encrypted.");
 }
 

@@ -7,6 +7,7 @@
 #include "actors/replication/metric_collector.hpp"
 #include "actors/replication/plain_cars.hpp"
 #include "actors/replication/replication_pass.hpp"
+#include "actors/warm/records/storage_rules.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -83,6 +84,12 @@ status replication_service::check_settings(const request_context& c, const repli
 }
 
 status replication_service::choose_hosting(const request_context& c, replication& wanted) const {
+  if (wanted.storage == storage_choice::warm) {
+    if (wanted.auction || wanted.offline || wanted.verified || is_hosted_elsewhere(wanted))
+      return fail(errc::invalid_argument, "The node uploads warm copies itself. Leave out `auction`, `offline`, "
+                                          "`verified`, `urlPrefix` and `urlTemplate`, or set `storage` to `market`.");
+    return {};
+  }
   if (wanted.auction && !c.who.admin)
     return fail(errc::forbidden, "Only the operator may use the auctioneer.");
   if (wanted.auction && !backends_->submit_auction)
@@ -111,7 +118,10 @@ task<replication_view> replication_service::create(const request_context& c, con
   wanted.id = env().world.uuid();
   wanted.created = now();
   wanted.owner = c.who.owner;
-  wanted.min_replicas = default_copies;
+  WEIR_CO_CHECK(warm::check_storage_choice(*newest(), env().archive.get(), wanted.storage));
+  WEIR_CO_TRY(const bool is_warm, warm::resolves_to_warm(*newest(), env().archive.get(), wanted.storage));
+  wanted.storage = is_warm ? storage_choice::warm : wanted.storage;
+  wanted.min_replicas = is_warm ? default_warm_copies : default_copies;
   q.settings.apply_to(wanted);
   if (wanted.dataset.empty() == wanted.path.empty())
     co_return fail(errc::invalid_argument, "Give either `datasetId` or the `path` of CAR files.");

@@ -69,6 +69,7 @@ whole_wallet::behavior_type wallet(self_of<whole_wallet, wallet_state> self, dom
       [self](const send_once& r) { return self->state.transfer(r.what, r.id); },
       [self](const escrow_once& r) { return self->state.add_escrow(r.what, r.id); },
       [self](const withdraw_escrow& r) { return self->state.withdraw(r); },
+      [self](const call_contract& r) { return self->state.call(r); },
       [self](const export_key& which) { return reply(self->state.export_secret(which.addr)); },
       [self](atom::start, const address& payer) { return self->state.choose_default(payer); },
       [self](const std::vector<address>& of) {

@@ -59,10 +59,8 @@ void wallet_state::replace(const std::string& id, const filecoin::message& old, 
     return;
   }
   at->second.pushing = true;
-  auto m = message_of(call);
-  sign({m.from, to_bytes(filecoin::message_cid(m).data())}, [this, id, m](const result<bytes>& signature) {
-    auto read = signature ? filecoin::signature_from_bytes(*signature) : result<filecoin::signature>{signature.error()};
-    auto replacement = read ? filecoin::encode(filecoin::signed_message{m, *read}) : bytes{};
+  sign(message_of(call), [this, id](const result<filecoin::signed_message>& made) {
+    auto replacement = made ? filecoin::encode(*made) : bytes{};
     auto build = [id, replacement](const records::reader& newest) -> result<transaction_builder> {
       if (replacement.empty())
         return fail(errc::signature, "The replacement message could not be signed.");

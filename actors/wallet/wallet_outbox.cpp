@@ -83,10 +83,8 @@ void wallet_state::make_message(order_ptr o) {
 }
 
 void wallet_state::sign_message(order_ptr o, const chain_call& call) {
-  auto m = message_of(call);
-  sign({call.from, to_bytes(filecoin::message_cid(m).data())}, [this, o, m](const result<bytes>& signature) {
-    auto read = signature ? filecoin::signature_from_bytes(*signature) : result<filecoin::signature>{signature.error()};
-    read ? intend_and_push(o, {m, *read}) : finish_order(o, read.error());
+  sign(message_of(call), [this, o](const result<filecoin::signed_message>& made) {
+    made ? intend_and_push(o, *made) : finish_order(o, made.error());
   });
 }
 

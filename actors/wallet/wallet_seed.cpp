@@ -3,6 +3,7 @@
 #include "actors/encryption/archive_keys.hpp"
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/wallet/wallet_state.hpp"
+#include "actors/warm/records/payer.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -75,6 +76,8 @@ status wallet_state::may_restore(const restore_seed& wish, const filecoin::seed_
                 "The node already has a different seed. Pass --replace (`replace`) to derive new keys from this one. "
                 "The existing keys and the old seed stay in the keystore.",
                 now->id);
+  if (now && now->id != what.id)
+    WEIR_CHECK(warm::check_account_is_unused(*d.look()));
   auto most = std::max(wish.addresses.value_or(0), wish.gap);
   if (most > most_addresses)
     return fail(errc::too_large, "Too many addresses to restore at once.", std::to_string(most),

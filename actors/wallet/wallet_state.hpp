@@ -139,6 +139,10 @@ struct wallet_state {
   void send_settlement(const address& of, const std::vector<deal>& locked);
   void settle_later(const address& of, const std::vector<deal>& deals);
 
+  // the Ethereum account of the seed: wallet_contracts.cpp
+  caf::typed_response_promise<cid> call(const call_contract& r);
+  void sign(const filecoin::message& m, const std::function<void(const result<filecoin::signed_message>&)>& then);
+
   // gas: wallet_fees.cpp
   chain_call within_max_fee(chain_call call) const;
   void replace_if_stuck(const std::string& id);

@@ -23,6 +23,13 @@ struct withdraw_escrow {
   std::optional<token_amount> amount; ///< attoFIL, more than nothing; without: all that is free
   std::string id = {};                ///< as of `send_once`
 };
+/// Calls a contract from the Ethereum account of the node's seed.
+struct call_contract {
+  std::string id; ///< as of `send_once`
+  std::string purpose;
+  address from, to;
+  bytes data;
+};
 
 } // namespace weir
 
@@ -30,6 +37,7 @@ CAF_BEGIN_TYPE_ID_BLOCK(weir_payments, WEIR_TYPE_IDS(25))
 WEIR_OWN_MESSAGE(weir_payments, (weir::send_once))
 WEIR_OWN_MESSAGE(weir_payments, (weir::escrow_once))
 WEIR_OWN_MESSAGE(weir_payments, (weir::withdraw_escrow))
+WEIR_OWN_MESSAGE(weir_payments, (weir::call_contract))
 CAF_END_TYPE_ID_BLOCK(weir_payments)
 
 namespace weir {
@@ -38,6 +46,6 @@ namespace weir {
 /// withdrawal: what of the escrow is free, and how much is missing.
 using payment_wallet_actor =
     caf::typed_actor<caf::replies_to<send_once>::with<cid>, caf::replies_to<escrow_once>::with<cid>,
-                     caf::replies_to<withdraw_escrow>::with<cid>>;
+                     caf::replies_to<withdraw_escrow>::with<cid>, caf::replies_to<call_contract>::with<cid>>;
 
 } // namespace weir

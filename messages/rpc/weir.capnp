@@ -279,7 +279,8 @@ interface Storing {
   # Two operators (or the only one) must pass a retrieval check first, unless `force` is set.
   restoreContent @4 (id :Text) -> (content :Content);
   # Brings the local copy back from a provider.
-  createBucket @5 (name :Text, threshold :UInt64, maxCount :UInt64, every :Int64, encryption :Encryption)
+  createBucket @5 (name :Text, threshold :UInt64, maxCount :UInt64, every :Int64, encryption :Encryption,
+                   storage :Storage)
       -> (bucket :Bucket);
   # Ready when it is over `threshold` bytes, holds `maxCount` contents, when its
   # oldest has waited for two days, or each `every` epochs. 0: the node's default
@@ -303,6 +304,8 @@ struct UploadWish {
   providers @4 :List(Text); # only these may store it; empty: any provider
   excludeProviders @5 :List(Text);
   encryption @6 :Encryption;
+  storage @7 :Storage;
+  ipfsIndexing @8 :Bool;
 }
 
 interface Upload {
@@ -627,6 +630,7 @@ struct ColdConfig {
   publishTimeout @16 :Int64;          # the same from there until the deal is on the chain
   sealTimeout @17 :Int64;             # the same from there until its sector has started
   encryption @18 :Encryption;         # of the pieces that are packed from now on
+  storage @19 :Storage;               # of the copies that are made from now on
 }
 
 struct CidConfig {
@@ -913,6 +917,12 @@ struct Moment {
   time @2 :Int64;
 }
 
+enum Storage {
+  inherit @0; # as the bucket or the node says; of a packed content or a piece: the market
+  market @1;
+  warm @2;
+}
+
 enum Encryption {
   inherit @0; # as the bucket or the node says
   on @1;
@@ -959,6 +969,8 @@ struct Content {
   allowPadding @24 :Bool;
   verdict @25 :Text; # safe, in-progress, unprotected, at-risk or lost
   encryption @26 :Encryption; # on: it goes into encrypted pieces
+  storage @27 :Storage;
+  ipfsIndexing @28 :Bool;
 }
 
 enum BucketState {
@@ -997,6 +1009,7 @@ struct Bucket {
   excludeProviders @18 :List(Text);
   allowPadding @19 :Bool;
   encryption @20 :Encryption; # for contents without a choice of their own
+  storage @21 :Storage;       # likewise
 }
 
 enum PieceState {
@@ -1025,6 +1038,8 @@ struct Piece {
   excludeProviders @15 :List(Text);
   awaitsApproval @16 :Bool; # mostly padding: no deals until the operator approves it
   encrypted @17 :Bool;
+  storage @18 :Storage;
+  ipfsIndexing @19 :Bool;
 }
 
 struct Placement {
@@ -1049,6 +1064,25 @@ enum DealState {
   failed @6;
   slashed @7;
   expired @8;
+}
+
+enum DealKind {
+  market @0;
+  warm @1;
+}
+
+struct WarmCopy {
+  set @0 :Text;
+  nonce @1 :Text;
+  piece @2 :Text;   # the piece CID of version 2
+  size @3 :UInt64;
+  dataSet @4 :UInt64;
+  pieceId @5 :UInt64;
+  rent @6 :Text;    # attoUSDFC for a month
+  rented @7 :Bool;  # the piece is on chain
+  coveredFrom @8 :Int64 = -1;
+  provenAt @9 :Int64 = -1;
+  unpaid @10 :Bool; # the account's funds have run out
 }
 
 struct Deal {
@@ -1084,6 +1118,8 @@ struct Deal {
   writtenOff @29 :Bool; # not counted as a copy
   bytesServed @30 :UInt64;
   fateUnknown @31 :Bool; # it may have been published; it is not replaced
+  kind @32 :DealKind;
+  warm @33 :WarmCopy;
 }
 
 struct Provider {
@@ -1112,6 +1148,11 @@ struct Provider {
   sectorsFaulty @22 :UInt64; # not proven at this time
   owner @23 :Text;
   worker @24 :Text;
+  kind @25 :DealKind;
+  registryId @26 :UInt64; # this and the rest: of a warm provider
+  serviceUrl @27 :Text;
+  endorsed @28 :Bool;
+  indexesIpfs @29 :Bool;
 }
 
 # Of all providers that answered when they were last asked.

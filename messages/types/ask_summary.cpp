@@ -13,7 +13,7 @@ token_amount median(std::vector<token_amount> amounts) {
 }
 
 void ask_survey::add(const provider& p) {
-  if (!p.reachable)
+  if (!p.reachable || p.is_warm())
     return;
   prices_.push_back(p.price);
   verified_.push_back(p.verified_price);

@@ -13,7 +13,7 @@ namespace weir {
 using collection_id = strong<struct collection_id_tag, std::string>;
 
 struct collection {
-  static constexpr std::uint32_t version = 2;
+  static constexpr std::uint32_t version = 3;
   collection_id id;
   owner_id owner;
   std::string name;
@@ -24,6 +24,7 @@ struct collection {
   weir::cid cid;          ///< the UnixFS root of the last commit; empty before the first
   unix_ms committed;
   encryption_choice encryption = encryption_choice::inherit; ///< for the contents that are uploaded into it
+  storage_choice storage = storage_choice::inherit;          ///< likewise
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -37,6 +38,7 @@ struct collection {
     v("cid", s.cid);
     v("committed", s.committed);
     v("encryption", s.encryption, 2);
+    v("storage", s.storage, 3);
   }
 };
 

@@ -28,6 +28,7 @@ struct deal_terms {
   epoch_delta duration = 0;           ///< epochs; 0: the operator's
   epoch_delta start_offset = 0;       ///< epochs until it has to be active; 0: the operator's
   epoch_delta renew_before = 0;       ///< epochs before its end at which a deal gets a successor; 0: never
+  bool warm = false;                  ///< new copies go to Warm Storage, and the node's warm account pays
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -46,6 +47,7 @@ struct deal_terms {
     v("duration", s.duration);
     v("startOffset", s.start_offset);
     v("renewBefore", s.renew_before);
+    v("warm", s.warm, 6);
   }
 };
 

@@ -2,6 +2,7 @@
 // The settings of encryption and of the catalog, and what the record of an encrypted piece holds.
 #include "messages/types/bytes.hpp"
 #include "messages/types/ids.hpp"
+#include "messages/types/storage_kind.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -22,6 +23,7 @@ struct archive_options {
   std::optional<bool> encrypt{};
   std::optional<bool> catalog{};
   epoch_delta catalog_interval = 0; ///< until changes that no piece has carried get their own; 0: not given
+  storage_choice storage = storage_choice::inherit, catalog_storage = storage_choice::inherit; ///< inherit: not given
 };
 
 /// What is needed, besides the keys, to generate an encrypted piece again and to read ranges of it. It holds no secret.

@@ -167,6 +167,12 @@ constexpr std::array kinds{
     event_info{catalog_written, "catalog.written", "A piece was built that carries a part of the catalog."},
     event_info{catalog_problem, "catalog.problem", "The catalog cannot be stored, or its piece waits for approval."},
     event_info{node_recovered, "node.recovered", "The records were rebuilt from the catalog and the chain."},
+    event_info{warm_account_changed, "warm.changed",
+               "The funds, the rent, the allowance or a budget of warm storage changed."},
+    event_info{warm_problem, "warm.problem",
+               "The funds of warm storage run out within 30 days, or a data set has pieces without a record."},
+    event_info{warm_set_changed, "warm.set",
+               "A data set of warm storage was created, proven, closed or terminated, or its pieces changed."},
 };
 
 } // namespace listed
@@ -179,7 +185,7 @@ constexpr bool kinds_in_order() {
   return true;
 }
 static_assert(kinds_in_order(), "the kinds follow the order of the enumeration");
-static_assert(kinds.back().kind == event_kind::node_recovered, "a kind without an entry");
+static_assert(kinds.back().kind == event_kind::warm_set_changed, "a kind without an entry");
 
 } // namespace
 

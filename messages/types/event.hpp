@@ -161,6 +161,9 @@ enum class event_kind : std::uint16_t {
   catalog_written,
   catalog_problem,
   node_recovered,
+  warm_account_changed,
+  warm_problem,
+  warm_set_changed,
 };
 
 struct event_info {

@@ -69,7 +69,7 @@ struct quota {
 
 /// One tenant.
 struct instance {
-  static constexpr std::uint32_t version = 4;
+  static constexpr std::uint32_t version = 5;
   instance_id id;
   std::string name; ///< for people; unique
   std::string scheduler = "default";
@@ -98,7 +98,7 @@ struct instance {
 
 /// The first of the three levels of defaults. Key: "node".
 struct node_defaults {
-  static constexpr std::uint32_t version = 4;
+  static constexpr std::uint32_t version = 5;
   cid_config defaults; ///< of instances that have not set their own
 
   template <class Self, class V>
@@ -149,7 +149,7 @@ struct cold_info {
 /// What an instance wants of a CID and what is: CidConfig and CidInfo in one
 /// record. Key: instance, CID.
 struct cid_entry {
-  static constexpr std::uint32_t version = 4;
+  static constexpr std::uint32_t version = 5;
   instance_id instance;
   weir::cid cid;
   cid_config config; ///< the newest that was pushed
@@ -197,7 +197,7 @@ struct cid_entry {
 
 /// Key: instance, id.
 struct job {
-  static constexpr std::uint32_t version = 4;
+  static constexpr std::uint32_t version = 5;
   instance_id instance;
   job_id id;
   weir::cid cid;

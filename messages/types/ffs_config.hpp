@@ -53,6 +53,7 @@ struct cold_config {
   epoch_delta seal_timeout = 0;    ///< `published`: until its sector has started
 
   encryption_choice encryption = encryption_choice::inherit;
+  storage_choice storage = storage_choice::inherit;
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -75,6 +76,7 @@ struct cold_config {
     v("publishTimeout", s.publish_timeout, 3);
     v("sealTimeout", s.seal_timeout, 3);
     v("encryption", s.encryption, 4);
+    v("storage", s.storage, 5);
   }
   friend bool operator==(const cold_config&, const cold_config&) = default;
 };

@@ -27,7 +27,7 @@ enum class fetch_state : std::uint8_t { queued, fetching, done, failed };
 
 /// An entry of the pin queue: a DAG to fetch from the network and to keep as a pin or a content.
 struct dag_fetch {
-  static constexpr std::uint32_t version = 2;
+  static constexpr std::uint32_t version = 3;
   std::string id; ///< a UUID, which is also the id of the content
   owner_id owner;
   weir::cid cid;
@@ -75,6 +75,8 @@ struct dag_fetch {
     v("created", s.created);
     v("finished", s.finished);
     v("encryption", s.encryption, 2);
+    v("storage", s.providers.storage, 3);
+    v("ipfsIndexing", s.providers.ipfs_indexing, 3);
   }
 };
 

@@ -13,6 +13,7 @@
 #include "messages/types/token_amount.hpp"
 
 #include <string>
+#include <tuple>
 #include <vector>
 
 namespace weir {
@@ -55,12 +56,22 @@ struct moment {
 struct provider_filter {
   std::vector<address> only;     ///< empty: any provider
   std::vector<address> excluded; ///< takes precedence over `only`
+  /// Decided when a content is assigned to a bucket. From then on `inherit` means the market.
+  storage_choice storage = storage_choice::inherit;
+  bool ipfs_indexing = false; ///< warm providers announce its blocks to IPNI
 
-  friend auto operator<=>(const provider_filter&, const provider_filter&) = default;
+  bool is_warm() const { return storage == storage_choice::warm; }
+  /// What pieces are told apart by.
+  auto compared() const {
+    return std::tuple<const std::vector<address>&, const std::vector<address>&, bool, bool>{only, excluded, is_warm(),
+                                                                                            ipfs_indexing};
+  }
+  friend bool operator==(const provider_filter& a, const provider_filter& b) { return a.compared() == b.compared(); }
+  friend bool operator<(const provider_filter& a, const provider_filter& b) { return a.compared() < b.compared(); }
 };
 
 struct content {
-  static constexpr std::uint32_t version = 5;
+  static constexpr std::uint32_t version = 6;
   content_id id;
   owner_id owner;
   std::string name;           ///< what its owner called it; UTF-8
@@ -120,11 +131,13 @@ struct content {
     v("excludeProviders", s.providers.excluded, 4);
     v("allowPadding", s.allow_padding, 4);
     v("encryption", s.encryption, 5);
+    v("storage", s.providers.storage, 6);
+    v("ipfsIndexing", s.providers.ipfs_indexing, 6);
   }
 };
 
 struct bucket {
-  static constexpr std::uint32_t version = 3;
+  static constexpr std::uint32_t version = 4;
   bucket_id id;
   owner_id owner;   ///< of a dedicated bucket; empty for the global one
   std::string name; ///< of a dedicated bucket, kept by its successors; empty is global
@@ -171,12 +184,13 @@ struct bucket {
     v("excludeProviders", s.providers.excluded, 2);
     v("allowPadding", s.allow_padding, 2);
     v("encryption", s.encryption, 3);
+    v("storage", s.providers.storage, 4);
   }
 };
 
 /// A piece: an FRC-0058 aggregate of CARs, filled with zeros to its padded size.
 struct piece {
-  static constexpr std::uint32_t version = 3;
+  static constexpr std::uint32_t version = 4;
   weir::cid cid;                  ///< piece CID v1
   std::uint64_t padded_size = 0;  ///< power of two, bytes
   std::uint64_t payload_size = 0; ///< bytes before the filling, without the index
@@ -226,6 +240,8 @@ struct piece {
     v("encrypted", s.encrypted, 3);
     v("cipher", s.cipher, 3);
     v("catalogPart", s.catalog, 3);
+    v("storage", s.providers.storage, 4);
+    v("ipfsIndexing", s.providers.ipfs_indexing, 4);
   }
 };
 
@@ -254,10 +270,42 @@ struct placement {
   }
 };
 
+/// The `end` of a warm copy that has no end date.
+inline constexpr epoch open_end{2'000'000'000};
+
+/// What a deal of the kind `warm` has besides the common fields.
+struct warm_copy {
+  std::string set;                          ///< key of its data set's record
+  std::string nonce;                        ///< of its permission, in hexadecimal. The contract accepts it once.
+  weir::cid piece;                          ///< version 2, which includes `size`
+  std::uint64_t size = 0;                   ///< the bytes that the provider has: trailing zeros are left out
+  std::uint64_t data_set = 0, piece_id = 0; ///< on chain; final from the state `activated` on
+  token_amount rent;             ///< attoUSDFC per month at the price when it was made, without the set's fee
+  bool rented = false;           ///< the piece is on chain. It can be so after the deal has ended, until it is removed.
+  epoch covered_from = no_epoch; ///< the proofs from this epoch on cover the piece
+  epoch proven_at = no_epoch;    ///< end of the last proving period in which it was proven
+  bool unpaid = false;           ///< the account's funds have run out
+
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("set", s.set);
+    v("nonce", s.nonce);
+    v("piece", s.piece);
+    v("size", s.size);
+    v("dataSet", s.data_set);
+    v("pieceId", s.piece_id);
+    v("rent", s.rent);
+    v("rented", s.rented);
+    v("coveredFrom", s.covered_from);
+    v("provenAt", s.proven_at);
+    v("unpaid", s.unpaid);
+  }
+};
+
 /// One storage deal. Everything that the signed proposal holds is here, so
 /// that the same bytes are signed again after a crash.
 struct deal {
-  static constexpr std::uint32_t version = 3;
+  static constexpr std::uint32_t version = 4;
   deal_uuid uuid;
   weir::cid piece;
   std::uint64_t padded_size = 0;
@@ -302,6 +350,11 @@ struct deal {
   bool transfer_stalled = false;        ///< failed because its download stood still
   bool fate_unknown = false; ///< past its start, but part of the chain history that may have published it was not read
 
+  /// A warm copy has no id, sector, collateral or price in FIL. Its `start` is the time limit for reaching the chain.
+  deal_kind kind = deal_kind::market;
+  warm_copy warm{};
+
+  bool is_warm() const { return kind == deal_kind::warm; }
   template <class Self, class V>
   static void fields(Self& s, V& v) {
     v("uuid", s.uuid);
@@ -346,12 +399,14 @@ struct deal {
     v("bytesServed", s.bytes_served, 3);
     v("transferStalled", s.transfer_stalled, 3);
     v("fateUnknown", s.fate_unknown, 3);
+    v("kind", s.kind, 4);
+    v("warm", s.warm, 4);
   }
 };
 
 /// What we know of a storage provider: its chain entry, its ask, our own results.
 struct provider {
-  static constexpr std::uint32_t version = 4;
+  static constexpr std::uint32_t version = 5;
   address id;
   std::vector<std::string> multiaddrs;
   std::string peer_id;
@@ -381,6 +436,13 @@ struct provider {
   address owner;                         ///< of the miner actor; empty until the chain was asked
   address worker;
 
+  /// The id of a warm provider is its f410 address, and its `owner` is its payee. It has no ask of its own.
+  deal_kind kind = deal_kind::market;
+  std::uint64_t registry_id = 0;
+  std::string service_url{};
+  bool endorsed = false, indexes_ipfs = false;
+
+  bool is_warm() const { return kind == deal_kind::warm; }
   template <class Self, class V>
   static void fields(Self& s, V& v) {
     v("id", s.id);
@@ -410,6 +472,11 @@ struct provider {
     v("checkFailedAt", s.check_failed_at, 4);
     v("owner", s.owner, 4);
     v("worker", s.worker, 4);
+    v("kind", s.kind, 5);
+    v("registryId", s.registry_id, 5);
+    v("serviceUrl", s.service_url, 5);
+    v("endorsed", s.endorsed, 5);
+    v("indexesIpfs", s.indexes_ipfs, 5);
   }
 };
 

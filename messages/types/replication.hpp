@@ -14,7 +14,7 @@ inline const char* to_string(replication_state state) {
 
 /// Keeps each CAR of a data set, or each of some CAR files, with `min_replicas` providers. Key: id.
 struct replication {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 2;
 
   std::string id;
   owner_id owner;
@@ -44,6 +44,7 @@ struct replication {
   bool inspected = false;                                  ///< every CAR file under `path` has its record
   std::uint32_t total = 0, completed = 0, in_progress = 0; ///< CARs
   std::uint32_t active_deals = 0, pending_deals = 0;
+  storage_choice storage = storage_choice::inherit; ///< decided at creation: only `warm` is Warm Storage
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -76,6 +77,7 @@ struct replication {
     v("inProgress", s.in_progress);
     v("activeDeals", s.active_deals);
     v("pendingDeals", s.pending_deals);
+    v("storage", s.storage, 2);
   }
 };
 

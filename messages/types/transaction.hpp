@@ -105,6 +105,9 @@ enum class table_id : std::uint8_t {
   retired_seeds = 131,
   catalog_state = 132,
   recovery_findings = 133,
+  warm_accounts = 140,
+  warm_sets = 141,
+  rent_budgets = 142,
 };
 
 /// Puts `value`, or deletes when there is none.

@@ -45,6 +45,19 @@ status into_catalog_interval(node_options& o, text t) {
   return {};
 }
 
+status into_storage(storage_choice& choice, text t) {
+  if (t != "market" && t != "warm")
+    return fail(errc::invalid_argument, "The kind of storage must be market or warm.", t);
+  choice = t == "warm" ? storage_choice::warm : storage_choice::market;
+  return {};
+}
+
+std::string storage_text(storage_choice choice) {
+  if (choice == storage_choice::inherit)
+    return {};
+  return choice == storage_choice::warm ? "warm" : "market";
+}
+
 status into_budget(node_options& o, text t) {
   if (t == "none") {
     o.budget_period = 0;
@@ -218,6 +231,9 @@ constexpr auto all_settings = std::to_array<setting>({
     {"encrypt", "", "encrypt new pieces with a key that derives from the seed; the node keeps this setting",
      "the stored setting, which is off at first",
      [](node_options& o, text t) { return into_switch_pair(o.archive.encrypt, t, true); }},
+    {"storage", "KIND", "market or warm: the kind of new copies; the node keeps this setting",
+     "the stored setting, which is market at first",
+     [](node_options& o, text t) { return into_storage(o.archive.storage, t); }},
     {"providers", "ID,…", "make deals only with these providers; they need not be in the power table", "any provider",
      [](node_options& o, text t) { return into(o.providers, parse_providers(split_provider_list(t))); }},
     {"exclude-providers", "ID,…", "make no new deals with these providers", "none",
@@ -254,6 +270,9 @@ constexpr auto all_settings = std::to_array<setting>({
     {"catalog", "", "store the node's records, encrypted, in deals for `weir recover`; the node keeps this setting",
      "the stored setting, which is off at first",
      [](node_options& o, text t) { return into_switch_pair(o.archive.catalog, t, true); }},
+    {"catalog-storage", "KIND", "market or warm: the kind of the catalog's own pieces; the node keeps this setting",
+     "the stored setting, which is that of --storage at first",
+     [](node_options& o, text t) { return into_storage(o.archive.catalog_storage, t); }},
     {"catalog-interval", "DURATION",
      "time after which changes that no piece has carried get a piece of their own; the node keeps this setting",
      "the stored setting, which is 7d at first", into_catalog_interval},
@@ -350,6 +369,8 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
       {"devnet-profile", o.devnet_profile},
       {"catalog", flag(o.archive.catalog.value_or(false))},
       {"no-catalog", flag(!o.archive.catalog.value_or(true))},
+      {"storage", storage_text(o.archive.storage)},
+      {"catalog-storage", storage_text(o.archive.catalog_storage)},
       {"catalog-interval", o.archive.catalog_interval > 0 ? std::to_string(o.archive.catalog_interval) + "epochs" : ""},
       {"journal", std::to_string(o.journal_epochs) + "epochs"}});
   return out;

@@ -22,7 +22,7 @@ result<std::vector<address>> parse_providers(const std::vector<std::string>& ids
   std::vector<address> parsed;
   for (const auto& text : ids) {
     auto id = filecoin::parse_address(text);
-    if (!id || id->empty() || id->kind() != address::protocol::id)
+    if (!id || id->empty() || (id->kind() != address::protocol::id && id->kind() != address::protocol::delegated))
       return fail(errc::invalid_argument, "A provider must be given by its id, such as f01234.", text.substr(0, 100));
     parsed.push_back(*std::move(id));
   }
@@ -71,6 +71,7 @@ provider_filter combine(const provider_filter& bucket, provider_filter upload) {
     upload.only = bucket.only;
   upload.excluded.insert(upload.excluded.end(), bucket.excluded.begin(), bucket.excluded.end());
   sort_unique(upload.excluded);
+  upload.storage = first_choice(upload.storage, bucket.storage);
   return upload;
 }
 
@@ -78,12 +79,13 @@ deal_terms terms_for(const provider_filter& filter) {
   deal_terms terms;
   terms.only = filter.only;
   terms.excluded = filter.excluded;
+  terms.warm = filter.is_warm();
   return terms;
 }
 
 std::uint32_t default_copies_for(const provider_filter& filter) {
-  return filter.only.empty() ? default_copies
-                             : static_cast<std::uint32_t>(std::min<std::size_t>(filter.only.size(), default_copies));
+  const auto usual = filter.is_warm() ? default_warm_copies : default_copies;
+  return filter.only.empty() ? usual : static_cast<std::uint32_t>(std::min<std::size_t>(filter.only.size(), usual));
 }
 
 } // namespace weir

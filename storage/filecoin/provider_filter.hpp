@@ -8,7 +8,8 @@ namespace weir {
 /// Each list is stored with every content and piece that it applies to.
 inline constexpr std::size_t max_named_providers = 256;
 
-/// Parses provider ids, such as f01234. The result is sorted and has no duplicates, so equal filters compare equal.
+/// Parses provider ids, such as f01234, or the f410 addresses of warm providers. The result is sorted and has no
+/// duplicates, so equal filters compare equal.
 result<std::vector<address>> parse_providers(const std::vector<std::string>& ids);
 /// Splits at commas and removes spaces around the items. An empty text has no items.
 std::vector<std::string> split_provider_list(std::string_view text);

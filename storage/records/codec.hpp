@@ -43,6 +43,10 @@ inline constexpr std::uint64_t enum_size<content_use> = static_cast<std::uint64_
 template <>
 inline constexpr std::uint64_t enum_size<encryption_choice> = static_cast<std::uint64_t>(encryption_choice::off) + 1;
 template <>
+inline constexpr std::uint64_t enum_size<storage_choice> = static_cast<std::uint64_t>(storage_choice::warm) + 1;
+template <>
+inline constexpr std::uint64_t enum_size<deal_kind> = static_cast<std::uint64_t>(deal_kind::warm) + 1;
+template <>
 inline constexpr std::uint64_t enum_size<ffs::job_state> = static_cast<std::uint64_t>(ffs::job_state::done) + 1;
 template <>
 inline constexpr std::uint64_t enum_size<ffs::job_cause> = static_cast<std::uint64_t>(ffs::job_cause::move) + 1;

@@ -122,6 +122,9 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::retired_seeds, "retired-seeds"},
     {table_id::catalog_state, "catalog-state"},
     {table_id::recovery_findings, "recovery-findings"},
+    {table_id::warm_accounts, "warm-accounts"},
+    {table_id::warm_sets, "warm-sets"},
+    {table_id::rent_budgets, "rent-budgets"},
 });
 
 } // namespace

@@ -26,6 +26,15 @@ inline constexpr std::string_view crash_names[] = {
     // actors/encryption
     "seed.retired",    // the keys of the old seed are committed, the new seed is not installed
     "reencrypt.moved", // the contents are in their encrypted pieces, the caller was not told
+    // actors/warm
+    "warm.uploaded",    // the provider has the bytes, and no permission was sent
+    "warm.permitted",   // the attempt is committed, the permission was not sent
+    "warm.submitted",   // the provider has taken the permission, the deal is still intended
+    "warm.observed",    // a part of what the chain shows of a set is committed
+    "warm.released",    // the copy no longer counts, its removal was not requested
+    "warm.removing",    // the provider has taken the removal
+    "warm.closed",      // the set is closed, its termination was not requested
+    "warm.terminating", // the provider has taken the termination
     // storage/blocks
     "blocks.staged",    // a group of blocks is written, not synced
     "blocks.synced",    // synced, without their names

@@ -63,6 +63,8 @@ struct field_changer {
       field = !field;
     else if constexpr (std::same_as<T, encryption_choice>)
       field = encryption_choice::on;
+    else if constexpr (std::same_as<T, storage_choice>)
+      field = storage_choice::warm;
     else if constexpr (std::integral<T>)
       field += static_cast<T>(++last);
     else if constexpr (std::same_as<T, address>)

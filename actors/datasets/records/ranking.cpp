@@ -98,10 +98,12 @@ std::vector<metric> own_results(const provider& p, epoch now) {
           {"success_rate", rate_text(p.deals_made, failed)}};
 }
 
-result<std::vector<ranked_provider>> rank_providers(const records::reader& state, const criteria& wanted, epoch now) {
-  std::map<std::uint64_t, ranked_provider> all;
-  const auto entry = [&all](const address& id) -> ranked_provider& {
-    auto& found = all[id.id()];
+result<std::vector<ranked_provider>> rank_providers(const records::reader& state, const criteria& wanted, epoch now,
+                                                    deal_kind kind) {
+  std::map<std::pair<std::uint64_t, address>, ranked_provider> all;
+  const auto is_miner = [](const address& id) { return id.kind() == address::protocol::id; };
+  const auto entry = [&](const address& id) -> ranked_provider& {
+    auto& found = all[{is_miner(id) ? id.id() : 0, id}];
     found.record.id = id;
     return found;
   };
@@ -124,6 +126,8 @@ result<std::vector<ranked_provider>> rank_providers(const records::reader& state
 
   std::multimap<long double, ranked_provider, std::greater<>> ranked;
   for (auto& [id, candidate] : all) {
+    if (is_miner(candidate.record.id) != (kind == deal_kind::market))
+      continue;
     add_own_metrics(candidate, now);
     const auto lookup = [&metrics = candidate.metrics](const std::string& name) {
       const auto found = metrics.find(name);

@@ -32,6 +32,7 @@ struct ranked_provider {
 
 /// Considers the providers that the node knows, those that a source lists, and those that the criteria name.
 /// The highest success rate comes first, and then the lowest id.
-result<std::vector<ranked_provider>> rank_providers(const records::reader& state, const criteria& wanted, epoch now);
+result<std::vector<ranked_provider>> rank_providers(const records::reader& state, const criteria& wanted, epoch now,
+                                                    deal_kind kind = deal_kind::market);
 
 } // namespace weir::datasets

@@ -5,6 +5,7 @@
 #include "actors/pieces/encrypted_plan.hpp"
 #include "actors/pieces/piece_room.hpp"
 #include "actors/providers/provider_choices.hpp"
+#include "actors/warm/records/copies.hpp"
 #include "storage/encrypted/outer_layout.hpp"
 
 #include <set>
@@ -23,6 +24,7 @@ struct piece_batch {
   std::uint64_t count = 0;
   std::uint64_t padded_size = 0;
   std::uint64_t payload = 0; ///< of each
+  bool is_aggregate = false;
 };
 
 /// Each content has one pseudo-block with the size of all of its frames.
@@ -57,7 +59,7 @@ std::vector<piece_batch> batches_for(const std::vector<content_blocks>& contents
       measure.add(s);
       payload += s.car_size;
     }
-    batches.push_back({1, measure.size(), payload});
+    batches.push_back({1, measure.size(), payload, planned.size() > 1});
   }
   return batches;
 }
@@ -95,17 +97,20 @@ struct estimator {
   const estimate_settings& settings;
   std::vector<provider> known;
   cost_estimate sum;
+  warm::account_record account{};
+  std::set<address> with_set{}; ///< the warm providers whose set's fee is paid anyway
 
   void add(const piece_batch& batch, const deal_terms& terms, std::uint32_t copies, bool padding_allowed) {
-    const auto unpadded = batch.padded_size / 128 * 127;
+    const auto unpadded = warm::stored_size(batch.padded_size, batch.payload, batch.is_aggregate || !terms.warm);
     sum.copies = std::max(sum.copies, copies);
     sum.pieces += batch.count;
     sum.padded_size += batch.count * batch.padded_size;
     sum.padding += batch.count * (unpadded - batch.payload);
-    sum.needs_approval |=
-        settings.pieces.approve_padding && !padding_allowed && is_mostly_padding(batch.payload, batch.padded_size);
-    auto answer = accounts::choose_unsuspended(state, {{}, batch.padded_size, copies, {}, false, terms}, known,
-                                               settings.limits, settings.now);
+    sum.needs_approval |= settings.pieces.approve_padding && !terms.warm && !padding_allowed
+                          && is_mostly_padding(batch.payload, batch.padded_size);
+    selection_request wanted{{}, batch.padded_size, copies, {}, false, terms};
+    wanted.terms.trusted.insert(wanted.terms.trusted.end(), with_set.begin(), with_set.end());
+    auto answer = accounts::choose_unsuspended(state, std::move(wanted), known, settings.limits, settings.now);
     const token_amount epochs{static_cast<std::uint64_t>(settings.policy.duration)};
     for (const auto& p : answer.chosen) {
       auto cost = price_per_epoch(p.price, batch.padded_size) * epochs * token_amount{batch.count};
@@ -113,6 +118,9 @@ struct estimator {
       share = {p.price, share.cost + cost};
       sum.cost = sum.cost + cost;
       sum.upload_bytes += batch.count * unpadded;
+      if (terms.warm)
+        sum.rent = sum.rent.value_or(token_amount{}) + warm::monthly_rent(account.tib_price, batch.count * unpadded)
+                   + (with_set.insert(p.id).second ? account.set_price : token_amount{});
     }
     if (answer.chosen.size() < copies) {
       auto why = lack_of_providers(answer, copies, copies);
@@ -158,6 +166,11 @@ result<cost_estimate> estimate_batches(const records::reader& state, std::span<c
                                        const estimate_settings& settings) {
   estimator e{state, settings, {}, {}};
   WEIR_CHECK(state.each<provider>([&](const stored<provider>& p) { e.known.push_back(p.value); }));
+  WEIR_CHECK(state.each<warm::account_record>([&](const stored<warm::account_record>& a) { e.account = a.value; }));
+  WEIR_CHECK(state.each<warm::set_record>([&](const stored<warm::set_record>& s) {
+    if (s.value.is_open() && s.value.data_set != 0)
+      e.with_set.insert(s.value.provider);
+  }));
   WEIR_TRY(auto sizer, piece_sizer::load(state, settings.pieces, settings.limits, settings.now));
   for (const auto& contents : batches)
     for (const auto& group : group_by_providers(contents))

@@ -21,7 +21,8 @@ struct cost_estimate {
   token_amount cost;              ///< of the chosen providers, for the whole duration
   std::map<address, share> providers;
   bool needs_approval = false;
-  weir::problem problem; ///< too few providers: the sums cover only those that were found
+  std::optional<token_amount> rent; ///< of warm copies, attoUSDFC per month, with the fees of the sets that they add
+  weir::problem problem;            ///< too few providers: the sums cover only those that were found
 };
 
 struct estimate_settings {

@@ -154,6 +154,8 @@ result<budgets::owner_set> maker_state::keep_to_user_budgets(plan_in_hand& p) {
 
 /// Drops the intents that a budget does not cover, and reserves the price of the others.
 void maker_state::keep_to_budgets(const plan_ptr& p) {
+  if (p->terms.warm) // its piece could not be split
+    return plan_warm(p);
   stalled_upkeep.erase(p->key);
   p->upkeep = budgets::upkeep_deals(p->plan, deals_for(p->key.own, p->present));
   if (auto kept = keep_to_node_budget(*p); !kept)

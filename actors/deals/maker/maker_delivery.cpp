@@ -28,6 +28,8 @@ void maker_state::resume(const promise_key& key) {
 }
 
 void maker_state::deliver(const deal& x, bool may_have_arrived) {
+  if (x.is_warm())
+    return;
   auto [at, fresh] = deliveries.try_emplace(x.uuid);
   if (!fresh)
     return;

@@ -3,6 +3,7 @@
 #include "actors/deals/records/needs.hpp"
 #include "actors/holdings/quota.hpp"
 #include "actors/providers/selection/select.hpp"
+#include "actors/warm/records/copies.hpp"
 #include "messages/actors/wallets.hpp"
 #include "messages/support/log.hpp"
 #include "storage/filecoin/provider_filter.hpp"
@@ -87,6 +88,10 @@ void maker_state::look(const promise_key& key) {
 }
 
 void maker_state::ask_wallet(plan_ptr p) {
+  if (p->terms.warm) { // one account pays for all warm copies, so they share one line
+    p->client = address::from_id(0);
+    return take_turn(p);
+  }
   if (!p->terms.client.empty()) {
     p->client = p->terms.client;
     take_turn(p);
@@ -102,6 +107,8 @@ void maker_state::ask_wallet(plan_ptr p) {
 }
 
 void maker_state::ask_selector(plan_ptr p) {
+  if (p->terms.warm)
+    return plan_warm(p);
   auto start_delay = policy_for(p->terms, policy).start_delay;
   if (auto room = parts.meter->admit(p->what.unpadded_size() * p->plan.wanted, start_delay);
       !room && is_hosted_here(*p))
@@ -216,13 +223,18 @@ void maker_state::commit_plan(plan_ptr p, const error& why) {
   selection chosen{p->what.cid, d.clock->now(), p->plan.wanted, {}, p->answer.rejections};
   for (auto& to : p->answer.chosen)
     chosen.chosen.push_back(to.id);
-  auto build = [p, chosen, why](const records::reader& newest) {
+  auto build = [p, chosen, why](const records::reader& newest) -> result<transaction_builder> {
+    if (p->terms.warm && !p->intents.empty() && newest.get<deal>(p->intents[0].uuid))
+      return transaction_builder{}; // committed by an earlier try
     auto t = p->key.own.value.empty() ? intend_deals(newest, p->what, chosen, p->intents, {why.code, why.message})
                                       : intend_deals(newest, p->key.own, p->terms.round, chosen, p->intents, why);
     if (t && !t->empty())
       for (const auto& charge : p->charges)
         t->put(charge);
-    return t;
+    if (!t || t->empty())
+      return t;
+    WEIR_TRY(const bool is_current, warm::claim_sets(newest, p->intents, p->new_sets, *t));
+    return is_current ? std::move(*t) : transaction_builder{};
   };
   d.commits.commit(self, build, [this, p, why](const status& s) {
     count_spending(*p);
@@ -282,7 +294,7 @@ void maker_state::try_again_at(const promise_key& key, epoch at) {
 
 /// What has terms of its own is renewed by jobs, unless a replication keeps it.
 void maker_state::note_renewal(const deal& x) {
-  if (!is_good(x.state) || (!x.content.value.empty() && datasets::replication_of(x.round).empty()))
+  if (!is_good(x.state) || x.is_warm() || (!x.content.value.empty() && datasets::replication_of(x.round).empty()))
     return;
   auto at = x.end - policy.renew_before;
   auto [from, to] = renewals.equal_range(at);

@@ -61,8 +61,8 @@ status maker_state::apply_replication(plan_in_hand& p) {
       p.plan.exclude.push_back(other.provider);
   WEIR_CHECK(load_pool(*state, *r));
   p.padding_allowed = pool.limits.allow_padding;
-  p.lacks_approval = parts.pieces.approve_padding && !r->single_deal && r->piece_size == 0 && !p.padding_allowed
-                     && !c.value.allow_padding && own.empty()
+  p.lacks_approval = parts.pieces.approve_padding && !p.terms.warm && !r->single_deal && r->piece_size == 0
+                     && !p.padding_allowed && !c.value.allow_padding && own.empty()
                      && is_mostly_padding(p.what.payload_size, p.what.padded_size);
   WEIR_CHECK(keep_to_deal_limit(*state, p));
   if (p.blocked.code != errc::none)
@@ -230,8 +230,9 @@ bool maker_state::plan_replica(const plan_ptr& p, bool ready) {
   }
   if (p->plan.wanted == 0 || r.single_deal)
     return false;
-  const auto room =
-      parts.meter->admit(p->what.unpadded_size() * p->plan.wanted, policy_for(p->terms, policy).start_delay);
+  const auto room = p->terms.warm ? status{}
+                                  : parts.meter->admit(p->what.unpadded_size() * p->plan.wanted,
+                                                       policy_for(p->terms, policy).start_delay);
   if (room && (ready || restoring.size() < max_restored_at_once || restoring.contains(p->key.piece)))
     return false;
   p->blocked =

@@ -20,6 +20,7 @@
 #include "actors/replication/provider_limits.hpp"
 #include "actors/support/subscription.hpp"
 #include "actors/support/work_queue.hpp"
+#include "actors/warm/records/tables.hpp"
 
 namespace weir {
 
@@ -70,6 +71,7 @@ struct maker_state {
     epoch retry_at = no_epoch;
     std::uint64_t pad_to = 0; ///< a larger piece that more providers take
     bool lacks_approval = false, padding_allowed = false;
+    std::vector<warm::set_record> new_sets{};
   };
   using plan_ptr = std::shared_ptr<plan_in_hand>;
   void look(const promise_key& key);
@@ -88,6 +90,9 @@ struct maker_state {
   void give_up(const promise_key& key, const error& e);
   void try_again_at(const promise_key& key, epoch at);
   void note_renewal(const deal& d);
+
+  // warm copies: maker_warm.cpp
+  void plan_warm(const plan_ptr& p);
 
   // the bytes: maker_bytes.cpp
   void doubt_file(const deal& x);

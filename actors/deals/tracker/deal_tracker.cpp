@@ -20,7 +20,7 @@ bool may_come_late(const deal& x) {
 }
 
 bool is_followed(const deal& x) {
-  return is_good(x.state) || may_come_late(x);
+  return !x.is_warm() && (is_good(x.state) || may_come_late(x));
 }
 
 /// Spread over a day, so that thousands of active deals are not asked for at one head.

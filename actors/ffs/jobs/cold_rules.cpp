@@ -5,6 +5,7 @@
 #include "actors/ffs/jobs/jobs.hpp"
 #include "actors/pieces/plain_copies.hpp"
 #include "actors/providers/selection/select.hpp"
+#include "actors/warm/records/storage_rules.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <set>
@@ -142,6 +143,14 @@ status apply_encryption(const records::reader& state, encryption_choice wanted, 
   return {};
 }
 
+/// The kind of a shared piece that exists cannot be changed.
+status apply_storage(const records::reader& state, storage_choice wanted, content& c) {
+  WEIR_TRY(c.terms.warm, warm::resolves_to_warm(state, nullptr, wanted));
+  if (c.state < content_state::packed)
+    c.providers.storage = c.terms.warm ? storage_choice::warm : wanted;
+  return {};
+}
+
 } // namespace
 
 result<std::optional<content>> cold_content(const records::reader& state, const instance_id& of, const cid& id) {
@@ -212,6 +221,7 @@ result<transaction_builder> open_terms(const records::reader& state, const conte
     after.terms.own = own;
   after.problem = {};
   WEIR_CHECK(apply_encryption(state, wish.config.encryption, after));
+  WEIR_CHECK(apply_storage(state, wish.config.storage, after));
   if (before.value.terms.open && before.value.terms.round == after.terms.round)
     return t;
   t.update(before, after);

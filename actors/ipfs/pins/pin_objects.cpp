@@ -4,6 +4,7 @@
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/ipfs/fetches.hpp"
 #include "actors/ipfs/pins/pin_service.hpp"
+#include "actors/warm/records/storage_rules.hpp"
 #include "storage/support/crash_point.hpp"
 
 #include <algorithm>
@@ -51,8 +52,9 @@ task<pin_object_view> pin_service::commit_object(const request_context& c, const
   fetch.name = check_name(q.name, upload_limits{}.name) ? q.name : "";
   fetch.is_public = authorize(c.who, allow::writer).ok(); // an upload-only key must not publish
   fetch.as_content = true;
+  WEIR_CO_TRY(const auto into, newest()->find<collection>(q.collection));
+  warm::inherit_storage(into ? into->value.storage : storage_choice::inherit, fetch.providers, fetch.copies);
   if (!fetch.is_public) {
-    WEIR_CO_TRY(const auto into, newest()->find<collection>(q.collection));
     fetch.encryption = into ? into->value.encryption : encryption_choice::inherit;
     WEIR_CO_CHECK(check_choice_available(*newest(), env().archive.get(), fetch.encryption));
   }

@@ -45,6 +45,8 @@ struct screening {
 
   /// Code none when it is eligible.
   rejection look(const provider& p) const {
+    if (p.is_warm() != wanted.terms.warm)
+      return no(p, errc::forbidden, "The provider does not offer this kind of storage.");
     if (!limits.only.empty() && !listed(limits.only, p.id))
       return no(p, errc::forbidden, "The provider is not on the node's list of allowed providers.");
     if (listed(limits.excluded, p.id))
@@ -119,6 +121,8 @@ struct screening {
       return trusts_a;
     if (fails_checks(a, now) != fails_checks(b, now))
       return fails_checks(b, now);
+    if (a.endorsed != b.endorsed)
+      return a.endorsed;
     if (wanted.terms.by_reputation && reputation(a, now) != reputation(b, now))
       return reputation(a, now) > reputation(b, now);
     if (price_of(a) != price_of(b))
@@ -146,6 +150,8 @@ selection_answer choose(const selection_request& wanted, const std::vector<provi
   selection_answer answer;
   std::vector<const provider*> eligible;
   for (auto& p : known) {
+    if (p.is_warm() != wanted.terms.warm && !listed(wanted.terms.only, p.id))
+      continue;
     auto verdict = screen.look(p);
     if (verdict.code == errc::none)
       eligible.push_back(&p);

@@ -131,9 +131,8 @@ schema::type make_stored_type(std::string_view states) {
 template <class T>
 const schema::type& stored_type(std::string_view states) {
   constexpr bool is_described =
-      std::is_same_v<
-          T,
-          problem> || std::is_same_v<T, deal_state> || std::is_same_v<T, ffs::cid_config> || std::is_same_v<T, encryption_choice>;
+      std::disjunction_v<std::is_same<T, problem>, std::is_same<T, deal_state>, std::is_same<T, ffs::cid_config>,
+                         std::is_same<T, encryption_choice>, std::is_same<T, storage_choice>>;
   if constexpr (!is_described && (std::is_enum_v<T> || is_stored_list<T> || has_stored_fields<T>)) {
     static const auto made = make_stored_type<T>(states);
     return made;

@@ -59,6 +59,12 @@ inline constexpr service_id catalog{"catalog", actor_placement::leader_only};
 inline constexpr service_id catalog_settings{"catalog_settings"};
 inline constexpr service_id recovery{"recovery"};
 
+// Warm Storage
+inline constexpr service_id warm_settings{"warm_settings"};
+inline constexpr service_id warm_accounts{"warm_account", actor_placement::leader_only};
+inline constexpr service_id warm_uploads{"warm_uploads", actor_placement::leader_only};
+inline constexpr service_id warm_sets{"warm_sets", actor_placement::leader_only};
+
 // Jobs, providers and FFS
 inline constexpr service_id jobs{"jobs"};
 inline constexpr service_id provider_settings{"provider_settings"};

@@ -27,7 +27,7 @@ result<json::value> list(const request&, const records::reader& state) {
   auto found = json::array();
   for (const auto& [p, revision] : providers) {
     WEIR_TRY(const auto profile, profile_of(state, p.id));
-    if (p.reachable || profile.suspended || !profile.name.empty())
+    if (!p.is_warm() && (p.reachable || profile.suspended || !profile.name.empty()))
       found.items.push_back(json::object({{"addr", filecoin::to_text(p.id)},
                                           {"name", profile.name},
                                           {"suspended", profile.suspended},

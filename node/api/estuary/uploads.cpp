@@ -131,6 +131,7 @@ private:
     WEIR_TRY(auto wanted, settings());
     WEIR_TRY(const auto entry, target("name"));
     wanted.encryption = encryption_ = entry.into ? entry.into->encryption : encryption_choice::inherit;
+    wanted.storage = entry.into ? entry.into->storage : storage_choice::inherit;
     opened_ = true;
     pump_->open(open_single_file(r_, state_, std::move(wanted), car));
     return {};

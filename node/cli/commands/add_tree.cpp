@@ -187,10 +187,12 @@ private:
 std::vector<option> upload_options(const std::vector<option>& own) {
   std::vector<option> all{{"name", "NAME", "name of the content (default: the file's name)"},
                           {"bucket", "NAME", "put it into this bucket of yours (default: the global bucket)"},
-                          {"copies", "N", "number of copies on distinct providers (default: 6)"},
+                          {"copies", "N", "number of copies on distinct providers (default: 6, or 2 in warm storage)"},
                           providers_option,
                           exclude_providers_option,
                           allow_padding_option,
+                          storage_option,
+                          {"ipfs-indexing", "", "warm providers announce its blocks to IPFS, which publishes them"},
                           encrypt_option,
                           no_encrypt_option};
   for (const auto& o : own)

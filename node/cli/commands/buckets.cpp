@@ -57,7 +57,7 @@ std::vector<command> bucket_commands() {
   return {
       api_command("bucket create NAME", "buckets.create size=threshold count=maxCount", "photos --size 1GiB --every 1d",
                   as_line("{id}  is open"),
-                  {providers_option, exclude_providers_option, encrypt_option, no_encrypt_option}),
+                  {providers_option, exclude_providers_option, storage_option, encrypt_option, no_encrypt_option}),
       api_command("bucket close BUCKET", "buckets.close", "global",
                   for_open_bucket(as_line("{id}  is closed and will be packed")), {of_owner}),
       api_command("bucket ls", "buckets.list", "",

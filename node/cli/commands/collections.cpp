@@ -51,7 +51,7 @@ std::string size_unless_folder(const json::value& entry) {
 std::vector<command> collection_commands() {
   return {
       api_command("collection create NAME", "collections.create", "photos", as_line("{id}  {name}"),
-                  {encrypt_option, no_encrypt_option}),
+                  {storage_option, encrypt_option, no_encrypt_option}),
       api_command("collection ls", "collections.list", "",
                   as_table({{"NAME", "{name}"},
                             {"FILES", "{entries}"},
@@ -61,7 +61,7 @@ std::vector<command> collection_commands() {
                             {"COMMITTED", "{cid}"}})),
       api_command("collection show COLLECTION", "collections.get", "photos"),
       api_command("collection change COLLECTION", "collections.change", "photos --name pictures", {},
-                  {encrypt_option, no_encrypt_option}),
+                  {storage_option, encrypt_option, no_encrypt_option}),
       api_command("collection files COLLECTION [PATH]", "entries.list search=q", "photos 2026/",
                   as_table({{"PATH", "{path}"}, {"SIZE", size_unless_folder}, {"CID", "{cid}"}})),
       api_command("collection link COLLECTION CONTENT PATH", "entries.link", "photos bafy… 2026/beach.jpg",

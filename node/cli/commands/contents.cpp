@@ -72,6 +72,10 @@ result<int> ls_contents(context& c) {
       {{"CID", "{cid}"}, {"STATE", state_text}, {"COPIES", copies_text}, {"SIZE", "{size:size}"}, {"NAME", name}});
 }
 
+bool is_warm_deal(const json::value& d) {
+  return d["kind"].text == "warm";
+}
+
 /// The results of the checks of one deal in a few words.
 std::string check_text(const json::value& d) {
   if (d["fateUnknown"].boolean())
@@ -84,7 +88,9 @@ std::string check_text(const json::value& d) {
   if (!d["keepUnsealed"].boolean())
     text += ", sealed-only";
   if (d["faultySince"].i64().value_or(-1) >= 0)
-    text += ", faulty sector";
+    text += d["kind"].text == "warm" ? ", proof missing" : ", faulty sector";
+  if (d["warm"]["unpaid"].boolean())
+    text += ", rent unpaid";
   if (!d["sameOperatorAs"].text.empty())
     text += ", same operator as " + d["sameOperatorAs"].text;
   return d["writtenOff"].boolean() ? text + ", not counted" : text;
@@ -92,15 +98,18 @@ std::string check_text(const json::value& d) {
 
 void show_deals(context& c, const json::value& content) {
   const auto began = chain_began(c);
-  print_table(c,
-              {{"PROVIDER", "{provider}"},
-               {"DEAL", "{id}"},
-               {"STATE", "{state}"},
-               day_column("START", "start", began),
-               day_column("END", "end", began),
-               day_column("CHECKED", "checkedAt", began),
-               {"RETRIEVAL", check_text}},
-              content["deals"].items, "  ");
+  const auto& deals = content["deals"].items;
+  std::vector<column> columns{{"PROVIDER", "{provider}"},
+                              {"DEAL", [](const json::value& d) { return is_warm_deal(d) ? "warm" : fill("{id}", d); }},
+                              {"STATE", "{state}"},
+                              day_column("START", "start", began),
+                              day_column("END", "end", began),
+                              day_column("CHECKED", "checkedAt", began),
+                              {"RETRIEVAL", check_text}};
+  if (std::ranges::any_of(deals, is_warm_deal))
+    columns.emplace_back(
+        "LAST PROOF", [day = day_column("", "provenAt", began).cell](const json::value& d) { return day(d["warm"]); });
+  print_table(c, columns, deals, "  ");
 }
 
 void show_status(context& c, const json::value& content) {
@@ -281,7 +290,10 @@ int restore_contents(context& c) {
 
 int rm(context& c) {
   return for_each_content(c, [&](const json::value& content) {
-    return remove_content_data(c, content, "", "", "deals run until they expire and are not renewed");
+    return remove_content_data(c, content, "", "",
+                               std::ranges::any_of(content["deals"].items, is_warm_deal)
+                                   ? "warm copies are removed once no content needs their piece"
+                                   : "deals run until they expire and are not renewed");
   });
 }
 
@@ -310,7 +322,7 @@ std::vector<command> content_commands() {
        {owner, {"force", "", "skip the retrieval check, at the risk of losing the data"}, dry_run_option}},
       {"restore CONTENT…", "Retrieve the local copy of contents from a provider.", "photos", restore_contents, {owner}},
       {"rm CONTENT…",
-       "Remove contents. Their deals run until they expire and are not renewed.",
+       "Remove contents. Their deals run until they expire and are not renewed. Warm copies are removed.",
        "photos --dry-run",
        rm,
        {owner, dry_run_option}},

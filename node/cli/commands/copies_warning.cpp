@@ -9,6 +9,7 @@ void warn_of_missing_providers(context& c) {
   const auto estimate = c.node().get("/estimate"
                                      + query_text({{"size", "1"},
                                                    {"copies", given.get("copies")},
+                                                   {"storage", given.get("storage")},
                                                    {"providers", given.get("providers")},
                                                    {"excludeProviders", given.get("exclude-providers")}}));
   if (estimate && (*estimate)["problem"]["code"].text == "no-providers")

@@ -8,6 +8,7 @@ inline const option encrypt_option{"encrypt", "", "store it with providers encry
                                    false,     {}, "encryption=on"};
 inline const option no_encrypt_option{
     "no-encrypt", "", "store it with providers unencrypted, whatever the node's setting", false, {}, "encryption=off"};
+inline const option storage_option{"storage", "KIND", "market or warm: the kind of the copies (default: the node's)"};
 
 /// "on" or "off" for these options, and empty if neither is given. errc::usage for both.
 result<std::string> chosen_encryption(const context& c);

@@ -30,6 +30,8 @@ result<json::value> config_of(context& c) {
   WEIR_TRY(const auto encryption, chosen_encryption(c));
   if (!encryption.empty())
     member_at(config, "cold.encryption") = json_string(encryption);
+  if (c.given().has("storage"))
+    member_at(config, "cold.storage") = json_string(c.given().get("storage"));
   return config;
 }
 
@@ -67,7 +69,7 @@ std::vector<option> config_options() {
            "Seconds: hot.addTimeout. attoFIL or an amount such as 2nanoFIL: cold.maxPrice (per GiB and epoch), "
            "hot.unfreezeMaxPrice. "
            "JSON lists such as '[\"f01007\"]': cold.trustedMiners, cold.excludedMiners, cold.countryCodes. The paying "
-           "address: cold.address. on, off or inherit: cold.encryption",
+           "address: cold.address. on, off or inherit: cold.encryption. market, warm or inherit: cold.storage",
            true,
            {},
            not_sent}};
@@ -103,6 +105,7 @@ std::vector<command> ffs_config_commands() {
        {instance_option,
         file,
         set,
+        storage_option,
         encrypt_option,
         no_encrypt_option,
         {"override", "", "replace the CID's existing config"},
@@ -117,6 +120,7 @@ std::vector<command> ffs_config_commands() {
         {"node", "", "use the default for new instances (operator only)"},
         file,
         set,
+        storage_option,
         encrypt_option,
         no_encrypt_option}},
   };

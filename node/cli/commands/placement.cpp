@@ -3,6 +3,7 @@
 #include "messages/types/cid.hpp"
 #include "messages/types/units.hpp"
 #include "node/cli/commands/encryption.hpp"
+#include "node/cli/commands/warm.hpp"
 #include "node/cli/tree_walk.hpp"
 
 #include <filesystem>
@@ -47,10 +48,16 @@ void print_estimate(context& c, const json::value& e) {
        {"data      {size:size}", "pieces    {pieces}, {paddedSize:size} in all",
         "padding   {padding:size} ({paddingPercent} %)", "copies    {copies}", "upload    {uploadBytes:size}"})
     c.line(fill(pattern, e));
-  c.line("cost      " + fil_of(e["cost"]) + " for " + epochs_text(e["duration"].i64().value_or(0)) + ", without gas");
+  const bool has_market_cost = !e.has("warm") || e["cost"].text != "0";
+  if (has_market_cost)
+    c.line("cost      " + fil_of(e["cost"]) + " for " + epochs_text(e["duration"].i64().value_or(0)) + ", without gas");
+  if (e.has("warm"))
+    c.line("rent      " + usdfc_of(e["warm"]["rent"]) + " a month");
   for (const auto& p : e["providers"].items)
-    c.line(fill("  {id}  {cost:fil}", p));
-  if (e.has("budget"))
+    c.line(fill(has_market_cost ? "  {id}  {cost:fil}" : "  {id}", p));
+  if (e["warm"].has("budgetLeft"))
+    c.line("budget    " + usdfc_of(e["warm"]["budgetLeft"]) + " a month left");
+  if (e.has("budget") && has_market_cost)
     c.line(fill("budget    {remaining:fil} of {limit:fil} left", e["budget"]));
   if (e["needsApproval"].boolean())
     c.line("A piece would be over 90 % padding and wait for `weir piece approve`. Add more data, or --allow-padding.");
@@ -63,6 +70,7 @@ command estimate_command() {
                      {{"bucket", "BUCKET", "estimate what closing this bucket would cost", false, {}, not_sent},
                       providers_option,
                       exclude_providers_option,
+                      storage_option,
                       encrypt_option,
                       no_encrypt_option})
       .with_summary("Estimate the cost, padding and upload volume at the current asks. Stores nothing.");

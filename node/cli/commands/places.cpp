@@ -37,13 +37,14 @@ result<int> provider_ls(context& c, const api_request& request) {
   auto problem = [](const json::value& p) {
     return p["problem"]["code"].text == "none" ? "" : p["problem"]["code"].text;
   };
-  WEIR_CHECK(as_table({{"PROVIDER", "{id}"},
-                       {"REACHABLE", "{reachable:yesno}"},
-                       {"PRICE", "{price} attoFIL"},
-                       {"PIECES", "{minPiece:size} – {maxPiece:size}"},
-                       {"MADE", "{dealsMade}"},
-                       {"FAILED", "{dealsFailed}"},
-                       {"PROBLEM", problem}})(c, request));
+  WEIR_CHECK(as_table(
+      {{"PROVIDER", "{id}"},
+       {"REACHABLE", "{reachable:yesno}"},
+       {"PRICE", [](const json::value& p) { return p["kind"].text == "warm" ? "warm" : fill("{price} attoFIL", p); }},
+       {"PIECES", "{minPiece:size} – {maxPiece:size}"},
+       {"MADE", "{dealsMade}"},
+       {"FAILED", "{dealsFailed}"},
+       {"PROBLEM", problem}})(c, request));
   if (c.json())
     return 0;
   WEIR_TRY(auto first, c.node().get("/providers?limit=1"));

@@ -1,6 +1,7 @@
 #include "node/cli/commands/shared.hpp"
 
 #include "adapters/json/writer.hpp"
+#include "messages/types/records.hpp"
 #include "messages/types/states.hpp"
 #include "messages/types/times.hpp"
 #include "messages/types/token_amount.hpp"
@@ -122,7 +123,7 @@ result<std::string> status_object(client& node, const json::value& content) {
   for (const auto& d : content["deals"].items) {
     w.begin_object();
     for (auto name : {"id", "uuid", "provider", "state", "piece", "check", "checkedAt", "checkProblem", "faultySince",
-                      "sameOperatorAs", "writtenOff", "alert", "bytesServed", "fateUnknown"})
+                      "sameOperatorAs", "writtenOff", "alert", "bytesServed", "fateUnknown", "kind", "warm"})
       w.key(name).raw(d[name].dump());
     w.key("startEpoch").raw(d["start"].dump()).key("endEpoch").raw(d["end"].dump()).end_object();
   }
@@ -219,6 +220,8 @@ std::int64_t chain_began(context& c) {
 column day_column(const char* heading, const char* member, std::int64_t began) {
   return {heading, [member, began](const json::value& item) -> std::string {
             const auto at = item[member].i64().value_or(-1);
+            if (at == open_end.value)
+              return "-";
             if (at < 0 || began == 0)
               return at < 0 ? "-" : std::to_string(at);
             return epoch_time_text(epoch{at}, began).substr(0, std::string_view{"2026-11-21"}.size());

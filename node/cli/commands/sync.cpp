@@ -286,6 +286,9 @@ result<int> run(context& c) {
     if (encryption == "on" && (*target)["entries"].u64().value_or(0) != 0)
       c.note("Files that the collection already has are not changed. `weir reencrypt` encrypts them.");
   }
+  if (const auto storage = c.given().get("storage");
+      !dry_run && !storage.empty() && (*target)["storage"].text != storage)
+    WEIR_CHECK(c.node().send("PATCH", route, one_member("storage", storage)));
   WEIR_TRY(auto plan, make_plan(c, route, excluded));
 
   auto sent = plan.bytes;
@@ -337,6 +340,7 @@ command sync_command() {
        {"checksum", "", "compare the bytes of every file, even if its modification time is unchanged"},
        {"encrypt", "", "encrypt what is uploaded into the collection from now on"},
        {"no-encrypt", "", "do not encrypt what is uploaded into the collection from now on"},
+       {"storage", "KIND", "market or warm: the kind of the copies of what is uploaded from now on"},
        exclude_option,
        ignore_file_option,
        {"dry-run", "", "list what would be sent, and change nothing"}}};

@@ -1,6 +1,7 @@
 // wallet ls, new, import, export, default, balance, send, add-escrow, withdraw, seed, restore.
 #include "messages/types/text.hpp"
 #include "node/cli/commands/api_command.hpp"
+#include "node/cli/commands/warm.hpp"
 #include "node/cli/secret_input.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/support/text_file.hpp"
@@ -26,9 +27,12 @@ result<int> ls_wallets(context& c, const api_request& request) {
       return found != names.end() ? found->second : w["instance"].text + " (deleted)";
     });
   }
-  return list_all(c, {{request.path, request.parameters}}, columns, [&](const json::value& w) {
+  auto listed = list_all(c, {{request.path, request.parameters}}, columns, [&](const json::value& w) {
     return names.contains(w["instance"].text) || w["balance"].text != "0" || w["escrow"].text != "0";
   });
+  if (listed && !c.json())
+    print_warm_wallet(c);
+  return listed;
 }
 
 /// A key never stands in the arguments, where other users could read it; an address of one may.
@@ -118,8 +122,9 @@ std::vector<command> wallet_commands() {
       api_command("wallet send ADDRESS AMOUNT", "wallets.send to", "f1… 2FIL", as_line("{message}"), {wallet})
           .with_summary("Send FIL to ADDRESS. Operator only."),
       api_command("wallet add-escrow AMOUNT", "wallets.escrow", "2FIL", as_line("{message}"), {wallet}),
-      api_command("wallet withdraw AMOUNT", "wallets.withdraw", "all", as_line("{message}"), {wallet})
-          .with_summary("Withdraw unused FIL from the market escrow. AMOUNT can be `all`."),
+      api_command("wallet withdraw AMOUNT", "wallets.withdraw", "all", withdraw_funds, {wallet})
+          .with_summary("Withdraw unused FIL from the market escrow, or USDFC from warm storage. AMOUNT can be `all` "
+                        "or `allUSDFC`."),
   };
 }
 

@@ -203,7 +203,7 @@ std::vector<command> replication_commands() {
           api_command("rep start", "replications.create",
                       "--dataset-id survey --min-replicas 3 --criteria 'success_rate > 0.5'",
                       rep::then_watch("Accepted. replication request-id: {id}"),
-                      {min_replicas, replicas, pieces, pieces_file, no_encrypt_option, watch}),
+                      {min_replicas, replicas, pieces, pieces_file, storage_option, no_encrypt_option, watch}),
           api_command("rep status REPLICATION", "replications.get brief", "survey --watch", rep::then_watch(""),
                       {watch}),
           api_command("rep list", "replications.list", "",

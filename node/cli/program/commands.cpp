@@ -7,6 +7,7 @@
 #include "node/cli/commands/queue.hpp"
 #include "node/cli/commands/routing.hpp"
 #include "node/cli/commands/shared.hpp"
+#include "node/cli/commands/warm.hpp"
 #include "node/cli/recovery/recover.hpp"
 #include "node/cli/tools/tools.hpp"
 
@@ -31,6 +32,7 @@ constexpr std::array command_groups{
     place_commands,
     watch_commands,
     wallet_commands,
+    warm_commands,
     pin_and_token_commands,
     user_commands,
     queue_commands,

@@ -3,6 +3,7 @@
 
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/ffs/instances.hpp"
+#include "actors/warm/records/storage_rules.hpp"
 #include "node/operations/contents/reference_paths.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
@@ -16,22 +17,50 @@ void placement_options::describe(schema::builder& f) {
   f("allowPadding", allow_padding, "Make deals even for a piece that is over 90% padding. Operator only.");
   f("encryption", encryption,
     "Whether providers get the data encrypted. The default is the bucket's or node's setting.");
+  f("storage", storage, "The kind of the copies. The default is the bucket's or node's setting.");
 }
 
 result<provider_filter> placement_options::checked(const caller& who) const {
   if (allow_padding && !who.admin)
     return fail(errc::forbidden, "Only the operator may allow padding.");
-  return parse_provider_filter(providers, excluded);
+  WEIR_TRY(auto filter, parse_provider_filter(providers, excluded));
+  filter.storage = storage;
+  return filter;
 }
 
 void upload_request::describe(schema::builder& f) {
   f("name", name, "The name of the content.").required();
   f("bucket", bucket, "The name of one of your buckets. The default is the global bucket.");
-  f("copies", copies, "The number of copies to keep with providers. The default is 6.").range(1, max_content_copies);
+  f("copies", copies, "The number of copies to keep with providers. The default is 6, or 2 in warm storage.")
+      .range(1, max_content_copies);
   f("mayBeDropped", may_be_dropped, "Allow deleting the data if it cannot be placed for three months.");
   f("instance", instance, "Stage the content for this FFS instance. Operator only.");
+  f("ipfsIndexing", ipfs_indexing, "Warm providers announce the CIDs of its blocks to IPFS, which publishes them.");
   placement_options::describe(f);
 }
+
+namespace {
+
+/// Records a choice for Warm Storage in the upload, because the default number of copies depends on it.
+status choose_upload_storage(const context& c, const upload_request& q, open_upload& opened) {
+  const auto state = c.newest();
+  const auto* archive = c.node->actors.archive.get();
+  WEIR_CHECK(warm::check_storage_choice(*state, archive, q.storage));
+  WEIR_TRY(const auto of_bucket, warm::choice_of_bucket(*state, opened.owner, q.bucket));
+  WEIR_TRY(const bool is_warm, warm::resolves_to_warm(*state, archive, first_choice(q.storage, of_bucket)));
+  if (is_warm)
+    opened.providers.storage = storage_choice::warm;
+  if (!q.ipfs_indexing)
+    return {};
+  WEIR_CHECK(authorize(c.who, allow::writer));
+  WEIR_TRY(const bool encrypts, resolves_to_encryption(*state, archive, q.encryption));
+  if (!is_warm || encrypts)
+    return fail(errc::invalid_argument, "`ipfsIndexing` needs warm storage and no encryption.");
+  opened.providers.ipfs_indexing = true;
+  return {};
+}
+
+} // namespace
 
 result<open_upload> prepare_upload(const context& c, const upload_request& q) {
   open_upload opened{c.who.owner, q.name, q.bucket};
@@ -42,6 +71,7 @@ result<open_upload> prepare_upload(const context& c, const upload_request& q) {
     opened.owner = ffs::owner_of(*q.instance);
   }
   WEIR_TRY(opened.providers, q.checked(c.who));
+  WEIR_CHECK(choose_upload_storage(c, q, opened));
   opened.copies = q.copies.value_or(default_copies_for(opened.providers));
   opened.may_be_dropped = q.may_be_dropped;
   opened.allow_padding = q.allow_padding;

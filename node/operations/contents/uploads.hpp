@@ -11,6 +11,7 @@ struct placement_options {
   std::vector<std::string> providers, excluded;
   bool allow_padding = false;
   encryption_choice encryption = encryption_choice::inherit;
+  storage_choice storage = storage_choice::inherit;
 
   void describe(schema::builder& f);
   /// Also errc::forbidden for `allow_padding`, unless the caller is the operator, whose money the approval protects.
@@ -22,6 +23,7 @@ struct upload_request : placement_options {
   std::optional<std::uint32_t> copies;
   bool may_be_dropped = false;
   std::optional<instance_id> instance;
+  bool ipfs_indexing = false;
   void describe(schema::builder& f);
 };
 

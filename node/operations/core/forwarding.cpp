@@ -22,13 +22,18 @@ constexpr std::chrono::seconds forward_leader_wait{5};
 
 /// The fields that an operation of level 1 has gained since.
 schema::omitted_fields later_fields(std::string_view operation) {
-  static constexpr auto of_any = std::to_array<std::string_view>({"encryption", "encrypted"});
-  static constexpr auto of_content = std::to_array<std::string_view>({"verdict", "encryption", "encrypted"});
-  static constexpr auto of_replication =
-      std::to_array<std::string_view>({"maxDeals", "allowedPieces", "allowPadding", "urlTemplate", "verdict", "skipped",
-                                       "skippedPaths", "encryption", "encrypted"});
+  const auto and_common = [](auto... own) {
+    return std::to_array<std::string_view>({"encryption", "encrypted", "storage", "ipfsIndexing", "warm", own...});
+  };
+  static const auto of_any = and_common();
+  static const auto of_deal = and_common("kind", "registryId", "serviceUrl", "endorsed", "indexesIpfs");
+  static const auto of_content = and_common("verdict");
+  static const auto of_replication = and_common("maxDeals", "allowedPieces", "allowPadding", "urlTemplate", "verdict",
+                                                "skipped", "skippedPaths", "kind");
   if (operation == "contents.offload" || operation == "contents.copy" || operation == "ffs.cids.stage")
     return of_content;
+  if (operation.starts_with("deals.") || operation.starts_with("providers.") || operation.starts_with("ffs.cids."))
+    return of_deal;
   return operation == "replications.create" ? schema::omitted_fields{of_replication} : of_any;
 }
 

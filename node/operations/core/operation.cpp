@@ -40,6 +40,7 @@ namespace weir::api {
   X(single_deal)                                                                                                       \
   X(ranking)                                                                                                           \
   X(wallet)                                                                                                            \
+  X(warm)                                                                                                              \
   X(seed)                                                                                                              \
   X(token)                                                                                                             \
   X(user)                                                                                                              \

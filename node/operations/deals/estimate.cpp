@@ -5,6 +5,8 @@
 #include "actors/deals/budget/budget.hpp"
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/pieces/repacker.hpp"
+#include "actors/warm/copy_planner.hpp"
+#include "actors/warm/records/storage_rules.hpp"
 #include "node/config/tree_settings.hpp"
 #include "node/operations/contents/uploads.hpp"
 #include "node/operations/deals/buckets.hpp"
@@ -64,10 +66,33 @@ result<std::vector<content>> contents_of(const context& c, const estimate_reques
   for (auto& each : contents) {
     WEIR_TRY(const bool encrypt, resolves_to_encryption(state, archive, first_choice(q.encryption, each.encryption)));
     each.encryption = encrypt ? encryption_choice::on : encryption_choice::off;
+    const auto own_choice =
+        q.bucket.empty() ? each.providers.storage : first_choice(each.providers.storage, storage_choice::market);
+    WEIR_TRY(const bool is_warm, warm::resolves_to_warm(state, archive, first_choice(q.storage, own_choice)));
     each.providers = combine(each.providers, filter);
-    each.copies = q.copies.value_or(filter.only.empty() ? each.copies : default_copies_for(filter));
+    is_warm ? warm::make_warm(each.providers, each.copies) : void(each.providers.storage = storage_choice::market);
+    each.copies = q.copies.value_or(filter.only.empty() ? each.copies : default_copies_for(each.providers));
   }
   return contents;
+}
+
+status add_warm_estimate(const context& c, const records::reader& state, estimate_view& view) {
+  WEIR_TRY(const auto account, state.get<warm::account_record>(warm::account_record::key));
+  WEIR_TRY(const bool is_warm_node,
+           warm::resolves_to_warm(state, c.node->actors.archive.get(), storage_choice::inherit));
+  warm_estimate made{*view.rent, c.who.admin ? account.value.available : token_amount{}, {}};
+  for (const auto& owner : {owner_id{}, c.who.owner}) {
+    WEIR_TRY(const auto limit, warm::rent_limit_of(state, owner, is_warm_node));
+    if (!limit)
+      continue;
+    WEIR_TRY(auto used, warm::rent_in_use(state, account.value.set_price, !owner.value.empty()));
+    made.budget_left = std::min(made.budget_left.value_or(*limit), std::max(*limit - used[owner], token_amount{}));
+  }
+  if (!view.obstacle && made.budget_left && made.budget_left->zero())
+    view.obstacle = {errc::over_budget,
+                     "The rent budget is used up. The operator can raise it with `weir warm budget`."};
+  view.in_warm_storage = std::move(made);
+  return {};
 }
 
 result<estimate_view> compute(const context& c, std::span<const std::vector<content>> batches,
@@ -97,6 +122,8 @@ result<estimate_view> compute(const context& c, std::span<const std::vector<cont
     view.obstacle = {
         errc::over_budget,
         budgets::user_budget_exceeded({c.who.owner, own->limit, own->period}, own->spent, view.cost).message};
+  if (view.rent)
+    WEIR_CHECK(add_warm_estimate(c, *state, view));
   return view;
 }
 
@@ -112,7 +139,13 @@ task<estimate_view> estimate_packing(const context& c,
   WEIR_CO_CHECK(require_asks(c));
   const auto& first = batches->front().front();
   const selection_request request{{}, 0, first.copies, {}, false, terms_for(first.providers)};
-  WEIR_AWAIT_RESULT(std::ignore, c.ask(first_ask_timeout, c.node->actors.miner_selector, request));
+  const auto has_warm = [](const std::vector<content>& batch) { return std::ranges::any_of(batch, warm::is_warm); };
+  if (std::ranges::any_of(*batches, has_warm)) {
+    WEIR_AWAIT_CHECK(c.ask(warm::read_account{.from_chain = true, .with_providers = true}));
+  }
+  if (!warm::is_warm(first)) {
+    WEIR_AWAIT_RESULT(std::ignore, c.ask(first_ask_timeout, c.node->actors.miner_selector, request));
+  }
   const auto options = tree_settings(c.node->options, c.node->figures().network);
   const estimate_settings settings{options.pieces, options.limits, options.deals, c.current_epoch()};
   auto work = [c, batches, settings] { return compute(c, *batches, settings); };

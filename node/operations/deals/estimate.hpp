@@ -15,12 +15,24 @@ struct provider_cost : cost_estimate::share {
   }
 };
 
+struct warm_estimate {
+  token_amount rent, available;
+  std::optional<token_amount> budget_left;
+  void describe(schema::builder& f) {
+    f.named("WarmEstimate");
+    f("rent", rent, "In attoUSDFC per month, with the monthly fees of new data sets.");
+    f("available", available, "The node's deposited funds that are not locked. Only the operator sees them.");
+    f("budgetLeft", budget_left, "Per month, of the node's or the caller's rent budget, whichever has less left.");
+  }
+};
+
 struct estimate_view : cost_estimate {
   std::uint64_t size = 0, padding_percent = 0;
   epoch_delta duration = 0;
   std::optional<budget_view> budget;
   std::vector<provider_cost> costs;
   std::optional<weir::problem> obstacle;
+  std::optional<warm_estimate> in_warm_storage;
   void describe(schema::builder& f) {
     f.named("Estimate");
     f("size", size);
@@ -36,6 +48,7 @@ struct estimate_view : cost_estimate {
     f("needsApproval", needs_approval);
     f("providers", costs);
     f("problem", obstacle);
+    f("warm", in_warm_storage, "What the warm copies cost. `cost` and `budget` do not include them.").omit_empty();
   }
 };
 
@@ -47,6 +60,7 @@ struct estimate_request {
   std::optional<std::uint32_t> copies;
   std::string bucket, providers, excluded;
   encryption_choice encryption = encryption_choice::inherit;
+  storage_choice storage = storage_choice::inherit;
   void describe(schema::builder& f) {
     f("size", size, "Estimate for this much data.").in(schema::unit::bytes).range(0, 1LL << 50);
     f("files", files, "The number of files in that data.").range(1, 1LL << 32);
@@ -56,6 +70,7 @@ struct estimate_request {
     f("providers", providers, "Use only these providers, separated by commas.");
     f("excludeProviders", excluded, "Never use these providers, separated by commas.");
     f("encryption", encryption, "Estimate for encrypted or for plain pieces. The default follows the settings.");
+    f("storage", storage, "Estimate for this kind of copies. The default follows the settings.");
   }
 };
 

@@ -72,7 +72,7 @@ result<std::vector<event_kind>> parse_event_kinds(const std::vector<std::string>
       kinds.insert(alerts.begin(), alerts.end());
       // No instance's webhook gets these.
       kinds.insert({event_kind::member_silent, event_kind::member_failed, event_kind::member_diverged,
-                    event_kind::catalog_problem});
+                    event_kind::catalog_problem, event_kind::warm_problem});
       continue;
     }
     const auto group = name.ends_with(".*") ? name.substr(0, name.size() - 2) : name;

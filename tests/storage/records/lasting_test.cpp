@@ -12,6 +12,7 @@
 #include "actors/ipfs/service_pins.hpp"
 #include "actors/queue/job_records.hpp"
 #include "actors/recovery/format/catalog_state.hpp"
+#include "actors/warm/records/tables.hpp"
 #include "storage/records/codec.hpp"
 #include "storage/records/tables.hpp"
 #include "storage/records/usage.hpp"
@@ -106,6 +107,9 @@ TEST(lasting, records_of_every_version_are_read) {
   WEIR_EXPECT_(archive_settings)
   WEIR_EXPECT_(retired_seed)
   WEIR_EXPECT_(catalog_state)
+  WEIR_EXPECT_(warm::account_record)
+  WEIR_EXPECT_(warm::set_record)
+  WEIR_EXPECT_(warm::rent_budget)
 #undef WEIR_EXPECT_
 }
 

@@ -1,0 +1,34 @@
+#pragma once
+// The records of the account and of the warm providers, from what the chain shows. Plain logic.
+#include "actors/support/committer.hpp"
+#include "actors/warm/records/tables.hpp"
+#include "messages/types/warm.hpp"
+
+namespace weir::warm {
+
+/// `warm.problem` is raised this long before the funds run out.
+inline constexpr epoch_delta funds_warning = 30 * epochs_per_day;
+
+struct account_reading {
+  address payer;
+  std::string new_tag; ///< used if there is no record for this payer
+  epoch at = no_epoch;
+  account seen;
+  price_list prices;
+  std::string contract_version;
+};
+
+result<transaction_builder> record_account(const records::reader& state, const account_reading& reading);
+
+/// The allowance that goes with a deposit. It is finite: the service may charge a month's rent, and lock an amount, of
+/// at most the funds after the deposit, besides what it uses now. An allowance that is higher already stays.
+allowance allowance_after(const account& before, const token_amount& deposit, const price_list& prices);
+
+/// `ping` is the error of asking the provider, or errc::none.
+result<transaction_builder> record_provider(const records::reader& state, const provider_info& entry, const error& ping,
+                                            epoch now);
+
+/// The multiaddress of an http or https URL without a path; empty for any other.
+std::string multiaddr_of(std::string_view url);
+
+} // namespace weir::warm

@@ -1,0 +1,64 @@
+#pragma once
+// Moves a data set and its deals to what the chain shows. Plain logic.
+#include "actors/deals/records/plan.hpp"
+#include "actors/support/domain.hpp"
+#include "actors/warm/records/tables.hpp"
+#include "messages/types/warm.hpp"
+
+#include <map>
+#include <set>
+#include <span>
+
+namespace weir::warm {
+
+/// Where the piece of a deal is on chain.
+struct landing {
+  std::uint64_t data_set = 0; ///< 0: it is not there
+  std::uint64_t piece_id = 0;
+  bool is_final = false;
+  bool is_overdue = false; ///< not there, and past its time limit
+};
+
+/// What a complete reading of a set adds.
+struct set_listing {
+  std::uint64_t rail = 0;
+  epoch end = no_epoch;
+  epoch activation = no_epoch;         ///< proving period 0 starts after it
+  std::map<std::uint64_t, cid> pieces; ///< by id
+  std::set<std::uint64_t> being_removed;
+  std::set<deal_uuid> vanished; ///< their pieces are not in the final state either
+  epoch proven_at = no_epoch, unproven_since = no_epoch;
+  bool is_settled = false;
+
+  bool has_piece_of(const deal& d) const;
+};
+
+struct set_observation {
+  std::string set;
+  epoch now;
+  unix_ms time;
+  std::int64_t period = 0, window = 0;
+  std::uint64_t data_set = 0; ///< 0: it was not created
+  bool is_final = false;      ///< of `data_set`
+  std::map<deal_uuid, landing> landings;
+  std::optional<std::uint64_t> challenged_up_to; ///< the proofs cover the pieces with ids up to this one
+  std::optional<set_listing> listing;
+};
+
+/// Applies the observation to these deals of the set.
+result<transaction_builder> judge_copies(const records::reader& state, const set_observation& seen,
+                                         std::span<const deal_uuid> ids, const deal_policy& policy);
+
+/// Gives a listed piece that no deal claims to the deal that was given up for it, or to a new deal if the node wants
+/// copies of that piece. The transaction is empty if neither applies. `is_pending` is set if a deal is about to claim
+/// it.
+result<transaction_builder> adopt_piece(const records::reader& state, const set_observation& seen,
+                                        const stored_piece& listed, deal_uuid new_id, bool& is_pending);
+
+result<transaction_builder> judge_set(const records::reader& state, const set_observation& seen,
+                                      std::uint64_t unknown_pieces);
+
+/// Closes a set that has no deal that counts or may still count, and no unknown piece. It reads every deal.
+result<transaction_builder> close_if_unused(const records::reader& state, const std::string& set_id, epoch now);
+
+} // namespace weir::warm

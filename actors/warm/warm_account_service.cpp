@@ -1,0 +1,278 @@
+// The service that owns the account of Warm Storage, its budgets and the records of its providers.
+#include "actors/encryption/archive_records.hpp"
+#include "actors/warm/account_rules.hpp"
+#include "actors/warm/copy_planner.hpp"
+#include "actors/warm/records/storage_rules.hpp"
+#include "actors/warm/warm_service_base.hpp"
+#include "messages/support/log.hpp"
+#include "messages/types/replication.hpp"
+#include "storage/ethereum/text.hpp"
+
+namespace weir::warm {
+
+namespace {
+
+constexpr const char* account_item = "account";
+constexpr const char* providers_item = "providers";
+/// A plan that lacks funds or providers reads them again if they are older than this.
+constexpr epoch_delta fresh_reading = 10;
+constexpr std::size_t pings_at_once = 16;
+/// A permit only lets Filecoin Pay move the tokens into the payer's own account, so it need not expire.
+constexpr std::uint64_t permit_deadline = std::uint64_t{1} << 40;
+
+class warm_account_service : public service_base {
+public:
+  warm_account_service(service_handles handles, selection_limits limits)
+      : service_base{{.events = {event_kind::message_landed, event_kind::message_failed, event_kind::warm_set_changed,
+                                 event_kind::archive_changed, event_kind::replication_created},
+                      .parallel = 2},
+                     std::move(handles)},
+        limits_{std::move(limits)} {
+    serve(&warm_account_service::on_plan);
+    serve(&warm_account_service::on_read);
+    serve(&warm_account_service::on_move_funds);
+    serve(&warm_account_service::on_set_budget);
+  }
+
+private:
+  status start(const records::reader& /* state */) override {
+    mark_at(account_item, epoch{0});
+    mark_at(providers_item, epoch{0});
+    return {};
+  }
+
+  void on_event(const event& e) override {
+    const bool is_message = e.kind == event_kind::message_landed || e.kind == event_kind::message_failed;
+    if (is_message && !fact_of(e, "purpose").starts_with("warm-"))
+      return;
+    has_sent_ = has_sent_ || is_message;
+    mark_at(account_item, epoch{0});
+    if (e.kind == event_kind::archive_changed || e.kind == event_kind::replication_created)
+      mark_at(providers_item, epoch{0});
+  }
+
+  result<bool> is_in_use() const {
+    const auto state = newest();
+    WEIR_TRY(const auto settings, effective_archive_settings(*state, env().archive.get()));
+    WEIR_TRY(bool in_use, is_account_in_use(*state));
+    WEIR_CHECK(state->each<replication>([&in_use](const stored<replication>& r) {
+      in_use = in_use || (r.value.storage == storage_choice::warm && r.value.state == replication_state::active);
+    }));
+    return handles().chain
+           && (in_use || settings.storage == storage_choice::warm || settings.catalog_storage == storage_choice::warm);
+  }
+
+  task<nothing> reconcile(const std::string& key) override {
+    WEIR_CO_TRY(const bool in_use, is_in_use());
+    if (!in_use && !(has_sent_ && key == account_item))
+      co_return nothing{};
+    if (key == providers_item) {
+      WEIR_AWAIT_CHECK(refresh_providers());
+      mark_at(key, current_epoch() + 6 * one_hour);
+      co_return nothing{};
+    }
+    WEIR_AWAIT_CHECK(refresh_account());
+    has_sent_ = false;
+    mark_at(key, current_epoch() + one_hour);
+    co_return nothing{};
+  }
+
+  /// The seed is made with the node's first address.
+  task<key_ptr> present_key() const {
+    WEIR_AWAIT_CHECK(ask(std::chrono::minutes{2}, handles().wallet, atom::get_v));
+    WEIR_AWAIT(auto key, key_of({}));
+    co_return key;
+  }
+
+  task<account_reading> refresh_account() {
+    WEIR_AWAIT(const auto key, present_key());
+    const auto payer = ethereum::address_of(*key);
+    account_reading reading{payer.to_filecoin(), env().world.uuid(), current_epoch(), {}, {}, {}};
+    const auto number = ++readings_;
+    WEIR_AWAIT(const auto at, call(get_contracts{}));
+    reading.contract_version = at.version;
+    WEIR_AWAIT(reading.prices, call(get_prices{}));
+    WEIR_AWAIT(reading.seen, call(get_account{payer}));
+    prices_ = reading.prices;
+    const auto build = [this, &reading, number](const records::reader& state) -> result<transaction_builder> {
+      if (number < recorded_reading_) // a later reading has overtaken it
+        return transaction_builder{};
+      recorded_reading_ = number;
+      return record_account(state, reading);
+    };
+    WEIR_AWAIT_CHECK(commit(build));
+    co_return reading;
+  }
+
+  task<nothing> refresh_providers() {
+    const auto now = current_epoch();
+    WEIR_AWAIT(auto entries, call(list_providers{}));
+    std::vector<std::uint64_t> unlisted; // a provider that loses its approval keeps its sets
+    WEIR_CO_CHECK(newest()->each<provider>([&](const stored<provider>& p) {
+      if (p.value.is_warm() && std::ranges::find(entries, p.value.registry_id, &provider_info::id) == entries.end())
+        unlisted.push_back(p.value.registry_id);
+    }));
+    for (const auto id : unlisted) {
+      WEIR_AWAIT_RESULT(auto entry, call(get_provider{id}));
+      if (entry)
+        entries.push_back(*std::move(entry));
+    }
+    for (std::size_t first = 0; first < entries.size(); first += pings_at_once) {
+      std::vector<task<nothing>> pings;
+      for (auto i = first; i < std::min(entries.size(), first + pings_at_once); ++i)
+        pings.push_back(entries[i].approved && !entries[i].url.empty() ? call(ping{entries[i].url})
+                                                                       : task<nothing>{nothing{}});
+      for (std::size_t i = 0; i < pings.size(); ++i) {
+        WEIR_AWAIT_RESULT(const auto answer, std::move(pings[i]));
+        const auto build = [&](const records::reader& state) {
+          return record_provider(state, entries[first + i], answer ? fail(errc::none) : answer.error(), now);
+        };
+        WEIR_AWAIT_CHECK(commit(build));
+      }
+    }
+    providers_read_at_ = now;
+    co_return nothing{};
+  }
+
+  bool is_older(epoch read_at, epoch_delta age) const {
+    return read_at == no_epoch || current_epoch() - read_at >= age;
+  }
+
+  task<copy_plan> plan_from_records(const plan_copies& q) const {
+    const auto state = newest();
+    WEIR_TRY(const auto account, state->get<account_record>(account_record::key));
+    WEIR_TRY(const bool is_warm_node, resolves_to_warm(*state, env().archive.get(), storage_choice::inherit));
+    const planning_facts facts{account.value, *prices_, limits_, is_warm_node, current_epoch(), env().world};
+    return run_blocking(pool_lane::read, [state, q, facts] { return make_plan(*state, q, facts); });
+  }
+
+  task<copy_plan> on_plan(const request_context& /* c */, const plan_copies& q) {
+    WEIR_CO_TRY(const auto known, newest()->find<account_record>(account_record::key));
+    if (!prices_ || !known || is_older(known->value.read_at, fresh_reading)) {
+      WEIR_AWAIT_CHECK(refresh_account());
+    }
+    if (is_older(providers_read_at_, 6 * one_hour)) {
+      WEIR_AWAIT_CHECK(refresh_providers());
+    }
+    if (!knows_sets_) { // a restored node would otherwise create a second set, and add its pieces again
+      WEIR_AWAIT_CHECK(env().directory->ask(self(), service_ids::warm_sets, {}, reconcile_key{discovery_item}));
+      knows_sets_ = true;
+    }
+    WEIR_AWAIT(auto plan, plan_from_records(q));
+    if (plan.shortage.code == errc::none && plan.intents.size() < q.wanted.wanted
+        && is_older(providers_read_at_, fresh_reading)) {
+      WEIR_AWAIT_CHECK(refresh_providers());
+      WEIR_AWAIT(plan, plan_from_records(q));
+    }
+    co_return plan;
+  }
+
+  task<account_record> on_read(const request_context& /* c */, const read_account& q) {
+    WEIR_CO_TRY(const bool in_use, is_in_use());
+    if (!in_use && !q.from_chain) {
+      WEIR_AWAIT(const auto key, key_of({}));
+      account_record unread;
+      unread.payer = ethereum::address_of(*key).to_filecoin();
+      co_return unread;
+    }
+    WEIR_AWAIT_RESULT(const auto read, refresh_account());
+    WEIR_CO_TRY(const auto known, newest()->find<account_record>(account_record::key));
+    if (!read && (q.from_chain || !known))
+      co_return read.error();
+    if (q.with_providers && is_older(providers_read_at_, one_hour)) {
+      WEIR_AWAIT_CHECK(refresh_providers());
+    }
+    co_return known ? known->value : account_record{};
+  }
+
+  /// The message that an earlier request with this id became. The balances have changed since, so they are not checked.
+  result<cid> sent_for(const std::string& id) const {
+    const auto state = newest();
+    for (int tries = 1; !id.empty(); ++tries) {
+      WEIR_TRY(const auto sent, state->find<chain_message>(tries == 1 ? id : id + "." + std::to_string(tries)));
+      if (!sent || sent->value.state != message_state::failed)
+        return sent ? sent->value.cid : cid{};
+    }
+    return cid{};
+  }
+
+  task<ethereum::contract_call> make_deposit(account_reading reading, contracts at, token_amount amount) const {
+    const auto approval = allowance_after(reading.seen, amount, reading.prices);
+    if (amount.zero())
+      co_return ethereum::approval_call(at, approval);
+    WEIR_AWAIT(const auto key, key_of(reading.payer));
+    const auto payer = ethereum::address_of(*key);
+    if (reading.seen.tokens < amount)
+      co_return fail(errc::insufficient_funds,
+                     "The wallet has " + usdfc_text(reading.seen.tokens) + ". Send USDFC to "
+                         + ethereum::address_text(payer) + " first.",
+                     reading.seen.tokens.decimal(), amount.decimal());
+    WEIR_AWAIT(const auto terms, call(get_permit_terms{payer}));
+    co_return ethereum::deposit_call(*key, at, terms, amount, permit_deadline, approval);
+  }
+
+  /// While rent runs, a day of it stays, because the available funds fall until the message is executed.
+  static result<token_amount> withdrawable(const account& seen, const std::optional<token_amount>& wanted) {
+    const auto most = std::max(seen.available - seen.rent_per_epoch * token_amount{epochs_per_day}, token_amount{});
+    const auto amount = wanted.value_or(most);
+    if (amount.zero() || amount > most)
+      return fail(errc::insufficient_funds,
+                  usdfc_text(most) + " can be withdrawn. The rest is locked until its data sets have ended.",
+                  most.decimal(), amount.decimal());
+    return amount;
+  }
+
+  task<cid> on_move_funds(const request_context& /* c */, const move_funds& q) {
+    WEIR_CO_TRY(const auto earlier, sent_for(q.id));
+    if (!earlier.empty())
+      co_return earlier;
+    WEIR_AWAIT(const auto reading, refresh_account());
+    WEIR_AWAIT(const auto at, call(get_contracts{}));
+    ethereum::contract_call what;
+    if (q.is_deposit) {
+      WEIR_AWAIT(what, make_deposit(reading, at, q.amount.value_or(token_amount{})));
+    } else {
+      WEIR_CO_TRY(const auto amount, withdrawable(reading.seen, q.amount));
+      WEIR_CO_TRY(what, ethereum::withdrawal_call(at, amount));
+    }
+    if (reading.seen.fil.zero())
+      co_return fail(errc::insufficient_funds,
+                     "The account has no FIL for gas. Send a little to "
+                         + ethereum::address_text(eth_address::from_filecoin(reading.payer).value_or({})) + " first.");
+    WEIR_AWAIT(auto sent, send(q.id, q.is_deposit ? "warm-deposit" : "warm-withdraw", reading.payer, what));
+    co_return sent;
+  }
+
+  static result<transaction_builder> store_budget(const records::reader& state, const set_rent_budget& q) {
+    transaction_builder t;
+    WEIR_TRY(const auto before, state.find<rent_budget>(q.owner));
+    if (before ? q.limit == before->value.limit : !q.limit)
+      return t;
+    q.limit ? t.put(rent_budget{q.owner, *q.limit}) : t.remove(*before);
+    t.say(event_kind::warm_account_changed, q.owner.value.empty() ? account_item : q.owner.value);
+    return t;
+  }
+
+  task<nothing> on_set_budget(const request_context& c, const set_rent_budget& q) {
+    return c.commit([&q](const records::reader& state) { return store_budget(state, q); }, {.patient = false});
+  }
+
+  task<nothing> remove_owned(const owner_id& owner) override {
+    return commit([owner](const records::reader& state) { return store_budget(state, {owner, {}}); });
+  }
+
+  selection_limits limits_;
+  std::optional<price_list> prices_;
+  epoch providers_read_at_ = no_epoch;
+  std::uint64_t readings_ = 0, recorded_reading_ = 0;
+  bool has_sent_ = false; ///< a message of the account has ended since it was last read
+  bool knows_sets_ = false;
+};
+
+} // namespace
+
+std::shared_ptr<service> make_account_service(service_handles handles, selection_limits limits) {
+  return std::make_shared<warm_account_service>(std::move(handles), std::move(limits));
+}
+
+} // namespace weir::warm

@@ -1,0 +1,38 @@
+#pragma once
+// The services of Warm Storage. On a node that has never used it they ask nothing of the chain.
+// See docs/internals/warm-copies.md.
+#include "actors/deals/records/plan.hpp"
+#include "actors/providers/selection/select.hpp"
+
+#include <memory>
+
+namespace weir {
+class piece_shelf;
+class service;
+} // namespace weir
+
+namespace weir::warm {
+
+struct service_handles {
+  chain_actor chain;
+  wallet_actor wallet;
+};
+
+/// Stores `--storage` and `--catalog-storage`.
+std::shared_ptr<service> make_settings_service();
+
+/// Owns the account, the budgets and the records of warm providers. It plans copies for the deal maker, and raises
+/// `warm.problem`.
+std::shared_ptr<service> make_account_service(service_handles handles, selection_limits limits);
+
+/// Uploads the pieces of intended copies and sends their permissions, one piece at a time for each data set.
+std::shared_ptr<service> make_upload_service(service_handles handles, std::shared_ptr<piece_shelf> shelf,
+                                             deal_policy policy);
+
+/// Follows the data sets on chain, moves their deals, removes the copies that are not needed, and ends empty sets.
+std::shared_ptr<service> make_set_service(service_handles handles, deal_policy policy);
+
+/// The item of the set service that finds sets of this node which have no record.
+inline constexpr const char* discovery_item = "discovery";
+
+} // namespace weir::warm

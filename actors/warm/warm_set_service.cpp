@@ -1,0 +1,426 @@
+// The service that follows the data sets. Its items are the sets, the pieces that have warm copies, and the discovery.
+#include "actors/encryption/archive_records.hpp"
+#include "actors/recovery/catalog/part_chain.hpp"
+#include "actors/warm/retention.hpp"
+#include "actors/warm/set_reader.hpp"
+#include "actors/warm/warm_service_base.hpp"
+#include "messages/support/log.hpp"
+#include "storage/ethereum/warm_permissions.hpp"
+#include "storage/support/crash_point.hpp"
+
+namespace weir::warm {
+
+namespace {
+
+constexpr std::string_view piece_item = "piece/";
+constexpr std::size_t deals_per_transaction = 256;
+/// Between two requests for a removal or a termination, each of which has a fee if it succeeds.
+constexpr epoch_delta request_interval = 30;
+
+class warm_set_service : public service_base {
+public:
+  warm_set_service(service_handles handles, deal_policy policy)
+      : service_base{{.events = watched_events(), .parallel = 8}, std::move(handles)}, policy_{std::move(policy)} {}
+
+private:
+  struct followed_set {
+    std::set<deal_uuid> deals;
+    epoch list_at{0};
+    epoch requested_at = no_epoch;
+    std::map<deal_uuid, unix_ms> overdue_since;
+    unix_ms closed_since{};
+  };
+
+  static std::vector<event_kind> watched_events() {
+    using enum event_kind;
+    return {deal_intended,  deal_proposed,  deal_published,   deal_activated,  deal_active,         deal_failed,
+            deal_rejected,  deal_expired,   deal_checked,     piece_retired,   content_removed,     content_changed,
+            content_wanted, content_active, payments_resumed, archive_changed, warm_account_changed};
+  }
+
+  status start(const records::reader& state) override {
+    WEIR_CHECK(state.each<set_record>([this](const stored<set_record>& s) {
+      if (!s.value.settled)
+        list_again(s.value.id);
+    }));
+    WEIR_TRY(const auto account, state.find<account_record>(account_record::key));
+    if (!account && sets_.empty())
+      return {};
+    mark_at(discovery_item, epoch{0});
+    return state.each<deal>([this](const stored<deal>& d) {
+      if (const auto set = sets_.find(d.value.warm.set); set != sets_.end()) {
+        set->second.deals.insert(d.value.uuid);
+        if (is_good(d.value.state))
+          mark_piece(d.value.piece);
+      }
+    });
+  }
+
+  /// A mark for epoch 0 waits for the first tick.
+  void list_again(const std::string& set_id) {
+    sets_[set_id].list_at = epoch{0};
+    mark_at(set_id, epoch{0});
+  }
+  void mark_piece(const cid& id) { mark_at(std::string{piece_item} + id.text(), epoch{0}); }
+
+  void on_event(const event& e) override {
+    if (to_string(e.kind).starts_with("deal."))
+      return on_deal_event(e);
+    if (sets_.empty())
+      return;
+    if (e.kind == event_kind::warm_account_changed) {
+      const auto account = newest()->get<account_record>(account_record::key);
+      const bool is_in_debt = account && account->value.is_in_debt(account->value.read_at);
+      if (std::exchange(was_in_debt_, is_in_debt) != is_in_debt)
+        list_all_again();
+    } else if (e.kind == event_kind::piece_retired) {
+      mark_piece(cid_of(e.subject));
+    } else if (e.kind == event_kind::content_active || e.kind == event_kind::archive_changed) {
+      mark_waiting_pieces();
+    } else if (e.kind == event_kind::payments_resumed) {
+      mark_waiting_pieces();
+      list_all_again();
+    } else {
+      (void)newest()->each<placement>([this](const stored<placement>& at) { mark_piece(at.value.piece); },
+                                      {records::encode_prefix(content_id{e.subject}), {}});
+    }
+  }
+
+  void list_all_again() {
+    for (const auto& [id, set] : sets_)
+      list_again(id);
+  }
+
+  void mark_waiting_pieces() {
+    for (const auto& id : std::exchange(waiting_pieces_, {}))
+      mark_piece(id);
+  }
+
+  void on_deal_event(const event& e) {
+    if (sets_.empty() && e.kind != event_kind::deal_intended)
+      return;
+    const auto found = newest()->get<deal>(deal_uuid{e.subject});
+    if (!found)
+      return;
+    const auto& d = found->value;
+    if (e.kind == event_kind::deal_activated || e.kind == event_kind::deal_active || e.kind == event_kind::deal_checked)
+      mark_piece(d.piece);
+    if (!d.is_warm() || e.kind == event_kind::deal_checked || e.kind == event_kind::deal_active)
+      return;
+    sets_[d.warm.set].deals.insert(d.uuid);
+    is_good(d.state) && e.kind != event_kind::deal_activated ? mark_at(d.warm.set, epoch{0}) : list_again(d.warm.set);
+  }
+
+  task<nothing> reconcile(const std::string& key) override {
+    if (key == discovery_item)
+      return discover();
+    return key.starts_with(piece_item) ? review_piece(cid_of(key.substr(piece_item.size()))) : follow(key);
+  }
+
+  // ---- sets without a record
+
+  task<nothing> discover() {
+    WEIR_CO_TRY(const auto account, newest()->find<account_record>(account_record::key));
+    if (!account)
+      co_return nothing{};
+    WEIR_CO_TRY(const bool in_use, is_account_in_use(*newest()));
+    if (!in_use && sets_.empty())
+      co_return nothing{};
+    WEIR_CO_TRY(const auto payer, eth_address::from_filecoin(account->value.payer));
+    WEIR_AWAIT(const auto all, call(list_data_sets{payer}));
+    for (const auto& listed : all) {
+      WEIR_CO_TRY(const auto known, newest()->find<set_record>(word_text(listed.client_id)));
+      if (known || foreign_.contains(listed.id) || listed.end != no_epoch)
+        continue;
+      WEIR_AWAIT(const auto entries, call(get_metadata{listed.id}));
+      WEIR_AWAIT_CHECK(adopt_set(listed, entries, account->value));
+    }
+    mark_at(discovery_item, current_epoch() + epochs_per_day);
+    co_return nothing{};
+  }
+
+  task<nothing> adopt_set(const data_set& listed, const metadata& entries, const account_record& account) {
+    const auto has = [&entries](const metadata_entry& wanted) {
+      return std::ranges::find(entries, wanted) != entries.end();
+    };
+    if (!has({source_key, source_value}) || !has({node_key, account.tag})) {
+      foreign_.insert(listed.id);
+      return nothing{};
+    }
+    set_record made;
+    made.id = word_text(listed.client_id);
+    made.payer = account.payer;
+    made.provider = listed.provider_account.to_filecoin();
+    made.payee = listed.payee.to_filecoin();
+    made.indexed = has({indexing_key, ""});
+    const auto build = [made](const records::reader& state) -> result<transaction_builder> {
+      transaction_builder t;
+      WEIR_TRY(const auto known, state.find<set_record>(made.id));
+      if (!known)
+        say_set(made, t.create(made));
+      return t;
+    };
+    return commit(build).map([this, id = made.id](nothing) {
+      list_again(id);
+      return nothing{};
+    });
+  }
+
+  // ---- copies that are not needed
+
+  /// Whether a recovery needs the part of the catalog that the piece carries.
+  task<bool> is_needed_for_recovery(const piece& p) const {
+    WEIR_TRY(const auto settings, effective_archive_settings(*newest(), env().archive.get()));
+    if (!p.catalog.exists() || !settings.catalog)
+      return false;
+    if (p.state != weir::piece_state::retired) // it may be retired before the commit
+      return true;
+    return run_blocking(pool_lane::read, [state = newest(), archive = env().archive, id = p.cid]() -> result<bool> {
+      WEIR_TRY(const auto survey, recovery::survey_catalog(*state, *archive));
+      const auto chain = recovery::retrievable_chain(survey);
+      return std::ranges::any_of(chain, [&id](const recovery::known_part& part) { return part.piece == id; });
+    });
+  }
+
+  task<nothing> review_piece(cid id) {
+    WEIR_CO_TRY(const auto deals, deals_of_piece(*newest(), id));
+    WEIR_CO_TRY(const auto p, newest()->find<piece>(id));
+    if (!p || std::ranges::none_of(deals, [](const deal& d) { return d.is_warm() && is_good(d.state); }))
+      co_return nothing{};
+    release_outcome outcome{.is_waiting = true};
+    if (!is_paused()) {
+      WEIR_AWAIT(const bool carries_catalog, is_needed_for_recovery(p->value));
+      const auto build = [&](const records::reader& state) {
+        return release_copies(state, id, carries_catalog, {current_epoch(), now()}, outcome);
+      };
+      WEIR_AWAIT_CHECK(commit(build));
+    }
+    if (outcome.released)
+      crash_point("warm.released");
+    if (outcome.is_waiting)
+      waiting_pieces_.insert(id);
+    mark_at(std::string{piece_item} + id.text(), current_epoch() + (outcome.is_waiting ? one_hour : epochs_per_day));
+    co_return nothing{};
+  }
+
+  // ---- one set
+
+  task<std::vector<deal>> deals_of_set(const std::string& id) {
+    return run_blocking(pool_lane::read, [state = newest(), ids = sets_[id].deals]() -> result<std::vector<deal>> {
+      std::vector<deal> deals;
+      for (const auto& each : ids) {
+        WEIR_TRY(auto found, state->find<deal>(each));
+        if (found)
+          deals.push_back(std::move(found->value));
+      }
+      return deals;
+    });
+  }
+
+  task<nothing> follow(std::string id) {
+    WEIR_CO_TRY(const auto set, newest()->find<set_record>(id));
+    if (!set || set->value.settled) {
+      sets_.erase(id);
+      co_return nothing{};
+    }
+    auto& known = sets_[id];
+    set_query query{self(), handles().chain, set->value, {}, current_epoch(), env().clock->finalized(), now()};
+    query.wants_listing = known.list_at <= query.now;
+    if (query.wants_listing)
+      known.list_at = open_end; // an event during the pass lowers it again
+    WEIR_AWAIT_RESULT(const auto followed, read_and_act(std::move(query)));
+    if (!followed)
+      known.list_at = epoch{0};
+    co_return followed;
+  }
+
+  task<nothing> read_and_act(set_query query) {
+    const auto id = query.set.id;
+    WEIR_AWAIT(query.deals, deals_of_set(id));
+    WEIR_AWAIT(auto seen, observe_set(query));
+    note_overdue(seen, query.deals);
+    WEIR_AWAIT_CHECK(commit_copies(&seen));
+    WEIR_AWAIT(auto deals, deals_of_set(id));
+    WEIR_AWAIT(const auto unknown, adopt_pieces(&seen, &deals));
+    const auto build = [&seen, unknown](const records::reader& state) { return judge_set(state, seen, unknown); };
+    WEIR_AWAIT_CHECK(commit(build));
+    if (seen.listing && !is_paused()) {
+      WEIR_AWAIT_CHECK(tidy(&seen, &deals));
+    }
+    schedule(seen, deals, query.wants_listing);
+    co_return nothing{};
+  }
+
+  /// The chain's clock can jump, so a time limit must also have passed in real time.
+  bool has_waited_since(unix_ms& since, const std::string& set_id) {
+    if (since.value == 0)
+      since = now();
+    const unix_ms due{since.value + std::chrono::milliseconds{policy_.patience}.count()};
+    if (now() < due)
+      mark_at(set_id, due);
+    return now() >= due;
+  }
+
+  void note_overdue(set_observation& seen, const std::vector<deal>& deals) {
+    auto& known = sets_[seen.set].overdue_since;
+    std::map<deal_uuid, unix_ms> overdue;
+    for (const auto& d : deals) {
+      const auto found = seen.landings.find(d.uuid);
+      if (found != seen.landings.end() && found->second.data_set == 0 && seen.now > d.start && !is_paused())
+        found->second.is_overdue = has_waited_since(overdue[d.uuid] = known[d.uuid], seen.set);
+    }
+    known = std::move(overdue);
+  }
+
+  task<nothing> commit_copies(const set_observation* seen) {
+    const std::vector<deal_uuid> ids(sets_[seen->set].deals.begin(), sets_[seen->set].deals.end());
+    for (std::size_t first = 0; first < ids.size(); first += deals_per_transaction) {
+      const auto batch = std::span{ids}.subspan(first, std::min(deals_per_transaction, ids.size() - first));
+      const auto build = [&](const records::reader& state) { return judge_copies(state, *seen, batch, policy_); };
+      WEIR_AWAIT_CHECK(commit(build));
+      if (!seen->landings.empty())
+        crash_point("warm.observed");
+    }
+    co_return nothing{};
+  }
+
+  /// Returns the number of listed pieces that remain without a deal.
+  task<std::uint64_t> adopt_pieces(const set_observation* seen, const std::vector<deal>* deals) {
+    std::uint64_t unknown = 0;
+    if (!seen->listing || seen->listing->end != no_epoch)
+      co_return unknown;
+    auto unclaimed = seen->listing->pieces;
+    for (const auto& d : *deals)
+      if (d.warm.data_set == seen->data_set && seen->listing->has_piece_of(d))
+        unclaimed.erase(d.warm.piece_id);
+    for (const auto& entry : unclaimed) {
+      if (seen->listing->being_removed.contains(entry.first))
+        continue;
+      bool is_pending = false;
+      const stored_piece listed{entry.first, entry.second};
+      const auto build = [&](const records::reader& state) {
+        return adopt_piece(state, *seen, listed, deal_uuid{env().world.uuid()}, is_pending);
+      };
+      WEIR_AWAIT_CHECK(commit(build));
+      unknown += is_pending ? 0 : 1;
+    }
+    co_return unknown;
+  }
+
+  /// Stops the rent of what is not needed. A refusal is not an error of the pass, because the request is repeated.
+  task<nothing> tidy(const set_observation* seen, const std::vector<deal>* deals) {
+    if (std::ranges::none_of(*deals, [](const deal& d) { return is_good(d.state); })) {
+      const auto build = [seen](const records::reader& state) { return close_if_unused(state, seen->set, seen->now); };
+      WEIR_AWAIT_CHECK(commit(build));
+    }
+    WEIR_CO_TRY(const auto set, newest()->get<set_record>(seen->set));
+    std::vector<std::uint64_t> surplus;
+    for (const auto& d : *deals)
+      if (!is_good(d.state) && d.warm.rented && !seen->listing->being_removed.contains(d.warm.piece_id))
+        surplus.push_back(d.warm.piece_id);
+    const bool is_ending = set.value.end != no_epoch;
+    // The provider usually settles an ended set. After two periods it is taken to be gone.
+    const bool needs_settling = is_ending && !set.value.settled && seen->now > set.value.end + 2 * seen->period;
+    if (is_ending ? !needs_settling : set.value.is_open() && surplus.empty())
+      co_return nothing{};
+    auto& known = sets_[seen->set];
+    known.list_at = std::min(known.list_at, seen->now + (is_ending ? epochs_per_day : 5));
+    if (known.requested_at != no_epoch && seen->now - known.requested_at < request_interval)
+      co_return nothing{};
+    known.requested_at = seen->now;
+    auto request = is_ending             ? settle(set.value)
+                   : set.value.is_open() ? remove(set.value, surplus)
+                                         : terminate(set.value);
+    WEIR_AWAIT_RESULT(const auto sent, std::move(request));
+    if (!sent) {
+      spdlog::warn("data set {} cannot be reduced or ended yet: {}", set.value.data_set, to_string(sent.error()));
+      if (known.list_at > seen->now)
+        known.list_at = std::max(known.list_at, seen->now + request_interval);
+    }
+    co_return nothing{};
+  }
+
+  task<nothing> remove(set_record set, std::vector<std::uint64_t> ids) const {
+    WEIR_AWAIT(const auto at, call(get_contracts{}));
+    WEIR_AWAIT(const auto key, key_of(set.payer));
+    WEIR_CO_TRY(const auto client_id, parse_word(set.id));
+    WEIR_CO_TRY(const auto holder, newest()->get<provider>(set.provider));
+    std::ranges::sort(ids);
+    for (std::span<const std::uint64_t> rest = ids; !rest.empty();) {
+      const auto batch = rest.first(std::min(rest.size(), max_pieces_per_removal));
+      rest = rest.subspan(batch.size());
+      remove_pieces request{holder.value.service_url, set.data_set, {batch.begin(), batch.end()}, {}};
+      request.permission = ethereum::permit_removal(*key, at, client_id, request.ids);
+      WEIR_AWAIT_CHECK(call(request));
+      crash_point("warm.removing");
+    }
+    co_return nothing{};
+  }
+
+  /// Through the provider the rent ends at once. The account's own message needs no provider, but pays for the whole
+  /// lock-up period, so it comes second.
+  task<nothing> terminate(set_record set) {
+    crash_point("warm.closed");
+    WEIR_AWAIT(const auto at, call(get_contracts{}));
+    const bool has_waited = has_waited_since(sets_[set.id].closed_since, set.id);
+    if (has_waited && current_epoch() - set.closed_at >= epochs_per_day) {
+      WEIR_AWAIT_CHECK(
+          send("warm-terminate-" + set.id, "warm-terminate", set.payer, ethereum::termination_call(at, set.data_set)));
+      co_return nothing{};
+    }
+    WEIR_AWAIT(const auto key, key_of(set.payer));
+    WEIR_CO_TRY(const auto holder, newest()->get<provider>(set.provider));
+    const terminate_set request{holder.value.service_url, set.data_set,
+                                ethereum::permit_termination(*key, at, set.data_set)};
+    WEIR_AWAIT_CHECK(call(request));
+    crash_point("warm.terminating");
+    co_return nothing{};
+  }
+
+  /// One message may not reach the end of the rail, so each day has its own.
+  task<nothing> settle(set_record set) const {
+    WEIR_AWAIT(const auto at, call(get_contracts{}));
+    const auto id = "warm-settle-" + set.id + "-" + std::to_string(current_epoch().value / epochs_per_day);
+    WEIR_AWAIT_CHECK(send(id, "warm-settle", set.payer, ethereum::settlement_call(at, set.rail, set.end)));
+    co_return nothing{};
+  }
+
+  /// The chain announces none of this: a gateway keeps events for a day at most, and a silent provider emits none.
+  void schedule(const set_observation& seen, const std::vector<deal>& deals, bool was_listed) {
+    auto& known = sets_[seen.set];
+    auto next = known.list_at;
+    const auto within = [&](epoch& due, epoch_delta wait) {
+      due = std::min(due, seen.now + std::max<epoch_delta>(wait, 1));
+    };
+    if (was_listed) {
+      within(known.list_at, seen.data_set != 0 && !seen.is_final ? 10 : std::min(seen.period, epochs_per_day));
+      if (seen.listing && seen.listing->activation != no_epoch && seen.listing->activation <= seen.now)
+        within(known.list_at, seen.period - (seen.now - seen.listing->activation + seen.period - 4) % seen.period);
+      if (seen.listing && seen.listing->end > seen.now)
+        within(known.list_at, seen.listing->end - seen.now);
+    }
+    for (const auto& d : deals) {
+      if (d.state == deal_state::proposed || d.state == deal_state::intended)
+        within(next, d.attempts != 0 || d.state == deal_state::proposed ? 1 : request_interval);
+      else if (d.state == deal_state::published)
+        within(next, 10);
+      else if (d.state == deal_state::activated && d.warm.covered_from > seen.now)
+        within(next, seen.period / 8);
+    }
+    mark_at(seen.set, std::min(next, known.list_at));
+  }
+
+  deal_policy policy_;
+  std::map<std::string, followed_set> sets_; ///< those that are not settled
+  std::set<cid> waiting_pieces_;
+  std::set<std::uint64_t> foreign_; ///< sets of the account that belong to another program or node
+  bool was_in_debt_ = false;
+};
+
+} // namespace
+
+std::shared_ptr<service> make_set_service(service_handles handles, deal_policy policy) {
+  return std::make_shared<warm_set_service>(std::move(handles), std::move(policy));
+}
+
+} // namespace weir::warm

@@ -1,0 +1,18 @@
+#pragma once
+// `weir warm`, `weir warm budget` and `weir wallet deposit`, and what other commands show of warm storage.
+#include "node/cli/commands/api_command.hpp"
+
+namespace weir::cli {
+
+/// Of attoUSDFC: "2.5 USDFC", rounded up to six places.
+std::string usdfc_of(const json::value& atto);
+
+/// Prints the 0x address and its funds, if the node uses warm storage.
+void print_warm_wallet(context& c);
+
+/// `weir wallet withdraw`: an amount in USDFC comes out of warm storage, any other out of the market's escrow.
+result<int> withdraw_funds(context& c, const api_request& request);
+
+std::vector<command> warm_commands();
+
+} // namespace weir::cli

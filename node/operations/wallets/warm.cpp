@@ -1,0 +1,164 @@
+// Warm Storage: the account, its data sets, deposits, withdrawals and the budgets for rent.
+#include "actors/accounts/users.hpp"
+#include "actors/ffs/instances.hpp"
+#include "actors/warm/copy_planner.hpp"
+#include "actors/warm/records/payer.hpp"
+#include "actors/warm/records/requests.hpp"
+#include "actors/warm/records/storage_rules.hpp"
+#include "node/operations/wallets/payments.hpp"
+#include "storage/ethereum/text.hpp"
+
+namespace weir::api::warm_ops {
+
+struct set_view : warm::set_record {
+  void describe(schema::builder& f) {
+    f.named("WarmSet");
+    f("id", id, "The `set` of its deals.");
+    f("provider", provider);
+    f("dataSet", data_set, "Its id on chain; 0 until that is final.");
+    f("indexed", indexed, "The provider announces its blocks to IPFS.");
+    f("pieces", pieces);
+    f("unknownPieces", unknown_pieces, "Pieces that the node has no record of. They are kept.");
+    f("provenAt", proven_at, "The end of the last proven period, or -1.");
+    f("unprovenSince", unproven_since, "The end of the first unproven period after it, or -1.");
+    f("closedAt", closed_at, "When the node decided to end it, or -1.");
+    f("end", end, "The epoch at which it ends once it is terminated, or -1.");
+  }
+};
+
+struct rent_budget_view {
+  owner_id owner;
+  token_amount limit, used;
+  void describe(schema::builder& f) {
+    f.named("RentBudget");
+    f("owner", owner, "Empty for the whole node.");
+    f("limit", limit, "In attoUSDFC per month.");
+    f("used", used);
+  }
+};
+
+struct account_view : warm::account_record {
+  storage_choice storage = storage_choice::market;
+  std::string eth_text;
+  std::vector<set_view> sets;
+  std::vector<rent_budget_view> budgets;
+  void describe(schema::builder& f) {
+    f.named("WarmAccount");
+    f("storage", storage, "The node's default kind of copies.");
+    f("address", payer, "The f410 form of the account.");
+    f("ethAddress", eth_text, "The 0x form of the account.");
+    f("readAt", read_at,
+      "The epoch at which the amounts were read. -1: the chain was not asked, and they are unknown.");
+    f("fil", fil, "In the wallet, in attoFIL. All other amounts are in attoUSDFC.");
+    f("tokens", tokens, "In the wallet.");
+    f("funds", funds, "Deposited, including the locked funds.");
+    f("available", available, "The part of `funds` that is not locked.");
+    f("rent", rent, "Per month.");
+    f("rentAllowance", rent_allowance, "The further rent per month that the service may charge.");
+    f("lockupAllowance", lockup_allowance, "The further funds that the service may lock.");
+    f("topUpBy", top_up_by, "The epoch at which the available funds run out, or -1.");
+    f("keptUntil", kept_until, "The epoch until which the locked funds pay after that, or -1.");
+    f("tibPrice", tib_price, "Per TiB and month.");
+    f("setPrice", set_price, "Per data set and month.");
+    f("contractVersion", contract_version);
+    f("problem", problem);
+    f("sets", sets, "The data sets that have not been settled.");
+    f("budgets", budgets);
+  }
+};
+
+struct get_request {
+  bool refresh = false;
+  void describe(schema::builder& f) {
+    f("refresh", refresh, "Ask the chain even if the node does not use warm storage, and fail if it does not answer.");
+  }
+};
+
+result<account_view> view_of(const records::reader& state, const archive_context* archive,
+                             const warm::account_record& account) {
+  account_view view{account};
+  WEIR_TRY(const bool is_warm, warm::resolves_to_warm(state, archive, storage_choice::inherit));
+  view.storage = is_warm ? storage_choice::warm : storage_choice::market;
+  WEIR_TRY(const auto payer, eth_address::from_filecoin(account.payer));
+  view.eth_text = ethereum::address_text(payer);
+  WEIR_CHECK(state.each<warm::set_record>([&view](const stored<warm::set_record>& s) {
+    if (!s.value.settled)
+      view.sets.push_back({s.value});
+  }));
+  WEIR_TRY(const auto budgets, state.list<warm::rent_budget>());
+  if (budgets.empty())
+    return view;
+  WEIR_TRY(auto used, warm::rent_in_use(state, account.set_price, !budgets.back().value.owner.value.empty()));
+  for (const auto& b : budgets)
+    view.budgets.push_back({b.value.owner, b.value.limit, used[b.value.owner]});
+  return view;
+}
+
+task<account_view> get(const context& c, const get_request& q) {
+  WEIR_AWAIT(const auto account, c.ask(warm::read_account{.from_chain = q.refresh}));
+  auto read = [state = c.newest(), archive = c.node->actors.archive, account] {
+    return view_of(*state, archive.get(), account);
+  };
+  WEIR_AWAIT(auto view, c.run_blocking(pool_lane::read, std::move(read)));
+  co_return view;
+}
+
+struct funds_request {
+  std::string amount, order;
+  void describe(schema::builder& f) {
+    f("amount", amount, "In attoUSDFC, or with the unit as in 10USDFC. A withdrawal also takes `all`.").required();
+    f("order", order).rpc_only();
+  }
+};
+
+template <bool IsDeposit>
+task<message_view> move_funds(const context& c, const funds_request& q) {
+  warm::move_funds request{c.request_id, IsDeposit, {}};
+  if (IsDeposit || q.amount != "all") {
+    WEIR_TRY(request.amount, warm::parse_usdfc(q.amount));
+  }
+  if (!q.order.empty())
+    request.id = payment_id(q.order, (IsDeposit ? "warm deposit " : "warm withdraw ") + q.amount);
+  return c.ask(std::move(request)).map([](const cid& sent) { return message_view{sent}; });
+}
+
+struct budget_request {
+  std::string amount;
+  owner_id owner;
+  void describe(schema::builder& f) {
+    f("amount", amount, "The most rent per month, as in 5USDFC, or `none`.").required();
+    f("owner", owner, "A user, or ffs/ID for an FFS instance. The default is the whole node.");
+  }
+};
+
+task<empty_object> set_budget(const context& c, const budget_request& q) {
+  warm::set_rent_budget request{q.owner, {}};
+  if (q.amount != "none") {
+    WEIR_TRY(request.limit, warm::parse_usdfc(q.amount));
+    if (const auto tenant = ffs::instance_of(q.owner); !tenant.value.empty())
+      WEIR_CHECK(ffs::find(*c.newest(), tenant));
+    else if (!q.owner.value.empty())
+      WEIR_CHECK(accounts::find_user(*c.newest(), q.owner));
+  }
+  return c.ask(std::move(request)).map([](nothing) { return empty_object{}; });
+}
+
+operations table() {
+  return {
+      define<get>("warm.get", "GET /warm", allow::admin,
+                  "Show the account of warm storage: its funds, its rent, how long they last, and its data sets.")
+          .owned_by(service_ids::warm_accounts),
+      define<move_funds<true>>("warm.deposit", "POST /warm/deposit", allow::admin,
+                               "Deposit USDFC for warm storage, and allow the service to charge up to the funds.",
+                               {.status = 202})
+          .owned_by(service_ids::warm_accounts),
+      define<move_funds<false>>("warm.withdraw", "POST /warm/withdraw", allow::admin,
+                                "Withdraw USDFC that is not locked.", {.status = 202})
+          .owned_by(service_ids::warm_accounts),
+      define<set_budget>("warm.budget", "PUT /warm/budget", allow::admin,
+                         "Limit the monthly rent of the node, a user or an FFS instance.")
+          .owned_by(service_ids::warm_accounts),
+  };
+}
+
+} // namespace weir::api::warm_ops
