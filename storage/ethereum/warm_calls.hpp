@@ -12,7 +12,7 @@ struct contract_call {
 };
 
 /// Moves tokens from the payer's wallet to its account in Filecoin Pay, with a permit that is valid until `deadline`
-/// (seconds since 1970, by the chain's clock). With `approval`, it also does what `approval_call` does.
+/// (seconds since 1970, by the chain's clock). With `approval`, it also approves the service with those limits.
 result<contract_call> deposit_call(const filecoin::secret_key& payer, const warm::contracts& at,
                                    const warm::permit_terms& terms, const token_amount& amount, std::uint64_t deadline,
                                    const std::optional<warm::allowance>& approval = {});

@@ -14,7 +14,6 @@ namespace {
 
 constexpr std::size_t compact_size = 64;
 constexpr std::size_t signature_size = 65;
-constexpr std::size_t public_size = 65; ///< uncompressed
 
 /// One for verifying: it holds no secret, so all threads share it.
 const secp256k1_context* verifier() {
@@ -22,10 +21,14 @@ const secp256k1_context* verifier() {
   return context;
 }
 
-address address_of(const secp256k1_pubkey& key) {
-  std::array<std::uint8_t, public_size> text;
+public_key serialized(const secp256k1_pubkey& key) {
+  public_key text;
   std::size_t size = text.size();
   secp256k1_ec_pubkey_serialize(verifier(), text.data(), &size, &key, SECP256K1_EC_UNCOMPRESSED);
+  return text;
+}
+
+address address_of(const public_key& text) {
   bytes out{static_cast<std::uint8_t>(address::protocol::secp256k1)};
   std::array<std::uint8_t, 20> payload;
   blake2b(payload, text);
@@ -33,7 +36,9 @@ address address_of(const secp256k1_pubkey& key) {
   return *address::from_bytes(out);
 }
 
-std::optional<address> recover(bytes_view signature, const digest256& digest) {
+} // namespace
+
+std::optional<public_key> recover_key(bytes_view signature, const digest256& digest) {
   secp256k1_ecdsa_recoverable_signature parsed;
   secp256k1_ecdsa_signature plain;
   secp256k1_pubkey key;
@@ -46,10 +51,8 @@ std::optional<address> recover(bytes_view signature, const digest256& digest) {
   if (secp256k1_ecdsa_signature_normalize(verifier(), nullptr, &plain)
       || !secp256k1_ecdsa_recover(verifier(), &key, &parsed, digest.data()))
     return std::nullopt;
-  return address_of(key);
+  return serialized(key);
 }
-
-} // namespace
 
 struct secret_key::curve {
   secp256k1_context* context = secp256k1_context_create(SECP256K1_CONTEXT_NONE);
@@ -100,14 +103,21 @@ void secret_key::derive_address() {
   if (!secp256k1_context_randomize(curve_->context, blinding.data()))
     std::abort();
   OPENSSL_cleanse(blinding.data(), blinding.size());
+  address_ = address_of(public_point());
+}
+
+public_key secret_key::public_point() const {
   secp256k1_pubkey key;
   if (!secp256k1_ec_pubkey_create(curve_->context, &key, secret_.data()))
     std::abort();
-  address_ = address_of(key);
+  return serialized(key);
 }
 
 signature secret_key::sign(bytes_view data) const {
-  auto digest = blake2b_256(data);
+  return sign_digest(blake2b_256(data));
+}
+
+signature secret_key::sign_digest(const digest256& digest) const {
   secp256k1_ecdsa_recoverable_signature made;
   if (!secp256k1_ecdsa_sign_recoverable(curve_->context, &made, digest.data(), secret_.data(), nullptr, nullptr))
     std::abort();
@@ -124,7 +134,8 @@ status verify(const signature& s, const address& signer, bytes_view data) {
                 std::to_string(static_cast<int>(s.kind)));
   if (signer.empty() || signer.kind() != address::protocol::secp256k1)
     return fail(errc::signature, "The signer's address is not a secp256k1 (f1) address.");
-  if (recover(s.data, blake2b_256(data)) != signer)
+  const auto key = recover_key(s.data, blake2b_256(data));
+  if (!key || address_of(*key) != signer)
     return fail(errc::signature, "The signature does not match the signer's address.");
   return {};
 }

@@ -7,12 +7,16 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 
 namespace weir::filecoin {
 
 /// Fills with unpredictable bytes; handed in, so that tests can be repeated.
 using fill_random = std::function<void(std::span<std::uint8_t>)>;
+
+/// Uncompressed: 04, x and y.
+using public_key = std::array<std::uint8_t, 65>;
 
 class secret_key {
 public:
@@ -32,6 +36,9 @@ public:
   bytes_view reveal() const { return secret_; }
   /// 65 bytes: r, s (the low one) and the recovery id.
   signature sign(bytes_view data) const;
+  /// The same for a digest that the caller has computed.
+  signature sign_digest(const std::array<std::uint8_t, 32>& digest) const;
+  public_key public_point() const;
 
 private:
   struct curve; // libsecp256k1's context, blinded for this key
@@ -46,6 +53,9 @@ private:
 /// Whether `signer` (an f1 address) signed `data`: errc::signature if not,
 /// errc::unsupported for BLS and delegated signatures, which need other curves.
 status verify(const signature& s, const address& signer, bytes_view data);
+
+/// The key that signed the digest. Nothing for an invalid signature, or for one with the high s.
+std::optional<public_key> recover_key(bytes_view signature, const std::array<std::uint8_t, 32>& digest);
 
 client_deal_proposal sign(const secret_key& key, deal_proposal proposal);
 signed_message sign(const secret_key& key, message msg);
