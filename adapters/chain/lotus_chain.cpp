@@ -5,6 +5,7 @@
 #include "adapters/chain/market_history.hpp"
 #include "adapters/chain/provider_list.hpp"
 #include "adapters/chain/sector_faults.hpp"
+#include "adapters/chain/warm_extension.hpp"
 #include "messages/actors/genesis.hpp"
 #include "messages/actors/signing.hpp"
 #include "messages/actors/wallets.hpp"
@@ -44,8 +45,8 @@ struct info_walk {
   caf::typed_response_promise<chain_info> promise;
 };
 
-using lotus_chain_impl =
-    chain_actor::extend_with<datacap_chain_actor, genesis_chain_actor, signing_chain_actor, verifying_chain_actor>;
+using lotus_chain_impl = chain_actor::extend_with<datacap_chain_actor, genesis_chain_actor, signing_chain_actor,
+                                                  verifying_chain_actor, warm_actor>;
 
 struct chain_actor_state {
   static constexpr const char* name = "lotus_chain";
@@ -74,6 +75,29 @@ struct chain_actor_state {
                          tell(health);
                        }};
     feed = std::make_unique<head_feed>(loop, client, *rpc, std::move(how), std::move(events));
+    if (o.start_warm)
+      warm_client = o.start_warm(std::bind_front(&chain_actor_state::call_same_chain, this));
+  }
+
+  /// Like `ask_surely`: a contract's state decides about payments.
+  void call_same_chain(rpc_call call, rpc_client::answer done) {
+    if (feed->is_astray())
+      return done(feed->problem());
+    if (!feed->may_be_another())
+      return rpc->call(std::move(call), std::move(done));
+    feed->compare([this, call = std::move(call), done = std::move(done)](const status& same) {
+      same ? rpc->call(call, done) : done(same.error());
+    });
+  }
+
+  caf::result<warm::response_message> forward_warm(warm::request_message request) {
+    if (!warm_client)
+      return to_caf(fail(errc::unsupported, "This chain client has no warm storage."));
+    auto promise = self->make_response_promise<warm::response_message>();
+    warm_client->handle(std::move(request), [promise](result<warm::response_message> got) mutable {
+      got ? promise.deliver(*std::move(got)) : promise.deliver(to_caf(got.error()));
+    });
+    return promise;
   }
 
   template <class T>
@@ -226,7 +250,8 @@ struct chain_actor_state {
   std::unique_ptr<sector_faults> faults; // outlives the calls that rpc ends
   std::unique_ptr<rpc_client> rpc;
   std::unique_ptr<market_history> history;
-  std::unique_ptr<head_feed> feed; // uses rpc, so it goes first
+  std::unique_ptr<head_feed> feed;             // uses rpc, so it goes first
+  std::shared_ptr<warm_extension> warm_client; // uses both
 };
 
 lotus_chain_impl::behavior_type lotus_chain(chain_actor_state::pointer self, loop::uv_loop* loop, http::client* client,
@@ -275,6 +300,7 @@ lotus_chain_impl::behavior_type lotus_chain(chain_actor_state::pointer self, loo
         return s.walk_for<std::vector<market_event>>(
             [&s, r](auto done) { s.history->read(r, s.head(), std::move(done)); });
       },
+      [&s](warm::request_message& r) { return s.forward_warm(std::move(r)); },
   };
 }
 

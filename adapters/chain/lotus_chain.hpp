@@ -1,11 +1,14 @@
 #pragma once
 // The chain as an actor, over the JSON-RPC of a Lotus node or of anything that
 // speaks it (Forest, a gateway, the devnet). Runs on a loop thread.
+#include "adapters/chain/rpc_client.hpp"
 #include "adapters/http/client.hpp"
 #include "adapters/loop/hosted.hpp"
 #include "messages/actors/chain.hpp"
 
 namespace weir::lotus {
+
+class warm_extension;
 
 struct chain_options {
   std::string url;                    ///< "http://127.0.0.1:1234/rpc/v1"
@@ -21,6 +24,8 @@ struct chain_options {
   std::int64_t longest_lag = 300; ///< seconds
   tipset landmark;                ///< a tipset that was final in an earlier run, to know the chain by; no CIDs: none
   std::function<void(const tipset&)> keep_landmark; ///< called now and then, for the next run; must be quick
+  /// Without it, the requests of messages/actors/warm.hpp fail with errc::unsupported.
+  std::function<std::shared_ptr<warm_extension>(rpc_function)> start_warm = {};
 };
 
 /// `client` lives on the host's loop and outlives the actor.

@@ -49,6 +49,9 @@ private:
   std::shared_ptr<core> core_;
 };
 
+/// Like `rpc_client::call`.
+using rpc_function = std::function<void(rpc_call, rpc_client::answer)>;
+
 /// Header fields that carry the token, if there is one.
 http::headers bearer_fields(const std::string& token);
 

@@ -32,7 +32,12 @@ result<json::value> parse_message(std::string_view text) {
   return parsed;
 }
 
+/// A revert is known by its data, because its code differs between versions of Lotus.
 error read_error(const json::value& e) {
+  if (const auto* data = optional_member(e, "data");
+      data != nullptr && data->is_string() && data->text.starts_with("0x"))
+    return fail(errc::chain_error, "The contract call failed: " + printable(read_text(member(e, "message"))),
+                std::string{reverted_prefix} + printable(data->text.substr(2, 8)));
   return node_error(read_int(member(e, "code")), read_text(member(e, "message")));
 }
 
@@ -81,8 +86,9 @@ incoming read_incoming(json::value& whole) {
 } // namespace
 
 std::string request_text(std::uint64_t id, const rpc_call& call) {
-  return R"({"jsonrpc":"2.0","method":"Filecoin.)" + call.method + R"(","params":)" + call.params + R"(,"id":)"
-         + std::to_string(id) + "}";
+  const auto method = call.method.starts_with("eth_") ? call.method : "Filecoin." + call.method;
+  return R"({"jsonrpc":"2.0","method":")" + method + R"(","params":)" + call.params + R"(,"id":)" + std::to_string(id)
+         + "}";
 }
 
 error node_error(std::int64_t code, const std::string& message) {

@@ -16,7 +16,7 @@ enum class call_kind : std::uint8_t {
 };
 
 struct rpc_call {
-  std::string method; ///< without "Filecoin."
+  std::string method; ///< without "Filecoin.", or one that starts with "eth_"
   std::string params; ///< JSON array
   call_kind kind = call_kind::read;
 };
@@ -26,6 +26,10 @@ std::string request_text(std::uint64_t id, const rpc_call& call);
 /// An error object of the node: errc::not_found for actors and deals that do
 /// not exist, else errc::chain_error with the node's words.
 error node_error(std::int64_t code, const std::string& message);
+
+/// Starts the `value` of the errc::chain_error for a contract call that reverted. The selector of the contract's error
+/// follows in hexadecimal, if there is one.
+inline constexpr std::string_view reverted_prefix = "revert 0x";
 
 /// The result in an answer to the request of this id; the node's error;
 /// errc::protocol for anything else.

@@ -15,8 +15,8 @@ namespace weir::warm {
 
 // --- The contracts. Besides the chain's errors:
 //   errc::unsupported   the endpoint has no `eth_call`, or the chain has no Warm Storage
-//   errc::precondition  the call reverted; `value` has the name of the contract's error, if Weir knows it
-// `at` selects the state after that epoch, which must have a tipset, such as the finalized one. `no_epoch` is the
+//   errc::precondition  the call reverted; `value` has the selector of the contract's error
+// `at` selects the state after that epoch, which must be below the head, such as the finalized one. `no_epoch` is the
 // latest.
 
 /// Cached for an hour, and until a call to the view contract fails.

@@ -6,6 +6,7 @@
 #include "adapters/deals/mk12_http.hpp"
 #include "adapters/devnet/devnet.hpp"
 #include "adapters/retrieval/fetcher.hpp"
+#include "adapters/warm/warm_client.hpp"
 #include "adapters/webhooks/poster.hpp"
 #include "messages/actors/genesis.hpp"
 #include "node/config/singularity.hpp"
@@ -91,8 +92,12 @@ result<std::unique_ptr<network>> network::open(caf::actor_system& system, const 
   }
   chain.calls_per_minute = options.chain_rate;
   p.rpc = chain.url;
-  WEIR_TRY(out->chain, lotus::spawn_lotus_chain(*p.host, p.loop, *p.client, std::move(chain)));
   auto public_only = [inside = options.private_providers, real = p.real] { return !inside && *real; };
+  warm::provider_options warm_providers{.transport = {.public_only = public_only}};
+  if (options.devnet)
+    warm_providers.query_timeout = warm_providers.submit_timeout = devnet_propose;
+  chain.start_warm = warm::client_starter(p.loop, std::move(warm_providers));
+  WEIR_TRY(out->chain, lotus::spawn_lotus_chain(*p.host, p.loop, *p.client, std::move(chain)));
   WEIR_TRY(p.boost, deals::boost_client::start(p.loop, public_only));
   deals::mk12_options carrying{.boost = p.boost.get()};
   if (options.devnet) { // its providers answer at once, or not at all

@@ -1,0 +1,61 @@
+#pragma once
+// Answers the requests of messages/actors/warm.hpp that read the contracts, with `eth_call`. Every function blocks, and
+// several threads may call them at once.
+#include "adapters/chain/rpc_envelope.hpp"
+#include "messages/actors/warm.hpp"
+#include "storage/ethereum/abi.hpp"
+
+#include <chrono>
+#include <mutex>
+
+namespace weir::warm {
+
+class contract_reader {
+public:
+  /// Blocks, and is thread-safe.
+  using rpc = std::function<result<lotus::json_ptr>(lotus::rpc_call)>;
+
+  explicit contract_reader(rpc send) : send_{std::move(send)} {}
+
+  result<contracts> read(const get_contracts& request);
+  result<price_list> read(const get_prices& request);
+  result<std::vector<provider_info>> read(const list_providers& request);
+  result<provider_info> read(const get_provider& request);
+  result<account> read(const get_account& request);
+  result<permit_terms> read(const get_permit_terms& request);
+  result<std::vector<data_set>> read(const list_data_sets& request);
+  result<data_set_state> read(const get_data_set& request);
+  result<metadata> read(const get_metadata& request);
+  result<nonce_use> read(const get_nonce_use& request);
+  result<std::vector<bool>> read(const get_proven_periods& request);
+  result<piece_state> read(const get_piece& request);
+  result<piece_page> read(const list_pieces& request);
+  result<std::vector<std::uint64_t>> read(const get_scheduled_removals& request);
+  result<rail_state> read(const get_rail& request);
+  result<std::vector<stored_set>> read(const list_stored_sets& request);
+
+private:
+  using arguments = std::vector<ethereum::abi_value>;
+  using contract = eth_address contracts::*;
+
+  result<std::string> request_text(std::string method, std::string params);
+  result<uint256> request_quantity(std::string method, std::string params);
+  result<bytes> call_address(const eth_address& to, std::string_view signature, const arguments& given, epoch at);
+  /// Calls one of the known contracts, and decodes its reply.
+  template <class Decode>
+  auto call(contract to, std::string_view signature, const arguments& given, Decode decode, epoch at = no_epoch)
+      -> decltype(decode(bytes_view{}));
+
+  result<contracts> discover();
+  result<provider_info> registry_entry(std::uint64_t id);
+  result<std::vector<std::uint64_t>> scheduled_removals(std::uint64_t set, epoch at);
+  result<std::vector<data_set>> walk_data_sets(const eth_address& payer);
+  result<std::vector<stored_piece>> kept_pieces(std::uint64_t set, std::size_t max_count);
+
+  rpc send_;
+  std::mutex mutex_; ///< for the two members below
+  std::optional<contracts> known_;
+  std::chrono::steady_clock::time_point known_since_;
+};
+
+} // namespace weir::warm

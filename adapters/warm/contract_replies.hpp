@@ -1,0 +1,40 @@
+#pragma once
+// Decodes what the Warm Storage contracts return. Each function is named after its result; the error is
+// errc::malformed.
+#include "messages/types/warm.hpp"
+
+namespace weir::warm {
+
+/// Limited in length, with control characters and invalid UTF-8 escaped: for text that a provider chose.
+std::string untrusted_text(std::string_view text, std::size_t max_size);
+
+/// The URL without trailing slashes. Empty unless it is a plain http or https URL without credentials or a query.
+std::string checked_service_url(std::string_view text);
+
+/// At most `never`.
+epoch saturated_epoch(const uint256& number);
+
+/// `getPriceList`
+result<price_list> decode_price_list(bytes_view reply);
+/// `getProviderWithProduct`. `approved` and `endorsed` are left false.
+result<provider_info> decode_provider(bytes_view reply);
+/// `operatorApprovals`
+result<allowance> decode_allowance(bytes_view reply);
+/// `getAccountInfoIfSettled`. The wallet's balances and the allowance are left empty.
+result<account> decode_account(bytes_view reply);
+/// `getDataSet`. The rail is 0 if the set does not exist.
+result<data_set> decode_data_set(bytes_view reply);
+/// `getClientDataSets`
+result<std::vector<data_set>> decode_data_sets(bytes_view reply);
+/// `getAllDataSetMetadata`
+result<metadata> decode_metadata(bytes_view reply);
+/// `clientNonces`
+result<nonce_use> decode_nonce_use(bytes_view reply);
+/// `getPieceCid`
+result<cid> decode_piece_cid(bytes_view reply);
+/// `getActivePiecesByCursor`. The ids must ascend from `first_id`, so that paging ends.
+result<piece_page> decode_piece_page(bytes_view reply, std::uint64_t first_id);
+/// `getRail`
+result<rail_state> decode_rail(bytes_view reply);
+
+} // namespace weir::warm

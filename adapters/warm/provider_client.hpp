@@ -1,0 +1,47 @@
+#pragma once
+// Sends the requests of messages/actors/warm.hpp that go to a provider: Curio's PDP API. Every function blocks.
+#include "adapters/http/blocking_client.hpp"
+#include "messages/actors/warm.hpp"
+
+namespace weir::warm {
+
+struct provider_options {
+  http::client_options transport; ///< with the private-address rule; `public_only` must be thread-safe
+  loop::milliseconds query_timeout{15'000};
+  loop::milliseconds submit_timeout{120'000};       ///< the provider sends a transaction before it answers
+  loop::milliseconds upload_timeout{30 * 60'000};   ///< Curio's own limit
+  loop::milliseconds upload_stall_timeout{300'000}; ///< it includes the wait for the provider's verdict
+  std::size_t max_reply = 64 << 10;                 ///< bytes
+};
+
+/// For one thread at a time, except `cancel`.
+class provider_client {
+public:
+  explicit provider_client(provider_options options) : options_{std::move(options)}, http_{options_.transport} {}
+
+  result<nothing> send(const ping& request);
+  result<nothing> send(const upload_piece& request);
+  result<bool> send(const find_piece& request);
+  /// `service` is the contract that a new set reports to.
+  result<std::string> send(const add_pieces& request, const eth_address& service);
+  result<submission_state> send(const get_submission& request);
+  result<nothing> send(const remove_pieces& request);
+  result<nothing> send(const terminate_set& request);
+  result<indexing_state> send(const get_indexing& request);
+
+  /// Ends the running request and every later one with errc::cancelled.
+  void cancel() { http_.cancel(); }
+
+private:
+  result<http::client_response> exchange(const std::string& base, const std::string& path,
+                                         http::client_request request);
+  result<http::client_response> query(const std::string& base, const std::string& path);
+  result<http::client_response> submit(const char* verb, const std::string& base, const std::string& path,
+                                       std::string body);
+  status put_piece(const upload_piece& request, const std::string& path, std::uint64_t size);
+
+  provider_options options_;
+  http::blocking_client http_;
+};
+
+} // namespace weir::warm
