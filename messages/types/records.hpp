@@ -271,7 +271,7 @@ struct placement {
 };
 
 /// The `end` of a warm copy that has no end date.
-inline constexpr epoch open_end{2'000'000'000};
+inline const epoch open_end{2'000'000'000};
 
 /// What a deal of the kind `warm` has besides the common fields.
 struct warm_copy {

@@ -17,6 +17,9 @@ from ipld import RAW, block, text
 from model_site import Site
 from model_ways import WAYS, Item
 from recovery import ARCHIVE_OPTIONS, await_catalog, lose, recover, seed_words, start_recovered, warnings
+from warm_devnet import WarmDevnet
+from warm_test import DAY
+from warm_test import Site as WarmSite
 
 STEPS = int(os.environ.get("WEIR_MODEL_STEPS", "14"))
 MAX_COPIES = 6
@@ -269,6 +272,68 @@ class ArchiveRun(Run):
             self.step(action)
 
 
+class WarmRun(Run):
+    """A node whose copies are all warm. The chain shows what is paid for."""
+
+    def __init__(self, site: Site, seed: int) -> None:
+        super().__init__(site, seed)
+        self.net = WarmDevnet(site.devnet, "")
+        self.warm().deposit("50USDFC")
+
+    def warm(self) -> WarmSite:
+        return WarmSite(self.site.api, self.net)
+
+    def settle(self) -> None:
+        self.warm().until(lambda: all(self.is_safe(item) for item in self.items.values() if item.way.has_deals),
+                          "all files to be safe")
+
+    def terminate(self) -> None:
+        """A provider gives notice. It is replaced, and used again once its set has ended."""
+        self.settle()
+        if holders := sorted({provider for provider, _ in self.warm().rented()}):
+            leaving = self.random.choice(holders)
+            self.net.set(leaving, terminate="all")
+            ended = {found["id"] for found in self.net.sets() if found["end"]}
+            self.warm().until(lambda: all(deal["writtenOff"] or deal["warm"]["dataSet"] not in ended
+                                          for deal in self.site.api.everything("/api/v1/deals", state="active")), "the notice")
+            self.settle()
+            self.net.advance(31 * DAY)
+
+    def lose_answer(self) -> None:
+        for setting in ("on", "off"):
+            for provider in ("warm1", "warm2"):
+                self.net.set(provider, **{"lose-answer": setting})
+            self.store("add")
+            self.settle()
+
+    def check_invariants(self) -> None:
+        super().check_invariants()
+
+        def is_paid_what_counts() -> bool:
+            deals = list(self.site.api.everything("/api/v1/deals"))
+            check({deal["kind"] for deal in deals} <= {"warm"}, "a market deal was made")
+            counted = [deal["warm"]["piece"] for deal in deals if deal["state"] in ("published", "activated", "active")]
+            return sorted(counted) == sorted(piece for _, piece in self.warm().rented())
+        self.warm().until(is_paid_what_counts, "the pieces on the chain to be those of the deals")
+
+    def weights(self) -> dict[Callable[[], None], int]:
+        return {self.store: 4, self.overwrite: 3, self.move: 1, self.remove: 3, self.settle: 1, self.offload: 2, self.kill: 2,
+                self.terminate: 1, self.lose_answer: 1}
+
+    def run(self) -> None:
+        super().run()
+        for action in (self.terminate, self.lose_answer):
+            self.step(action)
+
+
+def warm_test_of(seed: int) -> Callable[[pathlib.Path], None]:
+    def test(folder: pathlib.Path) -> None:
+        with Cluster(folder, 0, "--storage", "warm") as cluster:
+            WarmRun(Site(cluster, 1), seed).run()
+    test.__name__ = f"warm_seed_{seed}"
+    return test
+
+
 def archive_test_of(seed: int) -> Callable[[pathlib.Path], None]:
     def test(folder: pathlib.Path) -> None:
         with Cluster(folder, 0, *ARCHIVE_OPTIONS) as cluster:
@@ -291,4 +356,4 @@ def seeds() -> range:
 
 
 if __name__ == "__main__":
-    run_tests([test_of(seed) for seed in seeds()] + [archive_test_of(seed) for seed in seeds()[::3]])
+    run_tests([test_of(seed) for seed in seeds()] + [make(seed) for make in (archive_test_of, warm_test_of) for seed in seeds()[::3]])

@@ -1,0 +1,317 @@
+#!/usr/bin/env python3
+"""Warm copies from the upload to the end of their rent: proofs, crashes, replacement, funds, budgets and a cluster."""
+import collections
+import contextlib
+import pathlib
+import random
+import shutil
+from collections.abc import Callable, Iterator
+from typing import Any
+
+from accounts_test import create
+from cluster_fixture import Cluster, Member, eventually
+from ffs_tenant import Tenant
+from harness import CRASHED, Api, check, devnet_node, run_tests, weir, write_tree
+from kills import all_points
+from warm_devnet import WarmDevnet
+
+Json = dict[str, Any]
+DAY, PERIOD = 2880, 240
+# A warm copy has no transfer token, so the piece listener refuses every provider.
+WARM = ("--storage", "warm")
+
+
+def data_of(name: str, size: int = 5000) -> bytes:
+    return random.Random(name).randbytes(size)
+
+
+class Site:
+    def __init__(self, api: Api, net: WarmDevnet | None = None) -> None:
+        self.api, self.net = api, net or WarmDevnet(api)
+
+    def account(self) -> Json:
+        return self.api.get("/api/v1/warm", refresh="true")
+
+    def deposit(self, amount: str = "10USDFC") -> None:
+        before = self.account()
+        self.net.fund(before["ethAddress"], "10FIL")
+        self.net.fund(before["ethAddress"], "100USDFC")
+        weir(self.api, "wallet", "deposit", amount)
+        self.until(lambda: int(self.account()["funds"]) > int(before["funds"]), "the deposit", 1)
+
+    def until(self, probe: Callable[[], Any], what: str, epochs: int = 20) -> Any:
+        """Moves the chain on until the probe holds."""
+        def advancing() -> Any:
+            if found := probe():
+                return found
+            self.net.advance(epochs)
+            self.account()  # one round trip, which lets the node keep up
+            return None
+        return eventually(advancing, what)
+
+    def content(self, content: Json) -> Json:
+        return self.api.get(f"/api/v1/contents/{content['id']}")
+
+    def add(self, name: str, **options: object) -> Json:
+        return self.api.upload(name, {"": data_of(name)}, **options)
+
+    def await_safe(self, *contents: Json) -> None:
+        for content in contents:
+            self.until(lambda content=content: self.content(content)["verdict"] == "safe", f"{content['name']} to be safe")
+
+    def copies(self, content: Json) -> list[Json]:
+        return [deal for deal in self.content(content)["deals"] if deal["state"] == "active" and not deal["writtenOff"]]
+
+    def holder(self, copy: Json) -> str:
+        return next(found["provider"] for found in self.net.sets() if found["id"] == copy["warm"]["dataSet"])
+
+    def rented(self) -> list[tuple[str, str]]:
+        """The pieces of the sets that are not terminated, with their providers."""
+        return [(found["provider"], piece["cid"]) for found in self.net.sets() if not found["end"] for piece in found["pieces"]]
+
+    def check_no_piece_twice(self) -> None:
+        counts = collections.Counter(self.net.pieces())
+        check(set(counts.values()) <= {1}, f"a piece was added twice: {counts}")
+
+    def remove(self, content: Json) -> None:
+        self.api.request("DELETE", f"/api/v1/contents/{content['id']}")
+
+    def await_no_rent(self) -> None:
+        self.until(lambda: self.net.rent() == 0 and not self.rented(), "the rent to stop")
+
+    def read_from_provider(self, content: Json) -> bytes:
+        return self.api.request("GET", f"/api/v1/contents/{content['id']}/data/?from=provider", raw=True)
+
+
+@contextlib.contextmanager
+def warm_site(folder: pathlib.Path, amount: str = "10USDFC") -> Iterator[Site]:
+    with devnet_node(folder, *WARM) as (_, api, _):
+        site = Site(api)
+        site.deposit(amount)
+        yield site
+
+
+def a_folder_gets_two_proven_copies_and_its_removal_ends_the_rent(folder: pathlib.Path) -> None:
+    tree = {"a.jpg": data_of("a", 300_000), "inner/b.jpg": data_of("b")}
+    write_tree(folder / "photos", tree)
+    with warm_site(folder) as site:
+        check(site.account()["ethAddress"] in weir(site.api, "wallet", "ls", json_lines=False), "the 0x address is not listed")
+        estimate = weir(site.api, "estimate", folder / "photos")[0]
+        check((estimate["copies"], estimate["cost"]) == (2, "0") and int(estimate["warm"]["rent"]) > 0, f"{estimate}")
+        weir(site.api, "add", folder / "photos", "--wait", "active")
+        photos = site.api.get("/api/v1/contents")["items"][0]
+        copies = site.copies(photos)
+        check(len({copy["provider"] for copy in copies}) == photos["copies"] == 2, f"{copies}")
+        check(all(copy["kind"] == "warm" and copy["warm"]["provenAt"] > 0 and not copy["bytesServed"] for copy in copies), f"{copies}")
+        check(all(found["provenPeriods"] for found in site.net.sets()), "a copy is active without a proof")
+        check("LAST PROOF" in weir(site.api, "status", photos["cid"], json_lines=False), "status shows no proof")
+        account = site.account()
+        check(abs(int(account["rent"]) - int(estimate["warm"]["rent"])) < int(account["rent"]) // 100, f"{account} {estimate}")
+        check(account["keptUntil"] - account["topUpBy"] == 30 * DAY and int(account["lockupAllowance"]) <= 10**19, f"{account}")
+
+        weir(site.api, "offload", photos["cid"])
+        eventually(lambda: not site.api.get("/api/v1/pieces")["items"][0]["local"], "the piece to be dropped")
+        weir(site.api, "restore", photos["id"])
+        eventually(lambda: site.content(photos)["local"], "the restored copy")
+        check(site.api.request("GET", f"/api/v1/contents/{photos['id']}/data/a.jpg", raw=True) == tree["a.jpg"], "a.jpg differs")
+
+        secret = site.add("secret", encryption="on")
+        site.await_safe(secret)
+        check(site.read_from_provider(secret) == data_of("secret") and len(site.net.sets()) == 2, "the encrypted copy differs")
+        weir(site.api, "rm", photos["cid"])
+        site.until(lambda: len(site.rented()) == 2, "the removal of the first piece")
+        check(site.read_from_provider(secret) == data_of("secret"), "the wrong piece was removed")
+        site.remove(secret)
+        site.await_no_rent()
+        site.until(lambda: not site.account()["sets"], "the sets to be settled", PERIOD)
+        weir(site.api, "wallet", "withdraw", "allUSDFC")
+        site.until(lambda: site.account()["funds"] == "0", "the withdrawal", 1)
+
+
+def a_silent_and_a_terminating_provider_are_replaced(folder: pathlib.Path) -> None:
+    with warm_site(folder) as site:
+        content = site.add("kept")
+        site.await_safe(content)
+        silent, leaving = (site.holder(copy) for copy in site.copies(content))
+        weir(site.api, "offload", content["cid"])
+
+        def holders() -> set[str]:
+            return {site.holder(copy) for copy in site.copies(content)}
+        site.net.set(silent, silent="on")
+        site.until(lambda: site.content(content)["verdict"] == "at-risk", "the missing proof", PERIOD // 4)
+        site.until(lambda: any(deal["writtenOff"] for deal in site.content(content)["deals"]), "the write-off", DAY // 2)
+        site.await_safe(content)
+        check(len(holders()) == 2 and silent not in holders(), f"the holders are {holders()}")
+
+        site.net.set(leaving, terminate="all")
+        site.until(lambda: len(holders()) == 2 and leaving not in holders(), "the second replacement")
+        site.await_safe(content)
+        check(site.read_from_provider(content) == data_of("kept"), "the content differs")
+        site.until(lambda: {provider for provider, _ in site.rented()} == holders(), "the end of the silent set", PERIOD)
+        site.check_no_piece_twice()
+
+
+def a_lost_answer_and_a_late_addition_leave_two_copies(folder: pathlib.Path) -> None:
+    with warm_site(folder) as site:
+        site.net.set("warm1", **{"lose-answer": "on"})
+        site.net.set("warm2", paused="on")
+        content = site.add("once")
+        site.await_safe(content)
+        check(any(deal["state"] == "failed" for deal in site.api.everything("/api/v1/deals")), "the paused copy was not given up")
+        site.net.set("warm2", paused="off")
+        site.until(lambda: any(deal["state"] == "expired" for deal in site.api.everything("/api/v1/deals")), "the surplus copy")
+        site.until(lambda: len(site.rented()) == 2, "the removal of the surplus copy")
+        site.check_no_piece_twice()
+        check(site.content(content)["verdict"] == "safe", "the wrong copy was removed")
+
+
+def funds_that_run_out_are_reported_and_a_deposit_heals(folder: pathlib.Path) -> None:
+    with devnet_node(folder, *WARM) as (_, api, _):
+        site = Site(api)
+        first = site.add("first")
+        site.until(lambda: site.content(first)["problem"]["code"] == "insufficient-funds", "the lack of funds")
+        site.deposit("0.35USDFC")
+        site.await_safe(first)
+        site.net.advance(site.account()["topUpBy"] - site.account()["readAt"] - 20 * DAY)
+        site.until(lambda: "within 30 days" in site.account()["problem"]["message"], "the warning")
+        site.net.advance(21 * DAY)
+        site.until(lambda: site.content(first)["verdict"] == "at-risk", "the unpaid copies")
+        second = site.add("second")
+        site.until(lambda: site.content(second)["problem"]["code"] == "insufficient-funds", "the refusal of new copies")
+        site.deposit()
+        site.await_safe(first, second)
+        check(site.account()["problem"]["code"] == "none" and len(site.rented()) == 4, f"{site.account()}")
+
+
+def the_nearest_choice_decides_and_budgets_hold(folder: pathlib.Path) -> None:
+    write_tree(folder / "synced", {"file": data_of("synced")})
+    with devnet_node(folder) as (_, api, _):
+        site = Site(api)
+        plain = site.add("plain", copies=1)
+        check(api.get("/api/v1/warm")["readAt"] == -1 and "0x" not in weir(api, "wallet", "ls", json_lines=False),
+              "a node that uses the market has read the account")
+        site.deposit()
+        weir(api, "bucket", "create", "vault", "--storage", "warm")
+        weir(api, "sync", folder / "synced", "files", "--storage", "warm")
+        site.add("own", storage="warm", ipfsIndexing=True)
+        site.add("in-bucket", bucket="vault", copies=1)
+        warm = [content for content in api.everything("/api/v1/contents") if content["id"] != plain["id"]]
+        site.await_safe(*warm)
+        check(sorted(len(site.copies(content)) for content in warm) == [1, 2, 2], "the numbers of copies differ")
+        check(sum("withIPFSIndexing" in found["metadata"] for found in site.net.sets()) == 2, f"{site.net.sets()}")
+        check(site.content(plain)["state"] == "in_bucket", "the market's bucket was closed with a warm one")
+
+        alice = create(api, "alice")
+        weir(api, "user", "set", "alice", "--budget", "1FIL/30d")
+        hers = alice.upload("hers", {"": data_of("hers")}, storage="warm")
+        site.until(lambda: site.content(hers)["problem"]["code"] == "over-budget", "the user's budget")
+        weir(api, "warm", "budget", "1USDFC", "--owner", "alice")
+        site.await_safe(hers)
+
+        tenant = Tenant(api)
+        weir(api, "warm", "budget", "1USDFC", "--owner", tenant.base.replace("/api/v1/ffs/instances", "ffs"))
+        job = tenant.push(tenant.stage(data_of("ffs")), {"hot": {"enabled": True}, "cold": {"enabled": True, "storage": "warm"}})
+        site.until(lambda: tenant.job(job)["state"] == "done", "the job")
+        tenant.done(job)
+        check({deal["kind"] for deal in api.everything("/api/v1/deals")} == {"warm"}, "a market deal was made")
+
+
+def a_replication_gets_warm_copies_and_its_removal_ends_them(folder: pathlib.Path) -> None:
+    write_tree(folder / "survey", {"table": data_of("table", 100_000)})
+    with devnet_node(folder) as (_, api, _):
+        site = Site(api)
+        site.deposit()
+        api.post("/api/v1/datasets", {"name": "survey", "path": str(folder / "survey"), "dealSize": "1MiB"})
+        made = api.post("/api/v1/replications", {"datasetId": "survey", "storage": "warm"})
+        site.until(lambda: api.get("/api/v1/datasets")["items"][0]["verdict"] == "safe", "the data set's copies")
+        check(made["minReplicas"] == 2 and {deal["kind"] for deal in api.everything("/api/v1/deals")} == {"warm"}, f"{made}")
+        api.request("DELETE", f"/api/v1/replications/{made['id']}")
+        site.await_no_rent()
+
+
+def await_crash(node: Member, net: WarmDevnet, point: str) -> None:
+    def has_ended() -> bool:
+        net.advance(2)
+        return not node.is_running()
+    eventually(has_ended, f"the crash at {point}")
+    check(node.wait_exit() == CRASHED, f"the node did not pass {point}: {node.tail()}")
+
+
+def no_crash_adds_a_piece_twice_or_leaves_rent(folder: pathlib.Path) -> None:
+    points = [point for point in all_points() if point.startswith("warm.")] + ["deal.intended"]
+    removing = {"warm.released", "warm.removing", "warm.closed", "warm.terminating"}
+    with Cluster(folder, 0, *WARM) as cluster:
+        node, net = cluster.node("a").restart(), WarmDevnet(cluster.control, "")
+        cluster.members.append(node)
+        Site(node.api, net).deposit()
+        for point in points:
+            site = Site(node.api, net)
+            names, contents = [f"{point}-1", f"{point}-2"], []
+            for name in names[:2 if point in removing else 0]:
+                contents.append(site.add(name))
+                site.await_safe(contents[-1])
+            node.restart(WEIR_CRASH_AT=point)
+            site = Site(node.api, net)
+            with contextlib.suppress(OSError):
+                for content in contents[:1 if point == "warm.removing" else 2]:
+                    site.remove(content)
+                if not contents:
+                    contents.append(site.add(point))
+            await_crash(node, net, point)
+            site = Site(node.restart().api, net)
+            if point not in removing:
+                site.await_safe(*contents)
+                check(len(site.rented()) == 2, f"after {point} the pieces are {site.rented()}")
+            for content in contents:
+                site.remove(content)
+            site.await_no_rent()
+
+
+def a_new_leader_sends_the_same_permission(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, *WARM) as cluster:
+        first = cluster.add(environment={"WEIR_CRASH_AT": "warm.submitted"})
+        others = [cluster.add(), cluster.add()]
+        site = Site(others[0].api, WarmDevnet(cluster.control, ""))
+        site.deposit()
+        content = site.add("shared")
+        await_crash(first, site.net, "warm.submitted")
+        site.await_safe(content)
+        check(len(site.rented()) == 2, f"the pieces are {site.rented()}")
+        site.check_no_piece_twice()
+        site.remove(content)
+        site.await_no_rent()
+
+
+def a_node_from_an_old_backup_pays_nothing_twice_and_removes_nothing_unknown(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, *WARM) as cluster:
+        node, net = cluster.node("a").restart(), WarmDevnet(cluster.control, "")
+        cluster.members.append(node)
+        site = Site(node.api, net)
+        site.deposit()
+        weir(node.api, "bucket", "create", "slow", "--every", "300d")
+        early = site.add("early", bucket="slow")
+        bucket = eventually(lambda: site.content(early)["bucket"], "the bucket")
+        node.stop()
+        shutil.copytree(node.folder, folder / "backup", ignore=shutil.ignore_patterns("*.sock"))
+        site = Site(node.restart().api, net)
+        site.api.post(f"/api/v1/buckets/{bucket}/close")
+        site.await_safe(early, site.add("later"))
+        before = sorted(site.rented())
+
+        node.stop()
+        shutil.rmtree(node.folder)
+        shutil.move(folder / "backup", node.folder)
+        site = Site(node.restart().api, net)
+        site.api.post(f"/api/v1/buckets/{bucket}/close")
+        site.await_safe(early)
+        check(sorted(site.rented()) == before, f"the pieces are {site.rented()}, and were {before}")
+        site.remove(early)
+        site.until(lambda: len(site.rented()) == 2 and "2 pieces" in site.account()["problem"]["message"], "the unknown pieces")
+
+
+if __name__ == "__main__":
+    run_tests([a_folder_gets_two_proven_copies_and_its_removal_ends_the_rent, a_silent_and_a_terminating_provider_are_replaced,
+               a_lost_answer_and_a_late_addition_leave_two_copies, funds_that_run_out_are_reported_and_a_deposit_heals,
+               the_nearest_choice_decides_and_budgets_hold, a_replication_gets_warm_copies_and_its_removal_ends_them,
+               no_crash_adds_a_piece_twice_or_leaves_rent, a_new_leader_sends_the_same_permission,
+               a_node_from_an_old_backup_pays_nothing_twice_and_removes_nothing_unknown])
