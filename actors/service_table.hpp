@@ -130,6 +130,7 @@ WEIR_SERVICE(warm_settings, options.archive.storage != storage_choice::inherit
              warm::make_settings_service())
 WEIR_SERVICE(warm_accounts, options.core,  warm::make_account_service({parts.chain, actors.wallet}, options.limits))
 WEIR_SERVICE(warm_sets,     makes_deals(), warm::make_set_service({parts.chain, actors.wallet}, options.deals))
+WEIR_SERVICE(warm_retention, makes_deals(), warm::make_retention_service())
 WEIR_SERVICE(warm_uploads,  makes_deals(),
              warm::make_upload_service({parts.chain, actors.wallet}, shelf, options.deals))
 

@@ -29,8 +29,11 @@ std::shared_ptr<service> make_account_service(service_handles handles, selection
 std::shared_ptr<service> make_upload_service(service_handles handles, std::shared_ptr<piece_shelf> shelf,
                                              deal_policy policy);
 
-/// Follows the data sets on chain, moves their deals, removes the copies that are not needed, and ends empty sets.
+/// Follows the data sets on chain, moves their deals, removes the pieces of deals that have ended, and ends empty sets.
 std::shared_ptr<service> make_set_service(service_handles handles, deal_policy policy);
+
+/// Ends the deals of the copies that are not needed.
+std::shared_ptr<service> make_retention_service();
 
 /// The item of the set service that finds sets of this node which have no record.
 inline constexpr const char* discovery_item = "discovery";

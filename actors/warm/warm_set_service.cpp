@@ -1,7 +1,4 @@
-// The service that follows the data sets. Its items are the sets, the pieces that have warm copies, and the discovery.
-#include "actors/encryption/archive_records.hpp"
-#include "actors/recovery/catalog/part_chain.hpp"
-#include "actors/warm/retention.hpp"
+// The service that follows the data sets. Its items are the sets, and the discovery of sets without a record.
 #include "actors/warm/set_reader.hpp"
 #include "actors/warm/warm_service_base.hpp"
 #include "messages/support/log.hpp"
@@ -12,7 +9,6 @@ namespace weir::warm {
 
 namespace {
 
-constexpr std::string_view piece_item = "piece/";
 constexpr std::size_t deals_per_transaction = 256;
 /// Between two requests for a removal or a termination, each of which has a fee if it succeeds.
 constexpr epoch_delta request_interval = 30;
@@ -33,9 +29,8 @@ private:
 
   static std::vector<event_kind> watched_events() {
     using enum event_kind;
-    return {deal_intended,  deal_proposed,  deal_published,   deal_activated,  deal_active,         deal_failed,
-            deal_rejected,  deal_expired,   deal_checked,     piece_retired,   content_removed,     content_changed,
-            content_wanted, content_active, payments_resumed, archive_changed, warm_account_changed};
+    return {deal_intended, deal_proposed, deal_published,   deal_activated,      deal_failed,
+            deal_rejected, deal_expired,  payments_resumed, warm_account_changed};
   }
 
   status start(const records::reader& state) override {
@@ -43,16 +38,12 @@ private:
       if (!s.value.settled)
         list_again(s.value.id);
     }));
-    WEIR_TRY(const auto account, state.find<account_record>(account_record::key));
-    if (!account && sets_.empty())
-      return {};
     mark_at(discovery_item, epoch{0});
+    if (sets_.empty())
+      return {};
     return state.each<deal>([this](const stored<deal>& d) {
-      if (const auto set = sets_.find(d.value.warm.set); set != sets_.end()) {
+      if (const auto set = sets_.find(d.value.warm.set); set != sets_.end())
         set->second.deals.insert(d.value.uuid);
-        if (is_good(d.value.state))
-          mark_piece(d.value.piece);
-      }
     });
   }
 
@@ -61,61 +52,30 @@ private:
     sets_[set_id].list_at = epoch{0};
     mark_at(set_id, epoch{0});
   }
-  void mark_piece(const cid& id) { mark_at(std::string{piece_item} + id.text(), epoch{0}); }
 
   void on_event(const event& e) override {
-    if (to_string(e.kind).starts_with("deal."))
-      return on_deal_event(e);
-    if (sets_.empty())
-      return;
     if (e.kind == event_kind::warm_account_changed) {
       const auto account = newest()->get<account_record>(account_record::key);
       const bool is_in_debt = account && account->value.is_in_debt(account->value.read_at);
-      if (std::exchange(was_in_debt_, is_in_debt) != is_in_debt)
-        list_all_again();
-    } else if (e.kind == event_kind::piece_retired) {
-      mark_piece(cid_of(e.subject));
-    } else if (e.kind == event_kind::content_active || e.kind == event_kind::archive_changed) {
-      mark_waiting_pieces();
-    } else if (e.kind == event_kind::payments_resumed) {
-      mark_waiting_pieces();
-      list_all_again();
-    } else {
-      (void)newest()->each<placement>([this](const stored<placement>& at) { mark_piece(at.value.piece); },
-                                      {records::encode_prefix(content_id{e.subject}), {}});
+      if (std::exchange(was_in_debt_, is_in_debt) == is_in_debt)
+        return;
+    } else if (e.kind != event_kind::payments_resumed) {
+      return on_deal_event(e);
     }
-  }
-
-  void list_all_again() {
     for (const auto& [id, set] : sets_)
       list_again(id);
   }
 
-  void mark_waiting_pieces() {
-    for (const auto& id : std::exchange(waiting_pieces_, {}))
-      mark_piece(id);
-  }
-
   void on_deal_event(const event& e) {
-    if (sets_.empty() && e.kind != event_kind::deal_intended)
-      return;
     const auto found = newest()->get<deal>(deal_uuid{e.subject});
-    if (!found)
+    if (!found || !found->value.is_warm())
       return;
     const auto& d = found->value;
-    if (e.kind == event_kind::deal_activated || e.kind == event_kind::deal_active || e.kind == event_kind::deal_checked)
-      mark_piece(d.piece);
-    if (!d.is_warm() || e.kind == event_kind::deal_checked || e.kind == event_kind::deal_active)
-      return;
     sets_[d.warm.set].deals.insert(d.uuid);
     is_good(d.state) && e.kind != event_kind::deal_activated ? mark_at(d.warm.set, epoch{0}) : list_again(d.warm.set);
   }
 
-  task<nothing> reconcile(const std::string& key) override {
-    if (key == discovery_item)
-      return discover();
-    return key.starts_with(piece_item) ? review_piece(cid_of(key.substr(piece_item.size()))) : follow(key);
-  }
+  task<nothing> reconcile(const std::string& key) override { return key == discovery_item ? discover() : follow(key); }
 
   // ---- sets without a record
 
@@ -164,43 +124,6 @@ private:
       list_again(id);
       return nothing{};
     });
-  }
-
-  // ---- copies that are not needed
-
-  /// Whether a recovery needs the part of the catalog that the piece carries.
-  task<bool> is_needed_for_recovery(const piece& p) const {
-    WEIR_TRY(const auto settings, effective_archive_settings(*newest(), env().archive.get()));
-    if (!p.catalog.exists() || !settings.catalog)
-      return false;
-    if (p.state != weir::piece_state::retired) // it may be retired before the commit
-      return true;
-    return run_blocking(pool_lane::read, [state = newest(), archive = env().archive, id = p.cid]() -> result<bool> {
-      WEIR_TRY(const auto survey, recovery::survey_catalog(*state, *archive));
-      const auto chain = recovery::retrievable_chain(survey);
-      return std::ranges::any_of(chain, [&id](const recovery::known_part& part) { return part.piece == id; });
-    });
-  }
-
-  task<nothing> review_piece(cid id) {
-    WEIR_CO_TRY(const auto deals, deals_of_piece(*newest(), id));
-    WEIR_CO_TRY(const auto p, newest()->find<piece>(id));
-    if (!p || std::ranges::none_of(deals, [](const deal& d) { return d.is_warm() && is_good(d.state); }))
-      co_return nothing{};
-    release_outcome outcome{.is_waiting = true};
-    if (!is_paused()) {
-      WEIR_AWAIT(const bool carries_catalog, is_needed_for_recovery(p->value));
-      const auto build = [&](const records::reader& state) {
-        return release_copies(state, id, carries_catalog, {current_epoch(), now()}, outcome);
-      };
-      WEIR_AWAIT_CHECK(commit(build));
-    }
-    if (outcome.released)
-      crash_point("warm.released");
-    if (outcome.is_waiting)
-      waiting_pieces_.insert(id);
-    mark_at(std::string{piece_item} + id.text(), current_epoch() + (outcome.is_waiting ? one_hour : epochs_per_day));
-    co_return nothing{};
   }
 
   // ---- one set
@@ -314,10 +237,13 @@ private:
       WEIR_AWAIT_CHECK(commit(build));
     }
     WEIR_CO_TRY(const auto set, newest()->get<set_record>(seen->set));
-    std::vector<std::uint64_t> surplus;
+    std::set<std::uint64_t> surplus;
     for (const auto& d : *deals)
       if (!is_good(d.state) && d.warm.rented && !seen->listing->being_removed.contains(d.warm.piece_id))
-        surplus.push_back(d.warm.piece_id);
+        surplus.insert(d.warm.piece_id);
+    for (const auto& d : *deals)
+      if (is_good(d.state) && d.warm.rented)
+        surplus.erase(d.warm.piece_id);
     const bool is_ending = set.value.end != no_epoch;
     // The provider usually settles an ended set. After two periods it is taken to be gone.
     const bool needs_settling = is_ending && !set.value.settled && seen->now > set.value.end + 2 * seen->period;
@@ -329,7 +255,7 @@ private:
       co_return nothing{};
     known.requested_at = seen->now;
     auto request = is_ending             ? settle(set.value)
-                   : set.value.is_open() ? remove(set.value, surplus)
+                   : set.value.is_open() ? remove(set.value, std::vector(surplus.begin(), surplus.end()))
                                          : terminate(set.value);
     WEIR_AWAIT_RESULT(const auto sent, std::move(request));
     if (!sent) {
@@ -345,7 +271,6 @@ private:
     WEIR_AWAIT(const auto key, key_of(set.payer));
     WEIR_CO_TRY(const auto client_id, parse_word(set.id));
     WEIR_CO_TRY(const auto holder, newest()->get<provider>(set.provider));
-    std::ranges::sort(ids);
     for (std::span<const std::uint64_t> rest = ids; !rest.empty();) {
       const auto batch = rest.first(std::min(rest.size(), max_pieces_per_removal));
       rest = rest.subspan(batch.size());
@@ -412,9 +337,8 @@ private:
 
   deal_policy policy_;
   std::map<std::string, followed_set> sets_; ///< those that are not settled
-  std::set<cid> waiting_pieces_;
-  std::set<std::uint64_t> foreign_; ///< sets of the account that belong to another program or node
-  bool was_in_debt_ = false;
+  std::set<std::uint64_t> foreign_;          ///< sets of the account that belong to another program or node
+  std::optional<bool> was_in_debt_;
 };
 
 } // namespace

@@ -64,6 +64,7 @@ inline constexpr service_id warm_settings{"warm_settings"};
 inline constexpr service_id warm_accounts{"warm_account", actor_placement::leader_only};
 inline constexpr service_id warm_uploads{"warm_uploads", actor_placement::leader_only};
 inline constexpr service_id warm_sets{"warm_sets", actor_placement::leader_only};
+inline constexpr service_id warm_retention{"warm_retention", actor_placement::leader_only};
 
 // Jobs, providers and FFS
 inline constexpr service_id jobs{"jobs"};
