@@ -4,6 +4,7 @@
 #include "actors/encryption/archive_context.hpp"
 #include "actors/support/service/ask_warm.hpp"
 #include "actors/support/service/service.hpp"
+#include "actors/support/subscription.hpp"
 #include "actors/warm/records/copies.hpp"
 #include "actors/warm/records/payer.hpp"
 #include "actors/warm/warm_services.hpp"
