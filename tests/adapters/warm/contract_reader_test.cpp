@@ -1,0 +1,149 @@
+#include "adapters/warm/contract_reader.hpp"
+
+#include "adapters/warm/contract_replies.hpp"
+#include "storage/ethereum/text.hpp"
+
+#include <gtest/gtest.h>
+
+#include <map>
+#include <numeric>
+
+namespace weir::warm {
+
+namespace {
+
+using ethereum::abi_reader;
+using ethereum::abi_value;
+using abi_values = std::vector<abi_value>;
+
+/// Answers each `eth_call` by its selector, in the JSON of Lotus.
+struct warm_contracts : testing::Test {
+  warm_contracts() {
+    returns("VERSION()", {abi_value::text("1.3.1")});
+    for (const char* getter : {"viewContractAddress()", "pdpVerifierAddress()", "paymentsContractAddress()",
+                               "serviceProviderRegistry()", "usdfcTokenAddress()"})
+      returns(getter, {eth_address{{1}}});
+    returns("getPDPConfig()", {240, 20, 5, 0});
+  }
+
+  void computes(std::string_view signature, const std::function<abi_values(const abi_reader&)>& reply) {
+    handlers[ethereum::selector_of(signature)] = [reply](const abi_reader& in) {
+      return R"("result":")" + ethereum::data_text(ethereum::abi_encode(reply(in))) + '"';
+    };
+  }
+  void returns(std::string_view signature, const abi_values& values) {
+    computes(signature, [values](const abi_reader&) { return values; });
+  }
+  void fails(std::string_view signature, const std::string& error_members) {
+    handlers[ethereum::selector_of(signature)] = [error_members](const abi_reader&) {
+      return R"("error":{)" + error_members + "}";
+    };
+  }
+  void reverts(std::string_view signature, std::string_view contract_error, int code = 3) {
+    fails(signature, R"("code":)" + std::to_string(code) + R"(,"message":"message execution failed","data":")"
+                         + ethereum::data_text(ethereum::abi_call(contract_error)) + '"');
+  }
+
+  result<lotus::json_ptr> answer(const lotus::rpc_call& call) {
+    std::string member = R"("result":"0x4cb2f")";
+    if (call.method == "eth_call") {
+      const auto params = *json::parse(call.params);
+      const auto data = *ethereum::parse_data(params.items.at(0)["data"].text);
+      last_block = params.items.at(1).text;
+      member = handlers.at({data[0], data[1], data[2], data[3]})(abi_reader{bytes_view{data}.subspan(4)});
+    }
+    return lotus::parse_answer(R"({"id":1,)" + member + "}", 1);
+  }
+
+  static abi_value set_entry(std::uint64_t id, std::size_t words = 13) {
+    abi_values members(words, std::uint64_t{0});
+    members[0] = members[12] = id;
+    return abi_value::tuple(members);
+  }
+
+  std::map<ethereum::abi_selector, std::function<std::string(const abi_reader&)>> handlers;
+  std::string last_block;
+  contract_reader reader{[this](const lotus::rpc_call& call) { return answer(call); }};
+  cid piece = *cid::parse("bafkzcibccaczkwakmxi5yn4p4xwck5asr7qyawoizfdhjtakqqrg2tivrdlb2ny");
+};
+
+} // namespace
+
+TEST_F(warm_contracts, reports_a_chain_without_the_api_or_the_contract) {
+  fails("VERSION()", R"("code":1,"message":"module disabled, enable with Fevm.EnableEthRPC")");
+  EXPECT_EQ(reader.read(get_prices{}).error().code, errc::unsupported);
+  returns("VERSION()", {});
+  EXPECT_EQ(reader.read(get_prices{}).error().code, errc::unsupported);
+  returns("VERSION()", {abi_value::text("1.30.0")});
+  EXPECT_FALSE(reader.read(get_contracts{})->is_known_version);
+}
+
+TEST_F(warm_contracts, looks_up_the_view_contract_again_after_it_fails) {
+  EXPECT_TRUE(reader.read(get_contracts{})->is_known_version);
+  returns("viewContractAddress()", {eth_address{{2}}});
+  EXPECT_EQ(reader.read(get_contracts{})->view, eth_address{{1}});
+  returns("getPriceList()", {});
+  EXPECT_EQ(reader.read(get_prices{}).error().code, errc::protocol);
+  EXPECT_EQ(reader.read(get_contracts{})->view, eth_address{{2}});
+}
+
+TEST_F(warm_contracts, takes_only_the_expected_revert_for_an_answer) {
+  for (const int code : {3, 11}) { // 11 also means "actor not found"
+    reverts("getRail(uint256)", "RailInactiveOrSettled(uint256)", code);
+    EXPECT_FALSE(reader.read(get_rail{1})->open);
+  }
+  reverts("getRail(uint256)", "Other()");
+  EXPECT_EQ(reader.read(get_rail{1}).error().code, errc::precondition);
+
+  returns("pieceLive(uint256,uint256)", {1});
+  returns("getPieceCid(uint256,uint256)", {abi_value::tuple({abi_value::blob(piece.data())})});
+  returns("getScheduledRemovals(uint256)", {abi_value::array({4})});
+  reverts("pieceChallengable(uint256,uint256)", "Panic(uint256)");
+  const auto state = reader.read(get_piece{1, 4, epoch{255}});
+  ASSERT_TRUE(state) << to_string(state.error());
+  EXPECT_TRUE(state->live && !state->challenged && state->removal_scheduled);
+  EXPECT_EQ(state->piece, piece);
+  EXPECT_EQ(last_block, "0xff");
+}
+
+TEST_F(warm_contracts, lists_a_set_that_a_deletion_moves_to_an_earlier_page) {
+  std::vector<std::uint64_t> ids(150);
+  std::iota(ids.begin(), ids.end(), 1);
+  computes("getClientDataSets(address,uint256,uint256)", [&ids](const abi_reader& in) {
+    abi_values page;
+    for (auto i = in.u64(1); i < std::min<std::uint64_t>(ids.size(), in.u64(1) + in.u64(2)); ++i)
+      page.push_back(set_entry(ids[i], 14)); // one member more than Weir knows
+    if (ids.front() == 1) {
+      ids.front() = ids.back();
+      ids.pop_back();
+    }
+    return abi_values{abi_value::array(page)};
+  });
+  const auto sets = reader.read(list_data_sets{});
+  ASSERT_TRUE(sets) << to_string(sets.error());
+  EXPECT_TRUE(std::ranges::equal(*sets, ids, {}, &data_set::id));
+}
+
+TEST_F(warm_contracts, refuses_a_page_of_pieces_that_does_not_advance) {
+  const auto entry = abi_value::tuple({abi_value::blob(piece.data())});
+  returns("getActivePiecesByCursor(uint256,uint256,uint256)", {abi_value::array({entry}), abi_value::array({5}), 1});
+  EXPECT_EQ(reader.read(list_pieces{1, 0})->next, 6U);
+  EXPECT_EQ(reader.read(list_pieces{1, 6}).error().code, errc::protocol);
+}
+
+TEST(warm_values, a_period_closes_after_its_last_epoch) {
+  EXPECT_EQ(closed_periods(no_epoch, 240, epoch{10'000}), 0U);
+  EXPECT_EQ(closed_periods(epoch{100}, 240, epoch{50}), 0U);
+  EXPECT_EQ(closed_periods(epoch{100}, 240, epoch{340}), 0U);
+  EXPECT_EQ(closed_periods(epoch{100}, 240, epoch{341}), 1U);
+  EXPECT_EQ(saturated_epoch(uint256::max()), never);
+}
+
+TEST(warm_values, a_service_url_is_plain_http) {
+  EXPECT_EQ(checked_service_url("https://sp.example:8443/base//"), "https://sp.example:8443/base");
+  for (const char* bad : {"", "sp.example", "ws://sp.example", "file:///x", "https://a@sp.example",
+                          "https://sp.example/?a", "https://sp.example/#", "https://sp.example/a b"})
+    EXPECT_EQ(checked_service_url(bad), "") << bad;
+}
+
+} // namespace weir::warm
