@@ -27,6 +27,8 @@ void deal_brief::describe(schema::builder& f) {
   f("keepUnsealed", keep_unsealed);
   f("bytesServed", bytes_served);
   f("fateUnknown", fate_unknown);
+  f("kind", kind);
+  f("warm", warm);
   f.rpc_only_from_here();
   f.record<deal>(*this);
 }
