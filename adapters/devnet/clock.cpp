@@ -8,6 +8,7 @@ namespace {
 
 constexpr loop::milliseconds look_again{3};
 constexpr std::size_t max_commands = 64;
+constexpr epoch_delta hurried_step = 10;
 constexpr std::string_view names[] = {"automatic", "still", "fast"};
 
 } // namespace
@@ -64,13 +65,17 @@ void chain_clock::schedule() {
   timer_.stop();
   if (!running_ || !commands_.empty() || options_.mode == clock_mode::still)
     return;
-  auto period = options_.mode == clock_mode::fast || pending() ? options_.fast : options_.real;
+  auto period = options_.mode == clock_mode::fast || pending() || hurries() ? options_.fast : options_.real;
   auto passed = loop_.now() - last_epoch_;
   timer_.start(std::max(loop::milliseconds{0}, period - passed), [this] { tick(); });
 }
 
+bool chain_clock::hurries() const {
+  return options_.mode != clock_mode::still && !pending() && hooks_.proofs_awaited();
+}
+
 void chain_clock::tick() {
-  if (make_epoch(node_.chain().head()->height() + 1))
+  if (make_epoch(node_.chain().head()->height() + (hurries() ? hurried_step : 1)))
     schedule();
 }
 

@@ -22,6 +22,8 @@ struct clock_hooks {
   std::function<epoch()> providers_due;     ///< the next epoch that matters to one of them, or none
   std::function<bool()> clients_quiet;      ///< they were told everything and ask nothing right now
   std::function<void(const error&)> failed; ///< the chain cannot go on (disk)
+  /// A warm piece waits for its first proofs. The automatic clock then skips rounds to reach them.
+  std::function<bool()> proofs_awaited = [] { return false; };
 };
 
 struct clock_options {
@@ -55,6 +57,7 @@ private:
   };
   void schedule();
   void tick();
+  bool hurries() const;
   void step_command();
   epoch next_stop(epoch target) const;
   bool make_epoch(epoch to);

@@ -2,6 +2,7 @@
 #include "adapters/devnet/core.hpp"
 #include "adapters/json/build.hpp"
 #include "adapters/json/external.hpp"
+#include "storage/ethereum/text.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/filecoin/multiaddr.hpp"
 
@@ -49,7 +50,10 @@ result<bool> flag_field(const json::value& j, const std::string& name, std::opti
 
 result<address> address_field(const json::value& j, const std::string& name) {
   WEIR_TRY(auto value, text(j, name));
-  return filecoin::parse_address(value);
+  if (!value.starts_with("0x"))
+    return filecoin::parse_address(value);
+  WEIR_TRY(const auto parsed, ethereum::parse_address(value));
+  return parsed.to_filecoin();
 }
 
 json::value describe(const provider& p) {
@@ -167,23 +171,36 @@ void do_advance(core& c, const http::exchange_ptr& x, const json::value& j) {
   c.clock->advance(*epochs, answer_to<epoch>(x, [](const epoch& e) { return json::object({{"head", e.value}}); }));
 }
 
+void send_as_owner(core& c, const http::exchange_ptr& x, result<warm_network::owner_messages> messages) {
+  if (!messages)
+    return reply(*x, status{messages.error()});
+  c.send_all(*std::move(messages), answer_to<epoch>(x, [](const epoch&) { return json::object(); }));
+}
+
 void do_set_provider(core& c, const http::exchange_ptr& x, const json::value& j) {
-  auto who = filecoin::parse_address(x->request().capture("id"));
-  if (!who)
-    return reply(*x, status{who.error()});
   std::vector<std::pair<std::string, std::string>> changes;
   for (auto& [key, value] : j.members)
     changes.emplace_back(key, value_text(value));
+  const auto name = x->request().capture("id");
+  if (name.starts_with("warm"))
+    return send_as_owner(c, x, c.warm_storage->configure(name, changes));
+  auto who = filecoin::parse_address(name);
+  if (!who)
+    return reply(*x, status{who.error()});
   c.set_provider(*who, changes, answer_to<epoch>(x, [](const epoch&) { return json::object(); }));
 }
 
 void do_fund(core& c, const http::exchange_ptr& x, const json::value& j) {
   auto to = address_field(j, "address");
   auto words = text(j, "amount");
-  auto amount = words ? token_amount::parse_fil(*words) : result<token_amount>{words.error()};
+  const bool usdfc = words && is_usdfc_amount(*words);
+  auto amount = usdfc   ? parse_usdfc_amount(*words)
+                : words ? token_amount::parse_fil(*words)
+                        : result<token_amount>{words.error()};
   if (!to || !amount)
     return reply(*x, status{to ? amount.error() : to.error()});
-  c.fund(*to, *amount, answer_to<receipt>(x, [](const receipt&) { return json::object(); }));
+  auto answer = answer_to<receipt>(x, [](const receipt&) { return json::object(); });
+  usdfc ? c.fund_usdfc(*to, *amount, answer) : c.fund(*to, *amount, answer);
 }
 
 void do_datacap(core& c, const http::exchange_ptr& x, const json::value& j) {
@@ -237,6 +254,11 @@ void core::add_control(http::router& routes) {
       list.items.push_back(describe(*p));
     reply(*x, list);
   });
+  routes.add("GET", "/devnet/warm", [this](http::exchange_ptr x) {
+    auto described = warm_storage->describe();
+    described ? reply(*x, *described) : reply(*x, status{described.error()});
+  });
+  on_post("/devnet/warm", [this](auto& x, auto& j) { send_as_owner(*this, x, warm_storage->upgrade(j)); });
   on_post("/devnet/advance", [this](auto& x, auto& j) { do_advance(*this, x, j); });
   on_post("/devnet/clock", [this](auto& x, auto& j) { reply(*x, set_clock(*this, j)); });
   on_post("/devnet/providers", [this](auto& x, auto& j) { do_join(*this, x, j); });

@@ -42,7 +42,13 @@ status core::start() {
       auto* p = find_provider(address::from_id(miner));
       return p != nullptr && p->now().faulty;
     };
+    warm_storage = std::make_unique<warm_network>(
+        loop, *node, std::move(people.warm_keys), opts.folder / "warm",
+        [this](const warm_provider& holder, const http::exchange_ptr& x) { ipni.serve_blocks(holder, x); },
+        [this] { return clock->mode() != clock_mode::still; });
+    ipni.add_warm_providers(*warm_storage);
     rpc::context where{*node, people.master, is_faulty};
+    where.warm_provider_url = [this](std::uint64_t id) { return warm_storage->url_of(id); };
     where.gateway.on = node->chain().params().strict();
     rpc = std::make_unique<rpc::rpc_server>(loop, std::move(where), opts.token);
     clock = std::make_unique<chain_clock>(loop, *node, opts.clock, hooks());
@@ -50,6 +56,10 @@ status core::start() {
   });
   WEIR_CHECK(listen());
   WEIR_CHECK(start_providers());
+  WEIR_CHECK(wait_on<bool>(loop, [this](auto answer) {
+    auto resumed = warm_storage->resume();
+    resumed ? answer(true) : answer(resumed.error());
+  }));
   ipni.start();
   loop.run([this] { clock->start(); });
   return announce();
@@ -150,6 +160,7 @@ void core::stop() {
     p->stop();
   for (auto& p : providers) // a stream may have been waiting at another provider of the same operator
     p->close_libp2p();
+  warm_storage->stop();
   if (server)
     server->stop();
   loop.run([this] {
@@ -182,6 +193,7 @@ clock_hooks core::hooks() {
   h.clients_quiet = [this] {
     return rpc->drained() && (rpc->subscribers() == 0 || loop.now() - rpc->last_call() >= quiet_time);
   };
+  h.proofs_awaited = [this] { return warm_storage->awaits_proofs(); };
   h.failed = [](const error& e) { spdlog::error("devnet: the chain has halted: {}", to_string(e)); };
   return h;
 }
@@ -243,6 +255,23 @@ void core::send(filecoin::message m, done<receipt> answer) {
 
 void core::fund(const address& to, const token_amount& amount, done<receipt> answer) {
   send(master_message(to, amount), std::move(answer));
+}
+
+void core::fund_usdfc(const address& to, const token_amount& amount, done<receipt> answer) {
+  auto mint = mint_message(to, amount);
+  if (!mint)
+    return answer(mint.error());
+  send(*std::move(mint), std::move(answer));
+}
+
+void core::send_all(std::vector<filecoin::message> messages, const done<epoch>& answer) {
+  if (messages.empty())
+    return node->chain().pool().empty() ? answer(node->chain().head()->height()) : clock->advance(1, answer);
+  auto first = messages.front();
+  messages.erase(messages.begin());
+  send(std::move(first), [this, rest = std::move(messages), answer](const result<receipt>& sent) {
+    sent ? send_all(rest, answer) : answer(sent.error());
+  });
 }
 
 void core::grant_datacap(const address& to, std::uint64_t bytes, done<receipt> answer) {

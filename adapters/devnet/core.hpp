@@ -5,6 +5,7 @@
 #include "adapters/devnet/indexer.hpp"
 #include "adapters/devnet/provider/provider.hpp"
 #include "adapters/devnet/rpc/rpc_server.hpp"
+#include "adapters/devnet/warm/warm_network.hpp"
 #include "adapters/http/server.hpp"
 
 #include <future>
@@ -36,6 +37,9 @@ struct core {
   /// Signs a message of the master's, sends it and makes an epoch.
   void send(filecoin::message m, done<receipt> answer);
   void fund(const address& to, const token_amount& amount, done<receipt> answer);
+  void fund_usdfc(const address& to, const token_amount& amount, done<receipt> answer);
+  /// Sends them one after the other. Whatever is in the pool is on chain when this answers.
+  void send_all(std::vector<filecoin::message> messages, const done<epoch>& answer);
   /// `bytes` more of DataCap.
   void grant_datacap(const address& to, std::uint64_t bytes, done<receipt> answer);
   void slash(std::uint64_t deal, done<receipt> answer);
@@ -59,6 +63,7 @@ struct core {
   std::unique_ptr<chain_clock> clock;
   std::unique_ptr<http::server> server;
   std::vector<std::unique_ptr<provider>> providers;
+  std::unique_ptr<warm_network> warm_storage;
   indexer ipni{loop, providers};
   std::unique_ptr<loop::timer> outage_timer, sync_timer;
   std::string url;

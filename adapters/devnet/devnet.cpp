@@ -41,6 +41,11 @@ status devnet::faucet(const address& to, const token_amount& amount) {
   return r ? status{} : status{r.error()};
 }
 
+status devnet::faucet_usdfc(const address& to, const token_amount& amount) {
+  auto r = wait_on<receipt>(impl_->loop, [this, to, amount](auto done) { impl_->fund_usdfc(to, amount, done); });
+  return r ? status{} : status{r.error()};
+}
+
 result<epoch> devnet::advance(epoch_delta epochs) {
   return wait_on<epoch>(impl_->loop, [this, epochs](auto done) { impl_->clock->advance(epochs, done); });
 }

@@ -19,6 +19,8 @@
 //   /devnet/reorg         {"depth": N, "drop"?: true} POST /devnet/rpc-outage    {"on": bool} or {"seconds": N} POST
 //   /devnet/out-of-sync   {"on": bool} or {"seconds": N} POST /devnet/datacap {"address", "bytes": N}
 //   POST /devnet/gateway       {"on"?: bool, "callsPerMinute"?: N, "lookBack"?: N}   see rpc/gateway.hpp
+//   GET  /devnet/warm          the Warm Storage contracts, providers, data sets and payers
+//   POST /devnet/warm          {"version"?, "tibPrice"?, "setPrice"?}   upgrades the contracts
 //
 // The same listener serves an IPNI: see indexer.hpp.
 //
@@ -64,6 +66,8 @@ public:
   // What the control endpoints do, for the process itself; they wait.
   /// Sends from the master's wallet and makes an epoch.
   status faucet(const address& to, const token_amount& amount);
+  /// Mints USDFC for an f410 address and makes an epoch.
+  status faucet_usdfc(const address& to, const token_amount& amount);
   result<epoch> advance(epoch_delta epochs);
   status set_clock(clock_mode m);
   status set_provider(const address& id, const std::map<std::string, std::string>& changes);

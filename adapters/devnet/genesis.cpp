@@ -1,6 +1,8 @@
 #include "adapters/devnet/genesis.hpp"
 
+#include "adapters/devnet/warm/warm_network.hpp"
 #include "messages/types/varint.hpp"
+#include "storage/ethereum/account.hpp"
 #include "storage/filecoin/chain_hash.hpp"
 
 namespace weir::devnet {
@@ -89,6 +91,10 @@ population populate(const options& o) {
     auto& s = all.providers.back();
     p.accounts.push_back({s.key.address(), one_fil * token_amount{100'000}});
     p.miners.push_back({s.key.address(), s.peer_id});
+  }
+  for (std::uint64_t id = 1; id <= warm_provider_count; ++id) {
+    all.warm_keys.push_back(derive_key(o.seed, contracts::provider_name(id)));
+    p.warm_providers.push_back(ethereum::address_of(all.warm_keys.back()).to_filecoin());
   }
   return all;
 }

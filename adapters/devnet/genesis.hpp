@@ -23,6 +23,7 @@ struct population {
   filecoin::secret_key master;
   std::vector<provider_seed> providers;
   chain_params params;
+  std::vector<filecoin::secret_key> warm_keys = {};
 };
 
 /// With the ask, the refusals and the download retries that a Curio provider starts with.

@@ -4,6 +4,8 @@
 #include "messages/types/base64.hpp"
 #include "messages/types/varint.hpp"
 #include "storage/car/car_salvage.hpp"
+#include "storage/filecoin/chain_hash.hpp"
+#include "storage/filecoin/multiaddr.hpp"
 
 #include <set>
 
@@ -61,6 +63,14 @@ bytes graphsync_metadata(const active_deal& deal) {
   return out.take();
 }
 
+/// The identity multihash of an ed25519 key that nobody holds.
+std::string warm_peer_id(std::uint64_t provider) {
+  bytes id{0x00, 0x24, 0x08, 0x01, 0x12, 0x20};
+  const auto key = filecoin::blake2b_256(as_bytes(contracts::provider_name(provider)));
+  id.insert(id.end(), key.begin(), key.end());
+  return filecoin::peer_id_text(id);
+}
+
 result<cid> parse_multihash_text(std::string_view text) {
   for (const auto& hash : {base_decode(multibase::base58btc, text).value_or({}), from_hex(text).value_or(bytes{})}) {
     bytes encoded{1, static_cast<std::uint8_t>(codec::raw)};
@@ -81,11 +91,7 @@ struct indexer::record {
 /// The blocks in the pieces that one provider serves.
 class indexer::provider_blocks final : public block_source {
 public:
-  provider_blocks(indexer& owner, const provider& holder) {
-    for (const auto& deal : holder.active_deals())
-      if (auto* blocks = holder.serves(deal.piece) ? owner.blocks_of(holder, deal.piece) : nullptr)
-        pieces_.push_back(blocks);
-  }
+  explicit provider_blocks(std::vector<car_file*> pieces) : pieces_{std::move(pieces)} { std::erase(pieces_, nullptr); }
 
 private:
   status read(const cid& id, bytes& out) override {
@@ -108,7 +114,8 @@ void indexer::stop() {
 
 void indexer::answer(const http::exchange_ptr& x, std::function<http::response()> compute) {
   auto number = ++requests_;
-  bool posted = thread_.post([this, number, compute = std::move(compute)] {
+  bool posted = thread_.post([this, number, compute = std::move(compute), indexed = indexed_warm_pieces()] {
+    warm_pieces_ = indexed;
     forget_ended_pieces();
     loop_.wake([this, number, response = compute()]() mutable {
       if (auto waiting = waiting_.extract(number))
@@ -121,11 +128,19 @@ void indexer::answer(const http::exchange_ptr& x, std::function<http::response()
     x->respond(http::response::empty(429));
 }
 
-car_file* indexer::blocks_of(const provider& holder, const cid& piece) {
+std::vector<indexer::warm_piece> indexer::indexed_warm_pieces() const {
+  std::vector<warm_piece> out;
+  for (const auto& holder : warm_->providers())
+    for (const auto& piece : holder->pieces_on_chain(true))
+      out.push_back({holder->id(), holder->url(), piece, holder->shelf().path_of(piece)});
+  return out;
+}
+
+car_file* indexer::blocks_of(const cid& piece, const std::filesystem::path& path) {
   auto& blocks = pieces_[piece];
   if (!blocks)
-    if (auto found = salvage_car(holder.piece_path(piece)))
-      if (auto opened = car_file::open_indexed(holder.piece_path(piece), found->index))
+    if (auto found = salvage_car(path))
+      if (auto opened = car_file::open_indexed(path, found->index))
         blocks = *std::move(opened);
   return blocks.get();
 }
@@ -135,6 +150,8 @@ void indexer::forget_ended_pieces() {
   for (const auto& holder : providers_)
     for (const auto& deal : holder->active_deals())
       active.insert(deal.piece);
+  for (const auto& held : warm_pieces_)
+    active.insert(held.piece);
   std::erase_if(pieces_, [&](const auto& entry) { return !active.contains(entry.first); });
 }
 
@@ -145,7 +162,7 @@ std::vector<indexer::record> indexer::find(const cid& block) {
   for (const auto& holder : providers_) {
     auto at = holder->addresses();
     for (const auto& deal : holder->active_deals()) {
-      auto* blocks = deal.announce ? blocks_of(*holder, deal.piece) : nullptr;
+      auto* blocks = deal.announce ? blocks_of(deal.piece, holder->piece_path(deal.piece)) : nullptr;
       if (!blocks || !blocks->size_of(block))
         continue;
       if (!at.swarm.empty())
@@ -154,6 +171,11 @@ std::vector<indexer::record> indexer::find(const cid& block) {
       out.push_back({at.peer, at.http, "transport-ipfs-gateway-http", to_bytes(deal.id), gateway_metadata()});
     }
   }
+  for (const auto& held : warm_pieces_)
+    if (auto* blocks = blocks_of(held.piece, held.path); blocks && blocks->size_of(block))
+      out.push_back({warm_peer_id(held.provider),
+                     "/ip4/127.0.0.1/tcp/" + held.url.substr(held.url.rfind(':') + 1) + "/http",
+                     "transport-ipfs-gateway-http", to_bytes(held.piece.data()), gateway_metadata()});
   return out;
 }
 
@@ -203,6 +225,28 @@ void indexer::add_routes(http::router& routes) {
 }
 
 void indexer::serve_blocks(const provider& holder, const http::exchange_ptr& x) {
+  auto pieces = [this, &holder] {
+    std::vector<car_file*> served;
+    for (const auto& deal : holder.active_deals())
+      if (holder.serves(deal.piece))
+        served.push_back(blocks_of(deal.piece, holder.piece_path(deal.piece)));
+    return served;
+  };
+  serve_from(pieces, holder.now().corrupt_retrieval, x);
+}
+
+void indexer::serve_blocks(const warm_provider& holder, const http::exchange_ptr& x) {
+  auto pieces = [this, id = holder.id(), serves = holder.is("serve")] {
+    std::vector<car_file*> served;
+    for (const auto& held : warm_pieces_)
+      if (serves && held.provider == id)
+        served.push_back(blocks_of(held.piece, held.path));
+    return served;
+  };
+  serve_from(pieces, holder.is("corrupt-retrieval"), x);
+}
+
+void indexer::serve_from(std::function<std::vector<car_file*>()> pieces, bool corrupt, const http::exchange_ptr& x) {
   const auto& request = x->request();
   auto root = cid::parse(request.capture("cid"));
   auto format = request.params.get("format").value_or(accepts_type(request, raw_block_type)   ? "raw"
@@ -212,12 +256,12 @@ void indexer::serve_blocks(const provider& holder, const http::exchange_ptr& x) 
   if (!root || (format != "raw" && format != "car") || (scope != "all" && scope != "block"))
     return x->respond(
         http::response::text(400, "The request needs a CID, the format raw or car, and the dag-scope all or block.\n"));
-  answer(x, [this, &holder, id = *root, raw = format == "raw", whole = scope == "all"] {
-    provider_blocks source{*this, holder};
+  answer(x, [pieces = std::move(pieces), corrupt, id = *root, raw = format == "raw", whole = scope == "all"] {
+    provider_blocks source{pieces()};
     auto block = source.get(id);
     if (!block)
       return http::response::text(404, "block not found\n");
-    if (holder.now().corrupt_retrieval && !block->empty())
+    if (corrupt && !block->empty())
       block->back() ^= 1;
     if (raw)
       return typed_response(raw_block_type, *std::move(block));

@@ -1,6 +1,8 @@
 #include "adapters/devnet/chain/chain_state.hpp"
 
 #include "messages/types/varint.hpp"
+#include "storage/ethereum/keccak.hpp"
+#include "storage/ethereum/transaction.hpp"
 #include "storage/filecoin/chain_hash.hpp"
 #include "storage/filecoin/keys.hpp"
 
@@ -116,6 +118,29 @@ void chain_state::append(epoch height, std::vector<filecoin::signed_message> mes
     states_.push_back(std::move(next));
   while (states_.size() > static_cast<std::size_t>(params_.finality) + 1)
     states_.pop_front();
+  remember_contracts();
+}
+
+void chain_state::remember_contracts() {
+  // A fast clock passes a day in a moment, so a number of changes is kept whatever their age.
+  constexpr std::size_t min_changes = 256;
+  auto& history = contract_history_;
+  if (tipsets_.size() > 1) // drops what a reorg has reverted
+    history.erase(history.upper_bound(tipsets_[tipsets_.size() - 2]->height()), history.end());
+  if (history.empty() || !history.rbegin()->second.shares_with(state().evm))
+    history[head()->height()] = state().evm;
+  while (history.size() > min_changes && head()->height() - std::next(history.begin())->first > epochs_per_day)
+    history.erase(history.begin());
+}
+
+const contracts::shared_state* chain_state::contracts_at(epoch height) const {
+  auto after = contract_history_.upper_bound(height);
+  return after == contract_history_.begin() ? nullptr : &std::prev(after)->second;
+}
+
+result<uint256> verified_transaction_hash(const filecoin::signed_message& m) {
+  WEIR_TRY(const auto sent, ethereum::verify_message(m, contracts::chain_id));
+  return ethereum::keccak_256(ethereum::encode_transaction(sent));
 }
 
 const ledger& chain_state::state_at(epoch height) const {
@@ -168,10 +193,19 @@ result<cid> chain_state::push(filecoin::signed_message m) {
   auto* sender = state().find_account(m.msg.from);
   auto key = sender && !sender->key.empty() ? sender->key : m.msg.from;
   auto id = filecoin::signed_message_cid(m);
-  if (auto checked = filecoin::verify(m, key); !checked)
+  std::optional<uint256> hash;
+  auto check_signature = [&]() -> status {
+    if (m.sig.kind != filecoin::signature::type::delegated)
+      return filecoin::verify(m, key);
+    WEIR_TRY(hash, verified_transaction_hash(m));
+    return {};
+  };
+  if (auto checked = check_signature(); !checked)
     return fail(errc::chain_error, "mpool push: message signature verification failed: " + checked.error().message);
   if (auto added = pool_.add(state(), params_, std::move(m)); !added)
     return added.error();
+  if (hash)
+    transactions_[*hash] = id;
   return id;
 }
 

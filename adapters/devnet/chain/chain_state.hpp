@@ -56,6 +56,9 @@ struct found_message {
   tipset_ptr at;
 };
 
+/// The Ethereum hash of a message with a signature of type 3; an error if the signature is not its sender's.
+result<uint256> verified_transaction_hash(const filecoin::signed_message& m);
+
 class chain_state {
 public:
   explicit chain_state(chain_params params);
@@ -64,6 +67,8 @@ public:
   const ledger& state() const { return states_.back(); }
   /// The state at a tipset that is not older than finality; the oldest kept one before that.
   const ledger& state_at(epoch height) const;
+  /// The contracts' state after that epoch. It is kept for at least a day; null if it is gone.
+  const contracts::shared_state* contracts_at(epoch height) const;
   tipset_ptr head() const { return tipsets_.back(); }
   epoch finalized() const;
   tipset_ptr finalized_tipset() const { return at_height(finalized()); }
@@ -76,6 +81,8 @@ public:
   const message_pool& pool() const { return pool_; }
   /// Executed on this chain.
   std::optional<found_message> find(const cid& message) const;
+  /// The CID of a message that was pushed with this Ethereum hash, or an empty one.
+  cid message_of_transaction(const uint256& hash) const { return contracts::row_of(transactions_, hash); }
 
   /// Checks signature, nonce and funds; the CID of the signed message.
   result<cid> push(filecoin::signed_message m);
@@ -89,6 +96,7 @@ public:
 
 private:
   void append(epoch height, std::vector<filecoin::signed_message> messages);
+  void remember_contracts();
 
   chain_params params_;
   std::vector<tipset_ptr> tipsets_;
@@ -96,6 +104,8 @@ private:
   message_pool pool_;
   std::map<cid, epoch> executed_; // by CID of the signed and of the bare message
   std::uint64_t reorgs_ = 0;
+  std::map<uint256, cid> transactions_;
+  std::map<epoch, contracts::shared_state> contract_history_; // by the epoch of each change
 };
 
 } // namespace weir::devnet

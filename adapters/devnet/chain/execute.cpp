@@ -1,5 +1,8 @@
 #include "adapters/devnet/chain/execute.hpp"
 
+#include "adapters/devnet/chain/fevm.hpp"
+#include "storage/ethereum/transaction.hpp"
+
 #include <algorithm>
 
 namespace weir::devnet {
@@ -32,6 +35,8 @@ std::optional<std::uint64_t> receiver(execution& x, const address& to) {
 outcome dispatch(execution& x, const call& c) {
   if (c.message.method == method::send)
     return {};
+  if (c.message.method == ethereum::invoke_contract_method)
+    return call_contract(x, c);
   if (c.to == actor::market)
     return call_market(x, c);
   if (c.to == actor::power)
@@ -121,6 +126,7 @@ void run_cron(execution& x) {
       missed.push_back(id);
   for (auto id : missed)
     time_out_deal(x, id);
+  contracts::run_providers(x.state.evm, static_cast<std::uint64_t>(x.now.value));
 }
 
 epoch next_due(const ledger& state) {

@@ -17,6 +17,19 @@ address robust_address(std::uint64_t id) {
   return address::from_bytes(data).value_or({});
 }
 
+/// The master owns the contracts.
+void deploy_warm_storage(ledger& l, const chain_params& params) {
+  std::vector<eth_address> providers;
+  auto id = actor::first_warm_provider;
+  for (const auto& key : params.warm_providers) {
+    l.accounts.edit()[id] = {key, 0, token_amount{100'000} * token_amount{1'000'000'000'000'000'000}};
+    l.ids.edit()[key] = id++;
+    providers.push_back(eth_address::from_filecoin(key).value_or({}));
+  }
+  const auto owner = eth_address::from_filecoin(address::from_id(actor::first_account)).value_or({});
+  l.evm = contracts::deploy(owner, providers, params.strict());
+}
+
 } // namespace
 
 std::optional<std::uint64_t> ledger::lookup(const address& a) const {
@@ -114,6 +127,7 @@ ledger genesis(const chain_params& params) {
     l.create_miner(std::move(entry), id++);
   }
   l.next_actor = std::max(l.next_actor, actor::first_miner + 100);
+  deploy_warm_storage(l, params);
   return l;
 }
 

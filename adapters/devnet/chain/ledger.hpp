@@ -3,6 +3,7 @@
 // escrow and deals, miners. Copies share their tables until one is written,
 // so that every tipset can keep its own.
 #include "adapters/devnet/chain/params.hpp"
+#include "adapters/devnet/warm/contracts/state.hpp"
 #include "storage/filecoin/proposal.hpp"
 
 #include <map>
@@ -85,6 +86,7 @@ struct ledger {
   table<std::uint64_t, miner> miners;
   table<std::uint64_t, market_deal> deals;
   table<cid, std::uint64_t> proposals; ///< of the deals
+  contracts::shared_state evm;         ///< the Warm Storage contracts
 
   /// Id of any known address.
   std::optional<std::uint64_t> lookup(const address& a) const;

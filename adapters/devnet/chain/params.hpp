@@ -14,7 +14,8 @@ namespace weir::devnet {
 /// Actor ids that every Filecoin network has.
 namespace actor {
 inline constexpr std::uint64_t system = 0, init = 1, reward = 2, cron = 3, power = 4, market = 5, registry = 6,
-                               datacap = 7, burnt_funds = 99, first_account = 100, first_miner = 1000;
+                               datacap = 7, burnt_funds = 99, first_account = 100, first_warm_provider = 900,
+                               first_miner = 1000;
 } // namespace actor
 
 /// Method numbers that the devnet's actors answer.
@@ -59,6 +60,8 @@ struct chain_params {
   std::uint64_t least_allocation = 1 << 20;   ///< of a verified deal, bytes
   std::vector<genesis_account> accounts;      ///< the first one is the master, who may fund, slash and grant DataCap
   std::vector<genesis_miner> miners;
+  /// The f410 addresses of the warm providers. They get ids that no other actor does, so older chains replay unchanged.
+  std::vector<address> warm_providers;
 
   /// A chain of the `real` profile: DataCap is gone, and a deal that missed its start stays locked until its turn.
   bool strict() const { return network_version >= 29; }

@@ -13,8 +13,10 @@ json::value result_reply(const json::value& id, json::value result) {
   return json::object({{"jsonrpc", "2.0"}, {"result", std::move(result)}, {"id", id}});
 }
 json::value error_reply(const json::value& id, const rpc_failure& f) {
-  return json::object(
-      {{"jsonrpc", "2.0"}, {"id", id}, {"error", json::object({{"code", f.code}, {"message", f.message}})}});
+  auto failure = json::object({{"code", f.code}, {"message", f.message}});
+  if (!f.data.empty())
+    failure.members.emplace_back("data", json::scalar(f.data));
+  return json::object({{"jsonrpc", "2.0"}, {"id", id}, {"error", std::move(failure)}});
 }
 /// Protocol-level errors are HTTP errors too.
 int http_status(int code) {
@@ -43,6 +45,7 @@ dispatcher::dispatcher(context c) : context_{std::move(c)} {
   add_message_methods(table_);
   add_event_methods(table_);
   add_fault_methods(table_);
+  add_eth_methods(eth_table_);
   listener_ = context_.node.listen([this](const chain_changes&) { look_at_waiting(); });
 }
 
@@ -112,11 +115,13 @@ void dispatcher::run(const json::value& id, const std::string& name, const argum
     wait_message(id, params, done, alive);
     return;
   }
-  auto found = name.starts_with(prefix) ? table_.find(name.substr(prefix.size())) : table_.end();
-  if (found == table_.end()
+  const auto& methods = name.starts_with(prefix) ? table_ : eth_table_;
+  auto found = methods.find(name.starts_with(prefix) ? name.substr(prefix.size()) : name);
+  if (found == methods.end()
       || (context_.gateway.on && (found->first == "StateMinerFaults" || found->first == "StateMarketDeals")))
     throw rpc_failure{method_not_found, "method '" + name + "' not found"};
-  if (params.size() != found->second.params)
+  const bool with_optional_block = name == "eth_estimateGas" && params.size() == 2;
+  if (params.size() != found->second.params && !with_optional_block)
     throw wrong_count(name, params.size(), found->second.params);
   auto result = found->second.run(context_, params);
   done(id.is_null() ? json::value{} : result_reply(id, std::move(result)), 200);

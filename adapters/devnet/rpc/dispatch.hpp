@@ -35,7 +35,7 @@ private:
   void look_at_waiting();
 
   context context_;
-  method_table table_;
+  method_table table_, eth_table_;
   std::vector<waiting> waiting_;
   std::size_t listener_ = 0;
   std::uint64_t calls_ = 0;

@@ -13,6 +13,7 @@ namespace weir::devnet::rpc {
 struct rpc_failure {
   int code = 1;
   std::string message;
+  std::string data = {}; ///< of a reverted call, as hexadecimal
 };
 inline constexpr int parse_error = -32700, invalid_request = -32600, method_not_found = -32601, invalid_params = -32602,
                      actor_not_found = 11;

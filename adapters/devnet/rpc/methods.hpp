@@ -18,6 +18,7 @@ struct context {
   /// Whether all sectors of the miner with this actor id are faulty.
   std::function<bool(std::uint64_t)> is_faulty = [](std::uint64_t) { return false; };
   gateway_limits gateway = {};
+  std::function<std::string(std::uint64_t)> warm_provider_url = {}; ///< by the registry's id
 };
 
 using arguments = std::vector<json::value>;
@@ -26,7 +27,7 @@ struct rpc_method {
   std::size_t params = 0;
   std::function<json::value(context&, const arguments&)> run;
 };
-/// By name without "Filecoin.".
+/// By name without "Filecoin.", or by the whole name in the table of Ethereum methods.
 using method_table = std::map<std::string, rpc_method, std::less<>>;
 
 void add_chain_methods(method_table& table);
@@ -35,6 +36,7 @@ void add_market_methods(method_table& table);
 void add_message_methods(method_table& table);
 void add_event_methods(method_table& table);
 void add_fault_methods(method_table& table);
+void add_eth_methods(method_table& table);
 
 /// The state that a tipset key names; [] and null are the head.
 const ledger& state_of(context& c, const json::value& key);

@@ -1,6 +1,7 @@
 // Wallet*, Mpool*, gas, and where messages have landed.
 #include "adapters/devnet/rpc/methods.hpp"
 
+#include "adapters/devnet/chain/fevm.hpp"
 #include "storage/filecoin/market.hpp"
 
 namespace weir::devnet::rpc {
@@ -20,8 +21,11 @@ filecoin::message with_gas(context& c, filecoin::message m) {
   auto& state = c.node.state();
   if (!state.lookup(m.from))
     throw rpc_failure{actor_not_found, "estimating gas used: resolve address " + show(m.from) + ": actor not found"};
-  if (m.gas_limit == 0)
+  if (m.gas_limit == 0) {
+    if (auto reverted = predict_revert(c.node.chain(), m))
+      throw rpc_failure{1, "estimating gas used: " + revert_message(*reverted)};
     m.gas_limit = gas_limit(m);
+  }
   if (m.gas_premium.zero())
     m.gas_premium = token_amount{premium};
   if (m.gas_fee_cap.zero())

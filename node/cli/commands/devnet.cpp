@@ -24,6 +24,24 @@ result<int> providers(context& c) {
   return 0;
 }
 
+result<int> warm_storage_state(context& c) {
+  WEIR_TRY(const auto state, c.node().get("/devnet/warm"));
+  c.print(state, fill("Warm Storage {version}, chain id {chainId}, a proof every {provingPeriod} epochs", state));
+  if (c.json())
+    return 0;
+  for (const auto& provider : state["providers"].items) {
+    auto line = fill("{id}  {url} ", provider);
+    for (const auto& [key, value] : provider["settings"].members)
+      line += value.text == "on" ? " " + key : "";
+    c.line(line);
+    for (const auto& set : state["sets"].items)
+      if (set["provider"].text == provider["id"].text)
+        c.line(fill("    set {id} of {payer}  proofs={provenPeriods}", set) + "  pieces="
+               + std::to_string(set["pieces"].items.size()) + (set["end"].text == "0" ? "" : fill("  end={end}", set)));
+  }
+  return 0;
+}
+
 result<int> set_provider(context& c) {
   json::value changes;
   for (const auto& pair : std::span{c.given().arguments}.subspan(1)) {
@@ -46,6 +64,11 @@ std::vector<command> devnet_commands() {
       api_command("devnet clock MODE", "POST /devnet/clock", "still", as_line("the devnet's clock is {0}"), {control})
           .with_summary("Set the devnet's clock. MODE is automatic (fast only while deals need it), still or fast."),
       {"devnet providers", "List the devnet's providers and their settings.", "", providers, {control}},
+      {"devnet warm",
+       "List the devnet's warm providers, their active switches and their data sets.",
+       "",
+       warm_storage_state,
+       {control}},
       {"devnet set PROVIDER key=value…",
        "Change the settings of a devnet provider. Switches (on or off): boost, offline, hang, faulty, unsealed, "
        "never-publish, never-seal, wrong-commp, lose-answer, disconnect, hide-reasons, corrupt-retrieval, "
@@ -53,7 +76,9 @@ std::vector<command> devnet_commands() {
        "Numbers: price and verified-price (attoFIL per GiB and epoch), min-piece and max-piece (bytes), slash-at and "
        "ask-expiry "
        "(epoch), slow (ms), download-tries. "
-       "Text: refuse (a reason), operator (a name), answer and retrieval (normal, garbage or flood).",
+       "Text: refuse (a reason), operator (a name), answer and retrieval (normal, garbage or flood). "
+       "The warm providers, warm1 to warm6, have the switches approved, endorsed, silent, serve, corrupt-retrieval, "
+       "offline, hang, refuse, lose-answer, paused and parking, and take terminate=SET or terminate=all.",
        "f01000 refuse='not today'",
        set_provider,
        {control}},
@@ -69,7 +94,7 @@ std::vector<command> devnet_commands() {
           .with_summary("Give a provider the CAR of an offline deal: its piece CID and its absolute path."),
       api_command("devnet fund ADDRESS AMOUNT", "POST /devnet/fund", "t1… 10FIL", as_line("{0} received {1}"),
                   {control})
-          .with_summary("Send test FIL to an address."),
+          .with_summary("Send test FIL to an address, or test USDFC to a 0x or f410 address."),
       api_command("devnet datacap ADDRESS SIZE", "POST /devnet/datacap address bytes", "t1… 1GiB",
                   as_line("{0} received {1} of DataCap"), {control})
           .with_summary("Grant DataCap to an address."),

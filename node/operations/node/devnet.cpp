@@ -69,7 +69,7 @@ operations table() {
       define<read>("devnet.read", "GET /devnet/{word*}", allow::admin, "Read a control endpoint of the devnet."),
       define<write>("devnet.control", "POST /devnet/{word*}", allow::admin, "Control the devnet.",
                     {.description = "Endpoints: advance, clock, providers, fund, datacap, slash, reorg, rpc-outage, "
-                                    "out-of-sync and gateway."})
+                                    "out-of-sync, gateway and warm."})
           .local(),
   };
 }
