@@ -146,6 +146,16 @@ bool network::is_real() const {
   return *parts_->real;
 }
 
+status network::fund_warm(const address& payer) const {
+  if (!parts_->net)
+    return {};
+  auto balance = ask_and_wait<token_amount>(parts_->system, balance_time, chain, chain::get_balance{payer});
+  if (balance && *balance >= whole_fil(least_balance))
+    return {};
+  WEIR_CHECK(parts_->net->faucet_usdfc(payer, whole_fil(devnet_gift))); // both have 18 decimals
+  return parts_->net->faucet(payer, whole_fil(devnet_gift));
+}
+
 status network::fund(const address& who) const {
   if (!parts_->net)
     return {};

@@ -33,6 +33,8 @@ public:
   bool is_real() const;
   /// Devnet only: coins for an address that has few.
   status fund(const address& who) const;
+  /// Devnet only: FIL and USDFC for an account of warm storage that has little FIL.
+  status fund_warm(const address& payer) const;
 
   bool exists() const { return static_cast<bool>(chain); }
   std::string rpc_url() const;

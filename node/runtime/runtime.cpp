@@ -2,6 +2,7 @@
 
 #include "actors/records/record_store.hpp"
 #include "actors/support/service/blocking_pool.hpp"
+#include "actors/warm/records/payer.hpp"
 #include "messages/support/log.hpp"
 #include "node/config/tree_settings.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
@@ -14,6 +15,7 @@
 #include "node/support/version.hpp"
 #include "node/support/wall_clock.hpp"
 #include "storage/blocks/block_store.hpp"
+#include "storage/ethereum/account.hpp"
 #include "storage/records/repair.hpp"
 
 #include <caf/logger.hpp>
@@ -169,7 +171,11 @@ status runtime::impl::prepare_wallet() {
   if (!options.devnet || !domain.wallet || (member && !member->context()->leading))
     return {};
   WEIR_TRY(auto who, default_wallet(*system, domain.wallet));
-  return net->fund(who);
+  WEIR_CHECK(net->fund(who));
+  if (options.archive.storage != storage_choice::warm && options.archive.catalog_storage != storage_choice::warm)
+    return {};
+  const auto payer = warm::payer_key(keys.get()); // a node with only imported keys has no seed
+  return payer ? net->fund_warm(ethereum::address_of(*payer).to_filecoin()) : status{};
 }
 
 status runtime::impl::open_remote() {

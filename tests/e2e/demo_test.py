@@ -61,6 +61,15 @@ def a_deleted_node_is_recovered(folder):
     check(not list((folder / "tmp").iterdir()), "the temporary folder is still there")
 
 
+def warm_storage_gets_two_proven_copies(folder):
+    write_tree(folder / "photos", test_tree(4, size=2000))
+    done = subprocess.run([WEIR, "demo", folder / "photos", "--storage", "warm", "--once"], env=demo_environment(folder),
+                          capture_output=True, text=True, timeout=DEADLINE, check=False)
+    check(done.returncode == 0, f"the demo failed: {done.stdout}{done.stderr}")
+    copies = [line for line in done.stdout.split("$ weir status")[1].splitlines() if line.split()[1:3] == ["warm", "active"]]
+    check(len(copies) == 2 and "top up by" in done.stdout and "byte for byte" in done.stdout, done.stdout)
+
+
 def a_missing_path_is_named(folder):
     done = subprocess.run([WEIR, "demo", folder / "absent"], capture_output=True, text=True, timeout=DEADLINE,
                           check=False)
@@ -69,4 +78,5 @@ def a_missing_path_is_named(folder):
 
 if __name__ == "__main__":
     run_tests([once_reports_the_cid_and_leaves_nothing, the_node_stays_until_it_is_interrupted, a_missing_path_is_named,
-               a_cluster_keeps_the_data_and_its_deals_when_the_leader_is_killed, a_deleted_node_is_recovered])
+               a_cluster_keeps_the_data_and_its_deals_when_the_leader_is_killed, a_deleted_node_is_recovered,
+               warm_storage_gets_two_proven_copies])

@@ -58,6 +58,19 @@ def expect(api, status, wanted):
     return checks
 
 
+def warm_storage_is_checked_only_where_it_is_used(folder):
+    with devnet_node(folder) as (_, api, _):
+        check(not [one for one in api.get("/api/v1/doctor")["checks"] if one["name"].startswith("warm")], "warm checks ran")
+    with devnet_node(folder, "--storage", "warm") as (_, api, watch):
+        expect(api, 1, {"warm-contracts": "ok", "warm-gas": "ok", "warm-funds": "failed", "warm-allowance": "failed",
+                        "warm-providers": "ok"})
+        weir(api, "wallet", "deposit", "10USDFC")
+        watch.wait_for(lambda event: event["kind"] == "message.landed")
+        expect(api, 0, {"warm-funds": "ok", "warm-allowance": "ok"})
+        api.post("/api/v1/devnet/warm", {"version": "2.0.0"})
+        expect(api, 0, {"warm-contracts": "warning", "warm-funds": "ok"})
+
+
 def a_devnet_node_is_ready(folder):
     with devnet_node(folder, "--bucket-size", "1MiB", "--max-piece", "4MiB") as (_, api, _):
         expect(api, 0, {"chain": "ok", "funds": "ok", "public-url": "ok", "disk": "ok", "providers": "ok"})
@@ -93,4 +106,5 @@ def every_fault_is_named_with_its_fix(folder):
 
 
 if __name__ == "__main__":
-    run_tests([a_devnet_node_is_ready, a_node_without_a_chain_fails, every_fault_is_named_with_its_fix])
+    run_tests([warm_storage_is_checked_only_where_it_is_used,
+               a_devnet_node_is_ready, a_node_without_a_chain_fails, every_fault_is_named_with_its_fix])

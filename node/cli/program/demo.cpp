@@ -67,7 +67,8 @@ public:
   demo_node& operator=(const demo_node&) = delete;
   ~demo_node() { close(); }
 
-  status open(bool clustered, bool recoverable) {
+  status open(bool clustered, bool recoverable, bool is_warm) {
+    is_warm_ = is_warm;
     std::error_code failed;
     auto pattern = (std::filesystem::temp_directory_path(failed) / "weir-demo-XXXXXX").string();
     if (failed || ::mkdtemp(pattern.data()) == nullptr)
@@ -83,6 +84,8 @@ public:
     node_options options;
     options.data = folder_ / "node";
     options.devnet = true;
+    if (is_warm)
+      options.archive.storage = storage_choice::warm;
     options.api = options.gateway = options.pieces = "127.0.0.1:0";
     WEIR_TRY(node_, runtime::start(std::move(options)));
     api_ = node_->addresses().at("api");
@@ -147,6 +150,7 @@ public:
 
   const std::filesystem::path& folder() const { return folder_; }
   const std::string& api() const { return api_; }
+  bool is_warm() const { return is_warm_; }
 
 private:
   static std::string member_name(std::size_t i) { return {static_cast<char>('a' + i)}; }
@@ -161,6 +165,8 @@ private:
   status start_member(std::size_t i, std::vector<std::string> words) {
     const auto data = folder_ / member_name(i);
     words.insert(words.begin(), {"node", "--data", data, "--chain", chain_, "--swarm", "/ip4/127.0.0.1/tcp/0"});
+    if (is_warm_ && i == 0) // the others get the setting with the records
+      words.insert(words.end(), {"--storage", "warm"});
     for (const auto* listener : {"--api", "--gateway", "--pieces"})
       words.insert(words.end(), {listener, "127.0.0.1:0"});
     WEIR_TRY(const auto addresses, members_.at(i).start(words, data.string() + ".log"));
@@ -171,8 +177,17 @@ private:
 
   status fund_wallet() {
     WEIR_TRY(const auto wallet, client(api_, "").send("POST", "/wallets", R"({"name":"default"})"));
+    WEIR_CHECK(fund(wallet["addr"].text, "100FIL"));
+    if (!is_warm_)
+      return {};
+    WEIR_TRY(const auto account, client(api_, "").get("/warm"));
+    WEIR_CHECK(fund(account["ethAddress"].text, "100FIL"));
+    return fund(account["ethAddress"].text, "100USDFC");
+  }
+
+  status fund(const std::string& to, const std::string& amount) {
     WEIR_CHECK(client(control_, "", "")
-                   .send("POST", "/devnet/fund", R"({"amount":"100FIL","address":")" + wallet["addr"].text + "\"}"));
+                   .send("POST", "/devnet/fund", R"({"amount":")" + amount + R"(","address":")" + to + "\"}"));
     return {};
   }
 
@@ -187,6 +202,7 @@ private:
     return fund_wallet();
   }
 
+  bool is_warm_ = false;
   std::string chain_, control_;
   child_process devnet_;
   std::array<child_process, 3> members_;
@@ -237,6 +253,8 @@ status lose_and_recover(context& c, demo_node& node) {
 
 /// Returns the CID once the copy from a provider has been compared with the input.
 result<std::string> store_and_retrieve(context& c, demo_node& node, const std::filesystem::path& input) {
+  if (node.is_warm())
+    WEIR_CHECK(demo_step(c, node, {"wallet", "deposit", "10USDFC"}));
   WEIR_CHECK(demo_step(c, node, {"bucket", "create", "demo", "--count", "1"}));
   WEIR_CHECK(demo_step(c, node, {"add", input, "--bucket", "demo", "--wait", "active"}));
   WEIR_TRY(auto contents, client(node.api(), "").get("/contents"));
@@ -251,19 +269,24 @@ result<std::string> store_and_retrieve(context& c, demo_node& node, const std::f
   WEIR_CHECK(demo_step(c, node, {"get", id, "-o", copy, "--from", "provider"}));
   WEIR_CHECK(compare_trees(input, copy));
   WEIR_CHECK(demo_step(c, node, {"status", id}));
+  if (node.is_warm())
+    WEIR_CHECK(demo_step(c, node, {"warm"}));
   return id;
 }
 
 result<int> run_demo(context& c) {
   if (c.given().has("cluster") && c.given().has("recover"))
     return fail(errc::usage, "--cluster cannot be combined with --recover.");
+  const auto storage = c.given().get("storage", "market");
+  if (storage != "market" && storage != "warm")
+    return fail(errc::usage, "--storage must be market or warm.", storage);
   WEIR_TRY(const auto input, demo_input(c.given()));
   ::unsetenv("WEIR_TOKEN"); // it belongs to another node
   std::signal(SIGPIPE, SIG_IGN);
   allow_open_files();
   log_to_stderr("warn");
   demo_node node;
-  WEIR_CHECK(node.open(c.given().has("cluster"), c.given().has("recover")));
+  WEIR_CHECK(node.open(c.given().has("cluster"), c.given().has("recover"), storage == "warm"));
   const when_interrupted cleanup{[&node] { node.close(); }};
   c.note(std::string{"A temporary "} + (c.given().has("cluster") ? "cluster" : "node")
          + " is running with a simulated chain and providers. Dashboard: " + node.api());
@@ -298,6 +321,7 @@ std::vector<command> demo_commands() {
            "photos --once",
            run_demo,
            {{"once", "", "exit when done instead of keeping the dashboard running"},
+            {"storage", "KIND", "market (six deals) or warm (two proven copies)"},
             {"cluster", "", "run three nodes as a cluster, and kill the leader on the way"},
             {"recover", "", "encrypt the data, delete the node, and recover it from its seed words"}}}};
 }

@@ -9,6 +9,7 @@
 #include "node/operations/node/catalog_status.hpp"
 #include "node/operations/node/info.hpp"
 #include "node/operations/node/setup_checks.hpp"
+#include "node/operations/node/warm_checks.hpp"
 
 #include <algorithm>
 
@@ -57,6 +58,7 @@ public:
       request(node.actors.miner_selector, selection_request{.wanted = default_copies}, facts_.providers);
     }
     check_recovery();
+    check_warm();
     if (!node.options.chain.empty())
       call_chain("ChainHead", "[]", facts_.head, [this] { probe_endpoint(); });
     finish_one();
@@ -130,12 +132,29 @@ private:
     });
   }
 
+  void check_warm() {
+    ++pending_;
+    check_warm_storage(call_).then([self = shared_from_this()](const result<warm_findings>& found) {
+      if (found)
+        self->warm_ = *found;
+      else
+        self->warm_.checks = {{"warm-funds", check_status::failed,
+                               "The account of warm storage cannot be read. " + found.error().message,
+                               "Check again. `weir warm` reads it too."}};
+      self->finish_one();
+    });
+  }
+
   void finish_one() {
     if (--pending_ > 0)
       return;
     facts_.figures = call_.node->figures();
     doctor_report report;
-    for (const auto& one : check_setup(facts_)) {
+    auto checks = check_setup(facts_);
+    if (warm_.is_default)
+      skip_market_problems(checks);
+    checks.insert(checks.end(), warm_.checks.begin(), warm_.checks.end());
+    for (const auto& one : checks) {
       report.ok = report.ok && one.status != check_status::failed;
       report.checks.push_back({std::string{one.name}, std::string{to_string(one.status)}, one.detail, one.fix});
     }
@@ -163,6 +182,7 @@ private:
   task_promise<doctor_report> done_;
   setup_facts facts_;
   std::vector<recovery_check> recovery_checks_;
+  warm_findings warm_;
   std::string token_;
   unsigned pending_ = 1; ///< `start` counts as one
 };

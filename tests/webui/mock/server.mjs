@@ -164,6 +164,10 @@ export class Mock {
     ]
     json(res, { enabled: true, recoverableAsOf: 1767323045000, upToDate: true, interval: 20160, pieces: [], checks })
   },
+  get_warm({ res }) {
+    json(res, { storage: 'market', readAt: -1, sets: [], budgets: [] })
+  }
+
   get_summary({ res, tables }) {
     json(res, views.summary(tables))
   }

@@ -10,7 +10,7 @@ import { History } from '../parts/history'
 import { Bytes, Cid, Command, EpochTime, Facts, When } from '../parts/text'
 import { hasProblem, ProblemLine, Trouble, Waiting } from '../parts/trouble'
 import { link } from '../routes'
-import { count, fil } from '../words/amounts'
+import { count, fil, usdfc } from '../words/amounts'
 import { dealStates, shortId } from '../words/names'
 import { weir } from '../words/shell'
 import { duration } from '../words/time'
@@ -44,7 +44,25 @@ function Way({ deal }: { deal: Deal }) {
   )
 }
 
+function WarmFacts({ d }: { d: Deal }) {
+  return (
+    <Facts
+      rows={[
+        ['Provider', <a href={link('providers', d.provider)}>{d.provider}</a>],
+        ['Kind', 'Warm storage'],
+        ['Piece', <Cid cid={d.piece} href={link('pieces', d.piece)} head={16} />],
+        ['Size', <Bytes n={d.warm.size} />],
+        ['Last proof', <EpochTime epoch={d.warm.provenAt} />],
+        ['Ends', <EpochTime epoch={d.end} />],
+        ['Rent', `${usdfc(d.warm.rent)} a month, besides the data set's`],
+        ['Data set', d.warm.dataSet > 0 ? `${d.warm.dataSet}, piece ${d.warm.pieceId}` : 'None'],
+      ]}
+    />
+  )
+}
+
 function DealFacts({ d }: { d: Deal }) {
+  if (d.kind === 'warm') return <WarmFacts d={d} />
   return (
     <Facts
       rows={[

@@ -5,7 +5,7 @@ import { OwnerOf, withOwner } from '../parts/owner'
 import { Bytes, Cid, EpochTime } from '../parts/text'
 import { hasProblem } from '../parts/trouble'
 import { link } from '../routes'
-import { fil } from '../words/amounts'
+import { fil, usdfc } from '../words/amounts'
 import { dealStates } from '../words/names'
 
 export function DealState({ deal }: { deal: DealBrief }) {
@@ -17,7 +17,7 @@ export function DealState({ deal }: { deal: DealBrief }) {
 }
 
 export function dealNumber(deal: DealBrief): string {
-  return deal.id > 0 ? String(deal.id) : '—'
+  return deal.kind === 'warm' ? 'warm' : deal.id > 0 ? String(deal.id) : '—'
 }
 
 const over = new Set(['rejected', 'failed', 'slashed'])
@@ -50,7 +50,7 @@ export const dealColumns = withOwner<Deal>([
   { key: 'health', head: 'Health', width: 'minmax(110px, 1.5fr)', cell: (d) => <Health deal={d} />, narrow: 'end' },
   { key: 'piece', head: 'Piece', width: 'minmax(124px, 0.7fr)', cell: (d) => <Cid cid={d.piece} href={link('pieces', d.piece)} /> },
   { key: 'size', wide: true, head: 'Size', width: '76px', right: true, cell: (d) => <Bytes n={d.paddedSize} /> },
-  { key: 'price', wide: true, head: 'Total price', width: '124px', right: true, cell: (d) => <span title={`${fil(d.pricePerEpoch)} per epoch`}>{fil(priceOf(d))}</span> },
+  { key: 'price', wide: true, head: 'Total price', width: '124px', right: true, cell: (d) => d.kind === 'warm' ? <span title={`${usdfc(d.warm.rent)} a month`}>Rented</span> : <span title={`${fil(d.pricePerEpoch)} per epoch`}>{fil(priceOf(d))}</span> },
   { key: 'ends', head: 'Ends', width: '212px', cell: (d) => <EpochTime epoch={termOf(d, d.end)} bare /> },
 ], (d) => <OwnerOf thing="content" id={d.content} />)
 

@@ -28,6 +28,7 @@ import { shortName } from '../words/shown'
 import { ApproveButton } from './approve'
 import { LookAt } from './ffs/lookat'
 import { Recoverable } from './recoverable'
+import { WarmFunds } from './warmfunds'
 import { FirstStaged, Staged } from './staged'
 import { AddButtons } from '../upload/drop'
 
@@ -231,6 +232,7 @@ export function OverviewPage() {
           <div>
             <Attention s={s} />
             {at.value === null && session.value?.admin && <Recoverable />}
+            {at.value === null && session.value?.admin && hasChain.value && <WarmFunds />}
             {at.value === null && <LookAt all />}
           </div>
           <div>

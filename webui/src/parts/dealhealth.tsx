@@ -17,7 +17,9 @@ export function warningsOf(d: DealBrief): Finding[] {
   const all: (Finding | false)[] = [
     !!d.writtenOff && { label: 'Written off', detail: 'The deal is still on chain but no longer counts as a copy.', tone: 'loss' },
     !!d.fateUnknown && { label: 'Fate unknown', detail: 'The outcome of this deal could not be read from the chain. It is not replaced until that is settled.', tone: 'wait' },
-    (d.faultySince ?? -1) >= 0 && { label: 'Sector faulty', detail: 'The chain reports the sector that holds this deal as faulty.', tone: 'wait' },
+    !!d.warm?.unpaid && { label: 'Rent unpaid', detail: 'The funds of warm storage have run out, and the provider may delete this copy.', tone: 'wait' },
+    d.kind === 'warm' && (d.faultySince ?? -1) >= 0 && { label: 'Proof missing', detail: 'The provider has not proven this copy in the last period.', tone: 'wait' },
+    d.kind !== 'warm' && (d.faultySince ?? -1) >= 0 && { label: 'Sector faulty', detail: 'The chain reports the sector that holds this deal as faulty.', tone: 'wait' },
     hasProblem(d.checkProblem) && checkOf(d),
     !!d.sameOperatorAs && { label: 'Same operator', detail: `This provider has the same operator as ${d.sameOperatorAs}. Only one copy per operator counts.`, tone: 'wait' },
   ]

@@ -24,7 +24,8 @@ const dayInMs = 86_400_000
 
 /// An epoch of the chain as a date of the chain's clock; `bare` in a column of nothing else.
 export function EpochTime({ epoch, bare = false }: { epoch: number; bare?: boolean }) {
-  if (epoch === undefined || epoch < 0) return <span class="quiet">—</span>
+  const openEnd = 2_000_000_000 // of a warm copy that has no end date
+  if (epoch === undefined || epoch < 0 || epoch >= openEnd) return <span class="quiet">—</span>
   const ms = epochTime.value(epoch)
   // A devnet's clock can be far from the wall clock. The label explains a date that would otherwise look wrong.
   const label = !bare && Math.abs(chainNow.value - now.value) > dayInMs ? ', chain time' : ''

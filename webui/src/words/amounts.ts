@@ -56,6 +56,15 @@ export function plural(n: number, one: string, many = one + 's'): string {
   return `${count(n)} ${n === 1 ? one : many}`
 }
 
+/// attoUSDFC (a decimal string), rounded up to four places so that a small rent does not read as zero.
+export function usdfc(atto: string | undefined | null): string {
+  if (!atto || !/^\d+$/.test(atto)) return '—'
+  const step = 10n ** 14n
+  const steps = (BigInt(atto) + step - 1n) / step
+  const places = String(steps % 10000n).padStart(4, '0').replace(/0+$/, '')
+  return `${whole.format(steps / 10000n)}${places ? '.' + places : ''} USDFC`
+}
+
 /// attoFIL (a decimal string) as FIL, nanoFIL or attoFIL, whichever reads shortest.
 export function fil(atto: string | undefined | null): string {
   if (!atto || !/^-?\d+$/.test(atto)) return '—'

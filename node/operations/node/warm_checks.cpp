@@ -1,0 +1,107 @@
+#include "node/operations/node/warm_checks.hpp"
+
+#include "actors/cluster/context.hpp"
+#include "actors/support/service/ask_warm.hpp"
+#include "actors/warm/records/payer.hpp"
+#include "actors/warm/records/requests.hpp"
+#include "actors/warm/records/storage_rules.hpp"
+#include "storage/ethereum/text.hpp"
+
+namespace weir::api {
+
+namespace {
+
+setup_check check_warm_contracts(const result<warm::contracts>& at) {
+  constexpr std::string_view name = "warm-contracts";
+  if (!at)
+    return {name, check_status::failed, "The contracts cannot be read: " + at.error().message,
+            "Use an endpoint of mainnet or Calibration that serves eth_call. Lotus needs Fevm.EnableEthRPC."};
+  if (!at->is_known_version)
+    return {name, check_status::warning,
+            "Weir has not been checked against version " + at->version + " of the contracts.",
+            "Upgrade Weir. Until then, confirm with `weir status` that new copies are proven."};
+  return {name, check_status::ok, "The endpoint serves eth_call, and the contracts have version " + at->version + "."};
+}
+
+setup_check check_warm_gas(const warm::account_record& account, const std::string& payer) {
+  if (!account.fil.zero())
+    return {"warm-gas", check_status::ok, payer + " has " + account.fil.fil() + "."};
+  return {"warm-gas", account.funds.zero() ? check_status::failed : check_status::warning,
+          payer + " has no FIL, so it cannot deposit or withdraw.", "Send a little FIL to " + payer + "."};
+}
+
+setup_check check_warm_funds(const warm::account_record& account, const std::string& payer) {
+  constexpr std::string_view name = "warm-funds";
+  const auto detail = warm::rounded_usdfc_text(account.available) + " of the deposit is free, and the wallet has "
+                      + warm::rounded_usdfc_text(account.tokens) + ".";
+  const auto fix = (account.tokens.zero() ? "Send USDFC to " + payer + ", and run" : std::string{"Run"})
+                   + " `weir wallet deposit AMOUNT`.";
+  if (account.available.zero() || account.is_in_debt(account.read_at))
+    return {name, check_status::failed, detail, fix};
+  if (account.problem.code == errc::insufficient_funds)
+    return {name, check_status::warning, detail + " The funds run out within 30 days.", fix};
+  return {name, check_status::ok, detail};
+}
+
+setup_check check_warm_allowance(const warm::account_record& account) {
+  constexpr std::string_view name = "warm-allowance";
+  const auto detail = "The service may charge " + warm::rounded_usdfc_text(account.rent_allowance)
+                      + " more a month, and lock " + warm::rounded_usdfc_text(account.lockup_allowance) + " more.";
+  if (account.rent_allowance > account.set_price && account.lockup_allowance > account.set_price)
+    return {name, check_status::ok, detail};
+  return {name, account.rent.zero() ? check_status::failed : check_status::warning,
+          detail + " That is too little for another data set.", "Each `weir wallet deposit` raises the allowance."};
+}
+
+result<setup_check> check_warm_providers(const records::reader& state) {
+  std::size_t usable = 0;
+  WEIR_CHECK(state.each<provider>([&usable](const stored<provider>& p) {
+    if (p.value.is_warm() && p.value.reachable)
+      ++usable;
+  }));
+  const auto detail = "Approved providers that respond: " + std::to_string(usable) + ".";
+  if (usable >= default_warm_copies)
+    return setup_check{"warm-providers", check_status::ok, detail};
+  return setup_check{"warm-providers", usable == 0 ? check_status::failed : check_status::warning, detail,
+                     "`weir provider ls` shows why the others cannot be used."};
+}
+
+/// Only the leader reads the chain for the account. A follower uses the leader's last reading.
+task<warm::account_record> current_warm_account(const context& c) {
+  if (!c.node->cluster || c.node->cluster->leading)
+    return c.ask(warm::read_account{.from_chain = true, .with_providers = true});
+  WEIR_TRY(auto known, c.newest()->get<warm::account_record>(warm::account_record::key));
+  return std::move(known.value);
+}
+
+} // namespace
+
+task<warm_findings> check_warm_storage(context c) {
+  warm_findings found;
+  WEIR_CO_TRY(found.is_default,
+              warm::resolves_to_warm(*c.newest(), c.node->actors.archive.get(), storage_choice::inherit));
+  WEIR_CO_TRY(const bool in_use, warm::is_account_in_use(*c.newest()));
+  if (!found.is_default && !in_use)
+    co_return found;
+  WEIR_AWAIT_RESULT(const auto at, ask_warm(c.self, c.node->chain, warm::get_contracts{.refresh = true}));
+  found.checks.push_back(check_warm_contracts(at));
+  if (!at)
+    co_return found;
+  WEIR_AWAIT(const auto account, current_warm_account(c));
+  const auto payer = ethereum::address_text(eth_address::from_filecoin(account.payer).value_or({}));
+  found.checks.push_back(check_warm_gas(account, payer));
+  found.checks.push_back(check_warm_funds(account, payer));
+  found.checks.push_back(check_warm_allowance(account));
+  WEIR_CO_TRY(auto providers, check_warm_providers(*c.newest()));
+  found.checks.push_back(std::move(providers));
+  co_return found;
+}
+
+void skip_market_problems(std::vector<setup_check>& checks) {
+  for (auto& one : checks)
+    if (!one.fix.empty()
+        && (one.name == "events" || one.name == "funds" || one.name == "public-url" || one.name == "providers"))
+      one = {one.name, check_status::skipped, "This matters only for market deals. " + one.detail};
+}
+
+} // namespace weir::api
