@@ -164,10 +164,6 @@ export class Mock {
     ]
     json(res, { enabled: true, recoverableAsOf: 1767323045000, upToDate: true, interval: 20160, pieces: [], checks })
   },
-  get_warm({ res }) {
-    json(res, { storage: 'market', readAt: -1, sets: [], budgets: [] })
-  }
-
   get_summary({ res, tables }) {
     json(res, views.summary(tables))
   }
@@ -184,6 +180,10 @@ export class Mock {
     const idle = { leaderOnly: false, running: true, openRequests: 0, answeredRequests: 12, queued: 0, scheduled: 0, failing: 0, lastError: '', lastErrorAt: 0 }
     const services = [{ ...idle, name: 'accounts' }, { ...idle, name: 'pins', ...this.world.pinService }]
     json(res, { services, lanes: [{ name: 'read', running: 1, maxRunning: 8, waiting: 0, maxWaiting: 2048 }] })
+  }
+
+  get_warm({ res }) {
+    json(res, { storage: 'market', readAt: -1, sets: [], budgets: [] })
   }
 
   get_wallets({ res }) {

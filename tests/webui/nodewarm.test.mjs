@@ -1,0 +1,37 @@
+// Warm storage's rent, dates and proofs, in Chromium against a real node. WEIR names the binary.
+import assert from 'node:assert/strict'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { after, before, test } from 'node:test'
+import { launch, open } from './harness.mjs'
+import { deadline, RealNode } from './realnode.mjs'
+
+const node = new RealNode('', ['--storage', 'warm'])
+let browser
+
+before(async () => {
+  await node.start()
+  const file = join(node.folder, 'ledger.csv')
+  writeFileSync(file, 'date,level\n'.repeat(900))
+  node.cli('wallet', 'deposit', '10USDFC')
+  node.cli('bucket', 'create', 'one', '--count', '1')
+  node.cli('add', file, '--bucket', 'one', '--wait', 'active')
+  browser = await launch()
+})
+
+after(async () => {
+  await browser?.close()
+  await node.end()
+})
+
+test('the overview shows the rent and its dates, and a copy its last proof', { timeout: deadline }, async () => {
+  const { page, context, faults } = await open(browser, `${node.url}/#/`)
+  const funds = await page.getByRole('region', { name: 'Warm storage' }).innerText()
+  assert.match(funds, /0\.048\d* USDFC a month/)
+  assert.match(funds, /Top up by\s+[^—]+Kept until\s+[^—]+Last proof\s+[^—]+Data sets\s+2/)
+  const { items } = await (await fetch(`${node.url}/api/v1/deals?state=active`)).json()
+  await page.goto(`${node.url}/#/deals/${items[0].uuid}`)
+  assert.match(await page.getByRole('region', { name: 'Details' }).innerText(), /Last proof\s+[^—]+Ends\s+—/)
+  assert.deepEqual(faults, [])
+  await context.close()
+})
