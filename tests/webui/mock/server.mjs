@@ -182,6 +182,10 @@ export class Mock {
     json(res, { services, lanes: [{ name: 'read', running: 1, maxRunning: 8, waiting: 0, maxWaiting: 2048 }] })
   }
 
+  get_warm({ res }) {
+    json(res, { storage: 'market', readAt: -1, sets: [], budgets: [] })
+  }
+
   get_wallets({ res }) {
     const untold = { balance: null, escrow: null, locked: null, problem: { code: 'unreachable', message: 'The chain node does not answer.' } }
     if (this.world.chainSilent) return json(res, [{ addr: 't3' + 'vxyzabcdefg'.repeat(7), name: 'deals', isDefault: true, ...untold }])
