@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Warm copies from the upload to the end of their rent: proofs, crashes, replacement, funds, budgets and a cluster."""
 import collections
+import concurrent.futures
 import contextlib
 import pathlib
 import random
@@ -98,7 +99,10 @@ def a_folder_gets_two_proven_copies_and_its_removal_ends_the_rent(folder: pathli
         check(site.account()["ethAddress"] in weir(site.api, "wallet", "ls", json_lines=False), "the 0x address is not listed")
         estimate = weir(site.api, "estimate", folder / "photos")[0]
         check((estimate["copies"], estimate["cost"]) == (2, "0") and int(estimate["warm"]["rent"]) > 0, f"{estimate}")
-        weir(site.api, "add", folder / "photos", "--wait", "active")
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            adding = pool.submit(weir, site.api, "add", folder / "photos", "--wait", "active")
+            site.until(adding.done, "the command to end")
+            adding.result()
         photos = site.api.get("/api/v1/contents")["items"][0]
         copies = site.copies(photos)
         check(len({copy["provider"] for copy in copies}) == photos["copies"] == 2, f"{copies}")
