@@ -5,7 +5,9 @@
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/content/content.hpp"
 #include "actors/content/upload.hpp"
+#include "actors/encryption/archive_records.hpp"
 #include "actors/recovery/format/catalog_hooks.hpp"
+#include "actors/warm/records/storage_rules.hpp"
 #include "storage/unixfs/file_importer.hpp"
 
 namespace weir::recovery {
@@ -37,6 +39,12 @@ result<transaction_builder> record_marker(const domain& d, const records::reader
   const auto now = marker.created_at;
   auto b = new_bucket({catalog_owner, marker_name, 0, 1}, {}, id, now, marker.created);
   b.encryption = encryption_choice::on;
+  WEIR_TRY(const auto settings, effective_archive_settings(state, d.archive.get()));
+  WEIR_TRY(const bool is_warm, warm::resolves_to_warm(state, d.archive.get(), settings.catalog_storage));
+  if (is_warm) {
+    b.providers.storage = marker.providers.storage = storage_choice::warm;
+    marker.copies = std::min(marker.copies, default_warm_copies);
+  }
   fill(b, marker, {}, now);
   make_ready(b, bucket_ready::closed, now);
   marker.bucket = id;

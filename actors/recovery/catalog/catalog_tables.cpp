@@ -83,6 +83,7 @@ public:
     case users:
     case invitations:
     case user_budgets:
+    case rent_budgets:
     case provider_profiles:
     case preferred_providers:
     case collections:

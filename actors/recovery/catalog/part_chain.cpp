@@ -52,6 +52,9 @@ result<bool> holds_only_a_marker(const records::reader& state, const piece& p) {
 result<known_part> examine_part(const records::reader& state, const piece& p, const catalog_survey& survey,
                                 seed_addresses& addresses) {
   known_part known{{p.cid, p.catalog, {}}, p.copies};
+  WEIR_TRY(const bool is_marker, holds_only_a_marker(state, p));
+  if (is_marker && p.providers.is_warm() && p.copies >= default_warm_copies) // it never gets more
+    known.copies = std::max(p.copies, default_copies);
   const bool is_of_seed = p.cipher.seed == survey.seed;
   known.is_current = is_of_seed && survey.state && p.catalog.lineage == survey.state->value.lineage
                      && p.catalog.through >= survey.state->rev;
@@ -62,7 +65,8 @@ result<known_part> examine_part(const records::reader& state, const piece& p, co
       continue;
     if (d.id.value != 0)
       known.deals.push_back(d.id);
-    WEIR_TRY(const bool is_from_seed, addresses.contains(d.client));
+    // The seed cannot be replaced while its account has warm copies.
+    WEIR_TRY(const bool is_from_seed, d.is_warm() ? result<bool>{true} : addresses.contains(d.client));
     has_deal_from_seed = has_deal_from_seed || is_from_seed;
     known.is_retrievable = known.is_retrievable || (is_of_seed && is_from_seed && has_passed_retrieval_check(d));
   }

@@ -7,6 +7,7 @@
 #include "actors/deals/rollup.hpp"
 #include "actors/deals/tracker/judge.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
+#include "actors/recovery/rebuild/warm_adoption.hpp"
 
 #include <algorithm>
 
@@ -112,6 +113,8 @@ void match_proposals(const step_context& c, const remote_piece& remote, std::vec
 status add_chain_deals(const step_context& c, const piece& p, const remote_piece& remote, std::vector<deal>& known) {
   WEIR_TRY(const auto own, contents_on_own_terms(*c.writer.state(), p));
   for (const auto& theirs : remote.deals) {
+    if (theirs.id == deal_id{}) // a warm copy
+      continue;
     ++c.found.deals;
     if (std::ranges::any_of(known, [&](const deal& d) { return d.id == theirs.id && is_good(d.state); }))
       continue;
@@ -127,6 +130,21 @@ status add_chain_deals(const step_context& c, const piece& p, const remote_piece
   return {};
 }
 
+status add_warm_deals(const step_context& c, const piece& p, std::vector<deal>& known) {
+  WEIR_TRY(auto added, adopt_warm_copies(c, p, known));
+  if (added.empty())
+    return {};
+  WEIR_TRY(const auto own, contents_on_own_terms(*c.writer.state(), p));
+  for (auto& made : added) {
+    if (const auto* promised = promise_of_deal(made, p, own, known)) {
+      made.content = promised->id;
+      made.round = promised->terms.round;
+    }
+    known.push_back(std::move(made));
+  }
+  return {};
+}
+
 status adopt_deals_of_piece(const step_context& c, const records::reader& state, const piece& p,
                             bool is_listing_complete) {
   WEIR_TRY(auto known, deals_of_piece(state, p.cid));
@@ -134,7 +152,7 @@ status adopt_deals_of_piece(const step_context& c, const records::reader& state,
   if (remote != c.pieces.all().end())
     match_proposals(c, remote->second, known);
   for (auto& ours : known) {
-    if (!is_good(ours.state))
+    if (!is_good(ours.state) || ours.is_warm())
       continue;
     const auto theirs = c.search.deals().find(ours.id);
     if (theirs != c.search.deals().end() && same_deal(ours, theirs->second, {}))
@@ -144,6 +162,7 @@ status adopt_deals_of_piece(const step_context& c, const records::reader& state,
   }
   if (remote != c.pieces.all().end())
     WEIR_CHECK(add_chain_deals(c, p, remote->second, known));
+  WEIR_CHECK(add_warm_deals(c, p, known));
   for (const auto& d : known)
     c.writer.batch().put(d);
   return {};
@@ -154,7 +173,8 @@ status record_deal_providers(const step_context& c) {
   std::set<address> ids;
   for (const auto& [id, remote] : c.pieces.all())
     for (const auto& d : remote.deals)
-      ids.insert(d.provider);
+      if (d.id != deal_id{})
+        ids.insert(d.provider);
   const auto state = c.writer.state();
   for (const auto& id : ids) {
     WEIR_TRY(const auto known, state->find<provider>(id));
@@ -184,6 +204,7 @@ status adopt_deals(const step_context& c) {
   const bool is_listing_complete =
       c.chain.list_deals && std::ranges::count(c.found.warnings, "missing-deals", &warning::code) == 0;
   WEIR_CHECK(record_deal_providers(c));
+  WEIR_CHECK(adopt_warm_sets(c));
   WEIR_CHECK(c.writer.for_each<piece>([&](const records::reader& state, const piece& p) {
     return adopt_deals_of_piece(c, state, p, is_listing_complete);
   }));

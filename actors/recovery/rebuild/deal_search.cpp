@@ -1,5 +1,7 @@
 #include "actors/recovery/rebuild/deal_search.hpp"
 
+#include "storage/pieces/piece_cid.hpp"
+
 namespace weir::recovery {
 
 bool is_live(const chain_deal& d, const sources& chain) {
@@ -52,10 +54,36 @@ status deal_search::list_new_clients() {
   const auto wanted = std::exchange(unlisted_, {});
   if (wanted.empty() || !from_.list_deals)
     return {};
-  WEIR_TRY(const auto listed, from_.list_deals(wanted));
+  auto answer = from_.list_deals(wanted);
+  const auto refusal = answer ? errc::none : answer.error().code;
+  if ((refusal == errc::chain_error || refusal == errc::unsupported) && !warm_copies_.empty()) {
+    is_market_unlisted_ = true;
+    return {};
+  }
+  WEIR_TRY(const auto listed, std::move(answer));
   for (const auto& d : listed)
     if (wanted.contains(d.client))
       deals_.insert_or_assign(d.id, d);
+  return {};
+}
+
+status deal_search::add_warm_payer(const eth_address& payer) {
+  auto listed = from_.list_warm_sets(payer);
+  if (!listed && listed.error().code == errc::unsupported)
+    return {};
+  WEIR_TRY(warm_sets_, std::move(listed));
+  has_warm_storage_ = true;
+  for (const auto& each : warm_sets_) {
+    if (each.set.end != no_epoch && each.set.end <= from_.head)
+      continue;
+    for (const auto& stored : each.pieces)
+      if (const auto sizes = parse_piece_cid_v2(stored.piece); sizes && valid_piece_size(sizes->padded_size))
+        warm_copies_[piece_cid_v1(sizes->root)].push_back({&each, stored, sizes->padded_size, sizes->payload_size});
+  }
+  if (!warm_copies_.empty()) {
+    WEIR_TRY(const auto prices, from_.get_warm_prices());
+    warm_tib_price_ = prices.per_tib_month;
+  }
   return {};
 }
 

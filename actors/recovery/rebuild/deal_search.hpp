@@ -10,6 +10,13 @@ namespace weir::recovery {
 /// The deal holds its piece, or can still become active.
 bool is_live(const chain_deal& d, const sources& chain);
 
+/// A piece in a warm set that has not ended.
+struct listed_copy {
+  const warm::stored_set* in = nullptr;
+  warm::stored_piece stored;
+  std::uint64_t padded_size = 0, size = 0;
+};
+
 class deal_search {
 public:
   explicit deal_search(const sources& from) : from_{from} {}
@@ -22,6 +29,17 @@ public:
   status add_deal(deal_id id);
   /// Lists the deals of the clients that were added since the last call.
   status list_new_clients();
+
+  /// Lists the warm sets of the account. Call it once. A chain without Warm Storage has none.
+  status add_warm_payer(const eth_address& payer);
+
+  bool has_warm_storage() const { return has_warm_storage_; }
+  const std::vector<warm::stored_set>& warm_sets() const { return warm_sets_; }
+  /// By the piece's CID of version 1.
+  const std::map<cid, std::vector<listed_copy>>& warm_copies() const { return warm_copies_; }
+  const token_amount& warm_tib_price() const { return warm_tib_price_; }
+  /// The chain node refused to list the market's deals, and the search went on because there are warm copies.
+  bool is_market_unlisted() const { return is_market_unlisted_; }
 
   /// The funds that the market has locked for the client beyond the price of the deals that were found.
   result<token_amount> unexplained_funds(const address& client_id) const;
@@ -40,6 +58,10 @@ private:
   std::set<deal_id> absent_;
   std::map<deal_id, chain_deal> deals_;
   std::uint32_t used_keys_ = 0;
+  std::vector<warm::stored_set> warm_sets_;
+  std::map<cid, std::vector<listed_copy>> warm_copies_;
+  token_amount warm_tib_price_;
+  bool has_warm_storage_ = false, is_market_unlisted_ = false;
 };
 
 } // namespace weir::recovery

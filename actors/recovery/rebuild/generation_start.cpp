@@ -70,6 +70,8 @@ status start_generation(const step_context& c) {
     settings.encrypt = std::ranges::any_of(
         c.pieces.all(), [](const auto& entry) { return entry.second.kind == piece_kind::encrypted; });
     settings.catalog = c.found.newest.exists();
+    if (c.search.deals().empty())
+      settings.storage = storage_choice::warm;
   }
   settings.shown_seed = c.pieces.current_keys().seed;
   c.found.generation = c.found.newest.generation + 1;

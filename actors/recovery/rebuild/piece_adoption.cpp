@@ -26,6 +26,8 @@ piece record_of_remote_piece(const step_context& c, const remote_piece& remote) 
   if (remote.kind == piece_kind::encrypted)
     set_envelope(p, remote.envelope, remote.seed);
   p.catalog = remote.part;
+  if (remote.has_only_warm_copies())
+    p.providers.storage = storage_choice::warm;
   return p;
 }
 
@@ -173,6 +175,8 @@ void add_unknown_content(const step_context& c, placement at) {
   made.cid = at.root;
   made.name = at.root.text();
   made.copies = c.renew_unknown ? static_cast<std::uint32_t>(c.pieces.providers().ranked(remote.deals).size()) : 0;
+  if (remote.has_only_warm_copies())
+    made.providers.storage = storage_choice::warm;
   made.local = false;
   made.unverified = true;
   made.created_at = c.chain.head;
@@ -191,7 +195,9 @@ status adopt_pieces(const step_context& c) {
   std::vector<remote_piece*> order;
   for (auto& [id, remote] : c.pieces.all())
     order.push_back(&remote);
-  std::ranges::sort(order, {}, [](const remote_piece* p) { return std::pair{!p->part.exists(), p->deals.front().id}; });
+  std::ranges::sort(order, {}, [](const remote_piece* p) {
+    return std::tuple{!p->part.exists(), p->deals.front().id, p->deals.front().sector};
+  });
   for (auto* remote : order) {
     const auto state = c.writer.state();
     WEIR_TRY(const auto known, state->find<piece>(remote->id));

@@ -2,6 +2,7 @@
 
 #include "actors/deals/records/provider_rules.hpp"
 #include "actors/providers/selection/endpoint.hpp"
+#include "actors/warm/account_rules.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <algorithm>
@@ -19,6 +20,15 @@ status provider_pool::add(const address& id) {
   return {};
 }
 
+void provider_pool::add_warm(const cid& piece_id, const listed_copy& copy) {
+  const auto id = copy.in->set.provider_account.to_filecoin();
+  auto& known = providers_[id];
+  known.endpoint = {id, {}};
+  if (auto reached_at = warm::multiaddr_of(copy.in->provider.url); !reached_at.empty())
+    known.endpoint.multiaddrs.push_back(std::move(reached_at));
+  known.warm_copies.emplace(piece_id, copy);
+}
+
 std::vector<address> provider_pool::ranked(std::span<const chain_deal> deals) const {
   std::vector<address> ids;
   for (const bool active : {true, false})
@@ -33,9 +43,16 @@ encrypted::range_reader provider_pool::reader(const address& id, const cid& piec
   return [this, id, piece_id](std::uint64_t offset, std::span<std::uint8_t> out) -> status {
     constexpr std::size_t max_fetched_range = 4 << 20;
     auto& from = providers_.at(id);
+    auto served_id = piece_id;
+    if (const auto copy = from.warm_copies.find(piece_id); copy != from.warm_copies.end()) {
+      const auto present = std::min<std::uint64_t>(out.size(), copy->second.size - std::min(copy->second.size, offset));
+      std::ranges::fill(out.subspan(present), std::uint8_t{0});
+      out = out.first(present);
+      served_id = copy->second.stored.piece;
+    }
     while (!out.empty()) {
       const auto length = std::min(out.size(), max_fetched_range);
-      const auto got = from_.fetch({from.endpoint, piece_id, offset, static_cast<std::uint32_t>(length)});
+      const auto got = from_.fetch({from.endpoint, served_id, offset, static_cast<std::uint32_t>(length)});
       const bool is_silent = !got && (got.error().code == errc::unreachable || got.error().code == errc::timeout);
       from.silences = is_silent ? from.silences + 1 : 0;
       if (!got)

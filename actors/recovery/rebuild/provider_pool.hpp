@@ -1,6 +1,6 @@
 #pragma once
 // Reads ranges of pieces from the providers that have deals for them, and remembers which providers fail.
-#include "actors/recovery/rebuild/sources.hpp"
+#include "actors/recovery/rebuild/deal_search.hpp"
 #include "messages/types/records.hpp"
 #include "storage/encrypted/range_reader.hpp"
 
@@ -12,6 +12,8 @@ public:
 
   /// Reads the provider's entry on chain, once.
   status add(const address& id);
+  /// Adds the provider of a warm copy. It knows the piece by its CID of version 2, and lacks the trailing zeros.
+  void add_warm(const cid& piece_id, const listed_copy& copy);
   const miner_info& entry_of(const address& id) const { return providers_.at(id).entry; }
 
   /// The providers of the deals, each once, with the fewest failures first. All must have been added.
@@ -30,6 +32,7 @@ private:
     miner_info entry;
     provider_endpoint endpoint;
     std::uint64_t failures = 0, silences = 0;
+    std::map<cid, listed_copy> warm_copies{};
   };
 
   const sources& from_;

@@ -4,6 +4,7 @@
 #include "actors/recovery/rebuild/part_selection.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
 #include "messages/types/times.hpp"
+#include "storage/ethereum/account.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/records/usage_recount.hpp"
 
@@ -22,7 +23,9 @@ public:
   node_rebuilder(const sources& from, const rebuild_options& options, std::filesystem::path folder, seed_keys keys)
       : from_{from}, options_{options}, folder_{std::move(folder)}, search_{from}, pieces_{from, std::move(keys)} {}
 
-  result<rebuilt_node> run(const filecoin::key_line& line) {
+  result<rebuilt_node> run(const filecoin::key_line& line, const eth_address& warm_payer) {
+    from_.progress("Listing the warm copies");
+    WEIR_CHECK(search_.add_warm_payer(warm_payer));
     WEIR_CHECK(find_first_deals(line));
     // The catalog names further addresses, deals and keys, and those can lead to a newer part.
     for (bool again = true; again;) {
@@ -64,7 +67,7 @@ private:
       WEIR_TRY(const auto client, from_.account_key(named->second.client));
       WEIR_CHECK(search_.add_client(client));
     }
-    if (search_.clients().empty())
+    if (search_.clients().empty() && search_.warm_sets().empty())
       return fail(errc::not_found, "No address of these seed words exists on the chain '" + from_.network
                                        + "'. Check the words and --chain. If an imported address paid for the deals, "
                                          "name one of them with --deal.");
@@ -163,9 +166,14 @@ private:
     const auto* newest = newest_part(parts_);
     if (const auto* fork = newest != nullptr ? find_fork(parts_, *newest) : nullptr)
       found_.warn("fork", "The catalog has a second history, written at " + part_time_text(fork->part)
-                              + " by another node or after a restore. It was not applied. To recover that one, pass "
-                                "--deal "
-                              + std::to_string(fork->first_deal.value) + ".");
+                              + " by another node or after a restore. It was not applied."
+                              + (fork->first_deal == deal_id{} ? std::string{}
+                                                               : " To recover that one, pass --deal "
+                                                                     + std::to_string(fork->first_deal.value) + "."));
+    if (search_.is_market_unlisted())
+      found_.warn("missing-deals", "The chain node does not list the market's deals, so only warm copies and the deals "
+                                   "that the catalog names were found. If the node made market deals, repeat the "
+                                   "recovery with --explorer.");
     if (!from_.list_deals)
       found_.warn("single-deal", "The recovery started from one deal, so newer parts of the catalog may exist. Deals "
                                  "that the catalog does not name were not found, and would be bought again. If you "
@@ -206,7 +214,8 @@ result<rebuilt_node> rebuild(const std::string& words, const sources& from, cons
                              const std::filesystem::path& folder) {
   WEIR_TRY(const auto line, filecoin::key_line::of(words));
   WEIR_TRY(auto keys, keys_from_words(words));
-  return node_rebuilder{from, options, folder, std::move(keys)}.run(line);
+  WEIR_TRY(const auto payer, ethereum::account_key(words));
+  return node_rebuilder{from, options, folder, std::move(keys)}.run(line, ethereum::address_of(payer));
 }
 
 } // namespace weir::recovery

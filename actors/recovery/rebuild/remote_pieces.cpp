@@ -1,8 +1,11 @@
 #include "actors/recovery/rebuild/remote_pieces.hpp"
 
 #include "actors/recovery/rebuild/deal_search.hpp"
+#include "messages/types/varint.hpp"
+#include "storage/car/car_header.hpp"
 #include "storage/encrypted/piece_reader.hpp"
 #include "storage/pieces/commp.hpp"
+#include "storage/pieces/piece_cid.hpp"
 
 #include <algorithm>
 
@@ -21,6 +24,46 @@ const encrypted::attachment_entry* catalog_entry_of(const remote_piece& p) {
   const auto found =
       std::ranges::find(entries, encrypted::attachment_kind::catalog, &encrypted::attachment_entry::kind);
   return found == entries.end() ? nullptr : &*found;
+}
+
+/// A warm copy as far as reading the piece is concerned. The order of its set stands in for the order of deal ids.
+chain_deal stand_in_for(const cid& piece_id, const listed_copy& copy, epoch head) {
+  chain_deal made;
+  made.piece = piece_id;
+  made.padded_size = copy.padded_size;
+  made.provider = copy.in->set.provider_account.to_filecoin();
+  made.start = made.sector_start = head;
+  made.sector = copy.stored.id;
+  return made;
+}
+
+result<cid> read_first_root(const encrypted::range_reader& outer, const remote_piece& p) {
+  WEIR_TRY(const auto front, fetch_piece_front(outer, p));
+  bytes_view rest = front;
+  const auto size = take_varint(rest).value_or(0);
+  WEIR_TRY(const auto roots, decode_car_header(rest.first(std::min<std::uint64_t>(size, rest.size()))));
+  if (roots.empty())
+    return fail(errc::malformed, "The piece's CAR has no root.");
+  return roots.front();
+}
+
+/// Downloads the piece. The root is taken from the same bytes that are verified.
+result<cid> read_verified_root(const encrypted::range_reader& outer, const remote_piece& p) {
+  constexpr std::uint64_t slice_size = 4 << 20;
+  WEIR_TRY(const auto front, fetch_piece_front(outer, p));
+  commp_stream hashed;
+  hashed.update(front);
+  for (bytes slice; hashed.size() < p.unpadded_size(); hashed.update(slice)) {
+    slice.resize(std::min(slice_size, p.unpadded_size() - hashed.size()));
+    WEIR_CHECK(outer(hashed.size(), slice));
+  }
+  if (piece_cid_v1(hashed.finish().root) != p.id)
+    return fail(errc::corrupt, "Its bytes do not match the piece CID.");
+  const auto from_front = [&front](std::uint64_t, std::span<std::uint8_t> out) {
+    std::ranges::copy(front, out.begin());
+    return status{};
+  };
+  return read_first_root(from_front, p);
 }
 
 } // namespace
@@ -43,6 +86,12 @@ status remote_pieces::probe(const deal_search& search) {
     if (d.padded_size == p.padded_size)
       p.deals.push_back(d);
   }
+  for (const auto& [id, copies] : search.warm_copies())
+    for (const auto& copy : copies) {
+      auto& p = pieces_.try_emplace(id, remote_piece{id, copy.padded_size}).first->second;
+      providers_.add_warm(id, copy);
+      p.deals.push_back(stand_in_for(id, copy, from_.head));
+    }
   std::size_t number = 0;
   for (auto& [id, p] : pieces_) {
     ++number;
@@ -62,8 +111,11 @@ status remote_pieces::probe_piece(remote_piece& p) {
   p.kind = piece_kind::unreadable;
   std::set<std::string> labels;
   for (const auto& d : p.deals)
-    if (p.kind != piece_kind::encrypted && labels.insert(d.label).second)
+    if (d.id != deal_id{} && p.kind != piece_kind::encrypted && labels.insert(d.label).second)
       read_front(p, cid::parse(d.label).value_or({}));
+  if (labels.empty())
+    if (const auto root = find_warm_root(p); !root.empty())
+      read_front(p, root);
   if (p.kind != piece_kind::encrypted)
     return {};
   const auto plain = open_plain(p);
@@ -81,6 +133,27 @@ status remote_pieces::probe_piece(remote_piece& p) {
                 header->network);
   p.part = header->part;
   p.part.size = entry->size;
+  return {};
+}
+
+/// A warm copy has no label, so its providers are asked for the root. If they disagree, the piece CID decides. Empty if
+/// no root was found.
+cid remote_pieces::find_warm_root(remote_piece& p) {
+  std::map<cid, address> claims;
+  for (const auto& id : providers_.ranked(p.deals)) {
+    if (!claims.empty() && providers_.is_down(id))
+      continue;
+    if (const auto root = read_first_root(providers_.reader(id, p.id), p))
+      claims.emplace(*root, id);
+    else
+      p.problem = providers_.blame(id, root.error()).message;
+  }
+  for (const auto& [claimed, id] : claims) {
+    const auto root = claims.size() == 1 ? result<cid>{claimed} : read_verified_root(providers_.reader(id, p.id), p);
+    p.problem = root ? std::string{} : providers_.blame(id, root.error()).message;
+    if (root)
+      return *root;
+  }
   return {};
 }
 

@@ -20,7 +20,7 @@ enum class piece_kind : std::uint8_t {
 struct remote_piece {
   cid id;
   std::uint64_t padded_size = 0;
-  std::vector<chain_deal> deals{}; ///< live, in the order of their ids
+  std::vector<chain_deal> deals{}; ///< live, in the order of their ids; then the warm copies, which have the id 0
   piece_kind kind = piece_kind::unreadable;
   cid root{};            ///< the label; empty if that is no CID
   std::string problem{}; ///< the last failure to read the piece or its part
@@ -34,6 +34,7 @@ struct remote_piece {
 
   std::size_t tried_deals = 0, tried_keys = 0;
 
+  bool has_only_warm_copies() const { return deals.front().id == deal_id{}; }
   std::uint64_t unpadded_size() const { return padded_size / 128 * 127; }
 };
 
@@ -58,6 +59,7 @@ public:
 
 private:
   status probe_piece(remote_piece& p);
+  cid find_warm_root(remote_piece& p);
   void read_front(remote_piece& p, const cid& label);
   status read_with(const remote_piece& p, std::span<const seed_keys> keys, const part_visitor& visitor);
 

@@ -2,6 +2,7 @@
 // What a recovery reads from outside: the chain and the providers. Every function blocks, and has done its own retries.
 #include "messages/actors/chain.hpp"
 #include "messages/actors/fetch.hpp"
+#include "messages/types/warm.hpp"
 
 #include <functional>
 #include <map>
@@ -26,6 +27,9 @@ struct sources {
   std::function<result<miner_info>(const address&)> get_miner;
   /// The deals of these clients. Null if the recovery starts from one deal and has no way to list others.
   std::function<result<std::vector<chain_deal>>(const client_keys&)> list_deals;
+  /// errc::unsupported if the chain or its node has no Warm Storage.
+  std::function<result<std::vector<warm::stored_set>>(const eth_address& payer)> list_warm_sets;
+  std::function<result<warm::price_list>()> get_warm_prices;
   std::function<result<bytes>(const fetch_range&)> fetch;
   std::function<void(const std::string&)> progress;
 };

@@ -6,6 +6,7 @@
 #include "adapters/datasets/market_services.hpp"
 #include "adapters/market/market_listing.hpp"
 #include "messages/actors/signing.hpp"
+#include "messages/actors/warm.hpp"
 #include "messages/types/units.hpp"
 #include "node/runtime/network.hpp"
 #include "node/runtime/startup/ask.hpp"
@@ -56,6 +57,17 @@ struct remote_sources::clients {
   template <class Answer, class Request>
   result<Answer> ask_chain(const Request& request) {
     return retry_outside_call([&] { return ask_and_wait<Answer>(system, recovery_call_timeout, net->chain, request); });
+  }
+
+  /// The timeout allows for the listing of a large account.
+  template <class Request>
+  result<typename Request::response> ask_warm(const Request& request) {
+    const auto send = [&] {
+      return ask_and_wait<warm::response_message>(system, std::chrono::hours{6}, warm_actor_of(net->chain),
+                                                  warm::request_message{request});
+    };
+    WEIR_TRY(auto answer, retry_outside_call(send));
+    return warm::unpack<Request>(std::move(answer));
   }
 
   result<address> account_key(const address& id) {
@@ -129,6 +141,8 @@ result<std::unique_ptr<remote_sources>> remote_sources::open(const node_options&
   s.account_key = [&c](const address& id) { return c.account_key(id); };
   s.get_market_balance = [&c](const address& of) { return c.ask_chain<market_balance>(chain::get_market_balance{of}); };
   s.get_miner = [&c](const address& id) { return c.ask_chain<miner_info>(chain::get_miner{id}); };
+  s.list_warm_sets = [&c](const eth_address& payer) { return c.ask_warm(warm::list_stored_sets{payer}); };
+  s.get_warm_prices = [&c] { return c.ask_warm(warm::get_prices{}); };
   s.fetch = [&c](const fetch_range& range) { return c.fetch(range); };
   if (!listing.explorer.empty()) {
     s.list_deals = [&c, url = listing.explorer](const client_keys& of) { return c.list_from_explorer(url, of); };

@@ -1,0 +1,88 @@
+#!/usr/bin/env python3
+"""A node with warm copies comes back from its seed words, through a gateway and without an explorer."""
+import json
+import pathlib
+
+from cluster_fixture import Cluster
+from harness import check, run_tests, weir
+from recovery import ARCHIVE_OPTIONS, lose, recover, run_recover, seed_words, start_recovered, warnings
+from warm_devnet import WarmDevnet
+from warm_test import PERIOD, WARM, Site, data_of
+
+
+def funded_site(cluster: Cluster) -> Site:
+    cluster.members.append(cluster.node("old").restart())
+    site = Site(cluster.members[0].api, WarmDevnet(cluster.control, ""))
+    site.deposit()
+    return site
+
+
+def await_warm_catalog(cluster: Cluster, site: Site, words: str) -> None:
+    marked = site.api.post("/api/v1/collections", {"name": "mark"})["created"]
+
+    def has_mark() -> bool:
+        done = run_recover(cluster, words, "--dry-run")
+        return done.returncode == 0 and (json.loads(done.stdout)["asOf"] or 0) >= marked
+    site.until(has_mark, "the catalog to reach its providers")
+
+
+def names_come_back_and_nothing_is_rented_twice(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, *WARM, *ARCHIVE_OPTIONS) as cluster:
+        site = funded_site(cluster)
+        kept = site.add("kept")
+        site.await_safe(kept)
+        words, holders = seed_words(site.api), {(copy["provider"], copy["warm"]["pieceId"]) for copy in site.copies(kept)}
+        await_warm_catalog(cluster, site, words)
+        lose(cluster)
+
+        cluster.control.post("/devnet/gateway", {"callsPerMinute": 6000})
+        report = recover(cluster, words, "--data", folder / "new")
+        check(report["contents"] == 1 and not report["lost"] and not report["unknownPieces"] and not report["missingKeys"], str(report))
+        site = Site(start_recovered(cluster, "new").api, site.net)
+        weir(site.api, "resume")
+        site.await_safe(kept)
+        check(site.content(kept)["name"] == "kept" and site.read_from_provider(kept) == data_of("kept"), "the content differs")
+        site.await_safe(site.add("later"))
+        check({(copy["provider"], copy["warm"]["pieceId"]) for copy in site.copies(kept)} == holders, f"{site.copies(kept)}")
+        site.check_no_piece_twice()
+
+
+def plain_pieces_without_a_catalog_are_found_and_kept(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, *WARM) as cluster:
+        site = funded_site(cluster)
+        stored = site.add("stored")
+        site.await_safe(stored)
+        words, rented = seed_words(site.api), sorted(site.rented())
+        lose(cluster)
+
+        report = recover(cluster, words, "--data", folder / "new")
+        check(warnings(report) == {"no-catalog"} and report["deals"] == 2, str(report))
+        site = Site(start_recovered(cluster, "new").api, site.net)
+        weir(site.api, "resume")
+        found, = site.api.everything("/api/v1/contents")
+        site.until(lambda: len(site.copies(found)) == 2, "the proofs to be read")
+        check(found["cid"] == stored["cid"] and site.read_from_provider(found) == data_of("stored"), "the content differs")
+        site.net.advance(2 * PERIOD)
+        site.await_safe(site.add("later"))
+        check(set(rented) <= set(site.rented()), f"{rented} were removed")
+
+
+def the_catalog_of_market_data_can_be_warm(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, "--catalog-storage", "warm", *ARCHIVE_OPTIONS) as cluster:
+        site = funded_site(cluster)
+        cluster.control.post("/devnet/fund", {"address": site.api.get("/api/v1/wallets")["items"][0]["addr"], "amount": "100FIL"})
+        stored = site.add("stored")
+        site.api.post(f"/api/v1/buckets/{site.until(lambda: site.content(stored)['bucket'], 'the bucket', 1)}/close")
+        site.await_safe(stored)
+        words = seed_words(site.api)
+        await_warm_catalog(cluster, site, words)
+        check({copy["kind"] for copy in site.copies(stored)} == {"market"} and site.rented(), "the catalog is not warm")
+        lose(cluster)
+
+        cluster.control.post("/devnet/gateway", {"callsPerMinute": 6000})
+        report = recover(cluster, words, "--data", folder / "new")
+        check(report["contents"] == 1 and not report["lost"] and warnings(report) == {"missing-deals"}, str(report))
+
+
+run_tests([names_come_back_and_nothing_is_rented_twice, plain_pieces_without_a_catalog_are_found_and_kept,
+           the_catalog_of_market_data_can_be_warm])
