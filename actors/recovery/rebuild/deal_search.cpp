@@ -1,6 +1,7 @@
 #include "actors/recovery/rebuild/deal_search.hpp"
 
 #include "storage/pieces/piece_cid.hpp"
+#include "storage/records/tables.hpp"
 
 namespace weir::recovery {
 
@@ -84,6 +85,21 @@ status deal_search::add_warm_payer(const eth_address& payer) {
     WEIR_TRY(const auto prices, from_.get_warm_prices());
     warm_tib_price_ = prices.per_tib_month;
   }
+  return {};
+}
+
+status deal_search::add_recorded(const records::reader& state) {
+  WEIR_TRY(const auto wallets, state.list<wallet_address>());
+  for (const auto& w : wallets)
+    WEIR_CHECK(add_client(w.value.addr));
+  WEIR_CHECK(list_new_clients());
+  std::vector<deal_id> ids;
+  WEIR_CHECK(state.each<deal>([&ids](const records::stored<deal>& d) {
+    if (is_good(d.value.state) && d.value.id != deal_id{})
+      ids.push_back(d.value.id);
+  }));
+  for (const auto id : ids)
+    WEIR_CHECK(add_deal(id));
   return {};
 }
 

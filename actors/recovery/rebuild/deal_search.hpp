@@ -2,6 +2,7 @@
 // Finds the addresses of a seed on chain, and collects their deals.
 #include "actors/recovery/rebuild/sources.hpp"
 #include "storage/filecoin/keystore.hpp"
+#include "storage/records/reader.hpp"
 
 #include <set>
 
@@ -29,6 +30,8 @@ public:
   status add_deal(deal_id id);
   /// Lists the deals of the clients that were added since the last call.
   status list_new_clients();
+  /// Adds the wallet addresses of a store with their deals, and each of its deals that has not ended.
+  status add_recorded(const records::reader& state);
 
   /// Lists the warm sets of the account. Call it once. A chain without Warm Storage has none.
   status add_warm_payer(const eth_address& payer);

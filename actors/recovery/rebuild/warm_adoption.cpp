@@ -1,6 +1,7 @@
 #include "actors/recovery/rebuild/warm_adoption.hpp"
 
 #include "actors/catalog/rollup_rules.hpp"
+#include "actors/deals/tracker/unrecorded_deals.hpp"
 #include "actors/warm/account_rules.hpp"
 #include "actors/warm/records/copies.hpp"
 
@@ -48,8 +49,6 @@ void end_absent_copy(const sources& chain, deal& ours) {
   reach(ours, had_landed ? deal_state::slashed : deal_state::failed, chain.head, chain.time);
 }
 
-} // namespace
-
 status adopt_warm_sets(const step_context& c) {
   for (const auto& listed : c.search.warm_sets()) {
     WEIR_CHECK(c.writer.commit());
@@ -77,6 +76,7 @@ status adopt_warm_sets(const step_context& c) {
   return c.writer.commit();
 }
 
+/// Brings the warm deals among `known` up to date. Returns new deals for the piece's copies that none of them explains.
 result<std::vector<deal>> adopt_warm_copies(const step_context& c, const piece& p, std::vector<deal>& known) {
   const auto listed = c.search.warm_copies().find(p.cid);
   auto unexplained = listed == c.search.warm_copies().end() ? std::vector<listed_copy>{} : listed->second;
@@ -112,6 +112,32 @@ result<std::vector<deal>> adopt_warm_copies(const step_context& c, const piece& 
     added.push_back(std::move(made));
   }
   return added;
+}
+
+status adopt_warm_deals(const step_context& c, const records::reader& state, const piece& p) {
+  WEIR_TRY(const auto before, deals_of_piece(state, p.cid));
+  auto known = before;
+  WEIR_TRY(auto added, adopt_warm_copies(c, p, known));
+  WEIR_TRY(const auto own, contents_on_own_terms(state, p));
+  for (auto& made : added) {
+    if (const auto* promised = promise_of_deal(made, p, own, known)) {
+      made.content = promised->id;
+      made.round = promised->terms.round;
+    }
+    known.push_back(std::move(made));
+  }
+  for (std::size_t i = 0; i < known.size(); ++i)
+    if (known[i].is_warm())
+      c.writer.batch().put(known[i], i < before.size() ? &before[i] : nullptr);
+  return {};
+}
+
+} // namespace
+
+status adopt_warm_storage(const step_context& c) {
+  WEIR_CHECK(adopt_warm_sets(c));
+  return c.writer.for_each<piece>(
+      [&c](const records::reader& state, const piece& p) { return adopt_warm_deals(c, state, p); });
 }
 
 } // namespace weir::recovery

@@ -4,10 +4,7 @@
 
 namespace weir::recovery {
 
-/// Records the account, the sets and their providers.
-status adopt_warm_sets(const step_context& c);
-
-/// Brings the warm deals among `known` up to date. Returns new deals for the piece's copies that none of them explains.
-result<std::vector<deal>> adopt_warm_copies(const step_context& c, const piece& p, std::vector<deal>& known);
+/// Records the account, the sets and their providers, and brings the warm deals of every piece up to date.
+status adopt_warm_storage(const step_context& c);
 
 } // namespace weir::recovery
