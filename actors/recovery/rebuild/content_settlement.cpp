@@ -161,8 +161,8 @@ status settle_deals(const step_context& c) {
   const bool is_listing_complete =
       c.chain.list_deals && std::ranges::count(c.found.warnings, "missing-deals", &warning::code) == 0;
   WEIR_TRY(const auto adopted, adopt_deals(c.chain, c.search, is_listing_complete, c.pieces.providers(), c.writer));
-  WEIR_CHECK(adopt_warm_storage(c));
   c.found.deals = adopted.recorded;
+  WEIR_CHECK(adopt_warm_storage(c));
   return c.writer.for_each<piece>([&c](const records::reader&, const piece& p) { return roll_up_piece(c, p.cid); });
 }
 
