@@ -18,12 +18,12 @@ const chainId = calibration.id
 const service = viem.getAddress(calibration.contracts.fwss.address)
 const [view, verifier, pay, registry, token, payee] = [1, 2, 3, 4, 5, 6].map((n) => viem.getAddress(`0x${`a${n}`.repeat(20)}`))
 const numbered = (size) => Uint8Array.from({ length: size }, (_, i) => i % 251)
-const pieceCids = await Promise.all([1000, 127, 70000].map((size) => Piece.calculate(numbered(size))))
+const pieceCids = [1000, 127, 70000].map((size) => Piece.calculate(numbered(size)))
 const pieces = pieceCids.map(String)
 const huge = 2n ** 255n + 12345n
 const abi = [
   ...Abis.fwss, ...Abis.fwssView, ...Abis.serviceProviderRegistry, ...Abis.filecoinPay, ...Abis.pdp, ...Abis.erc20WithPermit,
-  ...viem.parseAbi(['function getProviderIds() returns (uint256[])', 'function terminateService(uint256, bytes)']),
+  ...Abis.providerIdSet, ...viem.parseAbi(['function terminateService(uint256, bytes)']),
 ]
 
 /** A JSON-RPC server that decodes each call with the SDK's ABI, and encodes the value in `results` with it. */
