@@ -7,6 +7,7 @@
 #include "storage/ethereum/transaction.hpp"
 
 #include <algorithm>
+#include <cctype>
 
 namespace weir::devnet {
 
@@ -134,7 +135,7 @@ result<token_amount> parse_usdfc_amount(std::string_view text) {
   const auto number = text.substr(0, is_usdfc_amount(text) ? text.size() - usdfc_unit.size() : 0);
   // Both tokens have 18 decimals.
   auto amount = token_amount::parse_fil(std::string{number} + "FIL");
-  if (number.find_first_not_of("0123456789. ") != std::string_view::npos || !amount
+  if (number.empty() || number.find_first_not_of("0123456789. ") != std::string_view::npos || !amount
       || *amount > whole_usdfc(1'000'000'000))
     return fail(errc::invalid_argument, "An amount of USDFC must be a number from 0 to a billion, as in 1.5USDFC.",
                 std::string{text});

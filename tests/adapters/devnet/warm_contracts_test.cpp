@@ -106,9 +106,12 @@ struct warm_contracts : testing::Test {
     deposit(millionths);
     ASSERT_EQ(create(1), "ok");
   }
+  void run_out_of_funds(std::uint64_t epochs_in_debt) {
+    start_set(125'000);
+    advance(3000); // the first settlement refunds the epochs before proving began
+    advance(account().u64(0) - now + epochs_in_debt);
+  }
 };
-
-} // namespace
 
 TEST_F(warm_contracts, a_permit_works_once_and_only_until_its_deadline) {
   EXPECT_EQ(send(payer, deposit_of(1, now * 30 - 1)), "Error(ERC20Permit: expired deadline)");
@@ -235,8 +238,7 @@ TEST_F(warm_contracts, a_removal_takes_effect_in_the_next_period) {
 }
 
 TEST_F(warm_contracts, a_debtor_cannot_add_until_anybody_deposits) {
-  start_set(125'000);
-  advance(account().u64(0) - now + 1);
+  run_out_of_funds(1);
   EXPECT_EQ(add(5), "LockupNotSettledRateChangeNotAllowed");
   EXPECT_EQ(end_at_once(), "LockupPeriodChangeNotAllowedDueToInsufficientFunds");
   const auto amount = word_of(micro_usdfc(1'000'000));
@@ -247,8 +249,7 @@ TEST_F(warm_contracts, a_debtor_cannot_add_until_anybody_deposits) {
 }
 
 TEST_F(warm_contracts, a_debtor_loses_its_set_after_sixty_days) {
-  start_set(125'000);
-  advance(account().u64(0) - now + 2 * month);
+  run_out_of_funds(2 * month);
   EXPECT_EQ(end_epoch(), 0U);
   advance(3 * period);
   EXPECT_FALSE(live());
@@ -256,9 +257,8 @@ TEST_F(warm_contracts, a_debtor_loses_its_set_after_sixty_days) {
 }
 
 TEST_F(warm_contracts, notice_counts_from_the_last_funded_epoch_and_no_deposit_revives_the_set) {
-  start_set(125'000);
-  const auto funded_until = account().u64(0);
-  advance(funded_until - now + 1000);
+  run_out_of_funds(1000);
+  const auto funded_until = now - 1000;
   EXPECT_EQ(send(owner, at.service, "terminateService(uint256)", {1}), "CallerNotPayerOrPayee");
   ASSERT_EQ(send(numbered_address(1), at.service, "terminateService(uint256)", {1}), "ok");
   EXPECT_EQ(end_epoch(), funded_until + month);
@@ -317,5 +317,7 @@ TEST_F(warm_contracts, a_year_in_one_step_costs_the_rent_of_a_year) {
   EXPECT_EQ(funds - account().amount(1), rent() * token_amount{12 * month});
   EXPECT_EQ(state->sets.at(1).proven.size(), 1U);
 }
+
+} // namespace
 
 } // namespace weir::devnet::contracts

@@ -111,8 +111,6 @@ struct devnet_warm : devnet_bench {
   }
 };
 
-} // namespace
-
 TEST_F(devnet_warm, nothing_of_it_exists_until_it_is_used) {
   start();
   EXPECT_EQ(get("/devnet/providers").size(), 8U);
@@ -283,5 +281,7 @@ TEST_F(devnet_warm, a_reorganization_takes_a_set_back) {
   EXPECT_TRUE(
       call_at(head_minus(1), contracts::addresses().verifier, "getNextPieceId(uint256)", {1}).contains("error"));
 }
+
+} // namespace
 
 } // namespace weir::devnet
