@@ -1,5 +1,9 @@
 #!/usr/bin/env python3
-"""A node or a cluster is lost, and comes back from its seed words with every name, byte and deal."""
+"""A node or a cluster is lost, and comes back from its seed words with every name, byte and deal.
+
+WEIR_RECOVER_ALL=1, which `./dev test long` sets, also passes the renewal date and recovers a cluster.
+"""
+import os
 import pathlib
 from typing import Any
 
@@ -13,6 +17,7 @@ from recovery import (ARCHIVE_OPTIONS, advance_to, are_deals_settled, await_cata
 
 EPOCHS_PER_DAY = 2880
 RENEWAL_EPOCHS = 21 * EPOCHS_PER_DAY
+RUN_ALL = os.environ.get("WEIR_RECOVER_ALL") == "1"
 
 
 def fill(site: Site) -> Run:
@@ -93,7 +98,9 @@ def check_upkeep(cluster: Cluster, site: Site) -> None:
 
     def has_copies(ending_after: int) -> bool:
         cluster.control.post("/devnet/advance", {"epochs": 10})
-        holders = providers_by_piece({n: deal for n, deal in market_deals(cluster).items() if deal["EndEpoch"] > ending_after})
+        # The first deals of the new catalog can be made, and so end, a little later than the last repair.
+        holders = providers_by_piece({n: deal for n, deal in market_deals(cluster).items() if deal["EndEpoch"] > ending_after
+                                      + (0 if deal["PieceCID"]["/"] in wanted else RENEWAL_EPOCHS)})
         for piece, providers in holders.items():
             check(len(set(providers)) == len(providers) <= wanted.get(piece, 6), f"{piece} is paid for at {providers}")
         return all(len(holders[piece]) == copies for piece, copies in wanted.items()) and are_deals_settled(site.api)
@@ -102,6 +109,8 @@ def check_upkeep(cluster: Cluster, site: Site) -> None:
     eventually(lambda: has_copies(0), "the repairs")
     repaired = market_deals(cluster)
     check(set(before) - gone <= set(repaired), "a deal of the lost node has ended")
+    if not RUN_ALL:
+        return
     last_end = max(proposal["EndEpoch"] for proposal in repaired.values() if proposal["PieceCID"]["/"] in wanted)
     advance_to(cluster, last_end - RENEWAL_EPOCHS // 2)
     eventually(lambda: has_copies(last_end), "the renewals")
@@ -160,4 +169,4 @@ def a_cluster_comes_back_through_a_gateway_and_an_explorer(folder: pathlib.Path)
 
 
 if __name__ == "__main__":
-    run_tests([a_node_comes_back_from_its_words, a_cluster_comes_back_through_a_gateway_and_an_explorer])
+    run_tests([a_node_comes_back_from_its_words] + [a_cluster_comes_back_through_a_gateway_and_an_explorer] * RUN_ALL)
