@@ -2,6 +2,7 @@
 // Reads and transactions of collections, as plain functions of the records. The caller has checked who may use the
 // collection. Every change to entries also rewrites the collection's record, which orders concurrent changes.
 #include "actors/catalog/content_entries.hpp"
+#include "actors/catalog/entry_attributes.hpp"
 #include "actors/support/committer.hpp"
 #include "actors/support/service/access.hpp"
 #include "messages/actors/collections.hpp"
@@ -23,8 +24,6 @@ inline constexpr std::size_t max_entries_per_content = 4096;
 status check_path(std::string_view path);
 /// errc::too_large, errc::invalid_argument.
 status check_headers(const std::vector<entry_header>& headers);
-/// The value of a header; empty when there is none.
-std::string_view header_of(const std::vector<entry_header>& headers, std::string_view name);
 
 /// The owner's collection with this name: the first that had it, or else any.
 result<std::optional<collection>> find_by_name(const records::reader& state, const owner_id& owner,

@@ -2,6 +2,7 @@
 // The requests of the collections service, and their responses. A field `id` takes the id of a collection or the name
 // of one of the caller's. Another owner's collection is errc::not_found.
 #include "actors/collections/multipart_store.hpp"
+#include "actors/collections/policy_requests.hpp"
 #include "actors/support/schema/records.hpp"
 #include "actors/support/service/service_ids.hpp"
 
@@ -10,6 +11,10 @@ namespace weir::collections {
 // Views
 
 struct collection_view : collection {
+  collection_policy policy{};
+  version_totals old{};
+
+  static result<collection_view> of(const records::reader& state, collection record);
   void describe(schema::builder& f);
 };
 
@@ -17,7 +22,17 @@ struct collection_entry_view : collection_entry {
   std::string type;                  ///< "file", or "folder" for a group of paths in a listing
   schema::map<std::string> metadata; ///< `headers`, as JSON has them
   std::string verdict{};             ///< set when files are listed or shown
+  bool offloaded = false;            ///< set together with `verdict`
+  std::uint64_t files = 0;           ///< of a folder, when a listing is asked for totals
+  std::string mtime{};
+  file_mode file{};
+  std::string version_id{}; ///< empty for a folder
+  bool latest = false, delete_marker = false;
+  unix_ms replaced{};
+  version_lock lock{};
+  std::vector<entry_tag> tags{};
 
+  /// The view of a current entry.
   static collection_entry_view of(const collection_entry& entry);
   void describe(schema::builder& f);
 };
@@ -48,6 +63,7 @@ struct create_request {
   std::string name, description;
   bool allow_duplicate_name = false;
   encryption_choice encryption = encryption_choice::inherit;
+  policy_change policy{}; ///< applied to the node's default
   void describe(schema::builder& f);
 };
 
@@ -56,6 +72,7 @@ struct change_request : collection_request {
   std::string name;
   std::optional<std::string> description;
   std::optional<encryption_choice> encryption{};
+  policy_change policy{};
   void describe(schema::builder& f);
 };
 
@@ -63,6 +80,7 @@ struct remove_request : collection_request {
   using response = nothing;
   bool force = false;         ///< removes its entries first
   bool keep_contents = false; ///< keeps even the contents that the entries own
+  bool bypass_governance = false;
   void describe(schema::builder& f);
 };
 
@@ -117,8 +135,9 @@ struct copy_request : relocate_request {};
 struct object_metadata {
   std::string content_type, mtime;
   std::vector<entry_header> other_headers{}; ///< set only by the S3 API, which has checked their names
+  file_mode file{};
   void describe(schema::builder& f);
-  std::vector<entry_header> headers() const;
+  std::vector<entry_header> headers(std::string_view path = {}) const;
 };
 
 /// Copies one entry to `path`. The copy shares the content, so no bytes are read, even of an offloaded one.
@@ -127,6 +146,10 @@ struct copy_one_request : entry_request, object_metadata {
   std::string source_collection, source, source_etag;
   entry_condition condition;
   bool replace_metadata = false;
+  std::string source_version{};
+  // These are set only by the S3 API.
+  std::optional<std::vector<entry_tag>> tags{}; ///< instead of the source's
+  version_lock lock{};                          ///< the source's lock is never copied
   void describe(schema::builder& f);
 };
 
@@ -143,6 +166,8 @@ struct removal_outcomes {
     std::string path;
     errc code = errc::none;
     std::string message{};
+    std::string version{};      ///< that was removed, or of the delete marker that was added
+    bool delete_marker = false; ///< `version` is one
     void describe(schema::builder& f);
   };
   std::vector<item> items;
@@ -154,9 +179,12 @@ struct remove_many_request : collection_request {
   using response = removal_outcomes;
   struct item {
     std::string path, etag;
+    std::string version{}; ///< removes this version for good
     void describe(schema::builder& f);
   };
   std::vector<item> entries;
+  bool bypass_governance = false;
+  bool always_mark = false; ///< set only by the S3 API: a path without an entry gets a delete marker too
   void describe(schema::builder& f);
 };
 
@@ -181,6 +209,7 @@ struct complete_multipart_request : multipart_request {
   std::string etag{};                           ///< that the entry at the path must have
   std::vector<multipart_part> verified_parts{}; ///< stored parts to join, instead of those from 1 to `parts`
   std::vector<entry_header> checksum{};         ///< headers that record the checksum of `verified_parts`
+  bool displace = false;                        ///< see `displace_request`; not for the S3 API
   void describe(schema::builder& f);
 };
 

@@ -1,0 +1,48 @@
+#pragma once
+// The old versions that collections keep of a content, and the steps that every change of versions shares.
+#include "actors/catalog/content_entries.hpp"
+#include "actors/catalog/entry_attributes.hpp"
+#include "storage/records/version_tables.hpp"
+
+namespace weir::collections {
+
+/// The defaults if the collection has no policy record.
+result<collection_policy> policy_of(const records::reader& state, const collection_id& id);
+result<version_totals> totals_of(const records::reader& state, const collection_id& id);
+/// Every old version that has this content, in any collection.
+result<std::vector<entry_version>> versions_of(const records::reader& state, const content_id& id);
+/// The newest `entry_version` of a path.
+result<std::optional<entry_version>> newest_old_version(const records::reader& state, const collection_id& id,
+                                                        const std::string& path);
+
+/// Adds and removes the old versions of one collection in a transaction, and keeps their totals. The transaction must
+/// also update the collection's record, which orders concurrent changes.
+class version_writer {
+public:
+  /// `t` outlives the writer.
+  version_writer(version_totals totals, transaction_builder& t) : totals_{std::move(totals)}, t_{t} {}
+
+  /// A number above all earlier ones of the collection. It follows the clock, so a restored backup repeats none.
+  std::uint64_t next_sequence(unix_ms now);
+  /// Keeps an entry that stops being current.
+  void keep(collection_entry entry, unix_ms now);
+  /// Returns the marker. Without `with_id` it is the version "null".
+  entry_version add_marker(const std::string& path, unix_ms now, bool with_id);
+  void erase(const entry_version& old);
+
+private:
+  void add(const entry_version& old);
+
+  version_totals totals_;
+  transaction_builder& t_;
+};
+
+/// errc::forbidden if any version in the collection is locked. Reads every version if the collection has object lock.
+status check_no_locks(const records::reader& state, const collection_id& id, unix_ms now,
+                      bool bypass_governance = false);
+/// The same for all collections of an owner.
+status check_no_locks(const records::reader& state, const owner_id& owner, unix_ms now);
+/// errc::forbidden if a locked version has this content.
+status check_no_locks(const records::reader& state, const content_id& id, unix_ms now);
+
+} // namespace weir::collections

@@ -1,0 +1,25 @@
+#pragma once
+// When the retention rule and the lifecycle rules of a collection remove something. Pure functions; none of them
+// considers locks.
+#include "actors/catalog/entry_attributes.hpp"
+
+namespace weir::collections {
+
+/// When the rule stops keeping a version that was current from `written` until `replaced`, apart from `rule.last`.
+unix_ms retention_end(const retention_rule& rule, unix_ms written, unix_ms replaced);
+
+struct lifecycle_expiry {
+  unix_ms time;
+  std::string rule; ///< its id
+};
+/// When a lifecycle rule deletes a current entry.
+std::optional<lifecycle_expiry> expiry_of(const collection_policy& policy, const collection_entry& entry);
+/// When a lifecycle rule removes an old version, of whose path `newer` old versions are newer.
+std::optional<unix_ms> noncurrent_expiry(const collection_policy& policy, const entry_version& old, std::size_t newer);
+/// When a lifecycle rule removes a delete marker that is the only version of its path.
+std::optional<unix_ms> marker_expiry(const collection_policy& policy, const collection_entry& marker);
+/// When a lifecycle rule aborts a multipart upload.
+std::optional<lifecycle_expiry> upload_expiry(const collection_policy& policy, const std::string& path,
+                                              unix_ms created);
+
+} // namespace weir::collections

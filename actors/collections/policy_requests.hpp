@@ -1,0 +1,37 @@
+#pragma once
+// The parts of requests and responses that concern a collection's policy.
+#include "actors/catalog/entry_attributes.hpp"
+#include "actors/support/schema/records.hpp"
+
+namespace weir::schema {
+WEIR_SCHEMA_TYPE(versioning_state)
+WEIR_SCHEMA_TYPE(lock_mode)
+void describe(builder& f, entry_tag& tag);
+void describe(builder& f, lifecycle_rule& rule);
+} // namespace weir::schema
+
+namespace weir::collections {
+
+inline constexpr std::size_t max_lifecycle_rules = 1000;
+
+/// A member without a value changes nothing. The errors are errc::invalid_argument for a value, and errc::precondition
+/// for a conflict between versions and object lock.
+struct policy_change {
+  std::optional<bool> versions; ///< false suspends them if the collection has kept any
+  std::optional<std::uint32_t> keep_last, keep_hourly, keep_daily, keep_weekly, keep_monthly, keep_yearly;
+  std::optional<std::uint64_t> keep_within_s;
+  std::optional<std::uint32_t> copies;
+  std::optional<std::vector<address>> providers, exclude_providers;
+  bool object_lock = false;           ///< turns it on, together with versions unless `versions` is false
+  std::optional<lock_mode> default_lock; ///< replaces the default retention, with `lock_days` or `lock_years`
+  std::uint32_t lock_days = 0, lock_years = 0;
+  std::optional<std::vector<lifecycle_rule>> lifecycle;
+  std::optional<std::vector<entry_tag>> tags;
+
+  void describe(schema::builder& f);
+};
+
+/// Adds the fields of a policy to a response.
+void describe_policy(schema::builder& f, collection_policy& policy);
+
+} // namespace weir::collections
