@@ -60,11 +60,6 @@ enum class table_id : std::uint8_t {
   collection_entries = 64,
   content_entries = 65, ///< index: (content, collection, path) → empty
   s3_keys = 66,
-  collection_policies = 150,
-  collection_documents = 151,
-  entry_versions = 152,
-  content_versions = 153, ///< index: (content, collection, path, complement of the sequence number) → empty
-  version_totals = 154,
   datasets = 48,
   dataset_names = 49,
   generations = 50,

@@ -1,6 +1,7 @@
 #include "storage/records/tables.hpp"
 
 #include "storage/records/content_order.hpp"
+#include "storage/records/version_tables.hpp"
 
 #include <algorithm>
 
@@ -75,11 +76,11 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::collection_entries, "collection-entries"},
     {table_id::content_entries, "content-entries"},
     {table_id::s3_keys, "s3-keys"},
-    {table_id::collection_policies, "collection-policies"},
-    {table_id::collection_documents, "collection-documents"},
-    {table_id::entry_versions, "entry-versions"},
-    {table_id::content_versions, "content-versions"},
-    {table_id::version_totals, "version-totals"},
+    {version_table::collection_policies, "collection-policies"},
+    {version_table::collection_documents, "collection-documents"},
+    {version_table::entry_versions, "entry-versions"},
+    {version_table::content_versions, "content-versions"},
+    {version_table::version_totals, "version-totals"},
     {table_id::service_pins, "service-pins"},
     {table_id::replaced_contents, "replaced-contents"},
     {table_id::public_roots, "public-roots"},

@@ -5,6 +5,15 @@
 
 namespace weir::records {
 
+/// These continue the enumeration `table_id`.
+namespace version_table {
+inline constexpr table_id collection_policies{150};
+inline constexpr table_id collection_documents{151};
+inline constexpr table_id entry_versions{152};
+inline constexpr table_id content_versions{153};
+inline constexpr table_id version_totals{154};
+} // namespace version_table
+
 template <>
 inline constexpr std::uint64_t enum_size<versioning_state> = static_cast<std::uint64_t>(versioning_state::suspended) + 1;
 template <>
@@ -12,7 +21,7 @@ inline constexpr std::uint64_t enum_size<lock_mode> = static_cast<std::uint64_t>
 
 template <>
 struct table_of<collection_policy> {
-  static constexpr table_id id = table_id::collection_policies;
+  static constexpr table_id id = version_table::collection_policies;
   using key_type = collection_id;
   static key_type key(const collection_policy& r) { return r.collection; }
   static std::string encoded_key(const collection_policy& r) { return encode_key(key(r)); }
@@ -20,7 +29,7 @@ struct table_of<collection_policy> {
 
 template <>
 struct table_of<collection_document> {
-  static constexpr table_id id = table_id::collection_documents;
+  static constexpr table_id id = version_table::collection_documents;
   using key_type = std::tuple<collection_id, std::string>;
   static key_type key(const collection_document& r) { return {r.collection, r.name}; }
   static std::string encoded_key(const collection_document& r) { return encode_key(key(r)); }
@@ -29,7 +38,7 @@ struct table_of<collection_document> {
 /// The key has the complement of the sequence number, so that the newest version of a path comes first.
 template <>
 struct table_of<entry_version> {
-  static constexpr table_id id = table_id::entry_versions;
+  static constexpr table_id id = version_table::entry_versions;
   using key_type = std::tuple<collection_id, std::string, std::uint64_t>;
   static key_type key(const entry_version& r) { return {r.entry.collection, r.entry.path, ~r.sequence}; }
   static std::string encoded_key(const entry_version& r) { return encode_key(key(r)); }
@@ -37,14 +46,14 @@ struct table_of<entry_version> {
 
 template <>
 struct table_of<version_totals> {
-  static constexpr table_id id = table_id::version_totals;
+  static constexpr table_id id = version_table::version_totals;
   using key_type = collection_id;
   static key_type key(const version_totals& r) { return r.collection; }
   static std::string encoded_key(const version_totals& r) { return encode_key(key(r)); }
 };
 
 struct content_versions {
-  static constexpr table_id id = table_id::content_versions;
+  static constexpr table_id id = version_table::content_versions;
   using key_type = std::tuple<content_id, collection_id, std::string, std::uint64_t>;
 };
 
