@@ -16,6 +16,7 @@
 
 // Collections
 #include "actors/collections/collection_service.hpp"
+#include "actors/collections/version_expiry.hpp"
 
 // Encryption
 #include "actors/encryption/service/encryption_service.hpp"
@@ -67,7 +68,8 @@ WEIR_SERVICE(deletions,   true, std::make_shared<accounts::deletion_service>())
 // Collections
 WEIR_SERVICE(collections, true,
              std::make_shared<collections::collection_service>(
-                 collections::collection_parts{actors.object_store, actors.keeper, multiparts}))
+                 collections::collection_parts{actors.object_store, actors.keeper, multiparts, options.versions}))
+WEIR_SERVICE(version_expiry, true, collections::make_version_expiry_service())
 
 // Encryption
 WEIR_SERVICE(encryption, true, make_encryption_service(actors.piece_builder))

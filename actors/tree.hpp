@@ -29,6 +29,7 @@
 #include "messages/actors/pieces.hpp"
 #include "messages/actors/store.hpp"
 #include "messages/actors/webhooks.hpp"
+#include "messages/types/retention_rule.hpp"
 
 #include <filesystem>
 #include <map>
@@ -58,6 +59,7 @@ struct tree_options {
   accounts::account_options accounts;
   ffs::ffs_options ffs;
   std::size_t prep_workers = 2;
+  version_options versions;
   queue::configured_jobs jobs;
   archive_options archive;
 };

@@ -15,7 +15,8 @@ result<std::vector<collection_entry>> entries_of(const records::reader& state, c
 
 /// Subtracts the entry from the collection's totals.
 void uncount(collection& c, const collection_entry& entry);
-/// For the transaction that removes the content.
-status remove_entries_of(const records::reader& state, const content_id& id, transaction_builder& t);
+/// Removes the entries and old versions that have the content, for the transaction that removes it. In a collection
+/// with versions, an entry leaves a delete marker. errc::forbidden if one of them is locked.
+status remove_entries_of(const records::reader& state, const content_id& id, unix_ms now, transaction_builder& t);
 
 } // namespace weir::collections

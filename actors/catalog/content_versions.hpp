@@ -11,16 +11,17 @@ result<collection_policy> policy_of(const records::reader& state, const collecti
 result<version_totals> totals_of(const records::reader& state, const collection_id& id);
 /// Every old version that has this content, in any collection.
 result<std::vector<entry_version>> versions_of(const records::reader& state, const content_id& id);
-/// The newest `entry_version` of a path.
-result<std::optional<entry_version>> newest_old_version(const records::reader& state, const collection_id& id,
-                                                        const std::string& path);
+/// The number of entries and old versions that have this content, up to `limit`.
+result<std::size_t> count_references(const records::reader& state, const content_id& id, std::size_t limit);
+/// Whether an entry or an old version has this content.
+result<bool> is_in_collection(const records::reader& state, const content_id& id);
 
 /// Adds and removes the old versions of one collection in a transaction, and keeps their totals. The transaction must
 /// also update the collection's record, which orders concurrent changes.
 class version_writer {
 public:
-  /// `t` outlives the writer.
-  version_writer(version_totals totals, transaction_builder& t) : totals_{std::move(totals)}, t_{t} {}
+  /// Both arguments outlive the writer.
+  version_writer(version_totals& totals, transaction_builder& t) : totals_{totals}, t_{t} {}
 
   /// A number above all earlier ones of the collection. It follows the clock, so a restored backup repeats none.
   std::uint64_t next_sequence(unix_ms now);
@@ -33,7 +34,7 @@ public:
 private:
   void add(const entry_version& old);
 
-  version_totals totals_;
+  version_totals& totals_;
   transaction_builder& t_;
 };
 

@@ -1,8 +1,10 @@
 // The requests that create, change, remove and commit a collection.
 #include "actors/collections/collection_service.hpp"
 #include "actors/collections/objects.hpp"
+#include "actors/collections/policy_changes.hpp"
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/holdings/pins.hpp"
+#include "storage/records/transaction_batch.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::collections {
@@ -21,30 +23,68 @@ task<collection_view> on_create(const request_context& c, const create_request& 
   collection made{collection_id{c.env().world.uuid()}, c.who.owner, q.name, q.description, c.now()};
   made.encryption = q.encryption;
   WEIR_CHECK(check_collection_choice(c, made.encryption));
-  return edit<collection_view>(c, [made, &q](const records::reader& r, const change_time&, collection_view& out) {
-    out = {made};
-    return create_collection(r, made, q.allow_duplicate_name);
-  });
+  auto build = [made, &q, &who = c.who](const records::reader& r, const change_time&,
+                                        collection_view& out) -> result<transaction_builder> {
+    records::transaction_batch batch{r};
+    WEIR_CHECK(batch.add(create_collection(batch, made, q.allow_duplicate_name)));
+    if (batch.mutations() != 0) // else a try with an unknown outcome has created it
+      WEIR_CHECK(batch.add(change_policy(batch, who, made, q.policy, true)));
+    WEIR_TRY(out, collection_view::of(batch, made));
+    return std::move(batch).take();
+  };
+  return edit<collection_view>(c, build);
 }
 
 task<collection_view> edit_record(const request_context& c, const collection_id& id,
-                                  const std::function<void(collection&)>& apply) {
-  return edit<collection_view>(c, [id, apply](const records::reader& r, const change_time&, collection_view& out) {
-    return change_collection(r, id, [&](collection& changed) {
-      apply(changed);
-      out = {changed};
-    });
-  });
+                                  const std::function<void(collection&)>& apply, const policy_change& policy = {}) {
+  auto build = [id, apply, policy, &who = c.who](const records::reader& r, const change_time&,
+                                                 collection_view& out) -> result<transaction_builder> {
+    records::transaction_batch batch{r};
+    WEIR_CHECK(batch.add(change_collection(batch, id, apply)));
+    WEIR_TRY(auto changed, get_collection(batch, id));
+    WEIR_CHECK(batch.add(change_policy(batch, who, changed.value, policy, false)));
+    WEIR_TRY(out, collection_view::of(batch, std::move(changed.value)));
+    return std::move(batch).take();
+  };
+  return edit<collection_view>(c, build);
 }
 
 task<collection_view> on_change(const request_context& c, const change_request& q) {
-  WEIR_TRY(const auto found, find_collection(c.who, *c.newest(), q.id));
-  WEIR_CHECK(check_collection_choice(c, q.encryption.value_or(encryption_choice::inherit)));
-  return edit_record(c, found.id, [&q](collection& changed) {
+  WEIR_CO_TRY(const auto found, find_collection(c.who, *c.newest(), q.id));
+  WEIR_CO_CHECK(check_collection_choice(c, q.encryption.value_or(encryption_choice::inherit)));
+  auto apply = [&q](collection& changed) {
     changed.encryption = q.encryption.value_or(changed.encryption);
     changed.name = q.name.empty() ? changed.name : q.name;
     changed.description = q.description.value_or(changed.description);
-  });
+  };
+  WEIR_AWAIT(auto changed, edit_record(c, found.id, apply, q.policy));
+  std::string after;
+  auto build = [&found, &after](const records::reader& r, const change_time&, std::string& next) {
+    return apply_copies(r, found.id, after, next);
+  };
+  for (bool more = q.policy.copies.has_value(); more; more = !after.empty()) {
+    WEIR_AWAIT(after, edit<std::string>(c, build));
+  }
+  co_return changed;
+}
+
+/// Removes every version. A lock anywhere refuses the request before anything is removed.
+task<nothing> purge_collection(const request_context& c, collection_id id, const remove_request& q) {
+  if (q.bypass_governance)
+    WEIR_CO_CHECK(check_may_weaken_locks(c.who));
+  auto check = [state = c.newest(), id, now = c.now(), bypass = q.bypass_governance] {
+    return check_no_locks(*state, id, now, bypass);
+  };
+  WEIR_AWAIT_CHECK(c.run_blocking(pool_lane::read, check));
+  auto build = [&id, &q](const records::reader& r, const change_time& when, bool& found) {
+    auto t = purge_some(r, id, when, q.keep_contents, q.bypass_governance);
+    found = t && !t->empty();
+    return t;
+  };
+  for (bool found = true; found;) {
+    WEIR_AWAIT(found, edit<bool>(c, build));
+  }
+  co_return nothing{};
 }
 
 /// Whether a commit has pinned the root of `before`, and no collection of the owner has that root any more.
@@ -74,7 +114,7 @@ task<nothing> unpin_root(const request_context& c, const collection& before) {
 task<nothing> on_remove(const request_context& c, const remove_request& q) {
   WEIR_CO_TRY(const auto found, find_collection(c.who, *c.newest(), q.id));
   if (q.force)
-    WEIR_AWAIT_CHECK(remove_below(c, found.id, {}, q.keep_contents));
+    WEIR_AWAIT_CHECK(purge_collection(c, found.id, q));
   WEIR_AWAIT_CHECK(collection_service::of(c).edits.add(
       c.who, [&found](const records::reader& r) { return remove_collection(r, found.id); }));
   WEIR_AWAIT_CHECK(unpin_root(c, found));

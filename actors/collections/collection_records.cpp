@@ -1,8 +1,8 @@
 // Collections themselves and their names.
 #include "actors/accounts/limits.hpp"
 #include "actors/collections/entries.hpp"
+#include "actors/collections/policy_changes.hpp"
 #include "actors/content/upload.hpp"
-#include "storage/records/transaction_batch.hpp"
 
 namespace weir::collections {
 
@@ -73,6 +73,7 @@ result<transaction_builder> create_collection(const records::reader& state, cons
     return t;
   WEIR_CHECK(claim_name(state, made, allow_duplicate_name, t));
   WEIR_CHECK(accounts::check_new_collection(state, made.owner));
+  WEIR_CHECK(add_default_policy(state, made, t));
   t.create(made).say(event_kind::collection_created, made.id.value, made.owner, {fact("name", made.name)});
   return t;
 }
@@ -99,13 +100,17 @@ result<transaction_builder> remove_collection(const records::reader& state, cons
   if (before.value.entries != 0)
     return fail(errc::precondition, "The collection is not empty. Remove its entries first, or pass `force`.",
                 before.value.name);
+  WEIR_TRY(const auto old, totals_of(state, id));
+  if (old.versions != 0)
+    return fail(errc::precondition, "The collection still has old versions. Remove them first, or pass `force`.",
+                before.value.name);
+  WEIR_CHECK(remove_policy(state, id, t));
   WEIR_CHECK(release_name(state, before.value, t));
   t.remove(before).say(event_kind::collection_removed, id.value, before.value.owner, {fact("name", before.value.name)});
   return t;
 }
 
-result<transaction_builder> remove_some_of(const records::reader& state, const owner_id& owner) {
-  constexpr std::size_t step = 500;
+result<transaction_builder> remove_some_of(const records::reader& state, const owner_id& owner, unix_ms now) {
   collection_id id;
   auto take_first = [&](const stored<collection_name>& row) {
     id = row.value.id;
@@ -114,13 +119,8 @@ result<transaction_builder> remove_some_of(const records::reader& state, const o
   WEIR_CHECK(state.each<collection_name>(take_first, {records::encode_prefix(owner), {}}));
   if (id.value.empty())
     return transaction_builder{};
-  WEIR_TRY(const auto page, list(state, id, {{}, {}, {}, step}));
-  if (page.entries.empty())
-    return remove_collection(state, id);
-  records::transaction_batch batch{state};
-  for (const auto& entry : page.entries)
-    WEIR_CHECK(batch.add(remove_entry(batch, id, entry.path, true, {})));
-  return std::move(batch).take();
+  WEIR_TRY(auto t, purge_some(state, id, {no_epoch, now}, true, false));
+  return t.empty() ? remove_collection(state, id) : result<transaction_builder>{std::move(t)};
 }
 
 } // namespace weir::collections

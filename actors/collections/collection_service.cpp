@@ -1,6 +1,7 @@
 #include "actors/collections/collection_service.hpp"
 
 #include "actors/cluster/objects/data_replicas.hpp"
+#include "actors/collections/policy_changes.hpp"
 #include "actors/collections/tables.hpp"
 #include "actors/holdings/usage.hpp"
 #include "actors/ipfs/records/tables.hpp"
@@ -12,6 +13,7 @@ namespace {
 
 // The keys of the service's items.
 constexpr const char* expiry_key = "expiry";
+constexpr const char* default_key = "default-policy";
 constexpr std::string_view orphans_key = "orphans/"; ///< and a collection id, or nothing for all collections
 constexpr std::string_view link_key = "link/";       ///< and CONTENT/OWNER
 
@@ -42,16 +44,19 @@ result<transaction_builder> link_fetched(const records::reader& state, const dom
 } // namespace
 
 collection_service::collection_service(collection_parts given)
-    : service{{.events = {event_kind::collection_removed, event_kind::fetch_done, event_kind::fetch_failed,
-                          event_kind::fetch_removed},
+    : service{{.events = {event_kind::collection_changed, event_kind::collection_removed, event_kind::fetch_done,
+                          event_kind::fetch_failed, event_kind::fetch_removed},
                .parallel = 8}},
       parts{std::move(given)} {
   serve_collections(*this);
   serve_entries(*this);
   serve_objects(*this);
+  serve_versions(*this);
 }
 
 status collection_service::start(const records::reader& state) {
+  if (parts.versions.on || !parts.versions.keep.keeps_all())
+    mark(default_key);
   if (parts.multiparts) {
     mark(expiry_key);
     // A member that has not caught up with its cluster may lack a collection that exists.
@@ -62,7 +67,10 @@ status collection_service::start(const records::reader& state) {
 }
 
 void collection_service::on_event(const event& e) {
-  if (e.kind != event_kind::collection_removed) {
+  if (e.kind == event_kind::collection_changed) { // its lifecycle rules may abort uploads earlier
+    if (parts.multiparts && std::ranges::none_of(e.fields, [](const auto& field) { return field.first == "path"; }))
+      mark(expiry_key);
+  } else if (e.kind != event_kind::collection_removed) {
     if (const auto pending = newest()->find<pending_entry>({e.owner, content_id{e.subject}}); !pending || *pending)
       mark(link_key_of(e.owner, e.subject));
   } else if (parts.multiparts) {
@@ -71,12 +79,16 @@ void collection_service::on_event(const event& e) {
 }
 
 void collection_service::watch_upload(const multipart_upload& upload) {
-  mark_at(expiry_key, unix_ms{upload.touched.value + std::chrono::milliseconds{max_upload_idle}.count()});
+  mark_at(expiry_key, expiry_of_upload(*newest(), upload));
   if (parts.multiparts->is_orphaned(upload)) // the collection was removed while the upload was being written
     mark(std::string{orphans_key} + upload.collection.value);
 }
 
 task<nothing> collection_service::reconcile(const std::string& key) {
+  if (key == default_key)
+    return edits.add(local_operator, [given = parts.versions](const records::reader& state) {
+      return set_default_policy(state, given.on.value_or(true), given.keep);
+    });
   const auto name = key.substr(key.find('/') + 1);
   if (key.starts_with(link_key))
     return commit([this, id = content_id{name.substr(0, name.find('/'))},
@@ -104,7 +116,7 @@ task<nothing> collection_service::expire_uploads() {
 task<nothing> collection_service::remove_owned(const owner_id& owner) {
   for (bool removed = true; removed;)
     WEIR_AWAIT_CHECK(edits.add(local_operator, [&](const records::reader& state) {
-      auto t = remove_some_of(state, owner);
+      auto t = remove_some_of(state, owner, now());
       removed = t && !t->empty();
       return t;
     }));

@@ -1,5 +1,5 @@
 #pragma once
-// The service that owns collections, their entries and multipart uploads. It runs on every node.
+// The service that owns collections, their entries, versions and multipart uploads. It runs on every node.
 //
 // in:  the requests of requests.hpp, and finished objects from the object store; collection.removed, which discards
 //      its multipart uploads; the end of a fetch, whose content goes to the path that its request named
@@ -12,11 +12,12 @@
 
 namespace weir::collections {
 
-/// All three are null when this node's role takes no uploads.
+/// The first three are null when this node's role takes no uploads.
 struct collection_parts {
   object_store_actor objects;
   keeper_actor keeper;
   std::shared_ptr<multipart_store> multiparts;
+  version_options versions{};
 };
 
 class collection_service : public service {
@@ -51,13 +52,13 @@ task<T> edit(const request_context& c, Build build) {
   });
 }
 
-/// Removes the entries whose path starts with `prefix`, in transactions of 500.
-task<changed_entries> remove_below(const request_context& c, const collection_id& id, const std::string& prefix,
-                                   bool keep_contents);
+/// Deletes the entries that a file system could not hold beside `path`, in transactions of 500.
+task<nothing> displace_entries(const request_context& c, collection_id id, std::string path);
 
 // Each of these registers the handlers of one file.
 void serve_collections(service& s);
 void serve_entries(service& s);
 void serve_objects(service& s);
+void serve_versions(service& s);
 
 } // namespace weir::collections

@@ -1,51 +1,23 @@
 #include "actors/collections/entries.hpp"
 
-#include "actors/content/content.hpp"
+#include "actors/collections/version_changes.hpp"
 #include "actors/content/unverified.hpp"
 #include "messages/types/text.hpp"
-#include "storage/records/transaction_batch.hpp"
 
 #include <algorithm>
 
 namespace weir::collections {
-
-using records::fact;
 
 namespace {
 
 /// A search reads at most this many entries for one page.
 constexpr std::size_t max_searched = 20'000;
 
-result<std::size_t> count_entries_of(const records::reader& state, const content_id& id, std::size_t limit) {
-  std::size_t count = 0;
-  WEIR_CHECK(state.scan_raw(records::content_entries::id, {records::encode_prefix(id), {}},
-                            [&](std::string_view, std::string_view, revision) { return ++count < limit; }));
-  return count;
-}
-
 /// Has the form of a multipart upload's ETag, so that S3 clients do not take it for the MD5 of the bytes.
 std::string etag_from(const cid& id) {
   auto text = to_hex(id.digest());
   text.resize(32, '0');
   return text + "-1";
-}
-
-/// Adds `t`, which took the entry away, and then the removal of the content if that was its last entry.
-result<transaction_builder> with_content_removed(const records::reader& state, transaction_builder t,
-                                                 const collection_entry& gone, const change_time& when) {
-  records::transaction_batch batch{state};
-  batch.add(std::move(t));
-  WEIR_TRY(const auto left, count_entries_of(batch, gone.content, 1));
-  if (left == 0) {
-    content removed;
-    WEIR_CHECK(batch.add(weir::remove(batch, {{}, gone.content}, when.now, when.time, removed)));
-  } else { // so that a concurrent removal of the other entry conflicts with this one
-    WEIR_TRY(const auto shared, batch.get<content>(gone.content));
-    transaction_builder touch;
-    touch.update(shared, shared.value);
-    batch.add(std::move(touch));
-  }
-  return std::move(batch).take();
 }
 
 } // namespace
@@ -60,21 +32,19 @@ status check_path(std::string_view path) {
 }
 
 status check_headers(const std::vector<entry_header>& headers) {
-  std::size_t size = 0;
+  std::size_t size = 0, internal_size = 0;
   for (const auto& header : headers) {
-    size += header.name.size() + header.value.size();
+    (is_internal_header(header) ? internal_size : size) += header.name.size() + header.value.size();
     if (std::ranges::any_of(header.value, [](unsigned char c) { return (c < 0x20 && c != '\t') || c == 0x7f; }))
       return fail(errc::invalid_argument, "The metadata of an entry must not contain control characters.", header.name);
   }
   if (size > max_header_bytes)
     return fail(errc::too_large, "The metadata of the entry is too large.", std::to_string(size),
                 std::to_string(max_header_bytes) + " bytes");
+  if (internal_size > max_internal_header_bytes)
+    return fail(errc::too_large, "The tags and checksums of the entry are too large.", std::to_string(internal_size),
+                std::to_string(max_internal_header_bytes) + " bytes");
   return {};
-}
-
-std::string_view header_of(const std::vector<entry_header>& headers, std::string_view name) {
-  const auto found = std::ranges::find(headers, name, &entry_header::name);
-  return found == headers.end() ? std::string_view{} : found->value;
 }
 
 result<listing> list(const records::reader& state, const collection_id& id, const list_query& query) {
@@ -134,57 +104,38 @@ result<transaction_builder> put_entry(const records::reader& state, collection_e
                                       const entry_condition& condition, const change_time& when) {
   WEIR_CHECK(check_path(entry.path));
   WEIR_CHECK(check_headers(entry.headers));
-  WEIR_TRY(const auto parent, get_collection(state, entry.collection));
+  WEIR_TRY(auto change, path_change::begin(state, entry.collection, entry.path, when));
   WEIR_TRY(const auto target, state.find<content>(entry.content));
-  if (!target || target->value.state == content_state::removed || target->value.owner != parent.value.owner)
+  if (!target || target->value.state == content_state::removed || target->value.owner != change.parent().owner)
     return fail(errc::not_found, "The collection's owner has no such content.", entry.content.value);
   if (target->value.unverified)
     return unverified_content(entry.content);
   WEIR_CHECK(check_condition(state, entry.collection, entry.path, condition));
-  WEIR_TRY(const auto before, state.find<collection_entry>({entry.collection, entry.path}));
-  const bool same_content = before && before->value.content == entry.content;
+  const auto& before = change.current();
+  const bool same_content = before && before->content == entry.content;
   entry.cid = target->value.cid;
   entry.size = target->value.size;
-  entry.owns_content = entry.owns_content || (same_content && before->value.owns_content);
+  entry.owns_content = entry.owns_content || (same_content && before->owns_content);
   if (entry.etag.empty())
     entry.etag = etag_from(entry.cid);
 
-  transaction_builder t;
   if (target->rev <= state.at()) { // the content is not new in this transaction
-    WEIR_TRY(const auto links, count_entries_of(state, entry.content, max_entries_per_content));
-    if (links == max_entries_per_content && !same_content)
+    WEIR_TRY(const auto links, count_references(state, entry.content, max_entries_per_content));
+    if (links == max_entries_per_content && (!same_content || change.policy().versioning == versioning_state::on))
       return fail(errc::too_large, "The content is at too many paths. Upload it again for further ones.",
                   entry.content.value, std::to_string(max_entries_per_content));
-    t.update(*target, target->value); // so that a concurrent removal conflicts, and then sees this entry
+    change.transaction().update(*target, target->value); // so that a concurrent removal conflicts, and sees this entry
   }
-  auto counted = parent.value;
-  if (before)
-    uncount(counted, before->value);
-  ++counted.entries;
-  counted.size += entry.size;
-  t.update(parent, counted).put(entry, before ? &before->value : nullptr);
-  t.say(event_kind::entry_stored, entry.collection.value, counted.owner,
-        {fact("path", entry.path), fact("content", entry.content)});
-  if (before && before->value.owns_content && !same_content)
-    return with_content_removed(state, std::move(t), before->value, when);
-  return t;
+  WEIR_CHECK(change.put(entry));
+  return std::move(change).finish();
 }
 
 result<transaction_builder> remove_entry(const records::reader& state, const collection_id& id, const std::string& path,
                                          bool keep_content, const change_time& when) {
-  transaction_builder t;
-  WEIR_TRY(const auto parent, get_collection(state, id));
-  WEIR_TRY(const auto before, state.find<collection_entry>({id, path}));
-  if (!before)
-    return t;
-  auto counted = parent.value;
-  uncount(counted, before->value);
-  t.update(parent, counted).erase(before->value);
-  t.say(event_kind::entry_removed, id.value, counted.owner,
-        {fact("path", path), fact("content", before->value.content)});
-  if (before->value.owns_content && !keep_content)
-    return with_content_removed(state, std::move(t), before->value, when);
-  return t;
+  WEIR_TRY(auto change, path_change::begin(state, id, path, when));
+  if (change.current())
+    WEIR_CHECK(change.remove(keep_content));
+  return std::move(change).finish();
 }
 
 } // namespace weir::collections

@@ -17,7 +17,8 @@ inline constexpr std::size_t max_path = 1024;
 inline constexpr std::size_t max_name = 255;
 inline constexpr std::size_t max_description = 4096;
 inline constexpr std::size_t max_header_bytes = 8192; ///< of one entry, names and values together
-/// One transaction removes a content together with its entries, which limits their number.
+inline constexpr std::size_t max_internal_header_bytes = 524'288;
+/// One transaction removes a content together with its entries and old versions, which limits their number.
 inline constexpr std::size_t max_entries_per_content = 4096;
 
 /// A path is 1 to 1024 bytes of UTF-8 without NUL. errc::invalid_path, errc::too_large.
@@ -57,7 +58,7 @@ result<transaction_builder> create_collection(const records::reader& state, cons
 /// Changes the name, the description or the committed root. `change` is given the current record.
 result<transaction_builder> change_collection(const records::reader& state, const collection_id& id,
                                               const std::function<void(collection&)>& change);
-/// errc::precondition while it has entries.
+/// errc::precondition while it has entries or old versions.
 result<transaction_builder> remove_collection(const records::reader& state, const collection_id& id);
 
 status check_condition(const records::reader& state, const collection_id& id, const std::string& path,
@@ -70,15 +71,16 @@ struct change_time {
 };
 
 /// Puts a content of the collection's owner at a path, in place of what is there. The entry gets the content's CID and
-/// size, and an ETag if it has none.
+/// size, and an ETag if it has none. A collection with versions keeps the replaced entry.
 result<transaction_builder> put_entry(const records::reader& state, collection_entry& entry,
                                       const entry_condition& condition, const change_time& when);
 /// Succeeds when there is no such entry. With `keep_content` the content stays even if the entry owns it.
+/// A collection with versions keeps the entry, behind a delete marker.
 result<transaction_builder> remove_entry(const records::reader& state, const collection_id& id, const std::string& path,
                                          bool keep_content, const change_time& when);
 
-/// One step of deleting an account: removes up to 500 of the owner's entries or one collection, and no content.
+/// One step of deleting an account: removes up to 500 of the owner's versions or one collection, and no content.
 /// The transaction is empty when nothing is left.
-result<transaction_builder> remove_some_of(const records::reader& state, const owner_id& owner);
+result<transaction_builder> remove_some_of(const records::reader& state, const owner_id& owner, unix_ms now = {});
 
 } // namespace weir::collections

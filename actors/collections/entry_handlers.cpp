@@ -1,5 +1,6 @@
 // The requests that link, move, copy and remove entries.
 #include "actors/collections/collection_service.hpp"
+#include "actors/collections/version_changes.hpp"
 #include "storage/records/transaction_batch.hpp"
 
 #include <algorithm>
@@ -125,6 +126,7 @@ task<changed_entries> on_relocate(const request_context& c, const Request& q) {
                                        const change_time& when) -> result<transaction_builder> {
     auto moved = entry;
     moved.collection = into;
+    set_lock(moved.headers, {}); // it stays with the version that had it
     moved.path = to + entry.path.substr(from.size());
     records::transaction_batch batch{state};
     if (!moved.path.empty()) // the marker of an empty folder has no place at the top
@@ -142,15 +144,23 @@ task<collection_entry_view> on_copy_one(const request_context& c, const copy_one
   WEIR_TRY(const auto source, find_collection(c.who, *r, q.source_collection.empty() ? q.id : q.source_collection));
   auto build = [from = source.id, into = target.id, &q](const records::reader& state, const change_time& when,
                                                         collection_entry& copy) -> result<transaction_builder> {
-    WEIR_CHECK(check_condition(state, from, q.source, {false, q.source_etag}));
-    WEIR_TRY(const auto original, get_entry(state, from, q.source));
-    copy = original.value;
+    WEIR_TRY(const auto original, select_version(state, from, q.source, q.source_version));
+    if (!q.source_etag.empty() && q.source_etag != "*" && q.source_etag != original.entry.etag)
+      return fail(errc::precondition, "The entry has another ETag than the expected one.", q.source);
+    copy = original.entry;
     copy.collection = into;
     copy.path = q.path;
     copy.modified = when.time;
     if (q.replace_metadata) { // the checksums stay, because the bytes do
-      std::erase_if(copy.headers, [](const entry_header& h) { return !h.name.starts_with("x-amz-checksum-"); });
-      std::ranges::copy(q.headers(), std::back_inserter(copy.headers));
+      std::erase_if(copy.headers, [](const entry_header& h) {
+        return !h.name.starts_with("x-amz-checksum-") && !is_internal_header(h);
+      });
+      std::ranges::copy(q.headers(q.path), std::back_inserter(copy.headers));
+    }
+    set_lock(copy.headers, q.lock);
+    if (q.tags) {
+      WEIR_CHECK(check_tags(*q.tags, max_entry_tags));
+      set_tags(copy.headers, *q.tags);
     }
     return put_entry(state, copy, q.condition, when);
   };
@@ -162,7 +172,7 @@ task<changed_entries> on_remove_entries(const request_context& c, const remove_e
   if (std::ranges::count(std::array{!q.path.empty(), !q.content.value.empty(), q.all}, true) != 1)
     return fail(errc::invalid_argument, "Give exactly one of `path`, `content` and `all`.");
   if (q.content.value.empty())
-    return q.recursive || q.all ? remove_below(c, parent.id, as_folder(q.path), q.keep_contents)
+    return q.recursive || q.all ? change_folder(c, parent.id, as_folder(q.path), removal(q.keep_contents))
                                 : change_one(c, parent.id, q.path, removal(q.keep_contents));
   auto build = [id = parent.id, &q](const records::reader& r, const change_time& when,
                                     changed_entries& out) -> result<transaction_builder> {
@@ -176,16 +186,39 @@ task<changed_entries> on_remove_entries(const request_context& c, const remove_e
   return edit<changed_entries>(c, build);
 }
 
+/// An entry or a version that does not exist counts as removed.
+result<transaction_builder> remove_item(const records::reader& r, const collection_id& id, const caller& who,
+                                        const remove_many_request& q, const remove_many_request::item& item,
+                                        const change_time& when, removal_outcomes::item& out) {
+  WEIR_TRY(const auto found, find_version(r, id, item.path, item.version));
+  if (found && !found->delete_marker && !item.etag.empty() && item.etag != "*" && item.etag != found->entry.etag)
+    return fail(errc::precondition, "The entry has another ETag than the expected one.", item.path);
+  WEIR_TRY(auto change, path_change::begin(r, id, item.path, when));
+  if (!item.version.empty()) {
+    out.version = item.version;
+    out.delete_marker = found && found->delete_marker;
+    if (found)
+      WEIR_CHECK(change.erase(*found, false, q.bypass_governance && check_may_weaken_locks(who)));
+  } else if (change.current() || (q.always_mark && check_path(item.path))) {
+    WEIR_TRY(const auto marker, change.remove(false));
+    out.version = marker ? version_id_of(marker->entry) : std::string{};
+    out.delete_marker = marker.has_value();
+  }
+  return std::move(change).finish();
+}
+
 task<removal_outcomes> on_remove_many(const request_context& c, const remove_many_request& q) {
   WEIR_TRY(const auto parent, find_collection(c.who, *c.newest(), q.id));
-  auto build = [id = parent.id, &q](const records::reader& r, const change_time& when, removal_outcomes& out) {
+  auto build = [id = parent.id, &q, &who = c.who](const records::reader& r, const change_time& when,
+                                                  removal_outcomes& out) {
     out.items.clear();
     records::transaction_batch batch{r};
     for (const auto& item : q.entries) {
-      auto outcome = check_condition(batch, id, item.path, {false, item.etag});
-      if (outcome || outcome.error().code == errc::not_found)
-        outcome = batch.add(remove_entry(batch, id, item.path, false, when));
-      out.items.push_back({item.path, outcome.error().code, outcome.error().message});
+      auto& outcome = out.items.emplace_back(removal_outcomes::item{item.path});
+      if (const auto removed = batch.add(remove_item(batch, id, who, q, item, when, outcome)); !removed) {
+        outcome.code = removed.error().code;
+        outcome.message = removed.error().message;
+      }
     }
     return std::move(batch).take();
   };
@@ -193,11 +226,6 @@ task<removal_outcomes> on_remove_many(const request_context& c, const remove_man
 }
 
 } // namespace
-
-task<changed_entries> remove_below(const request_context& c, const collection_id& id, const std::string& prefix,
-                                   bool keep_contents) {
-  return change_folder(c, id, prefix, removal(keep_contents));
-}
 
 void serve_entries(service& s) {
   s.serve(on_link);

@@ -1,7 +1,9 @@
 #include "actors/collections/multipart_store.hpp"
 
 #include "actors/accounts/limits.hpp"
+#include "actors/catalog/content_versions.hpp"
 #include "actors/collections/entries.hpp"
+#include "actors/collections/expiry_rules.hpp"
 #include "messages/support/log.hpp"
 #include "storage/records/codec.hpp"
 #include "storage/support/crash_point.hpp"
@@ -69,6 +71,13 @@ result<std::vector<multipart_part>> parts_of(const records::record_store& local,
   return parts;
 }
 
+unix_ms expiry_of_upload(const records::reader& state, const multipart_upload& upload) {
+  const unix_ms idle{upload.touched.value + std::chrono::milliseconds{max_upload_idle}.count()};
+  const auto policy = policy_of(state, upload.collection);
+  const auto by_rule = policy ? upload_expiry(*policy, upload.path, upload.created) : std::nullopt;
+  return by_rule ? std::min(idle, by_rule->time) : idle;
+}
+
 void multipart_store::reserve(const multipart_upload& upload, const owner_id& owner) {
   reservations_.try_emplace(upload.id, records_, owner, content_id{}).first->second.restore_parts(upload.size);
 }
@@ -115,7 +124,10 @@ status multipart_store::release(const content_id& holder) {
 status multipart_store::add_part(const multipart_upload& upload, const multipart_part& part,
                                  accounts::reservation& room) {
   content_id replaced;
-  WEIR_TRY(const auto overwritten, records_->snapshot()->find<collection_entry>({upload.collection, upload.path}));
+  const auto state = records_->snapshot();
+  WEIR_TRY(const auto overwritten, state->find<collection_entry>({upload.collection, upload.path}));
+  WEIR_TRY(const auto policy, policy_of(*state, upload.collection));
+  const auto freed = overwritten && policy.versioning != versioning_state::on ? overwritten->value.size : 0;
   {
     const std::lock_guard guard{mutex_};
     WEIR_TRY(auto current, get_unlocked(upload));
@@ -126,7 +138,7 @@ status multipart_store::add_part(const multipart_upload& upload, const multipart
     }
     current.size += part.size;
     auto& reserved = reservations_.try_emplace(upload.id, records_, room.owner(), content_id{}).first->second;
-    WEIR_CHECK(reserved.resize_parts(current.size, overwritten ? overwritten->value.size : 0, room));
+    WEIR_CHECK(reserved.resize_parts(current.size, freed, room));
     if (!replaced.value.empty())
       WEIR_CHECK(ledger_->start_upload(replaced));
     current.touched = part.modified;
@@ -204,8 +216,9 @@ result<std::optional<unix_ms>> multipart_store::expire(unix_ms now) {
   constexpr std::size_t max_expired = 1000; // in one call
   std::vector<multipart_upload> expired;
   std::optional<unix_ms> next;
+  const auto state = records_->snapshot();
   WEIR_CHECK(each_row<multipart_upload>(*records_, multipart_uploads_table, {}, [&](multipart_upload upload) {
-    const unix_ms due{upload.touched.value + std::chrono::milliseconds{max_upload_idle}.count()};
+    const auto due = expiry_of_upload(*state, upload);
     if (due <= now && expired.size() < max_expired)
       expired.push_back(std::move(upload));
     else

@@ -28,6 +28,9 @@ status each_upload(const records::record_store& local, const collection_id& coll
 result<std::vector<multipart_part>> parts_of(const records::record_store& local, const std::string& upload,
                                              std::uint32_t after = 0, std::size_t limit = max_parts);
 
+/// When the upload has been idle for too long, or a lifecycle rule of its collection aborts it.
+unix_ms expiry_of_upload(const records::reader& state, const multipart_upload& upload);
+
 /// Changes the tables. Thread-safe; every function blocks on the disk.
 class multipart_store {
 public:

@@ -1,5 +1,6 @@
 #include "actors/collections/object_import.hpp"
 
+#include "actors/catalog/entry_attributes.hpp"
 #include "storage/ipld/dag_pb.hpp"
 #include "storage/ipld/links.hpp"
 #include "storage/unixfs/directory_builder.hpp"
@@ -87,6 +88,10 @@ result<cid> write_tree(const records::reader& state, const collection_id& id, bl
     if (!target.value.local)
       return fail(errc::precondition, "An entry is offloaded. Restore its content before you commit the collection.",
                   entry.path);
+    if (mode_of(entry.headers).symlink && entry.cid.codec() == codec::raw) {
+      WEIR_TRY(const auto link_target, ledger.blocks().get(entry.cid));
+      return tree.add_symlink(entry.path, as_text(link_target));
+    }
     WEIR_TRY(const auto size, link_size(target.value, ledger.blocks()));
     return tree.add(entry.path, {entry.cid, entry.size, size, target.value.blocks});
   };

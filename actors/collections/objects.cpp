@@ -2,6 +2,7 @@
 
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/collections/collection_service.hpp"
+#include "actors/collections/policy_changes.hpp"
 #include "actors/content/content.hpp"
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/holdings/usage.hpp"
@@ -33,6 +34,8 @@ result<new_object> prepare_object(const records::record_store& local, const coll
   WEIR_CHECK(check_headers(headers));
   const auto state = local.snapshot();
   WEIR_CHECK(check_condition(*state, into.id, path, condition));
+  WEIR_TRY(const auto policy, policy_of(*state, into.id));
+  WEIR_CHECK(check_lock_allowed(policy, headers));
   if (size > max_chunk)
     WEIR_CHECK(accounts::check_upload_size(*state, local, into.owner, size));
   new_object object{into.owner, {into.id, path}, condition};
@@ -66,10 +69,14 @@ task<commit_object_request::response> on_commit_object(const request_context& c,
     auto made = q.made;
     WEIR_TRY(const auto into, newest.find<collection>(entry.collection));
     made.encryption = into ? into->value.encryption : encryption_choice::inherit;
+    WEIR_TRY(const auto policy, policy_of(newest, entry.collection));
+    made.copies = copies_for(policy);
+    made.providers = policy.providers;
     WEIR_CHECK(check_choice_available(newest, c.env().archive.get(), made.encryption));
     WEIR_CHECK(batch.add(create_uncharged(batch, made))); // the queue charges the whole edit
     if (batch.mutations() == 0)                           // a try with an unknown outcome has committed it
       return transaction_builder{};
+    entry.headers = q.object.entry.headers; // without the version id and the lock of an earlier try
     WEIR_CHECK(batch.add(put_entry(batch, entry, q.object.condition, {q.made.created_at, q.made.created})));
     transaction_builder replication;
     WEIR_CHECK(cluster::replicate_content(c.env(), newest, made, replication));
@@ -88,7 +95,7 @@ task<multipart_view> on_begin_multipart(const request_context& c, const begin_mu
   WEIR_CO_TRY(const auto into, find_collection(c.who, *c.newest(), q.id));
   if (!owner.parts.multiparts)
     co_return not_in_this_role<content_actor>();
-  WEIR_CO_TRY(const auto object, prepare_object(c.env().records(), into, q.path, q.headers(), {}, 0));
+  WEIR_CO_TRY(const auto object, prepare_object(c.env().records(), into, q.path, q.headers(q.path), {}, 0));
   const auto now = c.now();
   const multipart_upload upload{
       into.id, q.path, std::to_string(now.value) + "-" + c.env().world.uuid(), now, now, 0, object.entry.headers};
@@ -127,6 +134,8 @@ result<complete_multipart> prepare_completion(const request_context& c, const co
 
 task<collection_entry_view> on_complete_multipart(const request_context& c, const complete_multipart_request& q) {
   WEIR_CO_TRY(auto join, prepare_completion(c, q));
+  if (q.displace)
+    WEIR_AWAIT_CHECK(displace_entries(c, join.upload.collection, q.path));
   WEIR_AWAIT(const auto writer,
              open_object_writer(c.owner().self(), collection_service::of(c).parts.objects, join.object.owner));
   WEIR_AWAIT(const auto entry, c.ask(service_timeout, writer->actor(), std::move(join)));

@@ -12,7 +12,7 @@ void describe(builder& f, lifecycle_rule& rule);
 
 namespace weir::collections {
 
-inline constexpr std::size_t max_lifecycle_rules = 1000;
+inline constexpr std::size_t max_lifecycle_rules = 1000, max_policy_size = 262'144;
 
 /// A member without a value changes nothing. The errors are errc::invalid_argument for a value, and errc::precondition
 /// for a conflict between versions and object lock.
@@ -21,12 +21,13 @@ struct policy_change {
   std::optional<std::uint32_t> keep_last, keep_hourly, keep_daily, keep_weekly, keep_monthly, keep_yearly;
   std::optional<std::uint64_t> keep_within_s;
   std::optional<std::uint32_t> copies;
-  std::optional<std::vector<address>> providers, exclude_providers;
-  bool object_lock = false;           ///< turns it on, together with versions unless `versions` is false
+  std::optional<std::vector<std::string>> providers, exclude_providers;
+  bool object_lock = false;              ///< turns it on, together with versions unless `versions` is false
   std::optional<lock_mode> default_lock; ///< replaces the default retention, with `lock_days` or `lock_years`
   std::uint32_t lock_days = 0, lock_years = 0;
   std::optional<std::vector<lifecycle_rule>> lifecycle;
   std::optional<std::vector<entry_tag>> tags;
+  bool suspend = false; ///< set only by the S3 API: `versions = false` suspends them even if they were never on
 
   void describe(schema::builder& f);
 };

@@ -1,5 +1,7 @@
 #include "actors/collections/requests.hpp"
 
+#include "actors/collections/version_reads.hpp"
+
 namespace weir::collections {
 
 namespace {
@@ -7,19 +9,45 @@ namespace {
 schema::map<std::string> metadata_of(const std::vector<entry_header>& headers) {
   schema::map<std::string> metadata;
   for (const auto& header : headers)
-    metadata.emplace_back(header.name, header.value);
+    if (!is_internal_header(header))
+      metadata.emplace_back(header.name, header.value);
   return metadata;
 }
 
 } // namespace
 
+result<collection_view> collection_view::of(const records::reader& state, collection record) {
+  collection_view view{std::move(record)};
+  WEIR_TRY(view.policy, policy_of(state, view.id));
+  WEIR_TRY(view.old, totals_of(state, view.id));
+  return view;
+}
+
 void collection_view::describe(schema::builder& f) {
   f.named("Collection");
   f.record<collection>(*this);
+  describe_policy(f, policy);
+  f("oldVersions", old.versions, "The number of old versions and delete markers.");
+  f("oldVersionsSize", old.size, "The sum of their sizes.");
 }
 
 collection_entry_view collection_entry_view::of(const collection_entry& entry) {
-  return {entry, "file", metadata_of(entry.headers)};
+  collection_entry_view view{entry, "file", metadata_of(entry.headers)};
+  view.mtime = header_of(entry.headers, "x-amz-meta-mtime");
+  view.file = mode_of(entry.headers);
+  view.version_id = version_id_of(entry);
+  view.latest = true;
+  view.lock = lock_of(entry.headers);
+  view.tags = tags_of(entry.headers);
+  return view;
+}
+
+collection_entry_view view_of(const found_version& version) {
+  auto view = collection_entry_view::of(version.entry);
+  view.latest = version.latest;
+  view.delete_marker = version.delete_marker;
+  view.replaced = version.replaced;
+  return view;
 }
 
 void collection_entry_view::describe(schema::builder& f) {
@@ -34,6 +62,20 @@ void collection_entry_view::describe(schema::builder& f) {
   f("ownsContent", owns_content, "Removing the entry removes the content, unless another entry has it.");
   f("metadata", metadata);
   f("verdict", verdict, "The verdict of the file's content.").omit_empty();
+  f("offloaded", offloaded, "Only providers have the file.");
+  f("files", files, "The number of files below a folder, in a listing with `totals`.");
+  f("mtime", mtime, "The file's own modification time, in seconds since 1970.").omit_empty();
+  f("mode", file.permissions, "The file's permission bits.").omit_empty();
+  f("symlink", file.symlink, "The bytes are the target of a symbolic link.");
+  f("version", version_id, "The id of this version. It is `null` for one that was written without versions.")
+      .omit_empty();
+  f("latest", latest, "This is the newest version of its path.");
+  f("deleteMarker", delete_marker, "This version records a deletion, and has no content.");
+  f("replaced", replaced, "When a newer version took its place; 0 for the newest.");
+  f("lockMode", lock.mode);
+  f("lockedUntil", lock.until);
+  f("legalHold", lock.legal_hold);
+  f("tags", tags);
 }
 
 multipart_view multipart_view::of(const multipart_upload& upload) {
@@ -54,6 +96,7 @@ void create_request::describe(schema::builder& f) {
   f("description", description, "What the collection is for.");
   f("allowDuplicateName", allow_duplicate_name, "Create it even if the name is taken. Only its id will find it.");
   f("encryption", encryption, "Whether providers get its files encrypted. The default is the node's setting.");
+  policy.describe(f);
 }
 
 void change_request::describe(schema::builder& f) {
@@ -61,17 +104,30 @@ void change_request::describe(schema::builder& f) {
   f("name", name, "The new name.");
   f("description", description, "The new description.");
   f("encryption", encryption, "Whether providers get the files encrypted that are uploaded from now on.");
+  policy.describe(f);
 }
 
 void remove_request::describe(schema::builder& f) {
   collection_request::describe(f);
-  f("force", force, "Remove its entries first, and the contents that were uploaded into it.").in_query();
+  f("force", force, "Remove its entries and old versions first, and the contents that were uploaded into it.")
+      .in_query();
   f("keepContents", keep_contents, "Remove no content.").in_query();
+  f("bypassGovernance", bypass_governance, "Also remove versions that are locked in governance mode.").in_query();
 }
 
 void entry_request::describe(schema::builder& f) {
   collection_request::describe(f);
   f("path", path, "The path in the collection.").required();
+}
+
+void describe_as_of(schema::builder& f, std::optional<unix_ms>& as_of) {
+  f("asOf", as_of, "Read the collection as it was at this time.").in(schema::unit::time_ms);
+}
+
+void version_selector::describe(schema::builder& f) {
+  entry_request::describe(f);
+  f("version", version, "The id of a version. The default is the current one.");
+  describe_as_of(f, as_of);
 }
 
 void link_request::describe(schema::builder& f) {
@@ -103,12 +159,15 @@ void relocate_request::describe(schema::builder& f) {
 void object_metadata::describe(schema::builder& f) {
   f("contentType", content_type, "The media type that S3 clients get.");
   f("mtime", mtime, "The file's modification time in seconds since 1970, kept as `x-amz-meta-mtime`.");
+  f("mode", file.permissions, "The file's permission bits, kept in `x-amz-meta-mode`.").range(0, 07777);
+  f("symlink", file.symlink, "The bytes are the target of a symbolic link.");
 }
 
-std::vector<entry_header> object_metadata::headers() const {
+std::vector<entry_header> object_metadata::headers(std::string_view path) const {
   std::vector<entry_header> all{{"content-type", content_type}, {"x-amz-meta-mtime", mtime}};
   std::erase_if(all, [](const entry_header& header) { return header.value.empty(); });
   all.insert(all.end(), other_headers.begin(), other_headers.end());
+  set_mode(all, file, path.ends_with('/'));
   return all;
 }
 
@@ -119,8 +178,9 @@ void copy_one_request::describe(schema::builder& f) {
   f("sourceEtag", source_etag, "Copy only if the source has this ETag.");
   f("ifEtag", condition.etag, "Copy only if the entry at `path` has this ETag, or with `*` any.");
   f("ifAbsent", condition.absent, "Copy only if there is no entry at `path`.");
-  f("replaceMetadata", replace_metadata, "Give the copy `contentType` and `mtime` instead of the source's metadata.");
+  f("replaceMetadata", replace_metadata, "Give the copy the metadata of this request instead of the source's.");
   object_metadata::describe(f);
+  f("sourceVersion", source_version, "The version of `source` to copy. The default is the current one.");
 }
 
 void remove_entries_request::describe(schema::builder& f) {
@@ -136,16 +196,20 @@ void removal_outcomes::item::describe(schema::builder& f) {
   f("path", path);
   f("code", code, "Why the entry stays. It is `none` if the entry is gone.");
   f("message", message).omit_empty();
+  f("version", version, "The version that was removed, or the delete marker that was added.").omit_empty();
+  f("deleteMarker", delete_marker, "`version` is a delete marker.");
 }
 
 void remove_many_request::item::describe(schema::builder& f) {
   f("path", path, "The path in the collection.");
   f("etag", etag, "Remove the entry only if it has this ETag.");
+  f("version", version, "Remove this version for good.");
 }
 
 void remove_many_request::describe(schema::builder& f) {
   collection_request::describe(f);
   f("entries", entries, "The entries to remove.").required().at_most(max_listed_entries);
+  f("bypassGovernance", bypass_governance, "Also remove versions that are locked in governance mode.");
 }
 
 void begin_multipart_request::describe(schema::builder& f) {
@@ -163,6 +227,7 @@ void complete_multipart_request::describe(schema::builder& f) {
   multipart_request::describe(f);
   f("parts", parts, "The file consists of the parts from 1 to this number.").required().range(1, max_parts);
   f("overwrite", overwrite, "Replace an entry at the path.");
+  f("displace", displace, "Delete a file where the path needs a folder, and a folder of the path's own name.");
 }
 
 } // namespace weir::collections

@@ -37,6 +37,9 @@ struct collection_entry_view : collection_entry {
   void describe(schema::builder& f);
 };
 
+struct found_version;
+collection_entry_view view_of(const found_version& version);
+
 struct changed_entries {
   std::uint64_t entries = 0;
   void describe(schema::builder& f) { f("entries", entries, "The number of entries that were changed."); }
@@ -94,6 +97,15 @@ struct entry_request : collection_request {
   std::string path;
   void describe(schema::builder& f);
 };
+
+/// Names the current file at a path, or an older version of it.
+struct version_selector : entry_request {
+  std::string version{};
+  std::optional<unix_ms> as_of{};
+  void describe(schema::builder& f);
+};
+/// Adds the field `asOf`.
+void describe_as_of(schema::builder& f, std::optional<unix_ms>& as_of);
 
 struct link_request : entry_request {
   using response = collection_entry_view;

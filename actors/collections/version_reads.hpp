@@ -50,11 +50,15 @@ result<version_listing> list_versions(const records::reader& state, const collec
 result<version_listing> list_as_of(const records::reader& state, const collection_id& id, const list_query& query,
                                    unix_ms time);
 
+/// `list_as_of`, or without a time the current files.
+result<version_listing> list_files(const records::reader& state, const collection_id& id, const list_query& query,
+                                   std::optional<unix_ms> as_of);
+
 /// Steps through the paths that have an entry or an old version, in the order of their bytes.
 class path_cursor {
 public:
-  /// `state` outlives the cursor.
-  path_cursor(const records::reader& state, const collection_id& id, std::string prefix);
+  /// `state` outlives the cursor. With `old_only` it skips the paths that have no old version.
+  path_cursor(const records::reader& state, const collection_id& id, std::string prefix, bool old_only = false);
   /// The first path with the prefix that is greater than `after`; empty at the end. `after` must not decrease.
   result<std::string> next(const std::string& after);
 

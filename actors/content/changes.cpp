@@ -147,7 +147,7 @@ result<transaction_builder> remove(const records::reader& state, const remove_co
       t.update(*b, drained);
     }
   }
-  WEIR_CHECK(collections::remove_entries_of(state, out.id, t));
+  WEIR_CHECK(collections::remove_entries_of(state, out.id, time, t));
   reach(out, content_state::removed, now, time);
   out.local = false;
   out.problem = {};

@@ -5,6 +5,7 @@
 #include "actors/holdings/unpinned_usage.hpp"
 #include "messages/types/accounts.hpp"
 #include "storage/records/content_order.hpp"
+#include "storage/records/version_tables.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -169,7 +170,8 @@ status check_upload_size(const records::reader& state, const records::record_sto
 status charge(const records::reader& state, const records::record_store& local, transaction_builder& t) {
   // Removals and commits can make the pin of an earlier commit count for more, and are not refused for that.
   const bool adds = std::ranges::any_of(t.look().mutations, [](const mutation& m) {
-    return m.fresh || (m.value && m.table == table_id::collection_entries);
+    return m.fresh
+           || (m.value && (m.table == table_id::collection_entries || m.table == records::table_of<entry_version>::id));
   });
   if (!adds)
     return {};

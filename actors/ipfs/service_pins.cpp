@@ -12,12 +12,13 @@ namespace weir {
 
 namespace {
 
-/// Removes the content and the record. A content that is gone, or that FFS keeps, is left alone.
+/// Removes the content and the record. A content that is gone, locked or kept by FFS is left alone.
 result<transaction_builder> remove_replaced_content(const records::reader& state,
                                                     const stored<replaced_content>& replaced, epoch now, unix_ms time) {
   content removed;
   auto t = remove(state, remove_content{replaced.value.owner, replaced.value.content}, now, time, removed);
-  if (!t && t.error().code != errc::not_found && t.error().code != errc::precondition)
+  if (!t && t.error().code != errc::not_found && t.error().code != errc::precondition
+      && t.error().code != errc::forbidden)
     return t;
   if (!t)
     t = transaction_builder{};

@@ -1,5 +1,5 @@
 // The kind folder: copies the new and changed files of a folder into a collection, one at a time.
-#include "actors/collections/entries.hpp"
+#include "actors/collections/version_changes.hpp"
 #include "actors/content/verdict.hpp"
 #include "actors/queue/folder_watcher.hpp"
 #include "actors/queue/job_run.hpp"
@@ -76,6 +76,7 @@ private:
       return false;
     entry_ = {into_, path_.lexically_relative(run_.job.settings.source).string()};
     entry_.headers = {{std::string{modified_header}, modification_time(facts_)}};
+    collections::set_mode(entry_.headers, {facts_.st_mode & ALLPERMS});
     WEIR_CHECK(collections::check_path(entry_.path));
     const auto known = collections::get_entry(*run_.d.look(), into_, entry_.path);
     if (known && known->value.size == static_cast<std::uint64_t>(facts_.st_size)
@@ -126,7 +127,18 @@ private:
     return run_.ask<nothing>(writer_, go_on, chunk{std::make_shared<const bytes>(std::move(data))});
   }
 
+  /// First deletes what a file that became a folder, or a folder that became a file, has left in the collection.
   status finish_file() {
+    WEIR_TRY(const auto in_the_way, collections::paths_in_the_way(*run_.d.look(), into_, entry_.path, 1));
+    if (!in_the_way.empty()) {
+      auto displace = [me = shared_from_this()](const records::reader& newest) {
+        const auto& d = me->run_.d;
+        return collections::remove_entries_in_the_way(newest, me->into_, me->entry_.path,
+                                                      {d.clock->now(), d.world.wall()});
+      };
+      run_.commit(displace, [me = shared_from_this()] { return me->finish_file(); });
+      return {};
+    }
     entry_.etag = to_hex(md5_->current());
     auto count = [me = shared_from_this()](const result<collection_entry>& entry) -> status {
       if (!entry)

@@ -1,4 +1,5 @@
 // The kind pin: keeps what an IPNS name or a DNSLink points to as a content.
+#include "actors/catalog/content_versions.hpp"
 #include "actors/content/content.hpp"
 #include "actors/ipfs/fetches.hpp"
 #include "actors/ipfs/pins/requests.hpp"
@@ -19,6 +20,8 @@ result<transaction_builder> prune_versions(const records::reader& state, const j
     return !found || found->value.state == content_state::removed;
   });
   for (; job.versions.size() > std::max(job.settings.keep, 1U); job.versions.erase(job.versions.begin())) {
+    if (!collections::check_no_locks(batch, job.versions.front(), run.d.world.wall()))
+      break; // a later run removes it, when its lock in a collection has ended
     content removed;
     WEIR_CHECK(batch.add(
         weir::remove(batch, {job.owner, job.versions.front()}, run.d.clock->now(), run.d.world.wall(), removed)));

@@ -1,4 +1,5 @@
 // Creates and changes users, and marks them for deletion.
+#include "actors/catalog/content_versions.hpp"
 #include "actors/credentials/api_keys.hpp"
 #include "actors/credentials/credential_service.hpp"
 #include "actors/users/account_service.hpp"
@@ -84,6 +85,7 @@ task<deletion_started> mark_for_deletion(const request_context& c, const delete_
   auto build = [&](const records::reader& newest) -> result<transaction_builder> {
     WEIR_TRY(const auto before, find_to_change(c.who, newest, q.name));
     transaction_builder t;
+    WEIR_CHECK(collections::check_no_locks(newest, before.value.name, c.now()));
     WEIR_CHECK(begin_deletion(newest, before, t));
     WEIR_CHECK(unbind_all_of(newest, before.value.name, t));
     return t;

@@ -3,6 +3,7 @@
 // `collection_entry`.
 #include "messages/types/collections.hpp"
 #include "messages/types/records.hpp"
+#include "messages/types/retention_rule.hpp"
 
 namespace weir {
 
@@ -16,27 +17,6 @@ enum class lock_mode : std::uint8_t {
   none,
   governance, ///< an admin credential can bypass it
   compliance, ///< no caller can shorten it
-};
-
-/// Which old versions stay. A version stays while any member selects it, and the empty rule keeps all of them.
-struct retention_rule {
-  std::uint32_t last = 0; ///< the newest versions of each path, including the current one
-  /// The versions that were current at the end of each of so many past hours, days and so on, in UTC.
-  std::uint32_t hourly = 0, daily = 0, weekly = 0, monthly = 0, yearly = 0;
-  std::uint64_t within_s = 0; ///< every version, for so many seconds after it was replaced
-
-  bool keeps_all() const { return *this == retention_rule{}; }
-  friend bool operator==(const retention_rule&, const retention_rule&) = default;
-  template <class Self, class V>
-  static void fields(Self& s, V& v) {
-    v("last", s.last);
-    v("hourly", s.hourly);
-    v("daily", s.daily);
-    v("weekly", s.weekly);
-    v("monthly", s.monthly);
-    v("yearly", s.yearly);
-    v("withinS", s.within_s);
-  }
 };
 
 /// A name and a value. Unlike those of headers, the names keep their case.
@@ -75,9 +55,10 @@ struct lifecycle_rule {
   }
 };
 
-/// A collection without this record has the defaults. The record with an empty id has the node's default for
-/// `versioning` and `keep`, which new collections copy.
+/// A collection without this record has the defaults. The record with the id `node_default` has the
+/// `versioning` and `keep` that new collections copy.
 struct collection_policy {
+  static inline const collection_id node_default{"default"};
   static constexpr std::uint32_t version = 1;
   collection_id collection;
   versioning_state versioning = versioning_state::off;

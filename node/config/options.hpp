@@ -7,6 +7,7 @@
 #include "messages/types/encryption.hpp"
 #include "messages/types/ids.hpp"
 #include "messages/types/result.hpp"
+#include "messages/types/retention_rule.hpp"
 #include "messages/types/token_amount.hpp"
 #include "node/config/hot_layers.hpp"
 #include "node/config/schedulers.hpp"
@@ -85,6 +86,7 @@ struct node_options {
   bool private_origins = false;              ///< users' fetches may dial private addresses
 
   cluster::cluster_settings cluster;
+  version_options versions;
 
   std::string gateway_url;                 ///< of the gateway, as clients reach it
   std::string auth_url;                    ///< of the server that checks users' tokens; empty: this node does

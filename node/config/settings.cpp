@@ -11,6 +11,7 @@
 #include "node/config/singularity.hpp"
 #include "node/config/swarm_settings.hpp"
 #include "node/config/values.hpp"
+#include "node/config/version_settings.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
 #include <array>
@@ -249,6 +250,25 @@ constexpr auto all_settings = std::to_array<setting>({
      [](node_options& o, text t) { return into_switch(o.private_providers, t); }},
     {"journal", "DURATION", "how long events and past revisions are kept; 0d keeps all", "0d",
      [](node_options& o, text t) { return into(o.journal_epochs, parse_duration(t)); }},
+    {"no-versions", "", "new collections keep no versions; the node keeps this setting", "the stored setting",
+     [](node_options& o, text t) { return into_switch_pair(o.versions.on, t, false); }},
+    {"versions", "", "new collections keep versions, by the --keep options below; the node keeps this setting",
+     "the stored setting, which is off at first",
+     [](node_options& o, text t) { return into_switch_pair(o.versions.on, t, true); }},
+    {"keep-last", "N", "new collections keep the newest N versions of each path", "",
+     [](node_options& o, text t) { return into_keep_count(o.versions.keep.last, t); }},
+    {"keep-hourly", "N", "new collections keep the state at the end of the last N hours", "",
+     [](node_options& o, text t) { return into_keep_count(o.versions.keep.hourly, t); }},
+    {"keep-daily", "N", "new collections keep the state at the end of the last N days", "",
+     [](node_options& o, text t) { return into_keep_count(o.versions.keep.daily, t); }},
+    {"keep-weekly", "N", "new collections keep the state at the end of the last N weeks", "",
+     [](node_options& o, text t) { return into_keep_count(o.versions.keep.weekly, t); }},
+    {"keep-monthly", "N", "new collections keep the state at the end of the last N months", "",
+     [](node_options& o, text t) { return into_keep_count(o.versions.keep.monthly, t); }},
+    {"keep-yearly", "N", "new collections keep the state at the end of the last N years", "",
+     [](node_options& o, text t) { return into_keep_count(o.versions.keep.yearly, t); }},
+    {"keep-within", "DURATION", "new collections keep every version for this long after it was replaced", "",
+     [](node_options& o, text t) { return into_keep_within(o.versions.keep.within_s, t); }},
     {"no-catalog", "", "stop storing the catalog; the node keeps this setting", "the stored setting",
      [](node_options& o, text t) { return into_switch_pair(o.archive.catalog, t, false); }},
     {"catalog", "", "store the node's records, encrypted, in deals for `weir recover`; the node keeps this setting",
@@ -303,6 +323,7 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
   out.merge(swarm_settings_in_force(o));
   out.merge(cluster_settings_in_force(o.cluster));
   out.merge(routing_settings_in_force(o));
+  out.merge(version_settings_in_force(o));
   out.merge(singularity_settings_in_force(o));
   out.merge(std::map<std::string, std::string>{
       {"data", o.data},

@@ -118,7 +118,7 @@ status runtime::impl::bind() {
 }
 
 status runtime::impl::grow() {
-  world = {wall_clock, make_uuid, fill_random};
+  world = {options.devnet ? devnet_clock() : wall_clock, make_uuid, fill_random};
   auto rules = tree_settings(options, folder.network());
   config_limits = rules.ffs.limits;
   if (member) {

@@ -2,6 +2,7 @@
 #include "storage/records/layout.hpp"
 #include "storage/records/readers.hpp"
 #include "storage/records/store_impl.hpp"
+#include "storage/records/version_tables.hpp"
 
 namespace weir::records {
 
@@ -22,6 +23,10 @@ status check_record(table_id table, std::string_view key, std::string_view value
   if (table == table_of<R>::id)                                                                                        \
     return check_as<R>(key, value);
   WEIR_EACH_RECORD(WEIR_CHECK_AS_)
+  WEIR_CHECK_AS_(collection_policy)
+  WEIR_CHECK_AS_(collection_document)
+  WEIR_CHECK_AS_(entry_version)
+  WEIR_CHECK_AS_(version_totals)
 #undef WEIR_CHECK_AS_
   return {}; // an index has no values
 }

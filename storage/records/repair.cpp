@@ -1,4 +1,5 @@
 #include "storage/records/repair.hpp"
+#include "storage/records/version_tables.hpp"
 
 #include "messages/types/times.hpp"
 #include "storage/records/content_order.hpp"
@@ -112,7 +113,7 @@ result<revision> repair_journal_files(const std::filesystem::path& folder,
 result<std::map<table_id, std::set<std::string>>> expected_indexes(const reader& state) {
   std::map<table_id, std::set<std::string>> expected;
   for (auto table : {piece_contents::id, piece_deals::id, bucket_contents::id, cid_contents::id, content_order::id,
-                     ffs_cid_jobs::id, ffs_open_jobs::id, ffs_due::id, content_entries::id})
+                     ffs_cid_jobs::id, ffs_open_jobs::id, ffs_due::id, content_entries::id, content_versions::id})
     expected.try_emplace(table);
   auto collect = [&](const auto& record) {
     for (auto& [table, key] : index_of(record.value))
@@ -120,6 +121,7 @@ result<std::map<table_id, std::set<std::string>>> expected_indexes(const reader&
   };
 #define WEIR_COLLECT_INDEX(R) WEIR_CHECK(state.each<R>(collect));
   WEIR_EACH_RECORD(WEIR_COLLECT_INDEX)
+  WEIR_COLLECT_INDEX(entry_version)
 #undef WEIR_COLLECT_INDEX
   return expected;
 }

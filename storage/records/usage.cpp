@@ -3,6 +3,7 @@
 #include "messages/types/replicas.hpp"
 #include "storage/hash/digest.hpp"
 #include "storage/records/usage_rows.hpp"
+#include "storage/records/version_tables.hpp"
 
 #include <algorithm>
 
@@ -108,6 +109,10 @@ private:
   };
 
   status change(const mutation& m, const record_bytes& before) {
+    if (m.table == table_of<entry_version>::id) {
+      WEIR_CHECK(count_version(decoded<entry_version>(before), -1));
+      return count_version(decoded<entry_version>(m.value), 1);
+    }
     switch (m.table) {
     case table_id::contents:
       return change_simple<content>(before, m.value);
@@ -194,23 +199,42 @@ private:
     return {};
   }
 
-  status count_entry(const std::optional<collection_entry>& entry, int sign) {
-    if (!entry)
-      return {};
-    if (!collections_.contains(entry->collection)) {
-      WEIR_TRY(auto found, state_.find<collection>(entry->collection));
+  /// Counts the path and the headers. Returns the entry's collection, or null if there is none.
+  result<const collection*> count_metadata(const collection_entry& entry, int sign) {
+    if (!collections_.contains(entry.collection)) {
+      WEIR_TRY(auto found, state_.find<collection>(entry.collection));
       if (!found)
-        return {};
-      collections_.emplace(entry->collection, std::move(found->value));
+        return static_cast<const collection*>(nullptr);
+      collections_.emplace(entry.collection, std::move(found->value));
     }
-    const auto& parent = collections_.at(entry->collection);
-    auto metadata = entry->path.size();
-    for (const auto& header : entry->headers)
+    const auto& parent = collections_.at(entry.collection);
+    auto metadata = entry.path.size();
+    for (const auto& header : entry.headers)
       metadata += header.name.size() + header.value.size();
     WEIR_TRY(auto* usage, account(parent.owner));
     adjust(usage->bytes, sign, metadata - std::min(metadata, free_entry_bytes));
-    if (parent.cid.empty())
+    return &parent;
+  }
+
+  /// An old version or a delete marker counts as an entry. Its content counts by itself.
+  status count_version(const std::optional<entry_version>& old, int sign) {
+    if (!old)
       return {};
+    WEIR_TRY(const auto* parent, count_metadata(old->entry, sign));
+    if (parent == nullptr)
+      return {};
+    WEIR_TRY(auto* usage, account(parent->owner));
+    adjust(usage->entries, sign);
+    return {};
+  }
+
+  status count_entry(const std::optional<collection_entry>& entry, int sign) {
+    if (!entry)
+      return {};
+    WEIR_TRY(const auto* found, count_metadata(*entry, sign));
+    if (found == nullptr || found->cid.empty())
+      return {};
+    const auto& parent = *found;
     if (counting_)
       return entry->modified <= parent.committed ? add_to_cover(parent, &cover::size, entry->size) : status{};
     auto& balance = balances_[{entry->collection, entry->cid}];
@@ -319,7 +343,8 @@ pin_claim pin_claim::of(const owner_id& owner, const cid& root, std::uint64_t by
 bool counts_for_usage(table_id table) {
   using enum table_id;
   return table == contents || table == ffs_cids || table == replicated_objects || table == pin_claims
-         || table == buckets || table == collections || table == collection_entries || table == fetches;
+         || table == buckets || table == collections || table == collection_entries || table == fetches
+         || table == table_of<entry_version>::id;
 }
 
 result<derived_usage> derive_usage(const reader& state, std::span<const mutation> mutations) {

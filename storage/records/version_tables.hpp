@@ -15,7 +15,8 @@ inline constexpr table_id version_totals{154};
 } // namespace version_table
 
 template <>
-inline constexpr std::uint64_t enum_size<versioning_state> = static_cast<std::uint64_t>(versioning_state::suspended) + 1;
+inline constexpr std::uint64_t enum_size<versioning_state> = static_cast<std::uint64_t>(versioning_state::suspended)
+                                                             + 1;
 template <>
 inline constexpr std::uint64_t enum_size<lock_mode> = static_cast<std::uint64_t>(lock_mode::compliance) + 1;
 

@@ -82,6 +82,7 @@ inline constexpr std::string_view crash_names[] = {
     "collection.edited",      // a group of changes is committed, and no caller has its answer
     "collection.pinned",      // the new root of a collection is pinned, and not in its record
     "collection.before_link", // a fetch has ended, and its content is not in the collection
+    "versions.pruned",        // a part of the versions that are due is removed
     "object.before_commit",   // the blocks of an object are durable, without a content or an entry
     "multipart.begun",        // a multipart upload is durable, and the caller does not have its id
     "multipart.part_added",   // a part is durable, and the blocks of the part that it replaces are still held

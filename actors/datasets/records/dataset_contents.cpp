@@ -1,5 +1,6 @@
 #include "actors/datasets/records/dataset_contents.hpp"
 
+#include "actors/catalog/content_versions.hpp"
 #include "actors/catalog/piece_records.hpp"
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/datasets/records/replications.hpp"
@@ -101,6 +102,7 @@ status drop_content(const records::reader& state, const content_id& id, epoch no
   WEIR_TRY(const auto before, state.find<content>(id));
   if (!before || before->value.state == content_state::removed)
     return {};
+  WEIR_CHECK(collections::check_no_locks(state, id, time));
   auto after = before->value;
   reach(after, content_state::removed, now, time);
   after.local = after.terms.open = false;

@@ -3,6 +3,7 @@
 #include "actors/datasets/records/replication_tables.hpp"
 #include "actors/recovery/format/catalog_hooks.hpp"
 #include "messages/types/queue.hpp"
+#include "storage/records/version_tables.hpp"
 
 #include <algorithm>
 
@@ -78,6 +79,9 @@ public:
 
   result<bool> counts(const mutation& m) {
     using enum table_id;
+    if (m.table == records::table_of<entry_version>::id || m.table == records::table_of<collection_policy>::id
+        || m.table == records::table_of<collection_document>::id)
+      return differs(m, [](const std::string& value) { return result<std::string>{value}; });
     switch (m.table) {
     case wallets:
     case users:

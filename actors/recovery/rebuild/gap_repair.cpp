@@ -1,5 +1,6 @@
 // A part has the final values of the rows that changed in its time. Without an earlier part, a row can lack its index
 // entries and the records that it refers to.
+#include "actors/catalog/content_versions.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
 #include "storage/records/content_order.hpp"
 
@@ -42,12 +43,13 @@ status index_again(batch_writer& writer) {
 status rebuild_indexes(batch_writer& writer) {
   using enum table_id;
   for (const auto table : {piece_contents, piece_deals, bucket_contents, cid_contents, content_order, content_entries,
-                           ffs_cid_jobs, ffs_open_jobs, ffs_due})
+                           ffs_cid_jobs, ffs_open_jobs, ffs_due, records::content_versions::id})
     WEIR_CHECK(clear_index_table(writer, table));
   WEIR_CHECK(index_again<content>(writer));
   WEIR_CHECK(index_again<placement>(writer));
   WEIR_CHECK(index_again<deal>(writer));
   WEIR_CHECK(index_again<collection_entry>(writer));
+  WEIR_CHECK(index_again<entry_version>(writer));
   WEIR_CHECK(index_again<ffs::job>(writer));
   return index_again<ffs::cid_entry>(writer);
 }
@@ -59,6 +61,42 @@ result<bool> is_dangling_entry(const records::reader& state, const collection_en
   return lacks_record<collection>(state, entry.collection);
 }
 
+result<bool> is_dangling_version(const records::reader& state, const entry_version& old) {
+  return old.delete_marker ? lacks_record<collection>(state, old.entry.collection)
+                           : is_dangling_entry(state, old.entry);
+}
+
+/// Counts the old versions again. A path without an entry gets the delete marker that it lacks.
+status repair_versions(batch_writer& writer, const records::reader& state, const collection_id& id) {
+  WEIR_TRY(const auto before, collections::totals_of(state, id));
+  version_totals totals{id, before.last_sequence};
+  std::vector<std::pair<std::string, unix_ms>> unmarked;
+  std::string path;
+  const auto count = [&](const records::stored<entry_version>& old) {
+    const auto& version = old.value;
+    ++totals.versions;
+    totals.size += version.entry.size;
+    totals.last_sequence = std::max(totals.last_sequence, version.sequence);
+    const bool is_newest = std::exchange(path, version.entry.path) != version.entry.path;
+    if (is_newest && !version.delete_marker && lacks_record<collection_entry>(state, {id, path}).value_or(false))
+      unmarked.emplace_back(path, version.replaced);
+  };
+  WEIR_CHECK(state.each<entry_version>(count, {records::encode_prefix(id), {}}));
+  if (totals.last_sequence == 0)
+    return {};
+  writer.batch().put(totals);
+  for (const auto& [deleted, time] : unmarked) {
+    collections::version_writer{totals, writer.batch()}.add_marker(deleted, time, true);
+    WEIR_CHECK(writer.commit());
+  }
+  WEIR_TRY(auto policy, collections::policy_of(state, id));
+  if (policy.versioning == versioning_state::off) { // its record was in a missing part
+    policy.versioning = versioning_state::on;
+    writer.batch().put(policy);
+  }
+  return {};
+}
+
 /// Counts the entries again, and restores the row that finds the collection by its name.
 status repair_collection(batch_writer& writer, const records::reader& state, collection repaired) {
   repaired.entries = repaired.size = 0;
@@ -68,6 +106,7 @@ status repair_collection(batch_writer& writer, const records::reader& state, col
   };
   WEIR_CHECK(state.each<collection_entry>(count, {records::encode_prefix(repaired.id), {}}));
   writer.batch().put(repaired);
+  WEIR_CHECK(repair_versions(writer, state, repaired.id));
   WEIR_TRY(const auto first, writer.state()->find<collection_name>({repaired.owner, repaired.name, ""}));
   WEIR_TRY(const auto later, state.find<collection_name>({repaired.owner, repaired.name, repaired.id.value}));
   if (later || (first && first->value.id == repaired.id))
@@ -90,6 +129,7 @@ status repair_gaps(const step_context& c) {
     return lacks_piece || d.content.value.empty() ? result<bool>{lacks_piece} : lacks_record<content>(state, d.content);
   }));
   WEIR_CHECK(writer.erase_each<collection_entry>(is_dangling_entry));
+  WEIR_CHECK(writer.erase_each<entry_version>(is_dangling_version));
   WEIR_CHECK(writer.erase_each<collection_name>([](const records::reader& state, const collection_name& name) {
     return lacks_record<collection>(state, name.id);
   }));

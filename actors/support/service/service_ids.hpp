@@ -26,6 +26,7 @@ inline constexpr service_id deletions{"deletions", actor_placement::leader_only}
 
 // Collections
 inline constexpr service_id collections{"collections"};
+inline constexpr service_id version_expiry{"version_expiry", actor_placement::leader_only};
 
 // IPFS
 inline constexpr service_id pins{"pins"};

@@ -1,5 +1,6 @@
 // The routes that add a content: from a form, a CAR or the IPFS network.
 #include "node/operations/contents/uploads.hpp"
+#include "actors/catalog/content_versions.hpp"
 #include "actors/collections/entries.hpp"
 #include "actors/collections/requests.hpp"
 #include "adapters/http/multipart.hpp"
@@ -10,6 +11,7 @@
 #include "node/operations/core/call.hpp"
 #include "node/operations/core/rights.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
+#include "storage/filecoin/provider_filter.hpp"
 
 #include <algorithm>
 
@@ -131,6 +133,13 @@ private:
     WEIR_TRY(auto wanted, settings());
     WEIR_TRY(const auto entry, target("name"));
     wanted.encryption = encryption_ = entry.into ? entry.into->encryption : encryption_choice::inherit;
+    if (entry.into) {
+      WEIR_TRY(const auto policy, collections::policy_of(*r_.newest(), entry.into->id));
+      if (!wanted.copies && policy.copies != 0)
+        wanted.copies = policy.copies;
+      wanted.providers = split_provider_list(provider_list_text(policy.providers.only));
+      wanted.excluded = split_provider_list(provider_list_text(policy.providers.excluded));
+    }
     opened_ = true;
     pump_->open(open_single_file(r_, state_, std::move(wanted), car));
     return {};

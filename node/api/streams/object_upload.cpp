@@ -1,5 +1,7 @@
 #include "node/api/streams/object_upload.hpp"
 
+#include "actors/collections/version_changes.hpp"
+#include "actors/collections/version_requests.hpp"
 #include "node/api/core/routes.hpp"
 #include "node/api/streams/bytes.hpp"
 #include "node/api/streams/downloads.hpp"
@@ -60,6 +62,7 @@ void put_entry_request::describe(schema::builder& f) {
   entry_request::describe(f);
   object_metadata::describe(f);
   f("overwrite", overwrite, "Replace an entry at the path.");
+  f("displace", displace, "Delete a file where the path needs a folder, and a folder of the path's own name.");
 }
 
 void put_part_request::describe(schema::builder& f) {
@@ -82,10 +85,15 @@ task<nothing> receive_plain(const http_call& c, object_upload& upload) {
 
 task<collection_entry_view> put(const http_call& c, const put_entry_request& q) {
   WEIR_CO_TRY(const auto into, find_collection(c.who, *c.newest(), q.id));
-  WEIR_CO_TRY(auto object,
-              prepare_object(c, into, q.path, q.headers(), {!q.overwrite}, c.x->request().content_length.value_or(0)));
+  WEIR_CO_TRY(auto object, prepare_object(c, into, q.path, q.headers(q.path), {!q.overwrite},
+                                          c.x->request().content_length.value_or(0)));
   object_upload upload{c, into.owner};
   WEIR_AWAIT_CHECK(receive_plain(c, upload));
+  if (q.displace) {
+    WEIR_CO_TRY(const auto in_the_way, collections::paths_in_the_way(*c.newest(), into.id, q.path, 1));
+    if (!in_the_way.empty())
+      WEIR_AWAIT_CHECK(c.ask(collections::displace_request{{{into.id.value}, q.path}}));
+  }
   WEIR_AWAIT(const auto entry, upload.finish(std::move(object)));
   co_return collection_entry_view::of(entry);
 }
@@ -98,11 +106,11 @@ task<part_view> put_part(const http_call& c, const put_part_request& q) {
   co_return part_view{part};
 }
 
-status download(const http_call& c, const entry_request& q) {
+status download(const http_call& c, const collections::version_selector& q) {
   const auto r = c.newest();
   WEIR_TRY(const auto parent, find_collection(c.who, *r, q.id));
-  WEIR_TRY(const auto entry, collections::get_entry(*r, parent.id, q.path));
-  const open_read read{parent.owner, entry.value.content, {}, read_from::local_or_provider, {}};
+  WEIR_TRY(const auto found, collections::select_version(*r, parent.id, q.path, q.version, q.as_of));
+  const open_read read{parent.owner, found.entry.content, {}, read_from::local_or_provider, {}};
   auto send = [c, read, name = q.path.substr(q.path.rfind('/') + 1)](const result<read_ticket>& ticket) {
     if (!ticket)
       return c.fail(ticket.error());

@@ -40,7 +40,7 @@ result<new_object> prepare_object(const context& c, const collection& into, cons
                                   std::uint64_t size);
 
 struct put_entry_request : entry_request, collections::object_metadata {
-  bool overwrite = false;
+  bool overwrite = false, displace = false;
   void describe(schema::builder& f);
 };
 

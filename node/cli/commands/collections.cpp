@@ -3,6 +3,7 @@
 
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/encryption.hpp"
+#include "node/cli/commands/placement.hpp"
 
 namespace weir::cli {
 
@@ -42,6 +43,32 @@ result<int> share_entry(context& c, const api_request& request) {
       c, request);
 }
 
+std::vector<option> policy_options() {
+  return {encrypt_option,
+          no_encrypt_option,
+          {"versions", "", "keep replaced and deleted files; all of them without a --keep option"},
+          {"no-versions", "", "keep no further versions; those that are kept stay", false, {}, not_sent},
+          {"keep-within", "DURATION", "keep every version for this long after it was replaced"},
+          providers_option,
+          exclude_providers_option,
+          {"any-provider", "", "clear both lists of providers", false, {}, not_sent}};
+}
+
+/// Applies those of `policy_options` that turn something off.
+api_output with_policy(api_output output) {
+  return [output = std::move(output)](context& c, api_request request) -> result<int> {
+    const auto& given = c.given();
+    if (given.has("versions") && given.has("no-versions"))
+      return fail(errc::usage, "Give only one of --versions and --no-versions.");
+    if (given.has("no-versions"))
+      member_at(request.body, "versions").type = json::value::kind::boolean;
+    for (const char* list : {"providers", "excludeProviders"})
+      if (given.has("any-provider"))
+        member_at(request.body, list).type = json::value::kind::array;
+    return output(c, request);
+  };
+}
+
 std::string size_unless_folder(const json::value& entry) {
   return entry["type"].text == "folder" ? std::string{} : fill("{size:size}", entry);
 }
@@ -50,8 +77,8 @@ std::string size_unless_folder(const json::value& entry) {
 
 std::vector<command> collection_commands() {
   return {
-      api_command("collection create NAME", "collections.create", "photos", as_line("{id}  {name}"),
-                  {encrypt_option, no_encrypt_option}),
+      api_command("collection create NAME", "collections.create", "photos --versions --keep-monthly 12",
+                  with_policy(as_line("{id}  {name}")), policy_options()),
       api_command("collection ls", "collections.list", "",
                   as_table({{"NAME", "{name}"},
                             {"FILES", "{entries}"},
@@ -60,8 +87,8 @@ std::vector<command> collection_commands() {
                             {"ID", "{id}"},
                             {"COMMITTED", "{cid}"}})),
       api_command("collection show COLLECTION", "collections.get", "photos"),
-      api_command("collection change COLLECTION", "collections.change", "photos --name pictures", {},
-                  {encrypt_option, no_encrypt_option}),
+      api_command("collection change COLLECTION", "collections.change", "photos --name pictures",
+                  with_policy(as_fields), policy_options()),
       api_command("collection files COLLECTION [PATH]", "entries.list search=q", "photos 2026/",
                   as_table({{"PATH", "{path}"}, {"SIZE", size_unless_folder}, {"CID", "{cid}"}})),
       api_command("collection link COLLECTION CONTENT PATH", "entries.link", "photos bafy… 2026/beach.jpg",

@@ -5,6 +5,7 @@
 namespace weir::cli {
 
 std::vector<command> collection_commands();
+std::vector<command> collection_version_commands();
 command sync_command();
 
 } // namespace weir::cli

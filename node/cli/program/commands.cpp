@@ -24,6 +24,7 @@ constexpr std::array command_groups{
     bucket_commands,
     encryption_commands,
     collection_commands,
+    collection_version_commands,
     preparation_commands,
     retrieve_commands,
   mount_commands,

@@ -1,5 +1,7 @@
 #include "node/operations/collections/assessed_collections.hpp"
 
+#include <algorithm>
+
 namespace weir::api {
 
 void assessed_collection::describe(schema::builder& f) {
@@ -13,7 +15,8 @@ task<assessed_collection> get_assessed_collection(const context& c, const collec
     const auto state = c.newest();
     WEIR_TRY(const auto found, find_collection(c.who, *state, q.id));
     WEIR_TRY(auto safety, assess(*state, found));
-    return assessed_collection{{found}, std::move(safety)};
+    WEIR_TRY(auto view, collection_view::of(*state, found));
+    return assessed_collection{std::move(view), std::move(safety)};
   });
 }
 
@@ -31,11 +34,66 @@ task<page<assessed_collection>> list_assessed_collections(const context& c, cons
 }
 
 result<collection_entry_view> assessed_entry(const records::reader& state, const collection_entry& entry) {
-  WEIR_TRY(const auto record, state.get<content>(entry.content));
+  return assessed_version(state, {{entry}, true});
+}
+
+result<collection_entry_view> assessed_version(const records::reader& state,
+                                               const collections::found_version& version) {
+  auto view = collections::view_of(version);
+  if (version.delete_marker)
+    return view;
+  WEIR_TRY(const auto record, state.get<content>(version.entry.content));
   WEIR_TRY(const auto safety, assess(state, record.value));
-  auto view = collection_entry_view::of(entry);
   view.verdict = to_string(safety.verdict);
+  view.offloaded = !record.value.local;
   return view;
+}
+
+result<page<collection_entry_view>> assessed_page(const records::reader& state,
+                                                  const collections::version_listing& found) {
+  page<collection_entry_view> out{{}, found.next, state.at()};
+  for (const auto& version : found.versions) {
+    WEIR_TRY(out.items.emplace_back(), assessed_version(state, version));
+  }
+  for (const auto& folder : found.folders) {
+    auto& item = out.items.emplace_back();
+    item.path = folder;
+    item.type = "folder";
+  }
+  std::ranges::stable_sort(out.items, {}, &collection_entry::path);
+  return out;
+}
+
+void folder_summary::describe(schema::builder& f) {
+  f.named("FolderSummary");
+  f("files", files, "The number of files below the folder.");
+  f("size", size);
+  f("offloaded", offloaded, "The number of files that only providers have.");
+  f("modified", modified, "When the newest file was stored.");
+  schema::describe_assessment(f, safety);
+}
+
+result<folder_summary> summarize_folder(const records::reader& state, const collection_id& id,
+                                        const std::string& prefix, std::optional<unix_ms> as_of) {
+  folder_summary sum;
+  collections::list_query query{prefix, {}, {}};
+  do {
+    WEIR_TRY(const auto found, collections::list_files(state, id, query, as_of));
+    for (const auto& version : found.versions) {
+      const auto& entry = version.entry;
+      WEIR_TRY(const auto record, state.get<content>(entry.content));
+      WEIR_TRY(const auto safety, assess(state, record.value));
+      sum.safety.add(safety);
+      sum.modified = std::max(sum.modified, entry.modified);
+      if (entry.path.ends_with('/') && entry.size == 0) // it stands for a folder
+        continue;
+      ++sum.files;
+      sum.size += entry.size;
+      sum.offloaded += record.value.local ? 0 : 1;
+    }
+    query.after = found.next;
+  } while (!query.after.empty());
+  return sum;
 }
 
 } // namespace weir::api

@@ -1,5 +1,6 @@
 #pragma once
 // Collections with their verdicts. A verdict reads every entry of its collection, so these run in the background.
+#include "actors/collections/version_reads.hpp"
 #include "actors/content/verdict_fields.hpp"
 #include "node/operations/collections/collections.hpp"
 
@@ -15,5 +16,19 @@ task<page<assessed_collection>> list_assessed_collections(const context& c, cons
 
 /// Returns the view of a file with the verdict of its content.
 result<collection_entry_view> assessed_entry(const records::reader& state, const collection_entry& entry);
+result<collection_entry_view> assessed_version(const records::reader& state, const collections::found_version& version);
+/// The files and folders of a listing, in the order of their paths.
+result<page<collection_entry_view>> assessed_page(const records::reader& state,
+                                                  const collections::version_listing& found);
+
+struct folder_summary {
+  std::uint64_t files = 0, size = 0, offloaded = 0;
+  unix_ms modified{};
+  assessment safety{};
+  void describe(schema::builder& f);
+};
+/// Reads every file whose path starts with `prefix`.
+result<folder_summary> summarize_folder(const records::reader& state, const collection_id& id,
+                                        const std::string& prefix, std::optional<unix_ms> as_of);
 
 } // namespace weir::api

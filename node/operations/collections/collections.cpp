@@ -22,7 +22,7 @@ result<page<collection_view>> list(const context& c, const list_request& q) {
   page<collection_view> found;
   auto take = [&](const collection_name& row) -> status {
     WEIR_TRY(auto record, collections::get_collection(*r, row.id));
-    found.items.push_back({std::move(record.value)});
+    WEIR_TRY(found.items.emplace_back(), collection_view::of(*r, std::move(record.value)));
     return {};
   };
   WEIR_CHECK(scan_page<collection_name>(*r, range, q.limit, found, take,
@@ -38,7 +38,7 @@ operations table() {
                                         "List your collections."),
       define<get_assessed_collection>("collections.get", "GET /collections/{id}", allow::reader, "Show a collection."),
       define<collections::change_request>("collections.change", "PATCH /collections/{id}", allow::writer,
-                                          "Rename a collection or change its description."),
+                                          "Rename a collection or change its settings."),
       define<collections::remove_request>("collections.remove", "DELETE /collections/{id}", allow::writer,
                                           "Remove a collection."),
       define<collections::commit_request>(

@@ -9,6 +9,7 @@ namespace weir::api {
 using collections::collection_entry_view;
 using collections::collection_request;
 using collections::collection_view;
+using collections::describe_as_of;
 using collections::entry_request;
 using collections::find_collection;
 

@@ -2,50 +2,51 @@
 #include "node/operations/collections/assessed_collections.hpp"
 #include "node/operations/collections/collections.hpp"
 
-#include <algorithm>
-
 namespace weir::api::entry_ops {
 
 struct list_request : collection_request, page_request {
   std::string path, search;
-  bool recursive = false;
+  bool recursive = false, totals = false;
+  std::optional<unix_ms> as_of;
   void describe(schema::builder& f) {
     collection_request::describe(f);
     f("path", path, "The folder to list. The default is the top of the collection.");
     f("recursive", recursive, "List every entry below the folder instead of its files and subfolders.");
     f("q", search, "Only paths that contain this text, in any case.");
     page_request::describe(f, false);
+    describe_as_of(f, as_of);
+    f("totals", totals, "Give each subfolder its size, number of files and verdict. This reads all files below it.");
   }
 };
 
 result<page<collection_entry_view>> read_entries(const context& c, const list_request& q) {
   const auto r = c.newest();
   WEIR_TRY(const auto parent, find_collection(c.who, *r, q.id));
-  WEIR_TRY(const auto found,
-           collections::list(*r, parent.id,
-                             {collections::as_folder(q.path), q.recursive ? "" : "/", q.after, q.limit, q.search}));
-  page<collection_entry_view> out{{}, found.next, r->at()};
-  for (const auto& entry : found.entries) {
-    WEIR_TRY(out.items.emplace_back(), assessed_entry(*r, entry));
+  const collections::list_query query{collections::as_folder(q.path), q.recursive ? "" : "/", q.after, q.limit,
+                                      q.search};
+  WEIR_TRY(const auto found, collections::list_files(*r, parent.id, query, q.as_of));
+  WEIR_TRY(auto out, assessed_page(*r, found));
+  for (auto& item : out.items) {
+    if (!q.totals || item.type != "folder")
+      continue;
+    WEIR_TRY(const auto sum, summarize_folder(*r, parent.id, item.path, q.as_of));
+    item.files = sum.files;
+    item.size = sum.size;
+    item.modified = sum.modified;
+    item.verdict = to_string(sum.safety.verdict);
   }
-  for (const auto& folder : found.folders) {
-    auto& item = out.items.emplace_back();
-    item.path = folder;
-    item.type = "folder";
-  }
-  std::ranges::sort(out.items, {}, &collection_entry::path);
   return out;
 }
 
 task<page<collection_entry_view>> list(const context& c, const list_request& q) {
-  return read_page(c, q, !q.search.empty(), read_entries);
+  return read_page(c, q, !q.search.empty() || q.totals || q.as_of, read_entries);
 }
 
-result<collection_entry_view> get(const context& c, const entry_request& q) {
+result<collection_entry_view> get(const context& c, const collections::version_selector& q) {
   const auto r = c.newest();
   WEIR_TRY(const auto parent, find_collection(c.who, *r, q.id));
-  WEIR_TRY(const auto entry, collections::get_entry(*r, parent.id, q.path));
-  return assessed_entry(*r, entry.value);
+  WEIR_TRY(const auto found, collections::select_version(*r, parent.id, q.path, q.version, q.as_of));
+  return assessed_version(*r, found);
 }
 
 operations table() {

@@ -14,6 +14,7 @@ namespace weir::api {
   X(upload)                                                                                                            \
   X(collection)                                                                                                        \
   X(entry)                                                                                                             \
+  X(version)                                                                                                           \
   X(multipart)                                                                                                         \
   X(s3_key)                                                                                                            \
   X(share)                                                                                                             \

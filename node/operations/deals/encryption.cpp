@@ -7,6 +7,7 @@
 #include "node/config/tree_settings.hpp"
 #include "node/operations/contents/views.hpp"
 #include "node/operations/deals/estimate.hpp"
+#include "storage/records/version_tables.hpp"
 
 #include <set>
 
@@ -144,9 +145,16 @@ status select_named(const caller& who, const records::reader& state, const std::
     return found ? status{} : status{no_such("content", name)};
   }
   WEIR_TRY(const auto folder, state.find<collection>(collection_id{name}));
-  if (folder && who.sees(folder->value.owner))
+  if (folder && who.sees(folder->value.owner)) {
+    const records::scan_range all{records::encode_prefix(folder->value.id), {}};
+    auto add_old = [&ids](const stored<entry_version>& old) {
+      if (!old.value.delete_marker)
+        ids.insert(old.value.entry.content);
+    };
+    WEIR_CHECK(state.each<entry_version>(add_old, all));
     return state.each<collection_entry>([&](const stored<collection_entry>& entry) { ids.insert(entry.value.content); },
-                                        {records::encode_prefix(folder->value.id), {}});
+                                        all);
+  }
   WEIR_TRY(const auto found, find_content(who, state, name));
   ids.insert(found.id);
   return {};

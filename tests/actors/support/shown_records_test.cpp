@@ -14,9 +14,10 @@ std::map<std::string, std::string> unwatched_tables() {
       {"it has secrets", "idempotency user-keys cluster-invitations cluster-keys retrieval-servers"},
       {"it is an index", "piece-contents piece-deals bucket-contents cid-contents content-order content-entries "
                          "collection-names dataset-names dataset-contents ffs-cid-jobs ffs-open-jobs ffs-due "
-                         "pin-expiries serial-numbers numbered-objects"},
+                         "pin-expiries serial-numbers numbered-objects content-versions"},
+      {"its changes are events of its collection", "collection-policies collection-documents entry-versions"},
       {"it has a watch of its own", "ffs-jobs ffs-logs"},
-      {"it is the node's accounting", "quota-shares pin-claims deal-charges provider-usage"},
+      {"it is the node's accounting", "quota-shares pin-claims deal-charges provider-usage version-totals"},
       {"it coordinates the members of a cluster", "cluster-identity cluster-state cluster-payments "
                                                   "transfer-claims preparation-leases"},
       {"it is the bookkeeping of a background task", "content-selections replaced-contents pending-entries "

@@ -15,6 +15,7 @@
 #include "storage/records/codec.hpp"
 #include "storage/records/tables.hpp"
 #include "storage/records/usage.hpp"
+#include "storage/records/version_tables.hpp"
 #include "tests/storage/records/samples.hpp"
 
 #include <fstream>
@@ -82,6 +83,10 @@ TEST(lasting, records_of_every_version_are_read) {
   WEIR_EXPECT_(cluster::pin_expiry)
   WEIR_EXPECT_(cluster::transfer_claim)
   WEIR_EXPECT_(pending_entry)
+  WEIR_EXPECT_(collection_policy)
+  WEIR_EXPECT_(collection_document)
+  WEIR_EXPECT_(entry_version)
+  WEIR_EXPECT_(version_totals)
   WEIR_EXPECT_(share_link)
   WEIR_EXPECT_(accounts::preferred_provider)
   WEIR_EXPECT_(accounts::retrieval_server)

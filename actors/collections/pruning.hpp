@@ -1,0 +1,29 @@
+#pragma once
+// Applies the retention rule and the lifecycle rules of a collection. A locked version stays until its lock ends.
+#include "actors/collections/version_changes.hpp"
+#include "actors/collections/version_requests.hpp"
+
+namespace weir::collections {
+
+/// Whether the policy ever removes anything.
+bool has_expiry(const collection_policy& policy);
+
+struct prune_scan {
+  std::vector<std::string> paths; ///< that have something to remove now
+  prune_outcome due;              ///< what that is, and when more will be due
+  std::string next;               ///< `after` for the next step; empty at the end
+};
+/// One step of the search for what is due. It reads a limited number of paths.
+result<prune_scan> find_due_paths(const records::reader& state, const collection_id& id, const std::string& after,
+                                  unix_ms now);
+
+/// Removes what is due at the paths, and takes the finished ones off the list. The transaction has a limited size, so
+/// some may be left. Sets the counts of `removed`.
+result<transaction_builder> prune_paths(const records::reader& state, const collection_id& id,
+                                        std::vector<std::string>& paths, const change_time& when,
+                                        prune_outcome& removed);
+
+/// Adds the counts, and keeps the earlier `next`.
+void add_outcome(prune_outcome& sum, const prune_outcome& part);
+
+} // namespace weir::collections

@@ -1,0 +1,247 @@
+#include "actors/collections/version_changes.hpp"
+
+#include "actors/content/content.hpp"
+#include "storage/records/transaction_batch.hpp"
+
+namespace weir::collections {
+
+using records::fact;
+
+namespace {
+
+/// Removes the content if no entry or version has it any more.
+result<transaction_builder> release_content(const records::reader& state, const content_id& id,
+                                            const change_time& when) {
+  WEIR_TRY(const bool is_used, is_in_collection(state, id));
+  if (content removed; !is_used)
+    return weir::remove(state, {{}, id}, when.now, when.time, removed);
+  WEIR_TRY(const auto shared, state.get<content>(id));
+  transaction_builder touch; // so that a concurrent removal of the other entry conflicts with this one
+  touch.update(shared, shared.value);
+  return touch;
+}
+
+void apply_default_lock(const collection_policy& policy, collection_entry& entry) {
+  auto lock = lock_of(entry.headers);
+  if (lock.mode != lock_mode::none || policy.default_lock == lock_mode::none)
+    return;
+  using namespace std::chrono;
+  const sys_time<milliseconds> written{milliseconds{entry.modified.value}};
+  const auto day = floor<days>(written);
+  const auto end = sys_days{year_month_day{day} + years{policy.lock_years}} + days{policy.lock_days} + (written - day);
+  lock.mode = policy.default_lock;
+  lock.until = unix_ms{end.time_since_epoch().count()};
+  set_lock(entry.headers, lock);
+}
+
+} // namespace
+
+result<path_change> path_change::begin(const records::reader& state, const collection_id& id, const std::string& path,
+                                       const change_time& when) {
+  path_change change{state, path, when};
+  WEIR_TRY(change.before_, get_collection(state, id));
+  change.after_ = change.before_.value;
+  WEIR_TRY(change.policy_, policy_of(state, id));
+  if (change.policy_.versioning != versioning_state::off) {
+    WEIR_TRY(change.totals_, totals_of(state, id));
+  }
+  WEIR_TRY(auto current, state.find<collection_entry>({id, path}));
+  if (current)
+    change.current_ = std::move(current->value);
+  return change;
+}
+
+status path_change::drop(const collection_entry& entry, bool keep_content, bool bypass_governance) {
+  WEIR_CHECK(check_unlocked(entry, when_.time, bypass_governance));
+  if (entry.owns_content && !keep_content)
+    released_.push_back(entry.content);
+  return {};
+}
+
+/// Makes room for a newer version. The caller overwrites or erases the row of the current entry.
+status path_change::supersede(bool keep_content) {
+  if (current_)
+    uncount(after_, *current_);
+  if (policy_.versioning == versioning_state::off)
+    return current_ ? drop(*current_, keep_content, false) : status{};
+  version_writer versions{totals_, t_};
+  // Times follow the order of the versions, even if the clocks of a cluster's members differ.
+  WEIR_TRY(auto newest, find_version(state_, after_.id, path_, {}));
+  if (newest)
+    when_.time = std::max(when_.time, newest->entry.modified);
+  if (newest && newest->delete_marker) {
+    newest->replaced = when_.time;
+    t_.put<entry_version>(*newest);
+  }
+  if (policy_.versioning == versioning_state::suspended) {
+    WEIR_TRY(const auto unnamed, find_version(state_, after_.id, path_, std::string{null_version}));
+    if (unnamed && unnamed->is_current())
+      return drop(unnamed->entry, keep_content, false);
+    if (unnamed) {
+      WEIR_CHECK(drop(unnamed->entry, false, false));
+      versions.erase(*unnamed);
+    }
+  }
+  if (current_) {
+    auto kept = *current_;
+    kept.owns_content = kept.owns_content && !keep_content;
+    versions.keep(std::move(kept), when_.time);
+  }
+  return {};
+}
+
+status path_change::put(collection_entry& entry) {
+  WEIR_CHECK(check_lock_allowed(policy_, entry.headers));
+  WEIR_CHECK(supersede(false));
+  const bool has_id = policy_.versioning == versioning_state::on;
+  set_version_id(entry.headers, has_id ? version_writer{totals_, t_}.next_sequence(when_.time) : 0);
+  if (policy_.versioning != versioning_state::off)
+    entry.modified = when_.time;
+  apply_default_lock(policy_, entry);
+  std::erase(released_, entry.content);
+  ++after_.entries;
+  after_.size += entry.size;
+  t_.put(entry, current_ ? &*current_ : nullptr);
+  t_.say(event_kind::entry_stored, after_.id.value, after_.owner,
+         {fact("path", path_), fact("content", entry.content)});
+  return {};
+}
+
+result<std::optional<entry_version>> path_change::remove(bool keep_content) {
+  WEIR_CHECK(supersede(keep_content));
+  if (current_)
+    t_.erase(*current_).say(event_kind::entry_removed, after_.id.value, after_.owner,
+                            {fact("path", path_), fact("content", current_->content)});
+  if (policy_.versioning == versioning_state::off)
+    return std::optional<entry_version>{};
+  auto marker = version_writer{totals_, t_}.add_marker(path_, when_.time, policy_.versioning == versioning_state::on);
+  if (!current_)
+    announce({marker, true}, "marked");
+  return std::optional{std::move(marker)};
+}
+
+status path_change::erase(const found_version& version, bool keep_content, bool bypass_governance) {
+  WEIR_CHECK(drop(version.entry, keep_content, bypass_governance));
+  version_writer versions{totals_, t_};
+  if (version.is_current()) {
+    uncount(after_, version.entry);
+    t_.erase(version.entry)
+        .say(event_kind::entry_removed, after_.id.value, after_.owner,
+             {fact("path", path_), fact("content", version.entry.content)});
+  } else {
+    versions.erase(version);
+    announce(version, "removed");
+  }
+  if (!version.latest || policy_.versioning == versioning_state::off)
+    return {};
+  std::optional<entry_version> previous;
+  WEIR_CHECK(each_version(state_, after_.id, path_, [&previous](const found_version& v) {
+    if (!v.latest)
+      previous = v;
+    return v.latest;
+  }));
+  if (previous && previous->delete_marker) {
+    previous->replaced = {};
+    t_.put(*previous);
+  } else if (previous) {
+    versions.erase(*previous);
+    ++after_.entries;
+    after_.size += previous->entry.size;
+    t_.put(previous->entry, current_ ? &*current_ : nullptr);
+    t_.say(event_kind::entry_stored, after_.id.value, after_.owner,
+           {fact("path", path_), fact("content", previous->entry.content)});
+  }
+  return {};
+}
+
+void path_change::rewrite(const found_version& version) {
+  if (version.is_current())
+    t_.put(version.entry, &version.entry);
+  else
+    t_.put<entry_version>(version);
+  announce(version, "changed");
+}
+
+void path_change::announce(const found_version& version, const char* change) {
+  t_.say(event_kind::collection_changed, after_.id.value, after_.owner,
+         {fact("name", after_.name), fact("cid", after_.cid), fact("path", path_), fact("version", version.id()),
+          fact("change", std::string{change})});
+}
+
+result<transaction_builder> path_change::finish() && {
+  if (!t_.empty())
+    t_.update(before_, after_);
+  if (released_.empty())
+    return std::move(t_);
+  records::transaction_batch batch{state_};
+  batch.add(std::move(t_));
+  for (const auto& id : released_)
+    WEIR_CHECK(batch.add(release_content(batch, id, when_)));
+  return std::move(batch).take();
+}
+
+status check_may_weaken_locks(const caller& who) {
+  if (!authorize(who, allow::account_admin))
+    return fail(errc::forbidden, "This credential cannot bypass or weaken a lock. Use a key of the level `admin`.");
+  return {};
+}
+
+status check_lock_allowed(const collection_policy& policy, const std::vector<entry_header>& headers) {
+  if (const auto lock = lock_of(headers); policy.object_lock || (lock.mode == lock_mode::none && !lock.legal_hold))
+    return {};
+  return fail(errc::precondition, "The collection has no object lock. Turn it on first.");
+}
+
+result<transaction_builder> remove_version(const records::reader& state, const found_version& version,
+                                           const change_time& when, bool bypass_governance, bool keep_content) {
+  WEIR_TRY(auto change, path_change::begin(state, version.entry.collection, version.entry.path, when));
+  WEIR_CHECK(change.erase(version, keep_content, bypass_governance));
+  return std::move(change).finish();
+}
+
+/// The old versions go first, so that none of them becomes current.
+result<transaction_builder> purge_some(const records::reader& state, const collection_id& id, const change_time& when,
+                                       bool keep_contents, bool bypass_governance) {
+  constexpr std::size_t step = 500;
+  std::vector<found_version> versions;
+  auto take = [&versions](stored<entry_version> old) {
+    versions.push_back({std::move(old.value), false});
+    return versions.size() < step;
+  };
+  WEIR_CHECK(state.each<entry_version>(take, {records::encode_prefix(id), {}}));
+  WEIR_TRY(auto page, list(state, id, {{}, {}, {}, step - versions.size()}));
+  for (auto& entry : page.entries)
+    versions.push_back({{std::move(entry)}, true});
+  records::transaction_batch batch{state};
+  for (const auto& version : versions)
+    WEIR_CHECK(batch.add(remove_version(batch, version, when, bypass_governance, keep_contents)));
+  return std::move(batch).take();
+}
+
+result<std::vector<std::string>> paths_in_the_way(const records::reader& state, const collection_id& id,
+                                                  const std::string& path, std::size_t limit) {
+  std::vector<std::string> paths;
+  for (auto slash = path.find('/'); slash != std::string::npos && paths.size() < limit;
+       slash = path.find('/', slash + 1)) {
+    WEIR_TRY(const auto file, state.find<collection_entry>({id, path.substr(0, slash)}));
+    if (file)
+      paths.push_back(file->value.path);
+  }
+  if (path.empty() || path.ends_with('/'))
+    return paths;
+  WEIR_TRY(const auto below, list(state, id, {path + '/', {}, {}, limit - paths.size()}));
+  for (const auto& entry : below.entries)
+    paths.push_back(entry.path);
+  return paths;
+}
+
+result<transaction_builder> remove_entries_in_the_way(const records::reader& state, const collection_id& id,
+                                                      const std::string& path, const change_time& when) {
+  WEIR_TRY(const auto paths, paths_in_the_way(state, id, path, 500));
+  records::transaction_batch batch{state};
+  for (const auto& each : paths)
+    WEIR_CHECK(batch.add(remove_entry(batch, id, each, false, when)));
+  return std::move(batch).take();
+}
+
+} // namespace weir::collections

@@ -1,0 +1,73 @@
+#pragma once
+// Transactions that change the versions of one path, as plain functions of the records.
+#include "actors/collections/version_reads.hpp"
+
+namespace weir::collections {
+
+/// Joins the steps of one change to a path. `finish` updates the collection's totals, and removes each content that
+/// has lost its last entry or version if that one owned it.
+class path_change {
+public:
+  /// `state` outlives the change.
+  static result<path_change> begin(const records::reader& state, const collection_id& id, const std::string& path,
+                                   const change_time& when);
+
+  const collection& parent() const { return after_; }
+  const collection_policy& policy() const { return policy_; }
+  const std::optional<collection_entry>& current() const { return current_; }
+
+  /// Makes `entry` current, and gives it its version id and the default retention.
+  status put(collection_entry& entry);
+  /// Deletes the current entry, if there is one. Returns the delete marker if the collection keeps versions.
+  result<std::optional<entry_version>> remove(bool keep_content);
+  /// Removes a version for good. If it was the newest, the one before it takes its place.
+  status erase(const found_version& version, bool keep_content, bool bypass_governance);
+  /// Writes new headers of a version, which stays the same version.
+  void rewrite(const found_version& version);
+
+  transaction_builder& transaction() { return t_; }
+  result<transaction_builder> finish() &&;
+
+private:
+  path_change(const records::reader& state, std::string path, const change_time& when)
+      : state_{state}, path_{std::move(path)}, when_{when} {}
+
+  status supersede(bool keep_content);
+  status drop(const collection_entry& entry, bool keep_content, bool bypass_governance);
+  void announce(const found_version& version, const char* change);
+
+  const records::reader& state_;
+  std::string path_;
+  change_time when_;
+  stored<collection> before_;
+  collection after_;
+  collection_policy policy_;
+  version_totals totals_;
+  std::optional<collection_entry> current_;
+  transaction_builder t_;
+  std::vector<content_id> released_; ///< contents that a removed version owned
+};
+
+/// Whether a caller may bypass governance retention, lift a legal hold or weaken the default retention.
+/// errc::forbidden.
+status check_may_weaken_locks(const caller& who);
+/// errc::precondition if the headers have a lock and the collection has no object lock.
+status check_lock_allowed(const collection_policy& policy, const std::vector<entry_header>& headers);
+
+result<transaction_builder> remove_version(const records::reader& state, const found_version& version,
+                                           const change_time& when, bool bypass_governance = false,
+                                           bool keep_content = false);
+
+/// One step of emptying a collection: removes up to 500 versions for good. The transaction is empty when none is left.
+result<transaction_builder> purge_some(const records::reader& state, const collection_id& id, const change_time& when,
+                                       bool keep_contents, bool bypass_governance);
+
+/// Up to `limit` entries that a file system could not hold beside `path`: a file where it needs a folder, and what is
+/// in a folder of its own name.
+result<std::vector<std::string>> paths_in_the_way(const records::reader& state, const collection_id& id,
+                                                  const std::string& path, std::size_t limit);
+/// Deletes up to 500 of them. The transaction is empty when there are none.
+result<transaction_builder> remove_entries_in_the_way(const records::reader& state, const collection_id& id,
+                                                      const std::string& path, const change_time& when);
+
+} // namespace weir::collections

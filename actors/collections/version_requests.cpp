@@ -1,0 +1,40 @@
+#include "actors/collections/version_requests.hpp"
+
+namespace weir::collections {
+
+void change_version_request::describe(schema::builder& f) {
+  entry_request::describe(f);
+  f("version", version, "The id of a version. The default is the current one.");
+  f("tags", tags, "Tags that replace the earlier ones.");
+  f("lockMode", lock, "The mode of its retention. `none` removes the retention.");
+  f("lockedUntil", locked_until, "When the retention ends.").in(schema::unit::time_ms);
+  f("legalHold", legal_hold, "Forbid its removal until the hold is lifted.");
+  f("bypassGovernance", bypass_governance, "Shorten or change a retention in governance mode.");
+}
+
+void remove_version_request::describe(schema::builder& f) {
+  entry_request::describe(f);
+  f.fields().back().in_query();
+  f("version", version, "The id of a version or of a delete marker.").required().in_query();
+  f("bypassGovernance", bypass_governance, "Remove it despite a retention in governance mode.").in_query();
+}
+
+void prune_outcome::describe(schema::builder& f) {
+  f("versions", versions, "The number of old versions and delete markers that were removed.");
+  f("size", size, "The sum of their sizes.");
+  f("expired", expired, "The number of current files that lifecycle rules deleted.");
+  f("next", next, "When the rules will remove more; 0 if they will not.");
+}
+
+void prune_request::describe(schema::builder& f) {
+  collection_request::describe(f);
+  f("dryRun", dry_run, "Only count what would be removed.");
+}
+
+void set_document_request::describe(schema::builder& f) {
+  collection_request::describe(f);
+  f("name", name, "The name of the setting, such as `cors`.").required();
+  f("text", text, "Its value. An empty text removes it.");
+}
+
+} // namespace weir::collections

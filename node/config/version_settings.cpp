@@ -1,0 +1,36 @@
+#include "node/config/version_settings.hpp"
+
+#include "messages/types/units.hpp"
+
+namespace weir {
+
+status into_keep_count(std::uint32_t& count, const std::string& text) {
+  const auto number = parse_number(text);
+  if (!number || *number > retention_rule::max_count)
+    return fail(errc::invalid_argument, "The number must be between 0 and 10000.", text);
+  count = static_cast<std::uint32_t>(*number);
+  return {};
+}
+
+status into_keep_within(std::uint64_t& seconds, const std::string& text) {
+  const auto parsed = parse_seconds(text);
+  if (!parsed || *parsed > static_cast<std::uint64_t>(retention_rule::max_within_s))
+    return fail(errc::invalid_argument, "The duration must be at most 100 years, such as 30d.", text);
+  seconds = *parsed;
+  return {};
+}
+
+std::map<std::string, std::string> version_settings_in_force(const node_options& options) {
+  const auto& [on, keep] = options.versions;
+  return {{"versions", on.value_or(false) ? "true" : "false"},
+          {"no-versions", on.value_or(true) ? "false" : "true"},
+          {"keep-last", std::to_string(keep.last)},
+          {"keep-hourly", std::to_string(keep.hourly)},
+          {"keep-daily", std::to_string(keep.daily)},
+          {"keep-weekly", std::to_string(keep.weekly)},
+          {"keep-monthly", std::to_string(keep.monthly)},
+          {"keep-yearly", std::to_string(keep.yearly)},
+          {"keep-within", std::to_string(keep.within_s) + "s"}};
+}
+
+} // namespace weir

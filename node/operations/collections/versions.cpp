@@ -1,0 +1,84 @@
+// The versions of a collection's entries: list, change, remove and prune.
+#include "actors/collections/version_requests.hpp"
+#include "node/operations/collections/assessed_collections.hpp"
+
+#include <algorithm>
+
+namespace weir::api::version_ops {
+
+struct list_request : collection_request, page_request {
+  std::string path, search;
+  bool exact = false, recursive = false, latest = false;
+  void describe(schema::builder& f) {
+    collection_request::describe(f);
+    f("path", path, "The folder to list. The default is the top of the collection.");
+    f("exact", exact, "The path is that of one file.");
+    f("recursive", recursive, "List every version below the folder instead of its files and subfolders.");
+    f("latest", latest, "List only the newest version of each path, which is a delete marker for a deleted file.");
+    f("q", search, "Only paths that contain this text, in any case.");
+    page_request::describe(f, false);
+  }
+};
+
+/// The cursor is VERSION/PATH.
+result<page<collection_entry_view>> read_versions(const context& c, const list_request& q) {
+  const auto r = c.newest();
+  WEIR_TRY(const auto parent, find_collection(c.who, *r, q.id));
+  const auto slash = q.after.find('/');
+  if (!q.after.empty() && slash == std::string::npos)
+    return invalid_cursor(q.after);
+  const collections::version_query query{{q.exact ? q.path : collections::as_folder(q.path), q.recursive ? "" : "/",
+                                          q.after.substr(slash + 1), q.limit, q.search},
+                                         q.after.substr(0, slash),
+                                         q.exact,
+                                         q.latest};
+  WEIR_TRY(const auto found, collections::list_versions(*r, parent.id, query));
+  WEIR_TRY(auto out, assessed_page(*r, found));
+  out.next = found.next.empty() ? std::string{} : found.next_version + "/" + found.next;
+  return out;
+}
+
+task<page<collection_entry_view>> list(const context& c, const list_request& q) {
+  return read_page(c, q, !q.search.empty(), read_versions);
+}
+
+struct summary_request : collection_request {
+  std::string path;
+  std::optional<unix_ms> as_of;
+  void describe(schema::builder& f) {
+    collection_request::describe(f);
+    f("path", path, "The folder. The default is the whole collection.");
+    describe_as_of(f, as_of);
+  }
+};
+
+task<folder_summary> summary(const context& c, const summary_request& q) {
+  return c.run_blocking(pool_lane::read, [c, q]() -> result<folder_summary> {
+    const auto r = c.newest();
+    WEIR_TRY(const auto parent, find_collection(c.who, *r, q.id));
+    return summarize_folder(*r, parent.id, collections::as_folder(q.path), q.as_of);
+  });
+}
+
+operations table() {
+  return {
+      define<list>("entries.versions", "GET /collections/{id}/versions", allow::reader,
+                   "List the versions and delete markers of a folder or a file, newest first."),
+      define<summary>("entries.summary", "GET /collections/{id}/summary", allow::reader,
+                      "Show the totals and the verdict of a folder of a collection."),
+      define<collections::change_version_request>("entries.change", "PATCH /collections/{id}/entry", allow::writer,
+                                                  "Change the tags or the lock of a version."),
+      define<collections::remove_version_request>(
+          "entries.removeVersion", "DELETE /collections/{id}/versions", allow::writer,
+          "Remove one version or delete marker for good.",
+          {.description = "If it was the newest of its path, the one before it takes its place."}),
+      define<collections::prune_request>("collections.prune", "POST /collections/{id}/prune", allow::writer,
+                                         "Apply the retention rule and the lifecycle rules of a collection now.",
+                                         {.description = "The node also does this by itself when a rule is due."}),
+      define<collections::set_document_request>("collections.setDocument", "POST /collections/{id}/documents",
+                                                allow::writer,
+                                                "Store a setting of the S3 API, such as a bucket's CORS rules."),
+  };
+}
+
+} // namespace weir::api::version_ops
