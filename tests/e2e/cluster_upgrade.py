@@ -136,6 +136,17 @@ def check_encryption_is_refused(member, content):
     check(member.api.post("/api/v1/buckets", {"name": instance})["encryption"] == "inherit", "a plain bucket is refused")
 
 
+def check_versions_are_refused(member):
+    """An old member would delete a replaced file, and would not see a lock."""
+    member.api.post("/api/v1/collections", {"name": "plain", "versions": False})
+    for settings in ({"versions": True}, {"objectLock": True}, {"copies": 2}):
+        refusal = problem_of(lambda settings=settings: member.api.request("PATCH", "/api/v1/collections/plain", settings))
+        check("Upgrade all members" in refusal["detail"], f"the refusal of {settings} is {refusal}")
+    for body in (b"first", b"second"):
+        member.api.request("PUT", "/api/v1/collections/plain/data?path=a&overwrite=1&mode=420", body)
+    member.api.request("DELETE", "/api/v1/collections/plain?force=1")
+
+
 def members_of_both_versions_forward_requests_to_each_other(folder):
     (folder / "sources").mkdir()
     with Cluster(folder, 0, "--reference-root", folder / "sources") as cluster:
@@ -151,6 +162,7 @@ def members_of_both_versions_forward_requests_to_each_other(folder):
             refusal = problem_of(lambda path=path, body=body: new.api.post(f"/api/v1/{path}", body))
             check("Upgrade all members" in refusal["detail"], f"the refusal of {path} is {refusal}")
         check_encryption_is_refused(new, content)
+        check_versions_are_refused(new)
         weir(new.api, "cluster", "transfer", new.id)
         forward_changed_operations(old, "to-new", content)
         check_encryption_is_refused(new, content)

@@ -31,6 +31,7 @@ class Site:
         self.token = weir(self.api, "user", "create", "alice", "--quota", "1GiB")[0]["token"]
         self.s3_key = self.as_user("POST", "/api/v1/s3/keys", {})
         self.as_user("POST", "/api/v1/collections", {"name": "files"})
+        self.as_user("POST", "/api/v1/collections", {"name": "history", "versions": True})
         self.s3("PUT", "/bucket").expect(200)
 
     @property

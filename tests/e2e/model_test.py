@@ -96,6 +96,7 @@ class Run:
                    "the usage to fall to what the user stores")
         # A piece or pack is kept until most of it is unused, and a data set keeps earlier versions.
         local = sum(len(item.data) for item in self.items.values() if item.may_be_local or not item.offloaded)
+        local += sum(item.way.old_size(item) for item in self.items.values())
         versions = sum(car["carSize"] for data_set in self.site.api.everything("/api/v1/datasets")
                        for car in self.site.api.everything(f"/api/v1/datasets/{data_set['id']}/generations"))
 
@@ -201,7 +202,7 @@ class Run:
         return self.site.api.get("/api/v1/users/alice")["usedBytes"]
 
     def stored_by_user(self) -> int:
-        return sum(len(item.data) for item in self.items.values() if item.way.counts_for_user)
+        return sum(len(item.data) + item.way.old_size(item) for item in self.items.values() if item.way.counts_for_user)
 
     def check_invariants(self) -> None:
         for item in self.items.values():

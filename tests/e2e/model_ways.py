@@ -33,6 +33,10 @@ class Way:
     def store(self, site: Site, item: Item) -> Any:
         raise NotImplementedError
 
+    def old_size(self, item: Item) -> int:
+        """The bytes of the earlier versions that the node keeps."""
+        return 0
+
     def content(self, site: Site, item: Item) -> str:
         return item.ref
 
@@ -81,6 +85,41 @@ class Collection(Way):
 
     def remove(self, site: Site, item: Item) -> bool:
         site.as_user("DELETE", f"{self.base}/entries?path={item.name}")
+        return True
+
+
+class VersionedCollection(Collection):
+    """`ref` has the id and the bytes of each version, oldest first. Every read also compares the old ones."""
+    base = "/api/v1/collections/history"
+    move = None
+
+    def store(self, site: Site, item: Item) -> list[tuple[str, bytes]]:
+        if item.ref and len(item.data) % 2:
+            super().remove(site, item)
+        stored = site.as_user("PUT", f"{self.base}/data?path={item.name}&overwrite=true", item.data)
+        return [*(item.ref or []), (stored["version"], item.data)]
+
+    overwrite = store
+
+    def versions(self, site: Site, item: Item) -> list[dict[str, Any]]:
+        return site.as_user("GET", f"{self.base}/versions?path={item.name}&exact=true")["items"]
+
+    def old_size(self, item: Item) -> int:
+        return sum(len(data) for _, data in item.ref[:-1])
+
+    def read(self, site: Site, item: Item) -> bytes:
+        for version, data in item.ref[:-1]:
+            check(site.as_user("GET", f"{self.base}/data?path={item.name}&version={version}", raw=True) == data,
+                  f"version {version} of {item.name} differs")
+        return super().read(site, item)
+
+    def verdict(self, site: Site, item: Item) -> str:
+        verdicts = [version["verdict"] for version in self.versions(site, item) if not version["deleteMarker"]]
+        return next((verdict for verdict in verdicts if verdict != "safe"), "safe")
+
+    def remove(self, site: Site, item: Item) -> bool:
+        for version in self.versions(site, item):
+            site.as_user("DELETE", f"{self.base}/versions?path={item.name}&version={version['version']}")
         return True
 
 
@@ -257,4 +296,4 @@ class DatasetFile(Way):
 
 
 WAYS: dict[str, Way] = {"add": Add(), "collection": Collection(), "s3": S3Object(), "kubo": KuboPin(), "estuary": EstuaryUpload(),
-                        "pinning": ServicePin(), "ffs": FfsCid(), "dataset": DatasetFile()}
+                        "pinning": ServicePin(), "ffs": FfsCid(), "dataset": DatasetFile(), "versions": VersionedCollection()}

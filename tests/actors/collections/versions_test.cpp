@@ -1,0 +1,154 @@
+#include "actors/collections/expiry_rules.hpp"
+#include "actors/collections/policy_changes.hpp"
+#include "actors/collections/pruning.hpp"
+#include "storage/records/record_store.hpp"
+#include "storage/records/transaction_batch.hpp"
+#include "tests/support/temp_dir.hpp"
+
+#include <map>
+#include <random>
+#include <set>
+
+#include <gtest/gtest.h>
+
+namespace weir::collections {
+namespace {
+
+constexpr std::int64_t test_day = 86'400'000;
+
+unix_ms noon_of(std::chrono::year_month_day date) {
+  return unix_ms{std::chrono::sys_days{date}.time_since_epoch().count() * test_day + test_day / 2};
+}
+
+TEST(retention_end, follows_the_calendar) {
+  using namespace std::chrono;
+  const auto midnight = [](year_month_day date) { return unix_ms{noon_of(date).value - test_day / 2}; };
+  const auto written = noon_of(2027y / 12 / 31), replaced = noon_of(2028y / 2 / 29); // a Tuesday
+  EXPECT_EQ(retention_end({.daily = 2}, written, replaced), midnight(2028y / 3 / 2));
+  EXPECT_EQ(retention_end({.weekly = 1}, written, replaced), midnight(2028y / 3 / 6));
+  EXPECT_EQ(retention_end({.monthly = 12}, written, replaced), midnight(2029y / 2 / 1));
+  EXPECT_EQ(retention_end({.monthly = 1, .yearly = 2}, written, replaced), midnight(2030y / 1 / 1));
+  EXPECT_EQ(retention_end({.monthly = 12}, noon_of(2028y / 2 / 1), replaced), replaced);
+  EXPECT_EQ(retention_end({.within_s = 86'400}, written, replaced), noon_of(2028y / 3 / 1));
+}
+
+/// A collection with versions, which is changed at random and compared with a map for each day.
+struct versioned_collection : testing::Test {
+  using files = std::map<std::string, std::string>; ///< the content id of each path
+
+  test::temp_dir folder;
+  std::shared_ptr<records::record_store> store = *records::record_store::open(folder.path() / "records");
+  collection made{collection_id{"c"}, owner_id{"ann"}, "photos"};
+  std::mt19937 random{7};
+  unix_ms now{20'000 * test_day};
+  files current;
+  std::map<unix_ms, files> day_ends;
+
+  void commit(result<transaction_builder> t) {
+    ASSERT_TRUE(t) << to_string(t.error());
+    if (!t->empty()) {
+      ASSERT_TRUE(store->commit(t->take(), {}));
+    }
+  }
+  void SetUp() override {
+    commit(create_collection(*store->snapshot(), made, false));
+    commit(change_policy(*store->snapshot(), local_operator, made, {.versions = true}, true));
+  }
+
+  void change_for_a_day() {
+    const auto state = store->snapshot();
+    records::transaction_batch batch{*state};
+    for (int hour = 0; hour < 6; ++hour, now.value += test_day / 6) {
+      const auto path = std::array{"a", "a/b", "a/c", "a0", "b/c/d", "b/e", "c"}[random() % 7];
+      if (random() % 3 == 0) {
+        current.erase(path);
+        ASSERT_TRUE(batch.add(remove_entry(batch, made.id, path, false, {{}, now})));
+        continue;
+      }
+      const content file{content_id{current[path] = std::to_string(now.value)}, made.owner};
+      transaction_builder t;
+      t.create(file);
+      batch.add(std::move(t));
+      collection_entry entry{made.id, path, file.id};
+      entry.owns_content = true;
+      ASSERT_TRUE(batch.add(put_entry(batch, entry, {}, {{}, now})));
+    }
+    commit(std::move(batch).take());
+    day_ends[unix_ms{now.value - 1}] = current;
+  }
+
+  void prune() {
+    auto scan = *find_due_paths(*store->snapshot(), made.id, {}, now);
+    prune_outcome removed;
+    commit(prune_paths(*store->snapshot(), made.id, scan.paths, {{}, now}, removed));
+    EXPECT_EQ(removed.versions, scan.due.versions);
+  }
+
+  /// Walks the folders, two rows in each page.
+  files files_at(unix_ms time) const {
+    files found;
+    for (std::vector<std::string> folders{""}; !folders.empty();) {
+      list_query query{folders.back(), "/", {}, 2};
+      folders.pop_back();
+      do {
+        const auto page = *list_as_of(*store->snapshot(), made.id, query, time);
+        for (const auto& v : page.versions)
+          EXPECT_TRUE(found.emplace(v.entry.path, v.entry.content.value).second) << v.entry.path;
+        folders.insert(folders.end(), page.folders.begin(), page.folders.end());
+        query.after = page.next;
+      } while (!query.after.empty());
+    }
+    return found;
+  }
+
+  std::size_t live_contents() const {
+    const auto all = *store->snapshot()->list<content>();
+    return std::ranges::count_if(all, [](const auto& c) { return c.value.state != content_state::removed; });
+  }
+};
+
+TEST_F(versioned_collection, pruning_keeps_the_last_days_and_nothing_else) {
+  commit(change_policy(*store->snapshot(), local_operator, made, {.keep_daily = 5}, false));
+  for (int day = 0; day < 40; ++day) {
+    change_for_a_day();
+    prune();
+    if (day_ends.size() > 5)
+      day_ends.erase(day_ends.begin());
+    std::set<std::string> needed;
+    for (const auto& [time, expected] : day_ends) {
+      ASSERT_EQ(files_at(time), expected) << "day " << day;
+      for (const auto& [path, id] : expected)
+        needed.insert(id);
+    }
+    ASSERT_EQ(live_contents(), needed.size()) << "day " << day;
+  }
+  now.value += 5 * test_day;
+  prune();
+  EXPECT_EQ(totals_of(*store->snapshot(), made.id)->versions, 0U);
+}
+
+TEST_F(versioned_collection, a_listing_continues_after_its_page_was_removed) {
+  for (int day = 0; day < 10; ++day)
+    change_for_a_day();
+  const auto total = current.size() + totals_of(*store->snapshot(), made.id)->versions;
+  for (const bool removes : {false, true}) {
+    std::size_t listed = 0;
+    version_query query{{{}, {}, {}, 3}};
+    do {
+      const auto page = *list_versions(*store->snapshot(), made.id, query);
+      listed += page.versions.size();
+      for (const auto& v : removes ? page.versions : std::vector<found_version>{}) {
+        const auto state = store->snapshot();
+        commit(remove_version(*state, find_version(*state, made.id, v.entry.path, v.id())->value(), {{}, now}));
+      }
+      query.after = page.next;
+      query.after_version = page.next_version;
+    } while (!query.after.empty());
+    EXPECT_EQ(listed, total);
+  }
+  EXPECT_EQ(live_contents(), 0U);
+  commit(remove_collection(*store->snapshot(), made.id));
+}
+
+} // namespace
+} // namespace weir::collections
