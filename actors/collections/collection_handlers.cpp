@@ -18,6 +18,7 @@ status check_collection_choice(const request_context& c, encryption_choice choic
 }
 
 task<collection_view> on_create(const request_context& c, const create_request& q) {
+  WEIR_CHECK(check_bucket_limit(c.who, *c.newest(), q.name));
   collection made{collection_id{c.env().world.uuid()}, c.who.owner, q.name, q.description, c.now()};
   made.encryption = q.encryption;
   WEIR_CHECK(check_collection_choice(c, made.encryption));

@@ -2,6 +2,7 @@
 #include "actors/accounts/limits.hpp"
 #include "actors/collections/entries.hpp"
 #include "actors/content/upload.hpp"
+#include "actors/credentials/credentials.hpp"
 #include "storage/records/transaction_batch.hpp"
 
 namespace weir::collections {
@@ -51,7 +52,18 @@ result<std::optional<collection>> find_by_name(const records::reader& state, con
   return std::optional{std::move(found.value)};
 }
 
+status check_bucket_limit(const caller& who, const records::reader& state, const std::string& id) {
+  WEIR_TRY(const auto only, bucket_limit_of(who, state));
+  if (only.empty() || only == id)
+    return {};
+  WEIR_TRY(const auto allowed, find_by_name(state, who.owner, only));
+  if (allowed && allowed->id.value == id)
+    return {};
+  return fail(errc::forbidden, "The access key is limited to the bucket `" + only + "`.", id);
+}
+
 result<collection> find_collection(const caller& who, const records::reader& state, const std::string& id) {
+  WEIR_CHECK(check_bucket_limit(who, state, id));
   constexpr std::size_t uuid_size = 36;
   if (id.size() == uuid_size) {
     WEIR_TRY(auto by_id, state.find<collection>(collection_id{id}));

@@ -29,7 +29,10 @@ std::string_view header_of(const std::vector<entry_header>& headers, std::string
 /// The owner's collection with this name: the first that had it, or else any.
 result<std::optional<collection>> find_by_name(const records::reader& state, const owner_id& owner,
                                                const std::string& name);
-/// The collection with this id, or the caller's with this name. errc::not_found also for another owner's.
+/// errc::forbidden if the caller's key is limited to a bucket, and `id` is neither its name nor its id.
+status check_bucket_limit(const caller& who, const records::reader& state, const std::string& id);
+/// The collection with this id, or the caller's with this name. errc::not_found also for another owner's. Every way
+/// to a collection leads through here, so it also checks the bucket limit.
 result<collection> find_collection(const caller& who, const records::reader& state, const std::string& id);
 
 /// The prefix of the paths in a folder.

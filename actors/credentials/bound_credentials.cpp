@@ -61,15 +61,20 @@ task<created_s3_key> add_s3_key(const request_context& c, const create_s3_key& q
   const auto owner = q.owner.value.empty() ? c.who.owner : q.owner;
   if (!c.who.sees(owner))
     return fail(errc::forbidden, "Only the operator may create a key for another owner.");
-  if (std::max(q.name.size(), owner.value.size()) > max_s3_label)
-    return fail(errc::too_large, "The key's name or owner is too long.", {}, std::to_string(max_s3_label) + " bytes");
+  if (std::max({q.name.size(), owner.value.size(), q.bucket.size()}) > max_s3_label)
+    return fail(errc::too_large, "The key's name, owner or bucket is too long.", {},
+                std::to_string(max_s3_label) + " bytes");
+  if (q.bucket.find('/') != std::string::npos)
+    return fail(errc::invalid_argument, "`bucket` must be the name of a bucket, without `s3://` or a path.", q.bucket);
+  if (q.read_only && q.bypass_governance)
+    return fail(errc::invalid_argument, "A read-only key cannot bypass governance retention.");
   const auto now = c.now();
   if (q.expires && *q.expires <= now)
     return fail(errc::invalid_argument, "`expires` must be in the future.", std::to_string(q.expires->value));
   WEIR_TRY(const auto expires, expiry_of_new_credential(c.who, *c.newest(), q.expires));
   auto access_key = "WEIR" + random_key_text(16);
   std::ranges::transform(access_key, access_key.begin(), [](char x) { return static_cast<char>(std::toupper(x)); });
-  const s3_key key{access_key, random_key_text(40), owner, q.name, now, expires, q.read_only};
+  const s3_key key{access_key, random_key_text(40), owner, q.name, now, expires, q.read_only, q.bucket, q.bypass_governance};
   const event created{event_kind::s3_key_created, access_key, owner, {records::fact("name", q.name)}};
   return store_bound(c, key, created_s3_key{{key}}, created, s3_keys_of, max_s3_keys, "S3 keys");
 }

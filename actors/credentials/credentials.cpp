@@ -70,6 +70,21 @@ result<unix_ms> latest_expiry(const caller& who, const records::reader& state) {
 
 } // namespace
 
+caller caller_of_s3_key(const s3_key& key) {
+  const std::uint32_t writing = key.bypass_governance ? ffs::scope::all : ffs::scope::all & ~ffs::scope::admin;
+  const std::uint32_t scopes = key.read_only ? ffs::scope::read : writing;
+  return {key.owner, false, {}, scopes, s3_key_credential(key.access_key), key.expires};
+}
+
+result<std::string> bucket_limit_of(const caller& who, const records::reader& state) {
+  if (!who.token_hash.starts_with(s3_key_prefix))
+    return std::string{};
+  WEIR_TRY(auto key, state.find<s3_key>(who.token_hash.substr(s3_key_prefix.size())));
+  if (!key)
+    return fail(errc::unauthenticated, "The access key of this request was revoked.");
+  return std::move(key->value.bucket);
+}
+
 std::string s3_key_credential(const std::string& access_key) {
   return std::string{s3_key_prefix} + access_key;
 }

@@ -4,6 +4,7 @@
 // `caller::token_hash` names the credential. It is the hash of a token of this node, or one of the ids below. The kind
 // is part of that text so that it reaches the leader with a forwarded call.
 #include "actors/credentials/tokens.hpp"
+#include "messages/types/collections.hpp"
 #include "storage/records/transaction_builder.hpp"
 
 #include <optional>
@@ -15,6 +16,12 @@ std::string share_link_credential(const std::string& hash);
 /// A token of the auth server.
 std::string remote_credential(const std::string& hash, bool is_session);
 bool has_remote_credential(const caller& who);
+
+/// The caller that an S3 key stands for. It has the admin scope, which weakening an object lock requires, only if the
+/// key was created with that right.
+caller caller_of_s3_key(const s3_key& key);
+/// The name of the only collection that the caller's credential reaches; empty if it has no such limit.
+result<std::string> bucket_limit_of(const caller& who, const records::reader& state);
 
 /// errc::unauthenticated if the caller's credential was revoked or has expired, or its account is disabled. The
 /// revocation of a remote token is not noticed here. Any thread may call it.

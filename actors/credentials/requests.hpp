@@ -182,6 +182,8 @@ struct s3_key_view : s3_key {
     f("readOnly", read_only);
     f("created", created);
     f("expires", expires, "0 is never.");
+    f("bucket", bucket, "The only bucket that the key reaches. Empty is all of the owner's.");
+    f("bypassGovernance", bypass_governance);
   }
 };
 
@@ -200,12 +202,17 @@ struct create_s3_key {
   owner_id owner;
   bool read_only = false;
   std::optional<unix_ms> expires;
+  std::string bucket{};
+  bool bypass_governance = false;
   void describe(schema::builder& f) {
     f("name", name, "A label for the key.");
     f("owner", owner, "Create the key for this owner. Operator only.");
     f("readOnly", read_only, "Allow only listing and reading.");
     f("expires", expires, "When the key stops working. The default is never, or with the token that creates it.")
         .in(schema::unit::time_ms);
+    f("bucket", bucket, "Limit the key to the bucket with this name, which need not exist yet.");
+    f("bypassGovernance", bypass_governance,
+      "Allow the key to bypass governance retention, lift legal holds and shorten the default retention.");
   }
 };
 

@@ -101,7 +101,7 @@ struct collection_entry {
 
 /// Credentials for the S3 API. SigV4 needs the secret itself, so it cannot be stored as a hash.
 struct s3_key {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 2;
   std::string access_key;
   std::string secret;
   owner_id owner;
@@ -109,6 +109,8 @@ struct s3_key {
   unix_ms created;
   unix_ms expires; ///< 0 is never
   bool read_only = false;
+  std::string bucket{};           ///< the name of the only collection that it reaches; empty is all of the owner's
+  bool bypass_governance = false; ///< it may weaken an object lock, as its owner may
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -119,6 +121,8 @@ struct s3_key {
     v("created", s.created);
     v("expires", s.expires);
     v("readOnly", s.read_only);
+    v("bucket", s.bucket, 2);
+    v("bypassGovernance", s.bypass_governance, 2);
   }
 };
 

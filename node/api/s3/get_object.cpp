@@ -130,7 +130,7 @@ task<nothing> send_object(const s3_call& c, const collection_entry& entry) {
     return c.respond(304, object_headers(c, entry, false));
   WEIR_TRY(const auto range, selected_range(c, entry));
   const bool whole = range.what == http::range_answer::kind::whole;
-  http::head head{whole ? 200 : 206, object_headers(c, entry, whole), range.length};
+  http::head head{whole ? 200 : 206, c.with_response_fields(object_headers(c, entry, whole)), range.length};
   if (!whole)
     head.fields.add("Content-Range", range.field);
   if (range.length != 0 && c.request().verb != http::method::head)

@@ -68,13 +68,13 @@ task<nothing> s3_call::read_xml(std::string_view root, bool with_checksum, pugi:
 }
 
 nothing s3_call::respond(int code, http::headers fields) const {
-  x->respond({code, std::move(fields), {}});
+  x->respond({code, with_response_fields(std::move(fields)), {}});
   return {};
 }
 
-nothing s3_call::respond(xml_writer& document, http::headers fields) const {
+nothing s3_call::respond(xml_writer& document, http::headers fields, int code) const {
   fields.add("Content-Type", "application/xml");
-  x->respond({200, std::move(fields), document.take()});
+  x->respond({code, with_response_fields(std::move(fields)), document.take()});
   return {};
 }
 
@@ -87,7 +87,13 @@ void s3_call::refuse(const error& e) const {
   xml_writer document{"Error"};
   document.text("Code", code.name).text("Message", e.message.empty() ? info(e.code).title : e.message);
   document.text("Resource", http::percent_encode(request().path, true));
-  x->respond({code.status, {{"Content-Type", "application/xml"}}, document.take()});
+  respond(document, {}, code.status);
+}
+
+http::headers s3_call::with_response_fields(http::headers fields) const {
+  for (const auto& field : response_fields)
+    fields.add(field.name, field.value);
+  return fields;
 }
 
 std::string iso_time(unix_ms time) {

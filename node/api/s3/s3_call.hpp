@@ -14,14 +14,19 @@ class xml_document;
 
 namespace weir::api::s3 {
 
+class restore_tracker;
+
 struct s3_call : context {
   http::exchange_ptr x{};
   std::string bucket{}, key{};
   std::string payload_hash{};
   signature_chain chain{};
   mutable refusal refuse_as{};
+  mutable http::headers response_fields{}; ///< are added to the response, also to an error
+  std::optional<http::request> form{};     ///< of a form upload: a request that has the form's fields as its headers
+  std::shared_ptr<restore_tracker> restores{};
 
-  const http::request& request() const { return x->request(); }
+  const http::request& request() const { return form ? *form : x->request(); }
   /// Empty when the request does not have it.
   std::string parameter(std::string_view name) const { return std::string{request().params.get(name).value_or("")}; }
   /// A parameter that limits or continues a list. Larger values than `max` mean `max`.
@@ -37,8 +42,9 @@ struct s3_call : context {
 
   /// These return the value of a handler that has responded.
   nothing respond(int code, http::headers fields = {}) const;
-  nothing respond(xml_writer& document, http::headers fields = {}) const;
+  nothing respond(xml_writer& document, http::headers fields = {}, int code = 200) const;
   void refuse(const error& e) const;
+  http::headers with_response_fields(http::headers fields) const;
 };
 
 /// "2026-12-26T05:00:00.000Z"

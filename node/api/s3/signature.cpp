@@ -19,11 +19,14 @@ namespace {
 constexpr std::int64_t max_clock_skew = 900;
 constexpr std::uint64_t max_presigned_seconds = 604'800;
 
-/// The query parameters that version 2 signs.
+/// The query parameters that version 2 signs. Each one that selects an action must be here, or the holder of a
+/// presigned URL could add it.
 constexpr std::string_view v2_subresources =
     "acl,attributes,cors,delete,lifecycle,location,logging,notification,partNumber,policy,requestPayment,"
     "response-cache-control,response-content-disposition,response-content-encoding,response-content-language,"
-    "response-content-type,response-expires,tagging,torrent,uploadId,uploads,versionId,versioning,versions,website";
+    "response-content-type,response-expires,tagging,torrent,uploadId,uploads,versionId,versioning,versions,website,"
+    "accelerate,encryption,legal-hold,object-lock,ownershipControls,policyStatus,publicAccessBlock,replication,"
+    "restore,retention";
 
 std::optional<std::int64_t> parse_v4_time(const std::string& text) {
   const auto seconds = parse_utc(text, clients::sigv4_time_format);
@@ -174,6 +177,13 @@ std::optional<std::uint64_t> parse_unsigned(std::string_view text, int base) {
   std::uint64_t number = 0;
   const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), number, base);
   return problem == std::errc{} && end == text.data() + text.size() ? std::optional{number} : std::nullopt;
+}
+
+std::optional<unix_ms> parse_iso_time(std::string_view text) {
+  if (text.size() < 20 || text[4] != '-' || text[10] != 'T')
+    return std::nullopt;
+  const auto time = parse_time(text, 0);
+  return time ? std::optional{unix_ms{*time}} : std::nullopt;
 }
 
 std::string format_time(std::int64_t seconds, const char* format) {

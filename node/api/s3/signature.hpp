@@ -3,6 +3,7 @@
 // because boto3 presigns URLs with it by default.
 // https://docs.aws.amazon.com/AmazonS3/latest/API/sig-v4-authenticating-requests.html
 #include "adapters/http/message.hpp"
+#include "messages/types/ids.hpp"
 #include "node/api/s3/errors.hpp"
 
 #include <array>
@@ -43,6 +44,8 @@ result<signature_chain> verify_signature(const http::request& r, const claimed_s
 
 /// The whole of `text` as a number in this base, without a sign.
 std::optional<std::uint64_t> parse_unsigned(std::string_view text, int base = 10);
+/// "2026-12-26T05:00:00Z", also with a fraction of a second or another offset.
+std::optional<unix_ms> parse_iso_time(std::string_view text);
 /// Formats seconds since 1970 in UTC, as strftime does.
 std::string format_time(std::int64_t seconds, const char* format);
 

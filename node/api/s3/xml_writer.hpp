@@ -18,7 +18,7 @@ std::string restore_from_xml(std::string_view text);
 class xml_writer {
 public:
   explicit xml_writer(std::string_view root) {
-    open(root, root == "Error" ? "" : R"( xmlns="http://s3.amazonaws.com/doc/2006-03-01/")");
+    open(root, root == "Error" || root == "PostResponse" ? "" : R"( xmlns="http://s3.amazonaws.com/doc/2006-03-01/")");
   }
 
   xml_writer& open(std::string_view name, std::string_view attributes = {}) {

@@ -13,6 +13,8 @@ public:
   /// `c` outlives the upload, and the upload outlives its tasks.
   object_upload(const context& c, owner_id owner) : context_{c}, owner_{std::move(owner)} {}
 
+  /// For a body that names its owner itself. Call it before the first `write`.
+  void set_owner(owner_id owner) { owner_ = std::move(owner); }
   void write(bytes_view data);
   /// The source of the bytes waits for it.
   upload_pump& pump() const { return *pump_; }

@@ -92,6 +92,7 @@ std::vector<command> collection_commands() {
                   as_table({{"ACCESS KEY", "{accessKey}"},
                             {"OWNER", "{owner}"},
                             {"READ-ONLY", "{readOnly:yes}"},
+                            {"BUCKET", "{bucket}"},
                             {"NAME", "{name}"}})),
       api_command("s3 key rm ACCESS_KEY", "s3.keys.revoke", "WEIR…", as_removal("S3 key", "accessKey"),
                   {dry_run_option}),
