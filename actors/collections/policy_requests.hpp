@@ -27,6 +27,7 @@ struct policy_change {
   std::uint32_t lock_days = 0, lock_years = 0;
   std::optional<std::vector<lifecycle_rule>> lifecycle;
   std::optional<std::vector<entry_tag>> tags;
+  bool suspend = false; ///< set only by the S3 API: `versions` = false also suspends a collection that never kept any
 
   void describe(schema::builder& f);
 };

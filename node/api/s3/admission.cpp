@@ -15,10 +15,10 @@ namespace weir::api::s3 {
 namespace {
 
 bool is_unsupported_header(const http::headers::field& field) {
-  constexpr auto prefixes = std::to_array<std::string_view>(
-      {"x-amz-server-side-encryption", "x-amz-copy-source-server-side-encryption", "x-amz-grant-",
-       "x-amz-website-redirect-location", "x-amz-write-offset-bytes", "x-amz-if-match-size",
-       "x-amz-if-match-last-modified-time"});
+  constexpr auto prefixes =
+      std::to_array<std::string_view>({"x-amz-server-side-encryption", "x-amz-copy-source-server-side-encryption",
+                                       "x-amz-grant-", "x-amz-website-redirect-location", "x-amz-write-offset-bytes",
+                                       "x-amz-if-match-size", "x-amz-if-match-last-modified-time"});
   const auto name = ascii_lower(field.name);
   return std::ranges::any_of(prefixes, [&](std::string_view prefix) { return name.starts_with(prefix); })
          || ((name == "x-amz-acl" || name == "acl") && !field.value.empty() && field.value != "private"

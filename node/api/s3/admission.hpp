@@ -4,8 +4,8 @@
 
 namespace weir::api::s3 {
 
-/// The key, if it is neither revoked nor expired. From here on the response has the CORS headers of the key's bucket, so
-/// that a page can read errors too.
+/// The key, if it is neither revoked nor expired. From here on the response has the CORS headers of the key's bucket,
+/// so that a page can read errors too.
 result<s3_key> find_access_key(const s3_call& c, const std::string& access_key);
 /// Makes the owner of the key the caller, once the signature has been verified.
 status admit_key(s3_call& c, const s3_key& key);

@@ -1,7 +1,8 @@
 // Buckets and their listings.
+#include "actors/credentials/credentials.hpp"
 #include "adapters/http/ranges.hpp"
 #include "messages/types/base64.hpp"
-#include "node/api/s3/s3_call.hpp"
+#include "node/api/s3/settings/settings.hpp"
 
 #include <algorithm>
 
@@ -32,7 +33,8 @@ result<collections::list_query> list_query_of(const s3_call& c, list_version ver
   // A marker is a key as the previous page showed it. Its encoded form sorts elsewhere, which would skip keys.
   if (const auto key = restore_from_xml(after); key != after && !c.request().params.has("encoding-type")) {
     WEIR_TRY(const auto listed, c.find_bucket());
-    if (!collections::get_entry(*c.newest(), listed.id, after))
+    WEIR_TRY(const auto literal, collections::find_version(*c.newest(), listed.id, after, {}));
+    if (!literal)
       after = key;
   }
   if (const auto token = c.parameter("continuation-token"); !token.empty()) {
@@ -47,11 +49,6 @@ result<collections::list_query> list_query_of(const s3_call& c, list_version ver
 void write_list_position(const s3_call& c, list_version version, const collections::listing& found, xml_writer& out) {
   if (version == list_version::v1) {
     out.text("Marker", c.encoded(c.parameter("marker"))).optional("NextMarker", c.encoded(found.next));
-  } else if (version == list_version::versions) {
-    out.text("KeyMarker", c.encoded(c.parameter("key-marker")))
-        .text("VersionIdMarker", c.parameter("version-id-marker"));
-    out.optional("NextKeyMarker", c.encoded(found.next))
-        .optional("NextVersionIdMarker", found.next.empty() ? "" : "null");
   } else {
     out.number("KeyCount", found.entries.size() + found.folders.size());
     out.optional("StartAfter", c.encoded(c.parameter("start-after")));
@@ -61,6 +58,25 @@ void write_list_position(const s3_call& c, list_version version, const collectio
   }
 }
 
+xml_writer begin_listing(const s3_call& c, std::string_view root, const collections::list_query& query,
+                         bool truncated) {
+  xml_writer out{root};
+  out.text("Name", c.bucket).text("Prefix", c.encoded(query.prefix)).optional("Delimiter", c.encoded(query.delimiter));
+  out.number("MaxKeys", query.limit).optional("EncodingType", c.parameter("encoding-type"));
+  out.flag("IsTruncated", truncated);
+  return out;
+}
+
+void write_listed_bytes(xml_writer& out, const collection_entry& entry) {
+  out.text("ETag", http::entity_tag(entry.etag)).number("Size", entry.size).text("StorageClass", "STANDARD");
+}
+
+nothing end_listing(const s3_call& c, xml_writer& out, const std::vector<std::string>& folders) {
+  for (const auto& folder : folders)
+    out.open("CommonPrefixes").text("Prefix", c.encoded(folder)).close();
+  return c.respond(out);
+}
+
 } // namespace
 
 /// A collection whose name S3 does not allow is not listed. Clients reach it by its id.
@@ -68,12 +84,13 @@ task<nothing> list_buckets(const s3_call& c) {
   WEIR_TRY(auto left, c.count("max-buckets", 10'000, 10'000));
   const auto r = c.newest();
   const auto prefix = c.parameter("prefix");
+  WEIR_TRY(const auto only, bucket_limit_of(c.who, *r));
   auto last = c.parameter("continuation-token");
   xml_writer out{"ListAllMyBucketsResult"};
   out.owner("Owner", c.who.owner.value).open("Buckets");
   bool truncated = false;
   auto write = [&](const stored<collection_name>& row) {
-    if (row.value.name <= last || !is_bucket_name(row.value.name))
+    if (row.value.name <= last || !is_bucket_name(row.value.name) || (!only.empty() && row.value.name != only))
       return true;
     truncated = left-- == 0;
     if (const auto found = r->get<collection>(row.value.id); found && !truncated) {
@@ -91,9 +108,22 @@ task<nothing> create_bucket(const s3_call& c) {
   if (!is_bucket_name(c.bucket))
     co_return c.refuse_as(errors::invalid_bucket_name,
                           "A bucket name must have 3 to 63 lower-case letters, digits, dots and hyphens.");
-  WEIR_AWAIT_RESULT(const auto created, call(c, collections::create_request{c.bucket}));
+  // As in S3, a new bucket keeps no versions, and no rule removes those that it keeps later.
+  collections::create_request request{c.bucket};
+  auto& policy = request.policy;
+  policy.object_lock = http::same_name(c.request().header("x-amz-bucket-object-lock-enabled").value_or(""), "true");
+  policy.versions = policy.object_lock;
+  policy.keep_last = policy.keep_hourly = policy.keep_daily = policy.keep_weekly = policy.keep_monthly = 0;
+  policy.keep_yearly = 0;
+  policy.keep_within_s = 0;
+  WEIR_AWAIT_RESULT(const auto created, call(c, request));
   if (!created && created.error().code != errc::already_exists)
     co_return created.error();
+  if (!created && policy.object_lock) { // the client must not believe that an older bucket has a lock
+    WEIR_CO_TRY(const auto existing, find_settings(c));
+    if (!existing.policy.object_lock)
+      co_return c.refuse_as({"BucketAlreadyOwnedByYou", 409}, "You already have this bucket, without object lock.");
+  }
   co_return c.respond(200, {{"Location", "/" + c.bucket}});
 }
 
@@ -118,17 +148,11 @@ task<nothing> get_bucket_location(const s3_call& c) {
   return c.respond(us_east_1);
 }
 
-task<nothing> get_bucket_versioning(const s3_call& c) {
-  WEIR_CHECK(c.find_bucket());
-  xml_writer never_enabled{"VersioningConfiguration"};
-  return c.respond(never_enabled);
-}
-
 /// Every bucket and object is private to its owner.
 task<nothing> get_acl(const s3_call& c) {
   WEIR_TRY(const auto found, c.find_bucket());
   if (!c.key.empty())
-    WEIR_CHECK(collections::get_entry(*c.newest(), found.id, c.key));
+    WEIR_CHECK(find_object(c));
   xml_writer out{"AccessControlPolicy"};
   out.owner("Owner", found.owner.value).open("AccessControlList").open("Grant");
   out.open("Grantee", R"( xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:type="CanonicalUser")");
@@ -136,34 +160,47 @@ task<nothing> get_acl(const s3_call& c) {
   return c.respond(out.text("Permission", "FULL_CONTROL"));
 }
 
-/// ListObjects, ListObjectsV2 and ListObjectVersions, for which each object is its only version.
+/// ListObjects and ListObjectsV2.
 task<nothing> list_objects(const s3_call& c) {
-  const auto version = c.request().params.has("versions") ? list_version::versions
-                       : c.parameter("list-type") == "2"  ? list_version::v2
-                                                          : list_version::v1;
+  const auto version = c.parameter("list-type") == "2" ? list_version::v2 : list_version::v1;
   const auto r = c.newest();
   WEIR_TRY(const auto parent, c.find_bucket(*r, c.bucket));
   WEIR_TRY(const auto query, list_query_of(c, version));
   WEIR_TRY(const auto found, collections::list(*r, parent.id, query));
-  xml_writer out{version == list_version::versions ? "ListVersionsResult" : "ListBucketResult"};
-  out.text("Name", c.bucket).text("Prefix", c.encoded(query.prefix)).optional("Delimiter", c.encoded(query.delimiter));
-  out.number("MaxKeys", query.limit).optional("EncodingType", c.parameter("encoding-type"));
-  out.flag("IsTruncated", !found.next.empty());
+  auto out = begin_listing(c, "ListBucketResult", query, !found.next.empty());
   write_list_position(c, version, found, out);
   const bool with_owner = version != list_version::v2 || c.parameter("fetch-owner") == "true";
   for (const auto& entry : found.entries) {
-    out.open(version == list_version::versions ? "Version" : "Contents").text("Key", c.encoded(entry.path));
-    if (version == list_version::versions)
-      out.text("VersionId", "null").flag("IsLatest", true);
-    out.text("LastModified", iso_time(entry.modified)).text("ETag", http::entity_tag(entry.etag));
-    out.number("Size", entry.size).text("StorageClass", "STANDARD");
+    out.open("Contents").text("Key", c.encoded(entry.path)).text("LastModified", iso_time(entry.modified));
+    write_listed_bytes(out, entry);
     if (with_owner)
       out.owner("Owner", parent.owner.value);
     out.close();
   }
-  for (const auto& folder : found.folders)
-    out.open("CommonPrefixes").text("Prefix", c.encoded(folder)).close();
-  return c.respond(out);
+  return end_listing(c, out, found.folders);
+}
+
+task<nothing> list_object_versions(const s3_call& c) {
+  const auto r = c.newest();
+  WEIR_TRY(const auto parent, c.find_bucket(*r, c.bucket));
+  WEIR_TRY(auto paths, list_query_of(c, list_version::versions));
+  const collections::version_query query{std::move(paths), c.parameter("version-id-marker")};
+  if (query.after.empty() && !query.after_version.empty())
+    return fail(errc::invalid_argument, "version-id-marker must be sent together with key-marker.");
+  WEIR_TRY(const auto found, collections::list_versions(*r, parent.id, query));
+  auto out = begin_listing(c, "ListVersionsResult", query, !found.next.empty());
+  out.text("KeyMarker", c.encoded(c.parameter("key-marker"))).text("VersionIdMarker", query.after_version);
+  if (!found.next.empty())
+    out.text("NextKeyMarker", c.encoded(found.next)).text("NextVersionIdMarker", found.next_version);
+  for (const auto& version : found.versions) {
+    out.open(version.delete_marker ? "DeleteMarker" : "Version").text("Key", c.encoded(version.entry.path));
+    out.text("VersionId", version.id()).flag("IsLatest", version.latest);
+    out.text("LastModified", iso_time(version.entry.modified));
+    if (!version.delete_marker)
+      write_listed_bytes(out, version.entry);
+    out.owner("Owner", parent.owner.value).close();
+  }
+  return end_listing(c, out, found.folders);
 }
 
 } // namespace weir::api::s3

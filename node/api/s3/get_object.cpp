@@ -1,7 +1,9 @@
 // GetObject and HeadObject.
 #include "adapters/http/ranges.hpp"
 #include "messages/actors/block_reads.hpp"
+#include "node/api/s3/multipart_checksum.hpp"
 #include "node/api/s3/object_reader.hpp"
+#include "node/api/s3/settings/settings.hpp"
 #include "node/api/streams/bytes.hpp"
 #include "node/api/streams/upload_pump.hpp"
 #include "storage/blocks/block_io.hpp"
@@ -74,18 +76,35 @@ result<http::range_answer> selected_range(const s3_call& c, const collection_ent
   return range;
 }
 
-http::headers object_headers(const s3_call& c, const collection_entry& entry, bool whole) {
+void add_version_headers(const s3_call& c, const collections::found_version& found, http::headers& fields) {
+  const auto policy = collections::policy_of(*c.newest(), found.entry.collection).value_or({});
+  if (policy.versioning != versioning_state::off)
+    fields.add("x-amz-version-id", found.id());
+  if (found.is_current())
+    add_expiration_header(policy, found.entry, fields);
+  if (const auto count = collections::tags_of(found.entry.headers).size(); count != 0)
+    fields.add("x-amz-tagging-count", std::to_string(count));
+  add_lock_headers(found.entry, fields);
+}
+
+http::headers object_headers(const s3_call& c, const collections::found_version& found, bool whole) {
+  const auto& entry = found.entry;
   // An uploaded page must not run scripts on the node's host name, whose cookies it would share.
   http::headers fields{{"ETag", http::entity_tag(entry.etag)},
-                       {"Last-Modified", format_time(entry.modified.value / 1000, "%a, %d %b %Y %H:%M:%S GMT")},
+                       {"Last-Modified", http_time(entry.modified)},
                        {"Accept-Ranges", "bytes"},
                        {"X-Content-Type-Options", "nosniff"},
                        {"Content-Security-Policy", "sandbox"},
                        {"Weir-Cid", entry.cid.text()}};
-  const bool with_checksum = whole && c.request().header("x-amz-checksum-mode") == "ENABLED";
   for (const auto& header : entry.headers)
-    if (with_checksum || !header.name.starts_with("x-amz-checksum-"))
+    if (!collections::is_internal_header(header) && !header.name.starts_with("x-amz-checksum-"))
       fields.add(header.name, header.value);
+  const auto part = whole ? 0 : parse_unsigned(c.parameter("partNumber")).value_or(0);
+  if (c.request().header("x-amz-checksum-mode") == "ENABLED" && (whole || part != 0))
+    add_checksum_headers(entry, part, fields);
+  add_version_headers(c, found, fields);
+  if (c.request().verb == http::method::head)
+    add_restore_headers(c, entry, fields);
   if (!fields.has("x-amz-meta-cid"))
     fields.add("x-amz-meta-cid", entry.cid.text());
   for (const auto& [name, value] : c.request().params)
@@ -122,15 +141,16 @@ task<nothing> send_range(const s3_call& c, const collection_entry& entry, std::u
   co_return nothing{};
 }
 
-task<nothing> send_object(const s3_call& c, const collection_entry& entry) {
+task<nothing> send_object(const s3_call& c, const collections::found_version& found) {
+  const auto& entry = found.entry;
   const auto condition = evaluate_conditions(c.request(), {}, entry);
   if (condition == read_condition::failed)
     return fail(errc::precondition, "If-Match or If-Unmodified-Since does not hold.");
   if (condition == read_condition::not_modified)
-    return c.respond(304, object_headers(c, entry, false));
+    return c.respond(304, object_headers(c, found, false));
   WEIR_TRY(const auto range, selected_range(c, entry));
   const bool whole = range.what == http::range_answer::kind::whole;
-  http::head head{whole ? 200 : 206, c.with_response_fields(object_headers(c, entry, whole)), range.length};
+  http::head head{whole ? 200 : 206, c.with_response_fields(object_headers(c, found, whole)), range.length};
   if (!whole)
     head.fields.add("Content-Range", range.field);
   if (range.length != 0 && c.request().verb != http::method::head)
@@ -138,12 +158,6 @@ task<nothing> send_object(const s3_call& c, const collection_entry& entry) {
   c.x->begin(std::move(head));
   c.x->end();
   return nothing{};
-}
-
-result<stored<collection_entry>> find_object(const s3_call& c) {
-  const auto r = c.newest();
-  WEIR_TRY(const auto parent, c.find_bucket(*r, c.bucket));
-  return collections::get_entry(*r, parent.id, c.key);
 }
 
 } // namespace
@@ -154,13 +168,13 @@ task<nothing> get_object(const s3_call& c) {
       co_return fail(errc::invalid_argument, "A response- parameter must not contain control characters.");
   auto found = find_object(c);
   while (found) {
-    WEIR_AWAIT_RESULT(const auto sent, send_object(c, found->value));
+    WEIR_AWAIT_RESULT(const auto sent, send_object(c, *found));
     if (sent || c.x->begun())
       co_return sent;
     // The object may have been replaced or deleted since it was looked up.
-    const auto tried = found->value.content;
+    const auto tried = found->entry.content;
     found = find_object(c);
-    if (found && found->value.content == tried) // a client must not take a missing block for a missing key
+    if (found && found->entry.content == tried) // a client must not take a missing block for a missing key
       co_return sent.error().code == errc::not_found ? fail(errc::internal, sent.error().message) : sent.error();
   }
   co_return found.error();

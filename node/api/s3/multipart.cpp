@@ -1,5 +1,7 @@
 // Multipart uploads.
+#include "actors/collections/expiry_rules.hpp"
 #include "adapters/http/ranges.hpp"
+#include "messages/types/base64.hpp"
 #include "node/api/s3/multipart_checksum.hpp"
 #include "node/api/s3/object_reader.hpp"
 #include "node/api/s3/receive.hpp"
@@ -38,19 +40,29 @@ result<http::content_range> copied_range(const s3_call& c, std::uint64_t size) {
 }
 
 task<nothing> copy_part(const s3_call& c, finish_part part) {
-  WEIR_CO_TRY(const auto source, copy_source(c));
+  WEIR_CO_TRY(const auto named, copy_source(c));
+  const auto& source = named.entry;
   WEIR_CO_TRY(const auto range, copied_range(c, source.size));
+  const auto* kind = checksum_of(part.upload).kind;
+  const auto sum = kind != nullptr ? start_checksum(kind->header) : running_checksum{};
   object_upload upload{c, c.who.owner};
   for (object_reader reader{c, source, range.offset, range.length}; !reader.at_end();) {
     if (!c.x->open())
       co_return fail(errc::cancelled);
     WEIR_AWAIT(const auto piece, reader.next());
     upload.write(piece.view);
+    if (kind != nullptr)
+      sum.update(piece.view);
     if (upload.pump().congested())
       WEIR_AWAIT_CHECK(upload.pump().sent());
   }
-  WEIR_AWAIT(const auto made, upload.finish(std::move(part)));
   xml_writer out{"CopyPartResult"};
+  if (kind != nullptr) {
+    const auto value = base64_encode(sum.finish());
+    part.part.checksum = part_checksum({std::string{kind->header}, value});
+    out.text(kind->element, value);
+  }
+  WEIR_AWAIT(const auto made, upload.finish(std::move(part)));
   co_return c.respond(out.text("LastModified", iso_time(made.modified)).text("ETag", http::entity_tag(made.etag)));
 }
 
@@ -100,7 +112,24 @@ status match_parts(const s3_call& c, const std::vector<part_view>& stored_parts,
 nothing respond_completed(const s3_call& c, const collection_entry& entry) {
   xml_writer out{"CompleteMultipartUploadResult"};
   out.text("Location", c.request().raw_path).text("Bucket", c.bucket).text("Key", c.key);
-  return c.respond(out.text("ETag", http::entity_tag(entry.etag)), {{"x-amz-meta-cid", entry.cid.text()}});
+  if (const auto checksum = checksum_of(entry); checksum.kind != nullptr)
+    out.text(checksum.kind->element, checksum.value).text("ChecksumType", checksum.type);
+  return c.respond(out.text("ETag", http::entity_tag(entry.etag)), stored_object_headers(c, entry));
+}
+
+/// Tells when a lifecycle rule will abort the upload.
+http::headers abort_headers(const s3_call& c, const multipart_upload& upload) {
+  const auto policy = collections::policy_of(*c.newest(), upload.collection).value_or({});
+  const auto expiry = collections::upload_expiry(policy, upload.path, upload.created);
+  if (!expiry)
+    return {};
+  return {{"x-amz-abort-date", http_time(expiry->time)},
+          {"x-amz-abort-rule-id", http::percent_encode(expiry->rule, true)}};
+}
+
+void write_declared_checksum(xml_writer& out, const multipart_upload& upload) {
+  if (const auto checksum = checksum_of(upload); checksum.kind != nullptr)
+    out.text("ChecksumAlgorithm", algorithm_name(*checksum.kind)).text("ChecksumType", checksum.type);
 }
 
 } // namespace
@@ -108,10 +137,16 @@ nothing respond_completed(const s3_call& c, const collection_entry& entry) {
 task<nothing> create_multipart(const s3_call& c) {
   WEIR_CO_TRY(const auto into, c.find_bucket());
   collections::begin_multipart_request begin{{{into.id.value}, c.key}};
-  WEIR_CO_TRY(begin.other_headers, stored_headers(c));
+  WEIR_CO_TRY(begin.other_headers, requested_headers(c, into.id));
+  WEIR_CO_CHECK(declare_checksum(c, begin.other_headers));
   WEIR_AWAIT(const auto upload, call(c, std::move(begin)));
+  auto fields = abort_headers(c, upload);
+  if (const auto checksum = checksum_of(upload); checksum.kind != nullptr) {
+    fields.add("x-amz-checksum-algorithm", std::string{algorithm_name(*checksum.kind)});
+    fields.add("x-amz-checksum-type", std::string{checksum.type});
+  }
   xml_writer out{"InitiateMultipartUploadResult"};
-  co_return c.respond(out.text("Bucket", c.bucket).text("Key", c.key).text("UploadId", upload.id));
+  co_return c.respond(out.text("Bucket", c.bucket).text("Key", c.key).text("UploadId", upload.id), std::move(fields));
 }
 
 task<nothing> upload_part(const s3_call& c) {
@@ -139,7 +174,7 @@ task<nothing> complete_upload(const s3_call& c) {
   }
   collections::complete_multipart_request complete{named, 0, !condition.absent, condition.etag, listed};
   WEIR_CO_CHECK(match_parts(c, upload->parts, complete.verified_parts));
-  WEIR_AWAIT(complete.checksum, verify_multipart(c, listed, complete.verified_parts));
+  WEIR_AWAIT(complete.checksum, verify_multipart(c, *upload, listed, complete.verified_parts));
   WEIR_AWAIT(const auto entry, call(c, std::move(complete)));
   co_return respond_completed(c, entry);
 }
@@ -159,6 +194,7 @@ task<nothing> list_parts(const s3_call& c) {
   xml_writer out{"ListPartsResult"};
   out.text("Bucket", c.bucket).text("Key", c.key).text("UploadId", upload.id).text("StorageClass", "STANDARD");
   out.owner("Initiator", c.who.owner.value).owner("Owner", c.who.owner.value).flag("IsTruncated", parts.size() > limit);
+  write_declared_checksum(out, upload);
   parts.resize(std::min<std::size_t>(parts.size(), limit));
   out.number("MaxParts", limit).number("PartNumberMarker", after);
   out.number("NextPartNumberMarker", parts.empty() ? after : parts.back().number);
@@ -169,7 +205,7 @@ task<nothing> list_parts(const s3_call& c) {
       out.text(part.checksum.substr(0, colon), part.checksum.substr(colon + 1));
     out.close();
   }
-  co_return c.respond(out);
+  co_return c.respond(out, abort_headers(c, upload));
 }
 
 task<nothing> list_uploads(const s3_call& c) {
@@ -199,6 +235,7 @@ task<nothing> list_uploads(const s3_call& c) {
           .text("UploadId", upload.id)
           .text("StorageClass", "STANDARD");
       out.owner("Initiator", c.who.owner.value).owner("Owner", c.who.owner.value);
+      write_declared_checksum(out, upload);
       out.text("Initiated", iso_time(upload.created)).close();
     } else {
       out.open("CommonPrefixes").text("Prefix", c.encoded(folder)).close();

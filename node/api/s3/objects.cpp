@@ -2,6 +2,7 @@
 #include "adapters/http/ranges.hpp"
 #include "messages/types/text.hpp"
 #include "node/api/s3/receive.hpp"
+#include "node/api/s3/settings/settings.hpp"
 
 #include <pugixml.hpp>
 
@@ -12,8 +13,16 @@ namespace {
 /// The conditions on the source were evaluated on a snapshot, so the service checks that it is still the same.
 result<collections::copy_one_request> copy_request_of(const s3_call& c, const collection& into,
                                                       const entry_condition& condition) {
-  WEIR_TRY(const auto source, copy_source(c));
+  WEIR_TRY(const auto named, copy_source(c));
+  const auto& source = named.entry;
   collections::copy_one_request copy{{{into.id.value}, c.key}, {}, source.collection.value, source.path, {}, condition};
+  copy.source_version = named.version;
+  WEIR_TRY(copy.lock, requested_lock(c, into.id));
+  if (const auto tagging = c.request().header("x-amz-tagging-directive").value_or("COPY"); tagging == "REPLACE") {
+    WEIR_TRY(copy.tags, requested_tags(c));
+  } else if (tagging != "COPY") {
+    return fail(errc::invalid_argument, "x-amz-tagging-directive must be COPY or REPLACE.");
+  }
   for (const auto& field : c.request().fields)
     if (ascii_lower(field.name).starts_with("x-amz-copy-source-if-"))
       copy.source_etag = source.etag;
@@ -23,7 +32,7 @@ result<collections::copy_one_request> copy_request_of(const s3_call& c, const co
     WEIR_TRY(copy.other_headers, stored_headers(c));
   } else if (directive != "COPY") {
     return fail(errc::invalid_argument, "x-amz-metadata-directive must be COPY or REPLACE.");
-  } else if (source.collection == into.id && source.path == c.key) {
+  } else if (source.collection == into.id && source.path == c.key && named.version.empty()) {
     return c.refuse_as(errors::invalid_request, "An object can be copied onto itself only to replace its metadata.");
   }
   return copy;
@@ -33,7 +42,8 @@ task<nothing> copy_object(const s3_call& c, const collection& into, const entry_
   WEIR_TRY(auto copy, copy_request_of(c, into, condition));
   return call(c, std::move(copy)).map([&c](const collection_entry& entry) {
     xml_writer out{"CopyObjectResult"};
-    return c.respond(out.text("LastModified", iso_time(entry.modified)).text("ETag", http::entity_tag(entry.etag)));
+    out.text("LastModified", iso_time(entry.modified)).text("ETag", http::entity_tag(entry.etag));
+    return c.respond(out, stored_object_headers(c, entry));
   });
 }
 
@@ -43,14 +53,25 @@ task<nothing> store_object(const s3_call& c, std::shared_ptr<payload_reader> pay
   if (!payload->checksum().name.empty())
     object.entry.headers.push_back(payload->checksum());
   WEIR_AWAIT(const auto entry, upload.finish(std::move(object)));
-  auto fields = upload_headers(entry.etag, payload->checksum());
-  fields.add("x-amz-meta-cid", entry.cid.text());
-  co_return c.respond(200, std::move(fields));
+  co_return c.respond(200, stored_object_headers(c, entry));
 }
 
-void write_delete_error(xml_writer& out, const std::string& key, const error& why) {
-  out.open("Error").text("Key", key).text("Code", code_of(why, "NoSuchBucket").name);
-  out.text("Message", why.message).close();
+collections::remove_many_request removal_from(const s3_call& c, const collection& bucket) {
+  collections::remove_many_request removal{{bucket.id.value}};
+  removal.bypass_governance = bypasses_governance(c);
+  removal.always_mark = true;
+  return removal;
+}
+
+void write_delete_outcome(xml_writer& out, const std::string& version,
+                          const collections::removal_outcomes::item& item) {
+  const bool failed = item.code != errc::none;
+  out.open(failed ? "Error" : "Deleted").text("Key", item.path).optional("VersionId", version);
+  if (failed)
+    out.text("Code", code_of(fail(item.code), "NoSuchBucket").name).text("Message", item.message);
+  else if (item.delete_marker)
+    out.flag("DeleteMarker", true).text("DeleteMarkerVersionId", item.version);
+  out.close();
 }
 
 } // namespace
@@ -60,25 +81,32 @@ task<nothing> put_object(const s3_call& c) {
   WEIR_TRY(const auto condition, write_condition(c));
   if (c.request().params.has("partNumber"))
     return fail(errc::invalid_argument, "partNumber must be sent together with uploadId.");
+  if (c.request().params.get("versionId").value_or("null") != "null")
+    return fail(errc::invalid_argument, "A version cannot be overwritten. Remove versionId.");
   if (c.request().fields.has("x-amz-copy-source"))
     return copy_object(c, into, condition);
   if (!c.request().fields.has("content-length") && !c.request().has_body)
     return c.refuse_as(errors::missing_content_length, "The request must have a Content-Length header.");
-  WEIR_TRY(auto headers, stored_headers(c));
   WEIR_TRY(auto payload, payload_reader::create(c.request(), c.payload_hash, c.chain, true, c.refuse_as));
-  WEIR_TRY(auto object,
-           prepare_object(c, into, c.key, std::move(headers), condition, payload->declared_size().value_or(0)));
+  WEIR_TRY(auto object, requested_object(c, into, condition, payload->declared_size().value_or(0)));
   return store_object(c, std::move(payload), std::move(object));
 }
 
 task<nothing> delete_object(const s3_call& c) {
   WEIR_CO_TRY(const auto from, c.find_bucket());
-  collections::remove_many_request removal{{from.id.value}};
-  removal.entries.push_back({c.key, unquoted(c.request().header("if-match").value_or(""))});
+  auto removal = removal_from(c, from);
+  const auto version = c.parameter("versionId");
+  removal.entries.push_back({c.key, unquoted(c.request().header("if-match").value_or("")), version});
   WEIR_AWAIT(const auto removed, call(c, std::move(removal)));
-  if (const auto& outcome = removed.items.at(0); outcome.code != errc::none)
+  const auto& outcome = removed.items.at(0);
+  if (outcome.code != errc::none)
     co_return fail(outcome.code, outcome.message);
-  co_return c.respond(204);
+  http::headers fields;
+  if (outcome.delete_marker)
+    fields.add("x-amz-delete-marker", "true");
+  if (outcome.delete_marker || !version.empty())
+    fields.add("x-amz-version-id", version.empty() ? outcome.version : version);
+  co_return c.respond(204, std::move(fields));
 }
 
 task<nothing> delete_objects(const s3_call& c) {
@@ -86,35 +114,22 @@ task<nothing> delete_objects(const s3_call& c) {
   pugi::xml_document body;
   WEIR_AWAIT_CHECK(c.read_xml("Delete", true, body));
   const auto root = body.document_element();
-  xml_writer out{"DeleteResult"};
-  collections::remove_many_request removal{{from.id.value}};
-  std::size_t count = 0;
+  auto removal = removal_from(c, from);
   for (const auto& object : root.children("Object")) {
-    ++count;
-    if (const std::string_view version = object.child_value("VersionId"); version.empty() || version == "null")
-      removal.entries.push_back({object.child_value("Key"), unquoted(object.child_value("ETag"))});
-    else
-      write_delete_error(out, object.child_value("Key"), fail(errc::unsupported, "Objects have no versions."));
+    if (object.child("Size") || object.child("LastModifiedTime"))
+      co_return fail(errc::unsupported, "The only condition of a deletion is the ETag.");
+    removal.entries.push_back(
+        {object.child_value("Key"), unquoted(object.child_value("ETag")), object.child_value("VersionId")});
   }
-  if (count == 0 || count > collections::max_listed_entries)
+  if (removal.entries.empty() || removal.entries.size() > collections::max_listed_entries)
     co_return c.refuse_as(errors::malformed_xml, "A request must delete between 1 and 1000 objects.");
-  WEIR_AWAIT(const auto removed, call(c, std::move(removal)));
+  WEIR_AWAIT(const auto removed, call(c, removal));
   const bool quiet = root.child("Quiet").text().as_bool();
-  for (const auto& item : removed.items) {
-    if (item.code != errc::none)
-      write_delete_error(out, item.path, fail(item.code, item.message));
-    else if (!quiet)
-      out.open("Deleted").text("Key", item.path).close();
-  }
+  xml_writer out{"DeleteResult"};
+  for (std::size_t at = 0; at < removed.items.size(); ++at)
+    if (!quiet || removed.items[at].code != errc::none)
+      write_delete_outcome(out, removal.entries.at(at).version, removed.items[at]);
   co_return c.respond(out);
-}
-
-/// Objects cannot be tagged. The AWS CLI asks for the tags before it copies a large object.
-task<nothing> get_object_tagging(const s3_call& c) {
-  WEIR_TRY(const auto parent, c.find_bucket());
-  WEIR_CHECK(collections::get_entry(*c.newest(), parent.id, c.key));
-  xml_writer out{"Tagging"};
-  return c.respond(out.open("TagSet"));
 }
 
 } // namespace weir::api::s3

@@ -96,11 +96,6 @@ http::headers s3_call::with_response_fields(http::headers fields) const {
   return fields;
 }
 
-std::string iso_time(unix_ms time) {
-  return format_time(time.value / 1000, "%Y-%m-%dT%H:%M:%S.") + std::to_string(1000 + time.value % 1000).substr(1)
-         + "Z";
-}
-
 std::string unquoted(std::string_view etag) {
   std::string text{http::trimmed(etag)};
   std::erase(text, '"');
@@ -145,26 +140,6 @@ read_condition evaluate_conditions(const http::request& r, const std::string& pr
   if (none_match ? lists_etag(*none_match, entry.etag) : modified <= date("if-modified-since").value_or(-1))
     return read_condition::not_modified;
   return read_condition::holds;
-}
-
-result<collection_entry> copy_source(const s3_call& c) {
-  auto named = c.request().header("x-amz-copy-source").value_or("");
-  named.remove_prefix(named.starts_with('/') ? 1 : 0);
-  const auto version = std::min(named.find("?versionId="), named.size());
-  if (version < named.size() && named.substr(version) != "?versionId=null")
-    return fail(errc::unsupported, "Objects have no versions.");
-  WEIR_TRY(const auto path, http::percent_decode(named.substr(0, version), true)); // "+" is a space, as in a query
-  const auto slash = path.find('/');
-  if (slash == std::string::npos)
-    return fail(errc::invalid_argument, "x-amz-copy-source must be BUCKET/KEY.");
-  const auto r = c.newest();
-  WEIR_TRY(const auto from, c.find_bucket(*r, path.substr(0, slash)));
-  WEIR_TRY(auto source, r->find<collection_entry>({from.id, path.substr(slash + 1)}));
-  if (!source)
-    return c.refuse_as(errors::no_such_key, "The source of the copy does not exist.");
-  if (evaluate_conditions(c.request(), "x-amz-copy-source-", source->value) != read_condition::holds)
-    return fail(errc::precondition, "A condition on the source of the copy does not hold.");
-  return std::move(source->value);
 }
 
 } // namespace weir::api::s3

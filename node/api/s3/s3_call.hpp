@@ -1,6 +1,7 @@
 #pragma once
 // One authenticated S3 request, and the handlers of S3's actions. A handler either responds, or ends with an error
 // that becomes the response. The call lives until its task ends.
+#include "actors/collections/version_reads.hpp"
 #include "node/api/core/http_call.hpp"
 #include "node/api/s3/errors.hpp"
 #include "node/api/s3/payload.hpp"
@@ -47,8 +48,6 @@ struct s3_call : context {
   http::headers with_response_fields(http::headers fields) const;
 };
 
-/// "2026-12-26T05:00:00.000Z"
-std::string iso_time(unix_ms time);
 std::string unquoted(std::string_view etag);
 
 /// The headers of the request that are stored with an object.
@@ -59,8 +58,27 @@ result<entry_condition> write_condition(const s3_call& c);
 enum class read_condition : std::uint8_t { holds, not_modified, failed };
 /// Evaluates the four conditional headers, whose names start with `prefix`.
 read_condition evaluate_conditions(const http::request& r, const std::string& prefix, const collection_entry& entry);
-/// The object that x-amz-copy-source names, if its conditions hold.
-result<collection_entry> copy_source(const s3_call& c);
+
+// object_versions.cpp
+/// The version that the key and the parameter versionId name. It is no delete marker.
+result<collections::found_version> find_object(const s3_call& c);
+struct copied_object {
+  collection_entry entry;
+  std::string version; ///< empty if the request names none
+};
+/// The version that x-amz-copy-source names, if its conditions hold. The response will have its id.
+result<copied_object> copy_source(const s3_call& c);
+/// x-amz-version-id, unless the object has no id and the request named none.
+http::headers version_header(const s3_call& c, const collection_entry& entry);
+/// x-amz-expiration, if a lifecycle rule will delete the current object.
+void add_expiration_header(const collection_policy& policy, const collection_entry& entry, http::headers& fields);
+/// The headers of the response to a request that has created this object.
+http::headers stored_object_headers(const s3_call& c, const collection_entry& entry);
+/// `stored_headers`, with the tags and the lock that the request asks for.
+result<std::vector<entry_header>> requested_headers(const s3_call& c, const collection_id& into);
+/// The object that PutObject or a form is about to write. `size` is 0 if it is not known.
+result<new_object> requested_object(const s3_call& c, const collection& into, const entry_condition& condition,
+                                    std::uint64_t size);
 
 // buckets.cpp
 task<nothing> list_buckets(const s3_call& c);
@@ -68,16 +86,20 @@ task<nothing> create_bucket(const s3_call& c);
 task<nothing> head_bucket(const s3_call& c);
 task<nothing> delete_bucket(const s3_call& c);
 task<nothing> get_bucket_location(const s3_call& c);
-task<nothing> get_bucket_versioning(const s3_call& c);
 task<nothing> get_acl(const s3_call& c);
 task<nothing> list_objects(const s3_call& c);
+task<nothing> list_object_versions(const s3_call& c);
 // objects.cpp
 task<nothing> put_object(const s3_call& c);
 task<nothing> delete_object(const s3_call& c);
 task<nothing> delete_objects(const s3_call& c);
-task<nothing> get_object_tagging(const s3_call& c);
 // get_object.cpp
 task<nothing> get_object(const s3_call& c);
+// object_attributes.cpp
+task<nothing> get_object_attributes(const s3_call& c);
+task<nothing> restore_object(const s3_call& c);
+/// Tells whether the object is offloaded, and how far its restore is.
+void add_restore_headers(const s3_call& c, const collection_entry& entry, http::headers& fields);
 // multipart.cpp
 task<nothing> create_multipart(const s3_call& c);
 task<nothing> upload_part(const s3_call& c);

@@ -1,13 +1,13 @@
 // Authenticates a request and finds its action.
 #include "node/api/s3/server.hpp"
 
-#include "actors/accounts/users.hpp"
-#include "actors/credentials/credentials.hpp"
 #include "messages/types/text.hpp"
-#include "node/api/core/open_requests.hpp"
-#include "node/api/core/routes.hpp"
-#include "node/api/s3/s3_call.hpp"
+#include "node/api/s3/admission.hpp"
+#include "node/api/s3/form/form_upload.hpp"
+#include "node/api/s3/restore_tracker.hpp"
+#include "node/api/s3/settings/settings.hpp"
 #include "node/api/streams/object_upload.hpp"
+#include "node/operations/contents/contents.hpp"
 
 #include <algorithm>
 
@@ -17,11 +17,14 @@ namespace {
 
 using schema::type_of;
 
+constexpr auto reads_bucket = type_of<collection_request>, changes_bucket = type_of<collections::change_request>;
+constexpr auto changes_version = type_of<collections::change_version_request>;
+
 constexpr auto s3_actions = std::to_array<action>({
     {resource::service, http::method::get, "", list_buckets, type_of<collection_ops::list_request>},
     {resource::bucket, http::method::head, "", head_bucket, type_of<collection_request>},
     {resource::bucket, http::method::get, "", list_objects, type_of<collection_request>},
-    {resource::bucket, http::method::get, "versions", list_objects, type_of<collection_request>},
+    {resource::bucket, http::method::get, "versions", list_object_versions, type_of<collection_request>},
     {resource::bucket, http::method::get, "location", get_bucket_location, type_of<collection_request>},
     {resource::bucket, http::method::get, "versioning", get_bucket_versioning, type_of<collection_request>},
     {resource::bucket, http::method::get, "acl", get_acl, type_of<collection_request>},
@@ -29,6 +32,35 @@ constexpr auto s3_actions = std::to_array<action>({
     {resource::bucket, http::method::put, "", create_bucket, type_of<collections::create_request>},
     {resource::bucket, http::method::post, "delete", delete_objects, type_of<collections::remove_many_request>},
     {resource::bucket, http::method::del, "", delete_bucket, type_of<collections::remove_request>},
+    {resource::bucket, http::method::put, "versioning", put_bucket_versioning, changes_bucket},
+    {resource::bucket, http::method::get, "lifecycle", get_lifecycle, reads_bucket},
+    {resource::bucket, http::method::put, "lifecycle", put_lifecycle, changes_bucket},
+    {resource::bucket, http::method::del, "lifecycle", delete_lifecycle, changes_bucket},
+    {resource::bucket, http::method::get, "cors", get_cors, reads_bucket},
+    {resource::bucket, http::method::put, "cors", put_cors, type_of<collections::set_document_request>},
+    {resource::bucket, http::method::del, "cors", delete_cors, type_of<collections::set_document_request>},
+    {resource::bucket, http::method::get, "tagging", get_bucket_tagging, reads_bucket},
+    {resource::bucket, http::method::put, "tagging", put_bucket_tagging, changes_bucket},
+    {resource::bucket, http::method::del, "tagging", delete_bucket_tagging, changes_bucket},
+    {resource::bucket, http::method::get, "object-lock", get_lock_configuration, reads_bucket},
+    {resource::bucket, http::method::put, "object-lock", put_lock_configuration, changes_bucket},
+    {resource::bucket, http::method::get, "policy", get_absent_setting, reads_bucket},
+    {resource::bucket, http::method::del, "policy", delete_absent_setting, changes_bucket},
+    {resource::bucket, http::method::get, "website", get_absent_setting, reads_bucket},
+    {resource::bucket, http::method::del, "website", delete_absent_setting, changes_bucket},
+    {resource::bucket, http::method::get, "replication", get_absent_setting, reads_bucket},
+    {resource::bucket, http::method::del, "replication", delete_absent_setting, changes_bucket},
+    {resource::bucket, http::method::get, "encryption", get_absent_setting, reads_bucket},
+    {resource::bucket, http::method::del, "encryption", delete_absent_setting, changes_bucket},
+    {resource::bucket, http::method::get, "publicAccessBlock", get_absent_setting, reads_bucket},
+    {resource::bucket, http::method::del, "publicAccessBlock", delete_absent_setting, changes_bucket},
+    {resource::bucket, http::method::get, "ownershipControls", get_absent_setting, reads_bucket},
+    {resource::bucket, http::method::del, "ownershipControls", delete_absent_setting, changes_bucket},
+    {resource::bucket, http::method::get, "policyStatus", get_absent_setting, reads_bucket},
+    {resource::bucket, http::method::get, "requestPayment", get_absent_setting, reads_bucket},
+    {resource::bucket, http::method::get, "logging", get_absent_setting, reads_bucket},
+    {resource::bucket, http::method::get, "notification", get_absent_setting, reads_bucket},
+    {resource::bucket, http::method::get, "accelerate", get_absent_setting, reads_bucket},
     {resource::object, http::method::get, "", get_object, type_of<entry_request>},
     {resource::object, http::method::get, "acl", get_acl, type_of<entry_request>},
     {resource::object, http::method::get, "tagging", get_object_tagging, type_of<entry_request>},
@@ -40,20 +72,15 @@ constexpr auto s3_actions = std::to_array<action>({
      type_of<collections::complete_multipart_request>},
     {resource::object, http::method::del, "", delete_object, type_of<collections::remove_many_request>},
     {resource::object, http::method::del, "uploadId", abort_upload, type_of<collections::abort_multipart_request>},
+    {resource::object, http::method::put, "tagging", put_object_tagging, changes_version},
+    {resource::object, http::method::del, "tagging", delete_object_tagging, changes_version},
+    {resource::object, http::method::get, "retention", get_retention, type_of<entry_request>},
+    {resource::object, http::method::put, "retention", put_retention, changes_version},
+    {resource::object, http::method::get, "legal-hold", get_legal_hold, type_of<entry_request>},
+    {resource::object, http::method::put, "legal-hold", put_legal_hold, changes_version},
+    {resource::object, http::method::get, "attributes", get_object_attributes, type_of<entry_request>},
+    {resource::object, http::method::post, "restore", restore_object, type_of<content_ops::restore_request>},
 });
-
-/// It is checked before the body is read, and also for the streams and reads that do not go through `call`.
-access access_rule_of(const action& row) {
-  static const auto rules = [] {
-    std::vector<access> found; // an action without an operation would be the operator's, which no S3 key is
-    for (const auto& each : s3_actions) {
-      const auto op = std::ranges::find(all_operations(), &each.request(), &operation::request);
-      found.push_back(op == all_operations().end() ? allow::admin : op->allowed);
-    }
-    return found;
-  }();
-  return rules.at(static_cast<std::size_t>(&row - s3_actions.data()));
-}
 
 /// Any other parameter selects an action. One that Weir does not know must never fall through to PutObject or
 /// DeleteBucket, which have the same verb and path.
@@ -66,25 +93,10 @@ bool is_argument(std::string_view name) {
          || http::has_token(arguments, name);
 }
 
-/// Whether the header asks for something that must not be ignored, such as encryption or public access.
-bool is_unsupported(const http::headers::field& field) {
-  constexpr auto prefixes = std::to_array<std::string_view>(
-      {"x-amz-server-side-encryption", "x-amz-copy-source-server-side-encryption", "x-amz-object-lock-", "x-amz-grant-",
-       "x-amz-website-redirect-location", "x-amz-write-offset-bytes"});
-  const auto name = ascii_lower(field.name);
-  return std::ranges::any_of(prefixes, [&](std::string_view prefix) { return name.starts_with(prefix); })
-         || (name == "x-amz-tagging" && !field.value.empty())
-         || (name == "x-amz-bucket-object-lock-enabled" && ascii_lower(field.value) == "true")
-         || (name == "x-amz-acl" && !field.value.empty() && field.value != "private"
-             && !field.value.starts_with("bucket-owner-"));
-}
-
 result<const action*> find_action(const s3_call& c) {
   const auto& r = c.request();
-  if (const auto field = std::ranges::find_if(r.fields, is_unsupported); field != r.fields.end())
-    return fail(errc::unsupported, "The header " + field->name + " asks for a feature that Weir does not have.");
-  if (r.params.get("versionId").value_or("null") != "null")
-    return fail(errc::unsupported, "Objects have no versions.");
+  if (r.params.get("versionId") == "")
+    return fail(errc::invalid_argument, "versionId must not be empty.");
   std::string subresource;
   for (const auto& parameter : r.params)
     if (!is_argument(parameter.first))
@@ -109,21 +121,14 @@ std::string bucket_in_host(const std::string& host, const std::string& domain) {
 status authenticate(s3_call& c, const std::string& host_bucket) {
   auto& r = c.x->request();
   WEIR_TRY(auto claimed, parse_signature(r, c.refuse_as));
-  const auto state = c.newest();
-  const auto now = c.node->clock();
-  WEIR_TRY(const auto found, state->find<s3_key>(claimed.access_key));
-  const auto id = s3_key_credential(claimed.access_key);
-  WEIR_TRY(const bool ended, found ? is_creator_revoked(*state, found->value.owner, id) : true);
-  if (ended || (found->value.expires.value != 0 && found->value.expires < now))
-    return c.refuse_as(errors::invalid_access_key_id, "The access key is unknown, revoked or expired.");
-  WEIR_TRY(c.chain, verify_signature(r, claimed, found->value.secret, now.value / 1000, host_bucket, c.refuse_as));
-  WEIR_CHECK(accounts::check_enabled(*state, found->value.owner));
-  c.who = {found->value.owner,  false, {}, found->value.read_only ? ffs::scope::read : ffs::scope::all, id,
-           found->value.expires};
-  requests_of(*c.node).add(c.x);
-  requests_of(*c.node).set_caller(r, c.who);
+  WEIR_TRY(const auto key, find_access_key(c, claimed.access_key));
+  WEIR_TRY(c.chain, verify_signature(r, claimed, key.secret, c.now().value / 1000, host_bucket, c.refuse_as));
   c.payload_hash = std::move(claimed.payload_hash);
-  return {};
+  return admit_key(c, key);
+}
+
+bool is_form_upload(const s3_call& c) {
+  return c.request().verb == http::method::post && !c.bucket.empty() && c.key.empty() && c.request().raw_query.empty();
 }
 
 task<nothing> serve_s3(s3_call& c) {
@@ -132,14 +137,14 @@ task<nothing> serve_s3(s3_call& c) {
   const auto slash = std::min(path.find('/'), path.size());
   c.bucket = path.substr(0, slash);
   c.key = path.substr(std::min(slash + 1, path.size()));
+  if (c.request().verb == http::method::options)
+    return answer_preflight(c);
+  if (is_form_upload(c))
+    return post_object(c);
   WEIR_CHECK(authenticate(c, host_bucket));
-  if (c.key.size() > collections::max_path)
-    return c.refuse_as(errors::key_too_long, "A key must not be longer than 1024 bytes.");
-  if (!is_utf8(c.key))
-    return c.refuse_as(errors::invalid_uri, "A key must be valid UTF-8.");
+  WEIR_CHECK(check_key_and_headers(c));
   WEIR_TRY(const auto* found, find_action(c));
-  if (!authorize(c.who, access_rule_of(*found)))
-    return fail(errc::forbidden, "The access key is read-only.");
+  WEIR_CHECK(authorize_action(c, found->request()));
   return found->handler(c);
 }
 
@@ -154,8 +159,9 @@ std::span<const action> actions() {
 namespace weir::api {
 
 http::handler s3_handler(services& node) {
-  return [&node](const http::exchange_ptr& x) {
+  return [&node, restores = std::make_shared<s3::restore_tracker>()](const http::exchange_ptr& x) {
     const auto c = std::make_shared<s3::s3_call>(s3::s3_call{{{}, &node, node.self}, x});
+    c->restores = restores;
     s3::serve_s3(*c).then([c](const result<nothing>& served) {
       if (!served)
         c->refuse(served.error());

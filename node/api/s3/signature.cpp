@@ -186,6 +186,15 @@ std::optional<unix_ms> parse_iso_time(std::string_view text) {
   return time ? std::optional{unix_ms{*time}} : std::nullopt;
 }
 
+std::string iso_time(unix_ms time) {
+  return format_time(time.value / 1000, "%Y-%m-%dT%H:%M:%S.") + std::to_string(1000 + time.value % 1000).substr(1)
+         + "Z";
+}
+
+std::string http_time(unix_ms time) {
+  return format_time(time.value / 1000, "%a, %d %b %Y %H:%M:%S GMT");
+}
+
 std::string format_time(std::int64_t seconds, const char* format) {
   return format_utc(seconds, format);
 }

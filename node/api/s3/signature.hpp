@@ -46,6 +46,10 @@ result<signature_chain> verify_signature(const http::request& r, const claimed_s
 std::optional<std::uint64_t> parse_unsigned(std::string_view text, int base = 10);
 /// "2026-12-26T05:00:00Z", also with a fraction of a second or another offset.
 std::optional<unix_ms> parse_iso_time(std::string_view text);
+/// "2026-12-26T05:00:00.000Z"
+std::string iso_time(unix_ms time);
+/// "Sat, 26 Dec 2026 05:00:00 GMT"
+std::string http_time(unix_ms time);
 /// Formats seconds since 1970 in UTC, as strftime does.
 std::string format_time(std::int64_t seconds, const char* format);
 

@@ -28,10 +28,10 @@ std::string key_with_filename(std::string key, const std::string& filename) {
 class form_reader {
 public:
   form_reader(s3_call& c, object_upload& upload, std::string_view boundary)
-      : call_{c}, upload_{upload},
-        parser_{boundary,
-                {[this](const http::multipart_part& part) { return begin_part(part); },
-                 [this](bytes_view data) { return read_part(data); }, [this] { return end_part(); }}} {}
+      : call_{c}, upload_{upload}, parser_{boundary,
+                                           {[this](const http::multipart_part& part) { return begin_part(part); },
+                                            [this](bytes_view data) { return read_part(data); },
+                                            [this] { return end_part(); }}} {}
 
   status feed(bytes_view data) {
     const auto before = stage_;
@@ -149,8 +149,8 @@ nothing respond_to_form(const s3_call& c, const collection_entry& entry) {
   if ((redirect.starts_with("http://") || redirect.starts_with("https://"))
       && http::is_valid_field("Location", redirect)) {
     const auto fragment = std::min(redirect.find('#'), redirect.size());
-    fields.add("Location", redirect.substr(0, fragment) + (redirect.find('?') < fragment ? "&" : "?") + "bucket="
-                               + http::percent_encode(c.bucket) + "&key=" + http::percent_encode(c.key)
+    fields.add("Location", redirect.substr(0, fragment) + (redirect.find('?') < fragment ? "&" : "?")
+                               + "bucket=" + http::percent_encode(c.bucket) + "&key=" + http::percent_encode(c.key)
                                + "&etag=" + http::percent_encode(etag) + redirect.substr(fragment));
     return c.respond(303, std::move(fields));
   }

@@ -7,7 +7,7 @@ namespace {
 
 struct absent_setting {
   std::string_view subresource;
-  std::string_view error_name;                   ///< of the 404; empty if S3 answers with a document
+  std::string_view error_name;                 ///< of the 404; empty if S3 answers with a document
   std::string_view root{}, element{}, value{}; ///< of that document
 };
 
