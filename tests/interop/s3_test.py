@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""boto3, the AWS CLI and restic against the S3 API of a node. restic is skipped unless it is installed."""
+"""boto3, the AWS CLI, restic and rclone against the S3 API of a node. The last two are skipped unless installed."""
 import contextlib
 import os
 import pathlib
@@ -83,5 +83,32 @@ def restic_checks_and_restores_also_from_providers(folder):
         check(any(event["kind"] == "retrieval.done" for _, event in watch.events()), "nothing came from a provider")
 
 
+def rclone_syncs_and_reads_old_versions(folder):
+    if not shutil.which("rclone"):
+        raise Skipped("rclone is not installed")
+    write_tree(folder / "source", FILES)
+    with node_with_key(folder) as (url, run, _, _):
+        (folder / "rclone.conf").write_text(f"[weir]\ntype = s3\nprovider = Other\nenv_auth = true\nendpoint = {url}\nupload_cutoff = 8M\n")
+
+        def rclone(*words):
+            return run("rclone", "--config", "rclone.conf", "--retries", "1", *words)
+
+        rclone("mkdir", "weir:files")
+        rclone("backend", "versioning", "weir:files", "Enabled")
+        rclone("sync", "source", "weir:files")
+        (folder / "source/many/1").write_bytes(b"changed")
+        (folder / "source/many/2").unlink()
+        rclone("sync", "source", "weir:files")
+        rclone("check", "source", "weir:files")
+        rclone("sync", "weir:files", "back")
+        check(same_trees(folder / "source", folder / "back"), "the files came back changed")
+        rclone("copy", "--s3-versions", "--include", "{1,2}-v*", "weir:files/many", "old")
+        check([path.read_bytes() for path in sorted((folder / "old").iterdir())] == [FILES["many/1"], FILES["many/2"]],
+              "the replaced and the deleted file are not kept")
+        rclone("purge", "weir:files")
+        check(rclone("lsd", "weir:") == "", "the bucket is left")
+
+
 if __name__ == "__main__":
-    run_tests([boto3_stores_lists_and_presigns, the_aws_cli_syncs_both_ways, restic_checks_and_restores_also_from_providers])
+    run_tests([boto3_stores_lists_and_presigns, the_aws_cli_syncs_both_ways, restic_checks_and_restores_also_from_providers,
+               rclone_syncs_and_reads_old_versions])

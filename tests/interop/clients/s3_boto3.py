@@ -50,12 +50,25 @@ for version in (None, "s3", "s3v4"):
     with urllib.request.urlopen(signer.generate_presigned_url("get_object", {**where, "ResponseContentType": "a/b"})) as read:
         assert (read.read(), read.headers["Content-Type"]) == (str(version).encode(), "a/b")
     assert signer.list_objects(Bucket="boto", Prefix="pre")["Contents"][0]["Key"] == where["Key"]
+    form = signer.generate_presigned_post(**where)
+    fields = [*form["fields"].items(), ("file", "posted")]
+    body = "".join(f'--B\r\nContent-Disposition: form-data; name="{name}"\r\n\r\n{value}\r\n' for name, value in fields) + "--B--"
+    urllib.request.urlopen(urllib.request.Request(form["url"], body.encode(), {"Content-Type": "multipart/form-data; boundary=B"})).close()
+    assert signer.get_object(**where)["Body"].read() == b"posted"
     signer.delete_object(**where)
 
 assert error_of(s3.get_object, Bucket="boto", Key="missing") == "NoSuchKey"
 assert error_of(s3.put_object, Bucket="boto", Key="plain", Body=large, IfNoneMatch="*") == "PreconditionFailed"
-assert error_of(s3.put_bucket_versioning, Bucket="boto", VersioningConfiguration={"Status": "Enabled"}) == "NotImplemented"
+assert error_of(s3.put_bucket_policy, Bucket="boto", Policy="{}") == "NotImplemented"
 s3.delete_object(Bucket="boto", Key="control\x01\r\n")
 s3.delete_objects(Bucket="boto", Delete={"Objects": [{"Key": item["Key"]} for item in s3.list_objects_v2(Bucket="boto")["Contents"]]})
 s3.delete_bucket(Bucket="boto")
 assert s3.list_buckets()["Buckets"] == []
+
+s3.create_bucket(Bucket="locked", ObjectLockEnabledForBucket=True)
+where = {"Bucket": "locked", "Key": "k"}
+version = s3.put_object(**where, Body=b"kept", Tagging="a=b", ObjectLockLegalHoldStatus="ON")["VersionId"]
+assert s3.delete_object(**where)["DeleteMarker"]
+assert error_of(s3.delete_object, **where, VersionId=version) == "AccessDenied"
+assert s3.get_object_tagging(**where, VersionId=version)["TagSet"] == [{"Key": "a", "Value": "b"}]
+assert s3.get_object_attributes(**where, VersionId=version, ObjectAttributes=["ObjectSize"])["ObjectSize"] == 4
