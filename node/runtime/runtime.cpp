@@ -118,7 +118,8 @@ status runtime::impl::bind() {
 }
 
 status runtime::impl::grow() {
-  world = {options.devnet ? devnet_clock() : wall_clock, make_uuid, fill_random};
+  const bool is_devnet = options.devnet || folder.network().starts_with("weir-devnet");
+  world = {is_devnet ? devnet_clock() : wall_clock, make_uuid, fill_random};
   auto rules = tree_settings(options, folder.network());
   config_limits = rules.ffs.limits;
   if (member) {
