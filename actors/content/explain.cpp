@@ -7,6 +7,7 @@
 #include "actors/pieces/plain_copies.hpp"
 #include "actors/pieces/wanted_part.hpp"
 #include "messages/types/ffs.hpp"
+#include "messages/types/units.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <algorithm>
@@ -55,8 +56,8 @@ status explain_bucket(const records::reader& state, explanation& e, epoch now) {
     e.next = "The bucket is being packed into pieces.";
     return {};
   }
-  e.sentences.push_back("The content is waiting in " + name + ", which holds " + count_of(b.size, "byte")
-                        + " (threshold: " + std::to_string(b.threshold) + ") in " + count_of(b.count, "content") + ".");
+  e.sentences.push_back("The content is waiting in " + name + ", which holds " + size_text(b.size)
+                        + " (threshold: " + size_text(b.threshold) + ") in " + count_of(b.count, "content") + ".");
   e.next = "The bucket is packed when it reaches its size or count limit or is closed manually, or else by its age or "
            "schedule "
            + wait_text(b.due_at, now) + ".";

@@ -154,8 +154,12 @@ result<json::value> client::put(const std::string& path, std::optional<std::uint
 }
 
 status client::download(const std::string& path, const byte_sink& sink) {
+  return download_from(path, 0, sink);
+}
+
+status client::download_from(const std::string& path, std::uint64_t offset, const byte_sink& sink) {
   WEIR_CHECK(impl_->token);
-  for (std::uint64_t done = 0;;) {
+  for (std::uint64_t done = offset;;) {
     const auto from = done;
     split_answer split;
     bool ranges = false;
@@ -172,6 +176,8 @@ status client::download(const std::string& path, const byte_sink& sink) {
       return (from == 0 || split.status != 200) && split.data(data, sink); // 200 begins anew
     };
     auto how = impl_->http.stream(std::move(r), {begin, take});
+    if (from != 0 && split.status == 200)
+      return fail(errc::protocol, "The server ignored the range, so the download cannot be continued.");
     if (!ranges || done == from || !split.broke_off(how))
       return impl::outcome(split, how, base_);
   }

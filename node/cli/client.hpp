@@ -49,6 +49,8 @@ public:
   /// Where the node gives ranges, an answer that breaks off goes on behind what
   /// came of it; if it cannot, the node says then why.
   status download(const std::string& path, const byte_sink& sink);
+  /// The same from this byte on.
+  status download_from(const std::string& path, std::uint64_t offset, const byte_sink& sink);
   /// `opened` is called when the stream begins: it may have no event for long.
   /// errc::timeout after `timeout`, unless that is zero.
   status watch(const std::string& path, const event_sink& sink, const std::function<void()>& opened = {},

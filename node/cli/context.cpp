@@ -1,7 +1,10 @@
 #include "node/cli/context.hpp"
 
+#include "adapters/json/writer.hpp"
 #include "messages/types/safe_text.hpp"
 #include "node/cli/interrupt.hpp"
+#include "node/config/default_file.hpp"
+#include "node/config/options.hpp"
 
 #include <cstdlib>
 #include <filesystem>
@@ -26,9 +29,16 @@ context::~context() = default;
 client& context::node() {
   if (!client_ && parsed_.has("control")) // a standalone devnet
     client_ = std::make_unique<client>(parsed_.get("control"), "", "");
-  if (!client_)
-    client_ = std::make_unique<client>(parsed_.get("api", from_environment("WEIR_API", "127.0.0.1:3004")),
-                                       parsed_.get("token", from_environment("WEIR_TOKEN", "")));
+  if (client_)
+    return *client_;
+  auto api = parsed_.get("api", from_environment("WEIR_API", ""));
+  if (api.empty() && !parsed_.has("api")) {
+    const auto configured = default_api_address();
+    if (!configured)
+      note("warning: the default configuration file cannot be used: " + configured.error().message);
+    api = configured.value_or(node_options{}.api);
+  }
+  client_ = std::make_unique<client>(api, parsed_.get("token", from_environment("WEIR_TOKEN", "")));
   return *client_;
 }
 
@@ -54,11 +64,27 @@ int context::fail(const error& e) {
   end_if_interrupted();
   // The name of a file that exists is no secret, even when it is a hash.
   std::error_code ignored;
-  const auto text = std::filesystem::exists(e.value, ignored)
+  const bool names_file = std::filesystem::exists(e.value, ignored);
+  if (json_) {
+    err_ << error_json(command_.name, e, names_file) << '\n';
+    return info(e.code).exit;
+  }
+  const auto text = names_file
                         ? to_string(error{e.code, redact_secrets(e.message), e.value, e.limit})
                         : redact_secrets(to_string(e));
   err_ << "weir " << command_.name << ": " << printable(text) << '\n';
   return info(e.code).exit;
+}
+
+std::string error_json(std::string_view command_name, const error& e, bool is_value_public) {
+  json::writer w;
+  w.begin_object().member("command", command_name).member("code", to_string(e.code));
+  w.member("detail", e.message.empty() ? std::string{info(e.code).title} : redact_secrets(e.message));
+  if (!e.value.empty())
+    w.member("value", is_value_public ? e.value : redact_secrets(e.value));
+  if (!e.limit.empty())
+    w.member("limit", e.limit);
+  return escape_controls_in_json(w.end_object().take());
 }
 
 std::string printable(std::string_view text) {

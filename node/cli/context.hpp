@@ -54,6 +54,9 @@ private:
 /// All commands, in the order of the overview.
 std::span<const command> commands();
 
+/// An error as --json prints it, with the members of the API's errors. Anything that looks like a secret is removed.
+std::string error_json(std::string_view command_name, const error& e, bool is_value_public = false);
+
 /// Control characters (C0, C1, bidirectional overrides) and bytes that are not UTF-8 as \xNN: safe on a terminal.
 std::string printable(std::string_view text);
 

@@ -42,15 +42,15 @@ std::string two_columns(const definitions& rows, std::size_t indent = 26) {
 std::vector<std::pair<std::string, definitions>> commands_by_task() {
   std::vector<std::pair<std::string, definitions>> tasks{
       {"Run a node",
-       {{"node, cluster, proxy", "Start a node, manage a cluster, spread its load"},
+       {{"init, node, cluster", "Set up and start a node, manage a cluster"},
         {"demo, devnet, doctor", "Try Weir, simulate a network, check the set-up"},
         {"user, token, ffs, s3", "Manage users, tokens, tenants and S3 keys"},
         {"swarm, peering, public", "Manage IPFS peers, and choose what they may fetch"}}},
       {"Store and read files",
        {{"add, rm, bucket, pin", "Add, remove, group and pin files and folders"},
-        {"ls, cat, get, retrieve", "List, print or download them"},
+        {"ls, cat, get, verify", "List, print, download or compare them"},
         {"collection, sync, queue", "Keep them under paths, upload changes, run jobs"},
-        {"prep, rep, search, mount", "Prepare, replicate and browse a large data set"},
+        {"prep, rep, retrieve", "Prepare, replicate and download a large data set"},
         {"dag, cid, car, offline", "Work with DAGs and CARs, mostly without a node"}}},
       {"Manage deals and funds",
        {{"status, explain, watch", "Show deals and what they wait for, follow events"},
@@ -106,15 +106,18 @@ definitions describe_values(std::span<const command> commands) {
       {"WEBHOOK", "a webhook's id or URL, or a prefix of its id"},
       {"PATTERN", "a pattern as in .gitignore: *.tmp, build/, /docs/**/*.pdf, !keep.tmp"},
   };
+  forms.emplace_back("NAME[@TIME][/PATH]",
+                     "a content, collection or data set by its name or id, or a CID; as it was at TIME; a path in it");
   std::string used = " ";
   for (const auto& c : commands) {
     used += c.arguments + " ";
     for (const auto& o : c.options)
       used += o.argument + " ";
   }
+  const bool takes_name = used.find(forms.back().first) != used.npos;
   std::ranges::replace_if(
       used, [](char c) { return c != '_' && (c < 'A' || c > 'Z'); }, ' ');
-  std::erase_if(forms, [&](const auto& form) { return used.find(" " + form.first + " ") == used.npos; });
+  std::erase_if(forms, [&](const auto& form) { return form.first.starts_with("NAME[") ? !takes_name : used.find(" " + form.first + " ") == used.npos; });
   return forms;
 }
 

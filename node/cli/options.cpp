@@ -140,9 +140,9 @@ char short_option(std::string_view name) {
 
 std::span<const option> common_options() {
   static const std::array options{
-      option{"api", "HOST:PORT", "address of the node (default: WEIR_API, or 127.0.0.1:3004)"},
+      option{"api", "HOST:PORT", "address of the node (default: WEIR_API, that of `weir init`, or 127.0.0.1:3004)"},
       option{"token", "TOKEN", "access token (default: WEIR_TOKEN)"},
-      option{"json", "", "print one JSON object per line"},
+      option{"json", "", "print one JSON object per line, and errors as JSON"},
       option{"help", "", "show this help"},
   };
   return options;

@@ -38,6 +38,7 @@ inline constexpr access_row http_rows[] = {
     {"GET /api/v1/catalog", "o"},
     {"GET /api/v1/debug/services", "o"},
     {"GET /api/v1/estimate", "ruo"},
+    {"GET /api/v1/resolve", "ruo"},
     {"GET /api/v1/encryption", "ruo"},
     {"POST /api/v1/encryption/export", "o"},
     {"GET /api/v1/contents/{id}/encryption", "ruo"},

@@ -33,7 +33,7 @@ content_entry entry_from(const json::value& e) {
   return {exact_name(e["name"], e["encodedName"]),
           e["type"].text,
           e["cid"].text,
-          e["size"].u64().value_or(0),
+          e["size"].u64(),
           attributes_from(e),
           !e.has("unixfs") || e["unixfs"].boolean()};
 }
@@ -57,8 +57,8 @@ status content_tree::each(client& node, const std::string& path,
   return used;
 }
 
-status content_tree::download(client& node, const std::string& path, const byte_sink& sink) const {
-  return node.download(base_ + "/data/" + coded(path, true) + query_text({{"from", from_}}), sink);
+std::string content_tree::data_route(const std::string& path) const {
+  return base_ + "/data/" + coded(path, true) + query_text({{"from", from_}});
 }
 
 result<unixfs::attributes> content_tree::attributes_of(client& node, const std::string& path,

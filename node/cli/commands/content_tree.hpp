@@ -14,7 +14,7 @@ struct content_entry {
   std::string name;
   std::string type; ///< dir, file, symlink
   std::string cid;
-  std::uint64_t size = 0;
+  std::optional<std::uint64_t> size;
   std::optional<unixfs::attributes> attr = {}; ///< if the node tells them with its lists
   bool unixfs = true;                          ///< false: the bytes are those of one IPLD block
 };
@@ -29,8 +29,8 @@ public:
   result<content_entry> at(client& node, const std::string& path) const;
   /// The entries of a folder, page by page.
   status each(client& node, const std::string& path, const std::function<status(const content_entry&)>& use) const;
-  /// The bytes of a file, or the target of a link.
-  status download(client& node, const std::string& path, const byte_sink& sink) const;
+  /// The route that has the bytes of a file, or the target of a link.
+  std::string data_route(const std::string& path) const;
   /// Permissions and time, if whoever added it kept them.
   result<unixfs::attributes> attributes_of(client& node, const std::string& path, const content_entry& entry) const;
 

@@ -1,6 +1,7 @@
-// ls, status, explain, offload, restore, rm.
+// What ls, status, explain, offload and restore do with contents, and rm.
+#include "node/cli/commands/contents.hpp"
+
 #include "adapters/json/writer.hpp"
-#include "node/cli/commands/shared.hpp"
 
 #include <algorithm>
 
@@ -39,37 +40,6 @@ std::string verdict_phrase(const json::value& explanation, const json::value& co
   if (verdict == "unprotected")
     return content["copies"].u64() == 0 ? "no longer protected by deals." : "not protected by deals.";
   return "not yet safe.";
-}
-
-result<int> ls_folder(context& c) {
-  if (std::ranges::any_of(c.which().options, [&](const option& o) { return c.given().has(o.name); }))
-    return fail(errc::usage, "The filter and sort options cannot be combined with a CID.");
-  const auto [name, path] = take_apart(c.argument(0));
-  auto shown_name = [](const json::value& e) { return e["name"].text + (e["type"].text == "dir" ? "/" : ""); };
-  return list_all(
-      c, {{"/contents/" + coded(name) + "/files", {{"path", path}}}},
-      {{"CID", "{cid}"},
-       {"TYPE", "{type}"},
-       {"SIZE", [](const json::value& e) { return e["type"].text == "dir" ? "-" : fill("{size:size}", e); }},
-       {"NAME", shown_name}});
-}
-
-result<int> ls_contents(context& c) {
-  const auto& g = c.given();
-  if (!g.arguments.empty())
-    return ls_folder(c);
-  WEIR_TRY(auto ids, g.has("bucket") ? bucket_ids(c.node(), g.get("bucket")) : std::vector<std::string>{""});
-  std::vector<list_source> sources;
-  for (const auto& id : ids)
-    sources.push_back(
-        {"/contents", {{"state", g.get("state")}, {"bucket", id}, {"q", g.get("search")}, {"sort", g.get("sort")}}});
-  WEIR_TRY(auto me, c.json() ? std::string{} : owner_of_caller(c.node()));
-  auto name = [&](const json::value& item) {
-    return fill(item["owner"].text == me ? "{name}" : "{name} (of {owner})", item);
-  };
-  return list_all(
-      c, sources,
-      {{"CID", "{cid}"}, {"STATE", state_text}, {"COPIES", copies_text}, {"SIZE", "{size:size}"}, {"NAME", name}});
 }
 
 /// The results of the checks of one deal in a few words.
@@ -123,8 +93,7 @@ std::string sentence_of_pin(const json::value& p) {
 }
 
 /// What is no content may be pinned, by everybody whom the caller may know of. `otherwise` is why it is none.
-result<int> show_pinned(context& c, const error& otherwise) {
-  const auto name = take_apart(c.argument(0)).name;
+result<int> show_pinned(context& c, const std::string& name, const error& otherwise) {
   if (otherwise.code != errc::not_found)
     return otherwise;
   auto pins = c.node().get("/pins" + query_text({{"cid", name}}));
@@ -148,65 +117,11 @@ result<int> show_pinned(context& c, const error& otherwise) {
   return 0;
 }
 
-result<int> show_recovery(context& c) {
-  WEIR_TRY(const auto catalog, c.node().get("/catalog"));
-  if (c.json()) {
-    c.object(catalog);
-    return 0;
-  }
-  for (const auto& check : catalog["checks"].items)
-    if (check["status"].text == "warning")
-      c.line("Warning: " + check["detail"].text + " " + check["fix"].text);
-    else if (check["name"].text == "catalog")
-      c.line(check["detail"].text);
-  return 0;
-}
-
-result<int> show_whole(context& c) {
-  if (c.given().arguments.empty())
-    return show_recovery(c);
-  auto found = contents_of(c.node(), take_apart(c.argument(0)).name);
-  if (!found)
-    return show_pinned(c, found.error());
-  for (const auto& content : *found) {
-    if (!c.json()) {
-      show_status(c, content);
-      continue;
-    }
-    WEIR_TRY(auto object, status_object(c.node(), content));
-    c.object(object);
-  }
-  return 0;
-}
-
 /// What holds a piece up names the providers that refused it.
 bool is_told(const json::value& explanation, const json::value& rejection) {
   auto told = rejection["provider"].text + ": " + rejection["reason"].text;
   auto& all = explanation["sentences"].items;
   return std::any_of(all.begin(), all.end(), [&](auto& x) { return x.text.find(told) != std::string::npos; });
-}
-
-result<int> explain(context& c) {
-  auto found = contents_of(c.node(), take_apart(c.argument(0)).name);
-  if (!found)
-    return show_pinned(c, found.error());
-  for (const auto& content : *found) {
-    WEIR_TRY(const auto e, c.node().get("/contents/" + coded(content["id"].text) + "/explain"));
-    if (c.json()) {
-      c.object(e);
-      continue;
-    }
-    c.line(content["name"].text + " (" + content["cid"].text + ") is " + verdict_phrase(e, content));
-    for (const auto& sentence : e["sentences"].items)
-      c.line("  " + sentence.text);
-    for (const auto& r : e["rejections"].items)
-      if (!is_told(e, r))
-        c.line("  " + r["provider"].text + " was not chosen: " + r["reason"].text);
-    show_deals(c, e);
-    if (const auto& next = e["next"]; next.is_object())
-      c.line("  Next: " + next["what"].text + (next["when"].text.empty() ? "" : " (" + next["when"].text + ")"));
-  }
-  return 0;
 }
 
 /// What is changed is the caller's own. An operator sees everybody's: the others' are meant only with --owner, or
@@ -225,15 +140,12 @@ result<std::vector<json::value>> meant_contents(context& c, const std::string& n
   return found;
 }
 
-/// Calls `change` for every content that the arguments select. An error does not stop the others.
-int for_each_content(context& c, const std::function<status(const json::value&)>& change) {
-  int worst = 0;
-  for (const auto& argument : c.given().arguments) {
-    const auto found = meant_contents(c, take_apart(argument).name);
-    worst = std::max(worst, c.done(found));
-    for (const auto& content : found.value_or({}))
-      worst = std::max(worst, c.done(change(content)));
-  }
+/// Calls `change` for every content that the id or CID selects. An error does not stop the others.
+int for_each_content(context& c, const std::string& id, const std::function<status(const json::value&)>& change) {
+  const auto found = meant_contents(c, id);
+  int worst = c.done(found);
+  for (const auto& content : found.value_or({}))
+    worst = std::max(worst, c.done(change(content)));
   return worst;
 }
 
@@ -261,8 +173,73 @@ status remove_content_data(context& c, const json::value& content, const std::st
   return {};
 }
 
-int offload(context& c) {
-  return for_each_content(c, [&](const json::value& content) -> status {
+int rm(context& c) {
+  int worst = 0;
+  for (const auto& argument : c.given().arguments)
+    worst = std::max(worst, for_each_content(c, take_apart(argument).name, [&](const json::value& content) {
+                       return remove_content_data(c, content, "", "", "deals run until they expire and are not renewed");
+                     }));
+  return worst;
+}
+
+} // namespace
+
+result<int> list_own_contents(context& c) {
+  const auto& g = c.given();
+  WEIR_TRY(auto ids, g.has("bucket") ? bucket_ids(c.node(), g.get("bucket")) : std::vector<std::string>{""});
+  std::vector<list_source> sources;
+  for (const auto& id : ids)
+    sources.push_back(
+        {"/contents", {{"state", g.get("state")}, {"bucket", id}, {"q", g.get("search")}, {"sort", g.get("sort")}, {"standalone", g.has("standalone") ? "1" : ""}}});
+  WEIR_TRY(auto me, c.json() ? std::string{} : owner_of_caller(c.node()));
+  auto name = [&](const json::value& item) {
+    return fill(item["owner"].text == me ? "{name}" : "{name} (of {owner})", item);
+  };
+  return list_all(
+      c, sources,
+      {{"CID", "{cid}"}, {"STATE", state_text}, {"COPIES", copies_text}, {"SIZE", "{size:size}"}, {"ADDED", "{created:minute}"}, {"NAME", name}});
+}
+
+result<int> show_content_status(context& c, const std::string& id) {
+  auto found = contents_of(c.node(), id);
+  if (!found)
+    return show_pinned(c, id, found.error());
+  for (const auto& content : *found) {
+    if (!c.json()) {
+      show_status(c, content);
+      continue;
+    }
+    WEIR_TRY(auto object, status_object(c.node(), content));
+    c.object(object);
+  }
+  return 0;
+}
+
+result<int> explain_content(context& c, const std::string& id) {
+  auto found = contents_of(c.node(), id);
+  if (!found)
+    return show_pinned(c, id, found.error());
+  for (const auto& content : *found) {
+    WEIR_TRY(const auto e, c.node().get("/contents/" + coded(content["id"].text) + "/explain"));
+    if (c.json()) {
+      c.object(e);
+      continue;
+    }
+    c.line(content["name"].text + " (" + content["cid"].text + ") is " + verdict_phrase(e, content));
+    for (const auto& sentence : e["sentences"].items)
+      c.line("  " + sentence.text);
+    for (const auto& r : e["rejections"].items)
+      if (!is_told(e, r))
+        c.line("  " + r["provider"].text + " was not chosen: " + r["reason"].text);
+    show_deals(c, e);
+    if (const auto& next = e["next"]; next.is_object())
+      c.line("  Next: " + next["what"].text + (next["when"].text.empty() ? "" : " (" + next["when"].text + ")"));
+  }
+  return 0;
+}
+
+int offload_contents(context& c, const std::string& id) {
+  return for_each_content(c, id, [&](const json::value& content) -> status {
     if (c.given().has("dry-run") && content["state"].text != "active")
       return fail(errc::precondition, "A content can be offloaded only when all its deals are active.",
                   copies_text(content));
@@ -270,8 +247,8 @@ int offload(context& c) {
   });
 }
 
-int restore_contents(context& c) {
-  return for_each_content(c, [&](const json::value& content) -> status {
+int restore_contents(context& c, const std::string& id) {
+  return for_each_content(c, id, [&](const json::value& content) -> status {
     WEIR_TRY(auto now, c.node().send("POST", "/contents/" + coded(content["id"].text) + "/restore"));
     c.print(now, content["cid"].text
                      + (now["local"].boolean() ? "  is stored locally" : "  is being retrieved from a provider"));
@@ -279,41 +256,13 @@ int restore_contents(context& c) {
   });
 }
 
-int rm(context& c) {
-  return for_each_content(c, [&](const json::value& content) {
-    return remove_content_data(c, content, "", "", "deals run until they expire and are not renewed");
-  });
-}
-
-} // namespace
-
 std::vector<command> content_commands() {
-  const option owner{"owner", "OWNER", "act on this user's content (operator only); `weir ls` shows the owners"};
   return {
-      {"ls [CID[/PATH]]",
-       "List your contents, or the entries of a folder.",
-       "photos/2024",
-       ls_contents,
-       {{"state", "STATE",
-         "filter by state: stored, in_bucket, packed, proposed, published, active, degraded, failed or removed"},
-        {"bucket", "BUCKET", "filter by bucket"},
-        {"search", "TEXT", "filter by a part of the name or a CID prefix"},
-        {"sort", "ORDER", "newest first, largest first, or by name", false, {"created", "size", "name"}}}},
-      {"status [CONTENT]",
-       "Show the state, bucket, pieces and deals of a content. Without one, show as of when the node is recoverable.",
-       "photos", show_whole},
-      {"explain CONTENT", "Explain what a content is waiting for, and what happens next.", "photos", explain},
-      {"offload CONTENT…",
-       "Delete the local copy of contents. All their deals must be active and pass a retrieval check.",
-       "photos",
-       offload,
-       {owner, {"force", "", "skip the retrieval check, at the risk of losing the data"}, dry_run_option}},
-      {"restore CONTENT…", "Retrieve the local copy of contents from a provider.", "photos", restore_contents, {owner}},
       {"rm CONTENT…",
        "Remove contents. Their deals run until they expire and are not renewed.",
        "photos --dry-run",
        rm,
-       {owner, dry_run_option}},
+       {content_owner_option, dry_run_option}},
   };
 }
 

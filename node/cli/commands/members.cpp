@@ -65,6 +65,8 @@ std::string formatted_member(const json::value& v, std::string_view format) {
     return number == 0 && format == "datacap" ? "" : size_text(number);
   if (format == "time")
     return number == 0 ? "never" : time_text(static_cast<std::int64_t>(number / 1000));
+  if (format == "minute")
+    return number == 0 ? "-" : minute_text(static_cast<std::int64_t>(number / 1000));
   if (format == "yes" || format == "yesno")
     return v.boolean() ? "yes" : format == "yes" ? "" : "no";
   std::vector<std::string> items;
@@ -76,6 +78,14 @@ std::string formatted_member(const json::value& v, std::string_view format) {
 }
 
 } // namespace
+
+std::string minute_text(std::int64_t seconds_since_1970) {
+  return format_utc(seconds_since_1970, "%Y-%m-%dT%H:%MZ");
+}
+
+std::string value_for_people(const std::string& name, const json::value& v) {
+  return member_text(name, v, 0);
+}
 
 std::string fill(std::string_view pattern, const json::value& item, std::span<const std::string> arguments) {
   std::string out;

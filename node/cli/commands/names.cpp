@@ -39,7 +39,6 @@ constexpr lookup_rule lookup_rules[] = {
     {"pin rm", "CID", "pin", "/pins", "cid"},
     {"public", "CID", "content or pin", "/contents?q /pins", "cid"},
     {"pin add", "CID", "content", "/contents?q", "cid"},
-    {"estimate", "PATH|CID", "file or content", "/contents?q", "cid"},
     {"", "FILE|CONTENT|PIECE", "file, content or piece", "/contents?q /contents?after /pieces", "id cid"},
     {"reencrypt", "NAME", "content or collection", "/contents?q /contents?after /collections", "id cid"},
     {"", "CONTENT", "content", "/contents?q /contents?after", "id cid"},
@@ -109,8 +108,8 @@ result<std::string> look_up(context& c, const lookup_rule& rule, const std::stri
     }
   const std::string noun{rule.noun};
   const bool destructive = c.which().find_option("dry-run") != nullptr;
-  // Text that matches nothing has the error code of a malformed CID or address, where one of those is expected.
-  const bool expects_cid = rule.ids.find("cid") != rule.ids.npos && rule.command != "estimate";
+  // Text that matches nothing and begins as a CID does has the error code of a malformed CID.
+  const bool expects_cid = rule.ids.find("cid") != rule.ids.npos && (text.starts_with("baf") || text.starts_with("bag") || text.starts_with("Qm"));
   if (ids.empty())
     return fail(expects_cid          ? errc::invalid_cid
                 : rule.ids == "addr" ? filecoin::parse_address(text).error().code
@@ -149,6 +148,11 @@ status resolve_value(context& c, const std::string& placeholder, std::string& va
 }
 
 } // namespace
+
+result<std::string> look_up_value(context& c, const std::string& placeholder, std::string value) {
+  WEIR_CHECK(resolve_value(c, placeholder, value));
+  return value;
+}
 
 result<int> run_with_names(context& c) {
   auto& given = c.given();

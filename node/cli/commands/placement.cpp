@@ -1,8 +1,8 @@
 #include "node/cli/commands/placement.hpp"
 
-#include "messages/types/cid.hpp"
 #include "messages/types/units.hpp"
 #include "node/cli/commands/encryption.hpp"
+#include "node/cli/commands/resolved_name.hpp"
 #include "node/cli/tree_walk.hpp"
 
 #include <filesystem>
@@ -11,11 +11,28 @@ namespace weir::cli {
 
 namespace {
 
-/// A path that exists takes precedence over a CID of the same name.
+query size_query(const json::value& size, std::uint64_t files) {
+  return {{"size", size.string()}, {"files", std::to_string(std::max<std::uint64_t>(files, 1))}};
+}
+
+result<query> stored_subject(context& c) {
+  WEIR_TRY(const auto name, resolve_name(c, c.argument(0), {.whole_name = true, .summary = true}));
+  const auto& summary = name.answer["summary"];
+  if (name.kind == "collection" || (name.kind == "dataset" && name.path.empty()))
+    return size_query(summary["size"], summary["files"].u64().value_or(1));
+  if (name.path.empty() && (name.kind == "content" || name.kind == "cid"))
+    return query{{"cid", name.cid}};
+  const bool is_dataset = name.kind == "dataset";
+  WEIR_TRY(const auto part,
+           c.node().get(name.route() + (is_dataset ? "/entry" : "/dag") + query_text({{"path", name.path}})));
+  return size_query(part[is_dataset ? "size" : "dagSize"], 1);
+}
+
+/// A path that exists takes precedence over stored data of the same name.
 result<query> estimate_subject(context& c) {
   const auto& g = c.given();
   if (g.arguments.size() + (g.has("size") ? 1 : 0) + (g.has("bucket") ? 1 : 0) != 1)
-    return fail(errc::usage, "Give exactly one of a path, a CID, --size and --bucket.");
+    return fail(errc::usage, "Give exactly one of a path, a name, --size and --bucket.");
   if (g.has("size"))
     return query{};
   if (g.has("bucket")) {
@@ -23,8 +40,8 @@ result<query> estimate_subject(context& c) {
     return query{{"bucket", id}};
   }
   std::error_code unreadable;
-  if (!std::filesystem::exists(c.argument(0), unreadable) && cid::parse(c.argument(0)))
-    return query{{"cid", c.argument(0)}};
+  if (!std::filesystem::exists(c.argument(0), unreadable))
+    return stored_subject(c);
   std::uint64_t size = 0, files = 0;
   WEIR_CHECK(walk_tree(c.argument(0), [&](const found_file& f) {
     size += f.size;
@@ -59,13 +76,13 @@ void print_estimate(context& c, const json::value& e) {
 }
 
 command estimate_command() {
-  return api_command("estimate [PATH|CID]", "estimate files cid -", "photos --copies 3", run_estimate,
+  return api_command("estimate [PATH|NAME]", "estimate files cid -", "photos --copies 3", run_estimate,
                      {{"bucket", "BUCKET", "estimate what closing this bucket would cost", false, {}, not_sent},
                       providers_option,
                       exclude_providers_option,
                       encrypt_option,
                       no_encrypt_option})
-      .with_summary("Estimate the cost, padding and upload volume at the current asks. Stores nothing.");
+      .with_summary("Estimate the cost, padding and upload volume at the current asks, for a local path or for stored data that is named as for `weir get`. Stores nothing.");
 }
 
 } // namespace weir::cli

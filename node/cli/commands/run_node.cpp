@@ -8,6 +8,7 @@
 #include "messages/types/units.hpp"
 #include "node/cli/commands/node_log.hpp"
 #include "node/cli/commands/shared.hpp"
+#include "node/config/default_file.hpp"
 #include "node/config/listeners.hpp"
 #include "node/config/values.hpp"
 #include "node/runtime/cluster/cluster_runtime.hpp"
@@ -61,6 +62,16 @@ void warn_of_bare_amount(context& c, const std::string& name, const std::string&
            + "). Write the unit in the configuration, as in \"" + amount->decimal() + "attoFIL\" or \"0.5FIL\".");
 }
 
+/// The file of --config, or the default file if there is no --data either.
+result<std::optional<std::string>> config_file_of(const parsed& p) {
+  if (p.has("config") || p.has("data"))
+    return p.has("config") ? std::optional{p.get("config")} : std::nullopt;
+  const auto file = default_config_file();
+  if (std::error_code ignored; !file || !std::filesystem::exists(*file, ignored))
+    return fail(errc::usage, "The data folder is required. Pass --data DIR, or run `weir init` first.");
+  return std::optional{file->string()};
+}
+
 /// The file, then the command line over it.
 result<node_options> options_of(context& c) {
   const auto& p = c.given();
@@ -70,8 +81,9 @@ result<node_options> options_of(context& c) {
   if (p.has("catalog") && p.has("no-catalog"))
     return fail(errc::usage, "Give only one of catalog and no-catalog.");
   node_options o;
-  if (p.has("config")) {
-    WEIR_TRY(auto text, read_user_file(p.get("config")));
+  WEIR_TRY(const auto file, config_file_of(p));
+  if (file) {
+    WEIR_TRY(auto text, read_user_file(*file));
     WEIR_TRY(auto values, parse_config(text));
     if (values.empty())
       c.note("warning: the configuration has no settings.");
@@ -189,7 +201,7 @@ std::vector<command> process_commands() {
     options.push_back({std::string{s.name}, std::string{s.argument}, setting_help(s)});
   options.push_back({"config", "FILE", "read settings from this TOML or JSON file; options override it"});
   return {
-      {"node", "Run a node.", "--data ~/weir --devnet", run_node, options},
+      {"node", "Run a node. Without --data and --config, it reads the file that `weir init` wrote.", "--data ~/weir --devnet", run_node, options},
       {"auth-server",
        "Run the account service alone, for nodes that are started with --auth-url.",
        "--data ~/weir-auth",

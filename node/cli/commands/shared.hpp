@@ -44,8 +44,13 @@ std::string one_member(std::string_view name, const std::string& value);
 /// "1 deal", "2 deals".
 std::string counted(std::uint64_t count, const std::string& noun);
 /// Replaces each "{member.inner}" in `pattern` with that member of `item`, and "{0}" with the first argument. A format
-/// may follow a colon: size, fil, datacap, time, short, list, yes (empty for false) or yesno.
+/// may follow a colon: size, fil, datacap, time, minute, short, list, yes (empty for false) or yesno.
 std::string fill(std::string_view pattern, const json::value& item, std::span<const std::string> arguments = {});
+
+/// "2026-11-21T10:00Z", for tables.
+std::string minute_text(std::int64_t seconds_since_1970);
+/// A member as `show_members` prints it.
+std::string value_for_people(const std::string& name, const json::value& v);
 
 inline const option limit_option{"limit", "N", "list at most this many", false, {}, not_sent};
 inline const option instance_option{"instance", "INSTANCE", "the instance to act on (default: that of the token)",
@@ -95,7 +100,6 @@ void show_members(context& c, const json::value& v, std::int64_t genesis = 0, co
 std::vector<command> process_commands();
 std::vector<command> add_commands();
 std::vector<command> content_commands();
-std::vector<command> get_commands();
 std::vector<command> dag_commands();
 std::vector<command> bucket_commands();
 std::vector<command> place_commands();

@@ -5,7 +5,6 @@
 namespace weir::cli {
 
 std::vector<command> preparation_commands();
-std::vector<command> retrieve_commands();
 std::vector<command> mount_commands();
 std::vector<command> replication_commands();
 

@@ -7,7 +7,9 @@
 #include "node/cli/commands/queue.hpp"
 #include "node/cli/commands/routing.hpp"
 #include "node/cli/commands/shared.hpp"
+#include "node/cli/named/commands.hpp"
 #include "node/cli/recovery/recover.hpp"
+#include "node/cli/setup/init.hpp"
 #include "node/cli/tools/tools.hpp"
 
 #include <array>
@@ -16,16 +18,20 @@ namespace weir::cli {
 
 // clang-format off
 constexpr std::array command_groups{
+    init_commands,
     process_commands,
     add_commands,
+    list_commands,
+    status_commands,
+    verify_commands,
+    local_copy_commands,
     content_commands,
-    get_commands,
+    download_commands,
     dag_commands,
     bucket_commands,
     encryption_commands,
     collection_commands,
     preparation_commands,
-    retrieve_commands,
   mount_commands,
   replication_commands,
     place_commands,

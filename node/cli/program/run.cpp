@@ -5,6 +5,7 @@
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/names.hpp"
 #include "node/cli/help.hpp"
+#include "node/cli/program/aliases.hpp"
 
 #include <algorithm>
 #include <ostream>
@@ -63,6 +64,19 @@ std::vector<std::string> take_leading_options(std::vector<std::string>& words) {
   return taken;
 }
 
+bool asks_for_json(std::span<const std::string> words) {
+  const auto end = std::ranges::find(words, "--");
+  return std::find(words.begin(), end, "--json") != end;
+}
+
+int report_usage_error(const std::string& name, const error& e, std::span<const std::string> words, std::ostream& err) {
+  if (asks_for_json(words))
+    err << error_json(name, {errc::usage, e.message, {}, {}}) << '\n';
+  else
+    err << "weir" << (name.empty() ? "" : " ") << name << ": " << printable(redact_secrets(e.message)) << '\n';
+  return 2;
+}
+
 int run_command(std::vector<std::string> words, std::ostream& out, std::ostream& err) {
   auto leading = take_leading_options(words);
   if (!words.empty() && words[0] == "help") { // `weir help add` is `weir add --help`
@@ -75,24 +89,27 @@ int run_command(std::vector<std::string> words, std::ostream& out, std::ostream&
     words[0] = "rep";
   if (!words.empty() && words[0] == "preparation")
     words[0] = "prep";
+  replace_alias(commands(), words);
   const bool no_command = words.empty();
   const auto operation = words.size() > 1 && words[0] == "api" ? operation_command(words[1]) : std::nullopt;
   auto which = no_command  ? fail(errc::usage)
                : operation ? found_command{&*operation, 2}
                            : find_command(commands(), words);
+  if (const auto hint = which ? std::nullopt : unknown_command_hint(words))
+    which = *hint;
   words.insert(which ? words.begin() + static_cast<std::ptrdiff_t>(which->words) : words.end(), leading.begin(),
                leading.end());
   if (!which) {
     if (tell_several(words, out))
       return 0;
-    no_command ? out << overview() : err << "weir: " << printable(redact_secrets(which.error().message)) << '\n';
+    if (!no_command)
+      return report_usage_error({}, which.error(), words, err);
+    out << overview();
     return 2;
   }
   auto p = parse_arguments(*which->which, std::span{words}.subspan(which->words));
-  if (!p) {
-    err << "weir " << which->which->name << ": " << printable(redact_secrets(p.error().message)) << '\n';
-    return 2;
-  }
+  if (!p)
+    return report_usage_error(which->which->name, p.error(), words, err);
   if (p->has("help")) {
     out << (p->has("json") ? help_object(*which->which) + "\n" : command_help(*which->which));
     return 0;
@@ -105,11 +122,13 @@ int run_command(std::vector<std::string> words, std::ostream& out, std::ostream&
 } // namespace
 
 int run(std::vector<std::string> words, std::ostream& out, std::ostream& err) {
+  const bool as_json = asks_for_json(words);
   int status = run_command(std::move(words), out, err);
   out.flush();
   if (out || reader_left())
     return status;
-  err << "weir: io: Standard output could not be written, so the output is incomplete.\n";
+  const auto e = fail(errc::io, "Standard output could not be written, so the output is incomplete.");
+  err << (as_json ? error_json({}, e) : "weir: " + to_string(e)) << '\n';
   return status == 0 ? 1 : status;
 }
 

@@ -1,7 +1,7 @@
 // The operations on users, logins and invitations.
 #include "actors/users/invitations.hpp"
 #include "node/operations/accounts/requests.hpp"
-#include "node/operations/contents/views.hpp"
+#include "node/operations/contents/content_paths.hpp"
 
 namespace weir::api {
 
@@ -67,6 +67,7 @@ task<export_page> export_data(const context& c, const export_request& q) {
     auto take = [&](content& each) -> status {
       if (each.owner == u.name) {
         WEIR_TRY(found.items.emplace_back(), deals.join(std::move(each)));
+        WEIR_TRY(found.items.back().paths, paths_of(*r, found.items.back().id));
       }
       return {};
     };

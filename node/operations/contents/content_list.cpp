@@ -2,6 +2,7 @@
 
 #include "actors/holdings/usage.hpp"
 #include "messages/types/text.hpp"
+#include "node/operations/contents/content_paths.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/records/content_order.hpp"
 
@@ -12,6 +13,7 @@ namespace weir::api {
 namespace {
 
 constexpr std::size_t max_named_contents = 200; ///< what fits in a request's target
+constexpr std::size_t max_page_paths = 5000;    ///< a page ends with the content that reaches it
 
 /// All of the caller's contents, and the records that the list is true of.
 struct owned_contents {
@@ -61,14 +63,23 @@ private:
       return by_ids({std::ranges::upper_bound(owned->ids, content_id{q_.after}), owned->ids.end()});
     return scan_page<content>(
         records_, range_after(q_.after), limit_, page_, [this](content& c) { return take(c); },
-        [](const content& c) { return c.id.value; });
+        [](const content& c) { return c.id.value; }, [this] { return paths_ >= max_page_paths ? max_examined : 0; });
   }
 
   status take(content& c) {
     const bool in_state = q_.state ? c.state == *q_.state : q_.removed || c.state != content_state::removed;
     if (!in_state || !who_.sees(c.owner) || !matches(c))
       return {};
+    WEIR_TRY(const bool shown, q_.standalone ? is_standalone(records_, c.id) : true);
+    if (!shown)
+      return {};
     WEIR_TRY(auto item, q_.brief ? content_with_deals{std::move(c)} : deals_.join(std::move(c)));
+    if (!q_.brief) {
+      WEIR_TRY(item.paths, paths_of(records_, item.id));
+    }
+    paths_ += item.paths.size();
+    if (paths_ >= max_page_paths && q_.ids.empty())
+      limit_ = page_.items.size() + 1;
     page_.items.push_back(std::move(item));
     return {};
   }
@@ -155,6 +166,7 @@ private:
   const content_list_request& q_;
   const records::reader& records_;
   std::size_t limit_;
+  std::size_t paths_ = 0;
   std::string search_ = ascii_lower(q_.search);
   deal_lookup deals_{records_};
   page<content_with_deals> page_;
@@ -179,6 +191,7 @@ void content_list_request::describe(schema::builder& f) {
   f("id", ids, "Only the contents with these ids.").at_most(max_named_contents);
   f("q", search, "Only contents whose name contains this text or whose CID starts with it.");
   f("removed", removed, "Include removed contents.");
+  f("standalone", standalone, "Leave out the contents that are part of a collection or a data set.");
   f("sort", sort, "Newest first, largest first, or by name. The default is by id.").one_of("created size name");
 }
 
@@ -188,7 +201,7 @@ task<page<content_with_deals>> list_contents(const context& c, const content_lis
     WEIR_TRY(const auto r, owned ? result<snapshot>{owned->records} : c.view(q.at));
     return content_lister{c.who, q, *r}.run(owned);
   };
-  return read_page(c, q, q.state || !q.search.empty() || !q.bucket.empty(), read);
+  return read_page(c, q, q.state || q.standalone || !q.search.empty() || !q.bucket.empty(), read);
 }
 
 } // namespace weir::api

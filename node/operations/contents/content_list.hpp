@@ -10,7 +10,7 @@ struct content_list_request : page_request {
   std::string bucket, search, sort;
   std::optional<weir::cid> cid;
   std::vector<std::string> ids;
-  bool removed = false;
+  bool removed = false, standalone = false;
   void describe(schema::builder& f);
 };
 

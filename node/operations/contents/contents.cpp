@@ -3,6 +3,7 @@
 
 #include "actors/catalog/old_place.hpp"
 #include "actors/queue/offload_policy.hpp"
+#include "node/operations/contents/content_paths.hpp"
 #include "node/operations/contents/uploads.hpp"
 #include "node/operations/core/call.hpp"
 
@@ -13,6 +14,7 @@ result<content_with_placements> get(const context& c, const get_request& q) {
   WEIR_TRY(auto found, find_content(c.who, *r, q.id));
   WEIR_TRY(const auto places, places_of(*r, found.id));
   WEIR_TRY(auto joined, deal_lookup{*r}.join(std::move(found)));
+  WEIR_TRY(joined.paths, paths_of(*r, joined.id));
   return content_with_placements{std::move(joined), places.readable()};
 }
 

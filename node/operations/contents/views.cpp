@@ -37,6 +37,7 @@ void content_with_deals::describe(schema::builder& f) {
   f("deals", deals);
   f("pieces", pieces);
   schema::describe_verdict(f, verdict);
+  f("paths", paths, "Its current paths in collections.");
 }
 
 result<content> find_content(const caller& who, const records::reader& r, const std::string& id) {

@@ -14,10 +14,17 @@ struct deal_brief : deal {
   void describe(schema::builder& f);
 };
 
+/// A path of a collection.
+struct collection_path {
+  std::string collection, name, path;
+  void describe(schema::builder& f);
+};
+
 struct content_with_deals : content {
   std::vector<deal_brief> deals;
   std::vector<weir::cid> pieces;
   data_verdict verdict = data_verdict::in_progress;
+  std::vector<collection_path> paths{}; ///< `deal_lookup::join` leaves it empty
   void describe(schema::builder& f);
 };
 

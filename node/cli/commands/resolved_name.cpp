@@ -1,0 +1,95 @@
+#include "node/cli/commands/resolved_name.hpp"
+
+#include "adapters/http/url.hpp"
+#include "messages/types/cid_text.hpp"
+#include "node/cli/commands/names.hpp"
+#include "node/cli/commands/shared.hpp"
+
+namespace weir::cli {
+
+namespace {
+
+/// The operation's own errors have the name as their value.
+bool lacks_resolve_route(const error& e) {
+  return e.code == errc::not_found && (e.value.empty() || e.value.ends_with("/api/v1/resolve"));
+}
+
+result<resolved_name> resolve_in_client(context& c, const std::string& text, const name_rules& rules) {
+  const std::string bare{strip_ipfs_prefix(text)};
+  WEIR_TRY(const auto found, look_up_value(c, rules.whole_name ? "CONTENT" : "CID[/PATH]", bare));
+  const auto [id, path] = take_apart(found);
+  return resolved_name{"content", id, id, id, path, {}, {}, found == bare};
+}
+
+void warn_of_missing_versions(context& c, const resolved_name& name, std::uint64_t outdated) {
+  if (outdated > 0)
+    c.note("warning: the versions of that time are no longer kept for " + counted(outdated, "path")
+           + ", so older ones are used.");
+  if (const auto found = c.node().get(name.route()); found && (*found)["versioning"].text != "on")
+    c.note("warning: the collection does not keep versions, so files that were changed or deleted since are missing.");
+}
+
+} // namespace
+
+std::string resolved_name::route() const {
+  return is_dag() ? "/contents/" + coded(dag_id()) : (kind == "dataset" ? "/datasets/" : "/collections/") + coded(id);
+}
+
+std::string resolved_name::label() const {
+  return (name.empty() ? id : name) + (path.empty() ? "" : "/") + path;
+}
+
+result<resolved_name> resolve_name(context& c, const std::string& text, const name_rules& rules) {
+  if (text.empty())
+    return fail(errc::usage, "The name is empty.");
+  const auto flag = [](bool is_set) { return std::string{is_set ? "1" : ""}; };
+  const query parameters{{"name", text},
+                         {"prefer", rules.prefer},
+                         {"wholeName", flag(rules.whole_name)},
+                         {"owner", c.given().get("owner")},
+                         {"own", flag(rules.own)},
+                         {"exact", flag(rules.exact)},
+                         {"summary", flag(rules.summary)},
+                         {"cost", flag(rules.cost)}};
+  const auto answer = c.node().get("/resolve" + query_text(parameters));
+  if (!answer)
+    return lacks_resolve_route(answer.error()) ? resolve_in_client(c, text, rules) : answer.error();
+  const auto& a = *answer;
+  const auto path = a.has("encodedPath") ? http::percent_decode(a["encodedPath"].text).value_or("") : a["path"].text;
+  resolved_name found{a["kind"].text, a["id"].text, a["name"].text, a["cid"].text, path, a["time"].string(), a};
+  found.is_by_id = strip_ipfs_prefix(text).starts_with(found.id);
+  if (!rules.quiet)
+    for (const auto& other : a["others"].items)
+      c.note(fill("note: using the {kind} '{name}'.", a) + fill(" For the {kind} of that name, give {id}.", other));
+  return found;
+}
+
+status each_collection_entry(context& c, const resolved_name& name, bool recursive,
+                             const std::function<void(const json::value&)>& visit) {
+  const auto time = json::parse(name.time).value_or({}).i64().value_or(0);
+  std::uint64_t count = 0, outdated = 0;
+  const auto take = [&](const json::value& entry) {
+    const auto replaced = entry["replaced"].i64().value_or(0);
+    outdated += replaced > 0 && replaced <= time ? 1 : 0;
+    ++count;
+    visit(entry);
+    return true;
+  };
+  const query at{{"path", name.path}, {"asOf", name.time}};
+  auto listing = at;
+  listing.emplace_back("recursive", recursive ? "1" : "");
+  WEIR_CHECK(c.node().each(name.route() + "/entries", listing, take));
+  status found;
+  if (count == 0 && !name.path.empty()) {
+    const auto file = c.node().get(name.route() + "/entry" + query_text(at));
+    if (file)
+      take(*file);
+    else
+      found = file.error();
+  }
+  if (!name.time.empty())
+    warn_of_missing_versions(c, name, outdated);
+  return found;
+}
+
+} // namespace weir::cli

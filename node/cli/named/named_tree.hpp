@@ -1,0 +1,14 @@
+#pragma once
+// Opens the tree of a resolved name.
+#include "node/cli/commands/resolved_name.hpp"
+#include "node/cli/trees/stored_tree.hpp"
+
+namespace weir::cli {
+
+/// Follows --from, and for a data set --provider.
+result<std::unique_ptr<stored_tree>> open_named_tree(context& c, const resolved_name& name);
+
+/// The path of a name as a data set's routes take it.
+std::string dataset_path_of(const resolved_name& name);
+
+} // namespace weir::cli

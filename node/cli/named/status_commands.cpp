@@ -1,0 +1,174 @@
+// status and explain.
+#include "node/cli/commands/api_command.hpp"
+#include "node/cli/commands/await_event.hpp"
+#include "node/cli/commands/contents.hpp"
+#include "node/cli/commands/resolved_name.hpp"
+#include "node/cli/named/commands.hpp"
+#include "node/cli/patience.hpp"
+
+namespace weir::cli {
+
+namespace status_command {
+
+void print_recovery_state(context& c, const json::value& catalog, const std::string& label) {
+  for (const auto& check : catalog["checks"].items)
+    if (check["status"].text == "warning")
+      c.line(label + "Warning: " + check["detail"].text + " " + check["fix"].text);
+    else if (check["name"].text == "catalog")
+      c.line(label + check["detail"].text);
+}
+
+bool has_summary(const resolved_name& name) {
+  return !name.is_dag() || name.kind == "ffs";
+}
+
+std::string title_of(const resolved_name& name) {
+  const auto kind = name.kind == "dataset" ? "data set" : name.kind == "ffs" ? "FFS CID" : name.kind;
+  const auto label = name.kind == "collection" ? name.label() : name.name.empty() ? name.id : name.name;
+  return label + "  (" + kind + (name.time.empty() ? "" : fill(" as of {time:time}", name.answer)) + ")";
+}
+
+/// "2 safe, 1 in progress"
+std::string verdict_counts(const json::value& summary) {
+  std::vector<std::string> parts;
+  for (const auto& [member, words] : {std::pair{"safe", " safe"},
+                                      {"inProgress", " in progress"},
+                                      {"unprotected", " unprotected"},
+                                      {"atRisk", " at risk"},
+                                      {"lost", " lost"}})
+    if (summary[member].u64().value_or(0) > 0)
+      parts.push_back(summary[member].string() + words);
+  return parts.empty() ? "none" : join_with(parts, ", ");
+}
+
+/// The answer of the node, with the verdict where the objects of contents have it.
+json::value summary_object(context& c, const resolved_name& name) {
+  auto object = name.answer;
+  member_at(object, "verdict") = name.answer["summary"]["verdict"];
+  if (name.kind != "ffs")
+    return object;
+  const auto pins = c.node().get("/pins" + query_text({{"cid", name.cid}})).value_or({});
+  if (!pins["items"].items.empty()) { // a hot CID is also a pin
+    member_at(object, "state") = json_string("pinned");
+    member_at(object, "pins") = pins["items"];
+  }
+  return object;
+}
+
+int print_summary(context& c, const resolved_name& name) {
+  const auto catalog = c.node().get("/catalog").value_or({}); // only the operator may read it
+  if (c.json()) {
+    auto object = summary_object(c, name);
+    member_at(object, "catalog") = catalog;
+    c.object(object);
+    return 0;
+  }
+  const auto& s = name.answer["summary"];
+  const auto count = [&](const char* member, const char* noun) { return counted(s[member].u64().value_or(0), noun); };
+  c.line(title_of(name));
+  c.line(fill("  verdict   {verdict}", s));
+  if (!s["problem"]["message"].text.empty())
+    c.line(fill("  problem   {problem.code}: {problem.message}", s));
+  c.line(fill("  size      {size:size}", s) + (name.kind == "ffs" ? "" : " in " + count("files", "file")));
+  c.line("  contents  " + verdict_counts(s) + fill("; {local} of {contents} stored locally", s));
+  c.line("  deals     " + count("activeDeals", "active deal") + " for " + count("pieces", "piece"));
+  c.line(fill("  cost      {cost:fil} for the term of the current deals, without gas", s));
+  print_recovery_state(c, catalog, "  recovery  ");
+  return 0;
+}
+
+/// Returns the verdict once it is safe, or cannot become safe by waiting.
+result<std::string> await_verdict(context& c) {
+  patience restarts{[&](const std::string& text) { c.note(text); }};
+  std::string shown;
+  const auto check = [&]() -> result<std::optional<std::string>> {
+    WEIR_TRY(const auto node, c.node().get("/node"));
+    WEIR_TRY(const auto name, resolve_name(c, c.argument(0), {.whole_name = true, .summary = true, .quiet = true}));
+    restarts.reached();
+    const auto& summary = name.answer["summary"];
+    if (const auto& verdict = summary["verdict"].text; verdict != "in-progress" && verdict != "at-risk")
+      return std::optional{verdict};
+    if (shown.empty())
+      c.note("Waiting until it is safe. `weir explain` shows what for, and `weir bucket close global` packs it now.");
+    const auto state = "contents: " + verdict_counts(summary) + fill(". {problem.message}", summary);
+    if (std::exchange(shown, state) != state)
+      c.note(state);
+    WEIR_CHECK(await_event(c.node(), {{"from", node["revision"].string()}}, max_event_wait,
+                           [](const json::value& event) { return !event["kind"].text.starts_with("deal."); }));
+    return std::optional<std::string>{};
+  };
+  for (;;) {
+    const auto verdict = check();
+    if (verdict && *verdict)
+      return **verdict;
+    if (!verdict && (shown.empty() || !restarts.try_again(verdict.error())))
+      return verdict.error();
+  }
+}
+
+/// A content has no summary to print, and reading its cost would read its whole piece.
+result<resolved_name> resolve_with_summary(context& c, bool with_cost) {
+  WEIR_TRY(auto name, resolve_name(c, c.argument(0), {.whole_name = true}));
+  if (!has_summary(name))
+    return name;
+  return resolve_name(c, c.argument(0), {.whole_name = true, .summary = true, .cost = with_cost, .quiet = true});
+}
+
+result<int> show_status(context& c) {
+  const bool waits = c.given().has("wait");
+  if (c.given().arguments.empty()) {
+    if (waits)
+      return fail(errc::usage, "--wait needs a name.");
+    WEIR_TRY(const auto catalog, c.node().get("/catalog"));
+    c.json() ? c.object(catalog) : print_recovery_state(c, catalog, "");
+    return 0;
+  }
+  WEIR_TRY(const auto verdict, waits ? await_verdict(c) : std::string{"safe"});
+  WEIR_TRY(const auto name, resolve_with_summary(c, true));
+  WEIR_TRY(const int printed, has_summary(name) ? print_summary(c, name) : show_content_status(c, name.id));
+  return verdict == "safe" ? printed : 1;
+}
+
+result<int> explain(context& c) {
+  WEIR_TRY(const auto name, resolve_with_summary(c, false));
+  if (!has_summary(name))
+    return explain_content(c, name.id);
+  const auto& summary = name.answer["summary"];
+  const auto example = summary["verdict"].text == "safe" ? std::string{} : summary["example"].text;
+  if (c.json()) {
+    auto object = summary_object(c, name);
+    if (!example.empty()) {
+      WEIR_TRY(member_at(object, "explanation"), c.node().get("/contents/" + coded(example) + "/explain"));
+    }
+    c.object(object);
+    return 0;
+  }
+  c.line(title_of(name) + fill("  {verdict}", summary));
+  if (name.kind != "ffs")
+    c.line("  Its contents: " + verdict_counts(summary) + ".");
+  if (!summary["problem"]["message"].text.empty())
+    c.line("  " + summary["problem"]["message"].text);
+  if (name.kind == "dataset" && summary["verdict"].text == "unprotected")
+    c.line("  A data set gets its deals from a replication. See `weir rep start --help`.");
+  if (example.empty())
+    return 0;
+  c.line("");
+  c.line("One of the least safe contents:");
+  return explain_content(c, example);
+}
+
+} // namespace status_command
+
+std::vector<command> status_commands() {
+  return {
+      {"status [NAME[@TIME][/PATH]]",
+       "Show whether data is safe, with its deals. Without a name, show as of when the node is recoverable.",
+       "photos",
+       status_command::show_status,
+       {{"wait", "", "first wait until it is safe; the exit status is 1 if it is lost or unprotected"}}},
+      {"explain NAME[@TIME][/PATH]", "Explain what data is waiting for, and what happens next.", "photos",
+       status_command::explain},
+  };
+}
+
+} // namespace weir::cli

@@ -1,0 +1,205 @@
+// verify: compares a local folder with what is stored.
+#include "adapters/json/build.hpp"
+#include "node/cli/commands/add_tree.hpp"
+#include "node/cli/commands/path_filter.hpp"
+#include "node/cli/commands/shared.hpp"
+#include "node/cli/crew.hpp"
+#include "node/cli/named/commands.hpp"
+#include "node/cli/named/named_tree.hpp"
+#include "node/cli/tree_walk.hpp"
+#include "node/cli/trees/tree_reads.hpp"
+#include "storage/datasets/name_escape.hpp"
+
+#include <algorithm>
+#include <map>
+
+namespace weir::cli {
+
+namespace verify_command {
+
+constexpr std::size_t parallel_comparisons = 8;
+
+struct difference {
+  std::string path;
+  std::string kind; ///< not-stored, only-stored, differs, unsafe or unreadable
+  std::string detail{};
+};
+
+/// Keeps the list of the local files in memory, and streams that of the stored ones.
+class folder_comparison {
+public:
+  /// `verdict` applies to the entries that have none of their own.
+  folder_comparison(context& c, stored_tree& tree, std::string verdict, const ignore_rules& excluded)
+      : c_{c}, tree_{tree}, reader_{tree}, verdict_{std::move(verdict)}, excluded_{excluded},
+        bar_{c.err(), error_is_terminal() && !c.json()} {}
+
+  status run(const std::string& local) {
+    WEIR_TRY(auto top, tree_.top(c_.node()));
+    WEIR_CHECK(list_local(local));
+    if ((top.type == entry_type::folder) != is_local_folder_)
+      return fail(errc::invalid_path, "Only one of the two is a folder. Name two folders, or two files.", local);
+    crew workers{c_.node(), parallel_comparisons};
+    const auto visit = [&](const tree_entry& entry) -> result<bool> {
+      if (excludes_path(excluded_, entry.path, entry.type == entry_type::folder))
+        return false;
+      match(entry, workers);
+      const std::lock_guard lock{mutex_};
+      return fatal_ ? result<bool>{true} : fatal_.error();
+    };
+    if (is_local_folder_)
+      WEIR_CHECK(tree_.walk(c_.node(), visit));
+    else
+      match(top, workers);
+    workers.finish();
+    for (const auto& [path, file] : local_)
+      add({path + (file.type == found_file::kind::empty_folder ? "/" : ""), "not-stored"});
+    bar_.finish();
+    std::ranges::stable_sort(differences_, {}, &difference::path);
+    return fatal_;
+  }
+
+  const std::vector<difference>& differences() const { return differences_; }
+  std::uint64_t good_files() const { return good_; }
+
+private:
+  status list_local(const std::string& top) {
+    std::uint64_t total = 0, skipped = 0;
+    const auto take = [&](const found_file& file) {
+      if (file.path.empty() && file.type != found_file::kind::empty_folder)
+        is_local_folder_ = false;
+      if (!file.path.empty() || !is_local_folder_)
+        local_.emplace(file.path, file);
+      total += file.size;
+      return status{};
+    };
+    const auto skip = [&](const std::string& path, bool is_folder) {
+      const bool is_excluded = excluded_.excludes(path, is_folder);
+      skipped += is_excluded ? 1 : 0;
+      return is_excluded;
+    };
+    WEIR_CHECK(walk_tree(
+        top, take, [this](const error& e) { add({e.value, "unreadable", e.message}); }, skip));
+    if (skipped > 0)
+      c_.note("Excluded " + counted(skipped, "local path") + ", which may not be stored.");
+    bar_.start("verifying", total);
+    return {};
+  }
+
+  void match(const tree_entry& entry, crew& workers) {
+    if (!entry.problem)
+      return add({entry.path, "unreadable", entry.problem.error().message});
+    const auto found = local_.find(entry.path);
+    if (found == local_.end()) {
+      if (entry.type != entry_type::folder && !c_.given().has("one-way"))
+        add({entry.path, "only-stored"});
+      return;
+    }
+    const auto file = local_.extract(found).mapped();
+    const auto type = file.type == found_file::kind::link   ? entry_type::link
+                      : file.type == found_file::kind::file ? entry_type::file
+                                                            : entry_type::folder;
+    if (type != entry.type)
+      add({entry.path, "differs", "Only one of the two is a file, a folder or a symbolic link."});
+    else if (type != entry_type::folder)
+      workers.add([this, entry, file](client& node) { compare(node, entry, file); });
+  }
+
+  result<bool> is_equal(client& node, const tree_entry& entry, const found_file& file) {
+    if (entry.type == entry_type::file)
+      return reader_.is_same_file(node, entry, file.disk_path, !c_.given().has("from"));
+    WEIR_TRY(const auto target, reader_.link_target(node, entry));
+    return target == file.target;
+  }
+
+  void compare(client& node, const tree_entry& entry, const found_file& file) {
+    const auto equal = is_equal(node, entry, file);
+    const auto reachable = equal ? status{} : tree_.check_reachable(node);
+    const auto& verdict = entry.verdict.empty() ? verdict_ : entry.verdict;
+    if (!equal)
+      add({entry.path, "unreadable", equal.error().message});
+    else if (!*equal)
+      add({entry.path, "differs"});
+    else if (verdict != "safe")
+      add({entry.path, "unsafe", verdict});
+    const std::lock_guard lock{mutex_};
+    good_ += equal && *equal && verdict == "safe" ? 1 : 0;
+    bar_.update(done_ += file.size);
+    if (fatal_)
+      fatal_ = reachable;
+  }
+
+  void add(difference found) {
+    const std::lock_guard lock{mutex_};
+    differences_.push_back(std::move(found));
+  }
+
+  context& c_;
+  stored_tree& tree_;
+  entry_reader reader_;
+  std::string verdict_;
+  const ignore_rules& excluded_;
+  std::map<std::string, found_file> local_; ///< those that no stored entry has matched yet
+  bool is_local_folder_ = true;
+
+  std::mutex mutex_; ///< of the members below
+  progress bar_;
+  std::vector<difference> differences_;
+  std::uint64_t good_ = 0, done_ = 0;
+  status fatal_;
+};
+
+int report(context& c, const folder_comparison& compared) {
+  std::map<std::string, std::uint64_t> counts;
+  for (const auto& found : compared.differences()) {
+    ++counts[found.kind];
+    auto label = found.kind;
+    label.resize(std::string_view{"only-stored  "}.size(), ' ');
+    c.print(json::object({{"path", datasets::escape_name(found.path)},
+                          {"difference", found.kind},
+                          {"detail", found.detail}}),
+            label + (found.path.empty() ? c.argument(1) : found.path)
+                + (found.detail.empty() ? "" : "  (" + found.detail + ")"));
+  }
+  auto text = counted(compared.good_files(), "file") + " equal and safe";
+  for (const auto& [kind, count] : counts)
+    text += "; " + std::to_string(count) + " " + kind;
+  c.print(json::object({{"verified", counts.empty()},
+                        {"files", compared.good_files()},
+                        {"differences", compared.differences().size()}}),
+          text);
+  if (counts.contains("unsafe"))
+    c.note("Keep the source until the data is safe. `weir explain` shows what it is waiting for.");
+  return counts.empty() ? 0 : 1;
+}
+
+result<int> run(context& c) {
+  WEIR_TRY(const auto excluded, exclude_rules(c));
+  WEIR_TRY(auto name, resolve_name(c, c.argument(0), {.summary = true}));
+  if (name.answer.is_null())
+    return fail(errc::unsupported, "The node is too old to verify a folder. Upgrade it.");
+  if (const auto& safest = name.answer["summary"]["example"].text; name.kind == "content") {
+    name.id = safest; // the verdict and the bytes must be those of the same content
+    name.is_by_id = true;
+  }
+  WEIR_TRY(const auto tree, open_named_tree(c, name));
+  folder_comparison compared{c, *tree, name.answer["summary"]["verdict"].text, excluded};
+  WEIR_CHECK(compared.run(c.argument(1)));
+  return report(c, compared);
+}
+
+} // namespace verify_command
+
+std::vector<command> verify_commands() {
+  return {{"verify NAME[@TIME][/PATH] DIR",
+           "Compare a local folder or file with what is stored, and list the differences. The exit status is 0 only "
+           "if every file is equal and safe. Modes and times are not compared.",
+           "photos ~/Pictures",
+           verify_command::run,
+           {{"from", "SOURCE", "read every stored byte from this source, even if the CIDs are equal", false,
+             from_option.choices},
+            {"one-way", "", "allow stored files that the folder does not have"},
+            exclude_option,
+            ignore_file_option}}};
+}
+
+} // namespace weir::cli

@@ -1,0 +1,85 @@
+#include "node/cli/program/aliases.hpp"
+
+#include <algorithm>
+
+namespace weir::cli {
+
+namespace {
+
+struct verb_synonyms {
+  std::string_view typed; ///< any of these
+  std::string_view verbs; ///< stands for the first of these that the group has
+};
+
+constexpr verb_synonyms group_verbs[] = {
+    {"ls list", "ls list peers"},       {"rm remove delete", "rm remove delete"}, {"new create", "new create add start"},
+    {"add", "add new create"},          {"set change update", "set change update"},
+    {"show status", "show status"},
+};
+
+/// Commands whose verb is no synonym.
+constexpr std::pair<std::string_view, std::string_view> command_aliases[] = {
+    {"list", "ls"},
+    {"remove", "rm"},
+    {"delete", "rm"},
+    {"queue new", "queue set"},
+    {"name new", "name publish"},
+    {"name set", "name publish"},
+    {"ffs set", "ffs limit"},
+    {"devnet ls", "devnet providers"},
+    {"devnet new", "devnet add-provider"},
+};
+
+constexpr std::pair<std::string_view, std::string_view> command_hints[] = {
+    {"job jobs cron schedule", "`weir queue` has the node's jobs, and `weir ffs jobs` those of an FFS instance."},
+    {"backup", "`weir sync DIR NAME` backs up a folder, and `weir store export` the node itself."},
+    {"put upload push import", "`weir add PATH` stores a file or folder, and `weir sync DIR NAME` only its changes."},
+    {"daemon serve server start run", "`weir node` runs a node."},
+    {"download pull fetch", "`weir get NAME -o OUT` downloads a file or folder."},
+    {"setup config configure", "`weir init` writes the configuration."},
+    {"snapshots versions history log", "`weir ls NAME --versions` shows the history."},
+    {"check diff compare", "`weir verify NAME DIR` compares a folder, and `weir store check` checks the local copy."},
+    {"mv cp mkdir", "`weir collection` moves and copies the files of a collection."},
+    {"dataset datasets", "`weir prep` prepares a data set, and `weir rep` replicates it."},
+    {"login", "`weir user login` signs in."},
+};
+
+bool has_word(std::string_view words, std::string_view word) {
+  return std::ranges::count(split_views(words, ' '), word) > 0;
+}
+
+} // namespace
+
+void replace_alias(std::span<const command> commands, std::vector<std::string>& words) {
+  const auto exists = [&](const std::string& name) { return std::ranges::count(commands, name, &command::name) > 0; };
+  const auto is_group = [&](const std::string& name) {
+    return std::ranges::any_of(commands, [&](const command& c) { return c.name.starts_with(name + " "); });
+  };
+  std::string group; // with a space at its end
+  auto verb = words.begin();
+  for (; verb != words.end() && is_group(group + *verb); ++verb)
+    group += *verb + " ";
+  if (verb == words.end() || exists(group + *verb))
+    return;
+  for (const auto& [alias, name] : command_aliases)
+    if (alias == group + *verb) {
+      *verb = name.substr(group.size());
+      return;
+    }
+  for (const auto& synonyms : group_verbs)
+    if (!group.empty() && has_word(synonyms.typed, *verb))
+      for (const auto& other : split_at(synonyms.verbs, ' '))
+        if (exists(group + other)) {
+          *verb = other;
+          return;
+        }
+}
+
+std::optional<error> unknown_command_hint(std::span<const std::string> words) {
+  for (const auto& [typed, hint] : command_hints)
+    if (!words.empty() && has_word(typed, words[0]))
+      return fail(errc::usage, "Unknown command '" + words[0] + "'. " + std::string{hint}, words[0]);
+  return std::nullopt;
+}
+
+} // namespace weir::cli

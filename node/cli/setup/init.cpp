@@ -1,0 +1,252 @@
+#include "node/cli/setup/init.hpp"
+
+#include "adapters/json/build.hpp"
+#include "adapters/json/writer.hpp"
+#include "node/cli/commands/node_log.hpp"
+#include "node/cli/commands/shared.hpp"
+#include "node/config/default_file.hpp"
+#include "node/config/options.hpp"
+#include "node/runtime/runtime.hpp"
+#include "storage/support/file.hpp"
+
+#include <algorithm>
+#include <csignal>
+#include <iostream>
+
+#include <unistd.h>
+
+namespace weir::cli {
+
+namespace init_command {
+
+namespace fs = std::filesystem;
+
+/// In the order of the file.
+using setting_list = std::vector<std::pair<std::string, std::string>>;
+
+constexpr std::string_view default_storage = "market";
+
+status try_setting(std::string_view name, const std::string& value) {
+  node_options scratch;
+  return apply_setting(scratch, name, value);
+}
+
+/// The values of the node's setting `storage`.
+std::vector<std::string> storage_kinds() {
+  std::vector<std::string> kinds{std::string{default_storage}};
+  const auto known = std::ranges::find(settings(), "storage", &setting::name);
+  if (known != settings().end())
+    for (const auto& kind : split_at(std::string{known->argument} + "|warm", '|'))
+      if (std::ranges::count(kinds, kind) == 0 && try_setting("storage", kind))
+        kinds.push_back(kind);
+  return kinds;
+}
+
+struct question {
+  std::string option, text;
+  std::string suggestion;  ///< the answer of an empty line
+  bool is_required = true; ///< a script must give the option, instead of getting the suggestion
+  std::function<status(const std::string&)> check;
+};
+
+/// Takes the answer from the option, or else from the terminal.
+result<std::string> answer_to(context& c, const question& q) {
+  if (c.given().has(q.option)) {
+    if (const auto checked = q.check(c.given().get(q.option)); !checked)
+      return fail(errc::usage, "--" + q.option + ": " + checked.error().message);
+    return c.given().get(q.option);
+  }
+  if (::isatty(STDIN_FILENO) != 1) {
+    if (q.is_required)
+      return fail(errc::usage, "Pass --" + q.option + ", or run the command at a terminal. " + q.text);
+    return q.suggestion;
+  }
+  for (std::string line;;) {
+    c.err() << q.text << (q.suggestion.empty() ? "" : " [" + q.suggestion + "]") << "\n> " << std::flush;
+    if (!std::getline(std::cin, line))
+      return fail(errc::cancelled, "The input ended. Nothing was written.");
+    const auto answer = trim_spaces(line).empty() ? q.suggestion : std::string{trim_spaces(line)};
+    const auto checked = q.check(answer);
+    if (checked)
+      return answer;
+    c.note(checked.error().message);
+  }
+}
+
+status check_network(const std::string& answer) {
+  if (answer == "devnet" || answer == "none" || (!answer.empty() && try_setting("chain", answer)))
+    return {};
+  return fail(errc::usage, "The network must be devnet, none, or an http or https URL.");
+}
+
+status add_deal_settings(context& c, const std::string& network, setting_list& chosen) {
+  const auto kinds = storage_kinds();
+  const auto check_kind = [&kinds](const std::string& answer) -> status {
+    if (std::ranges::count(kinds, answer) == 0)
+      return fail(errc::usage, "The storage must be " + join_with(kinds, " or ") + ".");
+    return {};
+  };
+  if (c.given().has("storage") || (kinds.size() > 1 && network != "none")) {
+    WEIR_TRY(const auto kind,
+             answer_to(c, {"storage", "Which storage? market is sealed for a fixed term; warm is rented by the day.",
+                           std::string{default_storage}, false, check_kind}));
+    if (kind != default_storage)
+      chosen.emplace_back("storage", kind);
+  }
+  if (c.given().has("budget") || network != "none") {
+    const bool is_real = network != "devnet";
+    const auto check_budget = [](const std::string& answer) { return try_setting("budget", answer); };
+    WEIR_TRY(const auto budget, answer_to(c, {"budget", "How much may deals cost? Give AMOUNT/DURATION, such as 10FIL/30d, or none.",
+                                              is_real ? "" : "none", is_real, check_budget}));
+    chosen.emplace_back("budget", budget);
+  }
+  return {};
+}
+
+status add_overrides(context& c, setting_list& chosen) {
+  for (const auto& text : c.given().all("set")) {
+    const auto equals = text.find('=');
+    if (equals == std::string::npos)
+      return fail(errc::usage, "--set takes NAME=VALUE, as in api=127.0.0.1:4000.");
+    const auto name = text.substr(0, equals), value = text.substr(equals + 1);
+    WEIR_CHECK(try_setting(name, value));
+    const auto earlier = std::ranges::find(chosen, name, &setting_list::value_type::first);
+    if (earlier == chosen.end())
+      chosen.emplace_back(name, value);
+    else
+      earlier->second = value;
+  }
+  return {};
+}
+
+result<setting_list> choose_settings(context& c) {
+  WEIR_TRY(const auto data, c.given().has("data") ? result<fs::path>{c.given().get("data")} : default_data_folder());
+  node_options expanded;
+  WEIR_CHECK(apply_setting(expanded, "data", data.string()));
+  std::error_code ignored;
+  setting_list chosen{{"data", fs::absolute(expanded.data, ignored).string()}};
+  WEIR_TRY(const auto network,
+           answer_to(c, {"network",
+                         "Which network? Give the URL of a Lotus node or gateway, devnet for a simulation that "
+                         "protects nothing, or none.",
+                         "", true, check_network}));
+  if (network != "none")
+    chosen.emplace_back(network == "devnet" ? "devnet" : "chain", network == "devnet" ? "true" : network);
+  WEIR_CHECK(add_deal_settings(c, network, chosen));
+  chosen.insert(chosen.end(), {{"encrypt", "true"},
+                               {"catalog", "true"},
+                               {"versions", "true"},
+                               {"keep-within", "30d"},
+                               {"keep-monthly", "12"},
+                               {"keep-yearly", "10"}});
+  WEIR_CHECK(add_overrides(c, chosen));
+  return chosen;
+}
+
+std::string toml_text(const setting_list& chosen) {
+  std::string text = "# The configuration of `weir node`. `weir node --help` lists the settings.\n";
+  for (const auto& [name, value] : chosen)
+    text.append(name).append(" = ").append(value == "true" || value == "false" ? value : json::quoted(value)) += '\n';
+  return text;
+}
+
+/// Reads the text as `weir node` will.
+result<node_options> options_in(const std::string& text) {
+  WEIR_TRY(const auto values, parse_config(text));
+  node_options options;
+  for (const auto& [name, value] : values)
+    WEIR_CHECK(apply_setting(options, name, value));
+  WEIR_CHECK(check_options(options));
+  return options;
+}
+
+struct new_wallet {
+  std::string words, address;
+};
+
+/// Runs the node for a moment, on free loopback ports and without a real network, so that it creates its seed.
+result<new_wallet> create_wallet(const node_options& configured) {
+  node_options options;
+  options.data = configured.data;
+  options.api = options.gateway = options.pieces = "127.0.0.1:0";
+  options.wallet_key_file = configured.wallet_key_file;
+  options.devnet = configured.devnet;
+  options.devnet_seed = configured.devnet_seed;
+  options.devnet_profile = configured.devnet_profile;
+  std::signal(SIGPIPE, SIG_IGN);
+  log_to_stderr("error");
+  WEIR_TRY(const auto running, runtime::start(std::move(options)));
+  client node{running->addresses().at("api"), ""};
+  WEIR_TRY(const auto wallets, node.get("/wallets"));
+  std::string address;
+  for (const auto& wallet : wallets["items"].items)
+    address = wallet["isDefault"].boolean() ? wallet["addr"].text : address;
+  if (address.empty()) {
+    WEIR_TRY(const auto made, node.send("POST", "/wallets", one_member("name", "default")));
+    address = made["addr"].text;
+  }
+  WEIR_TRY(const auto seed, node.send("POST", "/wallets/seed/show", R"({"yes":true})"));
+  return new_wallet{seed["words"].text, address};
+}
+
+void note_next_steps(context& c, const fs::path& file, const node_options& options, const std::string& address) {
+  c.note("Wrote " + file.string() + ". The node keeps its data in " + options.data + ".");
+  if (options.chain.empty())
+    c.note(options.devnet ? "The devnet's providers live in that folder too, so they are no backup."
+                          : "Without a network, the data stays on this machine only.");
+  else
+    c.note("Send FIL to " + address + " to pay for deals. Once the node runs, `weir doctor` shows what else it needs.");
+  c.note("Next, start the node with `weir node`, and back up a folder with `weir sync DIR NAME`.");
+}
+
+result<int> run(context& c) {
+  WEIR_TRY(const auto file, default_config_file());
+  const bool force = c.given().has("force");
+  std::error_code code;
+  if (!force && fs::exists(file, code))
+    return fail(errc::already_exists, "The configuration file exists. Edit it, or pass --force to replace it.",
+                file.string());
+  WEIR_TRY(const auto chosen, choose_settings(c));
+  const auto text = toml_text(chosen);
+  WEIR_TRY(const auto options, options_in(text));
+  if (!force && fs::exists(options.data, code) && !fs::is_empty(options.data, code))
+    return fail(errc::already_exists,
+                "The data folder is not empty. Pass another with --data, or pass --force to keep its data and show "
+                "its seed words.",
+                options.data);
+  if (fs::create_directories(file.parent_path(), code); code)
+    return os_error(code.value(), "The folder of the configuration cannot be created.", file.parent_path());
+  fs::create_directories(fs::path{options.data}.parent_path(), code); // the node reports what is wrong with it
+  WEIR_TRY(const auto wallet, create_wallet(options));
+
+  c.note("Write down these seed words, and keep them away from this machine. They are the only way to recover the "
+         "data, and anyone who has them can read it and spend the funds.");
+  c.print(json::object({{"config", file.string()},
+                        {"data", options.data},
+                        {"words", wallet.words},
+                        {"address", wallet.address}}),
+          wallet.words);
+  if (!c.out().flush())
+    return fail(errc::io, "The seed words could not be printed. Run the command again with --force.");
+  WEIR_CHECK(write_file_durably(file, as_bytes(text), 0600)); // the URL of the chain may contain a token
+  note_next_steps(c, file, options, wallet.address);
+  return 0;
+}
+
+} // namespace init_command
+
+std::vector<command> init_commands() {
+  return {{"init",
+           "Set up a node. It asks for what the options leave open, prints the seed words, and writes the default "
+           "configuration file with encryption, the catalog and versions turned on.",
+           "--network devnet --budget 10FIL/30d",
+           init_command::run,
+           {{"network", "URL|devnet|none", "a Lotus node or gateway, a simulated network, or no deals"},
+            {"storage", "KIND", "the kind of deals (default: market)", false, init_command::storage_kinds()},
+            {"budget", "AMOUNT/DURATION", "spending cap for the deals of any such period, or none"},
+            {"data", "DIR", "folder for all data of the node (default: ~/.local/share/weir)"},
+            {"set", "NAME=VALUE", "write this setting of `weir node` too", true},
+            {"force", "", "replace the configuration file, and use a data folder that is not empty"}}}};
+}
+
+} // namespace weir::cli

@@ -1,0 +1,235 @@
+#include "node/cli/trees/node_trees.hpp"
+
+#include "messages/types/text.hpp"
+#include "node/cli/commands/content_tree.hpp"
+#include "node/cli/trees/tree_reads.hpp"
+#include "storage/unixfs/tree_reader.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <map>
+
+namespace weir::cli {
+
+namespace {
+
+constexpr std::size_t max_tree_depth = 2048;
+
+class node_tree : public stored_tree {
+public:
+  status read(client& node, const tree_entry& file, std::uint64_t offset, std::uint64_t,
+              const byte_sink& sink) override {
+    return node.download_from(file.source, offset, sink);
+  }
+  status check_reachable(client& node) override {
+    WEIR_CHECK(node.get("/node"));
+    return {};
+  }
+};
+
+tree_entry unusable_entry(std::string path, error why) {
+  tree_entry entry{std::move(path)};
+  entry.problem = std::move(why);
+  return entry;
+}
+
+class dag_tree : public node_tree {
+public:
+  dag_tree(const std::string& id, std::string path, const std::string& from) : dag_{id, from}, path_{std::move(path)} {}
+
+  result<tree_entry> top(client& node) override {
+    WEIR_TRY(const auto found, dag_.at(node, path_));
+    WEIR_TRY(auto entry, convert(node, found, {}));
+    entry.name = found.name;
+    return entry;
+  }
+
+  status walk(client& node, const visitor& visit) override { return walk_folder(node, {}, 0, visit); }
+
+private:
+  std::string inside(const std::string& path) const { return path.empty() ? path_ : below(path_, path); }
+
+  result<tree_entry> convert(client& node, const content_entry& found, const std::string& path) const {
+    const auto type = found.type == "dir"       ? entry_type::folder
+                      : found.type == "symlink" ? entry_type::link
+                                                : entry_type::file;
+    WEIR_TRY(auto attributes, dag_.attributes_of(node, inside(path), found));
+    tree_entry entry{path, type, found.size, attributes, dag_.data_route(inside(path))};
+    entry.cid = found.cid;
+    entry.is_unixfs = found.unixfs;
+    return entry;
+  }
+
+  status walk_folder(client& node, const std::string& path, std::size_t depth, const visitor& visit) {
+    if (depth > max_tree_depth)
+      return fail(errc::too_large, "The folders are nested too deeply.", {}, std::to_string(max_tree_depth));
+    std::vector<content_entry> entries;
+    auto listed = retries_.run([&] {
+      entries.clear();
+      return dag_.each(node, inside(path), [&](const content_entry& found) {
+        entries.push_back(found);
+        return status{};
+      });
+    });
+    if (!listed && (path.empty() || !concerns_one_path(listed.error())))
+      return listed;
+    for (const auto& found : entries) {
+      if (!unixfs::is_safe_name(found.name))
+        return fail(errc::invalid_path, "The content has an entry whose name is not a valid file name.",
+                    printable(found.name));
+      WEIR_TRY(const auto entry, convert(node, found, below(path, found.name)));
+      WEIR_TRY(const bool enter, visit(entry));
+      if (enter && entry.type == entry_type::folder)
+        WEIR_CHECK(walk_folder(node, entry.path, depth + 1, visit));
+    }
+    if (!listed)
+      WEIR_CHECK(visit(unusable_entry(path, listed.error())));
+    return {};
+  }
+
+  content_tree dag_;
+  std::string path_;
+  request_retries retries_;
+};
+
+class collection_tree : public node_tree {
+public:
+  collection_tree(std::string path, std::string name, std::string from)
+      : path_{std::move(path)}, name_{std::move(name)}, from_{std::move(from)} {
+    entries_[""].entry.type = entry_type::folder;
+  }
+
+  /// A collection is flat, so the folders come from the paths. A path that ends with a slash has a folder's attributes.
+  void add(const json::value& item) {
+    const auto& full = item["path"].text;
+    if (full == path_) {
+      entries_[""] = file_of(item, {});
+      return;
+    }
+    auto path = full.substr(std::min(full.size(), path_.empty() ? 0 : path_.size() + 1));
+    const bool is_folder = full.ends_with('/') && item["size"].u64().value_or(0) == 0;
+    if (is_folder && !path.empty())
+      path.pop_back();
+    if (!std::ranges::all_of(split_views(path, '/'), unixfs::is_safe_name) || path.starts_with('/')
+        || path.ends_with('/') || path.find("//") != std::string::npos || (path.empty() && !is_folder)) {
+      unusable_.push_back(unusable_entry(path, fail(errc::invalid_path, "The path is not a valid file name.")));
+      return;
+    }
+    for (auto slash = path.find('/'); slash != std::string::npos; slash = path.find('/', slash + 1))
+      folder_at(path.substr(0, slash));
+    if (is_folder)
+      folder_at(path).attributes = attributes_of(item);
+    else
+      entries_[path] = file_of(item, path); // it comes before the paths below it, so no folder is here yet
+  }
+
+  result<tree_entry> top(client& node) override {
+    WEIR_TRY(auto entry, complete(node, entries_.at("")));
+    entry.name = path_.empty() ? name_ : path_.substr(path_.rfind('/') + 1);
+    return entry;
+  }
+
+  status walk(client& node, const visitor& visit) override {
+    for (const auto& [path, item] : entries_) {
+      const auto entry = complete(node, item);
+      if (!entry && !concerns_one_path(entry.error()))
+        return entry.error();
+      if (!path.empty())
+        WEIR_CHECK(visit(entry ? *entry : unusable_entry(path, entry.error())));
+      if (entry && entry->type == entry_type::folder && !item.linked.empty())
+        WEIR_CHECK(walk_linked(node, item, visit));
+    }
+    for (const auto& entry : unusable_)
+      WEIR_CHECK(visit(entry));
+    return {};
+  }
+
+private:
+  struct listed_entry {
+    tree_entry entry;
+    std::string linked{}; ///< the id of a content that was not uploaded to this path, and so may be a folder
+  };
+
+  static unixfs::attributes attributes_of(const json::value& item) {
+    unixfs::attributes attributes;
+    if (const auto mode = item["mode"].u64())
+      attributes.mode = static_cast<std::uint32_t>(*mode & 07777);
+    attributes.mtime = parse_entry_mtime(item["metadata"]["x-amz-meta-mtime"].text);
+    return attributes;
+  }
+
+  listed_entry file_of(const json::value& item, const std::string& path) const {
+    constexpr std::size_t md5_digits = 32;
+    const auto &id = item["content"].text, &etag = item["etag"].text;
+    tree_entry entry{path, item["symlink"].boolean() ? entry_type::link : entry_type::file, item["size"].u64(),
+                     attributes_of(item), content_tree{id, from_}.data_route({})};
+    entry.cid = item["cid"].text;
+    entry.verdict = item["verdict"].text;
+    if (etag.size() == md5_digits && etag.find('-') == std::string::npos)
+      entry.md5 = etag;
+    const auto root = cid::parse(entry.cid);
+    const bool may_be_folder = etag.ends_with("-1") && root && root->codec() != codec::raw;
+    return {std::move(entry), may_be_folder ? id : std::string{}};
+  }
+
+  /// A file that has the path of a folder gives way, and is reported.
+  tree_entry& folder_at(const std::string& path) {
+    const auto [at, is_new] = entries_.try_emplace(path, listed_entry{{path, entry_type::folder}});
+    if (!is_new && at->second.entry.type != entry_type::folder) {
+      unusable_.push_back(unusable_entry(
+          path, fail(errc::invalid_path, "The collection has a folder of the same name. Use `weir collection cat`.")));
+      at->second = {{path, entry_type::folder}};
+    }
+    return at->second.entry;
+  }
+
+  result<tree_entry> complete(client& node, const listed_entry& item) const {
+    if (item.linked.empty())
+      return item.entry;
+    WEIR_TRY(auto entry, open_dag_tree(item.linked, {}, from_)->top(node));
+    entry.path = item.entry.path;
+    entry.verdict = item.entry.verdict;
+    if (!item.entry.attributes.empty())
+      entry.attributes = item.entry.attributes;
+    return entry;
+  }
+
+  status walk_linked(client& node, const listed_entry& item, const visitor& visit) const {
+    return open_dag_tree(item.linked, {}, from_)->walk(node, [&](tree_entry entry) {
+      entry.path = below(item.entry.path, entry.path);
+      entry.verdict = item.entry.verdict;
+      return visit(entry);
+    });
+  }
+
+  std::string path_, name_, from_;
+  std::map<std::string, listed_entry> entries_;
+  std::vector<tree_entry> unusable_;
+};
+
+} // namespace
+
+std::unique_ptr<stored_tree> open_dag_tree(const std::string& id, const std::string& path, const std::string& from) {
+  return std::make_unique<dag_tree>(id, path, from);
+}
+
+result<std::unique_ptr<stored_tree>> open_collection_tree(context& c, const resolved_name& name,
+                                                          const std::string& from) {
+  auto tree = std::make_unique<collection_tree>(name.path, name.name, from);
+  WEIR_CHECK(each_collection_entry(c, name, true, [&](const json::value& item) { tree->add(item); }));
+  return std::unique_ptr<stored_tree>{std::move(tree)};
+}
+
+std::optional<unixfs::timestamp> parse_entry_mtime(std::string_view text) {
+  constexpr std::size_t fraction_digits = 9;
+  const auto whole = text.substr(0, text.find('.'));
+  std::string fraction{text.substr(std::min(text.size(), whole.size() + 1), fraction_digits)};
+  fraction.resize(fraction_digits, '0');
+  std::int64_t seconds = 0;
+  const auto [end, code] = std::from_chars(whole.data(), whole.data() + whole.size(), seconds);
+  if (code != std::errc{} || end != whole.data() + whole.size() || !is_decimal(fraction))
+    return std::nullopt;
+  return unixfs::timestamp{seconds, static_cast<std::uint32_t>(std::stoul(fraction))};
+}
+
+} // namespace weir::cli

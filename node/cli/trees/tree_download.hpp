@@ -1,0 +1,58 @@
+#pragma once
+// Writes a stored tree to the disk, several files at a time.
+//
+// A file gets its name only when it is complete and checked. Nothing is written outside the target folder: every folder
+// on a path is created or checked without following links, and links are created last and never replace a folder.
+#include "node/cli/context.hpp"
+#include "node/cli/progress.hpp"
+#include "node/cli/tools/output.hpp"
+#include "node/cli/trees/tree_reads.hpp"
+
+#include <mutex>
+
+namespace weir::cli {
+
+inline const option continue_option{"continue", "", "skip the files that are already there, and write the others"};
+
+class tree_download {
+public:
+  /// Follows --force and --continue. The arguments outlive it.
+  tree_download(context& c, stored_tree& tree, progress& bar);
+
+  /// To a path that the user named, which may be "-", a link or a device.
+  status write_named_file(const tree_entry& file, const std::string& out, byte_range range = {});
+  /// To a path that has the stored name. A link there is replaced and not followed.
+  status write_file(const tree_entry& file, const std::filesystem::path& out, byte_range range = {});
+  status write_link(const tree_entry& link, const std::filesystem::path& out);
+  /// If `out` exists, it first checks that nothing is in the way. A path that cannot be read does not stop the others,
+  /// and is named in the error.
+  status write_folder(const tree_entry& top, const std::filesystem::path& out);
+
+  std::uint64_t files() const { return files_; }
+  std::uint64_t bytes() const { return bytes_; }
+  std::uint64_t skipped() const { return skipped_; }
+
+private:
+  status check_folder(const std::filesystem::path& out);
+  status make_folders(const std::filesystem::path& out, const std::string& path);
+  status save(client& node, const tree_entry& file, const std::filesystem::path& out, bool is_named, byte_range range);
+  result<bool> is_present(client& node, const tree_entry& file, const std::filesystem::path& out, bool is_named);
+  /// Returns the error that ends the download, if there is one by now.
+  status record(client& node, const tree_entry& entry, const status& outcome);
+  status outcome() const;
+
+  context& c_;
+  stored_tree& tree_;
+  entry_reader reader_;
+  const bool force_, continues_;
+  std::string last_folder_; ///< the path that `make_folders` checked last
+
+  std::mutex mutex_; ///< of the members below, and of standard error
+  progress& bar_;
+  std::uint64_t files_ = 0, bytes_ = 0, skipped_ = 0, failures_ = 0;
+  status fatal_;
+  error first_failure_;
+  std::string failed_paths_;
+};
+
+} // namespace weir::cli

@@ -1,0 +1,149 @@
+#include "node/cli/trees/tree_reads.hpp"
+
+#include "storage/hash/md5.hpp"
+#include "storage/support/steady_file.hpp"
+#include "storage/unixfs/file_importer.hpp"
+
+#include <algorithm>
+#include <climits>
+#include <thread>
+
+namespace weir::cli {
+
+namespace {
+
+constexpr std::array retry_pauses{std::chrono::milliseconds{250}, std::chrono::milliseconds{1000},
+                                  std::chrono::milliseconds{4000}};
+constexpr unsigned max_exhausted_requests = 8;
+constexpr std::uint64_t hashed_at_once = 16 << 20;
+
+bool is_transient(errc code) {
+  return code == errc::unreachable || code == errc::timeout || code == errc::overloaded || code == errc::shutting_down
+         || code == errc::no_quorum || code == errc::not_leader;
+}
+
+class discarded_blocks : public block_sink {
+  status write(const cid&, bytes_view) override { return {}; }
+};
+
+/// Fills `buffer` with the next bytes, of which there are fewer only at the end of the file.
+status read_local_part(steady_file& file, std::uint64_t size, bytes& buffer) {
+  buffer.resize(std::min(size, file.size() - file.position()));
+  for (std::span rest{buffer}; !rest.empty();) {
+    WEIR_TRY(const auto got, file.read(rest));
+    rest = rest.subspan(got);
+  }
+  return {};
+}
+
+} // namespace
+
+status request_retries::run(const std::function<status()>& attempt, const std::uint64_t& progress) {
+  status first;
+  for (std::size_t failures = 0;; ++failures) {
+    const auto before = progress;
+    auto outcome = attempt();
+    if (outcome)
+      exhausted_ = 0;
+    if (outcome || !is_transient(outcome.error().code))
+      return outcome;
+    if (progress != before)
+      failures = 0;
+    if (failures == 0) // a later error may only say that a provider is avoided after this one
+      first = outcome;
+    if (failures == retry_pauses.size() || exhausted_ >= max_exhausted_requests) {
+      ++exhausted_;
+      return first;
+    }
+    std::this_thread::sleep_for(retry_pauses.at(failures));
+  }
+}
+
+status entry_reader::read(client& node, const tree_entry& file, const byte_sink& sink, byte_range range) {
+  const bool is_sized = file.size && file.is_unixfs;
+  const auto rest = is_sized ? *file.size - std::min(range.offset, *file.size) : UINT64_MAX;
+  const auto wanted = std::min(rest, range.max_length);
+  const bool checks_md5 = !file.md5.empty() && range.offset == 0 && wanted == rest;
+  std::uint64_t done = 0;
+  md5_stream md5;
+  status sunk;
+  const auto take = [&](bytes_view data) -> status {
+    const bool has_excess = data.size() > wanted - done;
+    if (has_excess && wanted == rest)
+      return fail(errc::corrupt, "The download is longer than the file.", file.path);
+    data = data.first(std::min<std::uint64_t>(data.size(), wanted - done));
+    if (sunk = sink(data); !sunk)
+      return fail(errc::cancelled);
+    if (checks_md5)
+      md5.update(data);
+    done += data.size();
+    return has_excess ? status{fail(errc::cancelled)} : status{};
+  };
+  const auto attempt = [&]() -> status {
+    if (done == wanted)
+      return {};
+    auto outcome = tree_.read(node, file, range.offset + done, wanted - done, take);
+    return !outcome && done == wanted && outcome.error().code == errc::cancelled ? status{} : outcome;
+  };
+  const auto outcome = retries_.run(attempt, done);
+  if (!sunk || !outcome)
+    return sunk ? outcome : sunk;
+  if (is_sized && done != wanted)
+    return fail(errc::corrupt, "The download is shorter than the file.", file.path);
+  if (checks_md5 && to_hex(md5.current()) != file.md5)
+    return fail(errc::corrupt, "The download does not match the file's checksum.", file.path);
+  return {};
+}
+
+result<std::string> entry_reader::link_target(client& node, const tree_entry& link) {
+  if (link.target)
+    return *link.target;
+  std::string target;
+  WEIR_CHECK(read(node, link, [&](bytes_view data) -> status {
+    if (target.size() + data.size() >= PATH_MAX)
+      return fail(errc::too_large, "The target of the symbolic link is too long.", link.path,
+                  std::to_string(PATH_MAX - 1));
+    target += as_text(data);
+    return {};
+  }));
+  return target;
+}
+
+result<bool> entry_reader::is_same_file(client& node, const tree_entry& file, const std::filesystem::path& local,
+                                       bool trust_cid) {
+  WEIR_TRY(auto opened, steady_file::open(local.string()));
+  if (file.size && file.is_unixfs && *file.size != opened.size())
+    return false;
+  if (trust_cid && !file.cid.empty()) {
+    // Another CID proves nothing, because the stored file may have other chunks or attributes.
+    WEIR_TRY(const auto local_cid, cid_of_local_file(local));
+    if (local_cid == file.cid)
+      return true;
+  }
+  bool differs = false;
+  bytes own;
+  const auto compared = read(node, file, [&](bytes_view data) -> status {
+    WEIR_CHECK(read_local_part(opened, data.size(), own));
+    differs = !std::ranges::equal(own, data);
+    return differs ? status{fail(errc::cancelled)} : status{};
+  });
+  if (!compared && !differs)
+    return compared.error();
+  WEIR_CHECK(opened.unchanged());
+  return !differs && opened.position() == opened.size();
+}
+
+result<std::string> cid_of_local_file(const std::filesystem::path& path) {
+  WEIR_TRY(auto file, steady_file::open(path.string()));
+  discarded_blocks sink;
+  unixfs::file_importer importer{sink};
+  for (bytes data; file.position() < file.size();) {
+    WEIR_CHECK(read_local_part(file, hashed_at_once, data));
+    WEIR_CHECK(importer.write(data));
+  }
+  WEIR_CHECK(file.unchanged());
+  WEIR_TRY(const auto made, importer.finish());
+  return made.id.text();
+}
+
+} // namespace weir::cli

@@ -1,0 +1,44 @@
+#pragma once
+// Reads from a stored tree, with retries.
+#include "node/cli/trees/stored_tree.hpp"
+
+#include <atomic>
+#include <filesystem>
+
+namespace weir::cli {
+
+/// Repeats a request after an error that may pass: three times, within about five seconds. After eight requests in a
+/// row have failed for good, it stops repeating until one succeeds. Any thread.
+class request_retries {
+public:
+  /// The count starts again when `progress`, which `attempt` may advance, has changed.
+  status run(const std::function<status()>& attempt, const std::uint64_t& progress = 0);
+
+private:
+  std::atomic<unsigned> exhausted_{0};
+};
+
+struct byte_range {
+  std::uint64_t offset = 0, max_length = UINT64_MAX;
+};
+
+class entry_reader {
+public:
+  explicit entry_reader(stored_tree& tree) : tree_{tree} {}
+
+  /// A retry continues after the bytes that the sink has. errc::corrupt if the bytes differ from the entry's size or
+  /// MD5; the sink has then received them, so it must not keep them before this returns.
+  status read(client& node, const tree_entry& file, const byte_sink& sink, byte_range range = {});
+  result<std::string> link_target(client& node, const tree_entry& link);
+  /// Whether a local file has the entry's bytes. With `trust_cid`, an equal CID decides and nothing is downloaded.
+  result<bool> is_same_file(client& node, const tree_entry& file, const std::filesystem::path& local, bool trust_cid);
+
+private:
+  stored_tree& tree_;
+  request_retries retries_;
+};
+
+/// The CID that an upload of the file gets by default. errc::changed if it is written to meanwhile.
+result<std::string> cid_of_local_file(const std::filesystem::path& path);
+
+} // namespace weir::cli

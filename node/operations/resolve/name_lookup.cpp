@@ -1,0 +1,216 @@
+#include "node/operations/resolve/name_lookup.hpp"
+
+#include "actors/datasets/dataset_requests.hpp"
+#include "actors/datasets/records/dataset_cleanup.hpp"
+#include "messages/types/times.hpp"
+#include "node/operations/resolve/candidate_search.hpp"
+#include "node/operations/resolve/name_syntax.hpp"
+
+#include <algorithm>
+
+namespace weir::api {
+
+namespace {
+
+constexpr std::size_t max_shown_candidates = 12, uuid_length = 36;
+
+/// One way to split the text.
+struct name_reading {
+  std::string name, path;
+  std::optional<std::string> time{};
+};
+
+std::string noun_of(const name_candidate& candidate) {
+  return candidate.kind == "dataset" ? "data set" : candidate.kind == "ffs" ? "FFS CID" : candidate.kind;
+}
+
+/// Lists the newest candidates first.
+std::string candidates_text(name_candidates all) {
+  std::ranges::stable_sort(all, std::ranges::greater{}, [](const name_candidate& each) { return each.created.value; });
+  std::string text;
+  for (std::size_t i = 0; i < std::min(all.size(), max_shown_candidates); ++i)
+    text.append(i == 0 ? "" : ", ")
+        .append(all[i].id)
+        .append(" (")
+        .append(noun_of(all[i]))
+        .append(", ")
+        .append(time_text(all[i].created.value / 1000))
+        .append(")");
+  return text + (all.size() > max_shown_candidates ? ", and older ones." : ".");
+}
+
+class name_chooser {
+public:
+  name_chooser(const context& c, const records::reader& state, const resolve_request& q)
+      : c_{c}, state_{state}, q_{q}, parts_{split_name(q.name)},
+        owner_{q.owner.value.empty() ? c.who.owner : q.owner} {}
+
+  result<resolved_name> run() const {
+    const candidate_search own{c_, state_, owner_, false};
+    if (!parts_.is_collection) {
+      if (const auto root = cid::parse(parts_.head))
+        return of_cid(own, *root);
+      if (cid::parse(parts_.dated_name))
+        return fail(errc::invalid_argument, "A CID never changes, so it takes no @TIME.", q_.name);
+    }
+    for (const auto& reading : readings())
+      if (reading.name.size() == uuid_length) {
+        WEIR_TRY(auto found, own.by_id(reading.name));
+        if (keep_allowed(found))
+          return choose(std::move(found), reading);
+      }
+    WEIR_TRY(auto found, search(own));
+    if (!found && c_.who.admin && !q_.own && q_.owner.value.empty()) {
+      WEIR_TRY(found, search({c_, state_, owner_, true}));
+    }
+    if (!found)
+      return unknown();
+    return *std::move(found);
+  }
+
+private:
+  std::vector<name_reading> readings() const {
+    std::vector<name_reading> all{{parts_.head, parts_.path}};
+    if (!parts_.dated_name.empty())
+      all.push_back({parts_.dated_name, parts_.path, parts_.time});
+    if (parts_.whole != parts_.head)
+      all.insert(q_.whole_name && !parts_.is_collection ? all.begin() : all.end(), name_reading{parts_.whole, {}});
+    if (parts_.is_collection) // a name may itself begin with s3://
+      all.insert(all.begin(), name_reading{q_.name, {}});
+    std::erase_if(all, [](const name_reading& reading) { return reading.name.empty(); });
+    return all;
+  }
+
+  /// Removes what s3:// cannot name. Returns whether a candidate is left.
+  bool keep_allowed(name_candidates& found) const {
+    std::erase_if(found, [&](const name_candidate& each) {
+      return parts_.is_collection && each.kind != "collection" && each.name != q_.name;
+    });
+    return !found.empty();
+  }
+
+  result<std::optional<resolved_name>> search(const candidate_search& among) const {
+    for (const auto& reading : readings()) {
+      WEIR_TRY(auto found, among.by_name(reading.name));
+      if (keep_allowed(found)) {
+        WEIR_TRY(auto chosen, choose(std::move(found), reading));
+        return std::optional{std::move(chosen)};
+      }
+    }
+    WEIR_TRY(auto found, among.by_prefix(parts_.head));
+    if (!keep_allowed(found))
+      return std::optional<resolved_name>{};
+    if (q_.exact)
+      return fail(errc::invalid_argument,
+                  "This command removes data, so it accepts no prefix. Give the complete id: " + candidates_text(found),
+                  parts_.head);
+    WEIR_TRY(auto chosen, single(found, {parts_.head, parts_.path}, false));
+    return std::optional{std::move(chosen)};
+  }
+
+  result<resolved_name> of_cid(const candidate_search& own, const cid& root) const {
+    if (q_.prefer == "dataset")
+      if (const auto set = datasets::visible_dataset(c_.who, state_, parts_.head)) {
+        resolved_name found{candidate_of(*set), parts_.path};
+        found.id = parts_.head;
+        return found;
+      }
+    WEIR_TRY(const auto found, own.by_cid(root));
+    auto chosen = merged(found, parts_.path);
+    chosen.id = parts_.head;
+    return chosen;
+  }
+
+  /// `found` is in the order of precedence.
+  result<resolved_name> choose(name_candidates found, const name_reading& reading) const {
+    std::optional<unix_ms> time;
+    if (reading.time) {
+      WEIR_TRY(time, parse_name_time(*reading.time, c_.now()));
+      const auto all = found;
+      std::erase_if(found, [&](const name_candidate& each) { return *time < each.created; });
+      if (found.empty())
+        return fail(errc::not_found, "Nothing had this name at that time. It is newer: " + candidates_text(all),
+                    parts_.head);
+    }
+    const bool is_preferred = std::ranges::count(found, q_.prefer, &name_candidate::kind) > 0;
+    const auto kind = is_preferred ? q_.prefer : found.front().kind;
+    name_candidates chosen, others;
+    for (const auto& each : found)
+      (each.kind == kind ? chosen : others).push_back(each);
+    if (!is_preferred && kind == "collection" && !others.empty())
+      return ambiguous("object", found, reading.name, false);
+    if (time)
+      chosen = {*std::ranges::max_element(chosen, {}, [](const name_candidate& each) { return each.created.value; })};
+    WEIR_TRY(auto resolved, single(chosen, reading, true, others));
+    others.resize(std::min(others.size(), max_shown_candidates));
+    resolved.others = std::move(others);
+    resolved.time = time;
+    if (time && kind == "dataset")
+      WEIR_CHECK(select_index(resolved));
+    return resolved;
+  }
+
+  /// Several candidates of one kind count as one if they have the same CID.
+  result<resolved_name> single(const name_candidates& found, const name_reading& reading, bool by_name,
+                               name_candidates others = {}) const {
+    const auto differs = [&](const name_candidate& each) { return each.cid != found.front().cid; };
+    if (found.size() == 1 || (!q_.exact && std::ranges::none_of(found, differs)))
+      return merged(found, reading.path);
+    others.insert(others.end(), found.begin(), found.end());
+    return ambiguous(noun_of(found.front()), others, reading.name, by_name);
+  }
+
+  static resolved_name merged(const name_candidates& found, const std::string& path) {
+    resolved_name resolved{found.front(), path};
+    if (found.size() > 1)
+      resolved.id = resolved.cid.text();
+    for (const auto& each : found)
+      if (each.kind == "content")
+        resolved.contents.push_back(content_id{each.id});
+    return resolved;
+  }
+
+  /// Names the last index that the data set had at the time.
+  status select_index(resolved_name& set) const {
+    WEIR_TRY(auto indexes, datasets::indexes_of(state_, set.id));
+    std::erase_if(indexes, [&](const content& index) { return *set.time < index.created; });
+    if (indexes.empty())
+      return fail(errc::not_found, "The preparation of the data set had not completed at that time.", parts_.head);
+    if (indexes.back().cid != set.cid) {
+      set.cid = indexes.back().cid;
+      set.id = set.cid.text();
+    }
+    return {};
+  }
+
+  static error ambiguous(const std::string& noun, const name_candidates& found, const std::string& name, bool by_date) {
+    return fail(errc::invalid_argument,
+                "More than one " + noun + " matches. Give " + (by_date ? "NAME@TIME or " : "")
+                    + "the complete id: " + candidates_text(found),
+                name);
+  }
+
+  error unknown() const {
+    if (parts_.is_collection)
+      return fail(errc::not_found, "No collection has this name or id. See `weir collection ls`.", q_.name);
+    const bool like_cid = parts_.head.starts_with("baf") || parts_.head.starts_with("Qm");
+    return fail(like_cid ? errc::invalid_cid : errc::not_found,
+                "No content has this name, id or prefix, and no collection or data set has this name. See `weir ls`, "
+                "`weir collection ls` and `weir prep ls`.",
+                q_.name);
+  }
+
+  const context& c_;
+  const records::reader& state_;
+  const resolve_request& q_;
+  name_parts parts_;
+  owner_id owner_;
+};
+
+} // namespace
+
+result<resolved_name> look_up_name(const context& c, const records::reader& state, const resolve_request& q) {
+  return name_chooser{c, state, q}.run();
+}
+
+} // namespace weir::api

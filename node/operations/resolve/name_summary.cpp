@@ -1,0 +1,203 @@
+#include "node/operations/resolve/name_summary.hpp"
+
+#include "actors/catalog/old_place.hpp"
+#include "actors/collections/version_reads.hpp"
+#include "actors/datasets/dataset_requests.hpp"
+#include "actors/datasets/records/replications.hpp"
+#include "actors/deals/records/deal_records.hpp"
+
+#include <array>
+#include <map>
+#include <set>
+
+namespace weir::api {
+
+namespace {
+
+/// Divides the price of a piece's deals among its contents, by their size.
+class price_share {
+public:
+  explicit price_share(const records::reader& state) : state_{state} {}
+
+  status add(const content& c) {
+    WEIR_TRY(const auto places, places_of(state_, c.id));
+    for (const auto& place : places.readable())
+      weights_[{place.piece, c.terms.own ? c.id : content_id{}}] += weight_of(c, place);
+    return {};
+  }
+
+  status write_to(name_summary& summary) const {
+    std::set<cid> pieces;
+    token_amount cost;
+    std::uint64_t active = 0;
+    for (const auto& [key, weight] : weights_) {
+      const auto& [piece_id, own_terms] = key;
+      pieces.insert(piece_id);
+      WEIR_TRY(const auto deals, deals_of_piece(state_, piece_id));
+      token_amount price;
+      for (const auto& d : deals)
+        if (d.content == own_terms && is_good(d.state) && d.start < d.end) {
+          price = price + d.price_per_epoch * token_amount{static_cast<std::uint64_t>(d.end - d.start)};
+          active += d.state == deal_state::active ? 1 : 0;
+        }
+      std::uint64_t total = weight;
+      if (own_terms.value.empty() && !price.zero()) {
+        WEIR_TRY(total, total_weight(piece_id));
+      }
+      cost = cost + (price * token_amount{weight}).divided_by(std::max(total, weight));
+    }
+    summary.pieces = pieces.size();
+    summary.active_deals = active;
+    summary.cost = cost;
+    return {};
+  }
+
+private:
+  static std::uint64_t weight_of(const content& c, const placement& place) {
+    return c.dag_size / std::max<std::uint32_t>(place.parts, 1) + 1;
+  }
+
+  result<std::uint64_t> total_weight(const cid& piece_id) const {
+    WEIR_TRY(const auto keys, state_.keys<records::piece_contents>(piece_id));
+    std::uint64_t total = 0;
+    for (const auto& key : keys) {
+      WEIR_TRY(const auto record, state_.find<content>(std::get<1>(key)));
+      WEIR_TRY(const auto place, state_.find<placement>({std::get<1>(key), std::get<2>(key)}));
+      if (record && place && record->value.state != content_state::removed)
+        total += weight_of(record->value, place->value);
+    }
+    return total;
+  }
+
+  const records::reader& state_;
+  /// By the piece and, for deals that are made for one content, by that content.
+  std::map<std::pair<cid, content_id>, std::uint64_t> weights_;
+};
+
+class summary_builder {
+public:
+  summary_builder(const context& c, const records::reader& state, bool with_cost)
+      : c_{c}, state_{state}, with_cost_{with_cost}, prices_{state} {}
+
+  result<name_summary> run(const resolved_name& found) {
+    if (found.kind == "content")
+      WEIR_CHECK(add_safest(found.contents));
+    else if (found.kind == "collection")
+      WEIR_CHECK(add_collection(found));
+    else if (found.kind == "dataset")
+      WEIR_CHECK(add_dataset(found));
+    else if (found.kind == "ffs")
+      WEIR_CHECK(add_ffs_cid(found));
+    else
+      summary_.safety.verdict = data_verdict::unprotected;
+    if (with_cost_)
+      WEIR_CHECK(prices_.write_to(summary_));
+    return summary_;
+  }
+
+private:
+  status add_content(const content_id& id) {
+    if (!counted_.insert(id).second)
+      return {};
+    WEIR_TRY(const auto record, state_.get<content>(id));
+    WEIR_TRY(const auto part, assess(state_, record.value));
+    if (summary_.contents++ == 0 || part.verdict > summary_.safety.verdict)
+      summary_.example = id;
+    summary_.safety.add(part);
+    summary_.local += record.value.local ? 1 : 0;
+    const std::array counts{&summary_.safe, &summary_.in_progress, &summary_.unprotected, &summary_.at_risk,
+                            &summary_.lost};
+    ++*counts.at(static_cast<std::size_t>(part.verdict));
+    return with_cost_ ? prices_.add(record.value) : status{};
+  }
+
+  /// The contents have the same data, so it is as safe as the best of them.
+  status add_safest(const std::vector<content_id>& ids) {
+    std::optional<data_verdict> best;
+    content_id chosen;
+    for (const auto& id : ids) {
+      WEIR_TRY(const auto record, state_.get<content>(id));
+      WEIR_TRY(const auto part, assess(state_, record.value));
+      if (best && *best <= part.verdict)
+        continue;
+      best = part.verdict;
+      chosen = id;
+      summary_.files = record.value.files;
+      summary_.size = record.value.size;
+    }
+    return add_content(chosen);
+  }
+
+  status add_entry(const collection_entry& entry) {
+    summary_.files += entry.path.ends_with('/') ? 0 : 1;
+    summary_.size += entry.size;
+    return add_content(entry.content);
+  }
+
+  /// Returns the cursor of the next page.
+  result<std::string> add_page(const collection_id& id, const collections::list_query& query,
+                               const std::optional<unix_ms>& time) {
+    if (time) {
+      WEIR_TRY(const auto listed, collections::list_as_of(state_, id, query, *time));
+      for (const auto& each : listed.versions)
+        WEIR_CHECK(add_entry(each.entry));
+      return listed.next;
+    }
+    WEIR_TRY(const auto listed, collections::list(state_, id, query));
+    for (const auto& entry : listed.entries)
+      WEIR_CHECK(add_entry(entry));
+    return listed.next;
+  }
+
+  status add_collection(const resolved_name& found) {
+    const collection_id id{found.id};
+    collections::list_query query{collections::as_folder(found.path), {}, {}};
+    do {
+      WEIR_TRY(query.after, add_page(id, query, found.time));
+    } while (!query.after.empty());
+    if (found.path.empty() || summary_.contents > 0)
+      return {};
+    WEIR_TRY(const auto file, collections::select_version(state_, id, found.path, {}, found.time));
+    return add_entry(file.entry);
+  }
+
+  status add_dataset(const resolved_name& found) {
+    WEIR_TRY(const auto named, datasets::visible_dataset(c_.who, state_, found.id));
+    WEIR_TRY(const auto set, state_.get<dataset>(named.id));
+    WEIR_TRY(const auto cars, datasets::dataset_replicas(state_, set.value));
+    for (const auto& car : cars)
+      WEIR_CHECK(add_content(car.place.content));
+    WEIR_TRY(auto safety, assess(state_, set.value));
+    if (named.index_content != set.value.index_content) { // an earlier index, which the data set's verdict leaves out
+      WEIR_CHECK(add_content(named.index_content));
+      safety.add(summary_.safety);
+    }
+    summary_.safety = std::move(safety);
+    summary_.files = set.value.files;
+    summary_.size = set.value.bytes;
+    return {};
+  }
+
+  status add_ffs_cid(const resolved_name& found) {
+    WEIR_TRY(const auto entry, state_.get<ffs::cid_entry>({ffs::instance_of(found.owner), found.cid}));
+    WEIR_TRY(summary_.safety, assess(state_, entry.value));
+    summary_.size = entry.value.hot.size;
+    return {};
+  }
+
+  const context& c_;
+  const records::reader& state_;
+  bool with_cost_;
+  price_share prices_;
+  std::set<content_id> counted_;
+  name_summary summary_;
+};
+
+} // namespace
+
+result<name_summary> summarize_name(const context& c, const records::reader& state, const resolved_name& found,
+                                    bool with_cost) {
+  return summary_builder{c, state, with_cost}.run(found);
+}
+
+} // namespace weir::api

@@ -1,0 +1,37 @@
+#include "node/operations/resolve/name_syntax.hpp"
+
+#include "messages/types/cid_text.hpp"
+#include "messages/types/times.hpp"
+
+namespace weir::api {
+
+name_parts split_name(std::string_view text) {
+  constexpr std::string_view s3_prefix = "s3://";
+  name_parts parts;
+  parts.is_collection = text.starts_with(s3_prefix);
+  parts.whole = parts.is_collection ? text.substr(s3_prefix.size()) : strip_ipfs_prefix(text);
+  if (const auto id = cid::parse(parts.whole); id && parts.whole.find('/') != std::string::npos)
+    parts.whole = id->text(); // a CID in base 64 can contain slashes
+  const auto slash = parts.whole.find('/');
+  parts.head = parts.whole.substr(0, slash);
+  if (slash != std::string::npos)
+    parts.path = parts.whole.substr(slash + 1);
+  parts.path.erase(parts.path.find_last_not_of('/') + 1);
+  if (const auto at = parts.head.rfind('@'); at != std::string::npos && at > 0) {
+    parts.dated_name = parts.head.substr(0, at);
+    parts.time = parts.head.substr(at + 1);
+  }
+  return parts;
+}
+
+result<unix_ms> parse_name_time(std::string_view text, unix_ms now) {
+  constexpr std::int64_t day_ms = 86'400'000;
+  const auto time = parse_time(text, now.value);
+  if (!time)
+    return fail(errc::invalid_argument, time.error().message, time.error().value);
+  const auto midnight = parse_time(std::string{text} + "T00:00Z", now.value);
+  const bool is_date = midnight && *midnight == *time;
+  return unix_ms{is_date ? *time + day_ms - 1 : *time};
+}
+
+} // namespace weir::api

@@ -1,0 +1,86 @@
+// The operation that turns NAME[@TIME][/PATH] into the object that it names.
+#include "node/operations/contents/files.hpp"
+#include "node/operations/resolve/name_lookup.hpp"
+#include "node/operations/resolve/name_summary.hpp"
+
+namespace weir::api {
+
+void name_candidate::describe(schema::builder& f) {
+  f.named("NameCandidate");
+  f("kind", kind, "`cid` is a CID that no record of the caller has as its root. It may be a block inside one.")
+      .one_of("content collection dataset ffs pin cid");
+  f("id", id, "Names it in the routes of its kind. It is a CID if several contents match, or an earlier index.");
+  f("name", name);
+  f("owner", owner);
+  f("cid", cid, "The root, or the index of a data set. A collection has none.");
+  f("created", created);
+}
+
+void name_summary::describe(schema::builder& f) {
+  f.named("NameSummary");
+  schema::describe_assessment(f, safety);
+  f("files", files);
+  f("size", size);
+  f("contents", contents, "The number of contents that hold the data. The next six fields count them too.");
+  f("local", local);
+  f("safe", safe);
+  f("inProgress", in_progress);
+  f("unprotected", unprotected);
+  f("atRisk", at_risk);
+  f("lost", lost);
+  f("example", example, "The id of a content with the worst verdict.");
+  f("pieces", pieces, "With `cost`.").omit_empty();
+  f("activeDeals", active_deals, "With `cost`.").omit_empty();
+  f("cost", cost, "With `cost`: the contents' share of the price of their current deals, in attoFIL.").omit_empty();
+}
+
+void resolved_name::describe(schema::builder& f) {
+  name_candidate::describe(f);
+  f.named("ResolvedName");
+  f("path", path, "The path inside it, which need not exist.");
+  f("encodedPath", encoded_path, "The percent-encoded path, when it is not valid UTF-8.").omit_empty();
+  f("time", time, "The TIME of the name, in milliseconds since 1970.");
+  f("contents", contents, "For the kind `content`: the ids of those that match. They have the same CID.");
+  f("others", others, "Objects of other kinds that have the same name. Their ids select them.");
+  f("summary", summary).omit_empty();
+}
+
+void resolve_request::describe(schema::builder& f) {
+  f("name", name, "NAME[@TIME][/PATH]. NAME is a name, an id, a CID, or a prefix of a CID or of a content's id.")
+      .required();
+  f("prefer", prefer, "The kind that wins when several have the name. The default is `content`.")
+      .one_of("content collection dataset");
+  f("wholeName", whole_name, "A name that contains a slash wins over a name with a path.");
+  f("owner", owner, "Look only among this owner's names. Only the operator may name another owner.");
+  f("own", own, "Do not fall back on other owners' names, which the operator otherwise does.");
+  f("exact", exact, "Accept no prefix, and no name that several contents have.");
+  f("summary", summary, "Add the size and the verdict. For a collection they cover only PATH at TIME.");
+  f("cost", cost, "Add the summary with its deals and their price.");
+}
+
+namespace resolve_ops {
+
+result<resolved_name> read_name(const context& c, const resolve_request& q) {
+  const auto state = c.newest();
+  WEIR_TRY(auto found, look_up_name(c, *state, q));
+  found.encoded_path = encoded_unless_utf8(found.path);
+  if (q.summary || q.cost) {
+    WEIR_TRY(found.summary, summarize_name(c, *state, found, q.cost));
+  }
+  return found;
+}
+
+task<resolved_name> resolve(const context& c, const resolve_request& q) {
+  return c.run_blocking(pool_lane::read, [c, q] { return read_name(c, q); });
+}
+
+operations table() {
+  return {define<resolve>(
+      "resolve", "GET /resolve", allow::reader, "Find the content, collection, data set or FFS CID that a name means.",
+      {.description = "An id wins over a name, and a name over a prefix. The error for an ambiguous name lists the "
+                      "candidates with their dates."})};
+}
+
+} // namespace resolve_ops
+
+} // namespace weir::api

@@ -1,0 +1,44 @@
+#pragma once
+// The request that resolves NAME[@TIME][/PATH], and its response.
+#include "actors/content/verdict_fields.hpp"
+#include "node/operations/core/operation.hpp"
+
+namespace weir::api {
+
+struct name_candidate {
+  std::string kind; ///< content, pin, collection, dataset, ffs or cid
+  std::string id, name;
+  owner_id owner;
+  weir::cid cid;
+  unix_ms created;
+  void describe(schema::builder& f);
+};
+
+struct name_summary {
+  assessment safety;
+  std::uint64_t files = 0, size = 0, contents = 0, local = 0;
+  std::uint64_t safe = 0, in_progress = 0, unprotected = 0, at_risk = 0, lost = 0;
+  content_id example;
+  std::optional<std::uint64_t> pieces, active_deals;
+  std::optional<token_amount> cost;
+  void describe(schema::builder& f);
+};
+
+struct resolved_name : name_candidate {
+  std::string path{}, encoded_path{};
+  std::optional<unix_ms> time{};
+  std::vector<content_id> contents{};
+  std::vector<name_candidate> others{};
+  std::optional<name_summary> summary{};
+  void describe(schema::builder& f);
+};
+
+struct resolve_request {
+  using response = resolved_name;
+  std::string name, prefer;
+  owner_id owner;
+  bool whole_name = false, own = false, exact = false, summary = false, cost = false;
+  void describe(schema::builder& f);
+};
+
+} // namespace weir::api
