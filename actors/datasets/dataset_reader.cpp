@@ -34,7 +34,7 @@ struct reader_state {
   explicit reader_state(dataset_reader_actor::pointer self) : self{self} {}
 
   void read(const read_ptr& r, chunk_promise answer) {
-    if (!r->only_provider.empty())
+    if (!r->only_provider.empty() || r->from == read_from::provider)
       return fetch(r, answer);
     if (r->local_failed)
       return read_from_members(r, answer, holders(r->piece));
@@ -114,6 +114,8 @@ struct reader_state {
   }
 
   result<provider_endpoint> next_provider(const part_read& r) const {
+    if (r.from == read_from::local)
+      return fail(errc::not_found, "The file's CAR is not readable on this node." + r.problems, r.piece.text());
     WEIR_TRY(const auto sources, sources_of(*d.look(), r.piece));
     for (const auto& source : sources)
       if (parts.fetcher && !r.failed.contains(source.provider)
@@ -122,7 +124,8 @@ struct reader_state {
     if (!r.failed.empty())
       return fail(errc::unreachable, "The file could not be retrieved from any provider." + r.problems, r.piece.text());
     return fail(errc::unreachable,
-                r.only_provider.empty()
+                r.from == read_from::provider ? "No provider has an active deal for the file's CAR."
+                : r.only_provider.empty()
                     ? "The file's CAR is not readable on this node, and no provider has an active deal for it."
                           + r.problems
                     : "This provider has no active deal for the file's CAR.",
@@ -131,7 +134,8 @@ struct reader_state {
 
   void fetch(const read_ptr& r, chunk_promise answer) {
     const auto from = next_provider(*r);
-    if (!from && parts.supplier && r->only_provider.empty() && has_car_source(*d.look(), r->piece))
+    if (!from && parts.supplier && r->only_provider.empty() && r->from != read_from::provider
+        && has_car_source(*d.look(), r->piece))
       return read_supplied(r, answer);
     if (!from) {
       answer.deliver(to_caf(from.error()));

@@ -35,6 +35,7 @@ struct part_read {
   bool local_failed = false;
   std::set<address> failed{};
   std::string problems{}; ///< what the failed sources answered
+  read_from from = read_from::local_or_provider;
 };
 
 /// Returns the next verified bytes, at least one and at most 3 MiB.

@@ -69,9 +69,8 @@ int context::fail(const error& e) {
     err_ << error_json(command_.name, e, names_file) << '\n';
     return info(e.code).exit;
   }
-  const auto text = names_file
-                        ? to_string(error{e.code, redact_secrets(e.message), e.value, e.limit})
-                        : redact_secrets(to_string(e));
+  const auto text =
+      names_file ? to_string(error{e.code, redact_secrets(e.message), e.value, e.limit}) : redact_secrets(to_string(e));
   err_ << "weir " << command_.name << ": " << printable(text) << '\n';
   return info(e.code).exit;
 }

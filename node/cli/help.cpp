@@ -117,7 +117,9 @@ definitions describe_values(std::span<const command> commands) {
   const bool takes_name = used.find(forms.back().first) != used.npos;
   std::ranges::replace_if(
       used, [](char c) { return c != '_' && (c < 'A' || c > 'Z'); }, ' ');
-  std::erase_if(forms, [&](const auto& form) { return form.first.starts_with("NAME[") ? !takes_name : used.find(" " + form.first + " ") == used.npos; });
+  std::erase_if(forms, [&](const auto& form) {
+    return form.first.starts_with("NAME[") ? !takes_name : used.find(" " + form.first + " ") == used.npos;
+  });
   return forms;
 }
 

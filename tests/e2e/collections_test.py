@@ -165,20 +165,21 @@ def sync_sends_only_what_is_new_and_resumes_a_large_file(folder):
         def sync(*options):
             return tuple(weir(api, "sync", source, "files", "--to", "in", *options)[0].values())
 
-        check(sync("--dry-run") == (5, len(large) + 2, 0) and not weir(api, "collection", "ls"), "a dry run changed something")
+        check(sync("--dry-run") == (6, len(large) + 3, 0) and not weir(api, "collection", "ls"), "a dry run changed something")
         c = Collection(api, "files")
         upload = c.call("POST", "/uploads", {"path": "in/large", "mtime": "1.000000005"})["id"]
         c.call("PUT", f"/uploads/{upload}/parts/1", large[:8 * MIB], path="in/large")
         c.call("PUT", f"/uploads/{upload}/parts/3", b"wrong", path="in/large")
-        check(sync() == (5, 8 * MIB + 3, 0) and c.read("in/large") == large, "the large file was not resumed")
-        check(c.paths(recursive=1) == ["in/a", "in/empty", "in/hollow/", "in/large", "in/sub/b c"], str(c.paths(recursive=1)))
+        check(sync() == (6, 8 * MIB + 4, 0) and c.read("in/large") == large, "the large file was not resumed")
+        check(c.paths(recursive=1) == ["in/a", "in/empty", "in/hollow/", "in/large", "in/link", "in/sub/b c"],
+              str(c.paths(recursive=1)))
 
         before = (source / "a").stat()
         (source / "a").write_bytes(b"A")
         os.utime(source / "a", ns=(before.st_atime_ns, before.st_mtime_ns))
         os.utime(source / "sub/b c", ns=(0, 0))
-        check(sync() == (0, 0, 5), "a file with the same time or the same bytes was sent")
-        check(sync("--checksum") == (1, 1, 4) and c.read("in/a") == b"A", "--checksum missed a change")
+        check(sync() == (0, 0, 6), "a file with the same time or the same bytes was sent")
+        check(sync("--checksum") == (1, 1, 5) and c.read("in/a") == b"A", "--checksum missed a change")
 
 
 if __name__ == "__main__":

@@ -2,9 +2,11 @@
 #include "messages/types/times.hpp"
 #include "messages/types/units.hpp"
 #include "node/cli/tools/csv.hpp"
+#include "node/cli/trees/node_trees.hpp"
 #include "node/config/document.hpp"
 #include "node/config/options.hpp"
 #include "node/operations/ffs/configs.hpp"
+#include "node/operations/resolve/name_syntax.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace weir;
@@ -16,6 +18,10 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   (void)cli::csv_fields(text, ';');
   (void)parse_config(text);
   (void)parse_secret(text);
+  (void)cli::parse_entry_mtime(text);
+  const auto name = api::split_name(text);
+  fuzz::require(name.whole.starts_with(name.head) && name.head.find('/') == std::string::npos);
+  (void)api::parse_name_time(name.time, {});
   if (const auto field = cli::csv_file_name(std::string{text})) {
     const auto back = cli::csv_fields(*field, ',');
     fuzz::require(back && back->size() == 1 && back->front().ends_with(text));

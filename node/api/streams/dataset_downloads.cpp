@@ -35,9 +35,10 @@ constexpr std::string_view pad_help =
 /// Sends a range of a file, part after part, with one read in flight.
 class file_sender : public std::enable_shared_from_this<file_sender> {
 public:
-  file_sender(const http_call& c, resolved_path file, address provider, http::head head, std::uint64_t from,
-              std::uint64_t to)
-      : out_{c, std::move(head)}, file_{std::move(file)}, provider_{std::move(provider)}, at_{from}, end_{to} {}
+  file_sender(const http_call& c, resolved_path file, address provider, read_from source, http::head head,
+              std::uint64_t from, std::uint64_t to)
+      : out_{c, std::move(head)}, file_{std::move(file)}, provider_{std::move(provider)}, source_{source}, at_{from},
+        end_{to} {}
 
   void step() {
     if (!out_.wanted())
@@ -61,6 +62,7 @@ private:
     reader.select(at_, end_);
     read_ = std::make_shared<part_read>(
         part_read{std::make_shared<datasets::part_reader>(std::move(reader)), place.piece, provider_});
+    read_->from = source_;
     return {};
   }
 
@@ -72,6 +74,7 @@ private:
   streamed_answer out_;
   resolved_path file_;
   address provider_;
+  read_from source_;
   std::uint64_t at_, end_;
   std::size_t part_ = 0;
   std::shared_ptr<part_read> read_;
@@ -79,6 +82,7 @@ private:
 
 struct data_request : dataset_path_request {
   address provider;
+  std::string from;
   std::uint64_t offset = 0;
   std::optional<std::uint64_t> length;
   void describe(schema::builder& f) {
@@ -86,6 +90,7 @@ struct data_request : dataset_path_request {
     f("provider", provider, "Read only from this provider. The default is the local CAR, else any provider.");
     f("offset", offset, "Begin at this byte. A Range header counts from here.").in(schema::unit::bytes);
     f("length", length, "Send at most this many bytes.").in(schema::unit::bytes);
+    f("from", from, "Read only from this source.").one_of("local provider");
   }
 };
 
@@ -113,7 +118,10 @@ status send_file(const http_call& c, const data_request& q, const resolved_path&
     c.x->end();
   } else {
     const auto from = q.offset + plan.offset;
-    std::make_shared<file_sender>(c, at, q.provider, std::move(plan.first), from, from + plan.length)->step();
+    const auto source = q.from.empty()      ? read_from::local_or_provider
+                        : q.from == "local" ? read_from::local
+                                            : read_from::provider;
+    std::make_shared<file_sender>(c, at, q.provider, source, std::move(plan.first), from, from + plan.length)->step();
   }
   return {};
 }

@@ -30,11 +30,7 @@ std::string exact_name(const json::value& text, const json::value& encoded) {
 }
 
 content_entry entry_from(const json::value& e) {
-  return {exact_name(e["name"], e["encodedName"]),
-          e["type"].text,
-          e["cid"].text,
-          e["size"].u64(),
-          attributes_from(e),
+  return {exact_name(e["name"], e["encodedName"]),  e["type"].text, e["cid"].text, e["size"].u64(), attributes_from(e),
           !e.has("unixfs") || e["unixfs"].boolean()};
 }
 

@@ -176,9 +176,10 @@ status remove_content_data(context& c, const json::value& content, const std::st
 int rm(context& c) {
   int worst = 0;
   for (const auto& argument : c.given().arguments)
-    worst = std::max(worst, for_each_content(c, take_apart(argument).name, [&](const json::value& content) {
-                       return remove_content_data(c, content, "", "", "deals run until they expire and are not renewed");
-                     }));
+    worst =
+        std::max(worst, for_each_content(c, take_apart(argument).name, [&](const json::value& content) {
+                   return remove_content_data(c, content, "", "", "deals run until they expire and are not renewed");
+                 }));
   return worst;
 }
 
@@ -189,15 +190,23 @@ result<int> list_own_contents(context& c) {
   WEIR_TRY(auto ids, g.has("bucket") ? bucket_ids(c.node(), g.get("bucket")) : std::vector<std::string>{""});
   std::vector<list_source> sources;
   for (const auto& id : ids)
-    sources.push_back(
-        {"/contents", {{"state", g.get("state")}, {"bucket", id}, {"q", g.get("search")}, {"sort", g.get("sort")}, {"standalone", g.has("standalone") ? "1" : ""}}});
+    sources.push_back({"/contents",
+                       {{"state", g.get("state")},
+                        {"bucket", id},
+                        {"q", g.get("search")},
+                        {"sort", g.get("sort")},
+                        {"standalone", g.has("standalone") ? "1" : ""}}});
   WEIR_TRY(auto me, c.json() ? std::string{} : owner_of_caller(c.node()));
   auto name = [&](const json::value& item) {
     return fill(item["owner"].text == me ? "{name}" : "{name} (of {owner})", item);
   };
-  return list_all(
-      c, sources,
-      {{"CID", "{cid}"}, {"STATE", state_text}, {"COPIES", copies_text}, {"SIZE", "{size:size}"}, {"ADDED", "{created:minute}"}, {"NAME", name}});
+  return list_all(c, sources,
+                  {{"CID", "{cid}"},
+                   {"STATE", state_text},
+                   {"COPIES", copies_text},
+                   {"SIZE", "{size:size}"},
+                   {"ADDED", "{created:minute}"},
+                   {"NAME", name}});
 }
 
 result<int> show_content_status(context& c, const std::string& id) {

@@ -92,7 +92,9 @@ api_output default_output(const api::operation& op) {
   std::vector<column> columns;
   for (const auto& f : item->fields)
     if (!f.is_rpc_only && is_scalar(f.of->value_type()) && columns.size() < max_columns)
-      columns.emplace_back(capitalized(f.name), [name = f.name](const json::value& row) { return value_for_people(std::string{name}, row[name]); });
+      columns.emplace_back(capitalized(f.name), [name = f.name](const json::value& row) {
+        return value_for_people(std::string{name}, row[name]);
+      });
   return as_table(std::move(columns));
 }
 

@@ -18,15 +18,18 @@ bool names_epoch(std::string_view name) {
 }
 
 bool names_time(std::string_view name) {
-  constexpr std::array<std::string_view, 11> all{"created", "ended", "expires", "failingSince", "infoTime", "nextTry",
-                                                 "pushed",  "since", "started", "time",         "updated"};
+  constexpr auto all = std::to_array<std::string_view>(
+      {"committed",       "created",  "ended",   "expires",     "failingSince", "infoTime", "joined",
+       "lastSuccess",     "lastTry",  "lastUse", "lockedUntil", "modified",     "nextTry",  "pushed",
+       "recoverableAsOf", "replaced", "since",   "started",     "time",         "updated"});
   return std::ranges::find(all, name) != all.end();
 }
 
 bool names_size(std::string_view name) {
-  constexpr std::array<std::string_view, 7> others{"bytes", "bytesReceived", "maxPiece", "minPiece",
-                                                   "power", "size",          "threshold"};
-  return name.ends_with("Size") || std::ranges::find(others, name) != others.end();
+  constexpr auto others = std::to_array<std::string_view>({"bytes", "bytesGenerated", "bytesReceived", "bytesSent",
+                                                           "bytesServed", "maxBytesPerDay", "maxPiece", "minPiece",
+                                                           "padding", "power", "quota", "rss", "size", "threshold"});
+  return name.ends_with("Size") || name.ends_with("Bytes") || std::ranges::find(others, name) != others.end();
 }
 
 /// Amounts are attoFIL in the API; prices stay so, as in the lists: they are small.
@@ -50,8 +53,10 @@ std::string member_text(const std::string& name, const json::value& v, std::int6
   auto number = v.type == json::value::kind::number ? v.i64() : std::nullopt;
   if (v.is_array() || !number)
     return v.is_array() ? v.dump() : amount_text(name, v.string());
-  if (names_time(name) && *number >= above_epochs)
+  if ((names_time(name) || names_epoch(name) || name == "next" || name == "due") && *number >= above_epochs)
     return time_text(*number / 1000);
+  if (name == "keepWithin" && *number > 0)
+    return epochs_text(*number / epoch_seconds);
   if (names_epoch(name) && *number < 0)
     return {};
   if (names_epoch(name) && genesis != 0)

@@ -109,7 +109,8 @@ result<std::string> look_up(context& c, const lookup_rule& rule, const std::stri
   const std::string noun{rule.noun};
   const bool destructive = c.which().find_option("dry-run") != nullptr;
   // Text that matches nothing and begins as a CID does has the error code of a malformed CID.
-  const bool expects_cid = rule.ids.find("cid") != rule.ids.npos && (text.starts_with("baf") || text.starts_with("bag") || text.starts_with("Qm"));
+  const bool expects_cid = rule.ids.find("cid") != rule.ids.npos
+                           && (text.starts_with("baf") || text.starts_with("bag") || text.starts_with("Qm"));
   if (ids.empty())
     return fail(expects_cid          ? errc::invalid_cid
                 : rule.ids == "addr" ? filecoin::parse_address(text).error().code

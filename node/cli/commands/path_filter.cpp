@@ -42,6 +42,13 @@ result<ignore_rules> exclude_rules(const context& c) {
   return rules;
 }
 
+bool excludes_path(const ignore_rules& rules, std::string_view path, bool is_folder) {
+  for (auto slash = path.find('/'); slash != std::string_view::npos; slash = path.find('/', slash + 1))
+    if (rules.excludes(path.substr(0, slash), true))
+      return true;
+  return rules.excludes(path, is_folder);
+}
+
 path_filter::path_filter(const ignore_rules& rules, const std::string& root) : rules_{rules} {
   const auto name = root.substr(0, root.find_last_not_of('/') + 1);
   if (may_hold_secrets(name, true))

@@ -17,6 +17,9 @@ struct noted_paths {
 /// The patterns of --ignore-file, followed by those of --exclude.
 result<ignore_rules> exclude_rules(const context& c);
 
+/// Whether the rules exclude the path or a folder above it.
+bool excludes_path(const ignore_rules& rules, std::string_view path, bool is_folder);
+
 /// Filters the paths of one walk, and remembers those that the user must be told about.
 class path_filter {
 public:

@@ -82,7 +82,8 @@ command estimate_command() {
                       exclude_providers_option,
                       encrypt_option,
                       no_encrypt_option})
-      .with_summary("Estimate the cost, padding and upload volume at the current asks, for a local path or for stored data that is named as for `weir get`. Stores nothing.");
+      .with_summary("Estimate the cost, padding and upload volume at the current asks, for a local path or for stored "
+                    "data that is named as for `weir get`. Stores nothing.");
 }
 
 } // namespace weir::cli

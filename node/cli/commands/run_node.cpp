@@ -201,7 +201,8 @@ std::vector<command> process_commands() {
     options.push_back({std::string{s.name}, std::string{s.argument}, setting_help(s)});
   options.push_back({"config", "FILE", "read settings from this TOML or JSON file; options override it"});
   return {
-      {"node", "Run a node. Without --data and --config, it reads the file that `weir init` wrote.", "--data ~/weir --devnet", run_node, options},
+      {"node", "Run a node. Without --data and --config, it reads the file that `weir init` wrote.",
+       "--data ~/weir --devnet", run_node, options},
       {"auth-server",
        "Run the account service alone, for nodes that are started with --auth-url.",
        "--data ~/weir-auth",

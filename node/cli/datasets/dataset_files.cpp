@@ -10,11 +10,11 @@ namespace {
 
 class files_of_node : public dataset_files {
 public:
-  files_of_node(const client& node, std::string route, std::string provider)
-      : node_{node}, route_{std::move(route)}, provider_{std::move(provider)} {}
+  files_of_node(const client& node, std::string route, std::string provider, std::string from = {})
+      : node_{node}, route_{std::move(route)}, provider_{std::move(provider)}, from_{std::move(from)} {}
 
   std::unique_ptr<dataset_files> clone() const override {
-    return std::make_unique<files_of_node>(node_, route_, provider_);
+    return std::make_unique<files_of_node>(node_, route_, provider_, from_);
   }
 
   result<dataset_file> find(const std::string& path) override {
@@ -33,7 +33,10 @@ public:
   }
 
   status read(const std::string& path, std::uint64_t offset, std::uint64_t length, const byte_sink& sink) override {
-    const query range{{"provider", provider_}, {"offset", std::to_string(offset)}, {"length", std::to_string(length)}};
+    const query range{{"provider", provider_},
+                      {"from", from_},
+                      {"offset", std::to_string(offset)},
+                      {"length", std::to_string(length)}};
     return node_.download(route_ + "/data/" + coded(path, true) + query_text(range), sink);
   }
 
@@ -48,10 +51,15 @@ private:
   }
 
   client node_;
-  std::string route_, provider_;
+  std::string route_, provider_, from_;
 };
 
 } // namespace
+
+std::unique_ptr<dataset_files> open_node_files(const client& node, const std::string& route,
+                                               const std::string& provider, const std::string& from) {
+  return std::make_unique<files_of_node>(node, route, provider, from);
+}
 
 std::vector<std::string> chosen_providers(const context& c) {
   return split_at(join_with(c.given().all("provider"), ","), ',');

@@ -39,8 +39,12 @@ struct opened_dataset {
 struct written_dataset {
   std::uint64_t files = 0, bytes = 0;
 };
-/// Writes the whole data set to the folder `out`. errc::unreachable if some files are missing; the others are written.
+/// Writes the whole data set to the folder `out`. If some files are missing, it writes the others and fails.
 status write_dataset(context& c, dataset_files& files, const std::filesystem::path& out, written_dataset& written);
+
+/// The data set at /datasets/ID of a node. `provider` and `from` limit the sources, unless they are empty.
+std::unique_ptr<dataset_files> open_node_files(const client& node, const std::string& route,
+                                               const std::string& provider, const std::string& from);
 
 /// The values of --provider, which may be repeated or separated by commas.
 std::vector<std::string> chosen_providers(const context& c);

@@ -59,9 +59,9 @@ result<int> get(context& c) {
   WEIR_TRY(const auto top, tree->top(c.node()));
   const bool is_whole_dag = name.is_dag() && name.path.empty() && top.type == entry_type::folder;
   progress bar{c.err(), error_is_terminal() && !c.json()};
-  bar.start("getting", is_whole_dag                                     ? name.answer["size"].u64().value_or(0)
+  bar.start("getting", is_whole_dag                                      ? name.answer["size"].u64().value_or(0)
                        : name.is_dag() && top.type == entry_type::folder ? 0
-                                                                        : top.size.value_or(0));
+                                                                         : top.size.value_or(0));
   tree_download download{c, *tree, bar};
   const auto out = output_name(c.given());
   WEIR_CHECK(write_top(download, name, top, out));

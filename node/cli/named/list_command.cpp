@@ -16,7 +16,10 @@ bool is_folder(const json::value& e) {
 }
 
 std::string type_text(const json::value& e) {
-  return e["deleteMarker"].boolean() ? "deleted" : is_folder(e) ? "dir" : e["symlink"].boolean() ? "symlink" : e["type"].text;
+  return e["deleteMarker"].boolean() ? "deleted"
+         : is_folder(e)              ? "dir"
+         : e["symlink"].boolean()    ? "symlink"
+                                     : e["type"].text;
 }
 
 std::string size_cell(const json::value& e) {
@@ -65,7 +68,8 @@ result<int> list_collection(context& c, const resolved_name& name) {
   }));
   const auto verdict = [](const json::value& e) { return e["verdict"].text.empty() ? "-" : e["verdict"].text; };
   return print_items(
-      c, {{"TYPE", type_text}, {"SIZE", size_cell}, {"MODIFIED", entry_time}, {"VERDICT", verdict}, {"NAME", last_name}},
+      c,
+      {{"TYPE", type_text}, {"SIZE", size_cell}, {"MODIFIED", entry_time}, {"VERDICT", verdict}, {"NAME", last_name}},
       items);
 }
 
@@ -114,7 +118,8 @@ result<int> run(context& c) {
   const bool versions = given.has("versions");
   if (given.arguments.empty())
     return versions ? fail(errc::usage, "--versions needs the name of a collection.") : list_own_contents(c);
-  if (std::ranges::any_of(c.which().options, [&](const option& o) { return o.name != "versions" && given.has(o.name); }))
+  if (std::ranges::any_of(c.which().options,
+                          [&](const option& o) { return o.name != "versions" && given.has(o.name); }))
     return fail(errc::usage, "The filter and sort options cannot be combined with a name.");
   WEIR_TRY(const auto name, resolve_name(c, c.argument(0), {.prefer = versions ? "collection" : ""}));
   if (versions)

@@ -86,8 +86,9 @@ private:
   }
 
   void report(const resolved_name& name) const {
-    const auto* action = !offloads_ ? "  is retrieving " : dry_run_ ? "  would remove the local copy of "
-                                                                    : "  removed the local copy of ";
+    const auto* action = !offloads_ ? "  is retrieving "
+                         : dry_run_ ? "  would remove the local copy of "
+                                    : "  removed the local copy of ";
     auto text = name.label() + action + counted(changed_, "content") + " (" + size_text(bytes_) + ")";
     if (unchanged_ > 0)
       text += "; " + std::to_string(unchanged_) + (offloads_ ? " already offloaded" : " already stored locally");
@@ -113,13 +114,15 @@ private:
 result<int> change_one(context& c, const std::string& argument, bool offloads) {
   WEIR_TRY(const auto name, resolve_name(c, argument, {.whole_name = true, .own = true, .exact = offloads}));
   if (name.kind == "ffs" || name.kind == "pin")
-    return fail(errc::not_found, "This CID is only kept hot or pinned. No content has it, so it has no deals.", argument);
+    return fail(errc::not_found, "This CID is only kept hot or pinned. No content has it, so it has no deals.",
+                argument);
   // After an id or a CID, the path is ignored.
   if (!name.path.empty() && name.kind != "collection" && !(name.is_dag() && name.is_by_id))
     return fail(errc::invalid_path, "A content or data set is offloaded and restored as a whole. Leave out the path.",
                 argument);
   if (name.kind == "dataset" && !name.time.empty())
-    return fail(errc::invalid_argument, "A data set is offloaded and restored as a whole. Leave out the time.", argument);
+    return fail(errc::invalid_argument, "A data set is offloaded and restored as a whole. Leave out the time.",
+                argument);
   if (!name.is_dag())
     return group_change{c, offloads}.run(name);
   return offloads ? offload_contents(c, name.id) : restore_contents(c, name.id);

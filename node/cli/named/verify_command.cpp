@@ -30,8 +30,9 @@ class folder_comparison {
 public:
   /// `verdict` applies to the entries that have none of their own.
   folder_comparison(context& c, stored_tree& tree, std::string verdict, const ignore_rules& excluded)
-      : c_{c}, tree_{tree}, reader_{tree}, verdict_{std::move(verdict)}, excluded_{excluded},
-        bar_{c.err(), error_is_terminal() && !c.json()} {}
+      : c_{c}, tree_{tree}, reader_{tree}, verdict_{std::move(verdict)}, excluded_{excluded}, bar_{c.err(),
+                                                                                                   error_is_terminal()
+                                                                                                       && !c.json()} {}
 
   status run(const std::string& local) {
     WEIR_TRY(auto top, tree_.top(c_.node()));
@@ -78,7 +79,11 @@ private:
       return is_excluded;
     };
     WEIR_CHECK(walk_tree(
-        top, take, [this](const error& e) { add({e.value, "unreadable", e.message}); }, skip));
+        top, take,
+        [this](const error& e) {
+          add({e.value, "unreadable", e.message});
+        },
+        skip));
     if (skipped > 0)
       c_.note("Excluded " + counted(skipped, "local path") + ", which may not be stored.");
     bar_.start("verifying", total);
@@ -154,9 +159,8 @@ int report(context& c, const folder_comparison& compared) {
     ++counts[found.kind];
     auto label = found.kind;
     label.resize(std::string_view{"only-stored  "}.size(), ' ');
-    c.print(json::object({{"path", datasets::escape_name(found.path)},
-                          {"difference", found.kind},
-                          {"detail", found.detail}}),
+    c.print(json::object(
+                {{"path", datasets::escape_name(found.path)}, {"difference", found.kind}, {"detail", found.detail}}),
             label + (found.path.empty() ? c.argument(1) : found.path)
                 + (found.detail.empty() ? "" : "  (" + found.detail + ")"));
   }

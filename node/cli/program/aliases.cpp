@@ -12,9 +12,8 @@ struct verb_synonyms {
 };
 
 constexpr verb_synonyms group_verbs[] = {
-    {"ls list", "ls list peers"},       {"rm remove delete", "rm remove delete"}, {"new create", "new create add start"},
-    {"add", "add new create"},          {"set change update", "set change update"},
-    {"show status", "show status"},
+    {"ls list", "ls list peers"}, {"rm remove delete", "rm remove delete"},   {"new create", "new create add start"},
+    {"add", "add new create"},    {"set change update", "set change update"}, {"show status", "show status"},
 };
 
 /// Commands whose verb is no synonym.
@@ -76,6 +75,10 @@ void replace_alias(std::span<const command> commands, std::vector<std::string>& 
 }
 
 std::optional<error> unknown_command_hint(std::span<const std::string> words) {
+  if (words.size() > 1 && words[0] == "bucket" && has_word("rm remove delete set change update", words[1]))
+    return fail(errc::usage,
+                "A bucket only groups contents for packing, and cannot be changed or removed. `weir bucket "
+                "close` packs it now. An S3 bucket is a collection: see `weir collection --help`.");
   for (const auto& [typed, hint] : command_hints)
     if (!words.empty() && has_word(typed, words[0]))
       return fail(errc::usage, "Unknown command '" + words[0] + "'. " + std::string{hint}, words[0]);

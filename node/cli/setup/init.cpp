@@ -96,8 +96,9 @@ status add_deal_settings(context& c, const std::string& network, setting_list& c
   if (c.given().has("budget") || network != "none") {
     const bool is_real = network != "devnet";
     const auto check_budget = [](const std::string& answer) { return try_setting("budget", answer); };
-    WEIR_TRY(const auto budget, answer_to(c, {"budget", "How much may deals cost? Give AMOUNT/DURATION, such as 10FIL/30d, or none.",
-                                              is_real ? "" : "none", is_real, check_budget}));
+    WEIR_TRY(const auto budget,
+             answer_to(c, {"budget", "How much may deals cost? Give AMOUNT/DURATION, such as 10FIL/30d, or none.",
+                           is_real ? "" : "none", is_real, check_budget}));
     chosen.emplace_back("budget", budget);
   }
   return {};
@@ -221,11 +222,10 @@ result<int> run(context& c) {
 
   c.note("Write down these seed words, and keep them away from this machine. They are the only way to recover the "
          "data, and anyone who has them can read it and spend the funds.");
-  c.print(json::object({{"config", file.string()},
-                        {"data", options.data},
-                        {"words", wallet.words},
-                        {"address", wallet.address}}),
-          wallet.words);
+  c.print(
+      json::object(
+          {{"config", file.string()}, {"data", options.data}, {"words", wallet.words}, {"address", wallet.address}}),
+      wallet.words);
   if (!c.out().flush())
     return fail(errc::io, "The seed words could not be printed. Run the command again with --force.");
   WEIR_CHECK(write_file_durably(file, as_bytes(text), 0600)); // the URL of the chain may contain a token

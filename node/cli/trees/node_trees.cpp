@@ -110,8 +110,7 @@ public:
     const bool is_folder = full.ends_with('/') && item["size"].u64().value_or(0) == 0;
     if (is_folder && !path.empty())
       path.pop_back();
-    if (!std::ranges::all_of(split_views(path, '/'), unixfs::is_safe_name) || path.starts_with('/')
-        || path.ends_with('/') || path.find("//") != std::string::npos || (path.empty() && !is_folder)) {
+    if (!is_safe_path(path) && !(is_folder && full == path_ + "/" && !path_.empty())) {
       unusable_.push_back(unusable_entry(path, fail(errc::invalid_path, "The path is not a valid file name.")));
       return;
     }
@@ -186,7 +185,7 @@ private:
   result<tree_entry> complete(client& node, const listed_entry& item) const {
     if (item.linked.empty())
       return item.entry;
-    WEIR_TRY(auto entry, open_dag_tree(item.linked, {}, from_)->top(node));
+    WEIR_TRY(auto entry, dag_tree(item.linked, {}, from_).top(node));
     entry.path = item.entry.path;
     entry.verdict = item.entry.verdict;
     if (!item.entry.attributes.empty())
@@ -195,7 +194,7 @@ private:
   }
 
   status walk_linked(client& node, const listed_entry& item, const visitor& visit) const {
-    return open_dag_tree(item.linked, {}, from_)->walk(node, [&](tree_entry entry) {
+    return dag_tree{item.linked, {}, from_}.walk(node, [&](tree_entry entry) {
       entry.path = below(item.entry.path, entry.path);
       entry.verdict = item.entry.verdict;
       return visit(entry);

@@ -4,7 +4,6 @@
 #include "node/cli/crew.hpp"
 #include "node/cli/tools/keep_attributes.hpp"
 #include "node/cli/tools/target_check.hpp"
-#include "storage/unixfs/tree_reader.hpp"
 
 #include <algorithm>
 
@@ -21,12 +20,8 @@ constexpr std::uint64_t max_named_failures = 8;
 
 /// Each tree checks its names too. This check makes the promise of the header independent of them.
 status check_relative_path(const std::string& path) {
-  for (std::size_t from = 0; from <= path.size();) {
-    const auto end = std::min(path.find('/', from), path.size());
-    if (!unixfs::is_safe_name(std::string_view{path}.substr(from, end - from)))
-      return fail(errc::invalid_path, "The stored path is not a valid file name.", printable(path));
-    from = end + 1;
-  }
+  if (!is_safe_path(path))
+    return fail(errc::invalid_path, "The stored path is not a valid file name.", printable(path));
   return {};
 }
 
@@ -45,8 +40,8 @@ error differs_from_stored(const fs::path& at) {
 } // namespace
 
 tree_download::tree_download(context& c, stored_tree& tree, progress& bar)
-    : c_{c}, tree_{tree}, reader_{tree}, force_{c.given().has("force")}, continues_{c.given().has("continue")},
-      bar_{bar} {}
+    : c_{c}, tree_{tree}, reader_{tree}, force_{c.given().has("force")},
+      continues_{c.given().has("continue")}, bar_{bar} {}
 
 status tree_download::write_named_file(const tree_entry& file, const std::string& out, byte_range range) {
   return save(c_.node(), file, out, true, range);

@@ -3,6 +3,7 @@
 #include "storage/hash/md5.hpp"
 #include "storage/support/steady_file.hpp"
 #include "storage/unixfs/file_importer.hpp"
+#include "storage/unixfs/tree_reader.hpp"
 
 #include <algorithm>
 #include <climits>
@@ -110,7 +111,7 @@ result<std::string> entry_reader::link_target(client& node, const tree_entry& li
 }
 
 result<bool> entry_reader::is_same_file(client& node, const tree_entry& file, const std::filesystem::path& local,
-                                       bool trust_cid) {
+                                        bool trust_cid) {
   WEIR_TRY(auto opened, steady_file::open(local.string()));
   if (file.size && file.is_unixfs && *file.size != opened.size())
     return false;
@@ -131,6 +132,16 @@ result<bool> entry_reader::is_same_file(client& node, const tree_entry& file, co
     return compared.error();
   WEIR_CHECK(opened.unchanged());
   return !differs && opened.position() == opened.size();
+}
+
+bool is_safe_path(std::string_view path) {
+  for (std::size_t from = 0; from <= path.size();) {
+    const auto end = std::min(path.find('/', from), path.size());
+    if (!unixfs::is_safe_name(path.substr(from, end - from)))
+      return false;
+    from = end + 1;
+  }
+  return true;
 }
 
 result<std::string> cid_of_local_file(const std::filesystem::path& path) {

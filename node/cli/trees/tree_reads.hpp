@@ -38,6 +38,9 @@ private:
   request_retries retries_;
 };
 
+/// Whether the path is relative, and each of its names is a valid file name other than "." and "..".
+bool is_safe_path(std::string_view path);
+
 /// The CID that an upload of the file gets by default. errc::changed if it is written to meanwhile.
 result<std::string> cid_of_local_file(const std::filesystem::path& path);
 

@@ -162,8 +162,8 @@ status candidate_search::add_named_contents(const std::string& name, name_candid
     if (!found.empty() && found.back().name != name)
       found.pop_back();
     if (found.size() > max_same_name)
-      added = fail(errc::too_large, "Too many contents have this name. Give the id.", name,
-                   std::to_string(max_same_name));
+      added =
+          fail(errc::too_large, "Too many contents have this name. Give the id.", name, std::to_string(max_same_name));
     return added.ok();
   };
   WEIR_CHECK(state_.scan_raw(records::content_order::id, {prefix, {}}, visit));

@@ -42,8 +42,8 @@ std::string candidates_text(name_candidates all) {
 class name_chooser {
 public:
   name_chooser(const context& c, const records::reader& state, const resolve_request& q)
-      : c_{c}, state_{state}, q_{q}, parts_{split_name(q.name)},
-        owner_{q.owner.value.empty() ? c.who.owner : q.owner} {}
+      : c_{c}, state_{state}, q_{q}, parts_{split_name(q.name)}, owner_{q.owner.value.empty() ? c.who.owner : q.owner} {
+  }
 
   result<resolved_name> run() const {
     const candidate_search own{c_, state_, owner_, false};

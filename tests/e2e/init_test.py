@@ -1,0 +1,103 @@
+#!/usr/bin/env python3
+"""`weir init` and the default configuration file; other spellings of commands; errors as JSON."""
+import json
+import os
+import pathlib
+import pty
+import re
+import subprocess
+import tomllib
+
+from faults import run_weir
+from harness import DEADLINE, WEIR, Api, Process, check, devnet_node, run_tests, weir, write_tree
+
+FREE_PORTS = [word for name in ("api", "gateway", "pieces") for word in ("--set", f"{name}=127.0.0.1:0")]
+
+
+def home_in(folder: pathlib.Path) -> dict[str, str]:
+    return dict(os.environ, HOME=str(folder), XDG_CONFIG_HOME="", XDG_DATA_HOME="", WEIR_API="", WEIR_TOKEN="")
+
+
+def init_sets_up_a_node_that_needs_no_option(folder: pathlib.Path) -> None:
+    home, config = home_in(folder), folder / ".config/weir/config.toml"
+    check("weir init" in run_weir("node", env=home).stderr, "`weir node` gives no hint")
+    for wrong in ([], ["--network", "mainnet"], ["--network", "devnet", "--budget", "much"],
+                  ["--network", "http://chain.invalid"], ["--network", "none", "--set", "colour=red"]):
+        done = run_weir("init", *wrong, env=home)
+        check(done.returncode == 2 and not os.listdir(folder), f"{done}")
+    done = run_weir("init", "--network", "devnet", "--budget", "10FIL/30d", "--storage", "market", *FREE_PORTS, env=home)
+    words = done.stdout.strip()
+    check(done.returncode == 0 and len(words.split()) == 24 and words not in done.stderr, f"{done}")
+    check(config.stat().st_mode & 0o777 == 0o600 and "storage" not in tomllib.loads(config.read_text()), config.read_text())
+    check("already-exists" in run_weir("init", "--network", "none", env=home).stderr, "the file is replaced")
+    check(run_weir("init", "--network", "devnet", "--budget", "10FIL/30d", "--force", *FREE_PORTS, env=home).stdout.strip()
+          == words, "--force replaces the seed")
+
+    node = Process("node", folder / ".local/share/weir", ["node"], home).start()
+    try:
+        check(node.wait_ready(), node.tail())
+        api = Api(node.addresses["api"])
+        check(run_weir("wallet", "seed", "show", "--yes", env=home).stdout.strip() == words, "the node has another seed")
+        write_tree(folder / "source", {"a": b"a" * 100_000})
+        weir(api, "sync", folder / "source", "photos")
+        check(weir(api, "collection", "show", "photos")[0]["versioning"] == "on", "versions are off")
+        weir(api, "bucket", "close", "global")
+        check(weir(api, "status", "photos", "--wait")[0]["catalog"]["enabled"], "the catalog is off")
+        check(all(piece["encrypted"] for piece in weir(api, "piece", "ls")), "encryption is off")
+    finally:
+        node.stop()
+    config.write_text("this is not TOML")
+    check("configuration" in run_weir("node", env=home).stderr, "a broken default file is ignored")
+    with devnet_node(folder, **home) as (_, api, _watch):
+        check(weir(api, "collection", "new", "c")[0]["versioning"] == "off", "the default file is read despite --data")
+
+
+def init_asks_at_a_terminal_until_the_answer_is_valid(folder: pathlib.Path) -> None:
+    kinds = "warm" in run_weir("init", "--help").stdout
+    keyboard, terminal = pty.openpty()
+    os.write(keyboard, b"mainnet\nhttp://chain.invalid/rpc/v1\n" + (b"warm\n" if kinds else b"") + b"\n2FIL/30d\n")
+    done = subprocess.run([WEIR, "init", "--json"], stdin=terminal, capture_output=True, text=True, env=home_in(folder),
+                          timeout=DEADLINE, check=False)
+    os.close(keyboard)
+    os.close(terminal)
+    check(done.returncode == 0 and done.stderr.count("Which network?") == done.stderr.count("How much") == 2, f"{done}")
+    made = json.loads(done.stdout)
+    written = tomllib.loads(pathlib.Path(made["config"]).read_text())
+    check((written["chain"], written["budget"], written.get("storage"))
+          == ("http://chain.invalid/rpc/v1", "2FIL/30d", "warm" if kinds else None), f"{written}")
+    check(f"Send FIL to {made['address']}" in done.stderr, done.stderr)
+
+
+def guessed_commands_work_or_get_a_hint(_folder: pathlib.Path) -> None:
+    def meant(typed: str) -> str:
+        return weir(None, *typed.split(), "--help")[0]["command"]
+
+    for name in (line["command"] for line in weir(None, "help")):
+        if name.split()[-1] in ("rm", "remove", "delete", "set", "add", "status"):
+            check(meant(name) == name, f"{name} has another meaning")
+    for typed, name in {"prep ls": "prep list", "rep set": "rep update", "prep new": "prep start", "prep rm": "prep remove",
+                        "collection new": "collection create", "collection set": "collection change", "list": "ls",
+                        "user key create": "user key new", "cluster ls": "cluster peers", "cluster pin new": "cluster pin add",
+                        "ffs webhook delete": "ffs webhook rm", "queue new": "queue set", "pin list": "pin ls"}.items():
+        check(meant(typed) == name, f"{typed} is {meant(typed)}")
+    for typed, hint in {"job": "weir queue", "backup x": "weir sync", "put x": "weir add", "daemon": "weir node",
+                        "bucket rm x": "weir collection"}.items():
+        done = run_weir(*typed.split())
+        check(done.returncode == 2 and hint in done.stderr, f"{done}")
+
+
+def errors_are_json_and_values_are_for_people(folder: pathlib.Path) -> None:
+    with devnet_node(folder) as (_, api, _watch):
+        for words, status, code in ((["stauts"], 2, "usage"), (["ls", "--sate"], 2, "usage"), (["ls", "no\"ne"], 1, "not-found")):
+            done = run_weir("--json", *words, "--api", api.base)
+            check((done.returncode, done.stdout, json.loads(done.stderr)["code"]) == (status, "", code), f"{done}")
+        write_tree(folder / "source", {"a": b"a" * 2048})
+        weir(api, "sync", folder / "source", "photos")
+        weir(api, "collection", "commit", "photos")
+        for words, pattern in ((["collection", "show", "photos"], r"committed +20\d\d-"), (["ls"], r"2.0 KiB +20\d\d-\S+ +a\n")):
+            check(re.search(pattern, shown := weir(api, *words, json_lines=False)), shown)
+
+
+if __name__ == "__main__":
+    run_tests([init_sets_up_a_node_that_needs_no_option, init_asks_at_a_terminal_until_the_answer_is_valid,
+               guessed_commands_work_or_get_a_hint, errors_are_json_and_values_are_for_people])
