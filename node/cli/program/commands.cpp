@@ -31,6 +31,7 @@ constexpr std::array command_groups{
     bucket_commands,
     encryption_commands,
     collection_commands,
+    collection_version_commands,
     preparation_commands,
   mount_commands,
   replication_commands,

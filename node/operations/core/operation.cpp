@@ -15,6 +15,7 @@ namespace weir::api {
   X(upload)                                                                                                            \
   X(collection)                                                                                                        \
   X(entry)                                                                                                             \
+  X(version)                                                                                                           \
   X(multipart)                                                                                                         \
   X(s3_key)                                                                                                            \
   X(share)                                                                                                             \
