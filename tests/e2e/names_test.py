@@ -140,7 +140,7 @@ def a_data_set_takes_every_verb(folder: pathlib.Path) -> None:
         node.weir("prep", "rescan", "survey", "--watch")
         check(text(api, "cat", f"survey@{before}/notes.txt", "survey/notes.txt") == "summer\nautumn!\n", "an earlier index")
 
-        node.weir("rep", "new", "--dataset", "survey", "--replica", "2")
+        node.weir("rep", "new", "--dataset-id", "survey", "--min-replicas", "2")
         node.weir("status", "survey", "--wait")
         check(node.weir("offload", "survey")[0]["contents"] >= 2, "offload")
         node.weir("verify", "survey", source, "--from", "provider")
