@@ -34,6 +34,8 @@ export interface ListSpec<T> {
   whole?: (item: T) => string
   /// The parameter by which the list's path tells all of many, named by their keys.
   several?: string
+  /// A filter that only the node can apply. It goes with `several`.
+  nodeFilter?: Params
   /// A record of the stream made an item, keeping what only the list's answer has.
   merge?: (old: T | undefined, record: T) => T
 }
@@ -71,7 +73,7 @@ export class LiveList<T> {
 
   constructor(readonly spec: ListSpec<T>) {
     const { path, several, key } = spec
-    const many = several ? { path, param: several, keyOf: (r: Record<string, unknown>) => key(r as T) } : null
+    const many = several ? { path, param: several, filter: spec.nodeFilter, keyOf: (r: Record<string, unknown>) => key(r as T) } : null
     this.renewal = new Renewal((...answer) => this.renewed(...answer), this.abort.signal, many)
     this.eager = spec.eager ?? usualEager
     this.unsorted = spec.compare ? [] : null

@@ -1,20 +1,24 @@
 // What a list learns of by records of the stream that do not say everything (a
 // content's has not its deals): the node is asked for those, many at once where
 // it tells many.
-import { ApiError, get } from '../api/http'
+import { ApiError, get, type Params } from '../api/http'
 import { hadNoAnswer, onReturn } from './again'
 import { revision } from './feed'
 
 type Take = (key: string, record: Record<string, unknown>, asked: number) => void
 
 /// Where several are told at once, and by which parameter they are named.
-export interface Several { path: string; param: string; keyOf: (record: Record<string, unknown>) => string }
+/// With `filter`, the node also decides which of them belong into the list.
+export interface Several { path: string; param: string; filter?: Params; keyOf: (record: Record<string, unknown>) => string }
 
 /// As many as an address has room for.
 const atOnce = 200
+const maxExcluded = 200_000
 
 export class Renewal {
   private readonly waiting = new Map<string, string>()
+  /// Keys that the filter has left out. They are not asked about again.
+  private readonly excluded = new Set<string>()
   private busy = false
   private error: ApiError | null = null
 
@@ -31,6 +35,7 @@ export class Renewal {
   }
 
   ask(key: string, path: string): void {
+    if (this.excluded.has(key)) return
     this.waiting.set(key, path)
     void this.run()
   }
@@ -59,9 +64,14 @@ export class Renewal {
 
   private async answers(some: [key: string, path: string][]): Promise<[string, Record<string, unknown>][]> {
     const [[key, path]] = some
-    if (some.length === 1 || !this.several) return [[key, await get(path, {}, this.abort)]]
-    const { path: list, param, keyOf } = this.several
-    const { items } = await get<{ items: Record<string, unknown>[] }>(list, { [param]: some.map(([k]) => k) }, this.abort)
+    if (!this.several || (some.length === 1 && !this.several.filter)) return [[key, await get(path, {}, this.abort)]]
+    const { path: list, param, filter, keyOf } = this.several
+    const { items } = await get<{ items: Record<string, unknown>[] }>(list, { ...filter, [param]: some.map(([k]) => k) }, this.abort)
+    if (filter) {
+      if (this.excluded.size > maxExcluded) this.excluded.clear()
+      const found = new Set(items.map(keyOf))
+      for (const [asked] of some) if (!found.has(asked)) this.excluded.add(asked)
+    }
     return items.map((record) => [keyOf(record), record])
   }
 }

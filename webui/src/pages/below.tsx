@@ -4,6 +4,7 @@ import { useEffect, useState } from 'preact/hooks'
 import { getNow } from '../api/http'
 import type { FoundEntry } from '../api/types'
 import { Bytes } from '../parts/text'
+import { VerdictWord } from '../parts/verdict'
 import { link } from '../routes'
 import { shown } from '../words/shown'
 
@@ -11,7 +12,7 @@ interface Answer { entries: FoundEntry[]; whole: boolean; why: string }
 
 const most = 200
 
-export function Below({ id, path, q, open }: { id: string; path: string[]; q: string; open: (path: string[], e: FoundEntry) => void }) {
+export function Below({ id, path, q, verdict, open }: { id: string; path: string[]; q: string; verdict?: string; open: (path: string[], e: FoundEntry) => void }) {
   const [found, setFound] = useState<Answer | null>(null)
   const here = path.join('/')
   useEffect(() => {
@@ -36,6 +37,7 @@ export function Below({ id, path, q, open }: { id: string; path: string[]; q: st
                   <button type="button" class="as-link" onClick={() => open(names.slice(0, -1), e)}>{names.slice(path.length).map(shown).join(' / ')}</button>
                 )}
               </td>
+              <td><VerdictWord of={{ verdict }} /></td>
               <td class="right">{e.type === 'dir' ? '' : <Bytes n={e.size} />}</td>
             </tr>
           ))}

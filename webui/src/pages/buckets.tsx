@@ -1,12 +1,12 @@
-// Buckets as levels: the open ones large, all of them below.
+// All buckets, the open ones first.
 import type { Bucket } from '../api/types'
 import { at } from '../api/http'
-import { Level } from '../drawings/level'
+import { Bar } from '../drawings/level'
 import { useList } from '../live/list'
 import { tenant } from '../live/node'
 import { summary } from '../live/summary'
 import { Answer } from '../parts/answer'
-import { agePart, dueWords, fillWords } from '../parts/bucketage'
+import { dueWords, fillWords } from '../parts/bucketage'
 import { ask } from '../parts/dialog'
 import { Owner, withOwner } from '../parts/owner'
 import { Filter } from '../parts/search'
@@ -22,12 +22,9 @@ import { NewBucket } from './newbucket'
 const mostInAny = 16384
 
 const columns = withOwner<Bucket>([
-  {
-    key: 'level', head: '', width: '56px',
-    cell: (b) => <Level bucket={b} age={agePart(b)} />,
-  },
   { key: 'name', head: 'Bucket', width: 'minmax(140px, 1.5fr)', narrow: 'main', cell: (b) => <a href={link('buckets', b.id)} title={b.name}>{bucketTitle(b.name)} <span class="quiet">{shortId(b.id)}</span></a> },
   { key: 'fill', head: 'Size', width: 'minmax(150px, 1fr)', narrow: 'side', cell: fillWords },
+  { key: 'level', head: 'Filled', width: '96px', cell: (b) => b.state === 'init' && b.threshold > 0 && <Bar part={b.size / b.threshold} label="Size" /> },
   { key: 'count', head: 'Contents', width: '108px', right: true, cell: (b) => count(b.count) + (b.maxCount < mostInAny ? ` of ${count(b.maxCount)}` : '') },
   { key: 'due', head: 'Status', width: 'minmax(180px, 1.5fr)', narrow: 'sub', cell: dueWords },
   { key: 'created', wide: true, head: 'Created', width: '212px', narrow: 'end', cell: (b) => <When ms={b.created} /> },

@@ -34,7 +34,7 @@ function absorb({ table, record }: Change, list: LiveList<Content>): void {
   if (list.items.has(placement.content)) list.renewal.ask(placement.content, pathOf(placement.content))
 }
 
-export interface ContentFilter { q: string; state: string; bucket: string; sort?: string }
+export interface ContentFilter { q: string; state: string; bucket: string; sort?: string; standalone?: boolean }
 
 function matches(c: Content, { q, state, bucket }: ContentFilter): boolean {
   if (c.state === 'removed' && state !== 'removed') return false
@@ -57,8 +57,9 @@ export function contentList(filter: ContentFilter): ListSpec<Content> {
     keep: (c) => c.state !== 'removed' || filter.state === 'removed',
     compare: sort ? undefined : (a, b) => b.created - a.created || a.name.localeCompare(b.name),
     absorb,
-    whole: (c) => (c.state === 'stored' || c.state === 'in_bucket' ? '' : pathOf(c.id)),
+    whole: (c) => (!filter.standalone && (c.state === 'stored' || c.state === 'in_bucket') ? '' : pathOf(c.id)),
     several: 'id',
+    nodeFilter: filter.standalone ? { standalone: true } : undefined,
     merge: mergeContent,
   }
 }

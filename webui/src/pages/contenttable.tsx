@@ -53,5 +53,5 @@ export const contentColumns = withOwner<Content>([
   { key: 'files', wide: true, head: 'Files', width: '64px', right: true, cell: (c) => count(c.files) },
   { key: 'cid', wide: true, head: 'CID', width: '132px', cell: (c) => <Cid cid={c.cid} /> },
   { key: 'created', head: 'Added', width: '212px', cell: (c) => <When ms={c.created} /> },
-  { key: 'menu', head: '', width: '36px', right: true, cell: (c) => <Menu label={`Actions for ${shown(c.name)}`} choices={() => choicesFor(c)} /> },
+  { key: 'menu', head: <span class="hidden">Actions</span>, width: '36px', right: true, cell: (c) => <Menu label={`Actions for ${shown(c.name)}`} choices={() => choicesFor(c)} /> },
 ], (c) => <Owner owner={c.owner} />)

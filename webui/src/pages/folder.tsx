@@ -1,7 +1,11 @@
 // The files inside a content: folders, breadcrumbs, preview and download.
-import { useEffect, useState } from 'preact/hooks'
+import { useEffect, useMemo, useState } from 'preact/hooks'
+import type { Entry } from '../api/generated'
 import { base, escapePath, get } from '../api/http'
 import type { Content, FileEntry } from '../api/types'
+import { save } from '../browser/archive'
+import { Browser } from '../browser/browser'
+import { compareNames, converter, itemRows, type Item } from '../browser/item'
 import { SixInRow } from '../drawings/six'
 import { useList } from '../live/list'
 import { useRecord } from '../live/record'
@@ -10,64 +14,32 @@ import { ask } from '../parts/dialog'
 import { download } from '../parts/download'
 import { Menu } from '../parts/menu'
 import { Search } from '../parts/search'
-import { Table, type Column } from '../parts/table'
 import { Bytes, Cid } from '../parts/text'
-import { copy } from '../parts/toast'
 import { Empty, Trouble } from '../parts/trouble'
 import { go, link, route } from '../routes'
 import { isRemoved, isStaged } from '../words/names'
-import { fileHere, weir } from '../words/shell'
+import { weir } from '../words/shell'
 import { shown } from '../words/shown'
 import { Below } from './below'
 import { choicesFor } from './contentactions'
 import { Preview } from './preview'
 
-const shapes: Record<FileEntry['type'], string> = {
-  dir: 'M1.5 4h4.5l1.5 1.800h7v7.700h-13z',
-  file: 'M3.5 1.5h6l3 3v10h-9zM9.5 1.5v3h3',
-  symlink: 'M3 12c0-5 4-6 9-6M9 3l3.5 3L9 9',
-}
-
 function dataPath(id: string, path: string[], e: FileEntry): string {
   return `/contents/${id}/data/${escapePath([...path, ''].join('/'))}${e.encodedName ?? encodeURIComponent(e.name)}`
 }
 
-function show(id: string, path: string[], e: FileEntry): void {
-  ask(<Preview name={e.name} size={e.size} path={dataPath(id, path, e)} />)
-}
-
-function columnsFor(content: Content | null, id: string, path: string[]): Column<FileEntry>[] {
-  const name = (e: FileEntry) =>
-    e.type === 'dir' ? (
-      <a href={link('files', id, ...path, e.name)}>{shown(e.name)}</a>
-    ) : (
-      <button type="button" class="as-link" onClick={() => show(id, path, e)}>
-        {shown(e.name)}
-      </button>
-    )
-  const choices = (e: FileEntry) => [
-    ...(e.type === 'file' ? [{ name: 'Preview', run: () => show(id, path, e) }] : []),
-    {
-      name: e.type === 'dir' ? 'Download as .tar' : 'Download',
-      ...(e.encodedName ? { href: `${base}${dataPath(id, path, e)}?folder=tar`, download: true } : { run: () => void download(id, [...path, e.name]) }),
-    },
-    { name: 'Copy CID', run: () => void copy(e.cid) },
-    ...(content ? [{ name: 'Copy download command', run: () => void copy(weir('get', [[content.cid, ...path, e.name].join('/')], { o: fileHere(e.name) })) }] : []),
-  ]
-  return [
-    {
-      key: 'name', head: 'Name', width: 'minmax(180px, 3fr)', narrow: 'main',
-      cell: (e) => (
-        <span class="file-name">
-          <svg viewBox="0 0 16 16" class="kind" aria-hidden="true"><path d={shapes[e.type]} /></svg>
-          {name(e)}
-        </span>
-      ),
-    },
-    { key: 'size', head: 'Size', width: '96px', right: true, cell: (e) => (e.type === 'dir' && e.size === 0 ? <span class="quiet">—</span> : <Bytes n={e.size} />), narrow: 'side' },
-    { key: 'cid', head: 'CID', width: '160px', cell: (e) => <Cid cid={e.cid} />, narrow: 'sub' },
-    { key: 'menu', head: '', width: '36px', right: true, cell: (e) => <Menu label={`Actions for ${shown(e.name)}`} choices={() => choices(e)} />, narrow: 'end' },
-  ]
+/** Every file of a content has the content's verdict, because they share its deals. */
+function itemOf(content: Content | null, id: string, path: string[], e: FileEntry & Partial<Entry>): Item {
+  const data = dataPath(id, path, e)
+  return {
+    key: e.name, name: e.name, kind: e.type === 'dir' ? 'folder' : e.type, href: e.type === 'dir' ? link('files', id, ...path, e.name) : '', data,
+    archive: { content: id, path: path.join('/'), name: e.name },
+    target: [content?.cid ?? id, ...path, e.name].join('/'),
+    size: e.type === 'dir' && e.size === 0 ? undefined : e.size,
+    modified: e.mtime ? e.mtime.seconds * 1000 : undefined, mode: e.mode ?? undefined, cid: e.cid,
+    verdict: content?.verdict, problem: content?.problem, contentId: id,
+    download: () => (e.encodedName ? save(`${base}${data}?folder=tar`) : void download(id, [...path, e.name])),
+  }
 }
 
 const pageSize = 1000
@@ -115,7 +87,7 @@ function Copies({ content }: { content: Content }) {
 }
 
 /// The node has a large folder by the hashes of its names.
-const byName = ((names) => (a: FileEntry, b: FileEntry) => names.compare(a.name, b.name))(new Intl.Collator(undefined, { numeric: true }))
+const byName = (a: FileEntry, b: FileEntry) => Number(b.type === 'dir') - Number(a.type === 'dir') || compareNames(a.name, b.name)
 const mostSorted = 50_000
 
 export function FolderPage({ id, path }: { id: string; path: string[] }) {
@@ -123,7 +95,9 @@ export function FolderPage({ id, path }: { id: string; path: string[] }) {
     path: `/contents/${id}`,
     concerns: (c, v) => c.key === id || (c.table === 'deals' && !!v?.pieces?.includes(String(c.record?.piece))),
   })
-  const list = useList<FileEntry>({ path: `/contents/${id}/files`, params: { path: path.join('/') }, table: '', key: (e) => e.name, compare: byName, eager: mostSorted })
+  const list = useList<Entry>({ path: `/contents/${id}/files`, params: { path: path.join('/') }, table: '', key: (e) => e.name, compare: byName, eager: mostSorted })
+  const convert = useMemo(() => converter((e: Entry) => itemOf(content, id, path, e)), [content, path.join('/')])
+  const rows = itemRows(list, convert)
   const q = (route.value.query.get('q') ?? '').toLowerCase()
   const trail: [string, string][] = [['Files', link('files')]]
   const names = [content?.name ?? '…', ...path].map(shown)
@@ -145,20 +119,18 @@ export function FolderPage({ id, path }: { id: string; path: string[] }) {
         {content && !isRemoved(content) && <button type="button" onClick={() => void download(id, path)}>Download</button>}
         {content && path.length === 0 && <Menu label={`Actions for ${shown(content.name)}`} choices={() => choicesFor(content, () => go('/files'))} text="More ⋯" />}
       </Answer>
-      {(q || list.order.length > 1 || list.items.get(list.order[0])?.type === 'dir') && <div class="tools row"><Search label="Search this folder and subfolders" /></div>}
-      <Table
-        list={list}
-        only={q ? (e) => e.name.toLowerCase().includes(q) : undefined}
+      <Browser
+        key={path.join('/')}
+        rows={q ? { ...rows, order: rows.order.filter((name) => name.toLowerCase().includes(q)) } : rows}
+        extras={list.order.some((name) => list.items.get(name)?.mtime) ? ['modified'] : []}
+        tools={<Search label="Search this folder and subfolders" />}
+        whole={q ? undefined : { content: id, path: path.join('/') }}
         part="Scroll to load the remaining entries, which are unsorted."
-        columns={columnsFor(content, id, path)}
         label={`Files in ${names[names.length - 1]}`}
-        href={(e) => (e.type === 'dir' ? link('files', id, ...path, e.name) : '')}
-        open={(e) => show(id, path, e)}
         empty={q ? <Empty title="No matches in this folder.">Matches in subfolders are listed below.</Empty> : <Empty title="This folder is empty." />}
         command={content ? weir('get', [[content.cid, ...path].join('/')], { o: 'OUT' }) : undefined}
-        things={['entry', 'entries']}
       />
-      {q && <Below id={id} path={path} q={q} open={(inside, e) => show(id, inside, e)} />}
+      {q && <Below id={id} path={path} q={q} verdict={content?.verdict} open={(inside, e) => ask(<Preview files={[itemOf(content, id, inside, e)]} />)} />}
     </>
   )
 }

@@ -3,7 +3,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { base, errorOf, locked } from '../api/http'
 import { announceSessionChange } from '../live/session'
-import { Command } from '../parts/text'
 import { go, link, route } from '../routes'
 import { begin } from '../shell/begin'
 
@@ -37,17 +36,17 @@ async function forgetSession(): Promise<void> {
 
 export function LoginPage() {
   const [error, setError] = useState('')
-  const [byName, setByName] = useState(false)
+  const [byName, setByName] = useState(true)
   const [busy, setBusy] = useState(locked.value)
   const field = useRef<HTMLInputElement>(null)
+  useEffect(() => field.current?.focus(), [byName])
   useEffect(() => {
-    field.current?.focus()
     if (locked.peek()) void forgetSession().then(() => setBusy(false))
   }, [])
   const submit = async (e: SubmitEvent) => {
     e.preventDefault()
     const form = new FormData(e.currentTarget as HTMLFormElement)
-    const secret = String(form.get('token') ?? '')
+    const secret = String(form.get(byName ? 'password' : 'token') ?? '')
     setBusy(true)
     try {
       await logIn(byName ? await tokenOf(String(form.get('name')).trim(), secret) : secret.trim())
@@ -61,21 +60,26 @@ export function LoginPage() {
   return (
     <form class="login" onSubmit={submit}>
       <h1>Sign in to Weir</h1>
-      <p><b>Tenants:</b> enter a token of your FFS instance. The dashboard then shows only the data of that instance.</p>
-      <p><b>Operators:</b> enter an admin token. A node that requires tokens writes the first one to the file <code>admin-token</code> in its data folder.</p>
-      <p><b>Users:</b> enter an API key, or <button type="button" class="as-link" onClick={() => setByName(true)}>use your password</button>.</p>
-      {byName && <label>User name <input type="text" name="name" autocomplete="username" required /></label>}
-      <label>
-        {byName ? 'Password' : 'Token'}
-        <input ref={field} type="password" name="token" autocomplete="current-password" required />
-      </label>
+      {byName ? (
+        <>
+          <label>User name <input ref={field} type="text" name="name" autocomplete="username" autocapitalize="none" required /></label>
+          <label>Password <input type="password" name="password" autocomplete="current-password" required /></label>
+        </>
+      ) : (
+        <label>Token <input ref={field} type="password" name="token" autocomplete="off" required /></label>
+      )}
       {error && <p class="problem" role="alert">{error}</p>}
       <button type="submit" class="primary" disabled={busy}>
         Sign in
       </button>
-      {!locked.value && <a href={link()}>Cancel</a>}
+      <p class="row">
+        <button type="button" class="as-link" onClick={() => (setByName(!byName), setError(''))}>{byName ? 'Use a token instead' : 'Use a name and password instead'}</button>
+        {!locked.value && <a href={link()}>Cancel</a>}
+      </p>
       <p class="quiet">
-        The same token works on the command line: <Command line="WEIR_TOKEN=… weir ls" />
+        {byName ? 'Operators and FFS tenants without an account sign in with a token.' : (
+          <>Enter an API key, a token of an FFS instance or an admin token. A node that requires tokens writes the first one to the file <code>admin-token</code> in its data folder.</>
+        )}
       </p>
     </form>
   )

@@ -13,7 +13,7 @@ import { hasChain, tenant } from '../live/node'
 import { session } from '../live/session'
 import { summary, summaryError } from '../live/summary'
 import { Answer } from '../parts/answer'
-import { agePart, dueWords, fillWords } from '../parts/bucketage'
+import { agePart, dueWords } from '../parts/bucketage'
 import { grouped, GroupWords } from '../parts/eventline'
 import { Owner } from '../parts/owner'
 import { Command, Said, When } from '../parts/text'
@@ -82,9 +82,8 @@ function Buckets() {
         {shown.map((b) => (
           <li key={b.id}>
             <a class="plain" href={link('buckets', b.id)}>
+              <b title={b.name}>{bucketTitle(b.name)} <span class="quiet">{plural(b.count, 'content')}</span></b>
               <Level bucket={b} age={agePart(b)} />
-              <b title={b.name}>{bucketTitle(b.name)}</b>
-              <span>{fillWords(b)}, {plural(b.count, 'content')}</span>
               <span class="quiet">{dueWords(b)}</span>
             </a>
           </li>

@@ -78,7 +78,7 @@ function columnsOf(list: () => LiveList<Pin>): Column<Pin>[] {
     { key: 'owner', head: 'Owner', width: 'minmax(110px, 0.6fr)', cell: (p) => <Owner p={p} /> },
     { key: 'created', head: 'Created', width: '212px', cell: (p) => <When ms={p.created} /> },
     {
-      key: 'menu', head: '', width: '40px', right: true, narrow: 'side',
+      key: 'menu', head: <span class="hidden">Actions</span>, width: '40px', right: true, narrow: 'side',
       cell: (p) => (
         <Menu
           label={`Actions for ${p.name || p.cid}`}

@@ -4,26 +4,33 @@
 import { useEffect, useState } from 'preact/hooks'
 import { base, getBytes } from '../api/http'
 import { Dialog } from '../parts/dialog'
-import { bytes } from '../words/amounts'
+import { bytes, count } from '../words/amounts'
 import { shown as asShown } from '../words/shown'
 
 const textLimit = 64 * 1024
 const pictureLimit = 16 * 1024 * 1024
 const pdfLimit = 64 * 1024 * 1024
-const pictures: Record<string, string> = {
+const pictures = new Map(Object.entries({
   png: 'image/png', jpg: 'image/jpeg', jpeg: 'image/jpeg', gif: 'image/gif', webp: 'image/webp', avif: 'image/avif',
-}
+}))
 
 type Shown = { kind: 'text'; text: string } | { kind: 'picture' | 'video' | 'pdf'; url: string } | { kind: 'none'; why: string }
 
+const extensionOf = (name: string) => name.split('.').pop()?.toLowerCase() ?? ''
+
+/** The media type of a raster image that is small enough to show, or empty. */
+export function pictureType(name: string, size: number): string {
+  return (size <= pictureLimit && pictures.get(extensionOf(name))) || ''
+}
+
 async function look(name: string, size: number, path: string): Promise<Shown> {
-  const extension = name.split('.').pop()?.toLowerCase() ?? ''
+  const extension = extensionOf(name)
   if (extension === 'mp4' || extension === 'webm') return { kind: 'video', url: base + path }
   // The fixed type keeps a page that is named like a PDF from being shown as a page.
   if (extension === 'pdf' && size <= pdfLimit)
     return { kind: 'pdf', url: URL.createObjectURL(new Blob([await (await getBytes(path)).arrayBuffer()], { type: 'application/pdf' })) }
-  const mime = pictures[extension]
-  if (mime && size <= pictureLimit) {
+  const mime = pictureType(name, size)
+  if (mime) {
     const body = await (await getBytes(path)).arrayBuffer()
     return { kind: 'picture', url: URL.createObjectURL(new Blob([body], { type: mime })) }
   }
@@ -33,38 +40,55 @@ async function look(name: string, size: number, path: string): Promise<Shown> {
   return { kind: 'text', text: new TextDecoder().decode(body) }
 }
 
-export function Preview({ name, size, path }: { name: string; size: number; path: string }) {
+export interface PreviewFile { name: string; size?: number; data: string }
+
+function File({ name, size = 0, data }: PreviewFile) {
   const [shown, setShown] = useState<Shown | null>(null)
   useEffect(() => {
-    let url = ''
-    look(name, size, path)
-      .then((s) => {
-        if (s.kind === 'picture' || s.kind === 'pdf') url = s.url
-        setShown(s)
-      })
-      .catch((e) => setShown({ kind: 'none', why: (e as Error).message }))
-    return () => {
-      if (url) URL.revokeObjectURL(url)
-    }
-  }, [path])
+    const looked = look(name, size, data).catch((e): Shown => ({ kind: 'none', why: (e as Error).message }))
+    void looked.then(setShown)
+    return () => void looked.then((s) => (s.kind === 'picture' || s.kind === 'pdf') && URL.revokeObjectURL(s.url))
+  }, [])
+  const damaged = () => setShown({ kind: 'none', why: 'The file is not a valid image. Download it to inspect it.' })
   return (
-    <Dialog title={asShown(name)} wide>
-      <div class="preview">
-        {shown === null && <p class="waiting">Loading…</p>}
-        {shown?.kind === 'text' && <pre tabIndex={0}>{shown.text}</pre>}
-        {shown?.kind === 'picture' && <img src={shown.url} alt={name} />}
-        {shown?.kind === 'video' && <video src={shown.url} controls aria-label={name} />}
-        {shown?.kind === 'pdf' && <iframe src={shown.url} title={name} />}
-        {shown?.kind === 'none' && <p>{shown.why}</p>}
-      </div>
+    <div class="preview">
+      {shown === null && <p class="waiting">Loading…</p>}
+      {shown?.kind === 'text' && <pre tabIndex={0}>{shown.text}</pre>}
+      {shown?.kind === 'text' && size > textLimit && <p class="quiet">Showing the first {bytes(textLimit)}.</p>}
+      {shown?.kind === 'picture' && <img src={shown.url} alt={name} onError={damaged} />}
+      {shown?.kind === 'video' && <video src={shown.url} controls aria-label={name} />}
+      {shown?.kind === 'pdf' && <iframe src={shown.url} title={name} />}
+      {shown?.kind === 'none' && <p>{shown.why}</p>}
+    </div>
+  )
+}
+
+/** Shows `files[first]`. The buttons and the arrow keys lead to the other files. */
+export function Preview({ files, first = 0 }: { files: PreviewFile[]; first?: number }) {
+  const [index, setIndex] = useState(first)
+  const step = (by: number) => setIndex((now) => (now + by + files.length) % files.length)
+  useEffect(() => {
+    const onKey = (e: KeyboardEvent) => {
+      if (e.altKey || e.metaKey || e.target instanceof HTMLVideoElement) return
+      if (e.key === 'ArrowRight' || e.key === 'ArrowLeft') step(e.key === 'ArrowRight' ? 1 : -1)
+    }
+    addEventListener('keydown', onKey)
+    return () => removeEventListener('keydown', onKey)
+  }, [])
+  const file = files[index]
+  return (
+    <Dialog title={asShown(file.name)} wide>
+      <File key={file.data} name={file.name} size={file.size} data={file.data} />
       <footer>
-        <span class="quiet">
-          {bytes(size)}
-          {shown?.kind === 'text' && size > textLimit ? ` (showing the first ${bytes(textLimit)})` : ''}
-        </span>
-        <a class="button" href={`${base}${path}`} download>
-          Download
-        </a>
+        {files.length > 1 && (
+          <span class="row steps">
+            <button type="button" onClick={() => step(-1)}>Previous</button>
+            <span role="status">{count(index + 1)} of {count(files.length)}</span>
+            <button type="button" onClick={() => step(1)}>Next</button>
+          </span>
+        )}
+        <span class="quiet">{bytes(file.size ?? 0)}</span>
+        <a class="button" href={base + file.data} download>Download</a>
       </footer>
     </Dialog>
   )

@@ -2,30 +2,14 @@
 import { signal } from '@preact/signals'
 import { at } from '../api/http'
 import { go } from '../routes'
+import { places } from '../shell/places'
 import { copy, say } from './toast'
-
-export const places: [letter: string, path: string, name: string][] = [
-  ['o', '/', 'Overview'],
-  ['f', '/files', 'Files'],
-  ['c', '/collections', 'Collections'],
-  ['t', '/datasets', 'Data sets'],
-  ['b', '/buckets', 'Buckets'],
-  ['p', '/pieces', 'Pieces'],
-  ['d', '/deals', 'Deals'],
-  ['r', '/providers', 'Providers'],
-  ['i', '/ffs', 'FFS'],
-  ['s', '/peers', 'Peers'],
-  ['l', '/cluster', 'Cluster'],
-  ['j', '/jobs', 'Jobs'],
-  ['a', '/access', 'Access'],
-  ['e', '/events', 'Events'],
-  ['n', '/node', 'Node'],
-]
 
 export const others: [keys: string, what: string][] = [
   ['/', 'Search'],
   ['↑ ↓', 'Move through a list (also Home, End, Page Up and Page Down)'],
   ['Enter', 'Open the selected row'],
+  ['← →', 'Show the previous or next file in a preview'],
   ['c', 'Copy the CID of the selected row or of the page'],
   ['u', 'Add files'],
   ['t', 'Switch between light and dark themes'],
@@ -75,10 +59,10 @@ function onKey(e: KeyboardEvent): void {
   }
   if (performance.now() < pendingUntil) {
     pendingUntil = 0
-    const place = places.find(([letter]) => letter === e.key)
+    const place = places.value.find(({ letter }) => letter === e.key)
     if (place) {
       e.preventDefault()
-      return go(place[1])
+      return go(place.path)
     }
   }
   if (e.key === 'g') pendingUntil = performance.now() + waitForLetter

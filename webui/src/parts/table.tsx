@@ -3,7 +3,7 @@
 // Tab key: arrows, Home, End and Page keys move inside it, Enter opens.
 import type { ComponentChildren, TargetedKeyboardEvent, TargetedMouseEvent, VNode } from 'preact'
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
-import type { LiveList } from '../live/list'
+import type { ApiError } from '../api/http'
 import { go } from '../routes'
 import { count, plural } from '../words/amounts'
 import { memo } from './memo'
@@ -12,19 +12,32 @@ import { Trouble, Waiting } from './trouble'
 
 export interface Column<T> {
   key: string
-  head: string
+  head: ComponentChildren
   /// A track of the grid: "2fr", "96px", "minmax(120px, 1fr)".
   width: string
   cell: (item: T) => ComponentChildren
   right?: boolean
   /// Where it goes when there is no room for columns; left out when not set.
-  narrow?: 'main' | 'side' | 'sub' | 'end'
+  narrow?: 'start' | 'main' | 'side' | 'sub' | 'end'
   /// Shown only where there is much room.
   wide?: boolean
 }
 
+/** What a table needs of a list. See `LiveList` for the meaning of the members. */
+export interface Rows<T> {
+  order: string[]
+  items: { get(key: string): T | undefined }
+  fresh: string[]
+  complete: boolean
+  error: ApiError | null
+  spec: { compare?: unknown }
+  load(): Promise<void>
+  hold(by: 'pointer' | 'focus', on: boolean): void
+  showFresh(): void
+}
+
 export interface TableProps<T> {
-  list: LiveList<T>
+  list: Rows<T>
   columns: Column<T>[]
   label: string
   /// Where a row leads to; "" where `open` does something instead.
@@ -54,7 +67,7 @@ const largeQuery = matchMedia('(min-width: 2400px)')
 const wallQuery = matchMedia('(min-width: 3200px)')
 const margin = 12 // rows drawn beyond what is seen
 
-function useMedia(query: MediaQueryList): boolean {
+export function useMedia(query: MediaQueryList): boolean {
   const [matches, setMatches] = useState(query.matches)
   useEffect(() => {
     const listen = () => setMatches(query.matches)
@@ -247,7 +260,7 @@ export function Table<T>(props: TableProps<T>) {
   )
 }
 
-function Fresh<T>({ list, things }: { list: LiveList<T>; things: [string, string] }) {
+function Fresh<T>({ list, things }: { list: Rows<T>; things: [string, string] }) {
   if (list.fresh.length === 0) return null
   return (
     <button type="button" class="fresh" onClick={() => list.showFresh()}>

@@ -9,6 +9,8 @@ const verdicts: Record<Verdict, [name: string, tone: string, meaning: string]> =
   lost: ['Lost', 'loss', 'Neither this node nor any provider has all of the data.'],
 }
 
+export const meaningOf = (verdict = '') => verdicts[verdict as Verdict]?.[2] ?? ''
+
 /** Shows nothing without a verdict, as for a folder or a record from the event stream. */
 export function VerdictWord({ of }: { of: { verdict?: string; problem?: Problem } }) {
   const known = verdicts[of.verdict as Verdict]

@@ -19,6 +19,7 @@ import { UploadPanel } from '../upload/panel'
 import { Banners, Broken } from './banners'
 import { begin, startError } from './begin'
 import { Help } from './help'
+import { isClosed } from './places'
 import { Rail } from './rail'
 
 const InstancePage = lazy(async () => (await import('../pages/ffs/pages')).InstancePage)
@@ -37,25 +38,31 @@ const NodePage = lazy(async () => (await import('../pages/node')).NodePage)
 const PeersPage = lazy(async () => (await import('../pages/ipfs/peers')).PeersPage)
 const ClusterPage = lazy(async () => (await import('../pages/cluster/cluster')).ClusterPage)
 const ExplorerPage = lazy(async () => (await import('../pages/ipfs/explorer')).ExplorerPage)
-const CollectionsPage = lazy(async () => (await import('../pages/collections/collections')).CollectionsPage)
 const BrowserPage = lazy(async () => (await import('../pages/collections/browser')).BrowserPage)
 const JobsPage = lazy(async () => (await import('../pages/accounts/jobs')).JobsPage)
 const AccessPage = lazy(async () => (await import('../pages/accounts/access')).AccessPage)
+const DatasetFilesPage = lazy(async () => (await import('../pages/datasets/files')).DatasetFilesPage)
 const DatasetsPage = lazy(async () => (await import('../pages/datasets/pages')).DatasetsPage)
 
 function Page() {
   const { parts } = route.value
   const [place, id, ...rest] = parts
+  if (isClosed('/' + place))
+    return (
+      <Empty title="Your account cannot use this page.">
+        <a href={link()}>Go to the overview</a>, or <a href={link('signin')}>sign in</a> as the operator.
+      </Empty>
+    )
   switch (place) {
     case undefined: return <OverviewPage />
     case 'files': return id ? <FolderPage key={id} id={id} path={rest} /> : <FilesPage />
     case 'contents': return id ? <ContentPage key={id} id={id} /> : <FilesPage />
     case 'buckets': return id ? <BucketPage key={id} id={id} /> : <BucketsPage />
-    case 'collections': return id ? <BrowserPage key={id} id={id} /> : <CollectionsPage />
+    case 'collections': return id ? <BrowserPage key={id} id={id} /> : <FilesPage />
     case 'jobs': return <JobsPage />
     case 'access': return <AccessPage tab={id ?? ''} />
     case 'pins': return <PinsPage />
-    case 'datasets': return <DatasetsPage id={id} />
+    case 'datasets': return rest[0] === 'files' ? <DatasetFilesPage key={id} id={id} /> : <DatasetsPage id={id} />
     case 'peers': return <PeersPage />
     case 'cluster': return <ClusterPage />
     case 'dag': return <ExplorerPage trail={parts.slice(1)} />

@@ -1,13 +1,14 @@
-import { helpOpen, others, places } from '../parts/keys'
+import { helpOpen, others } from '../parts/keys'
 import { useEffect, useRef } from 'preact/hooks'
 import { capitalized } from '../words/names'
 import { OneMark } from '../drawings/six'
 import { markWords, type Mark } from '../drawings/marks'
+import { places } from './places'
 
 function Keys() {
   return (
     <dl class="keys">
-      {places.map(([letter, , name]) => (
+      {places.value.map(({ letter, name }) => (
         <div key={letter}>
           <dt>
             <kbd>g</kbd> <kbd>{letter}</kbd>

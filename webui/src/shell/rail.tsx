@@ -5,20 +5,22 @@ import { alerts, isNew, ofInstances } from '../live/alerts'
 import { revision, status } from '../live/feed'
 import { node } from '../live/node'
 import { summary } from '../live/summary'
-import { actions, helpOpen, places } from '../parts/keys'
+import { actions, helpOpen } from '../parts/keys'
 import { scheme, turnScheme } from '../parts/theme'
 import { showCurrent } from '../parts/strip'
 import { route } from '../routes'
 import { count, plural } from '../words/amounts'
 import { choose } from '../upload/drop'
 import { Account } from './account'
+import { places } from './places'
 
 actions.t = turnScheme
 actions.u = () => choose(false)
 
 function isHere(path: string): boolean {
-  const place = route.value.parts[0] ?? ''
-  return path === '/' + place || (path === '/files' && (place === 'contents' || place === 'pins' || place === 'dag'))
+  const [place = '', , inside] = route.value.parts
+  const isFiles = ['contents', 'collections', 'pins', 'dag'].includes(place) || (place === 'datasets' && inside === 'files')
+  return path === (isFiles ? '/files' : '/' + place)
 }
 
 function needsAt(path: string): number {
@@ -68,29 +70,36 @@ function Live() {
 }
 
 export function Rail() {
-  const here = places.find(([, path]) => isHere(path))?.[2] ?? 'Weir'
-  const badges = places.filter(([, path]) => needsAt(path) > 0).length
+  const here = places.value.find(({ path }) => isHere(path))?.name ?? 'Weir'
+  const badges = places.value.filter(({ path }) => needsAt(path) > 0).length
   useEffect(() => {
     document.title = here === 'Overview' ? 'Weir' : `${here} · Weir`
-    showCurrent('.rail ul')
+    showCurrent('.rail .groups')
   }, [route.value.text, badges])
   return (
     <nav class="rail" aria-label="Pages">
-      <a class="brand" href="#/" aria-label="Weir, overview">
+      <a class="brand" href="#/">
         <Mark />
-        <b>Weir</b>
+        <b>Weir</b>{' '}
         {node.value && <span class="quiet">{node.value.network.replace(/^weir-/, '')}</span>}
       </a>
-      <ul>
-        {places.map(([letter, path, name]) => (
-          <li key={path}>
-            <a href={'#' + path} aria-current={isHere(path) ? 'page' : undefined} title={`g ${letter}`}>
-              {name}
-              <Badge path={path} />
-            </a>
-          </li>
+      <div class="groups">
+        {[...new Set(places.value.map((place) => place.group))].map((group) => (
+          <div key={group}>
+            <span class="group" aria-hidden="true">{group}</span>
+            <ul aria-label={group}>
+              {places.value.filter((place) => place.group === group).map(({ letter, path, name }) => (
+                <li key={path}>
+                  <a href={'#' + path} aria-current={isHere(path) ? 'page' : undefined} title={`g ${letter}`}>
+                    {name}
+                    <Badge path={path} />
+                  </a>
+                </li>
+              ))}
+            </ul>
+          </div>
         ))}
-      </ul>
+      </div>
       <p class="hidden" aria-live="polite">
         {here}
       </p>

@@ -48,7 +48,7 @@ function Actions({ user }: { user: UserWithUsage }) {
       name={user.name} verb="Delete" command={weir('user rm', [user.name], { yes: true })} run={() => send('DELETE', path)} done="The user is being deleted." />
   )
   const choices = () => [
-    { name: 'Collections', href: `${link('collections')}?owner=${encodeURIComponent(user.name)}` },
+    { name: 'Collections', href: `${link('files')}?owner=${encodeURIComponent(user.name)}` },
     { name: 'API keys', href: `${link('access', 'keys')}?user=${encodeURIComponent(user.name)}` },
     { name: 'Change quota…', run: () => ask(quota) },
     { name: user.disabled ? 'Enable' : 'Disable', run: () => report(send('PATCH', path, { disabled: !user.disabled }), `The user is ${user.disabled ? 'enabled' : 'disabled'}.`) },

@@ -1,73 +1,71 @@
-// Browses and searches the index of a data set.
-import { useEffect, useState } from 'preact/hooks'
-import type { Dataset, DatasetEntry } from '../../api/generated'
-import { base, escapePath, getNow, wordsOf } from '../../api/http'
-import { Bytes } from '../../parts/text'
+// The file browser for one folder of a data set.
+import { useMemo } from 'preact/hooks'
+import type { DatasetDetails, DatasetEntry } from '../../api/generated'
+import { escapePath } from '../../api/http'
+import { downloadArchive } from '../../browser/archive'
+import { Browser } from '../../browser/browser'
+import { compareNames, converter, itemRows, type Item } from '../../browser/item'
+import { usePages } from '../../live/pages'
+import { Answer, Crumbs } from '../../parts/answer'
+import { Search } from '../../parts/search'
+import { Empty, Trouble, Waiting } from '../../parts/trouble'
+import { VerdictWord } from '../../parts/verdict'
+import { link, route } from '../../routes'
+import { bytes, plural } from '../../words/amounts'
+import { weir } from '../../words/shell'
 import { shown } from '../../words/shown'
-import { useSettled, type Paged } from './live'
+import { useAfterEvents, verdictKinds } from './live'
 
-const pageSize = 100
+const folderLink = (id: string, path: string) => link('datasets', id, 'files') + (path ? `?${new URLSearchParams({ path })}` : '')
 
-/** A page of a search can be empty and still have a next one, so pages are read until `wanted` entries are found. */
-function useEntries(set: Dataset, path: string, q: string, wanted: number) {
-  const [found, setFound] = useState({ items: [] as DatasetEntry[], more: false, loading: true, error: '' })
-  useEffect(() => {
-    const abort = new AbortController()
-    const read = async () => {
-      let items: DatasetEntry[] = []
-      let after: string | null = ''
-      while (after !== null && items.length < wanted) {
-        const page: Paged<DatasetEntry> = await getNow(`/datasets/${set.id}/files`, { path, q, after, limit: pageSize }, abort.signal)
-        items = [...items, ...page.items]
-        after = page.next
-        setFound({ items, more: after !== null, loading: after !== null && items.length < wanted, error: '' })
-      }
-    }
-    read().catch((problem) => abort.signal.aborted || setFound({ items: [], more: false, loading: false, error: wordsOf(problem) }))
-    return () => abort.abort()
-  }, [path, q, wanted])
-  return found
+/** Every row has the verdict of the whole data set. */
+function itemOf(set: DatasetDetails, folder: string, e: DatasetEntry): Item {
+  const name = folder ? e.path.slice(folder.length + 1) : e.path
+  return {
+    key: e.path, name, kind: e.type === 'dir' ? 'folder' : e.type, href: e.type === 'dir' ? folderLink(set.id, e.path) : '',
+    data: `/datasets/${set.id}/data/${escapePath(e.path)}`, archive: { dataset: set.id, path: folder, name }, target: `${set.name}/${e.path}`,
+    size: e.type === 'symlink' ? undefined : e.size, modified: e.mtime && e.mtime * 1000, mode: e.mode, linkTarget: e.target, verdict: set.verdict, problem: set.problem,
+  }
 }
 
-export function FileBrowser({ set }: { set: Dataset }) {
-  const [path, setPath] = useState('')
-  const [text, setText] = useState('')
-  const [wanted, setWanted] = useState(pageSize)
-  const q = useSettled(text.trim())
-  const { items, more, loading, error } = useEntries(set, path, q, wanted)
-  const open = (folder: string) => () => (setPath(folder), setText(''), setWanted(pageSize))
-  const names = path ? path.split('/') : []
+function Folder({ set, path }: { set: DatasetDetails; path: string }) {
+  const q = route.value.query.get('q') ?? ''
+  const list = usePages<DatasetEntry>({
+    path: `/datasets/${set.id}/files`, params: { path, q }, key: (e) => e.path, events: [],
+    compare: (a, b) => Number(b.type === 'dir') - Number(a.type === 'dir') || compareNames(a.path, b.path),
+  })
+  const convert = useMemo(() => converter((e: DatasetEntry) => itemOf(set, path, e)), [set])
   return (
-    <section aria-label="Files">
-      <h2>Files</h2>
-      <input type="search" data-search aria-label="Search this folder" placeholder="Search: *.fits, or part of a path" value={text}
-        spellcheck={false} onInput={(e) => (setText(e.currentTarget.value), setWanted(pageSize))} />
-      <p>
-        {[set.name, ...names].map((name, i) => (
-          <span key={i}>{i > 0 && ' / '}<button type="button" class="as-link" onClick={open(names.slice(0, i).join('/'))}>{shown(name)}</button></span>
-        ))}
-      </p>
-      {error && <p class="problem" role="alert">{error}</p>}
-      <table class="small" aria-label="Entries">
-        <tbody>
-          {items.map((entry) => {
-            const name = shown(path && entry.path.startsWith(`${path}/`) ? entry.path.slice(path.length + 1) : entry.path)
-            return (
-              <tr key={entry.path}>
-                <td class="first">
-                  {entry.type === 'dir' ? <button type="button" class="as-link" onClick={open(entry.path)}>{name}/</button>
-                    : entry.type === 'file' ? <a download href={`${base}/datasets/${set.id}/data/${escapePath(entry.path)}`}>{name}</a>
-                    : `${name} → ${shown(entry.target ?? '')}`}
-                </td>
-                <td class="right">{entry.type !== 'symlink' && <Bytes n={entry.size} />}</td>
-              </tr>
-            )
-          })}
-        </tbody>
-      </table>
-      {loading ? <p class="quiet">Reading the index…</p>
-        : more ? <button type="button" class="text" onClick={() => setWanted(wanted + pageSize)}>Show more</button>
-        : items.length === 0 && !error && <p class="quiet">{q ? 'Nothing matches.' : 'The folder is empty.'}</p>}
-    </section>
+    <Browser
+      rows={itemRows(list, convert)}
+      extras={list.order.some((key) => list.items.get(key)?.mtime) ? ['modified'] : []}
+      label={`Files in ${shown(set.name)}`}
+      tools={<Search label="Search this folder: text or *.fits" />}
+      whole={q ? undefined : { dataset: set.id, path }}
+      part="Scroll to load more."
+      empty={<Empty title={q ? 'Nothing matches.' : 'This folder is empty.'} />}
+    />
+  )
+}
+
+export function DatasetFilesPage({ id }: { id: string }) {
+  const { value: set, error, reload } = useAfterEvents<DatasetDetails>(`/datasets/${encodeURIComponent(id)}`, verdictKinds)
+  if (error && (!set || error.status === 404)) return <Trouble error={error} command={weir('prep status', [id])} retry={reload} />
+  if (!set) return <Waiting />
+  const folders = (route.value.query.get('path') ?? '').split('/').filter(Boolean)
+  const path = folders.join('/')
+  const trail = [set.name, ...folders].map((name, depth): [string, string] => [shown(name), folderLink(set.id, folders.slice(0, depth).join('/'))])
+  const [here] = trail.pop()!
+  return (
+    <>
+      <Crumbs trail={[['Files', link('files')], ...trail]} here={here} />
+      <Answer big={here} sentence="" more={<>The data set has {plural(set.files, 'file')} ({bytes(set.bytes)}). <VerdictWord of={set} /></>}>
+        {set.index && <button type="button" onClick={() => downloadArchive({ dataset: set.id, path })}>Download</button>}
+        <a class="button" href={link('datasets', set.id)}>Preparation and replication</a>
+      </Answer>
+      {set.index ? <Folder key={set.index + path} set={set} path={path} /> : (
+        <Empty title="The files appear when the preparation is complete." command={weir('prep status', [set.name], { watch: true })} />
+      )}
+    </>
   )
 }

@@ -5,6 +5,9 @@ import { onTransaction } from '../../live/feed'
 import { useRecord } from '../../live/record'
 import { throttle } from '../../live/throttle'
 
+export const kinds = ['dataset.', 'replication.']
+export const verdictKinds = [...kinds, 'content.', 'deal.checked']
+
 /** Loads `path`, and again after each event whose kind begins with one of `kinds`. */
 export function useAfterEvents<T>(path: string, kinds: string[], params?: Params) {
   const record = useRecord<T>({ path, params, concerns: () => false })

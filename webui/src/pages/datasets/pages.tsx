@@ -1,4 +1,4 @@
-// Data sets: the list, and one data set with its preparation, replication and files.
+// Data sets: the list, and one data set with its preparation and replication.
 import { useState } from 'preact/hooks'
 import type { Dataset, DatasetDetails, DatasetWithVerdict, Replication } from '../../api/generated'
 import { at, send, wordsOf } from '../../api/http'
@@ -14,12 +14,8 @@ import { go, link } from '../../routes'
 import { bytes, count, plural } from '../../words/amounts'
 import { weir } from '../../words/shell'
 import { shown } from '../../words/shown'
-import { FileBrowser } from './files'
-import { useAfterEvents, type Paged } from './live'
+import { kinds, useAfterEvents, verdictKinds, type Paged } from './live'
 import { ReplicationSection } from './replication'
-
-const kinds = ['dataset.', 'replication.']
-const verdictKinds = [...kinds, 'content.', 'deal.checked']
 
 function stepOf(set: Dataset): string {
   if (set.state === 'completed' && set.skipped) return `Prepared, ${plural(set.skipped, 'path')} skipped`
@@ -120,6 +116,7 @@ function Actions({ set }: { set: Dataset }) {
   )
   return (
     <>
+      {set.index && <a class="button" href={link('datasets', set.id, 'files')}>Browse files</a>}
       {set.state === 'active' && <button type="button" onClick={act('PATCH', path, { state: 'paused' })}>Pause</button>}
       {(set.state === 'paused' || set.state === 'failed') && <button type="button" onClick={act('PATCH', path, { state: 'active' })}>Resume</button>}
       {set.state !== 'active' && <button type="button" onClick={act('POST', `${path}/rescan`)}>Rescan</button>}
@@ -152,7 +149,6 @@ function One({ id }: { id: string }) {
               ['IPNS name', set.ipns ? <Cid cid={set.ipns} /> : set.public ? 'Not published yet' : 'None, because the data set is not published. Its deals are public in any case.'],
             ]} />
           </section>
-          {set.index && <FileBrowser key={set.index} set={set} />}
         </div>
       </div>
     </div>

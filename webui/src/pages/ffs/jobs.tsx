@@ -76,7 +76,7 @@ function columnsOf(ofCid: boolean): Column<Job>[] {
     { key: 'took', head: 'Duration', width: '96px', right: true, narrow: 'end', cell: (j) => <JobTime job={j} /> },
     { key: 'created', head: 'Queued', width: '212px', cell: (j) => <When ms={j.created} /> },
     ofCid ? null : { key: 'id', wide: true, head: 'Job', width: '110px', cell: (j) => <code title={j.id}>{shortId(j.id)}</code> },
-    { key: 'menu', head: '', width: '32px', narrow: 'side', cell: (j) => <Menu label={`Actions for job ${shortId(j.id)}`} choices={() => choices(j)} /> },
+    { key: 'menu', head: <span class="hidden">Actions</span>, width: '32px', narrow: 'side', cell: (j) => <Menu label={`Actions for job ${shortId(j.id)}`} choices={() => choices(j)} /> },
   ]
   return all.filter((c): c is Column<Job> => c !== null)
 }

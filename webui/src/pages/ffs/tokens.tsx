@@ -129,7 +129,7 @@ export function TokensTab({ of }: { of: Instance }) {
         <Empty title="This instance has no tokens." command={weir('ffs token new', ['NAME'], { instance: of.id })}>Only the operator can access the instance until a new token is created.</Empty>
       ) : (
         <table class="small stacks">
-          <thead><tr><th>Name</th><th>Scopes</th><th class="n-out">Created</th><th>Last used</th><th>Expires</th><th /></tr></thead>
+          <thead><tr><th>Name</th><th>Scopes</th><th class="n-out">Created</th><th>Last used</th><th>Expires</th><th><span class="hidden">Actions</span></th></tr></thead>
           <tbody>
             {tokens.map((t) => (
               <tr key={t.name}>

@@ -140,7 +140,7 @@ export function WalletsTab({ of }: { of: Instance }) {
         <Empty title="This instance has no addresses.">Create and fund an address so that the instance pays for its own deals.</Empty>
       ) : (
         <table class="small stacks">
-          <thead><tr><th>Name</th><th class="n-out">Address</th><th class="right">Balance</th><th class="right n-out">Escrow</th><th class="right n-out">Locked</th><th /></tr></thead>
+          <thead><tr><th>Name</th><th class="n-out">Address</th><th class="right">Balance</th><th class="right n-out">Escrow</th><th class="right n-out">Locked</th><th><span class="hidden">Actions</span></th></tr></thead>
           <tbody>
             {wallets.map((w) => (
               <tr key={w.addr}>

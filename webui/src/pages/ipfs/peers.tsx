@@ -19,7 +19,7 @@ function PeerTable({ before, now }: { before?: SwarmSample; now: SwarmSample }) 
     return <Empty title="No peer is connected." command="weir swarm connect MULTIADDR">To join the public network, start the node with --bootstrap public.</Empty>
   return (
     <table class="small stacks" aria-label="Peers">
-      <thead><tr><th>Peer</th><th>Connection</th><th class="right">Received</th><th class="right">Sent</th><th /></tr></thead>
+      <thead><tr><th>Peer</th><th>Connection</th><th class="right">Received</th><th class="right">Sent</th><th><span class="hidden">Actions</span></th></tr></thead>
       <tbody>
         {[...now.items].sort((a, b) => a.id.localeCompare(b.id)).map((p) => (
           <tr key={p.id}>
