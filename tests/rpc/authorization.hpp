@@ -225,6 +225,7 @@ inline constexpr access_row http_rows[] = {
     // data sets, one's own; only the operator makes the node read its folders
     {"POST /api/v1/datasets", "o"},
     {"GET /api/v1/datasets", "ruo"},
+    {"GET /api/v1/archive", "ruo"},
     {"GET /api/v1/datasets/{id}", "ruo"},
     {"PATCH /api/v1/datasets/{id}", "suo"},
     {"DELETE /api/v1/datasets/{id}", "suo"},

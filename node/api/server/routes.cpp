@@ -2,6 +2,7 @@
 
 #include "actors/credentials/credentials.hpp"
 #include "node/api/accounts/login.hpp"
+#include "node/api/archives/archive_download.hpp"
 #include "node/api/core/idempotency.hpp"
 #include "node/api/core/open_requests.hpp"
 #include "node/api/streams/blocks.hpp"
@@ -138,7 +139,7 @@ const operations& all_operations() {
           ffs_watch_operations(), swarm_watch_operations(), session_operations(), login_operations(),
           monitoring_operations(), block_stream_operations(), dataset_download_operations(),
           singularity_preparation_operations(), shared_file_operations(), singularity_replication_operations(),
-          other_listener_operations()})
+          archive_operations(), other_listener_operations()})
       found.insert(found.end(), group.begin(), group.end());
     return found;
   }();

@@ -1,11 +1,6 @@
-// A folder as a tar archive, made while it is sent: memory holds one part of a
-// file and one page of each folder on the way down.
+// Writes a UnixFS tree into a tar archive. Memory holds one part of a file and one page of each folder on the way down.
 #include "node/api/streams/bytes.hpp"
 #include "node/api/streams/downloads.hpp"
-#include "node/api/streams/streamed_answer.hpp"
-
-#include "adapters/http/url.hpp"
-#include "storage/export/tar.hpp"
 
 #include <algorithm>
 #include <deque>
@@ -15,108 +10,47 @@ namespace weir::api {
 
 namespace {
 
-constexpr std::size_t part_size = 512 * 1024;
-constexpr std::uint32_t names_at_once = 1000;
+constexpr std::uint32_t tar_names_per_page = 1000;
 
-http::head tar_head(const std::string& name) {
-  http::head head;
-  head.fields = {{"X-Content-Type-Options", "nosniff"},
-                 {"Content-Type", "application/x-tar"},
-                 {"Content-Disposition", "attachment; filename*=UTF-8''" + http::percent_encode(name + ".tar")}};
-  return head;
-}
+/// A folder is open only while a page of it is listed, because writing what is in it may take long.
+struct tar_folder {
+  std::string path;  ///< in the content
+  std::string shown; ///< in the archive
+  std::string after{};
+  std::deque<directory_entry> entries{};
+  bool listed = false; ///< to its end
+};
 
-/// A name that leads out of the folder is a stranger's trick.
-std::string harmless(std::string name) {
-  std::ranges::replace(name, '/', '_');
-  return name.empty() || name == "." || name == ".." ? "_" : name;
-}
-
-class tar_sender : public std::enable_shared_from_this<tar_sender> {
+class tar_tree_writer {
 public:
-  tar_sender(http_call c, open_read root, const std::string& name)
-      : root_{std::move(root)}, now_{c.node->clock()}, out_{std::move(c), tar_head(name)} {}
+  tar_tree_writer(tar_output& out, open_read root) : out_{out}, call_{out.call()}, root_{std::move(root)} {}
 
-  /// What is open under this name in the archive; first its permissions and time, where any were kept.
-  void begin(const read_ticket& t, std::string path, std::string shown) {
-    path_ = std::move(path);
-    shown_ = std::move(shown);
-    entry_ = t.entry;
-    ticket_ = t;
-    open_ = std::make_unique<open_ticket>(node(), t);
-    if (entry_.cid.codec() != codec::dag_pb)
-      return described({file_attributes{}});
-    request(caf::actor_cast<attributes_actor>(node().actors.retriever), read_attributes{t.read, {entry_.cid}},
-            &tar_sender::described);
-  }
-
-  /// Goes on until something has to be waited for.
-  void step() {
-    while (out_.wanted()) {
-      if (made_.size() >= part_size)
-        return flush(false);
-      if (file_)
-        return read();
-      if (folders_.empty())
-        return finish();
+  task<nothing> write(read_ticket top, tar_name name) {
+    WEIR_AWAIT_CHECK(add(root_.path, std::move(top), std::move(name)));
+    while (!folders_.empty()) {
+      WEIR_AWAIT_CHECK(out_.make_room());
       auto& in = folders_.back();
-      if (!in.entries.empty())
-        return open(in);
-      if (!in.listed)
-        return list(in);
-      folders_.pop_back();
+      if (!in.entries.empty()) {
+        const auto child = std::move(in.entries.front().name);
+        in.entries.pop_front();
+        const auto path = in.path.empty() ? child : in.path + "/" + child;
+        const tar_name shown{in.shown + "/" + safe_tar_name(child)};
+        WEIR_AWAIT(const auto ticket, open(path));
+        WEIR_AWAIT_CHECK(add(path, ticket, shown));
+      } else if (in.listed) {
+        folders_.pop_back();
+      } else {
+        WEIR_AWAIT(const auto ticket, open(in.path));
+        WEIR_AWAIT_CHECK(list_page(ticket));
+      }
     }
+    co_return nothing{};
   }
 
 private:
-  /// It is open while it is listed and not on the way through what lies in it: that may be deep, and take long.
-  struct folder {
-    std::unique_ptr<open_ticket> open;
-    std::string path;  ///< in the content
-    std::string shown; ///< in the archive
-    std::string after;
-    std::deque<directory_entry> entries;
-    bool listed = false; ///< to its end
-  };
-
-  services& node() const { return *out_.asked().node; }
-
-  template <class Handle, class Answer, class Message>
-  void request(const Handle& actor, Message m, void (tar_sender::*then)(const Answer&)) {
-    auto me = shared_from_this();
-    node()
-        .self->request(actor, slow_ask_time, std::move(m))
-        .then([me, then](const Answer& a) { ((*me).*then)(a); },
-              [me](const caf::error& e) { me->out_.fail(from_caf(e)); });
-  }
-
-  void list(const folder& in) {
-    if (!in.open)
-      return request(node().actors.retriever, at(in.path), &tar_sender::opened_again);
-    request(node().actors.retriever, list_folder{in.open->number(), in.after, names_at_once}, &tar_sender::listed);
-  }
-
-  void opened_again(const read_ticket& t) {
-    folders_.back().open = std::make_unique<open_ticket>(node(), t);
-    list(folders_.back());
-  }
-
-  void listed(const std::vector<directory_entry>& entries) {
-    auto& in = folders_.back();
-    in.open.reset();
-    in.entries.assign(entries.begin(), entries.end());
-    in.listed = entries.size() < names_at_once;
-    if (!entries.empty())
-      in.after = entries.back().name;
-    step();
-  }
-
-  void open(folder& in) {
-    auto name = std::move(in.entries.front().name);
-    in.entries.pop_front();
-    path_ = in.path.empty() ? name : in.path + "/" + name;
-    shown_ = in.shown + "/" + harmless(name);
-    request(node().actors.retriever, at(path_), &tar_sender::opened);
+  template <class Handle, class Message>
+  auto ask(const Handle& actor, Message message) const {
+    return ask_actor(call_.node->self, slow_ask_time, actor, std::move(message));
   }
 
   open_read at(const std::string& path) const {
@@ -125,93 +59,96 @@ private:
     return wanted;
   }
 
-  void opened(const read_ticket& t) { begin(t, std::move(path_), std::move(shown_)); }
+  task<read_ticket> open(const std::string& path) const { return ask(call_.node->actors.retriever, at(path)); }
 
-  void described(const std::vector<file_attributes>& known) {
-    attributes_ = known.at(0);
-    if (entry_.type == directory_entry::kind::directory) {
-      add_header(tar_entry::kind::folder, shown_ + "/");
-      folders_.push_back({std::move(open_), path_, shown_, {}, {}, false});
-      return step();
+  /// Lists the next page of the innermost folder, and closes the ticket.
+  task<nothing> list_page(read_ticket ticket) {
+    const open_ticket closes{*call_.node, ticket};
+    auto& in = folders_.back();
+    const list_folder request{ticket.read, in.after, tar_names_per_page};
+    WEIR_AWAIT(const auto entries, ask(call_.node->actors.retriever, request));
+    in.entries.assign(entries.begin(), entries.end());
+    in.listed = entries.size() < tar_names_per_page;
+    if (!entries.empty())
+      in.after = entries.back().name;
+    co_return nothing{};
+  }
+
+  /// Writes a file or the header of a folder, and closes the ticket.
+  task<nothing> add(std::string path, read_ticket ticket, tar_name name) {
+    open_ticket closes{*call_.node, ticket};
+    if (!name.attributes && ticket.entry.cid.codec() == codec::dag_pb) {
+      read_attributes request{ticket.read, {}};
+      request.of.push_back(ticket.entry.cid);
+      WEIR_AWAIT(const auto known, ask(caf::actor_cast<attributes_actor>(call_.node->actors.retriever), request));
+      name.attributes = known.at(0);
     }
-    open_->release();
-    file_ = file_read::begin(out_.asked(), at(path_), ticket_);
-    at_ = 0;
-    if (!is_link())
-      add_header(tar_entry::kind::file, shown_, entry_.size);
-    if (entry_.size == 0)
-      file_.reset();
-    step();
-  }
-
-  /// Of what was begun, with the permissions and the time that were kept.
-  void add_header(tar_entry::kind kind, std::string name, std::uint64_t size = 0, std::string target = {}) {
-    const std::uint32_t usual = kind == tar_entry::kind::folder ? 0755 : 0644;
-    const auto time = attributes_.modified.value_or(file_time{now_.value / 1000, 0});
-    add_tar_header(made_, {kind, std::move(name), size, std::move(target), attributes_.mode.value_or(usual) & 0777,
-                           time.seconds, time.nanoseconds});
-  }
-
-  bool is_link() const { return entry_.type == directory_entry::kind::symlink; }
-
-  void read() {
-    auto length = static_cast<std::uint32_t>(std::min<std::uint64_t>(part_size, entry_.size - at_));
-    auto me = shared_from_this();
-    file_->read(
-        at_, length, [me](const chunk& data) { me->got(data); }, [me](const error& e) { me->out_.fail(e); });
-  }
-
-  void got(const chunk& data) {
-    if (!data || data->empty())
-      return out_.fail(weir::fail(errc::corrupt, "The file has fewer bytes than its recorded size.", path_));
-    at_ += data->size();
-    if (is_link()) // its bytes are its target, and short
-      add_header(tar_entry::kind::symlink, shown_, 0, std::string{as_text(*data)});
-    else
-      made_.insert(made_.end(), data->begin(), data->end());
-    if (at_ >= entry_.size || is_link()) {
-      if (!is_link())
-        add_tar_padding(made_, entry_.size);
-      file_.reset();
+    closes.release();
+    if (ticket.entry.type != directory_entry::kind::directory) {
+      WEIR_AWAIT_CHECK(add_file(path, ticket, name));
+      co_return nothing{};
     }
-    step();
+    out_.add_header({tar_entry::kind::folder, name.path + "/"}, name.attributes.value_or(file_attributes{}));
+    folders_.push_back({path, name.path});
+    WEIR_AWAIT_CHECK(list_page(ticket));
+    co_return nothing{};
   }
 
-  void finish() {
-    made_.resize(made_.size() + tar_end);
-    flush(true);
+  task<nothing> add_file(std::string path, read_ticket ticket, tar_name name) {
+    const auto file = file_read::begin(call_, at(path), ticket);
+    const auto size = ticket.entry.size;
+    const auto attributes = name.attributes.value_or(file_attributes{});
+    if (size > 0 && (name.is_symlink || ticket.entry.type == directory_entry::kind::symlink)) {
+      WEIR_AWAIT(const auto target, read_part_of(*file, path, 0, size));
+      out_.add_header({tar_entry::kind::symlink, name.path, 0, std::string{as_text(*target)}}, attributes);
+      co_return nothing{};
+    }
+    out_.add_header({tar_entry::kind::file, name.path, size}, attributes);
+    for (std::uint64_t done = 0; done < size;) {
+      WEIR_AWAIT_CHECK(out_.make_room());
+      WEIR_AWAIT(const auto data, read_part_of(*file, path, done, size));
+      out_.add_bytes(*data);
+      done += data->size();
+    }
+    out_.end_file(size);
+    co_return nothing{};
   }
 
-  void flush(bool last) {
-    auto part = std::make_shared<const bytes>(std::exchange(made_, {}));
-    out_.send(part, last, [me = shared_from_this()] { me->step(); });
+  static task<chunk> read_part_of(file_read& file, const std::string& path, std::uint64_t offset, std::uint64_t size) {
+    const task_promise<chunk> read;
+    const auto take = [read, path](const chunk& data) {
+      if (data && !data->empty())
+        return read(data);
+      read(fail(errc::corrupt, "The file has fewer bytes than its recorded size.", path));
+    };
+    const auto length = std::min<std::uint64_t>(tar_output::part_size, size - offset);
+    file.read(offset, static_cast<std::uint32_t>(length), take, [read](const error& e) { read(e); });
+    return read.get_task();
   }
 
+  tar_output& out_;
+  const http_call& call_;
   open_read root_;
-  unix_ms now_;
-  streamed_answer out_;
-  std::vector<folder> folders_;
-  bytes made_;
-  std::unique_ptr<open_ticket> open_; ///< whose attributes are asked for
-  std::shared_ptr<file_read> file_;   ///< that is being read
-  read_ticket ticket_;                ///< of what was opened last
-  std::string path_, shown_;          ///< of what is being opened or read
-  directory_entry entry_;
-  file_attributes attributes_;
-  std::uint64_t at_ = 0;
-  std::shared_ptr<const void> version_ = keep_version(node(), root_);
+  std::vector<tar_folder> folders_;
+  std::shared_ptr<const void> version_ = keep_version(*call_.node, root_);
 };
 
 } // namespace
 
+task<nothing> add_tree(tar_output& out, open_read read, read_ticket opened, tar_name name) {
+  tar_tree_writer writer{out, std::move(read)};
+  WEIR_AWAIT_CHECK(writer.write(std::move(opened), std::move(name)));
+  co_return nothing{};
+}
+
 void send_tar(const http_call& c, const open_read& root, const read_ticket& folder, const std::string& name) {
   if (c.x->request().verb == http::method::head) {
-    open_ticket closes{*c.node, folder};
-    c.x->begin(tar_head(name));
+    const open_ticket closes{*c.node, folder};
+    c.x->begin(tar_output::head_for(name));
     return c.x->end();
   }
-  auto sender = std::make_shared<tar_sender>(c, root, name);
-  sender->begin(folder, root.path, harmless(name));
+  const auto out = std::make_shared<tar_output>(c, name);
+  add_tree(*out, root, folder, {safe_tar_name(name)}).then([out](const result<nothing>& done) { out->finish(done); });
 }
 
 } // namespace weir::api

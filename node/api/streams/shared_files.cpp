@@ -14,14 +14,35 @@ struct download_request {
   void describe(schema::builder& f) { f("token", token, "The last part of the link."); }
 };
 
+/// A person who opens the link in a browser gets a page. It is fixed text, and does not say why the link has ended.
+void refuse(const http_call& c, const error& why) {
+  if (c.x->request().header("accept").value_or("").find("text/html") == std::string_view::npos)
+    return c.fail(why);
+  const int code = http::response::problem(why).status;
+  const std::string text = code < 500 ? "<h1>This link does not work</h1><p>It is incomplete, has expired or was "
+                                        "revoked, or its file was deleted. Ask the sender for a new link.</p>"
+                                      : "<h1>The file cannot be read now</h1><p>Try again later.</p>";
+  auto page = http::response::html(code, "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\">"
+                                         "<meta name=\"viewport\" content=\"width=device-width\">"
+                                         "<title>Shared file</title><main>"
+                                             + text + "</main></html>");
+  page.fields.add("Content-Security-Policy", "default-src 'none'");
+  c.respond(std::move(page));
+}
+
 status download(const http_call& c, const download_request& q) {
-  WEIR_TRY(const auto link, credentials::find_share(*c.newest(), q.token, c.node->clock()));
+  const auto found = credentials::find_share(*c.newest(), q.token, c.node->clock());
+  if (!found) {
+    refuse(c, found.error());
+    return {};
+  }
+  const auto& link = *found;
   requests_of(*c.node).add(c.x);
   requests_of(*c.node).set_caller(c.x->request(), credentials::visitor_of(link));
   const open_read read{link.owner, link.content, {}, read_from::local_or_provider, {}};
   c.ask(slow_ask_time, c.node->actors.retriever, read).then([c, read, link](result<read_ticket> opened) {
     if (!opened) // its message or value could name the CID
-      return c.fail(fail(opened.error().code, "The shared file is no longer available, or cannot be read now."));
+      return refuse(c, fail(opened.error().code, "The shared file is no longer available, or cannot be read now."));
     auto& ticket = *opened;
     if (ticket.entry.type != directory_entry::kind::file) {
       const open_ticket closed{*c.node, ticket};

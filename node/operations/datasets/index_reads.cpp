@@ -158,4 +158,23 @@ task<resolved_path> resolve_dataset_path(const context& c, const dataset_path_re
       });
 }
 
+task<std::vector<resolved_path>> list_dataset_tree(const context& c, const resolved_path& folder,
+                                                   const std::string& after, std::size_t limit) {
+  const auto read = [folder, after, limit](datasets::index_reader& index, std::vector<resolved_path>& found) -> status {
+    found.clear();
+    const auto take = [&](const datasets::index_entry& entry) {
+      found.push_back({folder.set, entry, {}});
+      return found.size() < limit;
+    };
+    WEIR_CHECK(index.list(folder.entry, after, true, take));
+    for (auto& each : found) {
+      if (each.entry.kind != datasets::entry_kind::file)
+        continue;
+      WEIR_TRY(each.sources, index.sources(each.entry));
+    }
+    return {};
+  };
+  return dataset_file_ops::read_index<std::vector<resolved_path>>(c, folder.set, read);
+}
+
 } // namespace weir::api

@@ -21,4 +21,9 @@ struct resolved_path {
 
 task<resolved_path> resolve_dataset_path(const context& c, const dataset_path_request& q);
 
+/// Lists what is below the folder at any depth and comes after the path `after`. A page of less than `limit` entries is
+/// the last one.
+task<std::vector<resolved_path>> list_dataset_tree(const context& c, const resolved_path& folder,
+                                                   const std::string& after, std::size_t limit);
+
 } // namespace weir::api

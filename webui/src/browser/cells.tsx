@@ -13,7 +13,6 @@ import { shown } from '../words/shown'
 import type { Content } from '../api/types'
 import { kindNames, type Item, type Kind } from './item'
 import { Checkbox, SelectAll, type Selection } from './selection'
-import { useTotals } from './totals'
 
 const folder = 'M1.5 3.5H6l1.5 2h7v8h-13z'
 const shapes: Record<Kind, string> = {
@@ -56,22 +55,16 @@ function stepOf(c: Content): string[] {
 }
 
 /** The verdict, followed by what explains it. */
-export function Safety(props: { item: Item }) {
-  const item = useTotals(props.item)
-  if (item.files === 0 && item.verdict !== 'in-progress' && !item.content && !hasProblem(item.problem)) return <span class="quiet">Empty</span>
+export function Safety({ item }: { item: Item }) {
+  if (item.files === 0 && !item.content && item.kind !== 'dataset' && (item.verdict ?? 'safe') === 'safe') return <span class="quiet">Empty</span>
   const blocked = hasProblem(item.problem) && item.verdict !== 'lost' && (item.problem.code === 'needs-approval' ? 'Needs approval' : 'Blocked')
   return (
     <span class="state-word">
       {item.verdict ? <VerdictWord of={item} /> : <span class="quiet">…</span>}
-      {item.content && <span class="quiet">{stepOf(item.content).filter(Boolean).map((step) => ` · ${step}`)}</span>}
+      <span class="quiet">{(item.content ? stepOf(item.content) : (item.notes ?? [])).filter(Boolean).map((note) => ` · ${note}`)}</span>
       {blocked && <span class="wait" title={item.problem!.message}> · {blocked}</span>}
     </span>
   )
-}
-
-function Size({ item }: { item: Item }) {
-  const { size } = useTotals(item)
-  return size === undefined ? <span class="quiet">—</span> : <Bytes n={size} />
 }
 
 export function Actions({ item, selection }: CellProps) {
@@ -95,7 +88,7 @@ export function columnsOf(selection: Selection, extras: Extra[]): Column<Item>[]
     { key: 'select', head: <SelectAll selection={selection} />, width: '24px', narrow: 'start', cell: (item) => <Checkbox item={item} selection={selection} /> },
     { key: 'name', head: 'Name', width: 'minmax(120px, 3fr)', narrow: 'main', cell: (item) => <Name item={item} selection={selection} /> },
     { key: 'safety', head: 'Safety', width: 'minmax(96px, 1.6fr)', narrow: 'sub', cell: (item) => <Safety item={item} /> },
-    { key: 'size', head: 'Size', width: '80px', right: true, narrow: 'end', cell: (item) => <Size item={item} /> },
+    { key: 'size', head: 'Size', width: '80px', right: true, narrow: 'end', cell: (item) => (item.size === undefined ? <span class="quiet">—</span> : <Bytes n={item.size} />) },
     ...extras.map((name) => optional[name]),
     { key: 'menu', head: <span class="hidden">Actions</span>, width: '28px', right: true, narrow: 'side', cell: (item) => <Actions item={item} selection={selection} /> },
   ]

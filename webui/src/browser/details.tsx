@@ -16,7 +16,6 @@ import { Safety } from './cells'
 import { kindNames, type Item } from './item'
 import { commandOf, type Selection } from './selection'
 import { Thumbnail } from './thumbnail'
-import { useTotals } from './totals'
 
 type Row = [string, ComponentChildren]
 
@@ -36,8 +35,7 @@ function Copies({ id }: { id: string }) {
   )
 }
 
-export function Details({ item: listed, selection }: { item: Item; selection: Selection }) {
-  const item = useTotals(listed)
+export function Details({ item, selection }: { item: Item; selection: Selection }) {
   const closer = useRef<HTMLButtonElement>(null)
   useEffect(() => {
     const before = document.activeElement as HTMLElement | null
@@ -61,7 +59,7 @@ export function Details({ item: listed, selection }: { item: Item; selection: Se
         <button type="button" class="text" ref={closer} onClick={close} aria-label="Close the details">Close</button>
       </header>
       <Thumbnail item={item} />
-      <p><b><Safety item={listed} /></b>{item.files !== 0 && <span class="quiet line">{meaningOf(item.verdict)}</span>}</p>
+      <p><b><Safety item={item} /></b>{item.files !== 0 && <span class="quiet line">{meaningOf(item.verdict)}</span>}</p>
       <ProblemLine problem={item.problem} />
       <div>
         <Facts rows={rows.filter((row) => row !== false)} />

@@ -29,8 +29,8 @@ export interface Item {
   owner?: string
   verdict?: string
   problem?: Problem
-  /** For a folder whose size and verdict are requested separately: its name for `GET /resolve`. */
-  totalsOf?: string
+  /** Short remarks that follow the verdict. */
+  notes?: (string | false | undefined)[]
   /** The content whose deals hold the item, if that is a single one. */
   contentId?: string
   /** Set if the item is a whole content. */

@@ -7,12 +7,12 @@ import { throttle } from './throttle'
 
 export interface Items<T> { items: T[]; next?: string | null }
 
-export function useResource<T>(path: string, groups: string[], params: Params = {}) {
+export function useResource<T>(path: string, groups: string[], params: Params = {}, paceMs = 250) {
   const loaded = useRecord<T>({ path, params, concerns: () => false })
   const reload = useRef(loaded.reload)
   reload.current = loaded.reload
   useEffect(() => {
-    const soon = throttle(250, () => reload.current())
+    const soon = throttle(paceMs, () => reload.current())
     return onTransaction((t) => t.events.some((e) => groups.includes(e.kind.split('.')[0])) && soon())
   }, [groups.join()])
   return loaded

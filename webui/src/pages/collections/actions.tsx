@@ -51,6 +51,7 @@ export async function askMove(entries: Located[]): Promise<void> {
 
 export function askDelete(entries: Located[]): void {
   const [first] = entries
+  const keepsVersions = first.parent.versioning === 'on'
   const deleted = new Set<Located>()
   const run = async () => {
     for (const e of entries.filter((each) => !deleted.has(each))) {
@@ -61,8 +62,9 @@ export function askDelete(entries: Located[]): void {
   ask(
     <Confirm
       title={`Delete ${titleOf(entries)}?`}
-      lost={['The selected files, and all files in the selected folders. Their deals are not renewed.']}
-      kept={['Contents that were linked into the collection, and files that another path shares.', 'Copies with providers, until their deals end.']}
+      lost={[`The selected files, and all files in the selected folders.${keepsVersions ? '' : ' Their deals are not renewed.'}`]}
+      kept={keepsVersions ? ['Their versions, for as long as the version settings say. Restore them under “Deleted files”.']
+        : ['Contents that were linked into the collection, and files that another path shares.', 'Copies with providers, until their deals end.']}
       name={entries.length === 1 ? nameOf(first) : 'delete'}
       verb="Delete"
       command={weir('collection rm', [first.parent.name, first.path], { recursive: first.type === 'folder' })}

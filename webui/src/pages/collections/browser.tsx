@@ -1,23 +1,30 @@
-// The file manager: one folder of a collection.
-import { useEffect, useState } from 'preact/hooks'
-import type { Collection, CollectionEntry } from '../../api/generated'
+// The file browser for one folder of a collection, now or at an earlier time.
+import { useEffect, useMemo } from 'preact/hooks'
+import type { Collection, CollectionEntry, CollectionWithVerdict } from '../../api/generated'
 import { address, base, send } from '../../api/http'
-import { useResource, type Items } from '../../live/resource'
+import { downloadArchive } from '../../browser/archive'
+import { Browser } from '../../browser/browser'
+import { compareNames, converter, itemRows, type Item } from '../../browser/item'
+import { usePages } from '../../live/pages'
+import { useResource } from '../../live/resource'
 import { Answer, Crumbs } from '../../parts/answer'
 import { ask } from '../../parts/dialog'
-import { Field, FormDialog, report } from '../../parts/formdialog'
-import { Listing, type ListingColumn } from '../../parts/listing'
+import { Field, FormDialog } from '../../parts/formdialog'
+import { Menu } from '../../parts/menu'
 import { Search } from '../../parts/search'
 import { Cid, When } from '../../parts/text'
-import { Empty, Trouble, Waiting } from '../../parts/trouble'
-import { link, route } from '../../routes'
+import { Empty, ProblemLine, Trouble, Waiting } from '../../parts/trouble'
+import { VerdictWord } from '../../parts/verdict'
+import { go, link, route, setQuery } from '../../routes'
 import { AddButtons, dropFolder } from '../../upload/drop'
+import { say } from '../../parts/toast'
 import { bytes, plural } from '../../words/amounts'
 import { weir } from '../../words/shell'
 import { shown } from '../../words/shown'
-import { askDelete, askMove, nameOf } from './actions'
-import { entryColumns, folderLink, keyOf, type Located } from './entries'
-import { SearchResults } from './search'
+import { askDelete, askMove } from './actions'
+import { DeletedFiles } from './deleted'
+import { entryItem } from './entries'
+import { collectionChoices, folderLink } from './manage'
 import { uploadInto, UploadStatus } from './upload'
 
 function askNewFolder(id: string, path: string): void {
@@ -26,80 +33,99 @@ function askNewFolder(id: string, path: string): void {
   ask(<FormDialog title="New folder" verb="Create" run={run}><Field label="Name" name="name" required /></FormDialog>)
 }
 
-function Folder({ parent, path }: { parent: Collection; path: string }) {
-  const loaded = useResource<Items<CollectionEntry>>(`/collections/${parent.id}/entries`, ['entry', 'content'], { path, limit: 500, after: route.value.query.get('after') })
-  const [chosen, setChosen] = useState<string[]>([])
-  const [anchor, setAnchor] = useState('')
-  const items = (loaded.value?.items ?? [])
-    .filter((e) => e.path !== path) // the entry that marks this folder
-    .map((e): Located => ({ ...e, parent }))
-    .sort((a, b) => Number(a.type === 'file') - Number(b.type === 'file'))
-  const paths = items.map((e) => e.path)
-  const selected = items.filter((e) => chosen.includes(e.path))
-  /** Shift extends the selection from the last click. */
-  const toggle = (clicked: string, shift: boolean) => {
-    const [from, to] = [paths.indexOf(shift && paths.includes(anchor) ? anchor : clicked), paths.indexOf(clicked)].sort((a, b) => a - b)
-    const range = paths.slice(from, to + 1)
-    setChosen(chosen.includes(clicked) ? chosen.filter((each) => !range.includes(each)) : [...chosen, ...range])
-    setAnchor(clicked)
+/** A date means the end of that day in the browser's time zone. */
+function AsOf({ asOf }: { asOf: number }) {
+  const day = (ms: number) => new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString().slice(0, 10)
+  const choose = (date: string) => {
+    const end = new Date(`${date}T23:59:59.999`).getTime()
+    if (!date || end > 0) setQuery('asOf', date && String(end)) // a year that is half typed is before 1970
   }
-  const all = items.length > 0 && selected.length === items.length
-  const checkboxes: ListingColumn<Located> = [
-    <input type="checkbox" aria-label="Select all" checked={all} onClick={() => setChosen(all ? [] : paths)} />,
-    (e) => <input type="checkbox" aria-label={`Select ${nameOf(e)}`} checked={chosen.includes(e.path)} onClick={(click) => toggle(e.path, click.shiftKey)} />,
-    'narrow',
-  ]
-  const q = route.value.query.get('q')
+  return (
+    <label class={`filter ${asOf ? 'on' : ''}`}>
+      <span>As of</span>
+      <input key={asOf === 0} type="date" defaultValue={asOf ? day(asOf) : ''} max="9999-12-31" onChange={(e) => choose(e.currentTarget.value)} />
+    </label>
+  )
+}
+
+function Folder({ parent, path, asOf }: { parent: Collection; path: string; asOf: number }) {
+  const q = route.value.query.get('q') ?? ''
+  const list = usePages<CollectionEntry>({
+    path: `/collections/${parent.id}/entries`, params: { path, q, recursive: !!q, totals: !q, asOf: asOf || undefined }, key: (e) => e.path,
+    events: ['entry.', 'content.', 'deal.checked'],
+    keep: (e) => e.type === 'folder' || !e.path.endsWith('/'), // such an entry marks a folder
+    compare: (a, b) => Number(a.type === 'file') - Number(b.type === 'file') || compareNames(a.path, b.path),
+  })
+  const convert = useMemo(() => converter((e: CollectionEntry) => entryItem({ ...e, parent }, path, asOf)), [parent, asOf])
+  const entriesOf = (items: Item[]) => items.map((item) => ({ ...list.items.get(item.key)!, parent }))
+  const hasVersions = parent.versioning !== 'off'
+  return (
+    <Browser
+      rows={itemRows(list, convert)}
+      extras={['modified']}
+      label={`Files in ${shown(parent.name)}`}
+      tools={
+        <>
+          <Search label="Search this folder and subfolders" />
+          {hasVersions && <AsOf asOf={asOf} />}
+          {hasVersions && <button type="button" onClick={() => ask(<DeletedFiles parent={parent} folder={path} />)}>Deleted files</button>}
+        </>
+      }
+      whole={q ? undefined : { collection: parent.id, path, asOf: asOf || undefined }}
+      actions={(items) => !asOf && (
+        <>
+          <button type="button" onClick={() => void askMove(entriesOf(items))}>Move…</button>
+          <button type="button" onClick={() => askDelete(entriesOf(items))}>Delete…</button>
+        </>
+      )}
+      part="Scroll to load more."
+      empty={q ? <Empty title="No path contains this text." /> : asOf ? <Empty title="No files of that time are kept in this folder." />
+        : <Empty title="This folder is empty." command={weir('sync', ['DIR', parent.name])}>Drop files or folders here to add them.</Empty>}
+    />
+  )
+}
+
+function Totals({ c }: { c: CollectionWithVerdict }) {
   return (
     <>
-      <div class="tools row">
-        <Search label="Search this collection" />
-        {!q && selected.length > 0 && (
-          <span class="row selection">
-            <span role="status">{selected.length} selected</span>
-            <button type="button" onClick={() => void askMove(selected)}>Move…</button>
-            <button type="button" onClick={() => askDelete(selected)}>Delete…</button>
-          </span>
-        )}
-      </div>
-      {q ? <SearchResults collections={[parent]} q={q} /> : (
-        <Listing
-          label="Files"
-          loaded={{ ...loaded, value: loaded.value && { items, next: loaded.value.next } }}
-          columns={[checkboxes, ...entryColumns(false)]}
-          keyOf={keyOf}
-          empty={<Empty title="This folder is empty." command={weir('sync', ['DIR', parent.name])}>Drop files or folders here to add them.</Empty>}
-        />
-      )}
+      {c.entries > 0 && <><VerdictWord of={c} />. </>}
+      The collection has {bytes(c.size)}{c.oldVersions > 0 && `, and ${bytes(c.oldVersionsSize)} in ${plural(c.oldVersions, 'old version')}`}.
+      {c.cid && <> Committed as <Cid cid={c.cid} /> on <When ms={c.committed} />.</>} {shown(c.description)}
     </>
   )
 }
 
 export function BrowserPage({ id }: { id: string }) {
-  const { value: parent, error } = useResource<Collection>(`/collections/${encodeURIComponent(id)}`, ['collection', 'entry'])
+  const { value: parent, error } = useResource<CollectionWithVerdict>(`/collections/${encodeURIComponent(id)}`, ['collection', 'entry', 'content'], {}, 1000)
   const path = (route.value.query.get('path') ?? '').replace(/([^/])$/, '$1/')
+  const asOf = Number(/^\d{1,15}$/.exec(route.value.query.get('asOf') ?? '') ?? 0)
   useEffect(() => {
-    dropFolder.value = parent ? (parcels) => uploadInto(parent.id, path, parcels) : null
+    const refuse = () => say('Files cannot be added to an earlier state. Return to the present first.', true)
+    dropFolder.value = !parent ? null : asOf ? refuse : (parcels) => uploadInto(parent, path, parcels)
     return () => void (dropFolder.value = null)
-  }, [parent?.id, path])
-  if (error) return <Trouble error={error} command="weir collection ls" />
+  }, [parent?.id, parent?.versioning, path, asOf])
+  if (error && (!parent || error.status === 404)) return <Trouble error={error} command="weir collection ls" />
   if (!parent) return <Waiting />
   const folders = path.split('/').slice(0, -1)
-  const trail = [parent.name, ...folders].map((name, depth): [string, string] => [shown(name || '/'), folderLink(parent.id, folders.slice(0, depth).map((f) => f + '/').join(''))])
+  const trail = [parent.name, ...folders].map((name, depth): [string, string] => [shown(name || '/'), folderLink(parent.id, folders.slice(0, depth).map((f) => f + '/').join(''), asOf)])
+  const [here] = trail.pop()!
   return (
     <>
-      <Crumbs trail={[['Collections', link('collections')], ...trail.slice(0, -1)]} here={trail[folders.length][0]} />
-      <Answer
-        big={shown(parent.name)}
-        sentence={`${plural(parent.entries, 'entry', 'entries')}, ${bytes(parent.size)}`}
-        more={parent.cid ? <>Committed as <Cid cid={parent.cid} /> on <When ms={parent.committed} /></> : parent.description}
-      >
-        <AddButtons />
-        <button type="button" onClick={() => askNewFolder(parent.id, path)}>New folder</button>
-        <button type="button" title="Build one IPFS folder of all files" onClick={() => report(send('POST', `/collections/${parent.id}/commit`, {}), 'The collection was committed.')}>Commit</button>
+      <Crumbs trail={[['Files', link('files')], ...trail]} here={here} />
+      <Answer big={here} sentence="" more={<Totals c={parent} />}>
+        {!asOf && <><AddButtons /><button type="button" onClick={() => askNewFolder(parent.id, path)}>New folder</button></>}
+        <button type="button" onClick={() => downloadArchive({ collection: parent.id, path, asOf: asOf || undefined })}>Download</button>
+        <Menu label={`Actions for the collection ${shown(parent.name)}`} choices={() => collectionChoices(parent, () => go('/files'))} text="More ⋯" />
       </Answer>
+      <ProblemLine problem={parent.problem} />
+      {asOf > 0 && (
+        <p class="row staged" role="status">
+          <span>This is the folder as of <When ms={asOf} />, as far as its versions are kept.</span>
+          <button type="button" onClick={() => setQuery('asOf', '')}>Return to the present</button>
+        </p>
+      )}
       <UploadStatus />
-      <Folder key={path} parent={parent} path={path} />
+      <Folder key={path} parent={parent} path={path} asOf={asOf} />
     </>
   )
 }

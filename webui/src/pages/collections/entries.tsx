@@ -1,58 +1,40 @@
-// The rows of files and folders, in a folder or among search results.
+// The entries of a collection as items of the file browser.
 import type { Collection, CollectionEntry } from '../../api/generated'
 import { address, base } from '../../api/http'
-import { ask } from '../../parts/dialog'
-import type { ListingColumn } from '../../parts/listing'
-import { Menu } from '../../parts/menu'
-import { Bytes, Cid, When } from '../../parts/text'
-import { VerdictWord } from '../../parts/verdict'
+import type { Item } from '../../browser/item'
+import { session } from '../../live/session'
 import { link } from '../../routes'
-import { shown } from '../../words/shown'
-import { Preview } from '../preview'
-import { askDelete, askMove, askRename, askShare, nameOf } from './actions'
+import { askDelete, askMove, askRename, askShare } from './actions'
+import { folderLink } from './manage'
+import { restoreVersion, Versions } from './versions'
 
 export interface Located extends CollectionEntry { parent: Collection }
 
-export const keyOf = (e: Located) => `${e.parent.id}/${e.path}`
-
-/** The folder is in the query, because a path can have empty segments. */
-export function folderLink(id: string, path = ''): string {
-  return link('collections', id) + (path ? `?${new URLSearchParams({ path })}` : '')
-}
-
-const dataUrl = (e: Located) => address(`/collections/${e.parent.id}/data`, { path: e.path })
-
-function Name({ entry, whole }: { entry: Located; whole: boolean }) {
-  const text = <bdi>{shown(whole ? `${entry.parent.name}/${entry.path}` : nameOf(entry))}</bdi>
-  const icon = (shape: string) => <svg class={`entry-icon ${entry.type}`} viewBox="0 0 16 16" aria-hidden="true"><path d={shape} /></svg>
-  if (entry.type === 'folder') return <a href={folderLink(entry.parent.id, entry.path)}>{icon('M1.5 3.500h4.500l1.500 2h7v8h-13z')}{text}</a>
-  const preview = () => ask(<Preview name={nameOf(entry)} size={entry.size} path={dataUrl(entry).slice(base.length)} />)
-  return <button type="button" class="as-link" onClick={preview}>{icon('M3.5 1.500h6l3 3v10h-9zM9.500 1.500v3h3')}{text}</button>
-}
-
-function Actions({ entry }: { entry: Located }) {
-  const ofFile = [
-    { name: 'Download', href: dataUrl(entry), download: true },
-    { name: 'Share…', run: () => askShare(entry) },
-    { name: 'Show deals', href: link('contents', entry.content) },
+/** `asOf` is the time that the folder is shown at, in ms, or 0 for the present. */
+export function entryItem(e: Located, folder: string, asOf = 0): Item {
+  const { parent, path } = e
+  const isFile = e.type === 'file'
+  const name = parent.owner === session.peek()?.owner ? parent.name : parent.id
+  const changes = [
+    { name: 'Rename…', run: () => askRename(e) },
+    { name: 'Move…', run: () => void askMove([e]) },
+    { name: 'Delete…', run: () => askDelete([e]), loss: true },
   ]
-  const choices = () => [
-    ...(entry.type === 'file' ? ofFile : []),
-    { name: 'Rename…', run: () => askRename(entry) },
-    { name: 'Move…', run: () => void askMove([entry]) },
-    { name: 'Delete…', run: () => askDelete([entry]), loss: true },
-  ]
-  return <Menu label={`Actions for ${nameOf(entry)}`} choices={choices} />
-}
-
-/** With `whole`, a name includes its collection and folders. */
-export function entryColumns(whole: boolean): ListingColumn<Located>[] {
-  return [
-    ['Name', (e) => <Name entry={e} whole={whole} />, 'name'],
-    ['Size', (e) => e.type === 'file' && <Bytes n={e.size} />, 'right narrow'],
-    ['Verdict', (e) => <VerdictWord of={e} />, 'narrow wide'],
-    ['Modified', (e) => e.type === 'file' && <When ms={e.modified} />, 'narrow wide'],
-    ['CID', (e) => e.type === 'file' && <Cid cid={e.cid ?? ''} />, 'narrow wide'],
-    [<span class="hidden">Actions</span>, (e) => <Actions entry={e} />, 'narrow'],
-  ]
+  const restore = isFile && e.replaced ? [{ name: 'Restore this version', run: () => restoreVersion(parent, e) }] : []
+  const common = {
+    key: path, name: path.slice(folder.length).replace(/(.)\/$/, '$1'),
+    archive: { collection: parent.id, path: folder, name: path.slice(folder.length), asOf: asOf || undefined },
+    target: `${name}${asOf ? '@' + new Date(asOf).toISOString() : ''}/${path}`,
+    size: e.size, verdict: e.verdict,
+  }
+  if (!isFile) return { ...common, kind: 'folder', href: folderLink(parent.id, path, asOf), data: '', files: e.files ?? 0, choices: () => (asOf ? [] : changes) }
+  const isPruned = asOf > 0 && !!e.replaced && e.replaced <= asOf
+  return {
+    ...common, kind: e.symlink ? 'symlink' : 'file', href: '',
+    data: address(`/collections/${parent.id}/data`, { path, version: asOf ? e.version : '' }).slice(base.length),
+    modified: Number(e.mtime) * 1000 || e.modified, mode: e.mode, cid: e.cid, contentId: e.content,
+    notes: [e.offloaded && 'Offloaded', isPruned && 'An earlier version'],
+    choices: () => [{ name: 'Show deals', href: link('contents', e.content) }, ...(asOf ? restore : [{ name: 'Share…', run: () => askShare(e) }, ...changes])],
+    more: parent.versioning === 'off' ? undefined : () => <Versions key={path} parent={parent} path={path} />,
+  }
 }

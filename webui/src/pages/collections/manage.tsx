@@ -1,30 +1,31 @@
-// The caller's collections, and the search across all their files.
-import type { Collection, CollectionWithVerdict } from '../../api/generated'
+// The dialogs that create, change and delete a collection.
+import type { Collection } from '../../api/generated'
 import { send } from '../../api/http'
-import { useResource, type Items } from '../../live/resource'
-import { Answer } from '../../parts/answer'
 import { Confirm } from '../../parts/confirm'
 import { ask } from '../../parts/dialog'
-import { Field, FormDialog } from '../../parts/formdialog'
-import { Listing, type ListingColumn } from '../../parts/listing'
-import { Menu } from '../../parts/menu'
-import { Search } from '../../parts/search'
-import { Bytes, Cid, When } from '../../parts/text'
-import { Empty } from '../../parts/trouble'
-import { VerdictWord } from '../../parts/verdict'
-import { go, route } from '../../routes'
-import { bytes, count, plural } from '../../words/amounts'
+import { Field, FormDialog, report, Select, type Fields } from '../../parts/formdialog'
+import type { Choice } from '../../parts/menu'
+import { go, link } from '../../routes'
+import { bytes, plural } from '../../words/amounts'
 import { weir } from '../../words/shell'
 import { shown } from '../../words/shown'
-import { folderLink } from './entries'
-import { SearchResults } from './search'
+import { exactSpan } from '../../words/time'
 
-function askNew(): void {
-  const run = async (fields: Record<string, string>) => go(folderLink((await send<Collection>('POST', '/collections', fields)).id))
+/** The folder is in the query, because a path can have empty segments. */
+export function folderLink(id: string, path = '', asOf = 0): string {
+  const query = new URLSearchParams({ ...(path && { path }), ...(asOf && { asOf: String(asOf) }) }).toString()
+  return link('collections', id) + (query && `?${query}`)
+}
+
+export function askNewCollection(): void {
+  const run = async ({ versions, ...fields }: Fields) =>
+    go(folderLink((await send<Collection>('POST', '/collections', { ...fields, versions: versions && versions === 'on' })).id))
   ask(
     <FormDialog title="New collection" verb="Create" run={run}>
+      <p class="quiet">A collection is a folder whose files can be replaced, moved and deleted.</p>
       <Field label="Name" name="name" hint="S3 clients see a bucket of this name" required />
       <Field label="Description" name="description" />
+      <Select label="Keep replaced and deleted files" name="versions" options={[['', "The node's default"], ['on', 'Yes'], ['off', 'No']]} />
     </FormDialog>,
   )
 }
@@ -37,52 +38,49 @@ function askRename(c: Collection): void {
   )
 }
 
-function askDelete(c: Collection): void {
+const counts = [['keepLast', 'Newest versions'], ['keepHourly', 'Hours'], ['keepDaily', 'Days'], ['keepWeekly', 'Weeks'], ['keepMonthly', 'Months'], ['keepYearly', 'Years']] as const
+
+function askVersions(c: Collection): void {
+  const run = async (fields: Fields) => {
+    const rule = Object.fromEntries(counts.map(([name]) => [name, /^\d*$/.test(fields[name] ?? '') ? Number(fields[name] ?? 0) : fields[name]]))
+    await send('PATCH', `/collections/${c.id}`, { ...rule, keepWithin: fields.keepWithin ?? 0, versions: fields.versions === 'on' })
+  }
+  const options: [string, string][] = [['on', 'Yes'], ['off', c.versioning === 'off' ? 'No' : 'No, but leave the kept versions']]
+  ask(
+    <FormDialog title={`Versions of ${shown(c.name)}`} verb="Save" run={run}>
+      <Select label="Keep replaced and deleted files" name="versions" options={c.versioning === 'on' ? options : options.reverse()} />
+      <Field label="Keep every version for" name="keepWithin" value={c.keepWithin ? exactSpan(c.keepWithin) : ''} hint="For example 30d" />
+      <p>Also keep the newest versions of each file, and the state at the end of so many past periods:</p>
+      <div class="fields">{counts.map(([name, label]) => <Field key={name} label={label} name={name} value={c[name] ? String(c[name]) : ''} />)}</div>
+      <p class="quiet">If all fields are empty, every version is kept. Otherwise <b>saving deletes the old versions that no field selects.</b></p>
+    </FormDialog>,
+  )
+}
+
+function askDelete(c: Collection, then?: () => void): void {
   ask(
     <Confirm
       title={`Delete ${shown(c.name)}?`}
-      lost={[`The collection with ${plural(c.entries, 'entry', 'entries')} (${bytes(c.size)}). The deals of its files are not renewed.`]}
+      lost={[
+        `The collection with ${plural(c.entries, 'entry', 'entries')} (${bytes(c.size)}). The deals of its files are not renewed.`,
+        ...(c.oldVersions ? [`All of its old versions (${bytes(c.oldVersionsSize)}).`] : []),
+      ]}
       kept={['Contents that were linked into it.', 'Copies with providers, until their deals end.']}
       name={c.name}
       verb="Delete"
       command={weir('collection delete', [c.name], { force: true })}
-      run={() => send('DELETE', `/collections/${c.id}?force=1`)}
+      run={() => send('DELETE', `/collections/${c.id}?force=1`).then(then)}
       done="The collection was deleted."
     />,
   )
 }
 
-const columns: ListingColumn<CollectionWithVerdict>[] = [
-  ['Name', (c) => <><a href={folderLink(c.id)}><b><bdi>{shown(c.name)}</bdi></b></a> <span class="quiet">{shown(c.description)}</span></>, 'name'],
-  ['Verdict', (c) => c.entries > 0 && <VerdictWord of={c} />, 'narrow'],
-  ['Entries', (c) => count(c.entries), 'right narrow'],
-  ['Size', (c) => <Bytes n={c.size} />, 'right narrow'],
-  ['Last commit', (c) => <Cid cid={c.cid ?? ''} />, 'narrow wide'],
-  ['Created', (c) => <When ms={c.created} />, 'narrow wide'],
-  [<span class="hidden">Actions</span>, (c) => <Menu label={`Actions for ${c.name}`} choices={() => [{ name: 'Rename…', run: () => askRename(c) }, { name: 'Delete…', run: () => askDelete(c), loss: true }]} />, 'narrow'],
-]
-
-export function CollectionsPage() {
-  const { query } = route.value
-  const loaded = useResource<Items<CollectionWithVerdict>>('/collections', ['collection', 'entry', 'content'], { limit: 1000, owner: query.get('owner'), after: query.get('after') })
-  const all = loaded.value?.items ?? []
-  const sum = (of: (c: Collection) => number) => all.reduce((total, c) => total + of(c), 0)
-  const q = query.get('q')
-  return (
-    <>
-      <Answer
-        big={loaded.value ? count(all.length) : '…'}
-        sentence={(all.length === 1 ? 'collection' : 'collections') + (query.has('owner') ? ` of ${query.get('owner')}` : '')}
-        more={all.length > 0 && `${plural(sum((c) => c.entries), 'entry', 'entries')} and ${bytes(sum((c) => c.size))} in total.`}
-      >
-        <button type="button" class="primary" onClick={askNew}>New collection</button>
-      </Answer>
-      {all.length > 0 && <div class="tools row"><Search label="Search all files" /></div>}
-      {q ? <SearchResults collections={all} q={q} /> : (
-        <Listing label="Collections" loaded={loaded} columns={columns} keyOf={(c) => c.id} empty={
-          <Empty title="No collections yet." command="weir sync DIR NAME">A collection keeps files in folders that you can change. Each file gets its own deals.</Empty>
-        } />
-      )}
-    </>
-  )
+/** `deleted` runs after the collection was deleted. */
+export function collectionChoices(c: Collection, deleted?: () => void): Choice[] {
+  return [
+    { name: 'Version settings…', run: () => askVersions(c) },
+    { name: 'Commit as an IPFS folder', run: () => report(send('POST', `/collections/${c.id}/commit`, {}), 'The collection was committed.') },
+    { name: 'Rename…', run: () => askRename(c) },
+    { name: 'Delete…', run: () => askDelete(c, deleted), loss: true },
+  ]
 }

@@ -1,4 +1,4 @@
-// Searches the paths of one or more collections. The node examines a limited number for each request.
+// Searches the paths of all collections. The node examines a limited number for each request.
 import { useEffect, useState } from 'preact/hooks'
 import type { Collection, CollectionEntry } from '../../api/generated'
 import { asError, getNow } from '../../api/http'
@@ -6,9 +6,14 @@ import { onTransaction } from '../../live/feed'
 import type { Loaded } from '../../live/record'
 import type { Items } from '../../live/resource'
 import { throttle } from '../../live/throttle'
-import { Listing } from '../../parts/listing'
-import { Empty } from '../../parts/trouble'
-import { entryColumns, keyOf, type Located } from './entries'
+import { ask } from '../../parts/dialog'
+import { Listing, type ListingColumn } from '../../parts/listing'
+import { Bytes } from '../../parts/text'
+import { VerdictWord } from '../../parts/verdict'
+import { shown } from '../../words/shown'
+import { Preview } from '../preview'
+import { entryItem, type Located } from './entries'
+import { folderLink } from './manage'
 
 const maxResults = 200
 
@@ -23,7 +28,19 @@ async function search(collections: Collection[], q: string, signal: AbortSignal)
   return found.slice(0, maxResults)
 }
 
-export function SearchResults({ collections, q }: { collections: Collection[]; q: string }) {
+const folderOf = (e: Located) => e.path.replace(/[^/]*$/, '')
+
+const columns: ListingColumn<Located>[] = [
+  ['Name', (e) => {
+    const item = entryItem(e, folderOf(e))
+    return <button type="button" class="as-link" onClick={() => ask(<Preview files={[item]} />)}><bdi>{shown(item.name)}</bdi></button>
+  }, 'name'],
+  ['Folder', (e) => <a href={folderLink(e.parent.id, folderOf(e))}><bdi>{shown(`${e.parent.name}/${folderOf(e)}`)}</bdi></a>, 'value'],
+  ['Safety', (e) => <VerdictWord of={e} />, 'narrow'],
+  ['Size', (e) => <Bytes n={e.size} />, 'right narrow'],
+]
+
+export function MatchesInCollections({ collections, q }: { collections: Collection[]; q: string }) {
   const [loaded, setLoaded] = useState<Loaded<Items<Located>>>({ value: null, error: null, loading: true })
   useEffect(() => {
     const abort = new AbortController()
@@ -37,9 +54,10 @@ export function SearchResults({ collections, q }: { collections: Collection[]; q
     return () => (abort.abort(), release())
   }, [q, collections.map((c) => c.id).join()])
   return (
-    <>
-      <Listing label="Search results" loaded={loaded} columns={entryColumns(true)} keyOf={keyOf} empty={<Empty title="No path contains this text." />} />
+    <section class="below" aria-label="Matches in collections">
+      <h2>Matches in collections</h2>
+      <Listing label="Matching files" loaded={loaded} columns={columns} keyOf={(e) => `${e.parent.id}/${e.path}`} empty={<p class="quiet">No path contains this text.</p>} />
       {loaded.value?.items.length === maxResults && <p class="quiet pager">Only the first {maxResults} matches are shown.</p>}
-    </>
+    </section>
   )
 }

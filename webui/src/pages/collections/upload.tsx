@@ -1,5 +1,6 @@
 // Uploads into a folder of a collection, one batch after another. They continue when another page is opened.
 import { signal } from '@preact/signals'
+import type { Collection } from '../../api/generated'
 import { address, ApiError, wordsOf } from '../../api/http'
 import { put } from '../../upload/put'
 import { noteSecrets } from '../../upload/secrets'
@@ -13,7 +14,8 @@ let queue = Promise.resolve()
 
 addEventListener('beforeunload', (e) => progress.peek() && e.preventDefault())
 
-async function sendAll(id: string, folder: string, parcels: Parcel[]): Promise<void> {
+/** A file of the same name is replaced only where the old one is kept as a version. */
+async function sendAll({ id, versioning }: Collection, folder: string, parcels: Parcel[]): Promise<void> {
   const abort = new AbortController()
   for (const parcel of parcels) await parcel.read?.(() => {})
   parcels.forEach(noteSecrets)
@@ -27,7 +29,7 @@ async function sendAll(id: string, folder: string, parcels: Parcel[]): Promise<v
     const show = (sent: number) => (progress.value = { name: path, sent: done + sent, total, abort })
     show(0)
     try {
-      await put(address(`/collections/${id}/data`, { path: folder + path, contentType: file.type }), file, abort.signal, show)
+      await put(address(`/collections/${id}/data`, { path: folder + path, contentType: file.type, mtime: path.endsWith('/') ? '' : (file.lastModified / 1000).toFixed(3), overwrite: versioning === 'on' }), file, abort.signal, show)
     } catch (problem) {
       if (abort.signal.aborted) return
       const exists = problem instanceof ApiError && problem.code === 'already-exists'
@@ -37,9 +39,9 @@ async function sendAll(id: string, folder: string, parcels: Parcel[]): Promise<v
   }
 }
 
-export function uploadInto(id: string, folder: string, parcels: Parcel[]): void {
+export function uploadInto(parent: Collection, folder: string, parcels: Parcel[]): void {
   queue = queue
-    .then(() => sendAll(id, folder, parcels))
+    .then(() => sendAll(parent, folder, parcels))
     .catch((problem) => void (problems.value = [...problems.value, wordsOf(problem)]))
     .then(() => void (progress.value = null))
 }

@@ -1,0 +1,40 @@
+#pragma once
+// A tar archive that is sent while it is written. Memory holds about one part of it. HTTP thread only.
+#include "messages/actors/attributes.hpp"
+#include "node/api/streams/streamed_answer.hpp"
+#include "storage/export/tar.hpp"
+
+namespace weir::api {
+
+class tar_output {
+public:
+  static constexpr std::size_t part_size = 512 * 1024;
+
+  /// The head of the response, for a file called `name`.tar.
+  static http::head head_for(const std::string& name);
+
+  tar_output(http_call c, const std::string& name);
+
+  const http_call& call() const { return out_.asked(); }
+  bool is_full() const { return buffer_.size() >= part_size; }
+
+  /// Missing attributes become the usual mode and the time of the request.
+  void add_header(tar_entry entry, const file_attributes& attributes);
+  void add_bytes(bytes_view data) { buffer_.insert(buffer_.end(), data.begin(), data.end()); }
+  void end_file(std::uint64_t size) { add_tar_padding(buffer_, size); }
+
+  /// Sends the buffer if it is full, and ends when there is room for more. errc::cancelled once the client has gone.
+  task<nothing> make_room();
+  /// Ends the archive. An error gets its own status before the first part, and cuts the connection after it.
+  void finish(const result<nothing>& outcome);
+
+private:
+  unix_ms now_;
+  streamed_answer out_;
+  bytes buffer_;
+};
+
+/// Returns a name that cannot lead out of its folder when the archive is unpacked.
+std::string safe_tar_name(std::string name);
+
+} // namespace weir::api

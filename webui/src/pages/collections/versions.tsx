@@ -1,0 +1,44 @@
+// The versions of a file, and the files that were deleted from a folder.
+import type { Collection, CollectionEntry } from '../../api/generated'
+import { address, send } from '../../api/http'
+import { useResource, type Items } from '../../live/resource'
+import { report } from '../../parts/formdialog'
+import { Bytes, When } from '../../parts/text'
+import { Trouble, Waiting } from '../../parts/trouble'
+import { VerdictWord } from '../../parts/verdict'
+import { shown } from '../../words/shown'
+import { absolute } from '../../words/time'
+
+const maxShown = 200
+
+/** The restored version becomes a new one, so nothing is lost. */
+export function restoreVersion(parent: Collection, { path, version, modified }: CollectionEntry): void {
+  report(send('POST', `/collections/${parent.id}/copy-one`, { path, source: path, sourceVersion: version }), `Restored the version of ${absolute(modified)}.`)
+}
+
+function Version({ parent, v }: { parent: Collection; v: CollectionEntry }) {
+  if (v.deleteMarker) return <li><When ms={v.modified} seconds /><span class="quiet">Deleted</span></li>
+  return (
+    <li>
+      <When ms={v.modified} seconds />
+      <span class="row">
+        <Bytes n={v.size} />
+        <VerdictWord of={v} />
+        {(v.legalHold || (v.lockedUntil ?? 0) > Date.now()) && <span title={v.legalHold ? 'Legal hold' : `Until ${absolute(v.lockedUntil!)}`}>Locked</span>}
+        <a href={address(`/collections/${parent.id}/data`, { path: v.path, version: v.version })} download>Download</a>
+        {v.latest ? <b>Current</b> : <button type="button" class="as-link" onClick={() => restoreVersion(parent, v)}>Restore</button>}
+      </span>
+    </li>
+  )
+}
+
+export function Versions({ parent, path }: { parent: Collection; path: string }) {
+  const { value, error } = useResource<Items<CollectionEntry>>(`/collections/${parent.id}/versions`, ['entry', 'collection', 'content'], { path, exact: true, limit: maxShown })
+  return (
+    <div class="versions">
+      <h3>Versions</h3>
+      {error ? <Trouble error={error} /> : !value ? <Waiting /> : <ol aria-label={`Versions of ${shown(path)}`}>{value.items.map((v) => <Version key={v.version} parent={parent} v={v} />)}</ol>}
+      {value?.next && <p class="quiet">Only the newest {maxShown} are shown.</p>}
+    </div>
+  )
+}
