@@ -1,76 +1,28 @@
 #!/usr/bin/env python3
-"""Runs the tour of README.md from top to bottom.
-
-The first code block starts the node and stands for the first terminal. The test only adds free ports to it.
-The remaining blocks run in one shell, which stops at the first command that fails.
-"""
-import os
+"""Runs the tour of README.md from top to bottom. guide_runner.py says how."""
+import pathlib
 import re
-import shlex
-import signal
-import subprocess
 
-from harness import DEADLINE, ROOT, WEIR, Api, Process, check, run_tests
-
-FREE_PORTS = ["--api", "127.0.0.1:0", "--gateway", "127.0.0.1:0", "--pieces", "127.0.0.1:0"]
+from guide_runner import Guide, Reader, page_text
+from harness import check, run_tests, same_trees
 
 
-def tour_blocks():
-    section = re.search(r"^## Tour\n(.*?)^## ", (ROOT / "README.md").read_text(), re.DOTALL | re.MULTILINE)
+def stop_node(reader: Reader) -> None:
+    check(reader.node.stop() == 0, f"the node did not stop cleanly: {reader.node.tail()}")
+
+
+def the_tour_runs_from_top_to_bottom(home: pathlib.Path) -> None:
+    section = re.search(r"^## Tour\n(.*?)^## ", page_text("README.md"), re.DOTALL | re.MULTILINE)
     check(section, "README.md has no section 'Tour'")
-    blocks = re.findall(r"^```sh\n(.*?)^```", section[1], re.DOTALL | re.MULTILINE)
-    check(len(blocks) > 1, "the tour has no commands")
-    return blocks
-
-
-def node_of(block, home):
-    words = [home / word[2:] if word.startswith("~/") else word for word in shlex.split(block, comments=True)]
-    check(words[:2] == ["weir", "node"], f"the tour does not begin by starting a node: {block}")
-    return Process("node", words[words.index("--data") + 1], [*words[1:], *FREE_PORTS])
-
-
-def run_shell(script, home, api):
-    (home / "bin").mkdir()
-    (home / "bin/weir").symlink_to(WEIR.resolve())
-    environment = dict(os.environ, HOME=str(home), PATH=f"{home / 'bin'}:{os.environ['PATH']}", WEIR_API=api.base)
-    environment.pop("WEIR_TOKEN", None)
-    with subprocess.Popen(["bash", "-euxo", "pipefail", "-c", script], cwd=home, env=environment, text=True,
-                          stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                          start_new_session=True) as shell:
-        try:
-            output, _ = shell.communicate(timeout=DEADLINE)
-        except subprocess.TimeoutExpired:
-            os.killpg(shell.pid, signal.SIGKILL)
-            output, _ = shell.communicate()
-    check(shell.returncode == 0, f"the tour stopped with status {shell.returncode}:\n{output[-3000:]}")
-
-
-def check_results(folder, api):
-    """What the tour's text and comments say has happened."""
-    check((folder / "a.jpg").read_bytes() == (folder / "photos/2024/a.jpg").read_bytes(), "a.jpg came back changed")
-    check(any((folder / "pieces").glob("baga*")), "no piece was written")
-    photos = next(content for content in api.everything("/api/v1/contents") if content["name"] == "photos")
-    states = sorted(deal["state"] for deal in photos["deals"])
-    check(states == ["active"] * 6 + ["slashed"], f"the deals of the photos are {states}")
-    check(photos["local"], "the photos were not restored")
-    deals = api.get("/api/v1/ffs/deals", state="active")["items"]
-    check(len(deals) == 2, f"the tenant has {len(deals)} active deals")
-
-
-def the_tour_runs_from_top_to_bottom(home):
-    start, *rest = tour_blocks()
-    node = node_of(start, home)
-    node.folder.parent.mkdir()  # for the log
-    node.start()
-    try:
-        check(node.wait_ready(), f"the node ended: {node.tail()}")
-        api = Api(node.addresses["api"])
-        run_shell("".join(rest), home, api)
-        check_results(node.folder.parent, api)
-        node.child.send_signal(signal.SIGINT)
-        check(node.wait_exit() == 0, f"Ctrl-C did not stop the node cleanly: {node.tail()}")
-    finally:
-        node.kill()
+    with Reader(home) as reader:
+        ran, printed = reader.follow(section[1], Guide(node=None, before={"kill %2": stop_node}))  # the node is no job of a shell here
+        check(ran == printed - 1 > 0, f"{ran} of the tour's {printed} commands ran")
+        tour = home / "weir-tour"
+        check(same_trees(tour / "Pictures/2026", tour / "back"), "the folder came back changed")
+        check((tour / "notes.txt").read_text() == "Summer\n", "the earlier version did not come back")
+        check((tour / "recovered/2026/a.jpg").read_bytes() == (tour / "Pictures/2026/a.jpg").read_bytes(), "a.jpg was not recovered")
+        check(not (home / ".config").exists(), "the tour wrote outside its folder")
+        stop_node(reader)
 
 
 if __name__ == "__main__":

@@ -1,0 +1,153 @@
+#!/usr/bin/env python3
+"""Runs the commands of the manual's pages as they are printed. guide_runner.py says how.
+
+GUIDES has what each page leaves to its reader. Name pages to run only those: `guides_test.py s3.md ffs.md`.
+"""
+import pathlib
+import random
+from collections.abc import Callable
+
+from cluster_fixture import eventually
+from guide_runner import Guide, Reader, Step, check_against_help, commands_of, page_text
+from harness import ROOT, check, run_tests, write_tree
+from webhook_receiver import Receiver
+
+SAMPLES = ["photos/2024/a.jpg", "photos/big.iso", "photos/notes.txt", "Pictures/2026/beach.jpg", "Pictures/2026/a.jpg", "Pictures/a.jpg",
+           "films/2024/film.mp4", "projects/plan.txt", "project/main.c", "project/.git/HEAD", "dataset/a.bin", "data/survey/2024/a.fits",
+           "a.jpg", "beach.jpg", "film.mp4", "report.pdf"]
+TEXTS = {"project/.gitignore": b"*.o\n", "password": b"correct horse\n", "old": b"the old secret\n", "new": b"the new secret\n",
+         "schedulers.toml": b'[schedulers.archive]\nhot = "store"\n'}
+
+ADD_PHOTOS = "CID=$(weir add -q photos)"
+STORE_PHOTOS = [ADD_PHOTOS, "weir bucket close global", "weir status photos --wait"]
+PREPARE_SURVEY = ["weir prep start --name survey --path ~/data/survey --deal-size 1MiB", "weir prep status survey --watch"]
+DEVNET = "weir devnet --data ~/devnet --port 3010"
+CHAIN = "http://127.0.0.1:3010/rpc/v1"
+FUND = "weir devnet fund $(weir wallet new --json | jq -r .addr) 100FIL --control http://127.0.0.1:3010"
+SWARM = "--swarm /ip4/127.0.0.1/tcp/0"
+PROVIDERS = {"f01234": "f01000", "f05678": "f01001", "f09999": "f01002"}
+A_CID = r"baf[yk]\w+"
+A_UUID = r"[0-9a-f]{8}-[0-9a-f-]{27}"
+
+
+def steps(*all_steps: Step) -> Step:
+    return lambda reader: [reader.do(step) for step in all_steps]
+
+
+def printed(pattern: str) -> Callable[[Reader], str]:
+    return lambda reader: reader.printed(pattern)
+
+
+def first(path: str, field: str, **query: str) -> Callable[[Reader], str]:
+    return lambda reader: str(eventually(lambda: reader.api.get("/api/v1" + path, **query)["items"], path)[0][field])
+
+
+def stop_node(reader: Reader) -> None:
+    reader.node.stop()
+
+
+def copy_piece(reader: Reader) -> None:
+    """Takes the piece of `photos` from a provider's disk."""
+    piece = first("/contents", "pieces", q="photos")(reader).strip("[']")
+    held = next(path for path in reader.home.rglob(f"{piece}*") if "devnet" in path.parts and path.is_file())
+    (reader.home / "x.piece").write_bytes(held.read_bytes())
+
+
+def webhook_url(reader: Reader) -> str:
+    url = Receiver().url
+    address = url.split("/")[2]
+    reader.addresses[address] = address
+    return url
+
+
+GUIDES = {
+    "accounts.md": Guide(
+        values={"KEY": printed(r"weir_\S+"), "ID": lambda r: r.api.get("/api/v1/users/alice/keys")["items"][-1]["id"],
+                "CODE": lambda r: r.outputs[-1].split()[0], "FILE": "password"},
+        not_run={"weir api providers.": "needs the provider's worker key"}),
+    "api.md": Guide(),
+    "backup-and-recovery.md": Guide(
+        node=None, setup=[DEVNET],
+        values={"URL": CHAIN, "…": f"--chain {CHAIN}", "ID": "$CID", **PROVIDERS,
+                "/backup/backup.20260101T000000.000Z": "~/backups/backup.*"},
+        before={"weir wallet seed show": steps(FUND, "weir wallet seed show --yes --json | jq -r .words > words"),
+                "weir recover --dry-run": steps(*STORE_PHOTOS, copy_piece), "weir recover --data": stop_node,
+                "weir store restore": steps("weir queue set backup --every 1d --target ~/backups", "weir queue run backup",
+                                            lambda r: eventually(lambda: r.api.get("/api/v1/queue/jobs/backup")["lastRun"]["state"] == "succeeded", "the backup"), stop_node),
+                "weir token rm": "weir token new admin --admin", "mv ": stop_node},
+        not_run={"weir car extract cars/": "needs the CARs of a data set"}),
+    "cars-and-pieces.md": Guide(
+        setup=[ADD_PHOTOS, "weir car create photos -o photos.car", "weir bucket create photos", "mkdir cars", "weir car create films -o cars/films.car"],
+        values={"CID": "$CID", "path": "2024"}, before={"weir dag export": "rm photos.car"}),
+    "catalog.md": Guide(node=None, setup=[DEVNET], values={"URL": CHAIN}),
+    "cluster-pins.md": Guide(
+        node=None, values={"CID": "$CID"},
+        setup=[f"weir node --data ~/a {SWARM} --cluster", "weir cluster invite > token", f"weir node --data ~/b {SWARM} --join-file token", ADD_PHOTOS],
+        not_run={"weir node …": "adds to a member's options"}),
+    "cluster.md": Guide(
+        node=None, setup=[DEVNET], before={"weir cluster recover-majority": lambda r: [server.stop() for server in r.servers.values()]},
+        values={"URL": CHAIN, "DIR": "a", "192.0.2.1/tcp/4001": "127.0.0.1/tcp/0", "192.0.2.2/tcp/4001": "127.0.0.1/tcp/0"}),
+    "collections.md": Guide(
+        setup=["CID=$(weir add -q a.jpg)"], values={"bafy…": "$CID", "ID": first("/shares", "id")}),
+    "dashboard.md": Guide(setup=["weir sync Pictures photos"]),
+    "datasets.md": Guide(node=None, values={"/data": "~/data"}),
+    "deals.md": Guide(
+        setup=[*STORE_PHOTOS, "weir user create alice"], values={"PIECE": first("/pieces", "cid"), "UUID": first("/deals", "uuid"), **PROVIDERS},
+        not_run={"weir deal resolve": "needs a deal whose fate is unknown"}),
+    "devnet.md": Guide(node=None),
+    "encryption.md": Guide(
+        node=None, setup=[DEVNET], values={"URL": CHAIN, "CID": first("/contents", "cid", q="photos"), "-o data": "-o plain"},
+        before={"weir wallet seed show": FUND, "weir key export": steps("weir add films --name photos", "weir bucket close global", "weir status photos --wait", copy_piece)}),
+    "estuary.md": Guide(),
+    "ffs.md": Guide(
+        values={"weir_…": printed(r"weir_\S+"), "CID": "$(weir cid film.mp4)", "JOB": "$JOB", "JOB1": "$JOB", "JOB2": "$JOB", "ID": "team-a"},
+        before={"weir ffs job ": "JOB=$(weir ffs jobs --json | jq -r .id)", "weir ffs limit": "unset WEIR_TOKEN"},
+        not_run={"weir ffs log CID --follow": "runs until it is interrupted", "weir ffs cancel": "needs a job that is still running",
+                 "weir ffs push CID --import-deal": "needs deals from elsewhere"}),
+    "gateway.md": Guide(setup=[ADD_PHOTOS], values={"CID": "$CID", "DIR": "~/weir", "/ipns/k51…": "/ipfs/$CID"}),
+    "getting-started.md": Guide(node=None, not_run={"weir demo": "demo_test.py runs it"}),
+    "hot-layers.md": Guide(
+        node="--devnet --config ~/schedulers.toml", setup=["weir ffs create team-a"], values={"ID": "team-a"}),
+    "ipfs-tools.md": Guide(node=None, values={"DIR": "~/weir", "tcp/4001": "tcp/0"}),
+    "ipfs.md": Guide(
+        node=None, values={"0.0.0.0/tcp/4001 --bootstrap public": "127.0.0.1/tcp/0", "bafy…": printed(A_CID)}),
+    "jobs.md": Guide(values={"/mnt/backup/weir": "~/backups", "log site": "log gc"}),
+    "operating.md": Guide(before={"weir store check --data": stop_node}),
+    "replication.md": Guide(node="--devnet --reference-root ~/data", setup=PREPARE_SURVEY),
+    "routing.md": Guide(
+        node=f"--devnet {SWARM}", setup=[ADD_PHOTOS], values={"CID": "$CID", "k51…": printed(r"k51\w+"), "index.html": "notes.txt"},
+        not_run={"weir routing find": "needs other peers", "weir name put": "needs a record from elsewhere"}),
+    "s3.md": Guide(node=None),
+    "storing-data.md": Guide(
+        values={"CID": "$(weir cid --hidden photos)", "/srv/films": "~/films"}),
+    "wallets.md": Guide(
+        node="--devnet --wallet-key-file ~/old",
+        setup=["weir ffs create team-a", "weir wallet seed show --yes --json | jq -r .words > words"],
+        before={"weir wallet passphrase": stop_node},
+        not_run={"weir wallet withdraw": "needs an instance with escrow", "weir wallet send": "needs the funds of the withdrawal"}),
+    "webhooks.md": Guide(
+        node="--devnet --private-webhooks", setup=["WEIR_TOKEN=$(weir ffs create team-a | grep -o 'weir_[^ ]*')"],
+        values={"https://example.org/hook": webhook_url, "ID": "$(weir ffs webhook ls --json | jq -r .id)"}),
+}
+
+
+def follow(page: str) -> Callable[[pathlib.Path], None]:
+    def test(home: pathlib.Path) -> None:
+        write_tree(home, {**{path: random.Random(path).randbytes(20_000) for path in SAMPLES}, **TEXTS})
+        with Reader(home) as reader:
+            ran, _ = reader.follow(page_text(f"docs/{page}"), GUIDES[page])
+        check(ran > 0, "no command of the page ran")
+    test.__name__ = page
+    return test
+
+
+def the_other_pages_name_real_commands_and_options(_: pathlib.Path) -> None:
+    """Their commands need a real network, a system service or a package registry, or have a test of their own."""
+    for path in sorted((ROOT / "docs").glob("*.md")):
+        if path.name not in GUIDES:
+            for command in commands_of(path.read_text()):
+                check_against_help(command)
+
+
+if __name__ == "__main__":
+    run_tests([*map(follow, GUIDES), the_other_pages_name_real_commands_and_options])
