@@ -22,7 +22,7 @@ test('new rows wait while the pointer is over the list', async () => {
   world.addContent('late-one.bin', MiB)
   world.addContent('late-two.bin', MiB)
   await page.waitForSelector('.fresh')
-  await until(() => document.querySelector('.fresh').textContent.startsWith('Show 2 new contents'))
+  await until(() => document.querySelector('.fresh').textContent.startsWith('Show 2 new items'))
   await soon(() => text('.grid .body .tr:first-child .file-name'), first)
   await page.locator('.fresh').click()
   await until(() => document.querySelector('.grid .body').textContent.includes('late-two.bin'))
@@ -142,7 +142,7 @@ test('where the rest of a long list got an error, it can be asked for again', as
   await reads('.table .foot', /200|The remaining rows could not be loaded\. A record could not be read\./)
   broken = false
   await page.locator('.table .foot').getByRole('button', { name: 'Try again' }).click()
-  await reads('.table .foot', /^450 contents$/)
+  await reads('.table .foot', /^450 items$/)
 })
 
 test('contents that come into a filtered list together are asked for together', async () => {
@@ -150,7 +150,7 @@ test('contents that come into a filtered list together are asked for together', 
   for (let i = 0; i < 300; i++) world.addContent(`page-${i}.txt`, 1000)
   world.assign()
   await show(world, '/files?state=packed')
-  await says('main', 'No matching contents.')
+  await says('main', 'No matching names.')
   const asked = []
   page.on('request', (r) => /contents(\/|\?id=)/.test(r.url()) && asked.push(r.url()))
   world.close([...world.tables.buckets.values()][0].id)
@@ -174,7 +174,7 @@ test('a list of many contents draws only what is seen, and loads as it is scroll
   assert.ok((await page.locator('.grid .body .tr').count()) < 80)
   await until(() => {
     scrollTo(0, document.body.scrollHeight)
-    return document.querySelector('p.foot').textContent === '6,001 contents'
+    return document.querySelector('p.foot').textContent === '6,001 items'
   })
   assert.equal(await page.locator('p.part').count(), 0)
   assert.ok((await page.locator('.grid .body .tr').count()) < 80)
@@ -221,7 +221,7 @@ test('rows are in their order from the first one that is seen', async () => {
     }).observe(document.body, { childList: true, subtree: true, characterData: true })
   })
   await goTo('/files')
-  await says('p.foot', '901 contents')
+  await says('p.foot', '901 items')
   assert.equal((await page.evaluate(() => [...window.firsts])).length, 1)
 })
 
@@ -261,7 +261,7 @@ test('a file inside a content is opened by its row, from the keyboard too', asyn
   await page.keyboard.press('Enter')
   await says('dialog .preview pre', 'the bytes of README.txt')
   await page.keyboard.press('Escape')
-  await page.locator('.grid .body .tr', { hasText: '2024' }).locator('.td').nth(1).click()
+  await page.locator('.grid .body .tr', { hasText: '2024' }).locator('.td').nth(2).click()
   await says('h1', '2024')
 })
 
@@ -289,12 +289,12 @@ test('in a folder of thousands a file is found by its name, and all are in order
   await show(world, '/files?q=read+me')
   await reads('.empty', /To search inside a folder, open it first/)
   await goTo(`/files/${id}`)
-  await says('p.foot', '5,001 entries')
+  await says('p.foot', '5,001 items')
   const names = () => page.locator('.grid .body .file-name').allInnerTexts()
   assert.deepEqual((await names()).slice(0, 3), ['page 0.txt', 'page 1.txt', 'page 2.txt'])
   await page.locator('[data-search]').fill('READ')
   await soon(names, ['read me.txt'])
-  await page.locator('.grid .body .tr .td').nth(1).click()
+  await page.locator('.grid .body .tr .td').nth(2).click()
   await says('dialog .preview pre', 'the bytes of read me.txt')
   await page.keyboard.press('Escape')
   await page.locator('[data-search]').fill('nothing')

@@ -115,7 +115,7 @@ test('what was asked while the node started is asked again', async () => {
 
 test('an answer that was overtaken by a newer one changes nothing', async () => {
   const world = await show(scenes.done(), '/files')
-  await says('h1', '5')
+  await says('h1', '791 MiB')
   let release
   const released = new Promise((ok) => (release = ok))
   let first = true
@@ -123,17 +123,17 @@ test('an answer that was overtaken by a newer one changes nothing', async () => 
     if (!first) return route.continue()
     first = false
     const response = await route.fetch()
-    world.addContent('second.txt', 1)
+    world.addContent('second.txt', 2 ** 20)
     await released
     await route.fulfill({ response })
   })
   const late = page.waitForResponse('**/summary')
-  world.addContent('first.txt', 1)
-  await says('h1', '7')
+  world.addContent('first.txt', 2 ** 20)
+  await says('h1', '793 MiB')
   const last = page.waitForRequest('**/flow*')
   release()
   await late
   world.put('providers', { ...world.tables.providers.get('t01000') }, world.event('provider.changed', 't01000'))
   await last
-  assert.match(await text('h1'), /^7/)
+  assert.match(await text('h1'), /^793 MiB/)
 })

@@ -30,7 +30,7 @@ async function visit(path) {
     await press(`Actions for ${row}`)
     await page.getByRole('menuitem', { name: action }).click()
   }
-  const names = async () => (await page.locator('main td.name').allInnerTexts()).join(' ')
+  const names = async () => (await page.locator('main .file-name bdi').allInnerTexts()).join(' ')
   return { ...opened, press, choose, names }
 }
 
@@ -68,9 +68,11 @@ test('files are uploaded, moved, renamed, found, previewed, shared and deleted',
   await press('Create')
   await soon(names, 'drafts <b>notes.txt added.txt clip.webm report.pdf')
 
-  await page.goto(`${node.url}/#/collections`)
-  await page.getByPlaceholder('Search all files').fill('ADDED')
-  await soon(names, 'survey/papers/added.txt')
+  await page.goto(`${node.url}/#/files`)
+  await page.getByPlaceholder('Search names').fill('ADDED')
+  await page.locator('.below tr', { hasText: 'added.txt' }).getByRole('link', { name: 'survey/papers/' }).click()
+  await page.getByPlaceholder('Search this folder').fill('ADDED')
+  await soon(names, 'added.txt')
   await choose('added.txt', 'Share…')
   await press('Create link')
   const link = await page.locator('.secret').innerText()
@@ -107,7 +109,6 @@ test('the operator runs a job and creates a user, who signs in and manages keys'
   await page.screenshot({ path: shotPath('users') })
 
   await page.goto(`${node.url}/#/signin`)
-  await press('use your password')
   await page.getByLabel('User name').fill('alice')
   await page.getByLabel('Password').fill('correct horse')
   await Promise.all([page.waitForEvent('load'), press('Sign in')])

@@ -34,11 +34,15 @@ test('a data set is prepared, searched and replicated by criteria', { timeout: 2
   await page.getByLabel('Deal size').fill('256KiB')
   await press('Prepare')
 
-  const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: '<b>notes.txt' }).click()])
+  await page.getByRole('link', { name: 'Browse files' }).click()
+  await press('<b>notes.txt')
+  const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: 'Download' }).click()])
+  await press('Close')
   assert.equal(readFileSync(await download.path(), 'utf8'), 'Clear sky.\n')
   await page.getByLabel('Search this folder').fill('*2.fits')
-  await page.getByRole('link', { name: 'plates/0002.fits' }).waitFor()
-  assert.equal(await page.locator('table[aria-label=Entries] tr').count(), 1)
+  await page.getByRole('button', { name: 'plates/0002.fits', exact: true }).waitFor()
+  assert.equal(await page.locator('.grid .body .tr').count(), 1)
+  await page.getByRole('link', { name: 'Preparation and replication' }).click()
 
   assert.deepEqual(faults, [])
   await page.getByLabel('Criteria').fill('success_rate > high')

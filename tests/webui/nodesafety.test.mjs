@@ -33,6 +33,7 @@ test('a tenant signs in on loopback, sees only its own data and signs out', { ti
   await stage(page, token, 'plates.fits', 9000)
   await page.waitForSelector('.tr:has-text("plates.fits"):has-text("observatory")')
   await page.getByRole('link', { name: 'Sign in' }).click()
+  await page.getByRole('button', { name: 'Use a token instead' }).click()
   await page.locator('input[name=token]').fill(token)
   await page.getByRole('button', { name: 'Sign in' }).click()
   await page.waitForSelector('.account:has-text("observatory"):has-text("Tenant")')

@@ -14,10 +14,10 @@ if ! { [ -n "${CHROMIUM:-}" ] || command -v chromium chromium-browser google-chr
   echo "skipped: there is no Chromium here (apt-get install chromium fonts-dejavu-core)"
   exit 77
 fi
-[ -d node_modules/playwright-core ] || npm ci --silent --no-audit --no-fund
+{ [ -d node_modules/playwright-core ] && [ -d node_modules/axe-core ]; } || npm ci --silent --no-audit --no-fund
 node --test shell.test.mjs overview.test.mjs files.test.mjs uploads.test.mjs content.test.mjs pins.test.mjs ffs.test.mjs limits.test.mjs operator.test.mjs events.test.mjs moments.test.mjs health.test.mjs session.test.mjs
 if [ -x "$build/weir" ]; then
-  WEIR="$build/weir" node --test node.test.mjs nodeffs.test.mjs nodesafety.test.mjs nodeipfs.test.mjs nodecluster.test.mjs nodecollections.test.mjs nodedatasets.test.mjs
+  WEIR="$build/weir" node --test node.test.mjs nodeffs.test.mjs nodesafety.test.mjs nodeipfs.test.mjs nodecluster.test.mjs nodecollections.test.mjs nodedatasets.test.mjs nodebrowser.test.mjs
 else
   echo "skipped: no weir is built in $build, so no real node was looked at"
   exit 77

@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as scenes from './scenes.mjs'
-import { context, goTo, mock, onStage, page, press, reads, says, show, until } from './stage.mjs'
+import { context, enterToken, goTo, mock, onStage, page, press, reads, says, show, until } from './stage.mjs'
 
 onStage()
 
 const headers = () => page.getByRole('columnheader').allInnerTexts()
 
 async function signIn(token) {
-  await page.locator('input[name=token]').fill(token)
+  await enterToken(token)
   await press('Sign in')
 }
 
@@ -28,6 +28,7 @@ test('a tenant signs in on loopback and signs out again, in every tab', async ()
   await signIn('weir_tenant')
   await says('.account', 'observatoryTenant')
   await otherTabShows('Tenant')
+  assert.deepEqual(await page.locator('.rail li a').evaluateAll((all) => all.map((a) => a.hash)), ['', 'files', 'ffs', 'buckets', 'pieces', 'deals', 'providers', 'events'].map((p) => `#/${p}`))
   await goTo('/files')
   await page.waitForSelector('.grid')
   assert.ok(!(await headers()).includes('Owner'))

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as scenes from './scenes.mjs'
-import { context, forgive, goTo, mock, onStage, page, press, reads, says, show, soon, text, tidy, until } from './stage.mjs'
+import { context, enterToken, forgive, goTo, mock, onStage, page, press, reads, says, show, soon, text, tidy, until } from './stage.mjs'
 
 const MiB = 2 ** 20
 onStage()
@@ -75,7 +75,9 @@ test('everything is reached from the keyboard', async () => {
   await keys('Escape', 'ArrowDown')
   await until(() => document.activeElement.textContent.includes('survey.parquet'))
   await keys('Enter')
-  await page.waitForSelector('.life')
+  await page.waitForSelector('.preview pre')
+  await keys('Escape')
+  await page.waitForSelector('dialog[open]', { state: 'detached' })
   await keys('c')
   await page.waitForSelector('.toast')
   assert.match(await page.evaluate(() => navigator.clipboard.readText()), /^bafkrei/)
@@ -115,13 +117,13 @@ test('a list is one stop of the Tab key, and what is in its row the next ones', 
   await until(() => document.querySelectorAll('.grid .body .tr').length === 5)
   const where = () => page.evaluate(() => `${document.activeElement.closest('.tr')?.dataset.index ?? 'outside'} ${document.activeElement.tagName}`)
   const tab = async (key = 'Tab') => (await page.keyboard.press(key), where())
-  await page.locator('.filter select').last().focus()
-  assert.deepEqual([await tab(), await tab(), await tab()], ['0 DIV', '0 A', '0 BUTTON'])
+  await page.getByLabel('Select all').focus()
+  assert.deepEqual([await tab(), await tab(), await tab(), await tab()], ['0 DIV', '0 INPUT', '0 BUTTON', '0 BUTTON'])
   assert.match(await tab(), /^outside/)
   assert.equal(await tab('Shift+Tab'), '0 BUTTON')
   await page.keyboard.press('ArrowDown')
   await until(() => document.activeElement.dataset.index === '1')
-  assert.deepEqual([await tab(), await tab()], ['1 A', '1 BUTTON'])
+  assert.deepEqual([await tab(), await tab(), await tab()], ['1 INPUT', '1 A', '1 BUTTON'])
   assert.match(await tab(), /^outside/)
 
   await goTo('/events')
@@ -181,8 +183,9 @@ test('a moment long ago has its events and its date', async () => {
 
 test('a node that wants its token gets it once, as a session', async () => {
   await show(scenes.done(), '/', { token: 'right' })
+  await until(() => document.activeElement.name === 'name')
+  await enterToken('wrong')
   await says('.login', 'to the file admin-token in its data folder')
-  await page.locator('input[name=token]').fill('wrong')
   await page.getByRole('button', { name: 'Sign in' }).click()
   await page.waitForSelector('.login .problem')
   await page.locator('input[name=token]').fill('right')

@@ -2,6 +2,7 @@
 // for each test, and short words for what somebody in front of it does.
 import assert from 'node:assert/strict'
 import { after, afterEach, before } from 'node:test'
+import { findings } from './axe.mjs'
 import { Mock } from './mock/server.mjs'
 import { built, launch, open } from './harness.mjs'
 import { patience, settled, soon } from './soon.mjs'
@@ -61,11 +62,17 @@ export async function choose(opener, choice) {
   await page.getByRole('menuitem', { name: choice }).click()
 }
 
+export async function enterToken(token) {
+  if (await page.locator('.login').getByLabel('Password').or(page.locator('input[name=token]')).getAttribute('name') === 'password') await press('Use a token instead')
+  await page.locator('input[name=token]').fill(token)
+}
+
 /// So many watches are open at the node.
 export const watchers = (world, n) => soon(() => world.ffs.watchers.size, n)
 
-/// Nothing is wider than the screen, and every control has a name.
+/// Nothing is wider than the screen, every control has a name, and axe-core finds nothing.
 export async function tidy(pages) {
+  const found = []
   for (const p of pages) {
     await goTo(p)
     await page.waitForSelector('main h1')
@@ -78,5 +85,7 @@ export async function tidy(pages) {
         .map((e) => e.outerHTML.slice(0, 120)),
     )
     assert.deepEqual(unnamed, [], p)
+    found.push(...(await findings(page)).map((line) => `${p}: ${line}`))
   }
+  assert.deepEqual(found, [])
 }

@@ -163,7 +163,16 @@ export class Mock {
       { name: 'payer', status: 'ok', detail: 'The paying address derives from the seed.', fix: '' },
     ]
     json(res, { enabled: true, recoverableAsOf: 1767323045000, upToDate: true, interval: 20160, pieces: [], checks })
-  },
+  }
+
+  get_collections({ res }) {
+    json(res, { items: [], next: null })
+  }
+
+  get_datasets({ res }) {
+    json(res, { items: [], next: null })
+  }
+
   get_summary({ res, tables }) {
     json(res, views.summary(tables))
   }

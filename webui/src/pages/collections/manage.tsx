@@ -49,7 +49,7 @@ function askVersions(c: Collection): void {
   ask(
     <FormDialog title={`Versions of ${shown(c.name)}`} verb="Save" run={run}>
       <Select label="Keep replaced and deleted files" name="versions" options={c.versioning === 'on' ? options : options.reverse()} />
-      <Field label="Keep every version for" name="keepWithin" value={c.keepWithin ? exactSpan(c.keepWithin) : ''} hint="For example 30d" />
+      <Field label="Keep every version for" name="keepWithin" value={c.keepWithin ? exactSpan(c.keepWithin).replace(/ (.).*/, '$1') : ''} hint="For example 30d" />
       <p>Also keep the newest versions of each file, and the state at the end of so many past periods:</p>
       <div class="fields">{counts.map(([name, label]) => <Field key={name} label={label} name={name} value={c[name] ? String(c[name]) : ''} />)}</div>
       <p class="quiet">If all fields are empty, every version is kept. Otherwise <b>saving deletes the old versions that no field selects.</b></p>
