@@ -73,6 +73,10 @@ def contents_and_data_sets_come_in_one_archive(folder: pathlib.Path) -> None:
             check(problem_of(lambda q=query: archive(api, stranger, **q))["code"] == "not-found", f"another owner reads {query}")
         listed = api.request("GET", "/api/v1/collections?allOwners=1", headers=stranger)["items"]
         check(not listed, f"another owner lists {listed}")
+        api.request("POST", "/api/v1/collections", {"name": "other"}, stranger)
+        page = api.get("/api/v1/collections", allOwners=1, limit=1)
+        listed = page["items"] + api.get("/api/v1/collections", allOwners=1, after=page["next"])["items"]
+        check(sorted(each["owner"] for each in listed) == ["local", "mallory"], f"the operator lists {listed}")
         for code, query in [("invalid-argument", {}), ("invalid-argument", {"content": twins, "path": "a"}),
                             ("invalid-argument", {"dataset": "survey", "asOf": 1}), ("not-found", {"collection": "photos", "path": "x"}),
                             ("not-found", {"content": twins[1], "name": ["a", "missing"]})]:

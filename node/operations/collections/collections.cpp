@@ -8,9 +8,10 @@ namespace weir::api::collection_ops {
 void list_request::describe(schema::builder& f) {
   page_request::describe(f, false);
   f("owner", owner, "List this owner's collections. Operator only.");
+  f("allOwners", all_owners, "List the collections of all owners, by id. Operator only.");
 }
 
-/// The cursor is SUFFIX/NAME.
+/// The cursor is SUFFIX/NAME, or /ID for all owners.
 result<page<collection_view>> list(const context& c, const list_request& q) {
   const auto owner = c.who.admin && !q.owner.value.empty() ? q.owner : c.who.owner;
   records::scan_range range{records::encode_prefix(owner), {}};
@@ -25,6 +26,13 @@ result<page<collection_view>> list(const context& c, const list_request& q) {
     found.items.push_back({std::move(record.value)});
     return {};
   };
+  if (c.who.admin && q.all_owners) {
+    WEIR_CHECK(scan_page<collection>(
+        *r, range_after(q.after.substr(q.after.find('/') + 1)), q.limit, found,
+        [&](const collection& each) { return take({each.owner, each.name, {}, each.id}); },
+        [](const collection& each) { return "/" + each.id.value; }));
+    return found;
+  }
   WEIR_CHECK(scan_page<collection_name>(*r, range, q.limit, found, take,
                                         [](const collection_name& row) { return row.suffix + "/" + row.name; }));
   return found;

@@ -19,9 +19,10 @@ namespace collection_ops {
 struct list_request : page_request {
   using response = page<assessed_collection>;
   owner_id owner; ///< empty: the caller
+  bool all_owners = false;
   void describe(schema::builder& f);
 };
-/// One owner's collections, by name.
+/// One owner's collections by name, or those of all owners by id.
 result<page<collection_view>> list(const context& c, const list_request& q);
 
 } // namespace collection_ops
