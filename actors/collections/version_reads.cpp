@@ -192,27 +192,29 @@ result<version_listing> list_as_of(const records::reader& state, const collectio
                                    unix_ms time) {
   version_listing page;
   path_cursor paths{state, id, query.prefix};
-  auto after = query.after;
+  // A cursor that is a folder stands for all of it. One inside a folder means that no file was found there yet.
+  auto is_folder = [&query](const std::string& name) { return !name.empty() && listed_folder_of(query, name) == name; };
+  auto last = query.after;
+  auto after = is_folder(last) ? end_of_folder(last) : last;
   for (std::size_t examined = 0; query.limit > 0; ++examined) {
     WEIR_TRY(const auto path, paths.next(after));
     if (path.empty())
       break;
     if (page.versions.size() + page.folders.size() == query.limit || examined == max_examined_paths) {
-      page.next = after;
+      page.next = last;
       break;
     }
-    after = path;
     WEIR_TRY(auto found, find_as_of(state, id, path, time));
-    if (!found)
+    const auto folder = found ? listed_folder_of(query, path) : std::string{};
+    after = folder.empty() ? path : end_of_folder(folder);
+    if (!folder.empty() || !is_folder(path))
+      last = folder.empty() ? path : folder;
+    if (!found || !matches_search(query, last))
       continue;
-    const auto folder = listed_folder_of(query, path);
-    if (folder.empty() && matches_search(query, path))
-      page.versions.push_back(*std::move(found));
     if (folder.empty())
-      continue;
-    if (matches_search(query, folder))
+      page.versions.push_back(*std::move(found));
+    else
       page.folders.push_back(folder);
-    after = folder + "\xf4\x8f\xbf\xbf"; // the highest character, because the cursor must be UTF-8
   }
   return page;
 }
