@@ -73,6 +73,8 @@ def a_stolen_key_cannot_erase_a_locked_archive(folder):
         s3("PUT", "/archive", headers={"x-amz-bucket-object-lock-enabled": "true"}).expect(200)
         rule = "<Rule><DefaultRetention><Mode>GOVERNANCE</Mode><Years>5</Years></DefaultRetention></Rule>"
         s3("PUT", "/archive", configuration(rule), object_lock="").expect(200)
+        past = {"x-amz-object-lock-mode": "COMPLIANCE", "x-amz-object-lock-retain-until-date": "2001-01-01T00:00:00Z"}
+        s3("PUT", "/archive/k", b"x", past).expect(400, "InvalidArgument")
         governed = put(s3, "/archive/governed", b"governed")
         held = put(s3, "/archive/held", b"held", {"x-amz-object-lock-legal-hold": "ON"})
         fixed = put(s3, "/archive/fixed", b"fixed", {"x-amz-object-lock-mode": "COMPLIANCE",

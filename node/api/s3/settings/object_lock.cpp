@@ -69,6 +69,8 @@ result<collections::version_lock> requested_lock(const s3_call& c, const collect
   if ((mode || until) && (lock.mode == lock_mode::none || !time))
     return fail(errc::invalid_argument, "A retention needs x-amz-object-lock-mode, which is GOVERNANCE or COMPLIANCE, "
                                         "and x-amz-object-lock-retain-until-date, such as 2030-01-01T00:00:00Z.");
+  if (time && *time <= c.now())
+    return fail(errc::invalid_argument, "x-amz-object-lock-retain-until-date must be in the future.");
   if (hold != "ON" && hold != "OFF")
     return fail(errc::invalid_argument, "x-amz-object-lock-legal-hold must be ON or OFF.");
   WEIR_CHECK(require_object_lock(c, into));
