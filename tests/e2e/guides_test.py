@@ -25,9 +25,8 @@ DEVNET = "weir devnet --data ~/devnet --port 3010"
 CHAIN = "http://127.0.0.1:3010/rpc/v1"
 FUND = "weir devnet fund $(weir wallet new --json | jq -r .addr) 100FIL --control http://127.0.0.1:3010"
 SWARM = "--swarm /ip4/127.0.0.1/tcp/0"
-PROVIDERS = {"f01234": "f01000", "f05678": "f01001", "f09999": "f01002"}
+PROVIDERS = {"f01234": "f01000", "f05678": "f01001", "f09012": "f01002", "f09999": "f01002"}
 A_CID = r"baf[yk]\w+"
-A_UUID = r"[0-9a-f]{8}-[0-9a-f-]{27}"
 
 
 def steps(*all_steps: Step) -> Step:
@@ -46,9 +45,13 @@ def stop_node(reader: Reader) -> None:
     reader.node.stop()
 
 
+def await_backup(reader: Reader) -> None:
+    eventually(lambda: (reader.api.get("/api/v1/queue/jobs/backup")["lastRun"] or {}).get("state") == "succeeded", "the backup")
+
+
 def copy_piece(reader: Reader) -> None:
     """Takes the piece of `photos` from a provider's disk."""
-    piece = first("/contents", "pieces", q="photos")(reader).strip("[']")
+    piece = reader.api.get("/api/v1/contents", cid=reader.environment["CID"])["items"][0]["pieces"][0]
     held = next(path for path in reader.home.rglob(f"{piece}*") if "devnet" in path.parts and path.is_file())
     (reader.home / "x.piece").write_bytes(held.read_bytes())
 
@@ -73,22 +76,24 @@ GUIDES = {
         before={"weir wallet seed show": steps(FUND, "weir wallet seed show --yes --json | jq -r .words > words"),
                 "weir recover --dry-run": steps(*STORE_PHOTOS, copy_piece), "weir recover --data": stop_node,
                 "weir store restore": steps("weir queue set backup --every 1d --target ~/backups", "weir queue run backup",
-                                            lambda r: eventually(lambda: r.api.get("/api/v1/queue/jobs/backup")["lastRun"]["state"] == "succeeded", "the backup"), stop_node),
+                                            await_backup, stop_node),
                 "weir token rm": "weir token new admin --admin", "mv ": stop_node},
         not_run={"weir car extract cars/": "needs the CARs of a data set"}),
     "cars-and-pieces.md": Guide(
-        setup=[ADD_PHOTOS, "weir car create photos -o photos.car", "weir bucket create photos", "mkdir cars", "weir car create films -o cars/films.car"],
+        setup=[ADD_PHOTOS, "weir car create photos -o photos.car", "weir bucket create photos", "mkdir cars",
+               "weir car create films -o cars/films.car"],
         values={"CID": "$CID", "path": "2024"}, before={"weir dag export": "rm photos.car"}),
     "catalog.md": Guide(node=None, setup=[DEVNET], values={"URL": CHAIN}),
     "cluster-pins.md": Guide(
         node=None, values={"CID": "$CID"},
-        setup=[f"weir node --data ~/a {SWARM} --cluster", "weir cluster invite > token", f"weir node --data ~/b {SWARM} --join-file token", ADD_PHOTOS],
+        setup=[f"weir node --data ~/a {SWARM} --cluster", "weir cluster invite > token", f"weir node --data ~/b {SWARM} --join-file token",
+               ADD_PHOTOS],
         not_run={"weir node …": "adds to a member's options"}),
     "cluster.md": Guide(
         node=None, setup=[DEVNET], before={"weir cluster recover-majority": lambda r: [server.stop() for server in r.servers.values()]},
         values={"URL": CHAIN, "DIR": "a", "192.0.2.1/tcp/4001": "127.0.0.1/tcp/0", "192.0.2.2/tcp/4001": "127.0.0.1/tcp/0"}),
     "collections.md": Guide(
-        setup=["CID=$(weir add -q a.jpg)"], values={"bafy…": "$CID", "ID": first("/shares", "id")}),
+        setup=["CID=$(weir add -q a.jpg)"], values={"bafy…": "$CID", "ID": first("/shares", "id"), **PROVIDERS}),
     "dashboard.md": Guide(setup=["weir sync Pictures photos"]),
     "datasets.md": Guide(node=None, values={"/data": "~/data"}),
     "deals.md": Guide(
@@ -96,8 +101,8 @@ GUIDES = {
         not_run={"weir deal resolve": "needs a deal whose fate is unknown"}),
     "devnet.md": Guide(node=None),
     "encryption.md": Guide(
-        node=None, setup=[DEVNET], values={"URL": CHAIN, "CID": first("/contents", "cid", q="photos"), "-o data": "-o plain"},
-        before={"weir wallet seed show": FUND, "weir key export": steps("weir add films --name photos", "weir bucket close global", "weir status photos --wait", copy_piece)}),
+        node=None, setup=[DEVNET], values={"URL": CHAIN, "CID": "$CID", "-o data": "-o plain"},
+        before={"weir wallet seed show": FUND, "weir key export": steps(*STORE_PHOTOS, copy_piece)}),
     "estuary.md": Guide(),
     "ffs.md": Guide(
         values={"weir_…": printed(r"weir_\S+"), "CID": "$(weir cid film.mp4)", "JOB": "$JOB", "JOB1": "$JOB", "JOB2": "$JOB", "ID": "team-a"},
@@ -112,6 +117,7 @@ GUIDES = {
     "ipfs.md": Guide(
         node=None, values={"0.0.0.0/tcp/4001 --bootstrap public": "127.0.0.1/tcp/0", "bafy…": printed(A_CID)}),
     "jobs.md": Guide(values={"/mnt/backup/weir": "~/backups", "log site": "log gc"}),
+    "names.md": Guide(),
     "operating.md": Guide(before={"weir store check --data": stop_node}),
     "replication.md": Guide(node="--devnet --reference-root ~/data", setup=PREPARE_SURVEY),
     "routing.md": Guide(
@@ -120,6 +126,10 @@ GUIDES = {
     "s3.md": Guide(node=None),
     "storing-data.md": Guide(
         values={"CID": "$(weir cid --hidden photos)", "/srv/films": "~/films"}),
+    "versions.md": Guide(
+        setup=["weir collection create logs", "mkdir -p records/2026", "echo signed > records/2026/contract.pdf"],
+        values={"2026-03-01": "$(date -uI)", "VERSION": first("/collections/photos/versions", "version", path="2026/beach.jpg", exact="1")},
+        before={"weir collection lock": "weir sync records records"}),
     "wallets.md": Guide(
         node="--devnet --wallet-key-file ~/old",
         setup=["weir ffs create team-a", "weir wallet seed show --yes --json | jq -r .words > words"],
