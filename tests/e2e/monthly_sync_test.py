@@ -132,7 +132,7 @@ def versions_and_locks_survive_the_loss_of_the_node(folder: pathlib.Path) -> Non
         api = start_recovered(cluster, "b").api
         same([api.request("GET", f"{BASE}/data?path=a&version={each['version']}", raw=True) for each in stored], bodies)
         same((api.get(BASE)["oldVersions"], api.get(BASE)["lockDays"]), (3, 5))
-        weir(api, "rm", stored[0]["content"], "--yes", expect=1)
+        weir(api, "rm", stored[0]["content"], expect=1)
         same(api.get(BASE)["oldVersions"], 3)
 
 

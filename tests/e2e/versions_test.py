@@ -97,7 +97,7 @@ def replaced_and_deleted_files_are_kept(folder: pathlib.Path) -> None:
         for body in (b"third", b"fourth"):
             same(files.put("a", body)["version"], "null")
         same(files.history("a"), [b"fourth", b"second"])
-        weir(api, "rm", files.versions(path="a", exact=1)[0]["content"], "--yes")
+        weir(api, "rm", files.versions(path="a", exact=1)[0]["content"])
         same(files.history("a"), [None, b"second"])
         node.stop()
         check(weir(None, "store", "check", "--data", node.folder)[0]["whole"], "the records are not consistent")
