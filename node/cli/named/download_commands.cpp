@@ -51,17 +51,24 @@ status write_top(tree_download& download, const resolved_name& name, const tree_
   return is_folder ? download.write_file(top, to) : download.write_named_file(top, out);
 }
 
+/// For the progress bar; 0 if it is not known. A folder of a DAG does not have the size of its files.
+std::uint64_t total_size(context& c, const resolved_name& name, const tree_entry& top) {
+  if (!name.is_dag() || top.type != entry_type::folder)
+    return top.size.value_or(0);
+  const auto& contents = name.answer["contents"].items;
+  if (contents.empty() || !name.path.empty())
+    return 0;
+  return c.node().get("/contents/" + coded(contents.front().text)).value_or({})["size"].u64().value_or(0);
+}
+
 result<int> get(context& c) {
   if (c.given().get("output").empty())
     return fail(errc::usage, "The output path is required. Pass -o OUT, or use `weir cat`.");
   WEIR_TRY(const auto name, resolve_name(c, c.argument(0)));
   WEIR_TRY(const auto tree, open_named_tree(c, name));
   WEIR_TRY(const auto top, tree->top(c.node()));
-  const bool is_whole_dag = name.is_dag() && name.path.empty() && top.type == entry_type::folder;
   progress bar{c.err(), error_is_terminal() && !c.json()};
-  bar.start("getting", is_whole_dag                                      ? name.answer["size"].u64().value_or(0)
-                       : name.is_dag() && top.type == entry_type::folder ? 0
-                                                                         : top.size.value_or(0));
+  bar.start("getting", total_size(c, name, top));
   tree_download download{c, *tree, bar};
   const auto out = output_name(c.given());
   WEIR_CHECK(write_top(download, name, top, out));

@@ -106,6 +106,8 @@ public:
       entries_[""] = file_of(item, {});
       return;
     }
+    auto& total = entries_[""].entry.size;
+    total = total.value_or(0) + item["size"].u64().value_or(0);
     auto path = full.substr(std::min(full.size(), path_.empty() ? 0 : path_.size() + 1));
     const bool is_folder = full.ends_with('/') && item["size"].u64().value_or(0) == 0;
     if (is_folder && !path.empty())

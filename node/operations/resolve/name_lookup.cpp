@@ -41,7 +41,7 @@ std::string candidates_text(name_candidates all) {
 
 class name_chooser {
 public:
-  name_chooser(const context& c, const records::reader& state, const resolve_request& q)
+  name_chooser(const context& c, const records::reader& state, const resolve_name_request& q)
       : c_{c}, state_{state}, q_{q}, parts_{split_name(q.name)}, owner_{q.owner.value.empty() ? c.who.owner : q.owner} {
   }
 
@@ -202,14 +202,14 @@ private:
 
   const context& c_;
   const records::reader& state_;
-  const resolve_request& q_;
+  const resolve_name_request& q_;
   name_parts parts_;
   owner_id owner_;
 };
 
 } // namespace
 
-result<resolved_name> look_up_name(const context& c, const records::reader& state, const resolve_request& q) {
+result<resolved_name> look_up_name(const context& c, const records::reader& state, const resolve_name_request& q) {
   return name_chooser{c, state, q}.run();
 }
 

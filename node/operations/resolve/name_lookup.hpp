@@ -10,6 +10,6 @@ namespace weir::api {
 
 /// errc::not_found; errc::invalid_cid for what looks like a damaged CID; errc::invalid_argument for an ambiguous name
 /// or a bad time. It scans records, so it runs on the pool.
-result<resolved_name> look_up_name(const context& c, const records::reader& state, const resolve_request& q);
+result<resolved_name> look_up_name(const context& c, const records::reader& state, const resolve_name_request& q);
 
 } // namespace weir::api

@@ -45,7 +45,7 @@ void resolved_name::describe(schema::builder& f) {
   f("summary", summary).omit_empty();
 }
 
-void resolve_request::describe(schema::builder& f) {
+void resolve_name_request::describe(schema::builder& f) {
   f("name", name, "NAME[@TIME][/PATH]. NAME is a name, an id, a CID, or a prefix of a CID or of a content's id.")
       .required();
   f("prefer", prefer, "The kind that wins when several have the name. The default is `content`.")
@@ -60,7 +60,7 @@ void resolve_request::describe(schema::builder& f) {
 
 namespace resolve_ops {
 
-result<resolved_name> read_name(const context& c, const resolve_request& q) {
+result<resolved_name> read_name(const context& c, const resolve_name_request& q) {
   const auto state = c.newest();
   WEIR_TRY(auto found, look_up_name(c, *state, q));
   found.encoded_path = encoded_unless_utf8(found.path);
@@ -70,7 +70,7 @@ result<resolved_name> read_name(const context& c, const resolve_request& q) {
   return found;
 }
 
-task<resolved_name> resolve(const context& c, const resolve_request& q) {
+task<resolved_name> resolve(const context& c, const resolve_name_request& q) {
   return c.run_blocking(pool_lane::read, [c, q] { return read_name(c, q); });
 }
 

@@ -33,7 +33,7 @@ struct resolved_name : name_candidate {
   void describe(schema::builder& f);
 };
 
-struct resolve_request {
+struct resolve_name_request {
   using response = resolved_name;
   std::string name, prefer;
   owner_id owner;
