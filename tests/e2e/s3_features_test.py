@@ -109,7 +109,8 @@ def a_multipart_object_has_the_checksum_that_its_upload_named(folder):
             two = s3("PUT", "/bucket/k", headers={"x-amz-copy-source": "bucket/tail"}, uploadId=upload, partNumber=2)
             of_parts = [encoded(digest(LARGE)), encoded(digest(b"tail"))]
             check(two.texts(f"Checksum{name}") == of_parts[1:], str(two))
-            listed = "".join(f"<Part><PartNumber>{n}</PartNumber><ETag>{etag}</ETag></Part>" for n, etag in [(1, one), (2, two.texts("ETag")[0])])
+            etags = {1: one, 2: two.texts("ETag")[0]}
+            listed = "".join(f"<Part><PartNumber>{n}</PartNumber><ETag>{etag}</ETag></Part>" for n, etag in etags.items())
             done = s3("POST", "/bucket/k", f"<CompleteMultipartUpload>{listed}</CompleteMultipartUpload>".encode(), uploadId=upload)
             check(done.texts(f"Checksum{name}") + done.texts("ChecksumType") == [expected, kind], str(done))
             shown = s3("GET", "/bucket/k", headers={"x-amz-object-attributes": "Checksum,ObjectParts"}, attributes="")

@@ -5,7 +5,7 @@
 #include "messages/types/text.hpp"
 #include "node/api/core/open_requests.hpp"
 #include "node/api/core/routes.hpp"
-#include "node/api/s3/settings/settings.hpp"
+#include "node/api/s3/settings.hpp"
 
 #include <algorithm>
 #include <unordered_map>

@@ -2,7 +2,7 @@
 #include "actors/credentials/credentials.hpp"
 #include "adapters/http/ranges.hpp"
 #include "messages/types/base64.hpp"
-#include "node/api/s3/settings/settings.hpp"
+#include "node/api/s3/settings.hpp"
 
 #include <algorithm>
 

@@ -3,7 +3,7 @@
 #include "messages/actors/block_reads.hpp"
 #include "node/api/s3/multipart_checksum.hpp"
 #include "node/api/s3/object_reader.hpp"
-#include "node/api/s3/settings/settings.hpp"
+#include "node/api/s3/settings.hpp"
 #include "node/api/streams/bytes.hpp"
 #include "node/api/streams/upload_pump.hpp"
 #include "storage/blocks/block_io.hpp"

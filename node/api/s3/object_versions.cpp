@@ -2,7 +2,7 @@
 #include "actors/collections/expiry_rules.hpp"
 #include "adapters/http/ranges.hpp"
 #include "node/api/s3/multipart_checksum.hpp"
-#include "node/api/s3/settings/settings.hpp"
+#include "node/api/s3/settings.hpp"
 #include "node/api/streams/object_upload.hpp"
 
 namespace weir::api::s3 {

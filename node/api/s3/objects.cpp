@@ -2,7 +2,7 @@
 #include "adapters/http/ranges.hpp"
 #include "messages/types/text.hpp"
 #include "node/api/s3/receive.hpp"
-#include "node/api/s3/settings/settings.hpp"
+#include "node/api/s3/settings.hpp"
 
 #include <pugixml.hpp>
 

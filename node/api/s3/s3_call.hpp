@@ -93,6 +93,9 @@ task<nothing> list_object_versions(const s3_call& c);
 task<nothing> put_object(const s3_call& c);
 task<nothing> delete_object(const s3_call& c);
 task<nothing> delete_objects(const s3_call& c);
+// form/form_upload.cpp
+/// The credentials are fields of the form, so the call has no caller until the file begins.
+task<nothing> post_object(s3_call& c);
 // get_object.cpp
 task<nothing> get_object(const s3_call& c);
 // object_attributes.cpp

@@ -3,9 +3,8 @@
 
 #include "messages/types/text.hpp"
 #include "node/api/s3/admission.hpp"
-#include "node/api/s3/form/form_upload.hpp"
 #include "node/api/s3/restore_tracker.hpp"
-#include "node/api/s3/settings/settings.hpp"
+#include "node/api/s3/settings.hpp"
 #include "node/api/streams/object_upload.hpp"
 #include "node/operations/contents/contents.hpp"
 

@@ -1,5 +1,4 @@
-#include "node/api/s3/form/form_upload.hpp"
-
+// PostObject: an upload from an HTML form. https://docs.aws.amazon.com/AmazonS3/latest/API/RESTObjectPOST.html
 #include "adapters/http/multipart.hpp"
 #include "adapters/http/ranges.hpp"
 #include "messages/types/text.hpp"

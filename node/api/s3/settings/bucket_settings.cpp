@@ -1,6 +1,6 @@
 // Versioning and lifecycle rules, and the steps that all settings share.
+#include "node/api/s3/settings.hpp"
 #include "node/api/s3/settings/lifecycle_rules.hpp"
-#include "node/api/s3/settings/settings.hpp"
 
 #include <pugixml.hpp>
 

@@ -1,7 +1,7 @@
 // The CORS configuration of a bucket, and its effect on responses.
 #include "actors/credentials/credentials.hpp"
+#include "node/api/s3/settings.hpp"
 #include "node/api/s3/settings/cors_rules.hpp"
-#include "node/api/s3/settings/settings.hpp"
 
 #include <set>
 

@@ -1,6 +1,6 @@
 // Object lock: the default retention of a bucket, and the retention and legal hold of a version.
 #include "messages/types/text.hpp"
-#include "node/api/s3/settings/settings.hpp"
+#include "node/api/s3/settings.hpp"
 
 #include <pugixml.hpp>
 

@@ -1,5 +1,5 @@
 // The tags of buckets and objects.
-#include "node/api/s3/settings/settings.hpp"
+#include "node/api/s3/settings.hpp"
 
 #include <algorithm>
 

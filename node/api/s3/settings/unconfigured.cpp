@@ -1,5 +1,5 @@
 // The settings that no bucket has. Clients read them to describe a bucket, and take an error 501 for a fault.
-#include "node/api/s3/settings/settings.hpp"
+#include "node/api/s3/settings.hpp"
 
 namespace weir::api::s3 {
 

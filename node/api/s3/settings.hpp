@@ -18,14 +18,14 @@ result<std::string> document_of(const records::reader& state, const collection_i
 /// A 404 with this code.
 error not_configured(const s3_call& c, std::string_view code, std::string_view setting);
 
-// bucket_settings.cpp
+// settings/bucket_settings.cpp
 task<nothing> get_bucket_versioning(const s3_call& c);
 task<nothing> put_bucket_versioning(const s3_call& c);
 task<nothing> get_lifecycle(const s3_call& c);
 task<nothing> put_lifecycle(const s3_call& c);
 task<nothing> delete_lifecycle(const s3_call& c);
 
-// cors.cpp
+// settings/cors.cpp
 task<nothing> get_cors(const s3_call& c);
 task<nothing> put_cors(const s3_call& c);
 task<nothing> delete_cors(const s3_call& c);
@@ -34,7 +34,7 @@ task<nothing> answer_preflight(const s3_call& c);
 /// Adds the headers of the matching rule, if the request has an Origin and the key reaches the bucket.
 void add_cors_headers(const s3_call& c, const records::reader& state, const s3_key& key);
 
-// object_lock.cpp
+// settings/object_lock.cpp
 task<nothing> get_lock_configuration(const s3_call& c);
 task<nothing> put_lock_configuration(const s3_call& c);
 task<nothing> get_retention(const s3_call& c);
@@ -46,7 +46,7 @@ result<collections::version_lock> requested_lock(const s3_call& c, const collect
 void add_lock_headers(const collection_entry& entry, http::headers& fields);
 bool bypasses_governance(const s3_call& c);
 
-// tagging.cpp
+// settings/tagging.cpp
 task<nothing> get_bucket_tagging(const s3_call& c);
 task<nothing> put_bucket_tagging(const s3_call& c);
 task<nothing> delete_bucket_tagging(const s3_call& c);
@@ -58,7 +58,7 @@ result<std::vector<entry_tag>> requested_tags(const s3_call& c);
 /// Applies the change to the version that the call names, and responds with `code`.
 task<nothing> change_version(const s3_call& c, collections::change_version_request change, int code);
 
-// unconfigured.cpp
+// settings/unconfigured.cpp
 task<nothing> get_absent_setting(const s3_call& c);
 task<nothing> delete_absent_setting(const s3_call& c);
 
