@@ -14,6 +14,7 @@ dev_test_quick() {
   command -v chromium chromium-browser google-chrome >/dev/null || install_missing chromium fonts-dejavu-core
   install_missing clang-19 # lists the functions of the installed headers
   install_missing age # decrypts what Weir encrypts, and the reverse
+  install_missing curl jq # the commands of the manual
   dev_build
   local status=0
   ctest --test-dir build/release --output-on-failure -j2 "$@" || status=$?

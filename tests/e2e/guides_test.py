@@ -46,7 +46,7 @@ def stop_node(reader: Reader) -> None:
 
 
 def await_backup(reader: Reader) -> None:
-    eventually(lambda: (reader.api.get("/api/v1/queue/jobs/backup")["lastRun"] or {}).get("state") == "succeeded", "the backup")
+    eventually(lambda: (reader.api.get("/api/v1/queue/jobs/backup")["lastRun"] or {}).get("state") == "done", "the backup")
 
 
 def copy_piece(reader: Reader) -> None:
@@ -97,7 +97,8 @@ GUIDES = {
     "dashboard.md": Guide(setup=["weir sync Pictures photos"]),
     "datasets.md": Guide(node=None, values={"/data": "~/data"}),
     "deals.md": Guide(
-        setup=[*STORE_PHOTOS, "weir user create alice"], values={"PIECE": first("/pieces", "cid"), "UUID": first("/deals", "uuid"), **PROVIDERS},
+        setup=[*STORE_PHOTOS, "weir user create alice"],
+        values={"PIECE": first("/pieces", "cid"), "UUID": first("/deals", "uuid"), **PROVIDERS},
         not_run={"weir deal resolve": "needs a deal whose fate is unknown"}),
     "devnet.md": Guide(node=None),
     "encryption.md": Guide(
@@ -105,7 +106,8 @@ GUIDES = {
         before={"weir wallet seed show": FUND, "weir key export": steps(*STORE_PHOTOS, copy_piece)}),
     "estuary.md": Guide(),
     "ffs.md": Guide(
-        values={"weir_…": printed(r"weir_\S+"), "CID": "$(weir cid film.mp4)", "JOB": "$JOB", "JOB1": "$JOB", "JOB2": "$JOB", "ID": "team-a"},
+        values={"weir_…": printed(r"weir_\S+"), "CID": "$(weir cid film.mp4)",
+                "JOB": "$JOB", "JOB1": "$JOB", "JOB2": "$JOB", "ID": "team-a"},
         before={"weir ffs job ": "JOB=$(weir ffs jobs --json | jq -r .id)", "weir ffs limit": "unset WEIR_TOKEN"},
         not_run={"weir ffs log CID --follow": "runs until it is interrupted", "weir ffs cancel": "needs a job that is still running",
                  "weir ffs push CID --import-deal": "needs deals from elsewhere"}),

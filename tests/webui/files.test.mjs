@@ -229,6 +229,7 @@ test('a command with the name of a file in it can be pasted', async () => {
   const world = scenes.empty()
   const id = world.addContent('odd', 60, { files: 2, tree: [{ name: ';semi $(x).txt', type: 'file', size: 60, cid: 'bafkrei' + 'x'.repeat(52) }] })
   await show(world, `/files/${id}`, { permissions: ['clipboard-read', 'clipboard-write'] })
+  await says('h1', 'odd')
   await page.getByRole('button', { name: 'Actions for ;semi $(x).txt' }).click()
   await page.getByRole('menuitem', { name: 'Copy download command' }).click()
   await page.waitForSelector('.toast')

@@ -53,7 +53,7 @@ test('files are uploaded, moved, renamed, found, previewed, shared and deleted',
   await page.getByLabel('Select report.pdf').click({ modifiers: ['Shift'] })
   await page.screenshot({ path: shotPath('collections-folder') })
   await press('Move…')
-  await page.getByLabel('Folder').fill('docs')
+  await page.getByLabel('Folder', { exact: true }).fill('docs')
   await press('Move')
   await soon(names, 'docs plates sky.png')
   await choose('docs', 'Rename…')
