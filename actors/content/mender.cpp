@@ -27,8 +27,8 @@ constexpr std::size_t named_contents = 8;
 status add_contents_at(const records::reader& state, const block_place& place, std::vector<content_id>& out) {
   WEIR_TRY(auto keys, state.keys<records::piece_contents>(place.piece));
   WEIR_TRY(const auto record, state.find<weir::piece>(place.piece));
-  if (record && record->value.encrypted
-      && keys.size() > 1) // each placement spans the whole CAR, whoever owns the block
+  // Each placement in an encrypted piece spans the whole CAR, so it does not identify the block's content.
+  if (record && record->value.encrypted && keys.size() > 1)
     return {};
   for (auto& [piece, id, part] : keys) {
     WEIR_TRY(auto p, state.find<placement>({id, part}));

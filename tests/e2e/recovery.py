@@ -42,7 +42,7 @@ def warnings(report: Json) -> set[str]:
 
 
 def are_deals_settled(api: Api) -> bool:
-    """Every piece that is needed has all its copies, and nothing is on its way to a provider."""
+    """Every piece that is needed has all its copies, and no deal is pending."""
     return (all(piece["state"] in ("placed", "retired") for piece in api.everything("/api/v1/pieces"))
             and not any(api.get("/api/v1/deals", state=state)["items"] for state in ("intended", "proposed", "published", "activated")))
 

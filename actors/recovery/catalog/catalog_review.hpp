@@ -19,7 +19,7 @@ struct catalog_review {
   part_chain current, retrievable;
   /// The time of the oldest change that `current` lacks; 0 if it is unknown.
   std::optional<unix_ms> pending_since;
-  bool has_waiting_marker = false; ///< a marker is still on its way to its first deal
+  bool has_waiting_marker = false; ///< a marker has no deal yet
   problem waiting_for;             ///< what keeps that marker from its deals
   epoch last_marker_at = no_epoch;
   std::vector<content_id> obsolete_markers;
