@@ -10,7 +10,15 @@ namespace weir {
 
 namespace {
 
-/// The content with its own terms that the deal was made for, or null if it belongs to the piece's promise.
+void link_to_renewed_deal(deal& made, const std::vector<deal>& others) {
+  for (const auto& old : others)
+    if (is_good(old.state) && old.content == made.content && old.provider == made.provider && old.end < made.end
+        && std::ranges::find(others, old.uuid, &deal::replaces) == others.end())
+      made.replaces = old.uuid;
+}
+
+} // namespace
+
 const content* promise_of_deal(const deal& made, const piece& p, const std::vector<content>& own,
                                const std::vector<deal>& others) {
   const auto rank = [&](const content* c) {
@@ -29,15 +37,6 @@ const content* promise_of_deal(const deal& made, const piece& p, const std::vect
       best = &c;
   return best;
 }
-
-void link_to_renewed_deal(deal& made, const std::vector<deal>& others) {
-  for (const auto& old : others)
-    if (is_good(old.state) && old.content == made.content && old.provider == made.provider && old.end < made.end
-        && std::ranges::find(others, old.uuid, &deal::replaces) == others.end())
-      made.replaces = old.uuid;
-}
-
-} // namespace
 
 deal record_of_chain_deal(const chain_deal& theirs, const address& client, const piece& p,
                           const std::vector<content>& own, const std::vector<deal>& others, deal_moment at) {

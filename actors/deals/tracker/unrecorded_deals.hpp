@@ -5,6 +5,10 @@
 
 namespace weir {
 
+/// The content with its own terms that the deal was made for, or null if it belongs to the piece's promise.
+const content* promise_of_deal(const deal& made, const piece& p, const std::vector<content>& own,
+                               const std::vector<deal>& others);
+
 /// Returns a record in the state `published`, without a UUID. It counts for the promise that most likely paid for it:
 /// that of one of `own`, the piece's contents with their own terms, or that of the piece. `others` are the piece's
 /// deals. `client` is the key address of the payer; without it the deal counts as imported.

@@ -5,6 +5,7 @@
 #include "actors/recovery/format/catalog_hooks.hpp"
 #include "actors/recovery/rebuild/deal_adoption.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
+#include "actors/recovery/rebuild/warm_adoption.hpp"
 
 #include <algorithm>
 
@@ -161,6 +162,7 @@ status settle_deals(const step_context& c) {
       c.chain.list_deals && std::ranges::count(c.found.warnings, "missing-deals", &warning::code) == 0;
   WEIR_TRY(const auto adopted, adopt_deals(c.chain, c.search, is_listing_complete, c.pieces.providers(), c.writer));
   c.found.deals = adopted.recorded;
+  WEIR_CHECK(adopt_warm_storage(c));
   return c.writer.for_each<piece>([&c](const records::reader&, const piece& p) { return roll_up_piece(c, p.cid); });
 }
 

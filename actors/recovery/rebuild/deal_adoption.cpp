@@ -61,7 +61,7 @@ public:
     auto known = before;
     match_proposals(live, known);
     for (auto& ours : known)
-      if (is_good(ours.state))
+      if (is_good(ours.state) && !ours.is_warm())
         update(ours);
     WEIR_CHECK(add_unrecorded(state, p, live, known));
     for (std::size_t i = 0; i < known.size(); ++i)
