@@ -104,10 +104,14 @@ enum class table_id : std::uint8_t {
   archive_settings = 130,
   retired_seeds = 131,
   catalog_state = 132,
-  recovery_findings = 133,
   warm_accounts = 140,
   warm_sets = 141,
   rent_budgets = 142,
+  collection_policies = 150,
+  collection_documents = 151,
+  entry_versions = 152,
+  content_versions = 153,
+  version_totals = 154,
 };
 
 /// Puts `value`, or deletes when there is none.

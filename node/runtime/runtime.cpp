@@ -120,7 +120,8 @@ status runtime::impl::bind() {
 }
 
 status runtime::impl::grow() {
-  world = {wall_clock, make_uuid, fill_random};
+  const bool is_devnet = options.devnet || folder.network().starts_with("weir-devnet");
+  world = {is_devnet ? devnet_clock() : wall_clock, make_uuid, fill_random};
   auto rules = tree_settings(options, folder.network());
   config_limits = rules.ffs.limits;
   if (member) {

@@ -26,6 +26,7 @@ inline constexpr service_id deletions{"deletions", actor_placement::leader_only}
 
 // Collections
 inline constexpr service_id collections{"collections"};
+inline constexpr service_id version_expiry{"version_expiry", actor_placement::leader_only};
 
 // IPFS
 inline constexpr service_id pins{"pins"};
@@ -57,7 +58,6 @@ inline constexpr service_id client_tracker{"client_tracker", actor_placement::le
 inline constexpr service_id encryption{"encryption"};
 inline constexpr service_id catalog{"catalog", actor_placement::leader_only};
 inline constexpr service_id catalog_settings{"catalog_settings"};
-inline constexpr service_id recovery{"recovery"};
 
 // Warm Storage
 inline constexpr service_id warm_settings{"warm_settings"};

@@ -68,13 +68,13 @@ task<nothing> s3_call::read_xml(std::string_view root, bool with_checksum, pugi:
 }
 
 nothing s3_call::respond(int code, http::headers fields) const {
-  x->respond({code, std::move(fields), {}});
+  x->respond({code, with_response_fields(std::move(fields)), {}});
   return {};
 }
 
-nothing s3_call::respond(xml_writer& document, http::headers fields) const {
+nothing s3_call::respond(xml_writer& document, http::headers fields, int code) const {
   fields.add("Content-Type", "application/xml");
-  x->respond({200, std::move(fields), document.take()});
+  x->respond({code, with_response_fields(std::move(fields)), document.take()});
   return {};
 }
 
@@ -87,12 +87,13 @@ void s3_call::refuse(const error& e) const {
   xml_writer document{"Error"};
   document.text("Code", code.name).text("Message", e.message.empty() ? info(e.code).title : e.message);
   document.text("Resource", http::percent_encode(request().path, true));
-  x->respond({code.status, {{"Content-Type", "application/xml"}}, document.take()});
+  respond(document, {}, code.status);
 }
 
-std::string iso_time(unix_ms time) {
-  return format_time(time.value / 1000, "%Y-%m-%dT%H:%M:%S.") + std::to_string(1000 + time.value % 1000).substr(1)
-         + "Z";
+http::headers s3_call::with_response_fields(http::headers fields) const {
+  for (const auto& field : response_fields)
+    fields.add(field.name, field.value);
+  return fields;
 }
 
 std::string unquoted(std::string_view etag) {
@@ -139,26 +140,6 @@ read_condition evaluate_conditions(const http::request& r, const std::string& pr
   if (none_match ? lists_etag(*none_match, entry.etag) : modified <= date("if-modified-since").value_or(-1))
     return read_condition::not_modified;
   return read_condition::holds;
-}
-
-result<collection_entry> copy_source(const s3_call& c) {
-  auto named = c.request().header("x-amz-copy-source").value_or("");
-  named.remove_prefix(named.starts_with('/') ? 1 : 0);
-  const auto version = std::min(named.find("?versionId="), named.size());
-  if (version < named.size() && named.substr(version) != "?versionId=null")
-    return fail(errc::unsupported, "Objects have no versions.");
-  WEIR_TRY(const auto path, http::percent_decode(named.substr(0, version), true)); // "+" is a space, as in a query
-  const auto slash = path.find('/');
-  if (slash == std::string::npos)
-    return fail(errc::invalid_argument, "x-amz-copy-source must be BUCKET/KEY.");
-  const auto r = c.newest();
-  WEIR_TRY(const auto from, c.find_bucket(*r, path.substr(0, slash)));
-  WEIR_TRY(auto source, r->find<collection_entry>({from.id, path.substr(slash + 1)}));
-  if (!source)
-    return c.refuse_as(errors::no_such_key, "The source of the copy does not exist.");
-  if (evaluate_conditions(c.request(), "x-amz-copy-source-", source->value) != read_condition::holds)
-    return fail(errc::precondition, "A condition on the source of the copy does not hold.");
-  return std::move(source->value);
 }
 
 } // namespace weir::api::s3

@@ -13,6 +13,8 @@ public:
   /// `c` outlives the upload, and the upload outlives its tasks.
   object_upload(const context& c, owner_id owner) : context_{c}, owner_{std::move(owner)} {}
 
+  /// For a body that names its owner itself. Call it before the first `write`.
+  void set_owner(owner_id owner) { owner_ = std::move(owner); }
   void write(bytes_view data);
   /// The source of the bytes waits for it.
   upload_pump& pump() const { return *pump_; }
@@ -40,7 +42,7 @@ result<new_object> prepare_object(const context& c, const collection& into, cons
                                   std::uint64_t size);
 
 struct put_entry_request : entry_request, collections::object_metadata {
-  bool overwrite = false;
+  bool overwrite = false, displace = false;
   void describe(schema::builder& f);
 };
 

@@ -8,9 +8,10 @@ namespace weir::api::collection_ops {
 void list_request::describe(schema::builder& f) {
   page_request::describe(f, false);
   f("owner", owner, "List this owner's collections. Operator only.");
+  f("allOwners", all_owners, "List the collections of all owners, by id. Operator only.");
 }
 
-/// The cursor is SUFFIX/NAME.
+/// The cursor is SUFFIX/NAME, or /ID for all owners.
 result<page<collection_view>> list(const context& c, const list_request& q) {
   const auto owner = c.who.admin && !q.owner.value.empty() ? q.owner : c.who.owner;
   records::scan_range range{records::encode_prefix(owner), {}};
@@ -22,9 +23,16 @@ result<page<collection_view>> list(const context& c, const list_request& q) {
   page<collection_view> found;
   auto take = [&](const collection_name& row) -> status {
     WEIR_TRY(auto record, collections::get_collection(*r, row.id));
-    found.items.push_back({std::move(record.value)});
+    WEIR_TRY(found.items.emplace_back(), collection_view::of(*r, std::move(record.value)));
     return {};
   };
+  if (c.who.admin && q.all_owners) {
+    WEIR_CHECK(scan_page<collection>(
+        *r, range_after(q.after.substr(q.after.find('/') + 1)), q.limit, found,
+        [&](const collection& each) { return take({each.owner, each.name, {}, each.id}); },
+        [](const collection& each) { return "/" + each.id.value; }));
+    return found;
+  }
   WEIR_CHECK(scan_page<collection_name>(*r, range, q.limit, found, take,
                                         [](const collection_name& row) { return row.suffix + "/" + row.name; }));
   return found;
@@ -38,7 +46,7 @@ operations table() {
                                         "List your collections."),
       define<get_assessed_collection>("collections.get", "GET /collections/{id}", allow::reader, "Show a collection."),
       define<collections::change_request>("collections.change", "PATCH /collections/{id}", allow::writer,
-                                          "Rename a collection or change its description."),
+                                          "Rename a collection or change its settings."),
       define<collections::remove_request>("collections.remove", "DELETE /collections/{id}", allow::writer,
                                           "Remove a collection."),
       define<collections::commit_request>(

@@ -8,12 +8,14 @@ namespace weir::api {
 #define WEIR_EACH_OPERATION_GROUP(X)                                                                                   \
   X(node)                                                                                                              \
   X(summary)                                                                                                           \
+  X(resolve)                                                                                                           \
   X(content)                                                                                                           \
   X(evidence)                                                                                                          \
   X(file)                                                                                                              \
   X(upload)                                                                                                            \
   X(collection)                                                                                                        \
   X(entry)                                                                                                             \
+  X(version)                                                                                                           \
   X(multipart)                                                                                                         \
   X(s3_key)                                                                                                            \
   X(share)                                                                                                             \

@@ -165,6 +165,14 @@ export class Mock {
     json(res, { enabled: true, recoverableAsOf: 1767323045000, upToDate: true, interval: 20160, pieces: [], checks })
   }
 
+  get_collections({ res }) {
+    json(res, { items: [], next: null })
+  }
+
+  get_datasets({ res }) {
+    json(res, { items: [], next: null })
+  }
+
   get_summary({ res, tables }) {
     json(res, views.summary(tables))
   }

@@ -1,0 +1,195 @@
+// sync: makes a collection match a folder.
+#include "adapters/json/build.hpp"
+#include "node/cli/commands/add_tree.hpp"
+#include "node/cli/commands/collections.hpp"
+#include "node/cli/commands/encryption.hpp"
+#include "node/cli/commands/path_filter.hpp"
+#include "node/cli/sync/sync_sender.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+namespace weir::cli::folder_sync {
+
+struct sync_totals {
+  std::uint64_t files = 0, bytes = 0, updated = 0, deleted = 0;
+};
+
+/// Creates or changes the collection, unless this is a dry run.
+result<sync_target> prepare_target(context& c) {
+  constexpr std::string_view s3_prefix = "s3://";
+  const auto& given = c.given();
+  const bool dry_run = given.has("dry-run");
+  WEIR_TRY(const auto encryption, chosen_encryption(c));
+  auto name = c.argument(1);
+  sync_target target{{}, given.get("to")};
+  auto found = c.node().get("/collections/" + coded(name));
+  const auto is_missing = [&found] { return !found && found.error().code == errc::not_found; };
+  if (is_missing() && name.starts_with(s3_prefix)) {
+    const auto [bucket, path] = take_apart(name.substr(s3_prefix.size()));
+    if (bucket.empty())
+      return fail(errc::usage, "Give the name of the collection after s3://.");
+    name = bucket;
+    target.folder = path.empty() ? target.folder : path + "/" + target.folder;
+    found = c.node().get("/collections/" + coded(name));
+  }
+  target.folder += target.folder.empty() || target.folder.ends_with('/') ? "" : "/";
+  target.keeps_versions = given.has("versions");
+  if (is_missing() && dry_run)
+    return target;
+  if (is_missing())
+    found = c.node().send("POST", "/collections", one_member("name", name));
+  WEIR_TRY(const auto collection, std::move(found));
+  target.route = "/collections/" + collection["id"].text;
+  target.has_modes = collection.has("versioning");
+  if (collection["versioning"].text == "on")
+    target.keeps_versions = true;
+  else if (target.keeps_versions && !dry_run)
+    WEIR_CHECK(c.node().send("PATCH", target.route, R"({"versions":true})"));
+  if (!dry_run && !encryption.empty() && collection["encryption"].text != encryption) {
+    WEIR_CHECK(c.node().send("PATCH", target.route, one_member("encryption", encryption)));
+    if (encryption == "on" && collection["entries"].u64().value_or(0) != 0)
+      c.note("Files that the collection already has are not changed. `weir reencrypt` encrypts them.");
+  }
+  if (const auto storage = c.given().get("storage");
+      !dry_run && !storage.empty() && collection["storage"].text != storage)
+    WEIR_CHECK(c.node().send("PATCH", target.route, one_member("storage", storage)));
+  return target;
+}
+
+/// After an error, a path may only seem to be gone.
+bool may_delete(context& c, const sync_plan& plan, bool has_failed) {
+  if (!c.given().has("delete") || plan.extra_paths.empty())
+    return false;
+  if (has_failed)
+    c.note("Nothing is deleted, because some paths could not be stored.");
+  return !has_failed;
+}
+
+/// Whether only the mode or the time of a file has changed.
+bool is_update(const planned_file& f) {
+  return !f.is_parent && f.source == f.path;
+}
+
+bool is_moved(const planned_file& f) {
+  return f.source != f.path;
+}
+
+template <class Items, class Predicate>
+std::uint64_t count_of(const Items& items, Predicate predicate) {
+  return static_cast<std::uint64_t>(std::ranges::count_if(items, predicate));
+}
+
+sync_totals list_plan(context& c, const sync_plan& plan) {
+  sync_totals totals{.updated = count_of(plan.copies, is_update)};
+  const auto show = [&c](const std::string& text, std::uint64_t& count) {
+    ++count;
+    if (!c.json())
+      c.line(text);
+  };
+  for (const auto& f : plan.files) {
+    totals.bytes += f.local.size;
+    if (!f.is_parent)
+      show(f.path, totals.files);
+  }
+  for (const auto& f : plan.copies)
+    if (is_moved(f))
+      show(f.path, totals.files);
+  if (may_delete(c, plan, !plan.failures.empty()))
+    for (const auto& path : plan.extra_paths)
+      if (!path.ends_with('/'))
+        show("delete " + path, totals.deleted);
+  return totals;
+}
+
+/// Copies come first, while their sources are unchanged, and deletions last.
+result<sync_totals> apply_plan(context& c, const sync_target& target, sync_plan& plan) {
+  progress bar{c.err(), error_is_terminal() && !c.json()};
+  sync_sender sender{c.node(), target.route, bar};
+  WEIR_TRY(const auto not_copied, sender.copy(plan.copies));
+  plan.unchanged -= count_of(not_copied, is_update);
+  plan.files.insert(plan.files.end(), not_copied.begin(), not_copied.end());
+  if (!plan.files.empty()) {
+    std::uint64_t bytes = 0;
+    for (const auto& f : plan.files)
+      bytes += f.local.size;
+    bar.start(counted(count_of(plan.files, [](const planned_file& f) { return !f.is_parent; }), "file"), bytes);
+    WEIR_CHECK(sender.send(plan.files));
+    bar.finish();
+  }
+  sync_totals totals{sender.sent_files() + count_of(plan.copies, is_moved) - count_of(not_copied, is_moved),
+                     sender.sent_bytes(), count_of(plan.copies, is_update) - count_of(not_copied, is_update)};
+  if (may_delete(c, plan, !plan.failures.empty() || !sender.failures().empty())) {
+    WEIR_TRY(totals.deleted, sender.remove(plan.extra_paths));
+  }
+  plan.failures.insert(plan.failures.end(), sender.failures().begin(), sender.failures().end());
+  return totals;
+}
+
+int report(context& c, const sync_plan& plan, const sync_totals& totals) {
+  const bool dry_run = c.given().has("dry-run");
+  json::value summary;
+  member_at(summary, "files") = json::scalar(totals.files);
+  member_at(summary, "bytes") = json::scalar(totals.bytes);
+  member_at(summary, "unchanged") = json::scalar(plan.unchanged);
+  auto text = (dry_run ? "would send " : "sent ") + counted(totals.files, "file")
+              + fill(" ({bytes:size}); {unchanged} unchanged", summary);
+  if (totals.updated > 0)
+    text += ", " + std::to_string(totals.updated) + " of them with a new mode or time";
+  if (c.given().has("delete")) {
+    member_at(summary, "deleted") = json::scalar(totals.deleted);
+    text += (dry_run ? "; would delete " : "; deleted ") + std::to_string(totals.deleted);
+  }
+  if (plan.skipped_links > 0)
+    text += "; " + counted(plan.skipped_links, "link") + " skipped";
+  if (!plan.failures.empty()) {
+    auto& failed = member_at(summary, "failed") = json::array();
+    for (const auto& e : plan.failures) {
+      c.note("not stored: " + e.value + ": " + e.message);
+      failed.items.push_back(json::object({{"path", e.value}, {"message", e.message}}));
+    }
+    text += "; " + counted(plan.failures.size(), "path") + " not stored";
+  }
+  c.print(summary, text);
+  return plan.failures.empty() ? 0 : 1;
+}
+
+result<int> run(context& c) {
+  if (std::error_code ignored; !std::filesystem::is_directory(c.argument(0), ignored))
+    return fail(errc::invalid_argument, "The first argument must be a folder.", printable(c.argument(0)));
+  WEIR_TRY(const auto excluded, exclude_rules(c));
+  WEIR_TRY(const auto target, prepare_target(c));
+  WEIR_TRY(auto plan, make_plan(c, target, excluded));
+  if (c.given().has("delete") && plan.is_source_empty && !plan.extra_paths.empty())
+    return fail(errc::precondition,
+                "The folder is empty, so --delete would delete everything. Check that its disk is mounted. `weir "
+                "collection rm` removes entries.",
+                printable(c.argument(0)));
+  WEIR_TRY(const auto totals, c.given().has("dry-run") ? list_plan(c, plan) : apply_plan(c, target, plan));
+  return report(c, plan, totals);
+}
+
+} // namespace weir::cli::folder_sync
+
+namespace weir::cli {
+
+command sync_command() {
+  return {"sync DIR COLLECTION",
+          "Upload the new and changed files of a folder to a collection, which is created if needed. Modes, times and "
+          "symbolic links are recorded, and an interrupted large file is resumed. Files that cannot be stored are "
+          "named, and the exit status is then 1. The files get deals, which are public unless they are encrypted.",
+          "~/Pictures photos",
+          folder_sync::run,
+          {{"to", "PATH", "put the files below this folder of the collection"},
+           {"delete", "", "delete the entries that the folder no longer has, except excluded ones"},
+           {"versions", "", "make the collection keep replaced and deleted files from now on"},
+           {"checksum", "", "compare the bytes of every file, even if its modification time is unchanged"},
+           {"encrypt", "", "encrypt what is uploaded into the collection from now on"},
+           {"no-encrypt", "", "do not encrypt what is uploaded into the collection from now on"},
+           {"storage", "KIND", "market or warm: the kind of the copies of what is uploaded from now on"},
+           exclude_option,
+           ignore_file_option,
+           {"dry-run", "", "list what would be sent and deleted, and change nothing"}}};
+}
+
+} // namespace weir::cli
