@@ -10,9 +10,9 @@ namespace weir::ethereum {
 namespace {
 
 // The hash of a type covers the type and then those that it uses, sorted by name.
-constexpr const char* cid_type = "Cid(bytes data)";
-constexpr const char* metadata_entry_type = "MetadataEntry(string key,string value)";
-constexpr const char* piece_metadata_type = "PieceMetadata(uint256 pieceIndex,MetadataEntry[] metadata)";
+const std::string cid_type = "Cid(bytes data)";
+const std::string metadata_entry_type = "MetadataEntry(string key,string value)";
+const std::string piece_metadata_type = "PieceMetadata(uint256 pieceIndex,MetadataEntry[] metadata)";
 
 uint256 hash_text(std::string_view text) {
   return keccak_256(as_bytes(text));
@@ -53,8 +53,8 @@ uint256 service_domain(std::uint64_t chain_id, const eth_address& service) {
 
 uint256 create_data_set_digest(const uint256& domain, const uint256& client_set_id, const eth_address& payee,
                                const warm::metadata& metadata) {
-  const auto type = std::string{"CreateDataSet(uint256 clientDataSetId,address payee,MetadataEntry[] metadata)"}
-                    + metadata_entry_type;
+  const auto type =
+      "CreateDataSet(uint256 clientDataSetId,address payee,MetadataEntry[] metadata)" + metadata_entry_type;
   return typed_digest(domain, {hash_text(type), client_set_id, payee, hash_metadata(metadata)});
 }
 
@@ -64,13 +64,12 @@ uint256 add_pieces_digest(const uint256& domain, const uint256& client_set_id, c
   cids.reserve(pieces.size());
   for (const auto& piece : pieces)
     cids.emplace_back(hash_words({hash_text(cid_type), keccak_256(piece)}));
-  const auto entry_type = hash_text(std::string{piece_metadata_type} + metadata_entry_type);
+  const auto entry_type = hash_text(piece_metadata_type + metadata_entry_type);
   entries.reserve(metadata.size());
   for (std::uint64_t i = 0; i < metadata.size(); ++i)
     entries.emplace_back(hash_words({entry_type, i, hash_metadata(metadata[i])}));
-  const auto type =
-      std::string{"AddPieces(uint256 clientDataSetId,uint256 nonce,Cid[] pieceData,PieceMetadata[] pieceMetadata)"}
-      + cid_type + metadata_entry_type + piece_metadata_type;
+  const auto type = "AddPieces(uint256 clientDataSetId,uint256 nonce,Cid[] pieceData,PieceMetadata[] pieceMetadata)"
+                    + cid_type + metadata_entry_type + piece_metadata_type;
   return typed_digest(domain, {hash_text(type), client_set_id, nonce, hash_words(cids), hash_words(entries)});
 }
 
