@@ -2,13 +2,8 @@
 import { locked } from '../api/http'
 import { status } from '../live/feed'
 import { node } from '../live/node'
-import { ContentPage } from '../pages/content'
-import { EventsPage } from '../pages/events'
-import { FilesPage } from '../pages/files'
-import { FolderPage } from '../pages/folder'
 import { LoginPage } from '../pages/login'
 import { OverviewPage } from '../pages/overview'
-import { PinsPage } from '../pages/pins'
 import { DialogRoom } from '../parts/dialog'
 import { lazy } from '../parts/lazy'
 import { ToastLine } from '../parts/toast'
@@ -22,6 +17,11 @@ import { Help } from './help'
 import { isClosed } from './places'
 import { Rail } from './rail'
 
+const ContentPage = lazy(async () => (await import('../pages/content')).ContentPage)
+const EventsPage = lazy(async () => (await import('../pages/events')).EventsPage)
+const FolderPage = lazy(async () => (await import('../pages/folder')).FolderPage)
+const PinsPage = lazy(async () => (await import('../pages/pins')).PinsPage)
+const FilesPage = lazy(async () => (await import('../pages/files')).FilesPage)
 const InstancePage = lazy(async () => (await import('../pages/ffs/pages')).InstancePage)
 const InstancesPage = lazy(async () => (await import('../pages/ffs/pages')).InstancesPage)
 const SchedulersPage = lazy(async () => (await import('../pages/ffs/pages')).SchedulersPage)
