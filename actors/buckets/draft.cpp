@@ -101,7 +101,7 @@ std::optional<bucket_id> bucket_draft::find_open(const bucket_name& name) {
   return named->id; // or its record cannot be read, which `look` will say
 }
 
-/// A content that is repacked keeps its kind.
+/// A content that is repacked keeps its kind. The number of copies stays, because the user may have chosen it.
 status bucket_draft::decide_storage(content& c, bucket& into) const {
   if (c.terms.own)
     return {};
@@ -109,7 +109,7 @@ status bucket_draft::decide_storage(content& c, bucket& into) const {
   if (!is_warm_bucket)
     return {};
   if (c.providers.storage == storage_choice::inherit && c.state < content_state::packed)
-    warm::make_warm(c.providers, c.copies);
+    c.providers.storage = storage_choice::warm;
   if (c.providers.is_warm() && into.every == 0)
     into.due_at = std::min(into.due_at, set_.now + warm::bucket_delay);
   return {};

@@ -70,11 +70,13 @@ task<commit_object_request::response> on_commit_object(const request_context& c,
     auto made = q.made;
     WEIR_TRY(const auto into, newest.find<collection>(entry.collection));
     made.encryption = into ? into->value.encryption : encryption_choice::inherit;
-    WEIR_TRY(const auto policy, policy_of(newest, entry.collection));
+    const auto storage = into ? into->value.storage : storage_choice::inherit;
+    WEIR_TRY(const bool is_warm, warm::resolves_to_warm(newest, c.env().archive.get(), storage));
+    WEIR_TRY(auto policy, policy_of(newest, entry.collection));
+    policy.providers.storage = is_warm ? storage_choice::warm : storage;
     made.copies = copies_for(policy);
     made.providers = policy.providers;
     WEIR_CHECK(check_choice_available(newest, c.env().archive.get(), made.encryption));
-    warm::inherit_storage(into ? into->value.storage : storage_choice::inherit, made.providers, made.copies);
     WEIR_CHECK(batch.add(create_uncharged(batch, made))); // the queue charges the whole edit
     if (batch.mutations() == 0)                           // a try with an unknown outcome has committed it
       return transaction_builder{};

@@ -162,16 +162,20 @@ std::uint32_t copies_for(const collection_policy& policy) {
 result<transaction_builder> apply_copies(const records::reader& state, const collection_id& id,
                                          const std::string& after, std::string& next) {
   constexpr std::size_t step = 500;
-  WEIR_TRY(const auto policy, policy_of(state, id));
+  WEIR_TRY(auto policy, policy_of(state, id));
   const auto cut = after.find('\0');
   version_query query{{{}, {}, after.substr(0, cut), step}};
   query.after_version = cut == std::string::npos ? std::string{} : after.substr(cut + 1);
   WEIR_TRY(const auto page, list_versions(state, id, query));
   next = page.next.empty() ? std::string{} : page.next + '\0' + page.next_version;
   records::transaction_batch batch{state};
-  for (const auto& version : page.versions)
-    if (content changed; version.entry.owns_content)
-      WEIR_CHECK(batch.add(weir::change(batch, {{}, version.entry.content, copies_for(policy), {}}, {}, changed)));
+  for (const auto& version : page.versions) {
+    if (!version.entry.owns_content)
+      continue;
+    WEIR_TRY(auto owned, state.get<content>(version.entry.content));
+    policy.providers.storage = owned.value.providers.storage; // the default depends on the kind of its copies
+    WEIR_CHECK(batch.add(weir::change(batch, {{}, version.entry.content, copies_for(policy), {}}, {}, owned.value)));
+  }
   return std::move(batch).take();
 }
 

@@ -4,6 +4,7 @@
 #include "actors/ipfs/fetches.hpp"
 #include "actors/ipfs/pins/requests.hpp"
 #include "actors/queue/job_run.hpp"
+#include "actors/warm/records/storage_rules.hpp"
 #include "storage/records/transaction_batch.hpp"
 
 namespace weir::queue {
@@ -68,6 +69,9 @@ status pin_resolved(job_run& run, const std::string& path) {
   dag_fetch fetch{run.d.world.uuid(), run.job.owner, root, run.job.name};
   fetch.by_operator = run.job.by_operator;
   fetch.as_content = true;
+  WEIR_TRY(const bool is_warm, warm::resolves_to_warm(*state, run.d.archive.get(), storage_choice::inherit));
+  if (is_warm)
+    warm::make_warm(fetch.providers, fetch.copies);
   fetch.created = run.d.world.wall();
   auto build = [fetch, last, name = run.job.name](const records::reader& newest) -> result<transaction_builder> {
     transaction_builder t;

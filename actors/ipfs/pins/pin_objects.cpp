@@ -53,7 +53,9 @@ task<pin_object_view> pin_service::commit_object(const request_context& c, const
   fetch.is_public = authorize(c.who, allow::writer).ok(); // an upload-only key must not publish
   fetch.as_content = true;
   WEIR_CO_TRY(const auto into, newest()->find<collection>(q.collection));
-  warm::inherit_storage(into ? into->value.storage : storage_choice::inherit, fetch.providers, fetch.copies);
+  const auto storage = into ? into->value.storage : storage_choice::inherit;
+  WEIR_CO_TRY(const bool is_warm, warm::resolves_to_warm(*newest(), env().archive.get(), storage));
+  warm::inherit_storage(is_warm ? storage_choice::warm : storage, fetch.providers, fetch.copies);
   if (!fetch.is_public) {
     fetch.encryption = into ? into->value.encryption : encryption_choice::inherit;
     WEIR_CO_CHECK(check_choice_available(*newest(), env().archive.get(), fetch.encryption));
