@@ -3,6 +3,7 @@
 #include "actors/deals/budget/piece_shares.hpp"
 #include "actors/deals/budget/tables.hpp"
 #include "actors/deals/records/deal_records.hpp"
+#include "actors/encryption/encryption_rules.hpp"
 #include "actors/providers/provider_choices.hpp"
 #include "actors/warm/records/copies.hpp"
 #include "actors/warm/records/payer.hpp"
@@ -24,6 +25,7 @@ public:
 
   result<copy_plan> run() {
     WEIR_CHECK(state_.each<set_record>([this](const stored<set_record>& s) { sets_.push_back(s.value); }));
+    WEIR_TRY(wants_indexing_, may_be_indexed());
     WEIR_CHECK(choose_providers());
     if (plan_.answer.chosen.empty())
       return std::move(plan_);
@@ -34,11 +36,25 @@ public:
   }
 
 private:
-  bool wants_indexing() const { return request_.what.providers.ipfs_indexing && !request_.what.encrypted; }
+  /// Indexing publishes every block of the piece, so all its contents must be public now.
+  result<bool> may_be_indexed() const {
+    if (!request_.what.providers.ipfs_indexing || request_.what.encrypted)
+      return false;
+    WEIR_TRY(const auto keys, state_.keys<records::piece_contents>(request_.what.cid));
+    for (const auto& key : keys) {
+      WEIR_TRY(const auto found, state_.find<content>(std::get<1>(key)));
+      if (!found || found->value.state == content_state::removed)
+        continue;
+      WEIR_TRY(const bool is_public, is_public_content(state_, found->value));
+      if (!is_public)
+        return false;
+    }
+    return true;
+  }
 
   /// Why the provider cannot take this piece, for reasons that only Warm Storage has.
   problem objection_to(const provider& p) const {
-    if (wants_indexing() && !p.indexes_ipfs)
+    if (wants_indexing_ && !p.indexes_ipfs)
       return {errc::unsupported, "The provider does not offer IPFS indexing."};
     const auto is_silent = [&p](const set_record& s) {
       return s.provider == p.id && s.is_open() && s.pieces != 0 && s.unproven_since != no_epoch;
@@ -61,7 +77,7 @@ private:
     }));
     auto wanted = request_.wanted;
     for (const auto& s : sets_) // each further set has its own monthly fee
-      if (s.is_open() && s.data_set != 0 && s.indexed == wants_indexing())
+      if (s.is_open() && s.data_set != 0 && s.indexed == wants_indexing_)
         wanted.terms.trusted.push_back(s.provider);
     plan_.answer = accounts::choose_unsuspended(state_, std::move(wanted), known, facts_.limits, facts_.now);
     return {};
@@ -69,7 +85,7 @@ private:
 
   set_record set_for(const provider& p) {
     for (const auto& s : sets_)
-      if (s.provider == p.id && s.payer == facts_.account.payer && s.is_open() && s.indexed == wants_indexing())
+      if (s.provider == p.id && s.payer == facts_.account.payer && s.is_open() && s.indexed == wants_indexing_)
         return s;
     std::array<std::uint8_t, 12> random{};
     facts_.world.random(random);
@@ -79,7 +95,7 @@ private:
     made.payer = facts_.account.payer;
     made.provider = p.id;
     made.payee = p.owner;
-    made.indexed = wants_indexing();
+    made.indexed = wants_indexing_;
     made.created_at = facts_.now;
     plan_.new_sets.push_back(made);
     return made;
@@ -219,6 +235,7 @@ private:
   const plan_copies& request_;
   const planning_facts& facts_;
   std::vector<set_record> sets_;
+  bool wants_indexing_ = false;
   copy_plan plan_;
 };
 

@@ -192,7 +192,7 @@ std::vector<option> upload_options(const std::vector<option>& own) {
                           exclude_providers_option,
                           allow_padding_option,
                           storage_option,
-                          {"ipfs-indexing", "", "warm providers announce its blocks to IPFS, which publishes them"},
+                          {"ipfs-indexing", "", "warm providers announce its blocks to IPFS; needs --public"},
                           encrypt_option,
                           no_encrypt_option};
   for (const auto& o : own)
@@ -203,6 +203,10 @@ std::vector<option> upload_options(const std::vector<option>& own) {
 result<std::string> upload_request(context& c, const std::string& name) {
   if (c.given().get("copies") == "0")
     return fail(errc::usage, "--copies must be at least 1.", "0");
+  if (c.given().has("ipfs-indexing") && !c.given().has("public"))
+    return fail(
+        errc::usage,
+        "Only a public content can be announced to IPFS. Use `weir add --public`, or leave out --ipfs-indexing.");
   warn_of_missing_providers(c);
   WEIR_TRY(auto request, request_for(c, "POST /uploads -"));
   member_at(request.body, "name") = json_string(c.given().get("name", name));

@@ -35,7 +35,8 @@ void upload_request::describe(schema::builder& f) {
       .range(1, max_content_copies);
   f("mayBeDropped", may_be_dropped, "Allow deleting the data if it cannot be placed for three months.");
   f("instance", instance, "Stage the content for this FFS instance. Operator only.");
-  f("ipfsIndexing", ipfs_indexing, "Warm providers announce the CIDs of its blocks to IPFS, which publishes them.");
+  f("ipfsIndexing", ipfs_indexing,
+    "Warm providers announce its blocks to IPFS. It applies to the copies that are made while the content is public.");
   placement_options::describe(f);
 }
 

@@ -35,6 +35,9 @@ task<fetch_view> create(const context& c, const create_fetch_request& q) {
     fetch.may_be_dropped = settings.may_be_dropped;
     fetch.allow_padding = settings.allow_padding;
     fetch.encryption = settings.encryption;
+    if (!q.is_public && fetch.providers.ipfs_indexing)
+      return fail(errc::invalid_argument,
+                  "Only a public content can be announced to IPFS. Set `public`, or leave out `ipfsIndexing`.");
     if (q.is_public && fetch.encryption == encryption_choice::on)
       return fail(errc::invalid_argument, "A public content is not encrypted. Leave out `public` or `encryption`.");
   }
