@@ -59,6 +59,40 @@ status refuse_other_providers(const records::reader& state, const built_pieces& 
   return {};
 }
 
+/// The size of the largest piece that exists already for another kind of storage; 0 if there is none.
+result<std::uint64_t> largest_of_other_kind(const records::reader& state, const built_pieces& earlier,
+                                            const built_pieces& made) {
+  std::uint64_t largest = 0;
+  for (const auto& p : made.pieces) {
+    WEIR_TRY(const bool conflict, has_other_providers(state, p, earlier));
+    if (!conflict)
+      continue;
+    WEIR_TRY(const auto known, state.find<piece>(p.cid));
+    const auto twin = std::ranges::find(earlier.pieces, p.cid, &piece::cid);
+    const auto& theirs = twin != earlier.pieces.end() ? twin->providers : known.value().value.providers;
+    if (theirs.is_warm() != p.providers.is_warm() || theirs.ipfs_indexing != p.providers.ipfs_indexing)
+      largest = std::max(largest, p.padded_size);
+  }
+  return largest;
+}
+
+/// Bytes that are stored already in another kind of storage get pieces of another size, which have other CIDs.
+result<built_pieces> pack_distinct(const packing_context& context, const bucket_id& id, const packing_group& group,
+                                   const built_pieces& earlier) {
+  constexpr int max_resizes = 2; // there are three kinds: market, warm, and warm with indexing
+  auto options = context.sizer.for_packing(group.terms, group.copies);
+  for (int resizes = 0;; ++resizes) {
+    WEIR_TRY(auto made, context.packer.pack({id, group.contents}, options));
+    WEIR_TRY(const auto size, largest_of_other_kind(context.state, earlier, made));
+    if (size == 0 || resizes == max_resizes || options.min_piece >= options.max_piece)
+      return made;
+    if (size < options.max_piece)
+      options.min_piece = size * 2;
+    else
+      options.max_piece = size / 2;
+  }
+}
+
 } // namespace
 
 std::vector<packing_group> group_by_providers(const std::vector<content>& contents) {
@@ -97,9 +131,7 @@ result<built_pieces> pack_bucket(const packing_context& context, const build_pie
   built_pieces all;
   auto rest = order.contents;
   WEIR_CHECK(place_packed(context.state, context.shelf, context.now, rest, all));
-  auto pack = [&](const packing_group& group) {
-    return context.packer.pack({order.bucket, group.contents}, context.sizer.for_packing(group.terms, group.copies));
-  };
+  auto pack = [&](const packing_group& group) { return pack_distinct(context, order.bucket, group, all); };
   auto room = max_contents_with_joined - std::min(order.contents.size(), max_contents_with_joined);
   for (const auto& group : group_by_providers(rest)) {
     auto joined = group;
