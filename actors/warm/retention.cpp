@@ -3,7 +3,9 @@
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
+#include "actors/datasets/records/replications.hpp"
 #include "actors/deals/records/deal_events.hpp"
+#include "messages/types/ffs.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
 #include <algorithm>
@@ -17,8 +19,16 @@ namespace {
 struct retention_need {
   std::uint32_t copies = 0;
   bool keeps_all = false;
+  bool has_offloaded = false;              ///< a content is only with providers
   std::vector<stored<content>> unpromised; ///< live contents that will be left with their local copy alone
 };
+
+/// Whether a content that wants no copies has given up those that exist. That is so for an FFS config without cold
+/// storage and for a removed replication. It is not so for a content that a recovery found without a record, nor for a
+/// CAR that a replication leaves out.
+bool has_given_up_copies(const content& c) {
+  return c.terms.own ? datasets::replication_of(c.terms.round).empty() : !ffs::instance_of(c.owner).value.empty();
+}
 
 result<std::map<content_id, retention_need>> needs_of(const records::reader& state, const piece& p, bool& is_waiting) {
   std::map<content_id, retention_need> needs;
@@ -31,8 +41,10 @@ result<std::map<content_id, retention_need>> needs_of(const records::reader& sta
     auto& need = needs[value.terms.own ? id : content_id{}];
     need.copies = std::max(need.copies, value.copies);
     is_waiting = is_waiting || part == old_part;
-    const bool is_only_there = value.copies == 0 && !value.local && !p.local && !datasets::has_car_source(state, p.cid);
-    if (part == old_part || value.unverified || value.state == content_state::failed || is_only_there)
+    const bool is_only_there = !value.local && !p.local && !datasets::has_car_source(state, p.cid);
+    need.has_offloaded = need.has_offloaded || is_only_there;
+    if (part == old_part || value.unverified || value.state == content_state::failed
+        || (value.copies == 0 && (is_only_there || !has_given_up_copies(value))))
       need.keeps_all = true;
     else if (value.copies == 0)
       need.unpromised.push_back(*std::move(c));
@@ -53,6 +65,13 @@ std::vector<deal> copies_to_keep(std::vector<deal> deals, const provider_filter&
   std::erase_if(deals,
                 [&](const deal& d) { return providers.size() == copies || !providers.insert(d.provider).second; });
   return deals.size() == copies ? deals : std::vector<deal>{};
+}
+
+/// A content may be readable only through the deals of another promise, so those stay until it has a sound copy.
+bool has_content_without_copy(const std::map<content_id, retention_need>& needs, const std::vector<deal>& deals) {
+  return std::ranges::any_of(needs, [&deals](const auto& entry) {
+    return entry.second.has_offloaded && std::ranges::none_of(deals_for(entry.first, deals), is_sound_copy);
+  });
 }
 
 status release(const records::reader& state, const deal_uuid& id, const char* why, deal_moment at,
@@ -112,6 +131,7 @@ result<transaction_builder> release_copies(const records::reader& state, const c
   for (const auto& d : deals)
     if (d.is_warm() && is_good(d.state))
       promises.insert(d.content);
+  const bool is_relied_on = has_content_without_copy(needs, deals);
   for (const auto& own : promises) {
     auto& need = needs[own];
     // The piece's record follows its contents a moment later, and leads them while its bucket is being completed.
@@ -119,7 +139,7 @@ result<transaction_builder> release_copies(const records::reader& state, const c
       need.copies = p->value.copies;
       outcome.is_waiting = true;
     }
-    if (need.copies == 0 && carries_catalog) {
+    if (need.copies == 0 && (carries_catalog || is_relied_on)) {
       outcome.is_waiting = true;
       continue;
     }

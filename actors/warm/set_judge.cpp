@@ -108,15 +108,16 @@ private:
       return end_with(deal_state::slashed, {errc::not_found, "The piece is no longer in its data set."},
                       d_.warm.proven_at != no_epoch);
     }
-    if (listing.has_piece_of(d_))
+    if (listing.has_piece_of(d_) || d_.state == deal_state::active)
       WEIR_CHECK(apply_proofs(listing));
     return listing.end != no_epoch ? apply_notice(listing.end) : status{};
   }
 
   status apply_proofs(const set_listing& listing) {
-    if (listing.proven_at != no_epoch && listing.proven_at - seen_.window >= d_.warm.covered_from)
+    const bool is_listed = listing.has_piece_of(d_);
+    if (is_listed && listing.proven_at != no_epoch && listing.proven_at - seen_.window >= d_.warm.covered_from)
       d_.warm.proven_at = listing.proven_at;
-    const bool is_leaving = listing.being_removed.contains(d_.warm.piece_id);
+    const bool is_leaving = !is_listed || listing.being_removed.contains(d_.warm.piece_id);
     if (d_.state == deal_state::activated) {
       if (d_.warm.proven_at == no_epoch || is_leaving)
         return await_first_proof();
@@ -127,7 +128,7 @@ private:
       WEIR_CHECK(move_to(deal_state::active));
     }
     d_.faulty_since = listing.unproven_since;
-    if (is_leaving) // its provider has scheduled the removal by itself
+    if (is_leaving) // its removal is scheduled or not final yet, so it cannot stand in for another copy
       d_.faulty_since = before_->faulty_since != no_epoch ? before_->faulty_since : seen_.now;
     d_.warm.unpaid = is_unpaid_;
     const bool is_faulty = d_.faulty_since != no_epoch;

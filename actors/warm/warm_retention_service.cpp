@@ -69,6 +69,18 @@ private:
     });
   }
 
+  /// After a start, and above all after a restore, the records may count a copy that the chain no longer has. A pass of
+  /// the set service succeeds only once the set's pieces have been read.
+  task<nothing> await_current_sets(std::vector<deal> deals) const {
+    for (const auto& d : deals) {
+      if (!d.is_warm() || d.state != deal_state::active)
+        continue;
+      const reconcile_key request{d.warm.set};
+      WEIR_AWAIT_CHECK(env().directory->ask(self(), service_ids::warm_sets, {}, request));
+    }
+    co_return nothing{};
+  }
+
   task<nothing> review_piece(cid id) {
     WEIR_CO_TRY(const auto deals, deals_of_piece(*newest(), id));
     WEIR_CO_TRY(const auto p, newest()->find<piece>(id));
@@ -80,7 +92,11 @@ private:
       const auto build = [&](const records::reader& state) {
         return release_copies(state, id, carries_catalog, {current_epoch(), now()}, outcome);
       };
-      WEIR_AWAIT_CHECK(commit(build));
+      WEIR_CO_TRY(const auto planned, build(*newest()));
+      if (!planned.empty()) {
+        WEIR_AWAIT_CHECK(await_current_sets(deals));
+        WEIR_AWAIT_CHECK(commit(build));
+      }
     }
     if (outcome.released)
       crash_point("warm.released");

@@ -107,7 +107,8 @@ private:
       if (is_whole && is_same_kind && known.use == content_use::promise)
         WEIR_CHECK(place_if_needed(known, at, !record_.encrypted));
     }
-    if (placed_.size() == before && !is_removed)
+    // The same bytes may have been added again since. Warm copies without a content would be deleted.
+    if (placed_.size() == before && (!is_removed || remote_.has_only_warm_copies()))
       add_unknown(at);
     return {};
   }

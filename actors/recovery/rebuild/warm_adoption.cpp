@@ -102,6 +102,9 @@ result<std::vector<deal>> adopt_warm_copies(const step_context& c, const piece& 
       }
     }
   std::vector<deal> added;
+  // The piece was stored again after the catalog was written. Its copies are kept only if they have no deal.
+  if (p.state == piece_state::retired && !p.catalog.exists())
+    return added;
   for (const auto& theirs : unexplained) {
     WEIR_TRY(auto made, warm::make_copy(p, record_of_warm_set(c, *theirs.in), {}, deal_uuid{make_uuid()}, c.chain.head,
                                         c.chain.time));

@@ -57,7 +57,8 @@ result<int> run_recovery(context& c) {
   c.json() ? c.object(recovery_json(found)) : print_recovery(c, found);
   if (!found.unknown.empty() && !request.options.renew_unknown)
     c.note("The unknown contents may have been removed on purpose, so they are not renewed. To keep all of them, "
-           "repeat the recovery with --renew-unknown. To keep one, run `weir api contents.change ID --copies N`.");
+           "repeat the recovery with --renew-unknown. To keep one, run `weir api contents.change ID --copies N`. "
+           "Warm copies stay, and cost rent, until their content is removed.");
   c.note(is_rehearsal ? "This was a rehearsal. Nothing was changed."
                       : "Start the node on this folder. Its data is offloaded, and is read from the providers. Nothing "
                         "is repaired or renewed until you run `weir resume`.");
