@@ -34,10 +34,12 @@ result<std::string> fetch_body(http::blocking_client& client, std::string_view s
   auto answer = client.fetch(std::move(request));
   if (!answer) // without the URL, which can have a token
     return fail(answer.error().code, std::string{service} + " did not answer: " + answer.error().message);
+  const auto refusal = answer->status == 404   ? errc::not_found
+                       : answer->status == 429 ? errc::overloaded
+                                               : errc::protocol;
   if (answer->status / 100 != 2)
-    return fail(answer->status == 404 ? errc::not_found : errc::protocol, std::string{service} + " answered "
-                                                                              + std::to_string(answer->status) + ": "
-                                                                              + clients::words(answer->body));
+    return fail(refusal, std::string{service} + " answered " + std::to_string(answer->status) + ": "
+                             + clients::words(answer->body));
   return std::move(answer->body);
 }
 

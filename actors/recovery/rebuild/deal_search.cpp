@@ -69,6 +69,11 @@ status deal_search::list_new_clients() {
 }
 
 status deal_search::add_warm_payer(const eth_address& payer) {
+  // A payer approves the service with a message of its own, so an account that is not on chain has no sets.
+  if (const auto id = from_.lookup_id(payer.to_filecoin()); !id) {
+    has_warm_storage_ = id.error().code == errc::not_found;
+    return has_warm_storage_ ? status{} : status{id.error()};
+  }
   auto listed = from_.list_warm_sets(payer);
   if (!listed && listed.error().code == errc::unsupported)
     return {};

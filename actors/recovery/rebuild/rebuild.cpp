@@ -171,6 +171,10 @@ private:
                                      ? std::string{}
                                      : " To recover that one, pass --deal " + std::to_string(fork->first_deal.value)
                                            + " without --explorer."));
+    if (!search_.has_warm_storage())
+      found_.warn("missing-warm-copies",
+                  "The seed's Ethereum account is in use, but the chain node does not serve the Ethereum API, so no "
+                  "warm copies were looked for. If the node had any, repeat the recovery through a gateway.");
     if (search_.is_market_unlisted())
       found_.warn("missing-deals", "The chain node does not list the market's deals, so only warm copies and the deals "
                                    "that the catalog names were found. If the node made market deals, repeat the "

@@ -37,8 +37,7 @@ auto retry_outside_call(Call call) {
   for (int tries = 0;; ++tries, pause *= 2) {
     auto answer = call();
     const auto code = answer ? errc::none : answer.error().code;
-    const bool is_refused =
-        code == errc::overloaded || (!answer && answer.error().message.find("answered 429") != std::string::npos);
+    const bool is_refused = code == errc::overloaded;
     const bool is_silent = code == errc::unreachable || code == errc::timeout;
     if (tries >= (is_refused ? max_refusals : is_silent ? max_silences : 0))
       return answer;
