@@ -15,6 +15,7 @@ const desktop = { width: 1280, height: 860 }
 const phone = { width: 390, height: 844 }
 let browser
 let beforeChange
+let photosId
 
 function write(files) {
   for (const [path, data] of Object.entries(files)) {
@@ -56,6 +57,7 @@ before(async () => {
   const [{ token }] = node.cli('user', 'key', 'new', 'alice')
   const asAlice = (...args) => node.cli(...args, '--token', token)
   asAlice('sync', at('photos'), 'photos')
+  photosId = asAlice('collection', 'ls')[0].id
   asAlice('add', at('thesis'))
   node.cli('prep', 'start', '--name', 'survey', '--path', at('survey'), '--deal-size', '256KiB', '--owner', 'alice')
   node.cli('prep', 'status', 'survey', '--watch')
@@ -102,6 +104,10 @@ test('the top level has collections, data sets and contents with their verdicts,
   await soon(async () => (await rows()).map((row) => row.split(':')[0]), ['more', 'survey', 'photos', 'later.txt', 'invoice.txt', 'thesis'])
   for (const name of ['more', 'survey', 'invoice.txt', 'thesis']) await page.getByLabel(`Select ${name}`).check()
   assert.deepEqual(await archived(() => press('Download selection')), ['invoice.txt', 'more/inside.txt', 'survey/plates/0001.fits', 'thesis/chapter 1.txt', 'thesis/chapter 2.txt'])
+  await page.getByRole('button', { name: 'Actions for photos' }).click()
+  await page.getByRole('menuitem', { name: 'Delete…' }).click()
+  assert.equal(await page.locator('dialog code').innerText(), `weir collection delete ${photosId} --force`, "the name would mean the operator's own")
+  await press('Cancel')
   await page.getByRole('link', { name: 'thesis' }).click()
   await soon(rows, ['chapter 1.txt: Safe', 'chapter 2.txt: Safe'])
   assert.deepEqual(faults, [])
@@ -211,10 +217,21 @@ test('earlier versions and deleted files are seen, downloaded and restored', { t
   await page.getByLabel('Keep every version for').fill('30d')
   await page.getByLabel('Months').fill('12')
   assert.deepEqual(await findings(page), [])
+  const rule = async () => {
+    const { keepWithin, keepMonthly } = await page.evaluate(async () => (await fetch('/api/v1/collections/photos')).json())
+    return [keepWithin, keepMonthly]
+  }
   await press('Save')
-  await page.waitForSelector('dialog', { state: 'detached' })
-  const { keepWithin, keepMonthly } = await page.evaluate(async () => (await fetch('/api/v1/collections/photos')).json())
-  assert.deepEqual([keepWithin, keepMonthly], [30 * 86400, 12])
+  await page.getByLabel('To confirm').fill('photos')
+  assert.deepEqual(await rule(), [0, 0])
+  await press('Save and delete')
+  await soon(rule, [30 * 86400, 12])
+
+  node.cli('collection', 'change', photosId, '--no-versions')
+  await page.reload()
+  await choose('notes.txt', 'Details')
+  await press('Restore')
+  await page.waitForSelector('.toast:has-text("Turn versions on")')
   assert.deepEqual(faults, [])
   await context.close()
 })

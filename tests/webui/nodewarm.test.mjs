@@ -3,8 +3,10 @@ import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
+import { findings } from './axe.mjs'
 import { launch, open } from './harness.mjs'
 import { deadline, RealNode } from './realnode.mjs'
+import { soon } from './soon.mjs'
 
 const node = new RealNode('', ['--storage', 'warm'])
 let browser
@@ -28,10 +30,20 @@ test('the overview shows the rent and its dates, and a copy its last proof', { t
   const { page, context, faults } = await open(browser, `${node.url}/#/`)
   const funds = await page.getByRole('region', { name: 'Warm storage' }).innerText()
   assert.match(funds, /0\.048\d* USDFC a month/)
-  assert.match(funds, /Top up by\s+[^—]+Kept until\s+[^—]+Last proof\s+[^—]+Data sets\s+2/)
+  assert.match(funds, /Top up by\s+[^—]+Kept until\s+[^—]+Last proof\s+[^—]+Providers\s+2/)
+  assert.deepEqual(await findings(page), [])
+  node.cli('wallet', 'deposit', '5USDFC')
+  await soon(async () => /Free funds\s+1[34]\./.test(await page.getByRole('region', { name: 'Warm storage' }).innerText()), true, 'a deposit shows without a reload')
   const { items } = await (await fetch(`${node.url}/api/v1/deals?state=active`)).json()
   await page.goto(`${node.url}/#/deals/${items[0].uuid}`)
   assert.match(await page.getByRole('region', { name: 'Details' }).innerText(), /Last proof\s+[^—]+Ends\s+—/)
+  await page.setViewportSize({ width: 360, height: 740 })
+  const [content] = node.cli('ls')
+  for (const [hash, text] of [[`contents/${content.id}`, 'Last proof'], [`providers/${items[0].provider}`, 'Service URL']]) {
+    await page.goto(`${node.url}/#/${hash}`)
+    await page.getByText(text, { exact: true }).waitFor({ state: 'attached' })
+    await soon(() => page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), true, `${hash} fits a phone`)
+  }
   assert.deepEqual(faults, [])
   await context.close()
 })

@@ -9,7 +9,7 @@ import { ProblemLine } from '../parts/trouble'
 import { meaningOf } from '../parts/verdict'
 import { link } from '../routes'
 import { count } from '../words/amounts'
-import { isStaged } from '../words/names'
+import { isStaged, withShort } from '../words/names'
 import { shown } from '../words/shown'
 import { downloadItems } from './archive'
 import { Safety } from './cells'
@@ -25,7 +25,7 @@ function Copies({ id }: { id: string }) {
     concerns: (change, now) => change.key === id || (change.table === 'deals' && !!now?.pieces?.includes(String(change.record?.piece))),
   })
   if (!c) return null
-  const holders = (c.deals ?? []).filter((d) => d.state === 'active').map((d) => d.provider)
+  const holders = (c.deals ?? []).filter((d) => d.state === 'active').map((d) => withShort(d.provider))
   return (
     <Facts rows={[
       ['Copies', <><SixInRow copies={isStaged(c) ? 0 : c.copies} deals={c.deals ?? []} /> <a href={link('contents', id)}>Deals</a></>],

@@ -109,7 +109,7 @@ export function choicesFor(c: Content, then?: () => void): Choice[] {
   // Of what was deleted there is the record alone.
   if (isRemoved(c)) return [{ name: 'Copy CID', run: () => void copy(c.cid) }]
   return [
-    { name: 'Details and deals', href: link('contents', c.id) },
+    { name: 'Show deals', href: link('contents', c.id) },
     { name: isFolder(c) ? 'Browse files' : 'View file', href: link('files', c.id) },
     { name: isFolder(c) ? 'Download as .tar' : 'Download', run: () => void download(c.id) },
     ...instanceChoice(c),

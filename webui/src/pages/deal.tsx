@@ -7,11 +7,12 @@ import { useRecord } from '../live/record'
 import { Answer, Crumbs } from '../parts/answer'
 import { checkOf, warningsOf } from '../parts/dealhealth'
 import { History } from '../parts/history'
+import { ProviderLink } from '../parts/providerlink'
 import { Bytes, Cid, Command, EpochTime, Facts, When } from '../parts/text'
 import { hasProblem, ProblemLine, Trouble, Waiting } from '../parts/trouble'
 import { link } from '../routes'
 import { count, fil, usdfc } from '../words/amounts'
-import { dealStates, shortId } from '../words/names'
+import { dealStates, shortId, withShort } from '../words/names'
 import { weir } from '../words/shell'
 import { duration } from '../words/time'
 import { cameToNothing, priceOf } from './dealtable'
@@ -48,14 +49,14 @@ function WarmFacts({ d }: { d: Deal }) {
   return (
     <Facts
       rows={[
-        ['Provider', <a href={link('providers', d.provider)}>{d.provider}</a>],
+        ['Provider', <ProviderLink id={d.provider} />],
         ['Kind', 'Warm storage'],
         ['Piece', <Cid cid={d.piece} href={link('pieces', d.piece)} head={16} />],
         ['Size', <Bytes n={d.warm.size} />],
         ['Last proof', <EpochTime epoch={d.warm.provenAt} />],
         ['Ends', <EpochTime epoch={d.end} />],
-        ['Rent', `${usdfc(d.warm.rent)} a month, besides the data set's`],
-        ['Data set', d.warm.dataSet > 0 ? `${d.warm.dataSet}, piece ${d.warm.pieceId}` : 'None'],
+        ['Rent', `${usdfc(d.warm.rent)} a month, plus the provider's base rent`],
+        ['On chain', d.warm.dataSet > 0 ? `Set ${d.warm.dataSet}, piece ${d.warm.pieceId}` : 'Not yet'],
       ]}
     />
   )
@@ -66,7 +67,7 @@ function DealFacts({ d }: { d: Deal }) {
   return (
     <Facts
       rows={[
-        ['Provider', <a href={link('providers', d.provider)}>{d.provider}</a>],
+        ['Provider', <ProviderLink id={d.provider} />],
         ['Deal ID', d.id > 0 ? count(d.id) : cameToNothing(d) ? 'None' : 'Assigned when published'],
         ['Piece', <Cid cid={d.piece} href={link('pieces', d.piece)} head={16} />],
         ['Size', <Bytes n={d.paddedSize} />],
@@ -103,10 +104,12 @@ function HealthSection({ d }: { d: Deal }) {
   )
 }
 
-function meaning({ state }: Deal): string {
+function meaning({ state, kind }: Deal): string {
+  if (state === 'active' && kind === 'warm') return 'The provider has proven that it has the piece, and proves it again in every period.'
   if (state === 'active') return 'The deal is active and final on chain.'
   if (state === 'rejected') return 'The provider rejected the proposal. If the copy is still needed, Weir selects another provider.'
   if (state === 'slashed' || state === 'failed' || state === 'expired') return 'This deal no longer counts as a copy. If the copy is still needed, Weir selects another provider.'
+  if (kind === 'warm') return 'It counts as a copy once a proof has covered it.'
   return 'The deal counts as a copy once it is active and final on chain.'
 }
 
@@ -118,13 +121,13 @@ export function DealPage({ uuid }: { uuid: string }) {
       <Crumbs trail={[['Deals', link('deals')]]} here={d.id > 0 ? String(d.id) : shortId(d.uuid)} />
       <Answer
         big={dealStates[d.state]}
-        sentence={`deal with ${d.provider}`}
+        sentence={`${d.kind === 'warm' ? 'warm copy' : 'deal'} with ${withShort(d.provider)}`}
         more={meaning(d)}
       />
       {hasProblem(d.problem) && (
         <blockquote class="words">
           <p>“{d.problem.message}”</p>
-          <footer class="quiet">{d.state === 'rejected' ? `Response from ${d.provider}` : d.problem.code}</footer>
+          <footer class="quiet">{d.state === 'rejected' ? `Response from ${withShort(d.provider)}` : d.problem.code}</footer>
         </blockquote>
       )}
       <div class="halves">

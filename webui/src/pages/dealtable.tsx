@@ -2,6 +2,7 @@ import type { Deal, DealBrief } from '../api/types'
 import { markOfState, OneMark } from '../drawings/six'
 import { DealHealth } from '../parts/dealhealth'
 import { OwnerOf, withOwner } from '../parts/owner'
+import { ProviderLink } from '../parts/providerlink'
 import { Bytes, Cid, EpochTime } from '../parts/text'
 import { hasProblem } from '../parts/trouble'
 import { link } from '../routes'
@@ -17,7 +18,7 @@ export function DealState({ deal }: { deal: DealBrief }) {
 }
 
 export function dealNumber(deal: DealBrief): string {
-  return deal.kind === 'warm' ? 'warm' : deal.id > 0 ? String(deal.id) : '—'
+  return deal.kind === 'warm' ? 'Warm' : deal.id > 0 ? String(deal.id) : '—'
 }
 
 const over = new Set(['rejected', 'failed', 'slashed'])
@@ -45,8 +46,8 @@ export function Health({ deal }: { deal: DealBrief & Partial<Deal> }) {
 
 export const dealColumns = withOwner<Deal>([
   { key: 'state', head: 'Status', width: 'minmax(140px, 1fr)', cell: (d) => <a class="plain" href={link('deals', d.uuid)}><DealState deal={d} /></a>, narrow: 'main' },
-  { key: 'provider', head: 'Provider', width: 'minmax(76px, 0.7fr)', cell: (d) => <a href={link('providers', d.provider)}>{d.provider}</a>, narrow: 'side' },
-  { key: 'id', head: 'Deal ID', width: '80px', right: true, cell: (d) => <><span class="n-in">Deal </span>{dealNumber(d)}</>, narrow: 'sub' },
+  { key: 'provider', head: 'Provider', width: 'minmax(108px, 0.7fr)', cell: (d) => <ProviderLink id={d.provider} />, narrow: 'side' },
+  { key: 'id', head: 'Deal ID', width: '80px', right: true, cell: (d) => <>{d.kind !== 'warm' && <span class="n-in">Deal </span>}{dealNumber(d)}</>, narrow: 'sub' },
   { key: 'health', head: 'Health', width: 'minmax(110px, 1.5fr)', cell: (d) => <Health deal={d} />, narrow: 'end' },
   { key: 'piece', head: 'Piece', width: 'minmax(124px, 0.7fr)', cell: (d) => <Cid cid={d.piece} href={link('pieces', d.piece)} /> },
   { key: 'size', wide: true, head: 'Size', width: '76px', right: true, cell: (d) => <Bytes n={d.paddedSize} /> },
@@ -58,7 +59,8 @@ export const dealColumns = withOwner<Deal>([
 export function DealRows({ deals }: { deals: (DealBrief & Partial<Deal>)[] }) {
   const order = ['active', 'activated', 'published', 'proposed', 'intended', 'expired', 'slashed', 'failed', 'rejected']
   const sorted = [...deals].sort((a, b) => order.indexOf(a.state) - order.indexOf(b.state) || a.provider.localeCompare(b.provider))
-  const dates = sorted.some((d) => d.end !== undefined)
+  const dates = sorted.some((d) => d.kind !== 'warm' && d.end !== undefined)
+  const proofs = sorted.some((d) => d.kind === 'warm')
   return (
     <table class="small">
       <thead>
@@ -68,16 +70,18 @@ export function DealRows({ deals }: { deals: (DealBrief & Partial<Deal>)[] }) {
           <th class="right">Deal ID</th>
           <th>Health</th>
           {dates && <th class="n-out">Ends</th>}
+          {proofs && <th class="n-out">Last proof</th>}
         </tr>
       </thead>
       <tbody>
         {sorted.map((d) => (
           <tr key={d.uuid}>
             <td><a class="plain" href={link('deals', d.uuid)}><DealState deal={d} /></a></td>
-            <td><a href={link('providers', d.provider)}>{d.provider}</a></td>
+            <td><ProviderLink id={d.provider} /></td>
             <td class="right">{dealNumber(d)}</td>
             <td><DealHealth deal={d} /></td>
             {dates && <td class="n-out"><EpochTime epoch={termOf(d, d.end)} bare /></td>}
+            {proofs && <td class="n-out"><EpochTime epoch={d.warm?.provenAt ?? -1} bare /></td>}
           </tr>
         ))}
       </tbody>

@@ -24,6 +24,7 @@ import { bytes } from '../words/amounts'
 import { contentStates } from '../words/names'
 import { shown } from '../words/shown'
 import { askNewCollection, collectionChoices, folderLink } from './collections/manage'
+import { nameForCommand } from './collections/names'
 import { choicesFor } from './contentactions'
 import { contentList } from './contentlist'
 import { FirstStaged } from './staged'
@@ -43,7 +44,7 @@ const contentItem = converter((c: Content): Item => ({
 
 const collectionItem = converter((c: CollectionWithVerdict): Item => ({
   key: `collection/${c.id}`, name: c.name, kind: 'collection', href: folderLink(c.id), data: '', archive: { collection: c.id },
-  target: c.owner === session.peek()?.owner ? c.name : c.id,
+  target: nameForCommand(c),
   size: c.size, files: c.entries, modified: c.created, owner: c.owner, verdict: c.verdict, problem: c.problem, choices: () => collectionChoices(c),
 }))
 

@@ -8,11 +8,12 @@ import { Answer, Crumbs } from '../parts/answer'
 import { checkOf } from '../parts/dealhealth'
 import { History } from '../parts/history'
 import { Rejections } from '../parts/rejections'
-import { Command, EpochTime, Facts } from '../parts/text'
+import { Cid, Command, EpochTime, Facts } from '../parts/text'
 import { say } from '../parts/toast'
 import { ProblemLine, Trouble, Waiting } from '../parts/trouble'
 import { link } from '../routes'
 import { bytes, fil, plural } from '../words/amounts'
+import { withShort } from '../words/names'
 import { weir } from '../words/shell'
 import { avoided, Operator, providerStatuses, Score, standing } from './providers'
 
@@ -52,6 +53,31 @@ function Checks({ id }: { id: string }) {
   return <Score ok={counted('good')} bad={counted('wait')} none="No deals checked yet" />
 }
 
+type Row = [string, ComponentChildren]
+
+function termsOf(p: Provider): Row[] {
+  const sizes: Row = ['Piece sizes', `${bytes(p.minPiece)} to ${bytes(p.maxPiece)}`]
+  if (p.kind === 'warm') return [['Kind', 'Warm storage'], sizes, ['Endorsed', p.endorsed ? 'Yes' : 'No'], ['IPFS indexing', p.indexesIpfs ? 'Offered' : 'Not offered']]
+  return [
+    ['Price', `${fil(p.price)} per GiB per epoch`],
+    ['Verified price', `${fil(p.verifiedPrice)} per GiB per epoch`],
+    sizes,
+    ['Sector size', bytes(p.sectorSize)],
+    ['Ask updated', <EpochTime epoch={p.askedAt} />],
+    ['Ask expires', <EpochTime epoch={p.askExpiry} />],
+  ]
+}
+
+function addressesOf(p: Provider): Row[] {
+  if (p.kind === 'warm') return [['Address', <Cid cid={p.id} head={16} />], ['Registry ID', p.registryId], ['Service URL', <code class="line">{p.serviceUrl}</code>]]
+  return [
+    ['Owner address', p.owner || '—'],
+    ['Worker address', p.worker || '—'],
+    ['Peer ID', p.peerId || '—'],
+    ['Addresses', p.multiaddrs.length ? p.multiaddrs.map((m) => <code key={m} class="line">{m}</code>) : '—'],
+  ]
+}
+
 export function ProviderPage({ id }: { id: string }) {
   const { value: p, error, reload } = useRecord<Provider>({
     path: `/providers/${id}`,
@@ -63,8 +89,8 @@ export function ProviderPage({ id }: { id: string }) {
   const refused = selections.flatMap((s) => s.rejections.filter((r) => r.provider === id).map((r): Rejection & { piece: string } => ({ ...r, piece: s.piece })))
   return (
     <article>
-      <Crumbs trail={[['Providers', link('providers')]]} here={id} />
-      <Answer big={id} sentence={providerStatuses[standing(p)]} more={avoided(p) ? <>Skipped until: <EpochTime epoch={p.avoidUntil} /></> : undefined}>
+      <Crumbs trail={[['Providers', link('providers')]]} here={withShort(id)} />
+      <Answer big={withShort(id)} sentence={providerStatuses[standing(p)]} more={avoided(p) ? <>Skipped until: <EpochTime epoch={p.avoidUntil} /></> : undefined}>
         <a class="button" href={`${link('deals')}?provider=${encodeURIComponent(id)}`}>View deals</a>
       </Answer>
       <ProblemLine problem={p.problem} />
@@ -82,22 +108,14 @@ export function ProviderPage({ id }: { id: string }) {
             <h2>Details</h2>
             <Facts
               rows={[
-                ['Price', `${fil(p.price)} per GiB per epoch`],
-                ['Verified price', `${fil(p.verifiedPrice)} per GiB per epoch`],
-                ['Piece sizes', `${bytes(p.minPiece)} to ${bytes(p.maxPiece)}`],
-                ['Sector size', bytes(p.sectorSize)],
-                ['Ask updated', <EpochTime epoch={p.askedAt} />],
-                ['Ask expires', <EpochTime epoch={p.askExpiry} />],
+                ...termsOf(p),
                 ['Deal success', <Score ok={p.dealsMade} bad={p.dealsFailed} none="No deals yet" />],
                 ['Download success', <Score ok={p.retrievalsOk} bad={p.retrievalsFailed} none="No downloads yet" />],
                 ['Retrieval checks passed', <Checks id={p.id} />],
                 ...((p.checksFailingSince ?? -1) >= 0 ? [['Checks failing since', <EpochTime epoch={p.checksFailingSince!} />] as [string, ComponentChildren]] : []),
                 ['Operator', <Operator provider={p} />],
-                ['Owner address', p.owner || '—'],
-                ['Worker address', p.worker || '—'],
                 ['Country', <Country p={p} />],
-                ['Peer ID', p.peerId || '—'],
-                ['Addresses', p.multiaddrs.length ? p.multiaddrs.map((m) => <code key={m} class="line">{m}</code>) : '—'],
+                ...addressesOf(p),
               ]}
             />
             <p><Command line={weir('provider show', [id])} /></p>

@@ -2,11 +2,13 @@ import type { Provider } from '../api/types'
 import { useList } from '../live/list'
 import { chainNow, epochTime } from '../live/node'
 import { Answer } from '../parts/answer'
+import { ProviderLink } from '../parts/providerlink'
 import { Filter, Search } from '../parts/search'
 import { Table, type Column } from '../parts/table'
 import { Empty, hasProblem } from '../parts/trouble'
 import { link, route } from '../routes'
 import { bytes, count, fil, plural, share } from '../words/amounts'
+import { withShort } from '../words/names'
 
 export function avoided(p: Provider): boolean {
   return p.avoidUntil >= 0 && epochTime.value(p.avoidUntil) > chainNow.value
@@ -38,15 +40,15 @@ export function Score({ ok, bad, none }: { ok: number; bad: number; none: string
 
 /** Providers that share a peer ID, host, owner or worker have one operator, named after the lowest of their IDs. */
 export function Operator({ provider: { id, operator } }: { provider: Provider }) {
-  if (!operator || operator === id) return <span class="quiet">{id}</span>
-  return <a class="wait" href={link('providers', operator)} title={`Same operator as ${operator}. Only one copy per operator counts.`}>{operator}</a>
+  if (!operator || operator === id) return <span class="quiet">{withShort(id)}</span>
+  return <a class="wait" href={link('providers', operator)} title={`Same operator as ${operator}. Only one copy per operator counts.`}>{withShort(operator)}</a>
 }
 
 const columns: Column<Provider>[] = [
-  { key: 'id', head: 'Provider', width: 'minmax(96px, 1fr)', cell: (p) => <a href={link('providers', p.id)}>{p.id}</a>, narrow: 'main' },
+  { key: 'id', head: 'Provider', width: 'minmax(108px, 1fr)', cell: (p) => <ProviderLink id={p.id} />, narrow: 'main' },
   { key: 'standing', head: 'Status', width: 'minmax(130px, 1fr)', narrow: 'side', cell: (p) => <span class={standing(p) === 'available' ? 'good' : 'wait'} title={hasProblem(p.problem) ? p.problem.message : ''}>{providerStatuses[standing(p)]}</span> },
-  { key: 'operator', head: 'Operator', width: '76px', cell: (p) => <Operator provider={p} /> },
-  { key: 'price', head: 'Price per GiB per epoch', width: '160px', right: true, cell: (p) => fil(p.price), narrow: 'sub' },
+  { key: 'operator', head: 'Operator', width: '108px', cell: (p) => <Operator provider={p} /> },
+  { key: 'price', head: 'Price per GiB per epoch', width: '160px', right: true, cell: (p) => (p.kind === 'warm' ? 'Warm storage' : fil(p.price)), narrow: 'sub' },
   { key: 'pieces', wide: true, head: 'Piece sizes', width: '150px', right: true, cell: (p) => `${bytes(p.minPiece)} – ${bytes(p.maxPiece)}` },
   { key: 'deals', head: 'Deal success', width: 'minmax(130px, 1fr)', cell: (p) => <Score ok={p.dealsMade} bad={p.dealsFailed} none="No deals yet" />, narrow: 'end' },
   { key: 'retrievals', head: 'Download success', width: 'minmax(130px, 1fr)', cell: (p) => <Score ok={p.retrievalsOk} bad={p.retrievalsFailed} none="No downloads yet" /> },

@@ -1,17 +1,19 @@
 // The rent of warm storage and how long its funds last. Only the operator of a node that uses it sees this.
 import type { WarmAccount } from '../api/generated'
-import { useRecord } from '../live/record'
-import { Command, EpochTime, Facts } from '../parts/text'
+import { useResource } from '../live/resource'
+import { Cid, Command, EpochTime, Facts } from '../parts/text'
 import { ProblemLine } from '../parts/trouble'
-import { usdfc } from '../words/amounts'
+import { fil, usdfc } from '../words/amounts'
 
-/// Each answer costs the node several calls to the chain.
-const pace = 15000
+/** Each response costs the node several calls to the chain. */
+const paceMs = 5000
 
 export function WarmFunds() {
-  const { value: account } = useRecord<WarmAccount>({ path: '/warm', concerns: (c) => c.table.startsWith('warm'), pace })
+  const { value: account } = useResource<WarmAccount>('/warm', ['warm'], {}, paceMs)
   if (!account || account.readAt < 0) return null
-  const unproven = account.sets.filter((set) => set.unprovenSince >= 0).length
+  const providersOf = (sets: WarmAccount['sets']) => new Set(sets.map((set) => set.provider)).size
+  const providers = providersOf(account.sets)
+  const unproven = providersOf(account.sets.filter((set) => set.unprovenSince >= 0))
   return (
     <section aria-label="Warm storage">
       <h2>Warm storage</h2>
@@ -23,7 +25,8 @@ export function WarmFunds() {
           ['Top up by', <EpochTime epoch={account.topUpBy} />],
           ['Kept until', <EpochTime epoch={account.keptUntil} />],
           ['Last proof', <EpochTime epoch={Math.max(-1, ...account.sets.map((set) => set.provenAt))} />],
-          ['Data sets', unproven > 0 ? <span class="wait">{unproven} of {account.sets.length} missed a proof</span> : String(account.sets.length)],
+          ['Providers', unproven > 0 ? <span class="wait">{unproven} of {providers} missed a proof</span> : String(providers)],
+          ['Wallet', <><Cid cid={account.ethAddress} /> has {usdfc(account.tokens)} and {fil(account.fil)}</>],
         ]}
       />
       <p><Command line="weir wallet deposit 10USDFC" /></p>

@@ -3,14 +3,14 @@ import type { ComponentChildren } from 'preact'
 import type { Transaction, WeirEvent } from '../api/types'
 import { nameOf } from '../live/names'
 import { EpochTime } from './text'
-import { bytes, fil } from '../words/amounts'
+import { bytes, fil, usdfc } from '../words/amounts'
 import { firstSentence } from '../words/ffs'
 import { bucketTitle, kindTone, kindWords, shortCid, shortId, subjectRoute, withShort } from '../words/names'
 import { shortName } from '../words/shown'
 
 export function subjectName(event: WeirEvent): string {
   if (event.fields?.name) return event.kind.startsWith('bucket.') ? bucketTitle(event.fields.name) : shortName(event.fields.name)
-  if (event.kind.startsWith('deal.') && event.fields?.provider) return event.fields.provider
+  if (event.kind.startsWith('deal.') && event.fields?.provider) return withShort(event.fields.provider)
   const s = event.subject
   if (!s) return ''
   const known = nameOf(event.kind.split('.')[0], s)
@@ -63,6 +63,8 @@ function factValue(key: string, value: string): ComponentChildren {
   if (/(size|threshold|bytes)$/i.test(key) && /^\d+$/.test(value)) return bytes(Number(value))
   if ((key === 'start' || key === 'end') && /^\d+$/.test(value)) return <EpochTime epoch={Number(value)} bare />
   if (key === 'state' || key === 'step') return value.replaceAll('_', ' ')
+  if (key === 'provenAt' && /^-?\d+$/.test(value)) return <EpochTime epoch={Number(value)} bare />
+  if ((key === 'funds' || key === 'rent') && /^\d+$/.test(value)) return usdfc(value)
   if (amounts.has(key) && /^\d+$/.test(value)) return fil(value)
   if (key === 'bucket') {
     const name = nameOf('bucket', value)

@@ -1,5 +1,6 @@
 // Why not the others: each rejection with its reason and the value that decided.
 import type { Rejection, Selection } from '../api/types'
+import { ProviderLink } from './providerlink'
 import { link } from '../routes'
 import { bytes, fil } from '../words/amounts'
 import { shortCid } from '../words/names'
@@ -22,7 +23,7 @@ function Amount({ text }: { text: string }) {
 
 /** When a provider selection ran, how many providers it needed and which ones it chose. */
 export function Selected({ selection: s }: { selection: Selection }) {
-  const links = s.chosen.map((id) => <a key={id} href={link('providers', id)}>{id}</a>)
+  const links = s.chosen.map((id) => <ProviderLink key={id} id={id} />)
   return <Facts rows={[['Time', <EpochTime epoch={s.at} />], ['Needed', s.wanted], ['Selected', links.length ? <span class="row">{links}</span> : 'None']]} />
 }
 
@@ -42,7 +43,7 @@ export function Rejections({ rows, subject = false }: { rows: (Rejection & { pie
       <tbody>
         {rows.map((r, i) => (
           <tr key={i}>
-            <td class="whole">{subject ? <a href={link('pieces', r.piece ?? '')}>{shortCid(r.piece ?? '', 10)}</a> : <a href={link('providers', r.provider)}>{r.provider}</a>}</td>
+            <td class="whole">{subject ? <a href={link('pieces', r.piece ?? '')}>{shortCid(r.piece ?? '', 10)}</a> : <ProviderLink id={r.provider} />}</td>
             <td class="reason" title={r.code}><Said text={r.reason || r.code} /></td>
             {values && <Amount text={amount(r, r.value)} />}
             {limits && <Amount text={amount(r, r.limit)} />}

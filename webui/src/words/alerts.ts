@@ -22,7 +22,7 @@ const lost: Tone = 'loss'
 export function alertWords({ kind, subject, owner, fields = {} }: WeirEvent, name = ''): AlertWords {
   const said = withShort(firstSentence(fields.message || '')[0])
   const job = fields.cid ? `Job for ${shortCid(fields.cid)}` : 'Job'
-  const deal = fields.provider ? `Deal with ${fields.provider}` : 'Deal'
+  const deal = fields.provider ? `Deal with ${withShort(fields.provider)}` : 'Deal'
   const content = shortName(fields.name || name) || 'A content'
   switch (kind) {
     case 'wallet.low': return { what: `Low balance on ${shortCid(subject)}`, said, tone: 'wait' }

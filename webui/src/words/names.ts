@@ -90,7 +90,7 @@ export function shortId(id: string): string {
 
 /// What the node says, with its long names short: addresses, CIDs.
 export function withShort(words: string): string {
-  return words.replace(/\b(?:[ft][0-4][a-z2-7]{38,}|ba[a-z2-7]{50,}|Qm[1-9A-HJ-NP-Za-km-z]{44})\b/g, (long) => shortCid(long))
+  return words.replace(/\b(?:[ft](?:[0-4]|410f)[a-z2-7]{38,}|ba[a-z2-7]{50,}|Qm[1-9A-HJ-NP-Za-km-z]{44})\b/g, (long) => shortCid(long))
 }
 
 /// One that was made for a content with a piece of its own is named after its id, which says nothing to a person.
@@ -133,6 +133,9 @@ const eventTitles: Record<string, string> = {
   'store.damaged': 'Damaged data found',
   'store.repaired': 'Damaged data repaired',
   'job.stuck': 'Job stalled',
+  'warm.changed': 'Warm storage funds updated',
+  'warm.problem': 'Warm storage needs attention',
+  'warm.set': 'Warm storage set updated',
 }
 
 /** The title of an event kind: "deal.slashed" becomes "Deal slashed". */

@@ -10,6 +10,7 @@ import { plural } from '../../words/amounts'
 import { weir } from '../../words/shell'
 import { shown } from '../../words/shown'
 import type { Located } from './entries'
+import { nameForCommand } from './names'
 
 const withoutSlash = (e: Located) => (e.type === 'folder' ? e.path.slice(0, -1) : e.path)
 const folderOf = (e: Located) => withoutSlash(e).replace(/[^/]*$/, '')
@@ -67,7 +68,7 @@ export function askDelete(entries: Located[]): void {
         : ['Contents that were linked into the collection, and files that another path shares.', 'Copies with providers, until their deals end.']}
       name={entries.length === 1 ? nameOf(first) : 'delete'}
       verb="Delete"
-      command={weir('collection rm', [first.parent.name, first.path], { recursive: first.type === 'folder' })}
+      command={weir('collection rm', [nameForCommand(first.parent), first.path], { recursive: first.type === 'folder' })}
       run={run}
       done={`Deleted ${titleOf(entries)}.`}
     />,

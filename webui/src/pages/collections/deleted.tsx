@@ -23,7 +23,7 @@ function DeletedFile({ parent, marker, folder }: { parent: Collection; marker: C
 export function DeletedFiles({ parent, folder }: { parent: Collection; folder: string }) {
   const [limit, setLimit] = useState(step)
   const list = usePages<CollectionEntry>({
-    path: `/collections/${parent.id}/versions`, params: { path: folder, latest: true, recursive: true }, key: (e) => e.path, events: ['entry.'],
+    path: `/collections/${parent.id}/versions`, params: { path: folder, latest: true, recursive: true }, key: (e) => e.path, events: ['entry.', 'collection.'],
     keep: (e) => !!e.deleteMarker && !e.path.endsWith('/'), compare: (a, b) => b.modified - a.modified,
   })
   const showMore = () => (setLimit(limit + step), list.order.length < limit + step && !list.complete && void list.load())

@@ -2,10 +2,10 @@
 import type { Collection, CollectionEntry } from '../../api/generated'
 import { address, base } from '../../api/http'
 import type { Item } from '../../browser/item'
-import { session } from '../../live/session'
 import { link } from '../../routes'
 import { askDelete, askMove, askRename, askShare } from './actions'
 import { folderLink } from './manage'
+import { nameForCommand } from './names'
 import { restoreVersion, Versions } from './versions'
 
 export interface Located extends CollectionEntry { parent: Collection }
@@ -14,7 +14,6 @@ export interface Located extends CollectionEntry { parent: Collection }
 export function entryItem(e: Located, folder: string, asOf = 0): Item {
   const { parent, path } = e
   const isFile = e.type === 'file'
-  const name = parent.owner === session.peek()?.owner ? parent.name : parent.id
   const changes = [
     { name: 'Rename…', run: () => askRename(e) },
     { name: 'Move…', run: () => void askMove([e]) },
@@ -24,7 +23,7 @@ export function entryItem(e: Located, folder: string, asOf = 0): Item {
   const common = {
     key: path, name: path.slice(folder.length).replace(/(.)\/$/, '$1'),
     archive: { collection: parent.id, path: folder, name: path.slice(folder.length), asOf: asOf || undefined },
-    target: `${name}${asOf ? '@' + new Date(asOf).toISOString() : ''}/${path}`,
+    target: `${nameForCommand(parent)}${asOf ? '@' + new Date(asOf).toISOString() : ''}/${path}`,
     size: e.size, verdict: e.verdict,
   }
   if (!isFile) return { ...common, kind: 'folder', href: folderLink(parent.id, path, asOf), data: '', files: e.files ?? 0, choices: () => (asOf ? [] : changes) }

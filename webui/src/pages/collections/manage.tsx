@@ -9,7 +9,8 @@ import { go, link } from '../../routes'
 import { bytes, plural } from '../../words/amounts'
 import { weir } from '../../words/shell'
 import { shown } from '../../words/shown'
-import { exactSpan } from '../../words/time'
+import { nameForCommand } from './names'
+import { askVersionSettings } from './retention'
 
 /** The folder is in the query, because a path can have empty segments. */
 export function folderLink(id: string, path = '', asOf = 0): string {
@@ -38,25 +39,6 @@ function askRename(c: Collection): void {
   )
 }
 
-const counts = [['keepLast', 'Newest versions'], ['keepHourly', 'Hours'], ['keepDaily', 'Days'], ['keepWeekly', 'Weeks'], ['keepMonthly', 'Months'], ['keepYearly', 'Years']] as const
-
-function askVersions(c: Collection): void {
-  const run = async (fields: Fields) => {
-    const rule = Object.fromEntries(counts.map(([name]) => [name, /^\d*$/.test(fields[name] ?? '') ? Number(fields[name] ?? 0) : fields[name]]))
-    await send('PATCH', `/collections/${c.id}`, { ...rule, keepWithin: fields.keepWithin ?? 0, versions: fields.versions === 'on' })
-  }
-  const options: [string, string][] = [['on', 'Yes'], ['off', c.versioning === 'off' ? 'No' : 'No, but leave the kept versions']]
-  ask(
-    <FormDialog title={`Versions of ${shown(c.name)}`} verb="Save" run={run}>
-      <Select label="Keep replaced and deleted files" name="versions" options={c.versioning === 'on' ? options : options.reverse()} />
-      <Field label="Keep every version for" name="keepWithin" value={c.keepWithin ? exactSpan(c.keepWithin).replace(/ (.).*/, '$1') : ''} hint="For example 30d" />
-      <p>Also keep the newest versions of each file, and the state at the end of so many past periods:</p>
-      <div class="fields">{counts.map(([name, label]) => <Field key={name} label={label} name={name} value={c[name] ? String(c[name]) : ''} />)}</div>
-      <p class="quiet">If all fields are empty, every version is kept. Otherwise <b>saving deletes the old versions that no field selects.</b></p>
-    </FormDialog>,
-  )
-}
-
 function askDelete(c: Collection, then?: () => void): void {
   ask(
     <Confirm
@@ -68,7 +50,7 @@ function askDelete(c: Collection, then?: () => void): void {
       kept={['Contents that were linked into it.', 'Copies with providers, until their deals end.']}
       name={c.name}
       verb="Delete"
-      command={weir('collection delete', [c.name], { force: true })}
+      command={weir('collection delete', [nameForCommand(c)], { force: true })}
       run={() => send('DELETE', `/collections/${c.id}?force=1`).then(then)}
       done="The collection was deleted."
     />,
@@ -78,7 +60,7 @@ function askDelete(c: Collection, then?: () => void): void {
 /** `deleted` runs after the collection was deleted. */
 export function collectionChoices(c: Collection, deleted?: () => void): Choice[] {
   return [
-    { name: 'Version settings…', run: () => askVersions(c) },
+    { name: 'Version settings…', run: () => askVersionSettings(c) },
     { name: 'Commit as an IPFS folder', run: () => report(send('POST', `/collections/${c.id}/commit`, {}), 'The collection was committed.') },
     { name: 'Rename…', run: () => askRename(c) },
     { name: 'Delete…', run: () => askDelete(c, deleted), loss: true },

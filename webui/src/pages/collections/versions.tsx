@@ -1,9 +1,10 @@
-// The versions of a file, and the files that were deleted from a folder.
+// The versions of a file.
 import type { Collection, CollectionEntry } from '../../api/generated'
 import { address, send } from '../../api/http'
 import { useResource, type Items } from '../../live/resource'
 import { report } from '../../parts/formdialog'
 import { Bytes, When } from '../../parts/text'
+import { say } from '../../parts/toast'
 import { Trouble, Waiting } from '../../parts/trouble'
 import { VerdictWord } from '../../parts/verdict'
 import { shown } from '../../words/shown'
@@ -11,8 +12,9 @@ import { absolute } from '../../words/time'
 
 const maxShown = 200
 
-/** The restored version becomes a new one, so nothing is lost. */
+/** The restored version becomes a new one. While versions are suspended, that could discard the current file. */
 export function restoreVersion(parent: Collection, { path, version, modified }: CollectionEntry): void {
+  if (parent.versioning !== 'on') return say('Turn versions on under “Version settings” first, so that the current file is kept.', true)
   report(send('POST', `/collections/${parent.id}/copy-one`, { path, source: path, sourceVersion: version }), `Restored the version of ${absolute(modified)}.`)
 }
 

@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks'
 import type { Dataset, Deal, ProviderLookup, ReplicatedCar, Replication } from '../../api/generated'
 import { send, wordsOf } from '../../api/http'
 import { markOfState, OneMark } from '../../drawings/six'
+import { ProviderLink } from '../../parts/providerlink'
 import { useSubmit } from '../../parts/submit'
 import { Cid } from '../../parts/text'
 import { ProblemLine, Waiting } from '../../parts/trouble'
@@ -27,7 +28,7 @@ function Matches({ criteria }: { criteria: string }) {
         <tbody>
           {value.providers.map(({ id, metrics }) => (
             <tr key={id}>
-              <td><a href={link('providers', id)}>{id}</a></td>
+              <td><ProviderLink id={id} /></td>
               {names.map((name) => <td key={name} class="right">{String((metrics as Record<string, unknown>)[name] ?? '–')}</td>)}
             </tr>
           ))}
@@ -79,7 +80,7 @@ function Grid({ id }: { id: string }) {
   return (
     <div class="replicas">
       <table class="small" aria-label="Pieces by providers">
-        <thead><tr><th>CAR</th><th>Piece</th>{providers.map((p) => <th key={p} class="cell"><a href={link('providers', p)}>{p}</a></th>)}</tr></thead>
+        <thead><tr><th>CAR</th><th>Piece</th>{providers.map((p) => <th key={p} class="cell"><ProviderLink id={p} /></th>)}</tr></thead>
         <tbody>
           {page.items.map((car) => (
             <tr key={car.index}>

@@ -6,6 +6,7 @@ import { JobLine } from '../../drawings/jobline'
 import { useReturn } from '../../live/again'
 import { follow, generation, revision } from '../../live/feed'
 import { Answer, Crumbs } from '../../parts/answer'
+import { ProviderLink } from '../../parts/providerlink'
 import { Cid, Command, Facts, When } from '../../parts/text'
 import { Trouble, Waiting } from '../../parts/trouble'
 import { link } from '../../routes'
@@ -62,7 +63,7 @@ function DealErrors({ j }: { j: Job }) {
         <tbody>
           {j.dealErrors.map((d) => (
             <tr key={d.deal + d.provider}>
-              <td><a href={link('providers', d.provider)}>{d.provider}</a></td>
+              <td><ProviderLink id={d.provider} /></td>
               <td>{d.message}</td>
               <td class="n-out">{d.deal ? <a href={link('deals', d.deal)}>{shortId(d.deal)}</a> : '—'}</td>
             </tr>

@@ -5,6 +5,7 @@ import type { Change, Deal, Page } from '../../api/types'
 import { useList, type LiveList } from '../../live/list'
 import { throttle } from '../../live/throttle'
 import { Answer } from '../../parts/answer'
+import { ProviderLink } from '../../parts/providerlink'
 import { Filter } from '../../parts/search'
 import { Table, type Column } from '../../parts/table'
 import { Bytes, Cid, EpochTime, When } from '../../parts/text'
@@ -17,7 +18,7 @@ function dealColumns(id: string): Column<FfsDeal>[] {
   return [
     { key: 'state', head: 'Status', width: 'minmax(140px, 1fr)', narrow: 'main', cell: (d) => <a class="plain" href={link('deals', d.uuid)}><DealState deal={d} /></a> },
     { key: 'cid', head: 'CID', width: 'minmax(150px, 1fr)', narrow: 'sub', cell: (d) => <Cid cid={d.cid ?? ''} href={link('ffs', id, 'cids', d.cid ?? '')} head={10} /> },
-    { key: 'provider', head: 'Provider', width: '100px', narrow: 'side', cell: (d) => <a href={link('providers', d.provider)}>{d.provider}</a> },
+    { key: 'provider', head: 'Provider', width: '100px', narrow: 'side', cell: (d) => <ProviderLink id={d.provider} /> },
     { key: 'id', head: 'Deal ID', width: '76px', right: true, cell: dealNumber },
     { key: 'health', head: 'Health', width: 'minmax(110px, 1.5fr)', cell: (d) => <Health deal={d} /> },
     { key: 'price', wide: true, head: 'Total price', width: '130px', right: true, cell: (d) => <span title={`${fil(d.pricePerEpoch)} per epoch`}>{fil(priceOf(d))}</span> },
