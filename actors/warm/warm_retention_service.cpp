@@ -55,18 +55,24 @@ private:
 
   task<nothing> reconcile(const std::string& key) override { return review_piece(cid_of(key)); }
 
-  /// Whether a recovery needs the part of the catalog that the piece carries.
+  /// Whether a recovery needs the part of the catalog that the piece carries. It does until other parts that reach as
+  /// far are retrievable, so a failed check of its own chain does not make it surplus.
   task<bool> is_needed_for_recovery(const piece& p) const {
     WEIR_TRY(const auto settings, effective_archive_settings(*newest(), env().archive.get()));
     if (!p.catalog.exists() || !settings.catalog)
       return false;
     if (p.state != weir::piece_state::retired) // it may be retired before the commit
       return true;
-    return run_blocking(pool_lane::read, [state = newest(), archive = env().archive, id = p.cid]() -> result<bool> {
-      WEIR_TRY(const auto survey, recovery::survey_catalog(*state, *archive));
-      const auto chain = recovery::retrievable_chain(survey);
-      return std::ranges::any_of(chain, [&id](const recovery::known_part& part) { return part.piece == id; });
-    });
+    return run_blocking(
+        pool_lane::read, [state = newest(), archive = env().archive, id = p.cid, own = p.catalog]() -> result<bool> {
+          WEIR_TRY(const auto survey, recovery::survey_catalog(*state, *archive));
+          const auto chain = recovery::retrievable_chain(survey);
+          if (chain.empty()
+              || std::tie(chain.back().part.generation, chain.back().part.through)
+                     < std::tie(own.generation, own.through))
+            return true;
+          return std::ranges::any_of(chain, [&id](const recovery::known_part& part) { return part.piece == id; });
+        });
   }
 
   /// After a start, and above all after a restore, the records may count a copy that the chain no longer has. A pass of

@@ -1,13 +1,16 @@
 #!/usr/bin/env python3
 """A node with warm copies comes back from its seed words, through a gateway and without an explorer."""
+import http.server
 import json
 import pathlib
+import threading
+import urllib.request
 
-from cluster_fixture import Cluster
-from harness import check, run_tests, weir
+from cluster_fixture import Cluster, eventually
+from harness import DEADLINE, check, run_tests, weir
 from recovery import ARCHIVE_OPTIONS, lose, recover, run_recover, seed_words, start_recovered, warnings
 from warm_devnet import WarmDevnet
-from warm_test import PERIOD, WARM, Site, data_of
+from warm_test import DAY, PERIOD, WARM, Site, data_of
 
 
 def funded_site(cluster: Cluster) -> Site:
@@ -62,7 +65,9 @@ def plain_pieces_without_a_catalog_are_found_and_kept(folder: pathlib.Path) -> N
         found, = site.api.everything("/api/v1/contents")
         site.until(lambda: len(site.copies(found)) == 2, "the proofs to be read")
         check(found["cid"] == stored["cid"] and site.read_from_provider(found) == data_of("stored"), "the content differs")
-        site.net.advance(2 * PERIOD)
+        weir(site.api, "restore", found["id"])
+        site.until(lambda: site.content(found)["local"] and not site.content(found)["unverified"], "the restored copy")
+        site.net.advance(DAY + PERIOD)
         site.await_safe(site.add("later"))
         check(set(rented) <= set(site.rented()), f"{rented} were removed")
 
@@ -84,5 +89,49 @@ def the_catalog_of_market_data_can_be_warm(folder: pathlib.Path) -> None:
         check(report["contents"] == 1 and not report["lost"] and warnings(report) == {"missing-deals"}, str(report))
 
 
-run_tests([names_come_back_and_nothing_is_rented_twice, plain_pieces_without_a_catalog_are_found_and_kept,
-           the_catalog_of_market_data_can_be_warm])
+class EndpointWithoutEth(http.server.ThreadingHTTPServer):
+    """Passes Filecoin's methods on to the devnet, and knows no others."""
+
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_POST(self) -> None:
+            body = self.rfile.read(int(self.headers["Content-Length"]))
+            call = json.loads(body)
+            if call["method"].lower().startswith(("eth_", "filecoin.eth")):
+                self.server.refused += 1
+                reply = json.dumps({"jsonrpc": "2.0", "id": call["id"], "error": {"code": -32601, "message": "method not found"}}).encode()
+            else:
+                with urllib.request.urlopen(self.server.target, body, DEADLINE) as response:
+                    reply = response.read()
+            self.send_response(200)
+            self.send_header("Content-Length", str(len(reply)))
+            self.end_headers()
+            self.wfile.write(reply)
+
+        def log_message(self, *_: object) -> None:
+            pass
+
+    def __init__(self, target: str) -> None:
+        super().__init__(("127.0.0.1", 0), self.Handler)
+        self.target, self.refused, self.url = target, 0, f"http://127.0.0.1:{self.server_port}/rpc/v1"
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+
+def a_market_node_is_recovered_without_the_ethereum_api(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0) as cluster:
+        cluster.members.append(cluster.node("old").restart())
+        site = Site(cluster.members[0].api, WarmDevnet(cluster.control, ""))
+        site.net.fund(site.api.post("/api/v1/wallets", {"name": "default"})["addr"], "100FIL")
+        stored = site.add("stored", copies=1)
+        site.api.post(f"/api/v1/buckets/{site.until(lambda: site.content(stored)['bucket'], 'the bucket', 1)}/close")
+        eventually(lambda: site.content(stored)["state"] == "active", "the deal")
+        words, endpoint = seed_words(site.api), EndpointWithoutEth(cluster.devnet.addresses["rpc"])
+        report = recover(cluster, words, "--dry-run", "--chain", endpoint.url)
+        check(report["deals"] == 1 and warnings(report) == {"no-catalog"} and not endpoint.refused, f"{report} {endpoint.refused}")
+        site.deposit()
+        report = recover(cluster, words, "--dry-run", "--chain", endpoint.url)
+        check(report["deals"] == 1 and warnings(report) == {"no-catalog", "missing-warm-copies"}, str(report))
+        endpoint.shutdown()
+
+
+run_tests([a_market_node_is_recovered_without_the_ethereum_api, names_come_back_and_nothing_is_rented_twice,
+           plain_pieces_without_a_catalog_are_found_and_kept, the_catalog_of_market_data_can_be_warm])

@@ -6,6 +6,7 @@ import contextlib
 import pathlib
 import random
 import shutil
+import socket
 from collections.abc import Callable, Iterator
 from typing import Any
 
@@ -18,7 +19,6 @@ from warm_devnet import WarmDevnet
 
 Json = dict[str, Any]
 DAY, PERIOD = 2880, 240
-# A warm copy has no transfer token, so the piece listener refuses every provider.
 WARM = ("--storage", "warm")
 
 
@@ -86,10 +86,13 @@ class Site:
 
 @contextlib.contextmanager
 def warm_site(folder: pathlib.Path, amount: str = "10USDFC") -> Iterator[Site]:
-    with devnet_node(folder, *WARM) as (_, api, _):
-        site = Site(api)
-        site.deposit(amount)
-        yield site
+    """The node's public URL is a port that refuses every connection, so no provider can reach its piece listener."""
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        with devnet_node(folder, *WARM, "--public-url", f"http://127.0.0.1:{closed.getsockname()[1]}") as (_, api, _):
+            site = Site(api)
+            site.deposit(amount)
+            yield site
 
 
 def a_folder_gets_two_proven_copies_and_its_removal_ends_the_rent(folder: pathlib.Path) -> None:
@@ -188,7 +191,7 @@ def funds_that_run_out_are_reported_and_a_deposit_heals(folder: pathlib.Path) ->
 
 
 def the_nearest_choice_decides_and_budgets_hold(folder: pathlib.Path) -> None:
-    write_tree(folder / "synced", {"file": data_of("synced")})
+    write_tree(folder, {"synced/file": data_of("synced"), "own": data_of("own")})
     with devnet_node(folder) as (_, api, _):
         site = Site(api)
         plain = site.add("plain", copies=1)
@@ -197,7 +200,7 @@ def the_nearest_choice_decides_and_budgets_hold(folder: pathlib.Path) -> None:
         site.deposit()
         weir(api, "bucket", "create", "vault", "--storage", "warm")
         weir(api, "sync", folder / "synced", "files", "--storage", "warm")
-        site.add("own", storage="warm", ipfsIndexing=True)
+        weir(api, "add", folder / "own", "--storage", "warm", "--ipfs-indexing", "--public")
         site.add("in-bucket", bucket="vault", copies=1)
         warm = [content for content in api.everything("/api/v1/contents") if content["id"] != plain["id"]]
         site.await_safe(*warm)

@@ -1,0 +1,128 @@
+// The providers, sets and nonces of new warm copies, and the budgets and funds that limit them.
+#include "actors/warm/copy_planner.hpp"
+
+#include "actors/deals/budget/tables.hpp"
+#include "actors/ipfs/records/public_roots.hpp"
+#include "tests/actors/warm/warm_fixture.hpp"
+
+#include <algorithm>
+
+namespace weir::test {
+namespace {
+
+struct warm_copy_planner : warm_fixture {
+  static constexpr std::uint64_t copy_rent = 1'000'000, set_rent = 10'000'000;
+  warm::planning_facts facts;
+  content stored_content;
+  std::uint8_t drawn = 0;
+
+  void SetUp() override {
+    warm_fixture::SetUp();
+    stored_content = add_content("a", 2, "ann");
+    for (std::uint8_t number = 1; number <= 3; ++number) {
+      provider made;
+      made.id = made.owner = warm_address(number);
+      made.kind = deal_kind::warm;
+      made.reachable = made.indexes_ipfs = true;
+      save(made);
+    }
+    facts.now = facts.account.read_at = now;
+    facts.account.payer = warm_address(100);
+    facts.account.available = facts.account.rent_allowance = facts.account.lockup_allowance = token_amount{1ULL << 60};
+    facts.prices.per_tib_month = token_amount{1ULL << 40}; // one for each byte
+    facts.prices.per_set_month = token_amount{set_rent};
+    facts.prices.lockup_epochs = warm::epochs_per_month;
+    facts.world = {[] { return unix_ms{1}; }, [this] { return "planned" + std::to_string(++drawn); },
+                   [this](std::span<std::uint8_t> out) { std::ranges::fill(out, ++drawn); }};
+  }
+
+  warm::copy_plan plan(std::uint32_t wanted = 2, std::uint32_t repairs = 0) const {
+    warm::plan_copies request{held, {}, {held.cid, held.padded_size, wanted, {}, false, {.warm = true}}, 0, repairs};
+    auto made = warm::make_plan(*store->snapshot(), request, facts);
+    EXPECT_TRUE(made);
+    return made.value_or({});
+  }
+};
+
+TEST_F(warm_copy_planner, an_open_set_is_preferred_unless_it_has_missed_a_proof) {
+  auto set = set_at(3);
+  set.pieces = 1;
+  save(set);
+  auto made = plan();
+  ASSERT_EQ(made.intents.size(), 2U);
+  EXPECT_EQ(made.intents[0].warm.set, set.id);
+  EXPECT_EQ(made.new_sets.size(), 1U);
+  set.unproven_since = now;
+  save(set);
+  made = plan(3);
+  EXPECT_EQ(made.intents.size(), 2U);
+  EXPECT_EQ(std::ranges::count(made.intents, set.provider, &deal::provider), 0);
+}
+
+TEST_F(warm_copy_planner, a_nonce_changes_only_after_it_was_used) {
+  save(set_at(1));
+  auto earlier = add_copy(1, deal_state::failed);
+  EXPECT_EQ(plan(1).intents.at(0).warm.nonce, earlier.warm.nonce);
+  earlier.warm.data_set = 1;
+  save(earlier);
+  EXPECT_NE(plan(1).intents.at(0).warm.nonce, earlier.warm.nonce);
+}
+
+TEST_F(warm_copy_planner, a_plan_is_void_once_its_set_is_closed) {
+  auto set = set_at(1);
+  save(set);
+  const auto made = plan(1);
+  transaction_builder t;
+  EXPECT_TRUE(warm::claim_sets(*store->snapshot(), made.intents, made.new_sets, t).value_or(false));
+  set.closed_at = now;
+  save(set);
+  EXPECT_EQ(commit(t.take()), errc::conflict);
+  transaction_builder again;
+  EXPECT_FALSE(warm::claim_sets(*store->snapshot(), made.intents, made.new_sets, again).value_or(true));
+}
+
+TEST_F(warm_copy_planner, the_budget_of_the_node_counts_the_fee_of_each_set_and_spares_repairs) {
+  save(warm::rent_budget{{}, token_amount{2 * (copy_rent + set_rent) - 1}});
+  EXPECT_EQ(plan().intents.size(), 1U);
+  EXPECT_EQ(plan().shortage.code, errc::over_budget);
+  EXPECT_EQ(plan(2, 2).intents.size(), 2U);
+  save(warm::rent_budget{{}, token_amount{2 * (copy_rent + set_rent)}});
+  EXPECT_EQ(plan().intents.size(), 2U);
+}
+
+TEST_F(warm_copy_planner, a_user_with_a_budget_in_fil_needs_one_for_rent) {
+  save(budgets::user_budget{stored_content.owner, token_amount{1}, epochs_per_day});
+  EXPECT_EQ(plan().intents.size(), 0U);
+  save(warm::rent_budget{stored_content.owner, token_amount{copy_rent}});
+  EXPECT_EQ(plan().intents.size(), 1U);
+  add_copy(3);
+  EXPECT_EQ(plan(1).intents.size(), 0U);
+}
+
+TEST_F(warm_copy_planner, the_funds_must_also_cover_the_copies_on_their_way) {
+  facts.account.available = token_amount{(copy_rent + set_rent) * 3 / 2};
+  EXPECT_EQ(plan().intents.size(), 1U);
+  EXPECT_EQ(plan().shortage.code, errc::insufficient_funds);
+  add_copy(3, deal_state::proposed);
+  EXPECT_EQ(plan(1).intents.size(), 0U);
+}
+
+TEST_F(warm_copy_planner, nothing_is_planned_in_debt_or_without_an_allowance) {
+  facts.account.top_up_by = now - 1;
+  EXPECT_EQ(plan().intents.size(), 0U);
+  facts.account.top_up_by = no_epoch;
+  facts.account.rent_allowance = {};
+  EXPECT_EQ(plan().intents.size(), 0U);
+}
+
+TEST_F(warm_copy_planner, a_piece_is_indexed_only_while_all_its_contents_are_public) {
+  held.providers.ipfs_indexing = true;
+  EXPECT_FALSE(plan(1).new_sets.at(0).indexed);
+  save(public_root{stored_content.cid, stored_content.owner, stored_content.id});
+  EXPECT_TRUE(plan(1).new_sets.at(0).indexed);
+  add_content("private", 2);
+  EXPECT_FALSE(plan(1).new_sets.at(0).indexed);
+}
+
+} // namespace
+} // namespace weir::test

@@ -1,0 +1,123 @@
+// What the chain can show of a data set, and what its records become.
+#include "actors/warm/set_judge.hpp"
+
+#include "tests/actors/warm/warm_fixture.hpp"
+
+namespace weir::test {
+namespace {
+
+struct warm_set_judge : warm_fixture {
+  warm::set_observation seen;
+  warm::set_listing listing;
+
+  void SetUp() override {
+    warm_fixture::SetUp();
+    save(set_at(1));
+    save(warm::account_record{});
+    seen = {.set = set_at(1).id, .now = now, .time = unix_ms{1}, .period = period, .window = 20, .data_set = 1};
+    seen.is_final = true;
+  }
+
+  deal judged(const deal& d) {
+    seen.listing = listing;
+    apply(warm::judge_copies(*store->snapshot(), seen, {&d.uuid, 1}, {}));
+    return load<deal>(d.uuid);
+  }
+
+  /// Returns whether a deal claims the listed piece afterwards.
+  bool adopts(const piece& p) {
+    const auto listed = warm::make_copy(p, set_at(1), {}, {}, now, {}).value_or({}).warm.piece;
+    bool is_claimed = false;
+    apply(warm::adopt_piece(*store->snapshot(), seen, {7, listed}, deal_uuid{"adopted"}, is_claimed));
+    return is_claimed;
+  }
+
+  bool closes() {
+    apply(warm::close_if_unused(*store->snapshot(), seen.set, now));
+    return !load<warm::set_record>(seen.set).is_open();
+  }
+};
+
+TEST_F(warm_set_judge, a_copy_is_active_only_after_finality_and_a_proof_that_covers_it) {
+  const auto d = add_copy(1, deal_state::proposed);
+  listing.pieces[7] = d.warm.piece;
+  listing.proven_at = now;
+  seen.landings[d.uuid] = {1, 7};
+  EXPECT_EQ(judged(d).state, deal_state::published);
+  seen.landings[d.uuid].is_final = true;
+  EXPECT_EQ(judged(d).state, deal_state::activated);
+  listing.proven_at = seen.now = now + period;
+  EXPECT_EQ(judged(d).state, deal_state::activated) << "that period may have begun without the piece";
+  listing.proven_at = seen.now = now + 2 * period;
+  EXPECT_EQ(judged(d).state, deal_state::active);
+}
+
+TEST_F(warm_set_judge, a_reorganization_takes_a_copy_back_and_keeps_its_nonce) {
+  const auto d = add_copy(1, deal_state::published);
+  seen.landings[d.uuid] = {};
+  const auto after = judged(d);
+  EXPECT_EQ(after.state, deal_state::proposed);
+  EXPECT_FALSE(after.warm.rented);
+  EXPECT_EQ(after.warm.nonce, d.warm.nonce);
+}
+
+TEST_F(warm_set_judge, a_missing_proof_is_a_fault_until_the_next_one) {
+  const auto d = add_copy(1);
+  listing.pieces[0] = d.warm.piece;
+  listing.unproven_since = now;
+  EXPECT_EQ(judged(d).faulty_since, now);
+  listing.unproven_since = no_epoch;
+  EXPECT_EQ(judged(d).faulty_since, no_epoch);
+}
+
+TEST_F(warm_set_judge, a_piece_that_has_left_its_set_is_faulty_at_once_and_lost_when_that_is_final) {
+  const auto d = add_copy(1);
+  EXPECT_EQ(judged(d).faulty_since, now);
+  EXPECT_EQ(judged(d).state, deal_state::active);
+  listing.vanished.insert(d.uuid);
+  EXPECT_EQ(judged(d).state, deal_state::slashed);
+}
+
+TEST_F(warm_set_judge, a_notice_writes_the_copy_off_and_the_end_expires_it) {
+  const auto d = add_copy(1);
+  listing.pieces[0] = d.warm.piece;
+  listing.end = now + 1000;
+  const auto noticed = judged(d);
+  EXPECT_TRUE(noticed.written_off && noticed.state == deal_state::active);
+  seen.now = listing.end;
+  EXPECT_EQ(judged(d).state, deal_state::expired);
+}
+
+TEST_F(warm_set_judge, a_copy_that_lands_after_it_was_given_up_counts_again) {
+  const auto late = add_copy(1, deal_state::failed);
+  EXPECT_TRUE(adopts(held));
+  const auto after = load<deal>(late.uuid);
+  EXPECT_EQ(after.state, deal_state::published);
+  EXPECT_EQ(after.warm.piece_id, 7U);
+  EXPECT_FALSE(store->snapshot()->get<deal>(deal_uuid{"adopted"}));
+}
+
+TEST_F(warm_set_judge, a_listed_piece_gets_a_deal_only_if_the_records_want_it) {
+  EXPECT_FALSE(adopts(piece_number(2)));
+  held.state = piece_state::retired;
+  save(held);
+  EXPECT_FALSE(adopts(held)) << "with a deal it would be removed";
+  held.state = piece_state::built;
+  save(held);
+  EXPECT_TRUE(adopts(held));
+  EXPECT_EQ(load<deal>(deal_uuid{"adopted"}).piece, held.cid);
+}
+
+TEST_F(warm_set_judge, a_set_is_not_closed_with_an_unknown_piece_or_a_copy_on_its_way) {
+  seen.listing = listing;
+  apply(warm::judge_set(*store->snapshot(), seen, 1));
+  EXPECT_FALSE(closes());
+  apply(warm::judge_set(*store->snapshot(), seen, 0));
+  add_copy(1, deal_state::intended);
+  EXPECT_FALSE(closes());
+  add_copy(1, deal_state::failed);
+  EXPECT_TRUE(closes());
+}
+
+} // namespace
+} // namespace weir::test
