@@ -1,5 +1,6 @@
 #include "actors/buckets/gc.hpp"
 
+#include "actors/catalog/content_versions.hpp"
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/deals/records/deal_records.hpp"
 #include "actors/support/prepare.hpp"
@@ -86,13 +87,13 @@ result<transaction_builder> fail_content(const records::reader& state, const con
       t.update(*b, drained);
     }
   }
-  if (after.may_be_dropped) // else these may be the last bytes of it
+  const bool drops = after.may_be_dropped && collections::check_no_locks(state, id, time).ok();
+  if (drops) // else these may be the last bytes of it
     after.local = false;
   reach(after, content_state::failed, now, time);
   t.update(*c, after);
   t.say(event_kind::content_failed, id.value, after.owner,
-        {fact("message", after.problem.message), fact("since", after.failing_since),
-         fact("bytesDropped", after.may_be_dropped)});
+        {fact("message", after.problem.message), fact("since", after.failing_since), fact("bytesDropped", drops)});
   return t;
 }
 

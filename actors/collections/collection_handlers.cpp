@@ -53,8 +53,21 @@ task<collection_view> edit_record(const request_context& c, const collection_id&
   return edit<collection_view>(c, build);
 }
 
+/// A stolen key must not be able to weaken the storage of the versions that will be locked.
+status check_may_change_storage(const request_context& c, const collection& target, const change_request& q) {
+  WEIR_TRY(const auto policy, policy_of(*c.newest(), target.id));
+  const bool changes = q.storage.value_or(target.storage) != target.storage
+                       || q.policy.copies.value_or(policy.copies) != policy.copies || q.policy.providers
+                       || q.policy.exclude_providers;
+  if (policy.object_lock && changes && !check_may_weaken_locks(c.who))
+    return fail(errc::forbidden, "This credential cannot change the copies, providers or storage of a collection with "
+                                 "object lock. Use a key of the level `admin`.");
+  return {};
+}
+
 task<collection_view> on_change(const request_context& c, const change_request& q) {
   WEIR_CO_TRY(const auto found, find_collection(c.who, *c.newest(), q.id));
+  WEIR_CO_CHECK(check_may_change_storage(c, found, q));
   WEIR_CO_CHECK(check_collection_choice(c, q.encryption.value_or(encryption_choice::inherit)));
   WEIR_CO_CHECK(warm::check_storage_choice(*c.newest(), c.env().archive.get(), q.storage.value_or(storage_choice{})));
   auto apply = [&q](collection& changed) {
@@ -65,8 +78,8 @@ task<collection_view> on_change(const request_context& c, const change_request& 
   };
   WEIR_AWAIT(auto changed, edit_record(c, found.id, apply, q.policy));
   std::string after;
-  auto build = [&found, &after](const records::reader& r, const change_time&, std::string& next) {
-    return apply_copies(r, found.id, after, next);
+  auto build = [&found, &after](const records::reader& r, const change_time& when, std::string& next) {
+    return apply_copies(r, found.id, after, when.time, next);
   };
   for (bool more = q.policy.copies.has_value(); more; more = !after.empty()) {
     WEIR_AWAIT(after, edit<std::string>(c, build));

@@ -160,7 +160,7 @@ std::uint32_t copies_for(const collection_policy& policy) {
 }
 
 result<transaction_builder> apply_copies(const records::reader& state, const collection_id& id,
-                                         const std::string& after, std::string& next) {
+                                         const std::string& after, unix_ms now, std::string& next) {
   constexpr std::size_t step = 500;
   WEIR_TRY(auto policy, policy_of(state, id));
   const auto cut = after.find('\0');
@@ -174,6 +174,8 @@ result<transaction_builder> apply_copies(const records::reader& state, const col
       continue;
     WEIR_TRY(auto owned, state.get<content>(version.entry.content));
     policy.providers.storage = owned.value.providers.storage; // the default depends on the kind of its copies
+    if (copies_for(policy) < owned.value.copies && !check_no_locks(state, owned.value.id, now))
+      continue;
     WEIR_CHECK(batch.add(weir::change(batch, {{}, version.entry.content, copies_for(policy), {}}, {}, owned.value)));
   }
   return std::move(batch).take();

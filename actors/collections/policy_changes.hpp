@@ -18,8 +18,8 @@ status remove_policy(const records::reader& state, const collection_id& id, tran
 /// The number of copies of a content that is uploaded into the collection.
 std::uint32_t copies_for(const collection_policy& policy);
 /// One step of giving the contents that the collection owns its number of copies. It covers the paths after `after`,
-/// and sets `next` for the following step, or clears it at the end.
+/// and sets `next` for the following step, or clears it at the end. A locked content loses no copy.
 result<transaction_builder> apply_copies(const records::reader& state, const collection_id& id,
-                                         const std::string& after, std::string& next);
+                                         const std::string& after, unix_ms now, std::string& next);
 
 } // namespace weir::collections

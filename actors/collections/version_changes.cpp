@@ -1,6 +1,7 @@
 #include "actors/collections/version_changes.hpp"
 
 #include "actors/content/content.hpp"
+#include "actors/datasets/records/dataset_contents.hpp"
 #include "storage/records/transaction_batch.hpp"
 
 namespace weir::collections {
@@ -98,6 +99,7 @@ status path_change::put(collection_entry& entry) {
   if (policy_.versioning != versioning_state::off)
     entry.modified = when_.time;
   apply_default_lock(policy_, entry);
+  WEIR_CHECK(check_content_lockable(state_, entry));
   std::erase(released_, entry.content);
   ++after_.entries;
   after_.size += entry.size;
@@ -190,6 +192,12 @@ status check_lock_allowed(const collection_policy& policy, const std::vector<ent
   if (const auto lock = lock_of(headers); policy.object_lock || (lock.mode == lock_mode::none && !lock.legal_hold))
     return {};
   return fail(errc::precondition, "The collection has no object lock. Turn it on first.");
+}
+
+status check_content_lockable(const records::reader& state, const collection_entry& entry) {
+  if (const auto lock = lock_of(entry.headers); lock.mode == lock_mode::none && !lock.legal_hold)
+    return {};
+  return datasets::check_not_managed(state, entry.content, "It cannot be locked.");
 }
 
 result<transaction_builder> remove_version(const records::reader& state, const found_version& version,

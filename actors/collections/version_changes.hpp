@@ -53,6 +53,8 @@ private:
 status check_may_weaken_locks(const caller& who);
 /// errc::precondition if the headers have a lock and the collection has no object lock.
 status check_lock_allowed(const collection_policy& policy, const std::vector<entry_header>& headers);
+/// errc::precondition if the entry has a lock and its content is a data set's, whose replications decide its copies.
+status check_content_lockable(const records::reader& state, const collection_entry& entry);
 
 result<transaction_builder> remove_version(const records::reader& state, const found_version& version,
                                            const change_time& when, bool bypass_governance = false,

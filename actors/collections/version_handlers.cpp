@@ -64,6 +64,7 @@ task<collection_entry_view> on_change_version(const request_context& c, const ch
     if (version.delete_marker)
       return fail(errc::unsupported, "A delete marker has no tags and no lock.", q.version);
     WEIR_CHECK(change_lock(q, who, change.policy(), when.time, version.entry.headers));
+    WEIR_CHECK(check_content_lockable(r, version.entry));
     if (q.tags) {
       WEIR_CHECK(check_tags(*q.tags, max_entry_tags));
       set_tags(version.entry.headers, *q.tags);

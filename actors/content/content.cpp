@@ -1,6 +1,7 @@
 #include "actors/content/content.hpp"
 
 #include "actors/accounts/limits.hpp"
+#include "actors/catalog/content_versions.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/content/upload_actor.hpp"
 #include "actors/encryption/encryption_rules.hpp"
@@ -20,6 +21,23 @@ namespace {
 using changed_content = caf::typed_response_promise<content>;
 
 constexpr std::chrono::minutes drop_time{15};
+
+/// A lock on a version in a collection also protects the copies of its content.
+status check_copies_unlocked(const records::reader& state, const content_id& id, unix_ms now, const char* refusal) {
+  const auto unlocked = collections::check_no_locks(state, id, now);
+  if (unlocked || unlocked.error().code != errc::forbidden)
+    return unlocked;
+  return fail(errc::forbidden, std::string{refusal} + " " + unlocked.error().message, unlocked.error().value);
+}
+
+result<transaction_builder> change_unless_locked(const records::reader& state, const change_content& wanted,
+                                                 const content_options& limits, unix_ms now, content& out) {
+  WEIR_TRY(auto t, change(state, wanted, limits, out));
+  WEIR_TRY(const auto before, state.get<content>(wanted.id));
+  if (out.copies < before.value.copies)
+    WEIR_CHECK(check_copies_unlocked(state, wanted.id, now, "The number of copies cannot be lowered."));
+  return t;
+}
 
 struct content_actor_state {
   explicit content_actor_state(content_actor::pointer self) : self{self} {}
@@ -135,8 +153,13 @@ struct content_actor_state {
       return to_caf(planned.error());
     if (planned->empty())
       return current;
-    if (wanted.force)
+    if (wanted.force) {
+      const auto unlocked =
+          check_copies_unlocked(*d.look(), wanted.id, d.world.wall(), "The offload cannot skip the retrieval check.");
+      if (!unlocked)
+        return to_caf(unlocked.error());
       return commit(build);
+    }
     if (!checker)
       return to_caf(fail(errc::no_network, "The local copy is kept: without a devnet or a chain no retrieval check can "
                                            "be run. `weir offload --force` drops it anyway."));
@@ -200,8 +223,8 @@ content_actor::behavior_type content_behavior(self_of<content_actor, content_act
       [self](atom::commit verb, const upload_id& id) { return self->state.pass_on<content>(id, verb, id); },
       [self](atom::abort verb, const upload_id& id) { return self->state.pass_on<nothing>(id, verb, id); },
       [self](const change_content& m) {
-        return self->state.commit(
-            [m, limits = self->state.options](auto& s, auto& out) { return change(s, m, limits, out); });
+        return self->state.commit([m, limits = self->state.options, time = self->state.d.world.wall()](
+                                      auto& s, auto& out) { return change_unless_locked(s, m, limits, time, out); });
       },
       [self](const offload_content& m) { return self->state.checked_offload(m); },
       [self](const restore_content& m) { return self->state.restore(m); },

@@ -173,6 +173,32 @@ def only_an_admin_credential_weakens_a_lock(folder: pathlib.Path) -> None:
         same(files.versions(), [])
 
 
+def a_locked_version_keeps_its_copies(folder: pathlib.Path) -> None:
+    with devnet_node(folder) as (_, api, watch):
+        ann = create(api, "ann")
+        key = key_of(ann, level="user")
+        files = Files(ann, objectLock=True, copies=3)
+        locked, free = (f"/contents/{files.put(path, path.encode())['content']}" for path in ("locked", "free"))
+        ann.request("PATCH", f"{files.base}/entry", {"path": "locked", "legalHold": True})
+        files.delete("locked")
+        for who in (key, ann, api):
+            check("legal hold" in refused(403, who, "PATCH", locked, {"copies": 2})["detail"], "the reason is missing")
+        for change in ({"copies": 1}, {"providers": ["f01001", "f01002", "f01003"]}, {"storage": "market"}):
+            refused(403, key, "PATCH", files.route, change)
+        key.request("PATCH", files.base, {"description": "still allowed", "copies": 3})
+        files.change(copies=2)
+        same([ann.get(f"/api/v1{each}")["copies"] for each in (locked, free)], [3, 2])
+        same(key.request("PATCH", f"/api/v1{locked}", {"copies": 4})["copies"], 4)
+
+        eventually(lambda: all(ann.get(f"/api/v1{each}")["bucket"] for each in (locked, free)), "the bucket")
+        weir(api, "bucket", "close", "global")
+        for each in (locked, free):
+            watch.wait_for(lambda event, each=each: event["kind"] == "content.active" and each.endswith(event["subject"]))
+        refused(403, api, "POST", f"{locked}/offload", {"force": True})
+        same(key.post(f"/api/v1{free}/offload", {"force": True})["local"], False)
+        same(key.post(f"/api/v1{locked}/offload")["local"], False)
+
+
 def lifecycle_rules_expire_files_and_uploads(folder: pathlib.Path) -> None:
     with devnet_node(folder) as (node, api, _):
         rules = [{"id": "logs", "prefix": "logs/", "expireDays": 1, "noncurrentDays": 5, "abortUploadDays": 1},
@@ -265,6 +291,7 @@ def a_new_leader_applies_the_rules(folder: pathlib.Path) -> None:
 
 if __name__ == "__main__":
     run_tests([replaced_and_deleted_files_are_kept, old_versions_count_in_the_quota, no_way_of_deleting_passes_a_lock,
-               only_an_admin_credential_weakens_a_lock, lifecycle_rules_expire_files_and_uploads,
+               only_an_admin_credential_weakens_a_lock, a_locked_version_keeps_its_copies,
+               lifecycle_rules_expire_files_and_uploads,
                a_rule_is_applied_when_it_becomes_due, pruning_continues_after_a_crash, a_file_becomes_a_folder_and_back,
                a_collection_has_its_own_copies_and_starts_from_the_default, a_new_leader_applies_the_rules])

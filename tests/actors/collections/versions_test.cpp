@@ -1,6 +1,8 @@
+#include "actors/buckets/gc.hpp"
 #include "actors/collections/expiry_rules.hpp"
 #include "actors/collections/policy_changes.hpp"
 #include "actors/collections/pruning.hpp"
+#include "actors/datasets/records/dataset_contents.hpp"
 #include "storage/records/record_store.hpp"
 #include "storage/records/transaction_batch.hpp"
 #include "tests/support/temp_dir.hpp"
@@ -101,6 +103,19 @@ struct versioned_collection : testing::Test {
     return found;
   }
 
+  void lock_new_versions_for_a_day() {
+    const policy_change change{.object_lock = true, .default_lock = lock_mode::compliance, .lock_days = 1};
+    commit(change_policy(*store->snapshot(), local_operator, made, change, false));
+  }
+
+  result<transaction_builder> link(const content& file) {
+    transaction_builder t;
+    t.create(file);
+    commit(std::move(t));
+    collection_entry entry{made.id, file.id.value, file.id};
+    return put_entry(*store->snapshot(), entry, {}, {{}, now});
+  }
+
   std::size_t live_contents() const {
     const auto all = *store->snapshot()->list<content>();
     return std::ranges::count_if(all, [](const auto& c) { return c.value.state != content_state::removed; });
@@ -148,6 +163,35 @@ TEST_F(versioned_collection, a_listing_continues_after_its_page_was_removed) {
   }
   EXPECT_EQ(live_contents(), 0U);
   commit(remove_collection(*store->snapshot(), made.id));
+}
+
+TEST_F(versioned_collection, a_failed_content_keeps_its_bytes_while_it_is_locked) {
+  lock_new_versions_for_a_day();
+  const bucket_policy policy;
+  const epoch began{1}, hopeless = began + policy.collect_after + policy.collect_after;
+  for (const bool locked : {true, false}) {
+    content file{content_id{locked ? "locked" : "unlocked"}, made.owner};
+    file.state = content_state::packed;
+    file.local = file.may_be_dropped = true;
+    file.failing_since = began;
+    commit(link(file));
+    const unix_ms time{now.value + (locked ? 0 : 2 * test_day)};
+    commit(fail_content(*store->snapshot(), file.id, hopeless, time, policy));
+    const auto failed = store->snapshot()->get<content>(file.id)->value;
+    EXPECT_EQ(failed.state, content_state::failed);
+    EXPECT_EQ(failed.local, locked);
+  }
+}
+
+TEST_F(versioned_collection, the_content_of_a_data_set_cannot_be_locked) {
+  lock_new_versions_for_a_day();
+  const content car{content_id{"car"}, made.owner};
+  transaction_builder t;
+  t.put(dataset_content{car.id, "set"});
+  commit(std::move(t));
+  const auto linked = link(car);
+  ASSERT_FALSE(linked);
+  EXPECT_EQ(linked.error().code, errc::precondition);
 }
 
 } // namespace
