@@ -150,7 +150,21 @@ def settings_that_weir_lacks_are_not_configured(folder):
         check(s3("GET", "/bucket", policyStatus="").texts("IsPublic") == ["false"], "the bucket is gone or public")
 
 
+def every_bucket_stays_private(folder):
+    public, private = {"x-amz-acl": "public-read"}, {"x-amz-acl": "private"}
+    with node_with_bucket(folder) as (_, _, _, s3):
+        s3("PUT", "/site", headers=public).expect(200)
+        s3("PUT", "/site/k", b"x", public).expect(501, "NotImplemented")
+        s3("PUT", "/site/k", b"x").expect(200)
+        for path in ("/site", "/site/k"):
+            s3("PUT", path, headers=public, acl="").expect(501, "NotImplemented")
+            s3("PUT", path, headers=private, acl="").expect(200)
+            check(s3("GET", path, acl="").texts("AccessControlList/Grant/Permission") == ["FULL_CONTROL"], f"{path} has a grant")
+            s3.send("GET", path, b"", {}).expect(403, "AccessDenied")
+        check(s3("GET", "/site/k").body == b"x", "setting the ACL changed the object")
+
+
 if __name__ == "__main__":
     run_tests([a_form_stores_only_what_its_policy_allows, cors_rules_decide_which_pages_may_call,
                a_multipart_object_has_the_checksum_that_its_upload_named, an_offloaded_object_is_restored,
-               settings_that_weir_lacks_are_not_configured])
+               settings_that_weir_lacks_are_not_configured, every_bucket_stays_private])

@@ -14,14 +14,14 @@ namespace weir::api::s3 {
 
 namespace {
 
-bool is_unsupported_header(const http::headers::field& field) {
+bool is_unsupported_header(const http::headers::field& field, bool ignores_acl) {
   constexpr auto prefixes =
       std::to_array<std::string_view>({"x-amz-server-side-encryption", "x-amz-copy-source-server-side-encryption",
                                        "x-amz-grant-", "x-amz-website-redirect-location", "x-amz-write-offset-bytes",
                                        "x-amz-if-match-size", "x-amz-if-match-last-modified-time"});
   const auto name = ascii_lower(field.name);
   return std::ranges::any_of(prefixes, [&](std::string_view prefix) { return name.starts_with(prefix); })
-         || ((name == "x-amz-acl" || name == "acl") && !field.value.empty() && field.value != "private"
+         || ((name == "x-amz-acl" || name == "acl") && !ignores_acl && !field.value.empty() && field.value != "private"
              && !field.value.starts_with("bucket-owner-"));
 }
 
@@ -65,7 +65,10 @@ status check_key_and_headers(const s3_call& c) {
   if (!is_utf8(c.key))
     return c.refuse_as(errors::invalid_uri, "A key must be valid UTF-8.");
   const auto& fields = c.request().fields;
-  if (const auto field = std::ranges::find_if(fields, is_unsupported_header); field != fields.end())
+  // CreateBucket accepts any canned ACL, because setup scripts often send one. The bucket is private all the same.
+  const bool ignores_acl = c.key.empty() && !c.request().params.has("acl");
+  auto is_unsupported = [ignores_acl](const auto& field) { return is_unsupported_header(field, ignores_acl); };
+  if (const auto field = std::ranges::find_if(fields, is_unsupported); field != fields.end())
     return fail(errc::unsupported, "The header " + field->name + " asks for a feature that Weir does not have.");
   return {};
 }

@@ -160,6 +160,16 @@ task<nothing> get_acl(const s3_call& c) {
   return c.respond(out.text("Permission", "FULL_CONTROL"));
 }
 
+/// Succeeds only for a canned ACL that changes nothing. `check_key_and_headers` has refused the others.
+task<nothing> put_acl(const s3_call& c) {
+  WEIR_CHECK(c.find_bucket());
+  if (!c.key.empty())
+    WEIR_CHECK(find_object(c));
+  if (c.request().header("x-amz-acl").value_or("").empty())
+    return fail(errc::unsupported, "Every bucket and object is private. The only ACL is `x-amz-acl: private`.");
+  return c.respond(200);
+}
+
 /// ListObjects and ListObjectsV2.
 task<nothing> list_objects(const s3_call& c) {
   const auto version = c.parameter("list-type") == "2" ? list_version::v2 : list_version::v1;

@@ -87,6 +87,7 @@ task<nothing> head_bucket(const s3_call& c);
 task<nothing> delete_bucket(const s3_call& c);
 task<nothing> get_bucket_location(const s3_call& c);
 task<nothing> get_acl(const s3_call& c);
+task<nothing> put_acl(const s3_call& c);
 task<nothing> list_objects(const s3_call& c);
 task<nothing> list_object_versions(const s3_call& c);
 // objects.cpp
