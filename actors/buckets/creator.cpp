@@ -1,5 +1,6 @@
 #include "actors/buckets/creator.hpp"
 
+#include "actors/buckets/bucket_remover.hpp"
 #include "actors/buckets/draft.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
@@ -12,7 +13,7 @@ namespace weir {
 
 namespace {
 
-using creator_impl = bucket_creator_actor::extend<follows_log>;
+using creator_impl = bucket_creator_actor::extend<follows_log>::extend_with<bucket_remover_actor>;
 using bucket_promise = caf::typed_response_promise<bucket>;
 
 constexpr std::size_t contents_per_transaction = 128, buckets_per_transaction = 128;
@@ -165,6 +166,9 @@ creator_impl::behavior_type bucket_creator(self_of<creator_impl, creator_state> 
       },
       [self](const close_bucket& which) {
         return self->state.want([which](bucket_draft& draft) { return draft.close(which); });
+      },
+      [self](atom::remove, const close_bucket& which) {
+        return self->state.want([id = which.id](bucket_draft& draft) { return draft.remove(id); });
       },
       [self](const tick& t) { self->state.hear(t); },
       [self](atom::wake) { self->state.work(); },

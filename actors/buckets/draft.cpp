@@ -30,6 +30,17 @@ result<bool> awaits_bucket(const records::reader& state, const content& c) {
   return may ? awaits_packing(state, c) : result<bool>{false};
 }
 
+/// The newest bucket that has the name which the content asks for.
+result<std::optional<bucket>> last_bucket_named_by(const records::reader& state, const content& c) {
+  std::optional<bucket> last;
+  WEIR_CHECK(state.each<bucket>([&](const stored<bucket>& b) {
+    if (b.value.owner == c.owner && b.value.name == c.bucket_name
+        && (!last || last->created.value < b.value.created.value))
+      last = b.value;
+  }));
+  return last;
+}
+
 } // namespace
 
 result<open_buckets> find_open_buckets(const records::reader& state) {
@@ -71,6 +82,12 @@ result<bucket_draft::draft*> bucket_draft::bucket_for(const content& c) {
   if (!c.bucket_name.empty())
     if (auto own = find_open({c.owner, c.bucket_name}))
       return look(*own);
+  // The bucket was removed during the upload. It opens again, so that its encryption and its providers still apply.
+  if (!c.bucket_name.empty() && c.state == content_state::stored) {
+    WEIR_TRY(const auto removed, last_bucket_named_by(state_, c));
+    if (removed)
+      return &make(successor_of(*removed));
+  }
   // Warm buckets close within minutes, which would pad market data. So the global one has only the node's kind.
   WEIR_TRY(const bool is_warm, warm::resolves_to_warm(state_, set_.archive, c.providers.storage));
   WEIR_TRY(const bool is_warm_node, warm::resolves_to_warm(state_, set_.archive, storage_choice::inherit));
@@ -199,6 +216,21 @@ result<bucket> bucket_draft::close(const close_bucket& which) {
   settle(*d, bucket_ready::closed);
   b.allow_padding |= which.allow_padding; // after the successor was made
   return b;
+}
+
+result<bucket> bucket_draft::remove(const bucket_id& id) {
+  WEIR_TRY(const auto* named, look(id));
+  if (named->after.global())
+    return fail(errc::precondition, "The global bucket cannot be removed.");
+  if (named->after.ready != bucket_ready::open)
+    return fail(errc::precondition, "The bucket is closed already. Its record is removed 90 days after it was packed.");
+  WEIR_TRY(const auto late, on_their_way(state_, named->after));
+  for (const auto& each : late)
+    WEIR_CHECK(assign(each));
+  WEIR_TRY(auto* last, look(find_open(name_of(named->after)).value_or(id))); // a successor, if those have filled it
+  last->own = true;                                                          // so it gets no successor
+  settle(*last, bucket_ready::closed);
+  return last->after;
 }
 
 status bucket_draft::look_at_time(std::size_t limit) {

@@ -35,6 +35,8 @@ public:
   result<bucket> create(const create_bucket& spec);
   /// errc::not_found when no open bucket is meant.
   result<bucket> close(const close_bucket& which);
+  /// Closes a named bucket, even an empty one, and opens no successor. errc::precondition for any other.
+  result<bucket> remove(const bucket_id& id);
   /// Marks what age or schedule make ready, at most `limit` buckets.
   status look_at_time(std::size_t limit);
 

@@ -177,6 +177,7 @@ inline constexpr access_row http_rows[] = {
     {"POST /api/v1/buckets", "suo"},
     {"GET /api/v1/buckets/{id}", "ruo"},
     {"POST /api/v1/buckets/{id}/close", "suo"},
+    {"DELETE /api/v1/buckets/{id}", "suo"},
     // collections
     {"GET /api/v1/s3/keys", "uo"},
     {"POST /api/v1/s3/keys", "uo"},

@@ -1,4 +1,4 @@
-// bucket create, close, ls, show.
+// bucket create, close, rm, ls, show.
 #include "node/cli/commands/encryption.hpp"
 #include "node/cli/commands/placement.hpp"
 
@@ -49,6 +49,18 @@ api_output for_open_bucket(const api_output& output) {
   };
 }
 
+result<int> remove_bucket(context& c, const api_request& request) {
+  WEIR_TRY(const auto found, c.given().has("dry-run") ? c.node().get(request.path) : request.send(c));
+  if (found["name"].text.empty())
+    return fail(errc::precondition, "The global bucket cannot be removed.");
+  if (c.json() && !c.given().has("dry-run"))
+    c.object(found);
+  std::vector<std::string> left;
+  if (const auto count = found["count"].u64().value_or(0); count > 0)
+    left.push_back(counted(count, "content") + ", to be packed now");
+  return report_removal(c, found["id"].text, fill("the bucket '{name}'", found), left);
+}
+
 } // namespace
 
 std::vector<command> bucket_commands() {
@@ -60,6 +72,8 @@ std::vector<command> bucket_commands() {
                   {providers_option, exclude_providers_option, storage_option, encrypt_option, no_encrypt_option}),
       api_command("bucket close BUCKET", "buckets.close", "global",
                   for_open_bucket(as_line("{id}  is closed and will be packed")), {of_owner}),
+      api_command("bucket rm BUCKET", "buckets.remove", "photos", for_open_bucket(remove_bucket),
+                  {of_owner, dry_run_option}),
       api_command("bucket ls", "buckets.list", "",
                   as_table({{"ID", "{id}"},
                             {"NAME", shown_name},

@@ -25,6 +25,11 @@ constexpr std::pair<std::string_view, std::string_view> command_aliases[] = {
     {"name new", "name publish"},
     {"name set", "name publish"},
     {"ffs set", "ffs limit"},
+    {"deal new", "deal propose"},
+    {"swarm new", "swarm connect"},
+    {"swarm add", "swarm connect"},
+    {"swarm rm", "swarm disconnect"},
+    {"warm set", "warm budget"},
     {"devnet ls", "devnet providers"},
     {"devnet new", "devnet add-provider"},
 };
@@ -75,10 +80,12 @@ void replace_alias(std::span<const command> commands, std::vector<std::string>& 
 }
 
 std::optional<error> unknown_command_hint(std::span<const std::string> words) {
-  if (words.size() > 1 && words[0] == "bucket" && has_word("rm remove delete set change update", words[1]))
+  if (words.size() > 1 && words[0] == "bucket" && has_word("set change update", words[1]))
     return fail(errc::usage,
-                "A bucket only groups contents for packing, and cannot be changed or removed. `weir bucket "
-                "close` packs it now. An S3 bucket is a collection: see `weir collection --help`.");
+                "A bucket cannot be changed. Remove it with `weir bucket rm`, which keeps its contents, and create it "
+                "again. An S3 bucket is a collection: see `weir collection --help`.");
+  if (words.size() > 1 && words[0] == "s3" && has_word("ls list rm remove delete new create set mb rb", words[1]))
+    return fail(errc::usage, "An S3 bucket is a collection: see `weir collection --help`. `weir s3 key` has the keys.");
   for (const auto& [typed, hint] : command_hints)
     if (!words.empty() && has_word(typed, words[0]))
       return fail(errc::usage, "Unknown command '" + words[0] + "'. " + std::string{hint}, words[0]);

@@ -1,5 +1,6 @@
 // Buckets: the global ones, and those that users create.
 #include "node/operations/deals/buckets.hpp"
+#include "actors/buckets/bucket_remover.hpp"
 #include "actors/warm/records/storage_rules.hpp"
 #include "node/operations/contents/uploads.hpp"
 
@@ -86,6 +87,17 @@ task<bucket> close(const context& c, const close_request& q) {
   return c.ask(ask_time, c.node->actors.bucket_creator, close_bucket{found.owner, found.id, {}, q.allow_padding});
 }
 
+struct remove_request {
+  std::string id;
+  void describe(schema::builder& f) { f("id", id, "Bucket id."); }
+};
+
+task<bucket> remove(const context& c, const remove_request& q) {
+  WEIR_TRY(const auto found, find_bucket(c.who, *c.newest(), q.id));
+  const auto remover = caf::actor_cast<bucket_remover_actor>(c.node->actors.bucket_creator);
+  return c.ask(ask_time, remover, atom::remove_v, close_bucket{found.owner, found.id, {}, false});
+}
+
 operations table() {
   return {
       define<list>("buckets.list", "GET /buckets", allow::reader, "List your buckets and the global ones."),
@@ -94,6 +106,9 @@ operations table() {
           .owned_by(placement_of::bucket_creator),
       define<get>("buckets.get", "GET /buckets/{id}", allow::reader, "Show a bucket."),
       define<close>("buckets.close", "POST /buckets/{id}/close", allow::writer, "Close a bucket and pack it now.")
+          .owned_by(placement_of::bucket_creator),
+      define<remove>("buckets.remove", "DELETE /buckets/{id}", allow::writer,
+                     "Close a bucket and open no successor. Its contents stay, and are packed now.")
           .owned_by(placement_of::bucket_creator),
   };
 }
