@@ -73,14 +73,18 @@ def verify_lists_every_difference(folder: pathlib.Path) -> None:
             weir(api, "status", name, "--wait")
             check(weir(api, "verify", name, source) == [{"verified": True, "files": 4, "differences": 0}], name)
         (source / "2026/b.jpg").unlink()
-        weir(api, "verify", "photos", source, "--one-way")
+        done = run_weir("verify", "photos", source, "--one-way", "--api", api.base)
+        check(done.returncode == 0 and "simulation" in done.stderr, f"{done}")
         write_tree(source, {"notes.txt": b"winter\n", "new": b""})
         (source / "link").unlink()
         (source / "link").symlink_to("new")
         expected = {"2026/b.jpg": "only-stored", "notes.txt": "differs", "link": "differs", "new": "not-stored"}
         for name in ("photos", "whole"):
             check((found := differences(api, name, source)) == expected, f"{name}: {found}")
-        weir(api, "verify", "photos", source, "--exclude", "n*", "--exclude", "link", "--exclude", "2026/")
+        weir(api, "verify", "photos", source, "--exclude", "n*", "--exclude", "link", "--exclude", "b.jpg")
+        (folder / "unmounted").mkdir()
+        refused(api, "precondition", "verify", "photos", folder / "unmounted", "--one-way")
+        refused(api, "precondition", "verify", "photos", source, "--exclude", "*")
         refused(api, "not-found", "verify", "photos", folder / "missing")
 
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """What `weir sync` records comes back with `weir get`, and a download harms nothing that is there."""
+import fcntl
 import hashlib
 import http.server
 import os
@@ -73,6 +74,8 @@ def delete_removes_only_what_is_really_gone(folder: pathlib.Path) -> None:
         check("delete gone" in weir(api, "sync", source, "files", "--delete", "-n", json_lines=False), "the dry run")
         (folder / "unmounted").mkdir()
         refused(api, "precondition", "sync", folder / "unmounted", "files", "--delete")
+        (folder / "unmounted/lost+found").mkdir()
+        refused(api, "precondition", "sync", folder / "unmounted", "files", "--delete")
         check(paths(api) == everything, f"{paths(api)}")
         os.mkfifo(source / "pipe")
         check(weir(api, "sync", source, "files", "--delete", expect=1)[0]["deleted"] == 0, "it deletes after an error")
@@ -84,6 +87,23 @@ def delete_removes_only_what_is_really_gone(folder: pathlib.Path) -> None:
         weir(api, "collection", "commit", "files")
 
 
+def a_folder_without_its_files_is_no_deletion(folder: pathlib.Path) -> None:
+    source = folder / "source"
+    write_tree(source, {"a": b"a", "disks/usb/deep/photo": b"p", "disks/list": b"l", "big": b"b"})
+    with devnet_node(folder) as (_, api, _watch):
+        weir(api, "sync", source, "files")
+        (source / "big").unlink()
+        (source / "big").symlink_to("/elsewhere/big")
+        weir(api, "sync", source, "files")
+        check(weir(api, "cat", "files/big", json_lines=False) == "b", "a link has replaced the only copy of a file")
+        (source / "disks/usb/deep/photo").unlink()
+        write_tree(source, {"new": b"n"})
+        done = weir(api, "sync", source, "files", "--delete", expect=1)[0]
+        check([failed["path"] for failed in done["failed"]] == [str(source / "disks/usb")], f"{done}")
+        check({"disks/usb/deep/photo", "new"} <= set(paths(api)), f"{paths(api)}")
+        check(weir(api, "sync", source, "files", "--delete", "--allow-empty")[0]["deleted"] == 1, "--allow-empty")
+
+
 def nothing_is_written_outside_the_target(folder: pathlib.Path) -> None:
     outside, out = folder / "outside", folder / "deep/out"
     write_tree(outside, {"file": b"untouched"})
@@ -91,9 +111,9 @@ def nothing_is_written_outside_the_target(folder: pathlib.Path) -> None:
         weir(api, "collection", "new", "files")
         for link, target in (("door", outside), ("door/inner", outside), ("window", outside / "file")):
             put(api, link, bytes(target), symlink=1)
-        for path in ("door/file", "../up", f"{outside}/absolute", "a//b", "good"):
+        for path in ("door/file", "../up", f"{outside}/absolute", "a//b", "n" * 256, "good"):
             put(api, path, b"new")
-        said = refused(api, "invalid-path", "get", "files", "-o", out, words=["4 paths", "../up"])
+        said = refused(api, "invalid-path", "get", "files", "-o", out, words=["5 paths", "../up"])
         check(snapshot(out) == {"door": None, "door/file": b"new", "door/inner": str(outside), "good": b"new",
                                 "window": str(outside / "file")}, f"{snapshot(out)} {said}")
         # The links of the first download are now in the way of a file and of a folder.
@@ -119,14 +139,30 @@ def continue_writes_only_what_is_missing(folder: pathlib.Path) -> None:
             weir(api, "get", name, "-o", out)
             (out / "d/c").unlink()
             refused(api, "already-exists", "get", name, "-o", out)
-            done = weir(api, "get", name, "-o", out, "--continue")[0]
+            abandoned, running = out / "d/.weir-0123456789ab.part", out / ".weir-ba9876543210.part"
+            abandoned.write_bytes(b"half")
+            with running.open("wb") as held:
+                fcntl.flock(held, fcntl.LOCK_EX)
+                done = weir(api, "get", name, "-o", out, "--continue")[0]
             check((done["files"], done["skipped"]) == (1, 3), f"{done}")
+            check(running.exists() and not abandoned.exists(), f"unfinished files: {snapshot(out)}")
             (out / "a").write_bytes(b"x")
             (out / "b").unlink()
             said = run_weir("get", name, "-o", out, "--continue", "--api", api.base).stderr
             check("a: The local file differs" in said and (out / "a").read_bytes() == b"x" and (out / "b").exists(), said)
             check(weir(api, "get", name, "-o", out, "--continue", "--force")[0]["files"] == 1, "--force writes more")
             check(snapshot(out) == snapshot(source), name)
+
+
+def a_target_with_other_files_keeps_its_mode(folder: pathlib.Path) -> None:
+    write_tree(folder, {"source/shared/a": b"a", "home/diary": b"d"})
+    (folder / "source/shared").chmod(0o775)
+    (folder / "home").chmod(0o700)
+    with devnet_node(folder) as (_, api, _watch):
+        weir(api, "sync", folder / "source", "files", "--versions")
+        for out, mode in (("home", 0o700), ("new", 0o775)):
+            weir(api, "get", "files/shared", "-o", folder / out)
+            check((folder / out).stat().st_mode & 0o777 == mode, f"{out} has the mode {(folder / out).stat().st_mode:o}")
 
 
 def one_file_of(data: bytes) -> dict:
@@ -172,5 +208,6 @@ def a_damaged_download_replaces_nothing(folder: pathlib.Path) -> None:
 
 if __name__ == "__main__":
     run_tests([every_version_comes_back_with_modes_times_and_links, delete_removes_only_what_is_really_gone,
-               nothing_is_written_outside_the_target, continue_writes_only_what_is_missing,
+               a_folder_without_its_files_is_no_deletion, nothing_is_written_outside_the_target,
+               continue_writes_only_what_is_missing, a_target_with_other_files_keeps_its_mode,
                a_read_is_retried_where_it_stopped, a_damaged_download_replaces_nothing])

@@ -173,6 +173,8 @@ int report(context& c, const folder_comparison& compared) {
           text);
   if (counts.contains("unsafe"))
     c.note("Keep the source until the data is safe. `weir explain` shows what it is waiting for.");
+  if (counts.empty() && c.node().get("/node").value_or({})["network"].text.starts_with("weir-devnet"))
+    c.note("warning: the network is a simulation, and its copies are no backup. Keep the source.");
   return counts.empty() ? 0 : 1;
 }
 
@@ -188,6 +190,9 @@ result<int> run(context& c) {
   WEIR_TRY(const auto tree, open_named_tree(c, name));
   folder_comparison compared{c, *tree, name.answer["summary"]["verdict"].text, excluded};
   WEIR_CHECK(compared.run(c.argument(1)));
+  if (compared.good_files() == 0 && compared.differences().empty())
+    return fail(errc::precondition, "The folder has no file to compare. Check that its disk is mounted.",
+                c.argument(1));
   return report(c, compared);
 }
 

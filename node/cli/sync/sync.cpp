@@ -5,6 +5,7 @@
 #include "node/cli/commands/encryption.hpp"
 #include "node/cli/commands/path_filter.hpp"
 #include "node/cli/sync/sync_sender.hpp"
+#include "node/cli/trees/tree_reads.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -34,7 +35,11 @@ result<sync_target> prepare_target(context& c) {
     found = c.node().get("/collections/" + coded(name));
   }
   target.folder += target.folder.empty() || target.folder.ends_with('/') ? "" : "/";
+  if (!target.folder.empty() && !is_safe_path(target.folder.substr(0, target.folder.size() - 1)))
+    c.note("warning: '" + target.folder + "' is not a plain relative path, so `weir get " + name + "` leaves it out.");
   target.keeps_versions = given.has("versions");
+  if (is_missing() && name.find('/') != std::string::npos)
+    c.note("note: the name of the new collection is '" + name + "'. For a folder of a collection, pass --to PATH.");
   if (is_missing() && dry_run)
     return target;
   if (is_missing())
@@ -52,8 +57,11 @@ result<sync_target> prepare_target(context& c) {
       c.note("Files that the collection already has are not changed. `weir reencrypt` encrypts them.");
   }
   if (const auto storage = c.given().get("storage");
-      !dry_run && !storage.empty() && collection["storage"].text != storage)
+      !dry_run && !storage.empty() && collection["storage"].text != storage) {
     WEIR_CHECK(c.node().send("PATCH", target.route, one_member("storage", storage)));
+    if (collection["entries"].u64().value_or(0) != 0)
+      c.note("Files that the collection already has keep their kind of storage.");
+  }
   return target;
 }
 
@@ -160,10 +168,11 @@ result<int> run(context& c) {
   WEIR_TRY(const auto excluded, exclude_rules(c));
   WEIR_TRY(const auto target, prepare_target(c));
   WEIR_TRY(auto plan, make_plan(c, target, excluded));
-  if (c.given().has("delete") && plan.is_source_empty && !plan.extra_paths.empty())
+  if (c.given().has("delete") && !c.given().has("allow-empty") && plan.is_source_empty && plan.failures.empty()
+      && std::ranges::any_of(plan.extra_paths, [](const std::string& path) { return !path.ends_with('/'); }))
     return fail(errc::precondition,
-                "The folder is empty, so --delete would delete everything. Check that its disk is mounted. `weir "
-                "collection rm` removes entries.",
+                "The folder has no files, so --delete would delete everything. Check that its disk is mounted, or "
+                "pass --allow-empty.",
                 printable(c.argument(0)));
   WEIR_TRY(const auto totals, c.given().has("dry-run") ? list_plan(c, plan) : apply_plan(c, target, plan));
   return report(c, plan, totals);
@@ -182,11 +191,12 @@ command sync_command() {
           folder_sync::run,
           {{"to", "PATH", "put the files below this folder of the collection"},
            {"delete", "", "delete the entries that the folder no longer has, except excluded ones"},
+           {"allow-empty", "", "let --delete mirror a folder that has no files left, as an unmounted disk has none"},
            {"versions", "", "make the collection keep replaced and deleted files from now on"},
            {"checksum", "", "compare the bytes of every file, even if its modification time is unchanged"},
            {"encrypt", "", "encrypt what is uploaded into the collection from now on"},
            {"no-encrypt", "", "do not encrypt what is uploaded into the collection from now on"},
-           {"storage", "KIND", "market or warm: the kind of the copies of what is uploaded from now on"},
+           {"storage", "KIND", "the kind of the copies of what is uploaded from now on", false, {"market", "warm"}},
            exclude_option,
            ignore_file_option,
            {"dry-run", "", "list what would be sent and deleted, and change nothing"}}};

@@ -51,6 +51,8 @@ public:
       consider_parent({found_file::kind::empty_folder, std::string{top}.append("/").append(path), path, 0, {}});
     filter.report(c_);
     list_extra_paths();
+    if (c_.given().has("delete") && !c_.given().has("allow-empty") && plan_.failures.empty() && !plan_.is_source_empty)
+      report_emptied_folders(folders);
     return std::move(plan_);
   }
 
@@ -84,13 +86,27 @@ private:
     return file;
   }
 
+  /// Whether a link at this path would replace a file or a folder that is then gone, without having been asked to.
+  bool would_lose_data(const std::string& link) const {
+    const auto same = remote_.find(link), below = remote_.lower_bound(link + "/");
+    return !target_.keeps_versions && !c_.given().has("delete")
+           && ((same != remote_.end() && !same->second.is_link)
+               || (below != remote_.end() && below->first.starts_with(link + "/")));
+  }
+
   void consider(const found_file& f) {
     if (f.path.empty())
       return;
-    plan_.is_source_empty = false;
-    if (f.type == found_file::kind::link && !target_.has_modes) {
+    if (f.type != found_file::kind::empty_folder) {
+      plan_.is_source_empty = false;
+      for (auto slash = f.path.find('/'); slash != std::string::npos; slash = f.path.find('/', slash + 1))
+        folders_with_files_.insert(f.path.substr(0, slash));
+    }
+    if (f.type == found_file::kind::link && (!target_.has_modes || would_lose_data(target_.folder + f.path))) {
       ++plan_.skipped_links;
-      c_.note("skipped " + printable(f.disk_path) + ": the node is too old to store symbolic links");
+      c_.note("skipped " + printable(f.disk_path)
+              + (target_.has_modes ? ": a symbolic link replaces stored data only with --delete or --versions"
+                                   : ": the node is too old to store symbolic links"));
     } else if (f.unsized) {
       plan_.failures.push_back(failure_of(f, fail(errc::unsupported, "The file does not report its real size.")));
     } else if (const auto added = add(describe(f)); !added) {
@@ -189,13 +205,32 @@ private:
     }
   }
 
+  /// A folder that has lost all its files looks like the mount point of a disk that is not mounted.
+  void report_emptied_folders(const std::vector<std::string>& folders) {
+    const std::set<std::string> local{folders.begin(), folders.end()};
+    std::set<std::string> emptied;
+    for (const auto& path : plan_.extra_paths) {
+      const auto inside = path.ends_with('/') ? std::string{} : path.substr(target_.folder.size());
+      auto slash = inside.find('/');
+      while (slash != std::string::npos && folders_with_files_.contains(inside.substr(0, slash)))
+        slash = inside.find('/', slash + 1);
+      if (slash != std::string::npos && local.contains(inside.substr(0, slash)))
+        emptied.insert(inside.substr(0, slash));
+    }
+    for (const auto& path : emptied)
+      plan_.failures.push_back(fail(errc::precondition,
+                                    "The folder has none of its files left. Check that its disk is mounted. If they "
+                                    "were deleted, remove the folder too, or pass --allow-empty.",
+                                    printable((std::filesystem::path{c_.argument(0)} / path).string())));
+  }
+
   context& c_;
   const sync_target& target_;
   const ignore_rules& excluded_;
   mode_t umask_;
   std::map<std::string, remote_file> remote_;
   std::map<std::pair<std::uint64_t, std::string>, std::string> by_size_and_time_;
-  std::set<std::string> planned_folders_;
+  std::set<std::string> planned_folders_, folders_with_files_;
   sync_plan plan_;
 };
 

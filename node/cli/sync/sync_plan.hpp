@@ -30,7 +30,7 @@ struct sync_plan {
   std::vector<planned_file> copies;     ///< their bytes are in the collection already
   std::vector<std::string> extra_paths; ///< that the folder no longer has, and that are not excluded
   std::uint64_t unchanged = 0, skipped_links = 0;
-  bool is_source_empty = true;
+  bool is_source_empty = true; ///< the folder has no file and no link, at any depth
   std::vector<error> failures; ///< the value of each is the path that cannot be stored
 };
 

@@ -5,6 +5,7 @@
 #include <cerrno>
 
 #include <fcntl.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -63,6 +64,7 @@ result<std::unique_ptr<whole_output>> whole_output::begin(fs::path path, bool fo
   out->part_ = out->path_.parent_path() / unfinished_name();
   out->undo_.emplace([part = out->part_] { ::unlink(part.c_str()); });
   WEIR_TRY(out->fd_, open_descriptor(out->part_, O_WRONLY | O_CREAT | O_EXCL));
+  (void)!::flock(out->fd_.get(), LOCK_EX | LOCK_NB); // `weir get --continue` deletes unfinished files without a lock
   return out;
 }
 

@@ -9,6 +9,7 @@
 #include <cerrno>
 
 #include <fcntl.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
@@ -151,6 +152,7 @@ private:
     file_descriptor fd{::openat(folder, part.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644)};
     if (!fd)
       return os_error(errno, "The file cannot be created.", path);
+    (void)!::flock(fd.get(), LOCK_EX | LOCK_NB); // as `whole_output` does
     const auto bytes_before = bytes_;
     auto written = copy(fd.get(), info, path);
     if (written) {

@@ -2,11 +2,13 @@
 
 #include "messages/types/text.hpp"
 #include "node/cli/commands/content_tree.hpp"
+#include "node/cli/tools/target_check.hpp"
 #include "node/cli/trees/tree_reads.hpp"
 #include "storage/unixfs/tree_reader.hpp"
 
 #include <algorithm>
 #include <charconv>
+#include <climits>
 #include <map>
 
 namespace weir::cli {
@@ -116,6 +118,10 @@ public:
       unusable_.push_back(unusable_entry(path, fail(errc::invalid_path, "The path is not a valid file name.")));
       return;
     }
+    if (const auto fits = check_file_system_limits(path, item); !fits) {
+      unusable_.push_back(unusable_entry(path, fits.error()));
+      return;
+    }
     for (auto slash = path.find('/'); slash != std::string::npos; slash = path.find('/', slash + 1))
       folder_at(path.substr(0, slash));
     if (is_folder)
@@ -150,6 +156,12 @@ private:
     tree_entry entry;
     std::string linked{}; ///< the id of a content that was not uploaded to this path, and so may be a folder
   };
+
+  static status check_file_system_limits(const std::string& path, const json::value& item) {
+    if (std::ranges::any_of(split_at(path, '/'), [](const std::string& name) { return name.size() > NAME_MAX; }))
+      return fail(errc::invalid_path, "The name is too long for a file. Use `weir collection cat`.");
+    return item["symlink"].boolean() ? check_target_size(item["size"].u64().value_or(0), path) : status{};
+  }
 
   static unixfs::attributes attributes_of(const json::value& item) {
     unixfs::attributes attributes;

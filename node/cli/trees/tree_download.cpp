@@ -8,6 +8,7 @@
 #include <algorithm>
 
 #include <fcntl.h>
+#include <sys/file.h>
 
 namespace weir::cli {
 
@@ -33,6 +34,32 @@ status make_real_folder(const fs::path& at) {
   return code ? fail(errc::io, "The folder cannot be created: " + code.message() + ".", at.string()) : status{};
 }
 
+void restore_folder_attributes(const fs::path& at, const unixfs::attributes& attributes) {
+  if (const auto opened = open_descriptor(at, O_RDONLY | O_DIRECTORY | O_NOFOLLOW))
+    keep_attributes(opened->get(), attributes, S_IRWXU);
+}
+
+/// Whether `unfinished_name` can have made the name.
+bool is_unfinished_name(std::string_view name) {
+  constexpr std::string_view prefix = ".weir-", suffix = ".part";
+  constexpr std::size_t digits = 12;
+  return name.size() == prefix.size() + digits + suffix.size() && name.starts_with(prefix) && name.ends_with(suffix)
+         && name.substr(prefix.size(), digits).find_first_not_of("0123456789abcdef") == std::string_view::npos;
+}
+
+/// Deletes the unfinished files that a killed command has left in a folder. A running command has a lock on its own.
+void remove_unfinished_files(const fs::path& folder) {
+  std::error_code code;
+  for (fs::directory_iterator next{folder.empty() ? "." : folder, code}; !code && next != fs::directory_iterator{};
+       next.increment(code)) {
+    if (!is_unfinished_name(next->path().filename().native()))
+      continue;
+    const auto file = open_descriptor(next->path(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
+    if (file && ::flock(file->get(), LOCK_SH | LOCK_NB) == 0)
+      ::unlink(next->path().c_str());
+  }
+}
+
 error differs_from_stored(const fs::path& at) {
   return fail(errc::already_exists, "The local file differs. Pass --force to overwrite it.", at.string());
 }
@@ -44,10 +71,14 @@ tree_download::tree_download(context& c, stored_tree& tree, progress& bar)
       continues_{c.given().has("continue")}, bar_{bar} {}
 
 status tree_download::write_named_file(const tree_entry& file, const std::string& out, byte_range range) {
+  if (continues_ && out != "-")
+    remove_unfinished_files(fs::path{out}.parent_path());
   return save(c_.node(), file, out, true, range);
 }
 
 status tree_download::write_file(const tree_entry& file, const fs::path& out, byte_range range) {
+  if (continues_)
+    remove_unfinished_files(out.parent_path());
   return save(c_.node(), file, out, false, range);
 }
 
@@ -154,11 +185,23 @@ status tree_download::make_folders(const fs::path& out, const std::string& path)
   return {};
 }
 
+/// Runs before anything is written into the folder, so that a private folder is private from the start.
+void tree_download::prepare_folder(const fs::path& at, const unixfs::attributes& attributes) const {
+  if (attributes.mode)
+    restore_folder_attributes(at, attributes);
+  if (continues_)
+    remove_unfinished_files(at);
+}
+
 status tree_download::write_folder(const tree_entry& top, const fs::path& out) {
-  if (std::error_code missing; fs::exists(out, missing))
-    WEIR_CHECK(check_folder(out));
-  WEIR_CHECK(make_real_folder(out));
   std::vector<tree_entry> links, folders{top};
+  if (std::error_code missing; fs::exists(out, missing)) {
+    WEIR_CHECK(check_folder(out));
+    if (!fs::is_empty(out, missing)) // it has other files too, as the home folder does
+      folders.front().attributes.mode.reset();
+  }
+  WEIR_CHECK(make_real_folder(out));
+  prepare_folder(out, folders.front().attributes);
   crew workers{c_.node(), parallel_downloads};
   const auto take = [&](const tree_entry& entry) -> status {
     if (!entry.problem)
@@ -166,6 +209,8 @@ status tree_download::write_folder(const tree_entry& top, const fs::path& out) {
     WEIR_CHECK(check_relative_path(entry.path));
     const bool is_folder = entry.type == entry_type::folder;
     WEIR_CHECK(make_folders(out, is_folder ? entry.path : fs::path{entry.path}.parent_path().string()));
+    if (is_folder)
+      prepare_folder(out / entry.path, entry.attributes);
     if (entry.type == entry_type::file)
       workers.add([this, entry, to = out / entry.path](client& node) {
         if (record(node, entry, {}))
@@ -185,8 +230,7 @@ status tree_download::write_folder(const tree_entry& top, const fs::path& out) {
   for (const auto& link : links)
     WEIR_CHECK(record(c_.node(), link, write_link(link, out / link.path)));
   for (const auto& folder : folders) // last, because writing into a folder changes its time
-    if (const auto opened = open_descriptor(out / folder.path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW))
-      keep_attributes(opened->get(), folder.attributes, S_IRWXU);
+    restore_folder_attributes(out / folder.path, folder.attributes);
   return outcome();
 }
 

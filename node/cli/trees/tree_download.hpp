@@ -35,6 +35,7 @@ public:
 private:
   status check_folder(const std::filesystem::path& out);
   status make_folders(const std::filesystem::path& out, const std::string& path);
+  void prepare_folder(const std::filesystem::path& at, const unixfs::attributes& attributes) const;
   status save(client& node, const tree_entry& file, const std::filesystem::path& out, bool is_named, byte_range range);
   result<bool> is_present(client& node, const tree_entry& file, const std::filesystem::path& out, bool is_named);
   /// Returns the error that ends the download, if there is one by now.
