@@ -40,7 +40,8 @@ result<std::string> default_api_address() {
   WEIR_TRY(const auto text, read_user_file(file->string()));
   WEIR_TRY(const auto values, parse_config(text));
   for (const auto& [name, value] : values)
-    WEIR_CHECK(apply_setting(options, name, value));
+    if (name == "api" || name == "data") // an error in another setting must not send a command to another node
+      WEIR_CHECK(apply_setting(options, name, value));
   if (!options.api.ends_with(":0"))
     return options.api;
   // The node chose a free port, and lists it while it runs.

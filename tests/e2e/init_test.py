@@ -8,8 +8,11 @@ import re
 import subprocess
 import tomllib
 
-from faults import run_weir
+from cluster_fixture import Cluster, eventually
+from faults import event, refused, run_weir
 from harness import DEADLINE, WEIR, Api, Process, check, devnet_node, run_tests, weir, write_tree
+from warm_devnet import WarmDevnet
+from warm_test import Site
 
 FREE_PORTS = [word for name in ("api", "gateway", "pieces") for word in ("--set", f"{name}=127.0.0.1:0")]
 
@@ -22,7 +25,8 @@ def init_sets_up_a_node_that_needs_no_option(folder: pathlib.Path) -> None:
     home, config = home_in(folder), folder / ".config/weir/config.toml"
     check("weir init" in run_weir("node", env=home).stderr, "`weir node` gives no hint")
     for wrong in ([], ["--network", "mainnet"], ["--network", "devnet", "--budget", "much"],
-                  ["--network", "http://chain.invalid"], ["--network", "none", "--set", "colour=red"]):
+                  ["--network", "http://chain.invalid"], ["--network", "none", "--set", "colour=red"],
+                  ["--network", "devnet", "--storage", "warm", "--budget", "10FIL/30d"]):
         done = run_weir("init", *wrong, env=home)
         check(done.returncode == 2 and not os.listdir(folder), f"{done}")
     done = run_weir("init", "--network", "devnet", "--budget", "10FIL/30d", "--storage", "market", *FREE_PORTS, env=home)
@@ -46,6 +50,9 @@ def init_sets_up_a_node_that_needs_no_option(folder: pathlib.Path) -> None:
         check(all(piece["encrypted"] for piece in weir(api, "piece", "ls")), "encryption is off")
     finally:
         node.stop()
+    (folder / ".local/share/weir").rename(folder / "unmounted")
+    done = run_weir("node", env=home)
+    check(done.returncode == 1 and "weir recover" in done.stderr, f"the node starts with a new seed: {done}")
     config.write_text("this is not TOML")
     check("configuration" in run_weir("node", env=home).stderr, "a broken default file is ignored")
     with devnet_node(folder, **home) as (_, api, _watch):
@@ -53,9 +60,8 @@ def init_sets_up_a_node_that_needs_no_option(folder: pathlib.Path) -> None:
 
 
 def init_asks_at_a_terminal_until_the_answer_is_valid(folder: pathlib.Path) -> None:
-    kinds = "warm" in run_weir("init", "--help").stdout
     keyboard, terminal = pty.openpty()
-    os.write(keyboard, b"mainnet\nhttp://chain.invalid/rpc/v1\n" + (b"warm\n" if kinds else b"") + b"\n2FIL/30d\n")
+    os.write(keyboard, b"mainnet\nhttp://chain.invalid/rpc/v1\n\n\n2FIL/30d\n")
     done = subprocess.run([WEIR, "init", "--json"], stdin=terminal, capture_output=True, text=True, env=home_in(folder),
                           timeout=DEADLINE, check=False)
     os.close(keyboard)
@@ -63,9 +69,56 @@ def init_asks_at_a_terminal_until_the_answer_is_valid(folder: pathlib.Path) -> N
     check(done.returncode == 0 and done.stderr.count("Which network?") == done.stderr.count("How much") == 2, f"{done}")
     made = json.loads(done.stdout)
     written = tomllib.loads(pathlib.Path(made["config"]).read_text())
-    check((written["chain"], written["budget"], written.get("storage"))
-          == ("http://chain.invalid/rpc/v1", "2FIL/30d", "warm" if kinds else None), f"{written}")
+    check((written["chain"], written["budget"], written.get("storage")) == ("http://chain.invalid/rpc/v1", "2FIL/30d", None), f"{written}")
     check(f"Send FIL to {made['address']}" in done.stderr, done.stderr)
+
+
+def init_gives_warm_storage_its_own_budget_and_address(folder: pathlib.Path) -> None:
+    home = home_in(folder)
+    with Cluster(folder, 0) as network:
+        done = run_weir("init", "--network", network.devnet.addresses["rpc"], "--storage", "warm", "--budget", "5USDFC", "--json",
+                        *FREE_PORTS, env=home)
+        check(done.returncode == 0, f"{done}")
+        address = json.loads(done.stdout)["address"]
+        check(f"for gas, to {address}" in done.stderr, done.stderr)
+        node = Process("node", folder / ".local/share/weir", ["node"], home)
+        network.others.append(node)
+        check(node.start().wait_ready(), node.tail())
+        account = json.loads(run_weir("warm", "--json", env=home).stdout)
+        check((account["storage"], account["ethAddress"], [budget["limit"] for budget in account["budgets"]])
+              == ("warm", address, [str(5 * 10**18)]), f"{account}")
+        site = Site(Api(node.addresses["api"]), WarmDevnet(network.control, ""))
+        site.deposit()
+        write_tree(folder / "source", {"a": b"a" * 100_000})
+        weir(site.api, "sync", folder / "source", "photos")
+        site.until(lambda: weir(site.api, "status", "photos")[0]["verdict"] == "safe", "the proofs", 60)
+        shown = weir(site.api, "status", "photos", json_lines=False)
+        check(re.search(r"rent +0\.0*[1-9]\d* USDFC a month", shown) and " FIL " not in shown, shown)
+        weir(site.api, "verify", "photos", folder / "source", "--from", "provider")
+
+
+def a_removed_bucket_keeps_its_contents_and_their_encryption(folder: pathlib.Path) -> None:
+    with devnet_node(folder) as (_, api, watch):
+        def open_buckets() -> list[str]:
+            return [bucket["name"] for bucket in api.everything("/api/v1/buckets", state="open")]
+
+        api.upload("elsewhere", {"a": b"a"})
+        watch.wait_for(event("content.assigned"))
+        refused(api, "precondition", "bucket", "rm", "global")
+        weir(api, "bucket", "new", "secret", "--encrypt")
+        upload = api.post("/api/v1/uploads", {"name": "late", "bucket": "secret"})["id"]
+        api.request("PUT", f"/api/v1/uploads/{upload}/files/a", b"l" * 5000)
+        weir(api, "bucket", "rm", "secret", "--dry-run")
+        refused(api, "not-found", "bucket", "rm", "secret", "--token", weir(api, "token", "new", "ann")[0]["token"])
+        emptied = weir(api, "bucket", "rm", "secret")[0]["id"]
+        check(open_buckets() == [""], f"{open_buckets()}")
+        eventually(lambda: api.get(f"/api/v1/buckets/{emptied}")["state"] == "complete", "the empty bucket to be done")
+
+        late = api.post(f"/api/v1/uploads/{upload}/commit")["id"]
+        watch.wait_for(event("content.assigned", late))
+        check(weir(api, "bucket", "delete", "secret")[0]["count"] == 1, "the upload that was running is not in the bucket")
+        watch.wait_for(event("content.active", late))
+        check(open_buckets() == [""] and [piece["encrypted"] for piece in weir(api, "piece", "ls")] == [True], "it is not encrypted")
 
 
 def guessed_commands_work_or_get_a_hint(_folder: pathlib.Path) -> None:
@@ -78,10 +131,11 @@ def guessed_commands_work_or_get_a_hint(_folder: pathlib.Path) -> None:
     for typed, name in {"prep ls": "prep list", "rep set": "rep update", "prep new": "prep start", "prep rm": "prep remove",
                         "collection new": "collection create", "collection set": "collection change", "list": "ls",
                         "user key create": "user key new", "cluster ls": "cluster peers", "cluster pin new": "cluster pin add",
-                        "ffs webhook delete": "ffs webhook rm", "queue new": "queue set", "pin list": "pin ls"}.items():
+                        "ffs webhook delete": "ffs webhook rm", "queue new": "queue set", "pin list": "pin ls",
+                        "swarm rm": "swarm disconnect", "deal new": "deal propose", "warm set": "warm budget"}.items():
         check(meant(typed) == name, f"{typed} is {meant(typed)}")
     for typed, hint in {"job": "weir queue", "backup x": "weir sync", "put x": "weir add", "daemon": "weir node",
-                        "bucket rm x": "weir collection"}.items():
+                        "bucket set x": "weir bucket rm", "s3 ls": "weir collection"}.items():
         done = run_weir(*typed.split())
         check(done.returncode == 2 and hint in done.stderr, f"{done}")
 
@@ -100,4 +154,5 @@ def errors_are_json_and_values_are_for_people(folder: pathlib.Path) -> None:
 
 if __name__ == "__main__":
     run_tests([init_sets_up_a_node_that_needs_no_option, init_asks_at_a_terminal_until_the_answer_is_valid,
+               init_gives_warm_storage_its_own_budget_and_address, a_removed_bucket_keeps_its_contents_and_their_encryption,
                guessed_commands_work_or_get_a_hint, errors_are_json_and_values_are_for_people])

@@ -72,6 +72,18 @@ result<std::optional<std::string>> config_file_of(const parsed& p) {
   return std::optional{file->string()};
 }
 
+/// `weir init` has filled the folder. A node that started without it would encrypt with a seed that has no backup.
+status check_initialized(const std::string& data) {
+  std::error_code code;
+  const bool is_missing = std::filesystem::status(data, code).type() == std::filesystem::file_type::not_found;
+  if (data.empty() || (!is_missing && !std::filesystem::is_empty(data, code)))
+    return {};
+  return fail(errc::not_found,
+              "The data folder of `weir init` is missing or empty. Mount its disk, or get the node back with `weir "
+              "recover`. `weir init --force` starts again with new seed words.",
+              data);
+}
+
 /// The file, then the command line over it.
 result<node_options> options_of(context& c) {
   const auto& p = c.given();
@@ -80,6 +92,8 @@ result<node_options> options_of(context& c) {
     return contradiction;
   if (p.has("catalog") && p.has("no-catalog"))
     return fail(errc::usage, "Give only one of catalog and no-catalog.");
+  if (p.has("versions") && p.has("no-versions"))
+    return fail(errc::usage, "Give only one of versions and no-versions.");
   node_options o;
   WEIR_TRY(const auto file, config_file_of(p));
   if (file) {
@@ -98,6 +112,8 @@ result<node_options> options_of(context& c) {
   for (const auto& s : settings())
     if (p.has(s.name))
       WEIR_CHECK(apply_setting(o, s.name, p.get(s.name)));
+  if (file && !p.has("config"))
+    WEIR_CHECK(check_initialized(o.data));
   return o;
 }
 

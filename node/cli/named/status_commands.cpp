@@ -3,6 +3,7 @@
 #include "node/cli/commands/await_event.hpp"
 #include "node/cli/commands/contents.hpp"
 #include "node/cli/commands/resolved_name.hpp"
+#include "node/cli/commands/warm.hpp"
 #include "node/cli/named/commands.hpp"
 #include "node/cli/patience.hpp"
 
@@ -72,7 +73,11 @@ int print_summary(context& c, const resolved_name& name) {
   c.line(fill("  size      {size:size}", s) + (name.kind == "ffs" ? "" : " in " + count("files", "file")));
   c.line("  contents  " + verdict_counts(s) + fill("; {local} of {contents} stored locally", s));
   c.line("  deals     " + count("activeDeals", "active deal") + " for " + count("pieces", "piece"));
-  c.line(fill("  cost      {cost:fil} for the term of the current deals, without gas", s));
+  const bool is_rented = s.has("rent") && s["rent"].text != "0";
+  if (!is_rented || s["cost"].text != "0")
+    c.line(fill("  cost      {cost:fil} for the term of the current deals, without gas", s));
+  if (is_rented)
+    c.line("  rent      " + usdfc_of(s["rent"]) + " a month, without the price of the data sets: see `weir warm`");
   print_recovery_state(c, catalog, "  recovery  ");
   return 0;
 }

@@ -1,7 +1,9 @@
 #include "node/cli/setup/init.hpp"
 
+#include "actors/warm/records/payer.hpp"
 #include "adapters/json/build.hpp"
 #include "adapters/json/writer.hpp"
+#include "messages/types/text.hpp"
 #include "node/cli/commands/node_log.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/config/default_file.hpp"
@@ -23,6 +25,11 @@ namespace fs = std::filesystem;
 
 /// In the order of the file.
 using setting_list = std::vector<std::pair<std::string, std::string>>;
+
+struct choices {
+  setting_list settings;
+  std::string rent_budget{}; ///< of warm storage; the node's records have it, and not the file
+};
 
 constexpr std::string_view default_storage = "market";
 
@@ -68,23 +75,37 @@ status check_network(const std::string& answer) {
   return fail(errc::usage, "The network must be devnet, none, or an http or https URL.");
 }
 
-status add_deal_settings(context& c, const std::string& network, setting_list& chosen) {
-  const auto check_kind = [](const std::string& answer) { return try_setting("storage", answer); };
+status check_rent_budget(const std::string& answer) {
+  if (answer == "none" || (ascii_lower(answer).ends_with("usdfc") && warm::parse_usdfc(answer)))
+    return {};
+  return fail(errc::usage, "Warm storage is paid in USDFC. Give the most rent for a month, such as 5USDFC, or none.");
+}
+
+status add_deal_settings(context& c, const std::string& network, choices& chosen) {
+  std::string kind{default_storage};
   if (c.given().has("storage") || network != "none") {
-    WEIR_TRY(const auto kind,
-             answer_to(c, {"storage", "Which storage? market is sealed for a fixed term; warm is rented by the day.",
-                           std::string{default_storage}, false, check_kind}));
-    if (kind != default_storage)
-      chosen.emplace_back("storage", kind);
+    const auto check_kind = [](const std::string& answer) { return try_setting("storage", answer); };
+    const question which{"storage", "Which storage? market is sealed for a fixed term; warm is rented by the day.",
+                         kind, false, check_kind};
+    WEIR_TRY(kind, answer_to(c, which));
+    if (kind != default_storage || c.given().has("force")) // a data folder that is kept may have another kind
+      chosen.settings.emplace_back("storage", kind);
   }
-  if (c.given().has("budget") || network != "none") {
-    const bool is_real = network != "devnet";
-    const auto check_budget = [](const std::string& answer) { return try_setting("budget", answer); };
-    WEIR_TRY(const auto budget,
-             answer_to(c, {"budget", "How much may deals cost? Give AMOUNT/DURATION, such as 10FIL/30d, or none.",
-                           is_real ? "" : "none", is_real, check_budget}));
-    chosen.emplace_back("budget", budget);
+  if (!c.given().has("budget") && network == "none")
+    return {};
+  const bool is_real = network != "devnet";
+  question budget{"budget", "How much may deals cost? Give AMOUNT/DURATION, such as 10FIL/30d, or none.",
+                  is_real ? "" : "none", is_real,
+                  [](const std::string& answer) { return try_setting("budget", answer); }};
+  if (kind == "warm") {
+    budget.text = "How much rent may a month cost? Give an amount, such as 5USDFC, or none.";
+    budget.check = check_rent_budget;
   }
+  WEIR_TRY(const auto answer, answer_to(c, budget));
+  if (kind == "warm")
+    chosen.rent_budget = answer;
+  else
+    chosen.settings.emplace_back("budget", answer);
   return {};
 }
 
@@ -104,12 +125,14 @@ status add_overrides(context& c, setting_list& chosen) {
   return {};
 }
 
-result<setting_list> choose_settings(context& c) {
+result<choices> choose_settings(context& c) {
   WEIR_TRY(const auto data, c.given().has("data") ? result<fs::path>{c.given().get("data")} : default_data_folder());
   node_options expanded;
   WEIR_CHECK(apply_setting(expanded, "data", data.string()));
   std::error_code ignored;
-  setting_list chosen{{"data", fs::absolute(expanded.data, ignored).string()}};
+  choices all;
+  auto& chosen = all.settings;
+  chosen.emplace_back("data", fs::absolute(expanded.data, ignored).string());
   WEIR_TRY(const auto network,
            answer_to(c, {"network",
                          "Which network? Give the URL of a Lotus node or gateway, devnet for a simulation that "
@@ -117,7 +140,7 @@ result<setting_list> choose_settings(context& c) {
                          "", true, check_network}));
   if (network != "none")
     chosen.emplace_back(network == "devnet" ? "devnet" : "chain", network == "devnet" ? "true" : network);
-  WEIR_CHECK(add_deal_settings(c, network, chosen));
+  WEIR_CHECK(add_deal_settings(c, network, all));
   chosen.insert(chosen.end(), {{"encrypt", "true"},
                                {"catalog", "true"},
                                {"versions", "true"},
@@ -125,7 +148,7 @@ result<setting_list> choose_settings(context& c) {
                                {"keep-monthly", "12"},
                                {"keep-yearly", "10"}});
   WEIR_CHECK(add_overrides(c, chosen));
-  return chosen;
+  return all;
 }
 
 std::string toml_text(const setting_list& chosen) {
@@ -147,10 +170,11 @@ result<node_options> options_in(const std::string& text) {
 
 struct new_wallet {
   std::string words, address;
+  std::string warm_address{}; ///< the 0x address, if the node uses warm storage
 };
 
 /// Runs the node for a moment, on free loopback ports and without a real network, so that it creates its seed.
-result<new_wallet> create_wallet(const node_options& configured) {
+result<new_wallet> create_wallet(const node_options& configured, const std::string& rent_budget) {
   node_options options;
   options.data = configured.data;
   options.api = options.gateway = options.pieces = "127.0.0.1:0";
@@ -171,16 +195,27 @@ result<new_wallet> create_wallet(const node_options& configured) {
     address = made["addr"].text;
   }
   WEIR_TRY(const auto seed, node.send("POST", "/wallets/seed/show", R"({"yes":true})"));
-  return new_wallet{seed["words"].text, address};
+  new_wallet wallet{seed["words"].text, address};
+  if (!rent_budget.empty())
+    WEIR_CHECK(node.send("PUT", "/warm/budget", one_member("amount", rent_budget)));
+  if (configured.archive.storage == storage_choice::warm) {
+    WEIR_TRY(const auto account, node.get("/warm"));
+    wallet.warm_address = account["ethAddress"].text;
+  }
+  return wallet;
 }
 
-void note_next_steps(context& c, const fs::path& file, const node_options& options, const std::string& address) {
+void note_next_steps(context& c, const fs::path& file, const node_options& options, const new_wallet& wallet) {
   c.note("Wrote " + file.string() + ". The node keeps its data in " + options.data + ".");
   if (options.chain.empty())
     c.note(options.devnet ? "The devnet's providers live in that folder too, so they are no backup."
                           : "Without a network, the data stays on this machine only.");
+  else if (!wallet.warm_address.empty())
+    c.note("Send USDFC, and a little FIL for gas, to " + wallet.warm_address
+           + ". Once the node runs, `weir wallet deposit` makes the USDFC available for rent.");
   else
-    c.note("Send FIL to " + address + " to pay for deals. Once the node runs, `weir doctor` shows what else it needs.");
+    c.note("Send FIL to " + wallet.address
+           + " to pay for deals. Once the node runs, `weir doctor` shows what else it needs.");
   c.note("Next, start the node with `weir node`, and back up a folder with `weir sync DIR NAME`.");
 }
 
@@ -192,7 +227,7 @@ result<int> run(context& c) {
     return fail(errc::already_exists, "The configuration file exists. Edit it, or pass --force to replace it.",
                 file.string());
   WEIR_TRY(const auto chosen, choose_settings(c));
-  const auto text = toml_text(chosen);
+  const auto text = toml_text(chosen.settings);
   WEIR_TRY(const auto options, options_in(text));
   if (!force && fs::exists(options.data, code) && !fs::is_empty(options.data, code))
     return fail(errc::already_exists,
@@ -202,35 +237,36 @@ result<int> run(context& c) {
   if (fs::create_directories(file.parent_path(), code); code)
     return os_error(code.value(), "The folder of the configuration cannot be created.", file.parent_path());
   fs::create_directories(fs::path{options.data}.parent_path(), code); // the node reports what is wrong with it
-  WEIR_TRY(const auto wallet, create_wallet(options));
+  WEIR_TRY(const auto wallet, create_wallet(options, chosen.rent_budget));
 
   c.note("Write down these seed words, and keep them away from this machine. They are the only way to recover the "
          "data, and anyone who has them can read it and spend the funds.");
+  const auto& funded = wallet.warm_address.empty() ? wallet.address : wallet.warm_address;
   c.print(
-      json::object(
-          {{"config", file.string()}, {"data", options.data}, {"words", wallet.words}, {"address", wallet.address}}),
+      json::object({{"config", file.string()}, {"data", options.data}, {"words", wallet.words}, {"address", funded}}),
       wallet.words);
   if (!c.out().flush())
     return fail(errc::io, "The seed words could not be printed. Run the command again with --force.");
   WEIR_CHECK(write_file_durably(file, as_bytes(text), 0600)); // the URL of the chain may contain a token
-  note_next_steps(c, file, options, wallet.address);
+  note_next_steps(c, file, options, wallet);
   return 0;
 }
 
 } // namespace init_command
 
 std::vector<command> init_commands() {
-  return {{"init",
-           "Set up a node. It asks for what the options leave open, prints the seed words, and writes the default "
-           "configuration file with encryption, the catalog and versions turned on.",
-           "--network devnet --budget 10FIL/30d",
-           init_command::run,
-           {{"network", "URL|devnet|none", "a Lotus node or gateway, a simulated network, or no deals"},
-            {"storage", "KIND", "the kind of deals (default: market)", false, {"market", "warm"}},
-            {"budget", "AMOUNT/DURATION", "spending cap for the deals of any such period, or none"},
-            {"data", "DIR", "folder for all data of the node (default: ~/.local/share/weir)"},
-            {"set", "NAME=VALUE", "write this setting of `weir node` too", true},
-            {"force", "", "replace the configuration file, and use a data folder that is not empty"}}}};
+  return {
+      {"init",
+       "Set up a node. It asks for what the options leave open, prints the seed words, and writes the default "
+       "configuration file with encryption, the catalog and versions turned on.",
+       "--network devnet --budget 10FIL/30d",
+       init_command::run,
+       {{"network", "URL|devnet|none", "a Lotus node or gateway, a simulated network, or no deals"},
+        {"storage", "KIND", "the kind of deals (default: market)", false, {"market", "warm"}},
+        {"budget", "BUDGET", "spending cap as in 10FIL/30d; for warm storage a month's rent, as in 5USDFC; or none"},
+        {"data", "DIR", "folder for all data of the node (default: ~/.local/share/weir)"},
+        {"set", "NAME=VALUE", "write this setting of `weir node` too", true},
+        {"force", "", "replace the configuration file, and use a data folder that is not empty"}}}};
 }
 
 } // namespace weir::cli

@@ -28,27 +28,30 @@ public:
 
   status write_to(name_summary& summary) const {
     std::set<cid> pieces;
-    token_amount cost;
+    token_amount cost, all_rent;
     std::uint64_t active = 0;
     for (const auto& [key, weight] : weights_) {
       const auto& [piece_id, own_terms] = key;
       pieces.insert(piece_id);
       WEIR_TRY(const auto deals, deals_of_piece(state_, piece_id));
-      token_amount price;
+      token_amount price, rent;
       for (const auto& d : deals)
         if (d.content == own_terms && is_good(d.state) && d.start < d.end) {
           price = price + d.price_per_epoch * token_amount{static_cast<std::uint64_t>(d.end - d.start)};
+          rent = rent + d.warm.rent;
           active += d.state == deal_state::active ? 1 : 0;
         }
       std::uint64_t total = weight;
-      if (own_terms.value.empty() && !price.zero()) {
+      if (own_terms.value.empty() && !(price.zero() && rent.zero())) {
         WEIR_TRY(total, total_weight(piece_id));
       }
       cost = cost + (price * token_amount{weight}).divided_by(std::max(total, weight));
+      all_rent = all_rent + (rent * token_amount{weight}).divided_by(std::max(total, weight));
     }
     summary.pieces = pieces.size();
     summary.active_deals = active;
     summary.cost = cost;
+    summary.rent = all_rent;
     return {};
   }
 

@@ -32,6 +32,7 @@ void name_summary::describe(schema::builder& f) {
   f("pieces", pieces, "With `cost`.").omit_empty();
   f("activeDeals", active_deals, "With `cost`.").omit_empty();
   f("cost", cost, "With `cost`: the contents' share of the price of their current deals, in attoFIL.").omit_empty();
+  f("rent", rent, "With `cost`: their share of the rent of warm copies, in attoUSDFC per month.").omit_empty();
 }
 
 void resolved_name::describe(schema::builder& f) {

@@ -20,7 +20,7 @@ struct name_summary {
   std::uint64_t safe = 0, in_progress = 0, unprotected = 0, at_risk = 0, lost = 0;
   content_id example;
   std::optional<std::uint64_t> pieces, active_deals;
-  std::optional<token_amount> cost;
+  std::optional<token_amount> cost, rent;
   void describe(schema::builder& f);
 };
 
