@@ -17,8 +17,8 @@ using ethereum::abi_value;
 using abi_values = std::vector<abi_value>;
 
 /// Answers each `eth_call` by its selector, in the JSON of Lotus.
-struct warm_contracts : testing::Test {
-  warm_contracts() {
+struct warm_reader : testing::Test {
+  warm_reader() {
     returns("VERSION()", {abi_value::text("1.3.1")});
     for (const char* getter : {"viewContractAddress()", "pdpVerifierAddress()", "paymentsContractAddress()",
                                "serviceProviderRegistry()", "usdfcTokenAddress()"})
@@ -69,7 +69,7 @@ struct warm_contracts : testing::Test {
 
 } // namespace
 
-TEST_F(warm_contracts, reports_a_chain_without_the_api_or_the_contract) {
+TEST_F(warm_reader, reports_a_chain_without_the_api_or_the_contract) {
   fails("VERSION()", R"("code":1,"message":"module disabled, enable with Fevm.EnableEthRPC")");
   EXPECT_EQ(reader.read(get_prices{}).error().code, errc::unsupported);
   returns("VERSION()", {});
@@ -78,7 +78,7 @@ TEST_F(warm_contracts, reports_a_chain_without_the_api_or_the_contract) {
   EXPECT_FALSE(reader.read(get_contracts{})->is_known_version);
 }
 
-TEST_F(warm_contracts, looks_up_the_view_contract_again_after_it_fails) {
+TEST_F(warm_reader, looks_up_the_view_contract_again_after_it_fails) {
   EXPECT_TRUE(reader.read(get_contracts{})->is_known_version);
   returns("viewContractAddress()", {eth_address{{2}}});
   EXPECT_EQ(reader.read(get_contracts{})->view, eth_address{{1}});
@@ -87,7 +87,7 @@ TEST_F(warm_contracts, looks_up_the_view_contract_again_after_it_fails) {
   EXPECT_EQ(reader.read(get_contracts{})->view, eth_address{{2}});
 }
 
-TEST_F(warm_contracts, takes_only_the_expected_revert_for_an_answer) {
+TEST_F(warm_reader, takes_only_the_expected_revert_for_an_answer) {
   for (const int code : {3, 11}) { // 11 also means "actor not found"
     reverts("getRail(uint256)", "RailInactiveOrSettled(uint256)", code);
     EXPECT_FALSE(reader.read(get_rail{1})->open);
@@ -106,7 +106,7 @@ TEST_F(warm_contracts, takes_only_the_expected_revert_for_an_answer) {
   EXPECT_EQ(last_block, "0xff");
 }
 
-TEST_F(warm_contracts, lists_a_set_that_a_deletion_moves_to_an_earlier_page) {
+TEST_F(warm_reader, lists_a_set_that_a_deletion_moves_to_an_earlier_page) {
   std::vector<std::uint64_t> ids(150);
   std::iota(ids.begin(), ids.end(), 1);
   computes("getClientDataSets(address,uint256,uint256)", [&ids](const abi_reader& in) {
@@ -124,7 +124,7 @@ TEST_F(warm_contracts, lists_a_set_that_a_deletion_moves_to_an_earlier_page) {
   EXPECT_TRUE(std::ranges::equal(*sets, ids, {}, &data_set::id));
 }
 
-TEST_F(warm_contracts, refuses_a_page_of_pieces_that_does_not_advance) {
+TEST_F(warm_reader, refuses_a_page_of_pieces_that_does_not_advance) {
   const auto entry = abi_value::tuple({abi_value::blob(piece.data())});
   returns("getActivePiecesByCursor(uint256,uint256,uint256)", {abi_value::array({entry}), abi_value::array({5}), 1});
   EXPECT_EQ(reader.read(list_pieces{1, 0})->next, 6U);
