@@ -69,6 +69,8 @@ struct Api @0xaa3c62d65ff55bb5 {
   monitoring @35 :MonitoringApi;
   catalog @36 :CatalogApi;
   encryption @37 :EncryptionApi;
+  buckets @38 :BucketsApi;
+  warm @39 :WarmApi;
 }
 
 interface BlocksApi @0x83b0ee1acfe6c405 {
@@ -87,6 +89,12 @@ interface BlocksApi @0x83b0ee1acfe6c405 {
   get @4 (request :BlocksGetRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
   # Download one block.
   # `blocks.get`. For any caller. An FFS token needs the scope `read`.
+}
+
+interface BucketsApi @0xfe0a9ac2ea884e88 {
+  remove @0 (request :BucketsRemoveRequest) -> Bucket;
+  # Close a bucket and open no successor. Its contents stay, and are packed now.
+  # `buckets.remove`. For any caller. An FFS token needs the scope `store`.
 }
 
 interface CatalogApi @0xf1d3c26374f98244 {
@@ -178,7 +186,7 @@ interface CollectionsApi @0xf3757a9723f89f9c {
   # Show a collection.
   # `collections.get`. For any caller. An FFS token needs the scope `read`.
   change @3 (request :CollectionsChangeRequest) -> Collection;
-  # Rename a collection or change its description.
+  # Rename a collection or change its settings.
   # `collections.change`. For any caller. An FFS token needs the scope `store`.
   remove @4 (request :CollectionsRemoveRequest);
   # Remove a collection.
@@ -186,6 +194,12 @@ interface CollectionsApi @0xf3757a9723f89f9c {
   commit @5 (request :CollectionsCommitRequest) -> Collection;
   # Build and pin a UnixFS folder of the collection's entries. The new root replaces the pin of the previous commit. Every entry must be local.
   # `collections.commit`. For any caller. An FFS token needs the scope `store`.
+  prune @6 (request :CollectionsPruneRequest) -> CollectionsPruneResult;
+  # Apply the retention rule and the lifecycle rules of a collection now. The node also does this by itself when a rule is due.
+  # `collections.prune`. For any caller. An FFS token needs the scope `store`.
+  setDocument @7 (request :CollectionsSetDocumentRequest);
+  # Store a setting of the S3 API, such as a bucket's CORS rules.
+  # `collections.setDocument`. For any caller. An FFS token needs the scope `store`.
 }
 
 interface ContentsApi @0xa331cbcb2f5953ac {
@@ -318,6 +332,18 @@ interface EntriesApi @0xc82234ad74b3bf89 {
   download @10 (request :EntriesDownloadRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
   # Download an entry of a collection. Supports Range and ETag. A content that is a folder comes as a tar archive.
   # `entries.download`. For any caller. An FFS token needs the scope `read`.
+  versions @11 (request :EntriesVersionsRequest) -> EntriesVersionsResult;
+  # List the versions and delete markers of a folder or a file, newest first.
+  # `entries.versions`. For any caller. An FFS token needs the scope `read`.
+  summary @12 (request :EntriesSummaryRequest) -> FolderSummary;
+  # Show the totals and the verdict of a folder of a collection.
+  # `entries.summary`. For any caller. An FFS token needs the scope `read`.
+  change @13 (request :EntriesChangeRequest) -> CollectionEntry;
+  # Change the tags or the lock of a version.
+  # `entries.change`. For any caller. An FFS token needs the scope `store`.
+  removeVersion @14 (request :EntriesRemoveVersionRequest);
+  # Remove one version or delete marker for good. If it was the newest of its path, the one before it takes its place.
+  # `entries.removeVersion`. For any caller. An FFS token needs the scope `store`.
 }
 
 interface EventsApi @0x8562e0fb0b2cd8ba {
@@ -375,6 +401,9 @@ interface FilesApi @0xf985f6f531a8f8e6 {
   export @4 (request :FilesExportRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
   # Export a DAG as a CAR.
   # `files.export`. For any caller. An FFS token needs the scope `read`.
+  archive @5 (request :FilesArchiveRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
+  # Download folders or a selection of files as a tar archive. It keeps modes, times and symbolic links. If a file cannot be read after the response has begun, the connection is cut.
+  # `files.archive`. For any caller. An FFS token needs the scope `read`.
 }
 
 interface InvitationsApi @0xb8bc51d72a1818b2 {
@@ -480,6 +509,9 @@ interface NodeApi @0x815829eb825007ca {
   estimate @4 (request :EstimateRequest) -> Estimate;
   # Estimate the cost, padding and upload volume at today's asks. Give exactly one of `size`, `cid` and `bucket`.
   # `estimate`. For any caller. An FFS token needs the scope `read`.
+  resolve @5 (request :ResolveRequest) -> ResolvedName;
+  # Find the content, collection, data set or FFS CID that a name means. An id wins over a name, and a name over a prefix. The error for an ambiguous name lists the candidates with their dates.
+  # `resolve`. For any caller. An FFS token needs the scope `read`.
 }
 
 interface PeeringApi @0xa6e3f1d91cff59ed {
@@ -773,6 +805,21 @@ interface WalletsApi @0x9deec89d000b78ef {
   # `wallets.export`. For the operator.
 }
 
+interface WarmApi @0xfbed2fb42eb92be2 {
+  get @0 (request :WarmGetRequest) -> WarmAccount;
+  # Show the account of warm storage: its funds, its rent, how long they last, and its data sets.
+  # `warm.get`. For the operator.
+  deposit @1 (request :WarmDepositRequest) -> Message;
+  # Deposit USDFC for warm storage, and allow the service to charge up to the funds.
+  # `warm.deposit`. For the operator.
+  withdraw @2 (request :WarmWithdrawRequest) -> Message;
+  # Withdraw USDFC that is not locked.
+  # `warm.withdraw`. For the operator.
+  budget @3 (request :WarmBudgetRequest) -> WarmBudgetResult;
+  # Limit the monthly rent of the node, a user or an FFS instance.
+  # `warm.budget`. For the operator.
+}
+
 struct Address @0x8d81480d4ea55832 {
   addr @0 :Text;
   name @1 :Text;
@@ -853,6 +900,11 @@ struct Bucket @0xbf4aeb5d744471be {
   excludeProviders @18 :List(Text);
   allowPadding @19 :Bool;
   encryption @20 :Text; # One of: inherit, on, off.
+  storage @21 :Text; # One of: inherit, market, warm.
+}
+
+struct BucketsRemoveRequest @0x96a7886ffc3fec3f {
+  id @0 :Text; # Bucket id.
 }
 
 struct CatalogStatus @0x82516f4b8f697364 {
@@ -1174,6 +1226,7 @@ struct ColdConfig @0xe98190527d304d7e {
   publishTimeout @16 :Int64; # In epochs.
   sealTimeout @17 :Int64; # In epochs.
   encryption @18 :Text; # One of: inherit, on, off.
+  storage @19 :Text; # One of: inherit, market, warm.
 }
 
 struct Collection @0xe25f17b529caac13 {
@@ -1187,6 +1240,26 @@ struct Collection @0xe25f17b529caac13 {
   cid @7 :Text;
   committed @8 :Int64;
   encryption @9 :Text; # One of: inherit, on, off.
+  storage @10 :Text; # One of: inherit, market, warm.
+  versioning @11 :Text; # Whether replaced and deleted files are kept. One of: off, on, suspended.
+  keepLast @12 :UInt64; # If this and the other `keep` fields are 0, every version is kept.
+  keepHourly @13 :UInt64;
+  keepDaily @14 :UInt64;
+  keepWeekly @15 :UInt64;
+  keepMonthly @16 :UInt64;
+  keepYearly @17 :UInt64;
+  keepWithin @18 :UInt64; # In seconds.
+  copies @19 :UInt64; # 0 is the default.
+  providers @20 :List(Text);
+  excludeProviders @21 :List(Text);
+  objectLock @22 :Bool;
+  lockMode @23 :Text; # The retention of new versions. One of: none, governance, compliance.
+  lockDays @24 :UInt64;
+  lockYears @25 :UInt64;
+  lifecycle @26 :List(LifecycleRule);
+  tags @27 :List(Tag);
+  oldVersions @28 :UInt64; # The number of old versions and delete markers.
+  oldVersionsSize @29 :UInt64; # The sum of their sizes.
 }
 
 struct CollectionEntriesRecord @0x83c2825cb3d48880 {
@@ -1217,11 +1290,30 @@ struct CollectionEntry @0xf7a740a421375b9a {
   ownsContent @7 :Bool; # Removing the entry removes the content, unless another entry has it.
   metadata @8 :List(CollectionEntryMetadata);
   verdict @9 :Text; # The verdict of the file's content.
+  offloaded @10 :Bool; # Only providers have the file.
+  files @11 :UInt64; # The number of files below a folder, in a listing with `totals`.
+  mtime @12 :Text; # The file's own modification time, in seconds since 1970.
+  mode @13 :OptionalUInt64; # The file's permission bits.
+  symlink @14 :Bool; # The bytes are the target of a symbolic link.
+  version @15 :Text; # The id of this version. It is `null` for one that was written without versions.
+  latest @16 :Bool; # This is the newest version of its path.
+  deleteMarker @17 :Bool; # This version records a deletion, and has no content.
+  replaced @18 :Int64; # When a newer version took its place; 0 for the newest.
+  lockMode @19 :Text; # One of: none, governance, compliance.
+  lockedUntil @20 :Int64;
+  legalHold @21 :Bool;
+  tags @22 :List(Tag);
 }
 
 struct CollectionEntryMetadata @0x8c5921844260066c {
   name @0 :Text;
   value @1 :Text;
+}
+
+struct CollectionPath @0xbdc2d4d9eaac2d44 {
+  collection @0 :Text; # The id of the collection.
+  name @1 :Text; # The name of the collection.
+  path @2 :Text;
 }
 
 struct CollectionWithVerdict @0xf79f4d77e032d77d {
@@ -1237,6 +1329,26 @@ struct CollectionWithVerdict @0xf79f4d77e032d77d {
   verdict @9 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
   problem @10 :Problem; # Why the data cannot become safe.
   encryption @11 :Text; # One of: inherit, on, off.
+  storage @12 :Text; # One of: inherit, market, warm.
+  versioning @13 :Text; # Whether replaced and deleted files are kept. One of: off, on, suspended.
+  keepLast @14 :UInt64; # If this and the other `keep` fields are 0, every version is kept.
+  keepHourly @15 :UInt64;
+  keepDaily @16 :UInt64;
+  keepWeekly @17 :UInt64;
+  keepMonthly @18 :UInt64;
+  keepYearly @19 :UInt64;
+  keepWithin @20 :UInt64; # In seconds.
+  copies @21 :UInt64; # 0 is the default.
+  providers @22 :List(Text);
+  excludeProviders @23 :List(Text);
+  objectLock @24 :Bool;
+  lockMode @25 :Text; # The retention of new versions. One of: none, governance, compliance.
+  lockDays @26 :UInt64;
+  lockYears @27 :UInt64;
+  lifecycle @28 :List(LifecycleRule);
+  tags @29 :List(Tag);
+  oldVersions @30 :UInt64; # The number of old versions and delete markers.
+  oldVersionsSize @31 :UInt64; # The sum of their sizes.
 }
 
 struct CollectionsChangeRequest @0x857003583fb6ddc2 {
@@ -1244,6 +1356,24 @@ struct CollectionsChangeRequest @0x857003583fb6ddc2 {
   name @1 :Text; # The new name.
   description @2 :Text; # The new description.
   encryption @3 :Text; # Whether providers get the files encrypted that are uploaded from now on. One of: inherit, on, off.
+  storage @4 :Text; # The kind of the copies of the files that are uploaded from now on. One of: inherit, market, warm.
+  versions @5 :OptionalBool; # Keep replaced and deleted files. False suspends this, and the kept versions stay.
+  keepLast @6 :OptionalUInt64; # Keep the newest N versions of each path.
+  keepHourly @7 :OptionalUInt64; # Keep the state at the end of each of the last N hours.
+  keepDaily @8 :OptionalUInt64; # Keep the state at the end of each of the last N days.
+  keepWeekly @9 :OptionalUInt64; # Keep the state at the end of each of the last N weeks.
+  keepMonthly @10 :OptionalUInt64; # Keep the state at the end of each of the last N months.
+  keepYearly @11 :OptionalUInt64; # Keep the state at the end of each of the last N years.
+  keepWithin @12 :OptionalUInt64; # Keep every version for this long after it was replaced, such as 30d. In seconds.
+  copies @13 :OptionalUInt64; # The number of copies of the files that are uploaded into it. 0 is the default.
+  providers @14 :List(Text); # Store new uploads only with these providers.
+  excludeProviders @15 :List(Text); # Never store new uploads with these providers.
+  objectLock @16 :Bool; # Allow locks on versions. This turns versions on, and cannot be undone.
+  lockMode @17 :Text; # Lock every new version in this mode. One of: none, governance, compliance.
+  lockDays @18 :UInt64; # How many days that lock lasts.
+  lockYears @19 :UInt64; # How many years that lock lasts.
+  lifecycle @20 :List(LifecycleRule); # Rules that delete files by their age. They replace the earlier rules.
+  tags @21 :List(Tag); # Tags of the collection. They replace the earlier tags.
 }
 
 struct CollectionsCommitRequest @0xb9d51ba85fa8cc81 {
@@ -1255,6 +1385,24 @@ struct CollectionsCreateRequest @0xa2f9285cc1b4a1c8 {
   description @1 :Text; # What the collection is for.
   allowDuplicateName @2 :Bool; # Create it even if the name is taken. Only its id will find it.
   encryption @3 :Text; # Whether providers get its files encrypted. The default is the node's setting. One of: inherit, on, off.
+  storage @4 :Text; # The kind of its files' copies. The default is the node's setting. One of: inherit, market, warm.
+  versions @5 :OptionalBool; # Keep replaced and deleted files. False suspends this, and the kept versions stay.
+  keepLast @6 :OptionalUInt64; # Keep the newest N versions of each path.
+  keepHourly @7 :OptionalUInt64; # Keep the state at the end of each of the last N hours.
+  keepDaily @8 :OptionalUInt64; # Keep the state at the end of each of the last N days.
+  keepWeekly @9 :OptionalUInt64; # Keep the state at the end of each of the last N weeks.
+  keepMonthly @10 :OptionalUInt64; # Keep the state at the end of each of the last N months.
+  keepYearly @11 :OptionalUInt64; # Keep the state at the end of each of the last N years.
+  keepWithin @12 :OptionalUInt64; # Keep every version for this long after it was replaced, such as 30d. In seconds.
+  copies @13 :OptionalUInt64; # The number of copies of the files that are uploaded into it. 0 is the default.
+  providers @14 :List(Text); # Store new uploads only with these providers.
+  excludeProviders @15 :List(Text); # Never store new uploads with these providers.
+  objectLock @16 :Bool; # Allow locks on versions. This turns versions on, and cannot be undone.
+  lockMode @17 :Text; # Lock every new version in this mode. One of: none, governance, compliance.
+  lockDays @18 :UInt64; # How many days that lock lasts.
+  lockYears @19 :UInt64; # How many years that lock lasts.
+  lifecycle @20 :List(LifecycleRule); # Rules that delete files by their age. They replace the earlier rules.
+  tags @21 :List(Tag); # Tags of the collection. They replace the earlier tags.
 }
 
 struct CollectionsGetRequest @0xaac9f335c75eace3 {
@@ -1265,12 +1413,25 @@ struct CollectionsListRequest @0xe9468d848d95bc0f {
   limit @0 :UInt64 = 100; # Maximum number of items. The default is 100.
   after @1 :Text; # The value of `next` from the previous page.
   owner @2 :Text; # List this owner's collections. Operator only.
+  allOwners @3 :Bool; # List the collections of all owners, by id. Operator only.
 }
 
 struct CollectionsListResult @0xc9da5b5badf19362 {
   items @0 :List(CollectionWithVerdict);
   next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
   revision @2 :UInt64;
+}
+
+struct CollectionsPruneRequest @0x8d21afd8e78fa95c {
+  id @0 :Text; # The id or the name of the collection.
+  dryRun @1 :Bool; # Only count what would be removed.
+}
+
+struct CollectionsPruneResult @0xb9a06fb3ff6312e1 {
+  versions @0 :UInt64; # The number of old versions and delete markers that were removed.
+  size @1 :UInt64; # The sum of their sizes.
+  expired @2 :UInt64; # The number of current files that lifecycle rules deleted.
+  next @3 :Int64; # When the rules will remove more; 0 if they will not.
 }
 
 struct CollectionsRecord @0xa03fb7a2a01da5e3 {
@@ -1284,12 +1445,20 @@ struct CollectionsRecord @0xa03fb7a2a01da5e3 {
   cid @7 :Text;
   committed @8 :Int64;
   encryption @9 :Text; # One of: inherit, on, off.
+  storage @10 :Text; # One of: inherit, market, warm.
 }
 
 struct CollectionsRemoveRequest @0x97ad056435db71c6 {
   id @0 :Text; # The id or the name of the collection.
-  force @1 :Bool; # Remove its entries first, and the contents that were uploaded into it.
+  force @1 :Bool; # Remove its entries and old versions first, and the contents that were uploaded into it.
   keepContents @2 :Bool; # Remove no content.
+  bypassGovernance @3 :Bool; # Also remove versions that are locked in governance mode.
+}
+
+struct CollectionsSetDocumentRequest @0x8129f41f09af7971 {
+  id @0 :Text; # The id or the name of the collection.
+  name @1 :Text; # Required. The name of the setting, such as `cors`.
+  text @2 :Text; # Its value. An empty text removes it.
 }
 
 struct Content @0xf2eef15283df9d76 {
@@ -1321,6 +1490,8 @@ struct Content @0xf2eef15283df9d76 {
   allowPadding @25 :Bool;
   verdict @26 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
   encryption @27 :Text; # One of: inherit, on, off.
+  storage @28 :Text; # One of: inherit, market, warm.
+  ipfsIndexing @29 :Bool;
 }
 
 struct ContentEncryption @0xdbf8ac7ed1af7e69 {
@@ -1366,6 +1537,9 @@ struct ContentWithDeals @0xdf477917d5398be1 {
   pieces @27 :List(Text);
   verdict @28 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
   encryption @29 :Text; # One of: inherit, on, off.
+  storage @30 :Text; # One of: inherit, market, warm.
+  ipfsIndexing @31 :Bool;
+  paths @32 :List(CollectionPath); # Its current paths in collections.
 }
 
 struct ContentWithDealsLife @0xc4c54a3bf4847292 {
@@ -1661,6 +1835,7 @@ struct DatasetsDownloadRequest @0xf2b0954a38f03a79 {
   provider @2 :Text; # Read only from this provider. The default is the local CAR, else any provider.
   offset @3 :UInt64; # Begin at this byte. A Range header counts from here. In bytes.
   length @4 :OptionalUInt64; # Send at most this many bytes. In bytes.
+  from @5 :Text; # Read only from this source. One of: local, provider.
 }
 
 struct DatasetsEntryRequest @0xd8bfc4ff0cf053b1 {
@@ -1827,6 +2002,8 @@ struct Deal @0xa03581f1644c4ad0 {
   bytesServed @38 :UInt64;
   transferStalled @39 :Bool;
   fateUnknown @40 :Bool;
+  kind @41 :Text; # One of: market, warm.
+  warm @42 :WarmCopy;
 }
 
 struct DealBrief @0xba91960e9990666f {
@@ -1849,6 +2026,8 @@ struct DealBrief @0xba91960e9990666f {
   keepUnsealed @16 :Bool = true;
   bytesServed @17 :UInt64;
   fateUnknown @18 :Bool;
+  kind @19 :Text; # One of: market, warm.
+  warm @20 :WarmCopy;
 }
 
 struct DealLife @0x98b5f52a8e21efbf {
@@ -1908,6 +2087,17 @@ struct EncryptionSettings @0xe00b3e40b1e965d8 {
   available @1 :Bool = true; # False while a member of the cluster runs a version that cannot encrypt.
 }
 
+struct EntriesChangeRequest @0x8a248bafbba2f363 {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # Required. The path in the collection.
+  version @2 :Text; # The id of a version. The default is the current one.
+  tags @3 :List(Tag); # Tags that replace the earlier ones.
+  lockMode @4 :Text; # The mode of its retention. `none` removes the retention. One of: none, governance, compliance.
+  lockedUntil @5 :Int64; # When the retention ends. In milliseconds since 1970.
+  legalHold @6 :OptionalBool; # Forbid its removal until the hold is lifted.
+  bypassGovernance @7 :Bool; # Shorten or change a retention in governance mode.
+}
+
 struct EntriesCopyOneRequest @0xb82351165d3200aa {
   id @0 :Text; # The id or the name of the collection.
   path @1 :Text; # Required. The path in the collection.
@@ -1916,9 +2106,12 @@ struct EntriesCopyOneRequest @0xb82351165d3200aa {
   sourceEtag @4 :Text; # Copy only if the source has this ETag.
   ifEtag @5 :Text; # Copy only if the entry at `path` has this ETag, or with `*` any.
   ifAbsent @6 :Bool; # Copy only if there is no entry at `path`.
-  replaceMetadata @7 :Bool; # Give the copy `contentType` and `mtime` instead of the source's metadata.
+  replaceMetadata @7 :Bool; # Give the copy the metadata of this request instead of the source's.
   contentType @8 :Text; # The media type that S3 clients get.
   mtime @9 :Text; # The file's modification time in seconds since 1970, kept as `x-amz-meta-mtime`.
+  mode @10 :OptionalUInt64; # The file's permission bits, kept in `x-amz-meta-mode`.
+  symlink @11 :Bool; # The bytes are the target of a symbolic link.
+  sourceVersion @12 :Text; # The version of `source` to copy. The default is the current one.
 }
 
 struct EntriesCopyRequest @0x9952c09e48f2ff89 {
@@ -1937,11 +2130,15 @@ struct EntriesCopyResult @0xe07f4c405f0f51ce {
 struct EntriesDownloadRequest @0xffbd949845ca84fc {
   id @0 :Text; # The id or the name of the collection.
   path @1 :Text; # Required. The path in the collection.
+  version @2 :Text; # The id of a version. The default is the current one.
+  asOf @3 :OptionalInt64; # Read the collection as it was at this time. In milliseconds since 1970.
 }
 
 struct EntriesGetRequest @0xe39f9b2640b09697 {
   id @0 :Text; # The id or the name of the collection.
   path @1 :Text; # Required. The path in the collection.
+  version @2 :Text; # The id of a version. The default is the current one.
+  asOf @3 :OptionalInt64; # Read the collection as it was at this time. In milliseconds since 1970.
 }
 
 struct EntriesLinkManyRequest @0xab364a2184278b25 {
@@ -1973,6 +2170,8 @@ struct EntriesListRequest @0xacd260354cfd5ebd {
   q @3 :Text; # Only paths that contain this text, in any case.
   limit @4 :UInt64 = 100; # Maximum number of items. The default is 100.
   after @5 :Text; # The value of `next` from the previous page.
+  asOf @6 :OptionalInt64; # Read the collection as it was at this time. In milliseconds since 1970.
+  totals @7 :Bool; # Give each subfolder its size, number of files and verdict. This reads all files below it.
 }
 
 struct EntriesListResult @0xac93f4a7158b305c {
@@ -2000,16 +2199,21 @@ struct EntriesPutRequest @0xdb04768f65b9bac1 {
   contentType @2 :Text; # The media type that S3 clients get.
   mtime @3 :Text; # The file's modification time in seconds since 1970, kept as `x-amz-meta-mtime`.
   overwrite @4 :Bool; # Replace an entry at the path.
+  mode @5 :OptionalUInt64; # The file's permission bits, kept in `x-amz-meta-mode`.
+  symlink @6 :Bool; # The bytes are the target of a symbolic link.
+  displace @7 :Bool; # Delete a file where the path needs a folder, and a folder of the path's own name.
 }
 
 struct EntriesRemoveManyRequest @0x8ee58d83dbf6f58a {
   id @0 :Text; # The id or the name of the collection.
   entries @1 :List(EntriesRemoveManyRequestEntries); # Required. The entries to remove.
+  bypassGovernance @2 :Bool; # Also remove versions that are locked in governance mode.
 }
 
 struct EntriesRemoveManyRequestEntries @0xb05efdc393685ff4 {
   path @0 :Text; # The path in the collection.
   etag @1 :Text; # Remove the entry only if it has this ETag.
+  version @2 :Text; # Remove this version for good.
 }
 
 struct EntriesRemoveManyResult @0x9e00c4b9c284af45 {
@@ -2020,6 +2224,8 @@ struct EntriesRemoveManyResultItems @0xd3961c9d8c4c923e {
   path @0 :Text;
   code @1 :Text; # Why the entry stays. It is `none` if the entry is gone.
   message @2 :Text;
+  version @3 :Text; # The version that was removed, or the delete marker that was added.
+  deleteMarker @4 :Bool; # `version` is a delete marker.
 }
 
 struct EntriesRemoveRequest @0xb4545ae46eb26c6d {
@@ -2033,6 +2239,36 @@ struct EntriesRemoveRequest @0xb4545ae46eb26c6d {
 
 struct EntriesRemoveResult @0x84452b45bee4b7e6 {
   entries @0 :UInt64; # The number of entries that were changed.
+}
+
+struct EntriesRemoveVersionRequest @0x95278b7d7d9e525b {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # Required. The path in the collection.
+  version @2 :Text; # Required. The id of a version or of a delete marker.
+  bypassGovernance @3 :Bool; # Remove it despite a retention in governance mode.
+}
+
+struct EntriesSummaryRequest @0xdc28d59f7e347620 {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # The folder. The default is the whole collection.
+  asOf @2 :OptionalInt64; # Read the collection as it was at this time. In milliseconds since 1970.
+}
+
+struct EntriesVersionsRequest @0xbe70678a79e8f0b3 {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # The folder to list. The default is the top of the collection.
+  exact @2 :Bool; # The path is that of one file.
+  recursive @3 :Bool; # List every version below the folder instead of its files and subfolders.
+  latest @4 :Bool; # List only the newest version of each path, which is a delete marker for a deleted file.
+  q @5 :Text; # Only paths that contain this text, in any case.
+  limit @6 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @7 :Text; # The value of `next` from the previous page.
+}
+
+struct EntriesVersionsResult @0x873d15e1c45f0c30 {
+  items @0 :List(CollectionEntry);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
 }
 
 struct Entry @0x80d390d3d301d7d7 {
@@ -2067,6 +2303,7 @@ struct Estimate @0xfbb8b693403a5e94 {
   needsApproval @10 :Bool;
   providers @11 :List(EstimateProviders);
   problem @12 :Problem;
+  warm @13 :WarmEstimate; # What the warm copies cost. `cost` and `budget` do not include them.
 }
 
 struct EstimateBudget @0xfe2e40251b204cc8 {
@@ -2091,6 +2328,7 @@ struct EstimateRequest @0xa809a0c96155faad {
   providers @5 :Text; # Use only these providers, separated by commas.
   excludeProviders @6 :Text; # Never use these providers, separated by commas.
   encryption @7 :Text; # Estimate for encrypted or for plain pieces. The default follows the settings. One of: inherit, on, off.
+  storage @8 :Text; # Estimate for this kind of copies. The default follows the settings. One of: inherit, market, warm.
 }
 
 struct Event @0xe4de22ed17fa27e4 {
@@ -2164,13 +2402,15 @@ struct FetchesCreateRequest @0xf4592ef62b798c8f {
 struct FetchesCreateRequestContent @0xbf983f2fbc7588db {
   name @0 :Text; # Required. The name of the content.
   bucket @1 :Text; # The name of one of your buckets. The default is the global bucket.
-  copies @2 :OptionalUInt64; # The number of copies to keep with providers. The default is 6.
+  copies @2 :OptionalUInt64; # The number of copies to keep with providers. The default is 6, or 2 in warm storage.
   mayBeDropped @3 :Bool; # Allow deleting the data if it cannot be placed for three months.
   instance @4 :Text; # Stage the content for this FFS instance. Operator only.
   providers @5 :List(Text); # Use only these providers.
   excludeProviders @6 :List(Text); # Never use these providers.
   allowPadding @7 :Bool; # Make deals even for a piece that is over 90% padding. Operator only.
   encryption @8 :Text; # Whether providers get the data encrypted. The default is the bucket's or node's setting. One of: inherit, on, off.
+  ipfsIndexing @9 :Bool; # Warm providers announce its blocks to IPFS. It applies to the copies that are made while the content is public.
+  storage @10 :Text; # The kind of the copies. The default is the bucket's or node's setting. One of: inherit, market, warm.
 }
 
 struct FetchesGetRequest @0xb3b20199b063db68 {
@@ -2310,6 +2550,15 @@ struct FileTime @0x9c1e08d2e7637629 {
   nanoseconds @1 :UInt64;
 }
 
+struct FilesArchiveRequest @0xb958f44a79039761 {
+  content @0 :List(Text); # The ids of contents, or CIDs that the caller keeps.
+  collection @1 :List(Text); # The ids or names of collections.
+  dataset @2 :List(Text); # The ids or names of data sets.
+  path @3 :Text; # Only this folder or file. Needs exactly one content, collection or data set.
+  name @4 :List(Text); # Only these files and folders, relative to `path`.
+  asOf @5 :OptionalInt64; # Read the collections as they were at this time. In milliseconds since 1970.
+}
+
 struct FilesCountRequest @0xcfa86d9f29dcbe26 {
   id @0 :Text; # Content id, or a CID that the caller keeps.
   path @1 :Text; # The path inside the content. The default is its root.
@@ -2376,6 +2625,15 @@ struct FlowSeries @0x98a46e6701cda411 {
   packed @1 :List(UInt64);
   proposed @2 :List(UInt64);
   active @3 :List(UInt64);
+}
+
+struct FolderSummary @0xf6f4dcb589119f27 {
+  files @0 :UInt64; # The number of files below the folder.
+  size @1 :UInt64;
+  offloaded @2 :UInt64; # The number of files that only providers have.
+  modified @3 :Int64; # When the newest file was stored.
+  verdict @4 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  problem @5 :Problem; # Why the data cannot become safe.
 }
 
 struct FoundEntry @0x985b7a485c3c789d {
@@ -2492,6 +2750,21 @@ struct IpnsRecordsRecord @0xebe7ef9c676310f8 {
   ttl @4 :UInt64;
 }
 
+struct LifecycleRule @0x9d136fd875b2bd65 {
+  id @0 :Text; # A name for the rule.
+  enabled @1 :Bool = true; # Whether the rule applies.
+  prefix @2 :Text; # Only paths that start with this text.
+  tags @3 :List(Tag); # Only files that have all of these tags.
+  largerThan @4 :UInt64; # Only files of more bytes. In bytes.
+  smallerThan @5 :UInt64; # Only files of fewer bytes. In bytes.
+  expireDays @6 :UInt64; # Delete a file so many days after it was stored.
+  expireDate @7 :Int64; # Delete every file from this time on. In milliseconds since 1970.
+  expireMarkers @8 :Bool; # Remove a delete marker that is the only version of its path.
+  noncurrentDays @9 :UInt64; # Remove an old version so many days after it was replaced.
+  newerNoncurrent @10 :UInt64; # Spare so many of the newest old versions of each path.
+  abortUploadDays @11 :UInt64; # Abort a multipart upload so many days after it began.
+}
+
 struct Listing @0xd07c50bf150ff39a {
   name @0 :Text;
   type @1 :Text; # One of: file, dir, symlink.
@@ -2549,6 +2822,10 @@ struct MemberHealthUrls @0xb643530360d73a5b {
   value @1 :Text;
 }
 
+struct Message @0xf092b6df67795f71 {
+  message @0 :Text; # The CID of the chain message.
+}
+
 struct MetricSource @0xdc9539c96ad96965 {
   name @0 :Text;
   providers @1 :UInt64;
@@ -2587,6 +2864,8 @@ struct MultipartBeginRequest @0xa43edbd0d2f86fc3 {
   path @1 :Text; # Required. The path in the collection.
   contentType @2 :Text; # The media type that S3 clients get.
   mtime @3 :Text; # The file's modification time in seconds since 1970, kept as `x-amz-meta-mtime`.
+  mode @4 :OptionalUInt64; # The file's permission bits, kept in `x-amz-meta-mode`.
+  symlink @5 :Bool; # The bytes are the target of a symbolic link.
 }
 
 struct MultipartCompleteRequest @0xa0328aecca92b39e {
@@ -2595,6 +2874,7 @@ struct MultipartCompleteRequest @0xa0328aecca92b39e {
   upload @2 :Text; # The id of the multipart upload.
   parts @3 :UInt64; # Required. The file consists of the parts from 1 to this number.
   overwrite @4 :Bool; # Replace an entry at the path.
+  displace @5 :Bool; # Delete a file where the path needs a folder, and a folder of the path's own name.
 }
 
 struct MultipartGetRequest @0xfad9ddd4e2a07903 {
@@ -2648,6 +2928,34 @@ struct MultipartUploadWithParts @0xa6d7ca1f559d8987 {
 struct MultipartUploadWithPartsMetadata @0xedee251e02c6765f {
   name @0 :Text;
   value @1 :Text;
+}
+
+struct NameCandidate @0xb5c372d86d55bb3d {
+  kind @0 :Text; # `cid` is a CID that no record of the caller has as its root. It may be a block inside one. One of: content, collection, dataset, ffs, pin, cid.
+  id @1 :Text; # Names it in the routes of its kind. It is a CID if several contents match, or an earlier index.
+  name @2 :Text;
+  owner @3 :Text;
+  cid @4 :Text; # The root, or the index of a data set. A collection has none.
+  created @5 :Int64;
+}
+
+struct NameSummary @0xba983069a6b7008a {
+  verdict @0 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  problem @1 :Problem; # Why the data cannot become safe.
+  files @2 :UInt64;
+  size @3 :UInt64;
+  contents @4 :UInt64; # The number of contents that hold the data. The next six fields count them too.
+  local @5 :UInt64;
+  safe @6 :UInt64;
+  inProgress @7 :UInt64;
+  unprotected @8 :UInt64;
+  atRisk @9 :UInt64;
+  lost @10 :UInt64;
+  example @11 :Text; # The id of a content with the worst verdict.
+  pieces @12 :OptionalUInt64; # With `cost`.
+  activeDeals @13 :OptionalUInt64; # With `cost`.
+  cost @14 :Text; # With `cost`: the contents' share of the price of their current deals, in attoFIL.
+  rent @15 :Text; # With `cost`: their share of the rent of warm copies, in attoUSDFC per month.
 }
 
 struct NamesGetRequest @0xe4ff0595c0d06d2b {
@@ -2721,6 +3029,8 @@ struct NewS3Key @0xb8e31640ad2cc43a {
   created @4 :Int64;
   expires @5 :Int64; # 0 is never.
   secretKey @6 :Text; # Shown only once.
+  bucket @7 :Text; # The only bucket that the key reaches. Empty is all of the owner's.
+  bypassGovernance @8 :Bool;
 }
 
 struct Node @0xed9541d15c3c3189 {
@@ -2823,6 +3133,8 @@ struct Piece @0xb8f8144348b84ac0 {
   excludeProviders @15 :List(Text);
   awaitsApproval @16 :Bool;
   encrypted @17 :Bool;
+  storage @18 :Text; # One of: inherit, market, warm.
+  ipfsIndexing @19 :Bool;
 }
 
 struct PieceWithContents @0xccfd121c9d2a8557 {
@@ -2847,6 +3159,8 @@ struct PieceWithContents @0xccfd121c9d2a8557 {
   contentList @18 :List(PlacedContent); # The contents in the piece that the caller may see.
   selection @19 :Selection; # Which providers were last selected, and why the others were not.
   encrypted @20 :Bool;
+  storage @21 :Text; # One of: inherit, market, warm.
+  ipfsIndexing @22 :Bool;
 }
 
 struct PiecesApproveRequest @0xe4f3cb7d62c3cae4 {
@@ -3019,6 +3333,11 @@ struct Provider @0x99509e9df0c6c2a7 {
   owner @25 :Text;
   worker @26 :Text;
   operator @27 :Text; # The lowest id among the providers that the same operator runs.
+  kind @28 :Text; # One of: market, warm.
+  registryId @29 :UInt64;
+  serviceUrl @30 :Text;
+  endorsed @31 :Bool;
+  indexesIpfs @32 :Bool;
 }
 
 struct ProviderLookup @0x952712d95ed0726a {
@@ -3118,6 +3437,11 @@ struct ProvidersRecord @0x9aa1f346209c54fb {
   checkFailedAt @24 :Int64 = -1;
   owner @25 :Text;
   worker @26 :Text;
+  kind @27 :Text; # One of: market, warm.
+  registryId @28 :UInt64;
+  serviceUrl @29 :Text;
+  endorsed @30 :Bool;
+  indexesIpfs @31 :Bool;
 }
 
 struct ProvidersRefreshResult @0x8b9a4de1667c04a9 {
@@ -3403,6 +3727,12 @@ struct Rejection @0xaf048fdd1ea066d1 {
   limit @4 :Text;
 }
 
+struct RentBudget @0xc6d668d319a6991b {
+  owner @0 :Text; # Empty for the whole node.
+  limit @1 :Text; # In attoUSDFC per month.
+  used @2 :Text;
+}
+
 struct ReplicaChange @0x835c3e8573fdad73 {
   revision @0 :UInt64;
   time @1 :Int64;
@@ -3589,6 +3919,7 @@ struct ReplicationsCreateRequest @0xcb8d5f0fc3deff13 {
   urlTemplate @18 :Text; # Providers download this URL, with {PIECE_CID} or {DATA_CID} filled in.
   auction @19 :Bool; # Hand the CARs to the node's auctioneer, which makes the deals.
   encryption @20 :Text; # On a node that encrypts, `off` is required to send data that is not encrypted. One of: inherit, on, off.
+  storage @21 :Text; # The kind of the copies. The default is the node's setting. One of: inherit, market, warm.
 }
 
 struct ReplicationsGetRequest @0xd134743cfc496239 {
@@ -3632,6 +3963,32 @@ struct ReplicationsRecord @0xfc5e95ed4a62b237 {
 
 struct ReplicationsRemoveRequest @0xa26876cddeafa86e {
   id @0 :Text; # The replication's id, or the name or id of its data set.
+}
+
+struct ResolveRequest @0xcbed9ab859b34fc3 {
+  name @0 :Text; # Required. NAME[@TIME][/PATH]. NAME is a name, an id, a CID, or a prefix of a CID or of a content's id.
+  prefer @1 :Text; # The kind that wins when several have the name. The default is `content`. One of: content, collection, dataset.
+  wholeName @2 :Bool; # A name that contains a slash wins over a name with a path.
+  owner @3 :Text; # Look only among this owner's names. Only the operator may name another owner.
+  own @4 :Bool; # Do not fall back on other owners' names, which the operator otherwise does.
+  exact @5 :Bool; # Accept no prefix, and no name that several contents have.
+  summary @6 :Bool; # Add the size and the verdict. For a collection they cover only PATH at TIME.
+  cost @7 :Bool; # Add the summary with its deals and their price.
+}
+
+struct ResolvedName @0x81b24b958e7c60e8 {
+  kind @0 :Text; # `cid` is a CID that no record of the caller has as its root. It may be a block inside one. One of: content, collection, dataset, ffs, pin, cid.
+  id @1 :Text; # Names it in the routes of its kind. It is a CID if several contents match, or an earlier index.
+  name @2 :Text;
+  owner @3 :Text;
+  cid @4 :Text; # The root, or the index of a data set. A collection has none.
+  created @5 :Int64;
+  path @6 :Text; # The path inside it, which need not exist.
+  encodedPath @7 :Text; # The percent-encoded path, when it is not valid UTF-8.
+  time @8 :OptionalInt64; # The TIME of the name, in milliseconds since 1970.
+  contents @9 :List(Text); # For the kind `content`: the ids of those that match. They have the same CID.
+  others @10 :List(NameCandidate); # Objects of other kinds that have the same name. Their ids select them.
+  summary @11 :NameSummary;
 }
 
 struct Retrieval @0xe0376f8fb36b9f9f {
@@ -3689,6 +4046,8 @@ struct S3Key @0xdf2fdc0d0853a3eb {
   readOnly @3 :Bool;
   created @4 :Int64;
   expires @5 :Int64; # 0 is never.
+  bucket @6 :Text; # The only bucket that the key reaches. Empty is all of the owner's.
+  bypassGovernance @7 :Bool;
 }
 
 struct S3KeysCreateRequest @0xf5a0286a89e075b7 {
@@ -3696,6 +4055,8 @@ struct S3KeysCreateRequest @0xf5a0286a89e075b7 {
   owner @1 :Text; # Create the key for this owner. Operator only.
   readOnly @2 :Bool; # Allow only listing and reading.
   expires @3 :OptionalInt64; # When the key stops working. The default is never, or with the token that creates it. In milliseconds since 1970.
+  bucket @4 :Text; # Limit the key to the bucket with this name, which need not exist yet.
+  bypassGovernance @5 :Bool; # Allow the key to bypass governance retention, lift legal holds and shorten the default retention.
 }
 
 struct S3KeysListRequest @0xd83f739ff08982fd {
@@ -3716,6 +4077,8 @@ struct S3KeysRecord @0x81b717401eda47de {
   created @3 :Int64;
   expires @4 :Int64;
   readOnly @5 :Bool;
+  bucket @6 :Text;
+  bypassGovernance @7 :Bool;
 }
 
 struct S3KeysRevokeRequest @0xd0b3dd2dde7063f7 {
@@ -3917,6 +4280,11 @@ struct SwarmPeersResult @0xcb728f7b9be2c5c9 {
   revision @2 :UInt64;
 }
 
+struct Tag @0xebbfa4fc05023ef1 {
+  name @0 :Text; # 1 to 128 characters.
+  value @1 :Text; # At most 256 characters.
+}
+
 struct Token @0xe9022eeadba11511 {
   name @0 :Text;
   owner @1 :Text;
@@ -4055,13 +4423,15 @@ struct UploadsFolderResult @0xddc60a74887c000d {
 struct UploadsOpenRequest @0xdf3852b78aba31de {
   name @0 :Text; # Required. The name of the content.
   bucket @1 :Text; # The name of one of your buckets. The default is the global bucket.
-  copies @2 :OptionalUInt64; # The number of copies to keep with providers. The default is 6.
+  copies @2 :OptionalUInt64; # The number of copies to keep with providers. The default is 6, or 2 in warm storage.
   mayBeDropped @3 :Bool; # Allow deleting the data if it cannot be placed for three months.
   instance @4 :Text; # Stage the content for this FFS instance. Operator only.
   providers @5 :List(Text); # Use only these providers.
   excludeProviders @6 :List(Text); # Never use these providers.
   allowPadding @7 :Bool; # Make deals even for a piece that is over 90% padding. Operator only.
   encryption @8 :Text; # Whether providers get the data encrypted. The default is the bucket's or node's setting. One of: inherit, on, off.
+  ipfsIndexing @9 :Bool; # Warm providers announce its blocks to IPFS. It applies to the copies that are made while the content is public.
+  storage @10 :Text; # The kind of the copies. The default is the bucket's or node's setting. One of: inherit, market, warm.
 }
 
 struct UploadsOpenResult @0xc1d9bc08311d9938 {
@@ -4287,6 +4657,81 @@ struct WalletsRestoreResult @0xb112df87898372f2 {
 
 struct WalletsSeedShowRequest @0x8f9a8be4696a73ac {
   yes @0 :Bool; # Confirms that the secret may be shown.
+}
+
+struct WarmAccount @0x967179fe1377a114 {
+  storage @0 :Text; # The node's default kind of copies. One of: inherit, market, warm.
+  address @1 :Text; # The f410 form of the account.
+  ethAddress @2 :Text; # The 0x form of the account.
+  readAt @3 :Int64 = -1; # The epoch at which the amounts were read. -1: the chain was not asked, and they are unknown.
+  fil @4 :Text; # In the wallet, in attoFIL. All other amounts are in attoUSDFC.
+  tokens @5 :Text; # In the wallet.
+  funds @6 :Text; # Deposited, including the locked funds.
+  available @7 :Text; # The part of `funds` that is not locked.
+  rent @8 :Text; # Per month.
+  rentAllowance @9 :Text; # The further rent per month that the service may charge.
+  lockupAllowance @10 :Text; # The further funds that the service may lock.
+  topUpBy @11 :Int64 = -1; # The epoch at which the available funds run out, or -1.
+  keptUntil @12 :Int64 = -1; # The epoch until which the locked funds pay after that, or -1.
+  tibPrice @13 :Text; # Per TiB and month.
+  setPrice @14 :Text; # Per data set and month.
+  contractVersion @15 :Text;
+  problem @16 :Problem;
+  sets @17 :List(WarmSet); # The data sets that have not been settled.
+  budgets @18 :List(RentBudget);
+}
+
+struct WarmBudgetRequest @0xb92272a525e8e06e {
+  amount @0 :Text; # Required. The most rent per month, as in 5USDFC, or `none`.
+  owner @1 :Text; # A user, or ffs/ID for an FFS instance. The default is the whole node.
+}
+
+struct WarmBudgetResult @0x9aed99218f18bc6d {
+}
+
+struct WarmCopy @0x9c4622d79b9e2971 {
+  set @0 :Text;
+  nonce @1 :Text;
+  piece @2 :Text;
+  size @3 :UInt64;
+  dataSet @4 :UInt64;
+  pieceId @5 :UInt64;
+  rent @6 :Text;
+  rented @7 :Bool;
+  coveredFrom @8 :Int64 = -1;
+  provenAt @9 :Int64 = -1;
+  unpaid @10 :Bool;
+}
+
+struct WarmDepositRequest @0xebc382c65b33b230 {
+  amount @0 :Text; # Required. In attoUSDFC, or with the unit as in 10USDFC. A withdrawal also takes `all`.
+}
+
+struct WarmEstimate @0xd7194e269d014464 {
+  rent @0 :Text; # In attoUSDFC per month, with the monthly fees of new data sets.
+  available @1 :Text; # The node's deposited funds that are not locked. Only the operator sees them.
+  budgetLeft @2 :Text; # Per month, of the node's or the caller's rent budget, whichever has less left.
+}
+
+struct WarmGetRequest @0x9558cb7c95fb80db {
+  refresh @0 :Bool; # Ask the chain even if the node does not use warm storage, and fail if it does not answer.
+}
+
+struct WarmSet @0xe3a4a39b1428fb78 {
+  id @0 :Text; # The `set` of its deals.
+  provider @1 :Text;
+  dataSet @2 :UInt64; # Its id on chain; 0 until that is final.
+  indexed @3 :Bool; # The provider announces its blocks to IPFS.
+  pieces @4 :UInt64;
+  unknownPieces @5 :UInt64; # Pieces that the node has no record of. They are kept.
+  provenAt @6 :Int64 = -1; # The end of the last proven period, or -1.
+  unprovenSince @7 :Int64 = -1; # The end of the first unproven period after it, or -1.
+  closedAt @8 :Int64 = -1; # When the node decided to end it, or -1.
+  end @9 :Int64 = -1; # The epoch at which it ends once it is terminated, or -1.
+}
+
+struct WarmWithdrawRequest @0xc556c7417dd3048d {
+  amount @0 :Text; # Required. In attoUSDFC, or with the unit as in 10USDFC. A withdrawal also takes `all`.
 }
 
 struct Webhook @0x86af171343a2c4d5 {

@@ -34,6 +34,10 @@ public:
   template <class Fill = no_parameters>
   auto node_flow(Fill fill = {}) { return call(api().getNode().flowRequest(), fill); }
 
+  /// Find the content, collection, data set or FFS CID that a name means.
+  template <class Fill = no_parameters>
+  auto node_resolve(Fill fill = {}) { return call(api().getNode().resolveRequest(), fill); }
+
   /// Offload the oldest replicated contents until enough space is free.
   template <class Fill = no_parameters>
   auto contents_reclaim(Fill fill = {}) { return call(api().getContents().reclaimRequest(), fill); }
@@ -90,7 +94,7 @@ public:
   template <class Fill = no_parameters>
   auto collections_get(Fill fill = {}) { return call(api().getCollections().getRequest(), fill); }
 
-  /// Rename a collection or change its description.
+  /// Rename a collection or change its settings.
   template <class Fill = no_parameters>
   auto collections_change(Fill fill = {}) { return call(api().getCollections().changeRequest(), fill); }
 
@@ -138,6 +142,30 @@ public:
   template <class Fill = no_parameters>
   auto entries_remove_many(Fill fill = {}) { return call(api().getEntries().removeManyRequest(), fill); }
 
+  /// List the versions and delete markers of a folder or a file, newest first.
+  template <class Fill = no_parameters>
+  auto entries_versions(Fill fill = {}) { return call(api().getEntries().versionsRequest(), fill); }
+
+  /// Show the totals and the verdict of a folder of a collection.
+  template <class Fill = no_parameters>
+  auto entries_summary(Fill fill = {}) { return call(api().getEntries().summaryRequest(), fill); }
+
+  /// Change the tags or the lock of a version.
+  template <class Fill = no_parameters>
+  auto entries_change(Fill fill = {}) { return call(api().getEntries().changeRequest(), fill); }
+
+  /// Remove one version or delete marker for good.
+  template <class Fill = no_parameters>
+  auto entries_remove_version(Fill fill = {}) { return call(api().getEntries().removeVersionRequest(), fill); }
+
+  /// Apply the retention rule and the lifecycle rules of a collection now.
+  template <class Fill = no_parameters>
+  auto collections_prune(Fill fill = {}) { return call(api().getCollections().pruneRequest(), fill); }
+
+  /// Store a setting of the S3 API, such as a bucket's CORS rules.
+  template <class Fill = no_parameters>
+  auto collections_set_document(Fill fill = {}) { return call(api().getCollections().setDocumentRequest(), fill); }
+
   /// Begin to upload a file in parts.
   template <class Fill = no_parameters>
   auto multipart_begin(Fill fill = {}) { return call(api().getMultipart().beginRequest(), fill); }
@@ -181,6 +209,10 @@ public:
   /// Revoke a share link.
   template <class Fill = no_parameters>
   auto shares_revoke(Fill fill = {}) { return call(api().getShares().revokeRequest(), fill); }
+
+  /// Close a bucket and open no successor. Its contents stay, and are packed now.
+  template <class Fill = no_parameters>
+  auto buckets_remove(Fill fill = {}) { return call(api().getBuckets().removeRequest(), fill); }
 
   /// Show whether the node encrypts by default.
   template <class Fill = no_parameters>
@@ -570,6 +602,22 @@ public:
   template <class Fill = no_parameters>
   auto wallets_get(Fill fill = {}) { return call(api().getWallets().getRequest(), fill); }
 
+  /// Show the account of warm storage: its funds, its rent, how long they last, and its data sets.
+  template <class Fill = no_parameters>
+  auto warm_get(Fill fill = {}) { return call(api().getWarm().getRequest(), fill); }
+
+  /// Deposit USDFC for warm storage, and allow the service to charge up to the funds.
+  template <class Fill = no_parameters>
+  auto warm_deposit(Fill fill = {}) { return call(api().getWarm().depositRequest(), fill); }
+
+  /// Withdraw USDFC that is not locked.
+  template <class Fill = no_parameters>
+  auto warm_withdraw(Fill fill = {}) { return call(api().getWarm().withdrawRequest(), fill); }
+
+  /// Limit the monthly rent of the node, a user or an FFS instance.
+  template <class Fill = no_parameters>
+  auto warm_budget(Fill fill = {}) { return call(api().getWarm().budgetRequest(), fill); }
+
   /// Describe the node's seed without its words.
   template <class Fill = no_parameters>
   auto wallets_seed(Fill fill = {}) { return call(api().getWallets().seedRequest(), fill); }
@@ -797,6 +845,10 @@ public:
   /// Download the file of a share link.
   template <class Fill = no_parameters>
   auto shares_download(Fill fill = {}) { return call(api().getShares().downloadRequest(), fill); }
+
+  /// Download folders or a selection of files as a tar archive.
+  template <class Fill = no_parameters>
+  auto files_archive(Fill fill = {}) { return call(api().getFiles().archiveRequest(), fill); }
 };
 
 } // namespace weir::client

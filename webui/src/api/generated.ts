@@ -53,6 +53,7 @@ export type Bucket = {
   excludeProviders: string[]
   allowPadding: boolean
   encryption: Encryption
+  storage: Storage
 }
 
 export type CatalogStatus = {
@@ -223,6 +224,7 @@ export type ColdConfig = {
   publishTimeout: number
   sealTimeout: number
   encryption: Encryption
+  storage: Storage
 }
 
 export type Collection = {
@@ -236,6 +238,26 @@ export type Collection = {
   cid: string
   committed: number
   encryption: Encryption
+  storage: Storage
+  versioning: Versioning // Whether replaced and deleted files are kept.
+  keepLast: number // If this and the other `keep` fields are 0, every version is kept.
+  keepHourly: number
+  keepDaily: number
+  keepWeekly: number
+  keepMonthly: number
+  keepYearly: number
+  keepWithin: number // In seconds.
+  copies: number // 0 is the default.
+  providers: string[]
+  excludeProviders: string[]
+  objectLock: boolean
+  lockMode: LockMode // The retention of new versions.
+  lockDays: number
+  lockYears: number
+  lifecycle: LifecycleRule[]
+  tags: Tag[]
+  oldVersions: number // The number of old versions and delete markers.
+  oldVersionsSize: number // The sum of their sizes.
 }
 
 export type CollectionEntry = {
@@ -249,6 +271,25 @@ export type CollectionEntry = {
   ownsContent: boolean // Removing the entry removes the content, unless another entry has it.
   metadata: Record<string, string>
   verdict?: string // The verdict of the file's content.
+  offloaded: boolean // Only providers have the file.
+  files: number // The number of files below a folder, in a listing with `totals`.
+  mtime?: string // The file's own modification time, in seconds since 1970.
+  mode?: number // The file's permission bits.
+  symlink: boolean // The bytes are the target of a symbolic link.
+  version?: string // The id of this version. It is `null` for one that was written without versions.
+  latest: boolean // This is the newest version of its path.
+  deleteMarker: boolean // This version records a deletion, and has no content.
+  replaced: number // When a newer version took its place; 0 for the newest.
+  lockMode: LockMode
+  lockedUntil: number
+  legalHold: boolean
+  tags: Tag[]
+}
+
+export type CollectionPath = {
+  collection: string // The id of the collection.
+  name: string // The name of the collection.
+  path: string
 }
 
 export type CollectionWithVerdict = {
@@ -262,6 +303,26 @@ export type CollectionWithVerdict = {
   cid: string
   committed: number
   encryption: Encryption
+  storage: Storage
+  versioning: Versioning // Whether replaced and deleted files are kept.
+  keepLast: number // If this and the other `keep` fields are 0, every version is kept.
+  keepHourly: number
+  keepDaily: number
+  keepWeekly: number
+  keepMonthly: number
+  keepYearly: number
+  keepWithin: number // In seconds.
+  copies: number // 0 is the default.
+  providers: string[]
+  excludeProviders: string[]
+  objectLock: boolean
+  lockMode: LockMode // The retention of new versions.
+  lockDays: number
+  lockYears: number
+  lifecycle: LifecycleRule[]
+  tags: Tag[]
+  oldVersions: number // The number of old versions and delete markers.
+  oldVersionsSize: number // The sum of their sizes.
   verdict: Verdict // Whether the data is safe with providers.
   problem: Problem // Why the data cannot become safe.
 }
@@ -298,6 +359,8 @@ export type Content = {
   excludeProviders: string[]
   allowPadding: boolean
   encryption: Encryption
+  storage: Storage
+  ipfsIndexing: boolean
   verdict: Verdict // Whether the data is safe with providers.
 }
 
@@ -341,9 +404,12 @@ export type ContentWithDeals = {
   excludeProviders: string[]
   allowPadding: boolean
   encryption: Encryption
+  storage: Storage
+  ipfsIndexing: boolean
   deals: DealBrief[]
   pieces: string[]
   verdict: Verdict // Whether the data is safe with providers.
+  paths: CollectionPath[] // Its current paths in collections.
 }
 
 export type ContentWithPlacements = {
@@ -378,9 +444,12 @@ export type ContentWithPlacements = {
   excludeProviders: string[]
   allowPadding: boolean
   encryption: Encryption
+  storage: Storage
+  ipfsIndexing: boolean
   deals: DealBrief[]
   pieces: string[]
   verdict: Verdict // Whether the data is safe with providers.
+  paths: CollectionPath[] // Its current paths in collections.
   placements: Placement[]
 }
 
@@ -617,6 +686,8 @@ export type Deal = {
   bytesServed: number
   transferStalled: boolean
   fateUnknown: boolean
+  kind: DealKind
+  warm: WarmCopy
 }
 
 export type DealBrief = {
@@ -639,7 +710,11 @@ export type DealBrief = {
   keepUnsealed: boolean
   bytesServed: number
   fateUnknown: boolean
+  kind: DealKind
+  warm: WarmCopy
 }
+
+export type DealKind = 'market' | 'warm'
 
 export type DealRecord = {
   uuid: string
@@ -687,6 +762,8 @@ export type DealRecord = {
   bytesServed: number
   transferStalled: boolean
   fateUnknown: boolean
+  kind: DealKind
+  warm: WarmCopy
   instance: string
   cid: string
   updated: number // When the record last changed.
@@ -752,6 +829,7 @@ export type Estimate = {
     cost: string
   }[]
   problem: Problem | null
+  warm?: WarmEstimate // What the warm copies cost. `cost` and `budget` do not include them.
 }
 
 export type Event = {
@@ -819,6 +897,15 @@ export type Flow = {
     proposed: number[]
     active: number[]
   }
+}
+
+export type FolderSummary = {
+  files: number // The number of files below the folder.
+  size: number
+  offloaded: number // The number of files that only providers have.
+  modified: number // When the newest file was stored.
+  verdict: Verdict // Whether the data is safe with providers.
+  problem: Problem // Why the data cannot become safe.
 }
 
 export type FoundEntry = {
@@ -980,6 +1067,21 @@ export type JobState = 'queued' | 'in_progress' | 'failed' | 'cancelled' | 'done
 
 export type JobStep = 'waiting' | 'hot' | 'unfreeze' | 'cold' | 'finish'
 
+export type LifecycleRule = {
+  id: string // A name for the rule.
+  enabled: boolean // Whether the rule applies.
+  prefix: string // Only paths that start with this text.
+  tags: Tag[] // Only files that have all of these tags.
+  largerThan: number // Only files of more bytes.
+  smallerThan: number // Only files of fewer bytes.
+  expireDays: number // Delete a file so many days after it was stored.
+  expireDate: number // Delete every file from this time on.
+  expireMarkers: boolean // Remove a delete marker that is the only version of its path.
+  noncurrentDays: number // Remove an old version so many days after it was replaced.
+  newerNoncurrent: number // Spare so many of the newest old versions of each path.
+  abortUploadDays: number // Abort a multipart upload so many days after it began.
+}
+
 export type Listing = {
   name: string
   type: 'file' | 'dir' | 'symlink'
@@ -989,6 +1091,8 @@ export type Listing = {
   next: string | null
   encodedNext?: string
 }
+
+export type LockMode = 'none' | 'governance' | 'compliance'
 
 export type LogLine = {
   instance: string
@@ -1098,6 +1202,34 @@ export type MultipartUploadWithParts = {
   parts: Part[]
 }
 
+export type NameCandidate = {
+  kind: 'content' | 'collection' | 'dataset' | 'ffs' | 'pin' | 'cid' // `cid` is a CID that no record of the caller has as its root. It may be a block inside one.
+  id: string // Names it in the routes of its kind. It is a CID if several contents match, or an earlier index.
+  name: string
+  owner: string
+  cid: string // The root, or the index of a data set. A collection has none.
+  created: number
+}
+
+export type NameSummary = {
+  verdict: Verdict // Whether the data is safe with providers.
+  problem: Problem // Why the data cannot become safe.
+  files: number
+  size: number
+  contents: number // The number of contents that hold the data. The next six fields count them too.
+  local: number
+  safe: number
+  inProgress: number
+  unprotected: number
+  atRisk: number
+  lost: number
+  example: string // The id of a content with the worst verdict.
+  pieces?: number // With `cost`.
+  activeDeals?: number // With `cost`.
+  cost?: string // With `cost`: the contents' share of the price of their current deals, in attoFIL.
+  rent?: string // With `cost`: their share of the rent of warm copies, in attoUSDFC per month.
+}
+
 export type NewS3Key = {
   accessKey: string
   owner: string
@@ -1105,6 +1237,8 @@ export type NewS3Key = {
   readOnly: boolean
   created: number
   expires: number // 0 is never.
+  bucket: string // The only bucket that the key reaches. Empty is all of the owner's.
+  bypassGovernance: boolean
   secretKey: string // Shown only once.
 }
 
@@ -1187,6 +1321,8 @@ export type PieceWithContents = {
   excludeProviders: string[]
   awaitsApproval: boolean
   encrypted: boolean
+  storage: Storage
+  ipfsIndexing: boolean
   deals: DealBrief[]
   contentList: PlacedContent[] // The contents in the piece that the caller may see.
   selection: Selection | null // Which providers were last selected, and why the others were not.
@@ -1211,6 +1347,8 @@ export type PieceWithDeals = {
   excludeProviders: string[]
   awaitsApproval: boolean
   encrypted: boolean
+  storage: Storage
+  ipfsIndexing: boolean
   deals: DealBrief[]
 }
 
@@ -1339,6 +1477,11 @@ export type Provider = {
   checkFailedAt: number
   owner: string
   worker: string
+  kind: DealKind
+  registryId: number
+  serviceUrl: string
+  endorsed: boolean
+  indexesIpfs: boolean
   operator: string // The lowest id among the providers that the same operator runs.
 }
 
@@ -1385,6 +1528,11 @@ export type ProviderWithSelections = {
   checkFailedAt: number
   owner: string
   worker: string
+  kind: DealKind
+  registryId: number
+  serviceUrl: string
+  endorsed: boolean
+  indexesIpfs: boolean
   operator: string // The lowest id among the providers that the same operator runs.
   lastSelections: Selection[] // The last 20 selections that considered the provider.
 }
@@ -1469,6 +1617,12 @@ export type Rejection = {
   limit: string
 }
 
+export type RentBudget = {
+  owner: string // Empty for the whole node.
+  limit: string // In attoUSDFC per month.
+  used: string
+}
+
 export type ReplicaChange = {
   revision: number
   time: number
@@ -1545,6 +1699,21 @@ export type Replication = {
   }[] // The first 1,000 of them.
 }
 
+export type ResolvedName = {
+  kind: 'content' | 'collection' | 'dataset' | 'ffs' | 'pin' | 'cid' // `cid` is a CID that no record of the caller has as its root. It may be a block inside one.
+  id: string // Names it in the routes of its kind. It is a CID if several contents match, or an earlier index.
+  name: string
+  owner: string
+  cid: string // The root, or the index of a data set. A collection has none.
+  created: number
+  path: string // The path inside it, which need not exist.
+  encodedPath?: string // The percent-encoded path, when it is not valid UTF-8.
+  time: number | null // The TIME of the name, in milliseconds since 1970.
+  contents: string[] // For the kind `content`: the ids of those that match. They have the same CID.
+  others: NameCandidate[] // Objects of other kinds that have the same name. Their ids select them.
+  summary?: NameSummary
+}
+
 export type Retrieval = {
   instance: string
   id: string
@@ -1566,6 +1735,8 @@ export type S3Key = {
   readOnly: boolean
   created: number
   expires: number // 0 is never.
+  bucket: string // The only bucket that the key reaches. Empty is all of the owner's.
+  bypassGovernance: boolean
 }
 
 export type Scheduler = {
@@ -1640,6 +1811,8 @@ export type Share = {
   created: number
   expires: number
 }
+
+export type Storage = 'inherit' | 'market' | 'warm'
 
 export type StoreCheck = {
   whole: boolean // No damage remains.
@@ -1735,6 +1908,11 @@ export type SwarmPeer = {
   allowed: boolean // Whether the peer gets private blocks.
 }
 
+export type Tag = {
+  name: string // 1 to 128 characters.
+  value: string // At most 256 characters.
+}
+
 export type Token = {
   name: string
   owner: string
@@ -1827,6 +2005,8 @@ export type UserWithUsage = {
 
 export type Verdict = 'safe' | 'in-progress' | 'unprotected' | 'at-risk' | 'lost'
 
+export type Versioning = 'off' | 'on' | 'suspended'
+
 export type Wallet = {
   addr: string
   name: string
@@ -1839,6 +2019,61 @@ export type Wallet = {
   available: string | null // The rest of the escrow.
   datacap: string | null // Bytes that the address may still store in verified deals.
   problem: Problem | null // Why a balance is null.
+}
+
+export type WarmAccount = {
+  storage: Storage // The node's default kind of copies.
+  address: string // The f410 form of the account.
+  ethAddress: string // The 0x form of the account.
+  readAt: number // The epoch at which the amounts were read. -1: the chain was not asked, and they are unknown.
+  fil: string // In the wallet, in attoFIL. All other amounts are in attoUSDFC.
+  tokens: string // In the wallet.
+  funds: string // Deposited, including the locked funds.
+  available: string // The part of `funds` that is not locked.
+  rent: string // Per month.
+  rentAllowance: string // The further rent per month that the service may charge.
+  lockupAllowance: string // The further funds that the service may lock.
+  topUpBy: number // The epoch at which the available funds run out, or -1.
+  keptUntil: number // The epoch until which the locked funds pay after that, or -1.
+  tibPrice: string // Per TiB and month.
+  setPrice: string // Per data set and month.
+  contractVersion: string
+  problem: Problem
+  sets: WarmSet[] // The data sets that have not been settled.
+  budgets: RentBudget[]
+}
+
+export type WarmCopy = {
+  set: string
+  nonce: string
+  piece: string
+  size: number
+  dataSet: number
+  pieceId: number
+  rent: string
+  rented: boolean
+  coveredFrom: number
+  provenAt: number
+  unpaid: boolean
+}
+
+export type WarmEstimate = {
+  rent: string // In attoUSDFC per month, with the monthly fees of new data sets.
+  available: string // The node's deposited funds that are not locked. Only the operator sees them.
+  budgetLeft: string | null // Per month, of the node's or the caller's rent budget, whichever has less left.
+}
+
+export type WarmSet = {
+  id: string // The `set` of its deals.
+  provider: string
+  dataSet: number // Its id on chain; 0 until that is final.
+  indexed: boolean // The provider announces its blocks to IPFS.
+  pieces: number
+  unknownPieces: number // Pieces that the node has no record of. They are kept.
+  provenAt: number // The end of the last proven period, or -1.
+  unprovenSince: number // The end of the first unproven period after it, or -1.
+  closedAt: number // When the node decided to end it, or -1.
+  end: number // The epoch at which it ends once it is terminated, or -1.
 }
 
 export type Webhook = {
