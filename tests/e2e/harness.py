@@ -142,13 +142,13 @@ class Api:
         check(not (wrong := not_as_described(self.base, method, path, reply.status, answer)), f"{method} {path}: {wrong}")
         return answer
 
-    def get(self, path, **query):
+    def get(self, path, /, **query):
         return self.request("GET", path + ("?" + urllib.parse.urlencode(query) if query else ""))
 
     def post(self, path, body=None):
         return self.request("POST", path, body if body is not None else {})
 
-    def everything(self, path, **query):
+    def everything(self, path, /, **query):
         """All pages of a list."""
         after = None
         while True:
