@@ -75,10 +75,13 @@ def fill(api, watch):
     weir(api, "bucket", "create", "open", "--count", "3")
     places = {"first": "pair", "second": "pair", "offloaded": "single", "large": "open"}
     contents = {name: api.upload(name, files_of(name), bucket=bucket) for name, bucket in places.items()}
-    for name in ("first", "second", "offloaded"):
+    contents["encrypted"] = api.upload("encrypted", files_of("encrypted"), bucket="single", encryption="on")
+    for name in ("first", "second", "offloaded", "encrypted"):
         watch.wait_for(event("content.active", contents[name]["id"]))
-    weir(api, "offload", contents["offloaded"]["id"])
-    watch.wait_for(event("piece.offloaded"))
+    for name in ("offloaded", "encrypted"):
+        piece = api.get(f"/api/v1/contents/{contents[name]['id']}")["deals"][0]["piece"]
+        weir(api, "offload", contents[name]["id"])
+        watch.wait_for(event("piece.offloaded", piece))
     api.post("/api/v1/pins", {"cid": contents["first"]["cid"], "name": "pinned"})
     tenant = Tenant(api, "tenant")
     cids = {name: tenant.stage(tenant_bytes(name), name) for name in ("hot", "both")}
