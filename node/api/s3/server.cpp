@@ -17,6 +17,7 @@ namespace {
 using schema::type_of;
 
 constexpr auto reads_bucket = type_of<collection_request>, changes_bucket = type_of<collections::change_request>;
+constexpr auto reads_object = type_of<collections::version_selector>;
 constexpr auto changes_version = type_of<collections::change_version_request>;
 
 constexpr auto s3_actions = std::to_array<action>({
@@ -61,9 +62,9 @@ constexpr auto s3_actions = std::to_array<action>({
     {resource::bucket, http::method::get, "logging", get_absent_setting, reads_bucket},
     {resource::bucket, http::method::get, "notification", get_absent_setting, reads_bucket},
     {resource::bucket, http::method::get, "accelerate", get_absent_setting, reads_bucket},
-    {resource::object, http::method::get, "", get_object, type_of<entry_request>},
-    {resource::object, http::method::get, "acl", get_acl, type_of<entry_request>},
-    {resource::object, http::method::get, "tagging", get_object_tagging, type_of<entry_request>},
+    {resource::object, http::method::get, "", get_object, reads_object},
+    {resource::object, http::method::get, "acl", get_acl, reads_object},
+    {resource::object, http::method::get, "tagging", get_object_tagging, reads_object},
     {resource::object, http::method::get, "uploadId", list_parts, type_of<get_multipart_request>},
     {resource::object, http::method::put, "", put_object, type_of<put_entry_request>},
     {resource::object, http::method::put, "uploadId", upload_part, type_of<put_part_request>},
@@ -75,11 +76,11 @@ constexpr auto s3_actions = std::to_array<action>({
     {resource::object, http::method::put, "acl", put_acl, changes_version},
     {resource::object, http::method::put, "tagging", put_object_tagging, changes_version},
     {resource::object, http::method::del, "tagging", delete_object_tagging, changes_version},
-    {resource::object, http::method::get, "retention", get_retention, type_of<entry_request>},
+    {resource::object, http::method::get, "retention", get_retention, reads_object},
     {resource::object, http::method::put, "retention", put_retention, changes_version},
-    {resource::object, http::method::get, "legal-hold", get_legal_hold, type_of<entry_request>},
+    {resource::object, http::method::get, "legal-hold", get_legal_hold, reads_object},
     {resource::object, http::method::put, "legal-hold", put_legal_hold, changes_version},
-    {resource::object, http::method::get, "attributes", get_object_attributes, type_of<entry_request>},
+    {resource::object, http::method::get, "attributes", get_object_attributes, reads_object},
     {resource::object, http::method::post, "restore", restore_object, type_of<content_ops::restore_request>},
 });
 
