@@ -87,6 +87,14 @@ result<std::string> checked_value(const option& o, const std::string& v) {
   return form ? form : fail(errc::usage, "--" + o.name + " " + v + ": " + form.error().message);
 }
 
+/// An amount of USDFC is checked by the node, and only these commands take one.
+std::string argument_form(const command& c, std::size_t index, const std::string& value) {
+  const bool only_usdfc = c.name == "wallet deposit" || c.name == "warm budget";
+  const bool either_token = c.name == "wallet withdraw" || c.name == "devnet fund";
+  auto form = c.placeholder(index);
+  return form == "AMOUNT" && (only_usdfc || (either_token && ascii_lower(value).ends_with("usdfc"))) ? "" : form;
+}
+
 status check_arguments(const command& c, std::vector<std::string>& given) {
   const auto wanted = split_at(c.arguments, ' ');
   if (given.size() < wanted.size() && !wanted[given.size()].starts_with('['))
@@ -94,7 +102,7 @@ status check_arguments(const command& c, std::vector<std::string>& given) {
   if (!given.empty() && c.placeholder(given.size() - 1).empty())
     return fail(errc::usage, "Too many arguments. Usage: " + c.usage());
   for (std::size_t i = 0; i < given.size(); ++i) {
-    auto form = checked_form(c.placeholder(i), given[i]);
+    auto form = checked_form(argument_form(c, i, given[i]), given[i]);
     if (!form)
       return fail(errc::usage, given[i] + ": " + form.error().message);
     given[i] = *std::move(form);

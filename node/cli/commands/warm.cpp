@@ -55,6 +55,12 @@ result<int> deposit_funds(context& c, const api_request& request) {
   return as_line("{message}")(c, request);
 }
 
+result<int> set_warm_budget(context& c, const api_request& request) {
+  if (const auto& amount = c.argument(0); amount != "none" && amount != "0" && !is_usdfc_amount(amount))
+    return fail(errc::usage, "Write the monthly rent as in 5USDFC, or `none`.", amount);
+  return as_line("The budget is {0}.")(c, request);
+}
+
 } // namespace
 
 std::string usdfc_of(const json::value& atto) {
@@ -82,7 +88,7 @@ result<int> withdraw_funds(context& c, const api_request& request) {
 std::vector<command> warm_commands() {
   return {
       api_command("warm", "warm.get refresh", "", show_warm_account),
-      api_command("warm budget AMOUNT", "warm.budget", "5USDFC --owner ann", as_line("The budget is {0}.")),
+      api_command("warm budget AMOUNT", "warm.budget", "5USDFC --owner ann", set_warm_budget),
       api_command("wallet deposit AMOUNT", "warm.deposit", "10USDFC", deposit_funds),
   };
 }
