@@ -56,12 +56,13 @@ task<collection_view> edit_record(const request_context& c, const collection_id&
 /// A stolen key must not be able to weaken the storage of the versions that will be locked.
 status check_may_change_storage(const request_context& c, const collection& target, const change_request& q) {
   WEIR_TRY(const auto policy, policy_of(*c.newest(), target.id));
-  const bool changes = q.storage.value_or(target.storage) != target.storage
-                       || q.policy.copies.value_or(policy.copies) != policy.copies || q.policy.providers
-                       || q.policy.exclude_providers;
+  const auto copies = q.policy.copies.value_or(policy.copies);
+  const bool changes = (copies != policy.copies && copies < copies_for(policy)) || q.policy.providers
+                       || q.policy.exclude_providers || q.storage.value_or(target.storage) != target.storage;
   if (policy.object_lock && changes && !check_may_weaken_locks(c.who))
-    return fail(errc::forbidden, "This credential cannot change the copies, providers or storage of a collection with "
-                                 "object lock. Use a key of the level `admin`.");
+    return fail(
+        errc::forbidden,
+        "Only the operator can lower the copies of a collection with object lock, or change its providers or storage.");
   return {};
 }
 

@@ -1,6 +1,7 @@
 #include "actors/collections/version_changes.hpp"
 
 #include "actors/content/content.hpp"
+#include "actors/credentials/credentials.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
 #include "storage/records/transaction_batch.hpp"
 
@@ -182,9 +183,12 @@ result<transaction_builder> path_change::finish() && {
   return std::move(batch).take();
 }
 
+/// A user's own token does not qualify, because any API key that can write can create an equal one.
 status check_may_weaken_locks(const caller& who) {
-  if (!authorize(who, allow::account_admin))
-    return fail(errc::forbidden, "This credential cannot bypass or weaken a lock. Use a key of the level `admin`.");
+  const bool is_s3_key = who.token_hash.starts_with(s3_key_credential({}));
+  if (!authorize(who, allow::account_admin) || (!who.admin && !is_s3_key))
+    return fail(errc::forbidden, "Only the operator can bypass or weaken a lock, or an S3 key that the operator has "
+                                 "created with --bypass-governance.");
   return {};
 }
 

@@ -66,6 +66,8 @@ task<created_s3_key> add_s3_key(const request_context& c, const create_s3_key& q
                 std::to_string(max_s3_label) + " bytes");
   if (q.bucket.find('/') != std::string::npos)
     return fail(errc::invalid_argument, "`bucket` must be the name of a bucket, without `s3://` or a path.", q.bucket);
+  if (q.bypass_governance && !c.who.admin)
+    return fail(errc::forbidden, "Only the operator may create a key that can bypass governance retention.");
   if (q.read_only && q.bypass_governance)
     return fail(errc::invalid_argument, "A read-only key cannot bypass governance retention.");
   const auto now = c.now();

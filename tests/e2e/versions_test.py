@@ -123,7 +123,7 @@ def no_way_of_deleting_passes_a_lock(folder: pathlib.Path) -> None:
         ann = create(api, "ann")
         files = Files(ann, objectLock=True, lockMode="compliance", lockDays=10, keepLast=1)
         estuary, uuid = Estuary(api.base, ann.token), ann.get(files.base)["id"]
-        number = estuary.add("a", b"evidence", f"?coluuid={uuid}")["estuaryId"]
+        number = estuary.add("a", b"evidence", f"coluuid={uuid}")["estuaryId"]
         [locked] = files.versions()
         same((locked["lockMode"], locked["lockedUntil"] - locked["modified"]), ("compliance", 10 * DAY_MS))
         for _ in ("while it is current", "when it is an old version"):
@@ -154,22 +154,25 @@ def no_way_of_deleting_passes_a_lock(folder: pathlib.Path) -> None:
         api.request("DELETE", "/api/v1/users/ann")
 
 
-def only_an_admin_credential_weakens_a_lock(folder: pathlib.Path) -> None:
+def only_the_operator_weakens_a_lock(folder: pathlib.Path) -> None:
     with devnet_node(folder) as (_, api, _):
         ann = create(api, "ann")
-        key = key_of(ann, level="user")
         refused(409, ann, "PATCH", Files(ann, "plain", versions=True).route, {"lockMode": "governance", "lockDays": 1})
         files = Files(ann, objectLock=True, lockMode="governance", lockYears=1)
+        operator = Files(api, ann.get(files.base)["id"])
         version = files.put("a", b"a")
-        key.request("PATCH", f"{files.base}/entry", {"path": "a", "legalHold": True, "lockedUntil": version["lockedUntil"] + 1})
-        erase = f"{files.route}/versions?path=a&version={version['version']}"
-        refused(403, key, "PATCH", f"{files.route}/entry", {"path": "a", "legalHold": False})
-        refused(403, key, "PATCH", files.route, {"lockMode": "none"})
-        refused(403, ann, "DELETE", f"{erase}&bypassGovernance=1")
-        ann.request("PATCH", f"{files.base}/entry", {"path": "a", "legalHold": False})
-        refused(403, key, "DELETE", f"{erase}&bypassGovernance=1")
-        refused(403, ann, "DELETE", erase)
-        files.erase(version, "&bypassGovernance=1")
+        ann.request("PATCH", f"{files.base}/entry", {"path": "a", "legalHold": True, "lockedUntil": version["lockedUntil"] + 1})
+        erase = f"{operator.route}/versions?path=a&version={version['version']}"
+        refused(403, ann, "PATCH", f"{files.route}/entry", {"path": "a", "legalHold": False})
+        refused(403, ann, "PATCH", files.route, {"lockMode": "none"})
+        refused(403, api, "DELETE", f"{erase}&bypassGovernance=1")
+        api.request("PATCH", f"{operator.base}/entry", {"path": "a", "legalHold": False})
+        for who in (ann, key_of(ann)):
+            refused(403, who, "DELETE", f"{erase}&bypassGovernance=1")
+            refused(403, who, "DELETE", f"{files.route}?force=1&bypassGovernance=1")
+            refused(403, who, "POST", "/s3/keys", {"bypassGovernance": True})
+        refused(403, api, "DELETE", erase)
+        operator.erase(version, "&bypassGovernance=1")
         same(files.versions(), [])
 
 
@@ -186,9 +189,10 @@ def a_locked_version_keeps_its_copies(folder: pathlib.Path) -> None:
         for change in ({"copies": 1}, {"providers": ["f01001", "f01002", "f01003"]}, {"storage": "market"}):
             refused(403, key, "PATCH", files.route, change)
         key.request("PATCH", files.base, {"description": "still allowed", "copies": 3})
-        files.change(copies=2)
+        Files(api, ann.get(files.base)["id"]).change(copies=2)
         same([ann.get(f"/api/v1{each}")["copies"] for each in (locked, free)], [3, 2])
-        same(key.request("PATCH", f"/api/v1{locked}", {"copies": 4})["copies"], 4)
+        files.change(copies=4)
+        same([ann.get(f"/api/v1{each}")["copies"] for each in (locked, free)], [4, 4])
 
         eventually(lambda: all(ann.get(f"/api/v1{each}")["bucket"] for each in (locked, free)), "the bucket")
         weir(api, "bucket", "close", "global")
@@ -291,7 +295,7 @@ def a_new_leader_applies_the_rules(folder: pathlib.Path) -> None:
 
 if __name__ == "__main__":
     run_tests([replaced_and_deleted_files_are_kept, old_versions_count_in_the_quota, no_way_of_deleting_passes_a_lock,
-               only_an_admin_credential_weakens_a_lock, a_locked_version_keeps_its_copies,
+               only_the_operator_weakens_a_lock, a_locked_version_keeps_its_copies,
                lifecycle_rules_expire_files_and_uploads,
                a_rule_is_applied_when_it_becomes_due, pruning_continues_after_a_crash, a_file_becomes_a_folder_and_back,
                a_collection_has_its_own_copies_and_starts_from_the_default, a_new_leader_applies_the_rules])
