@@ -137,7 +137,7 @@ export function ContentPage({ id }: { id: string }) {
       <Answer big={shown(c.name)} sentence="">
         {c.pieces?.length === 1 && <ApproveButton piece={c.pieces[0]} problem={c.problem} />}
         {!isRemoved(c) && <OpenButton c={c} />}
-        <Menu label={`Actions for ${shown(c.name)}`} choices={() => choicesFor(c, () => go('/files'))} text="More ⋯" />
+        <Menu label={`Actions for ${shown(c.name)}`} choices={() => choicesFor(c, () => go('/files'))} text="Actions ⋯" />
       </Answer>
       <LifeLine state={c.state} life={c.life} staged={isStaged(c)} lost={c.verdict === 'lost'} />
       {isStaged(c) && <StagedLine c={c} />}

@@ -117,7 +117,7 @@ export function FolderPage({ id, path }: { id: string; path: string[] }) {
         ))}
       >
         {content && !isRemoved(content) && <button type="button" onClick={() => void download(id, path)}>Download</button>}
-        {content && path.length === 0 && <Menu label={`Actions for ${shown(content.name)}`} choices={() => choicesFor(content, () => go('/files'))} text="More ⋯" />}
+        {content && path.length === 0 && <Menu label={`Actions for ${shown(content.name)}`} choices={() => choicesFor(content, () => go('/files'))} text="Actions ⋯" />}
       </Answer>
       <Browser
         key={path.join('/')}

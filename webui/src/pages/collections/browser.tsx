@@ -115,7 +115,7 @@ export function BrowserPage({ id }: { id: string }) {
       <Answer big={here} sentence="" more={<Totals c={parent} />}>
         {!asOf && <><AddButtons /><button type="button" onClick={() => askNewFolder(parent.id, path)}>New folder</button></>}
         <button type="button" onClick={() => downloadArchive({ collection: parent.id, path, asOf: asOf || undefined })}>Download</button>
-        <Menu label={`Actions for the collection ${shown(parent.name)}`} choices={() => collectionChoices(parent, () => go('/files'))} text="More ⋯" />
+        <Menu label={`Actions for the collection ${shown(parent.name)}`} choices={() => collectionChoices(parent, () => go('/files'))} text="Actions ⋯" />
       </Answer>
       <ProblemLine problem={parent.problem} />
       {asOf > 0 && (

@@ -88,7 +88,7 @@ export function CidPage({ of, cid, trail }: { of: Instance; cid: string; trail: 
       <Answer big={big} sentence={sentence} more={<><ContentName entry={e} /> <Cid cid={cid} head={16} /><span class="line">Config pushed: <When ms={e.pushed} /></span><span class="line">Status updated: <When ms={e.infoTime} /></span></>}>
         <a class="button" href={link('ffs', of.id, 'push', cid)}>Edit config</a>
         {open && <button type="button" onClick={() => askCancel(open)}>Cancel job</button>}
-        <Menu label="Actions for this CID" choices={() => cidChoices(e)} text="More ⋯" />
+        <Menu label="Actions for this CID" choices={() => cidChoices(e)} text="Actions ⋯" />
       </Answer>
       <div class="halves">
         <div>
