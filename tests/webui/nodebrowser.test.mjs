@@ -110,6 +110,8 @@ test('the top level has collections, data sets and contents with their verdicts,
   await press('Cancel')
   await page.getByRole('link', { name: 'thesis' }).click()
   await soon(rows, ['chapter 1.txt: Safe', 'chapter 2.txt: Safe'])
+  await go('pieces')
+  await soon(async () => [...new Set(await page.locator('.grid .body .state-word').allInnerTexts())].sort(), ['Fully replicated', 'No copies requested'])
   assert.deepEqual(faults, [])
   await context.close()
 })
@@ -150,13 +152,14 @@ for (const role of ['operator', 'user'])
     const refused = []
     page.on('response', (response) => response.status() === 403 && refused.push(response.url()))
     const problems = []
+    const screenshot = (name) => process.env.WEIR_SHOTS && page.screenshot({ path: shotPath(`${role}-${name}`) })
     const examine = async (name) => {
       await page.waitForFunction(() => document.querySelector('main h1') && !document.querySelector('.waiting'))
       problems.push(...[...(await findings(page)), ...(await page.locator('.trouble').allInnerTexts())].map((line) => `${name}: ${line}`))
-      await page.screenshot({ path: shotPath(`${role}-${name}-desktop`) })
+      await screenshot(`${name}-desktop`)
       await page.setViewportSize(phone)
       await soon(() => page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), true, `${name} fits a phone`)
-      await page.screenshot({ path: shotPath(`${role}-${name}-phone`) })
+      await screenshot(`${name}-phone`)
       await page.setViewportSize(desktop)
     }
     for (const [name, hash] of [...links, ['Data set files', 'datasets/survey/files'], ['Sign in', 'signin']]) {

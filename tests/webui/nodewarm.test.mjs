@@ -36,7 +36,7 @@ test('the overview shows the rent and its dates, and a copy its last proof', { t
   await soon(async () => /Free funds\s+1[34]\./.test(await page.getByRole('region', { name: 'Warm storage' }).innerText()), true, 'a deposit shows without a reload')
   const { items } = await (await fetch(`${node.url}/api/v1/deals?state=active`)).json()
   await page.goto(`${node.url}/#/deals/${items[0].uuid}`)
-  assert.match(await page.getByRole('region', { name: 'Details' }).innerText(), /Last proof\s+[^—]+Ends\s+—/)
+  assert.match(await page.getByRole('region', { name: 'Details' }).innerText(), /Last proof\s+[^—]+Ends\s+Not while the rent is paid/)
   await page.setViewportSize({ width: 360, height: 740 })
   const [content] = node.cli('ls')
   for (const [hash, text] of [[`contents/${content.id}`, 'Last proof'], [`providers/${items[0].provider}`, 'Service URL']]) {

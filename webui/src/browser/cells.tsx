@@ -87,7 +87,7 @@ export function columnsOf(selection: Selection, extras: Extra[]): Column<Item>[]
   return [
     { key: 'select', head: <SelectAll selection={selection} />, width: '24px', narrow: 'start', cell: (item) => <Checkbox item={item} selection={selection} /> },
     { key: 'name', head: 'Name', width: 'minmax(120px, 3fr)', narrow: 'main', cell: (item) => <Name item={item} selection={selection} /> },
-    { key: 'safety', head: 'Safety', width: 'minmax(96px, 1.6fr)', narrow: 'sub', cell: (item) => <Safety item={item} /> },
+    { key: 'safety', head: 'Safety', width: 'minmax(96px, 2.2fr)', narrow: 'sub', cell: (item) => <Safety item={item} /> },
     { key: 'size', head: 'Size', width: '80px', right: true, narrow: 'end', cell: (item) => (item.size === undefined ? <span class="quiet">—</span> : <Bytes n={item.size} />) },
     ...extras.map((name) => optional[name]),
     { key: 'menu', head: <span class="hidden">Actions</span>, width: '28px', right: true, narrow: 'side', cell: (item) => <Actions item={item} selection={selection} /> },

@@ -7,6 +7,7 @@ import { CopiesLine } from '../drawings/copies'
 import { LifeLine } from '../drawings/lifeline'
 import { promisedOf } from '../drawings/marks'
 import { useIsFolder } from '../live/folders'
+import { nameOf } from '../live/names'
 import { useRecord } from '../live/record'
 import { Answer, Crumbs } from '../parts/answer'
 import { Menu } from '../parts/menu'
@@ -111,7 +112,7 @@ function Place({ c }: { c: Content }) {
           ['Local copy', whereItIs(c)],
           ...(at.value === null ? [['Pins', <Pinned cid={c.cid} />] as [string, ComponentChildren]] : []),
           ['Desired copies', isStaged(c) ? 'None (staged)' : isRemoved(c) ? 'None (deleted)' : c.copies === 0 ? 'None (cold storage disabled)' : count(c.copies)],
-          ['Bucket', c.bucket ? <a href={link('buckets', c.bucket)}>{bucketTitle(c.bucketName)} <span class="quiet">{shortId(c.bucket)}</span></a> : none],
+          ['Bucket', c.bucket ? <a href={link('buckets', c.bucket)}>{bucketTitle(c.bucketName || nameOf('bucket', c.bucket))} <span class="quiet">{shortId(c.bucket)}</span></a> : none],
           [pieces.length > 1 ? 'Pieces' : 'Piece', pieces.length ? pieces.map((p) => <Cid key={p} cid={p} href={link('pieces', p)} head={12} />) : none],
           ...(pieces.length ? [['Proof', <ProofLink c={c} />] as [string, ComponentChildren]] : []),
           ['Owner', <Owner owner={c.owner} />],

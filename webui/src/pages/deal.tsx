@@ -8,7 +8,7 @@ import { Answer, Crumbs } from '../parts/answer'
 import { checkOf, warningsOf } from '../parts/dealhealth'
 import { History } from '../parts/history'
 import { ProviderLink } from '../parts/providerlink'
-import { Bytes, Cid, Command, EpochTime, Facts, When } from '../parts/text'
+import { Bytes, Cid, Command, EpochTime, Facts, openEnd, When } from '../parts/text'
 import { hasProblem, ProblemLine, Trouble, Waiting } from '../parts/trouble'
 import { link } from '../routes'
 import { count, fil, usdfc } from '../words/amounts'
@@ -54,7 +54,7 @@ function WarmFacts({ d }: { d: Deal }) {
         ['Piece', <Cid cid={d.piece} href={link('pieces', d.piece)} head={16} />],
         ['Size', <Bytes n={d.warm.size} />],
         ['Last proof', <EpochTime epoch={d.warm.provenAt} />],
-        ['Ends', <EpochTime epoch={d.end} />],
+        ['Ends', d.end >= openEnd && d.state === 'active' ? 'Not while the rent is paid' : <EpochTime epoch={d.end} />],
         ['Rent', `${usdfc(d.warm.rent)} a month, plus the provider's base rent`],
         ['On chain', d.warm.dataSet > 0 ? `Set ${d.warm.dataSet}, piece ${d.warm.pieceId}` : 'Not yet'],
       ]}

@@ -46,7 +46,7 @@ export function Health({ deal }: { deal: DealBrief & Partial<Deal> }) {
 
 export const dealColumns = withOwner<Deal>([
   { key: 'state', head: 'Status', width: 'minmax(140px, 1fr)', cell: (d) => <a class="plain" href={link('deals', d.uuid)}><DealState deal={d} /></a>, narrow: 'main' },
-  { key: 'provider', head: 'Provider', width: 'minmax(108px, 0.7fr)', cell: (d) => <ProviderLink id={d.provider} />, narrow: 'side' },
+  { key: 'provider', head: 'Provider', width: 'minmax(124px, 0.7fr)', cell: (d) => <ProviderLink id={d.provider} />, narrow: 'side' },
   { key: 'id', head: 'Deal ID', width: '80px', right: true, cell: (d) => <>{d.kind !== 'warm' && <span class="n-in">Deal </span>}{dealNumber(d)}</>, narrow: 'sub' },
   { key: 'health', head: 'Health', width: 'minmax(110px, 1.5fr)', cell: (d) => <Health deal={d} />, narrow: 'end' },
   { key: 'piece', head: 'Piece', width: 'minmax(124px, 0.7fr)', cell: (d) => <Cid cid={d.piece} href={link('pieces', d.piece)} /> },

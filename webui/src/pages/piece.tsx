@@ -9,11 +9,12 @@ import { Bytes, Cid, Command, Facts, When } from '../parts/text'
 import { ProblemLine, Trouble, Waiting } from '../parts/trouble'
 import { link } from '../routes'
 import { bytes, count } from '../words/amounts'
-import { pieceStates, shortCid, shortId } from '../words/names'
+import { shortCid, shortId } from '../words/names'
 import { weir } from '../words/shell'
 import { shown } from '../words/shown'
 import { ApproveButton } from './approve'
 import { DealRows } from './dealtable'
+import { statusOf } from './pieces'
 
 interface Inside { content: string; name: string; size: number; part: number; parts: number; segment: number }
 type Full = Piece & { contentList?: Inside[] }
@@ -61,7 +62,7 @@ export function PiecePage({ cid }: { cid: string }) {
   return (
     <article>
       <Crumbs trail={[['Pieces', link('pieces')]]} here={shortCid(cid, 12)} />
-      <Answer big={bytes(p.paddedSize)} sentence="piece" more={`Status: ${pieceStates[p.state]} · Contents: ${count(p.contents)} · Segments: ${count(p.segments)}`}>
+      <Answer big={bytes(p.paddedSize)} sentence="piece" more={`Status: ${statusOf(p)} · Contents: ${count(p.contents)} · Segments: ${count(p.segments)}`}>
         <ApproveButton piece={cid} problem={p.problem} />
       </Answer>
       <ProblemLine problem={p.problem} />

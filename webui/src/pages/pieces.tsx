@@ -1,4 +1,5 @@
 import type { Change, Deal, Piece } from '../api/types'
+import { promisedOf } from '../drawings/marks'
 import { SixInRow } from '../drawings/six'
 import { useList, type LiveList } from '../live/list'
 import { Answer } from '../parts/answer'
@@ -11,10 +12,15 @@ import { link, route } from '../routes'
 import { count } from '../words/amounts'
 import { pieceStates } from '../words/names'
 
+/** The node calls a piece placed when it lacks no copy, which is also true of one that was promised none. */
+const hasNoCopies = (p: Piece) => p.state === 'placed' && promisedOf(p.copies, p.deals ?? []) === 0
+
+export const statusOf = (p: Piece) => (hasNoCopies(p) ? 'No copies requested' : pieceStates[p.state])
+
 const columns = withOwner<Piece>([
   { key: 'cid', head: 'Piece', width: 'minmax(170px, 1fr)', cell: (p) => <Cid cid={p.cid} href={link('pieces', p.cid)} head={12} />, narrow: 'main' },
   { key: 'six', head: 'Copies', width: '112px', cell: (p) => <SixInRow copies={p.copies} deals={p.deals ?? []} />, narrow: 'side' },
-  { key: 'state', head: 'Status', width: 'minmax(140px, 2fr)', narrow: 'sub', cell: (p) => <span class={`state-word ${p.state}`} title={hasProblem(p.problem) ? p.problem.message : ''}>{p.problem.code === 'needs-approval' ? <span class="wait">Needs approval</span> : pieceStates[p.state]}{p.local ? '' : ' · Offloaded'}</span> },
+  { key: 'state', head: 'Status', width: 'minmax(140px, 2fr)', narrow: 'sub', cell: (p) => <span class={`state-word ${hasNoCopies(p) ? 'quiet' : p.state}`} title={hasProblem(p.problem) ? p.problem.message : ''}>{p.problem.code === 'needs-approval' ? <span class="wait">Needs approval</span> : statusOf(p)}{p.local ? '' : ' · Offloaded'}</span> },
   { key: 'size', head: 'Padded', width: '84px', right: true, cell: (p) => <Bytes n={p.paddedSize} />, narrow: 'end' },
   { key: 'payload', wide: true, head: 'Payload', width: '84px', right: true, cell: (p) => <Bytes n={p.payloadSize} /> },
   { key: 'contents', head: 'Contents', width: '80px', right: true, cell: (p) => count(p.contents) },
@@ -46,7 +52,7 @@ export function PiecesPage() {
     merge: (old, p) => ({ ...p, deals: p.deals ?? old?.deals ?? [] }),
   })
   const items = [...list.items.values()]
-  const placed = items.filter((p) => p.state === 'placed').length
+  const placed = items.filter((p) => p.state === 'placed' && !hasNoCopies(p)).length
   return (
     <>
       <Answer

@@ -45,9 +45,9 @@ export function Operator({ provider: { id, operator } }: { provider: Provider })
 }
 
 const columns: Column<Provider>[] = [
-  { key: 'id', head: 'Provider', width: 'minmax(108px, 1fr)', cell: (p) => <ProviderLink id={p.id} />, narrow: 'main' },
+  { key: 'id', head: 'Provider', width: 'minmax(124px, 1fr)', cell: (p) => <ProviderLink id={p.id} />, narrow: 'main' },
   { key: 'standing', head: 'Status', width: 'minmax(130px, 1fr)', narrow: 'side', cell: (p) => <span class={standing(p) === 'available' ? 'good' : 'wait'} title={hasProblem(p.problem) ? p.problem.message : ''}>{providerStatuses[standing(p)]}</span> },
-  { key: 'operator', head: 'Operator', width: '108px', cell: (p) => <Operator provider={p} /> },
+  { key: 'operator', head: 'Operator', width: '124px', cell: (p) => <Operator provider={p} /> },
   { key: 'price', head: 'Price per GiB per epoch', width: '160px', right: true, cell: (p) => (p.kind === 'warm' ? 'Warm storage' : fil(p.price)), narrow: 'sub' },
   { key: 'pieces', wide: true, head: 'Piece sizes', width: '150px', right: true, cell: (p) => `${bytes(p.minPiece)} – ${bytes(p.maxPiece)}` },
   { key: 'deals', head: 'Deal success', width: 'minmax(130px, 1fr)', cell: (p) => <Score ok={p.dealsMade} bad={p.dealsFailed} none="No deals yet" />, narrow: 'end' },

@@ -15,7 +15,9 @@ export function Recoverable() {
       <h2>Recovery</h2>
       {loaded.error && <Trouble error={loaded.error} command="weir status" />}
       {shown.map((c) => (
-        <p key={c.name} class={c.status === 'ok' ? 'quiet' : ''}><Said text={`${c.detail} ${c.fix}`.trim()} /></p>
+        <p key={c.name} class={c.status === 'ok' ? 'quiet' : ''}>
+          {`${c.detail} ${c.fix}`.trim().split('`').map((part, i) => (i % 2 ? <code key={i}>{part}</code> : <Said key={i} text={part} />))}
+        </p>
       ))}
     </section>
   )

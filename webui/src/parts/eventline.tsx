@@ -8,9 +8,11 @@ import { firstSentence } from '../words/ffs'
 import { bucketTitle, kindTone, kindWords, shortCid, shortId, subjectRoute, withShort } from '../words/names'
 import { shortName } from '../words/shown'
 
+const isAboutProvider = ({ kind }: WeirEvent) => kind.startsWith('deal.') || kind === 'warm.set'
+
 export function subjectName(event: WeirEvent): string {
   if (event.fields?.name) return event.kind.startsWith('bucket.') ? bucketTitle(event.fields.name) : shortName(event.fields.name)
-  if (event.kind.startsWith('deal.') && event.fields?.provider) return withShort(event.fields.provider)
+  if (isAboutProvider(event) && event.fields?.provider) return withShort(event.fields.provider)
   const s = event.subject
   if (!s) return ''
   const known = nameOf(event.kind.split('.')[0], s)
@@ -77,7 +79,7 @@ export function EventWords({ event, facts = true }: { event: WeirEvent; facts?: 
   const to = subjectRoute(event.kind, event.subject, event.owner)
   const subject = subjectName(event)
   const name = subject === event.kind.split('.')[0] ? '' : subject // the node is the node
-  const said = event.kind.startsWith('deal.') ? 'provider' : 'name'
+  const said = isAboutProvider(event) ? 'provider' : 'name'
   const rest = Object.entries(event.fields ?? {}).filter(([k, v]) => k !== said && !(v === '0' && noNews.has(k)))
   return (
     <span class="event">

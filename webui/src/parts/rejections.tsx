@@ -11,6 +11,7 @@ function amount(r: Rejection, value: string): string {
   // The one that it is about decided nothing.
   if (value === r.provider) return '—'
   if (!/^\d+$/.test(value)) return value || '—'
+  if (r.code === 'none' && /^[ft]410f/.test(r.provider)) return '—' // warm providers have one price
   // Without a code it was eligible, and its price decided.
   if (['none', 'price-too-high', 'insufficient-funds'].includes(r.code)) return fil(value)
   return r.code === 'too-large' || /size|bytes|smaller|larger/i.test(r.reason) ? bytes(Number(value)) : value

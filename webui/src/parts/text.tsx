@@ -21,10 +21,11 @@ export function When({ ms, seconds = false }: { ms: number; seconds?: boolean })
 }
 
 const dayInMs = 86_400_000
+/** From this epoch on, the end of a warm copy means that it has none. */
+export const openEnd = 2_000_000_000
 
 /// An epoch of the chain as a date of the chain's clock; `bare` in a column of nothing else.
 export function EpochTime({ epoch, bare = false }: { epoch: number; bare?: boolean }) {
-  const openEnd = 2_000_000_000 // of a warm copy that has no end date
   if (epoch === undefined || epoch < 0 || epoch >= openEnd) return <span class="quiet">—</span>
   const ms = epochTime.value(epoch)
   // A devnet's clock can be far from the wall clock. The label explains a date that would otherwise look wrong.

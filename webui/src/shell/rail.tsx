@@ -14,6 +14,8 @@ import { choose } from '../upload/drop'
 import { Account } from './account'
 import { places } from './places'
 
+matchMedia('(max-width: 720px)').addEventListener('change', () => showCurrent('.rail .groups'))
+
 actions.t = turnScheme
 actions.u = () => choose(false)
 

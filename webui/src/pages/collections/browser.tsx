@@ -88,8 +88,8 @@ function Folder({ parent, path, asOf }: { parent: Collection; path: string; asOf
 function Totals({ c }: { c: CollectionWithVerdict }) {
   return (
     <>
-      {c.entries > 0 && <><VerdictWord of={c} />. </>}
       The collection has {bytes(c.size)}{c.oldVersions > 0 && `, and ${bytes(c.oldVersionsSize)} in ${plural(c.oldVersions, 'old version')}`}.
+      {c.entries > 0 && <> Overall: <VerdictWord of={c} />.</>}
       {c.cid && <> Committed as <Cid cid={c.cid} /> on <When ms={c.committed} />.</>} {shown(c.description)}
     </>
   )
