@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """A user's versions, rules and locks come back from a backup, and from the seed words alone."""
 import pathlib
+import subprocess
 from typing import Any
 
 from accounts_test import As, create, refused
 from cluster_fixture import Cluster, eventually
-from harness import Api, check, run_tests, weir
+from harness import DEADLINE, WEIR, Api, check, run_tests, weir
 from pinning_service_test import same
 from recovery import ARCHIVE_OPTIONS, are_deals_settled, await_catalog, lose, recover, seed_words, start_recovered
 from versions_test import Files
@@ -55,7 +56,10 @@ def versions_and_locks_survive_the_loss_of_the_node(folder: pathlib.Path) -> Non
         lose(cluster)
 
         weir(None, "store", "restore", backup, "--data", folder / "restored")
-        check_archive(start_recovered(cluster, "restored").api, ann.token, expected)
+        api = start_recovered(cluster, "restored").api
+        subprocess.run([WEIR, "wallet", "restore", "--api", api.base], input=words, text=True, capture_output=True, timeout=DEADLINE,
+                       check=True)
+        check_archive(api, ann.token, expected)
 
 
 if __name__ == "__main__":
