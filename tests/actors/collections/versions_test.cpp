@@ -3,7 +3,7 @@
 #include "actors/collections/policy_changes.hpp"
 #include "actors/collections/pruning.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
-#include "storage/records/record_store.hpp"
+#include "storage/records/store.hpp"
 #include "storage/records/transaction_batch.hpp"
 #include "tests/support/temp_dir.hpp"
 
