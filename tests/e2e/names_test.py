@@ -41,6 +41,7 @@ def a_collection_takes_every_verb(folder: pathlib.Path) -> None:
         check((summary["verdict"], summary["files"], summary["activeDeals"], int(summary["cost"])) == ("safe", 3, 6, price), summary)
         check(0 < int(weir(api, "status", "photos/notes.txt")[0]["summary"]["cost"]) < price / 100, "a file's share")
         refused(api, "not-found", "status", "photos/nothing")
+        refused(api, "not-found", "rm", "photos", words=["weir collection delete"])
 
         check(weir(api, "offload", "photos", "-n")[0]["contents"] == 3 and all(c["local"] for c in weir(api, "ls")), "dry run")
         check(weir(api, "offload", "photos/2026")[0]["contents"] == 2, "a folder is offloaded")

@@ -138,7 +138,7 @@ def continue_writes_only_what_is_missing(folder: pathlib.Path) -> None:
             out = folder / name
             weir(api, "get", name, "-o", out)
             (out / "d/c").unlink()
-            refused(api, "already-exists", "get", name, "-o", out)
+            refused(api, "already-exists", "get", name, "-o", out, words=["--continue"])
             abandoned, running = out / "d/.weir-0123456789ab.part", out / ".weir-ba9876543210.part"
             abandoned.write_bytes(b"half")
             with running.open("wb") as held:

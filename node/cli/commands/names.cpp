@@ -111,6 +111,11 @@ result<std::string> look_up(context& c, const lookup_rule& rule, const std::stri
   // Text that matches nothing and begins as a CID does has the error code of a malformed CID.
   const bool expects_cid = rule.ids.find("cid") != rule.ids.npos
                            && (text.starts_with("baf") || text.starts_with("bag") || text.starts_with("Qm"));
+  if (ids.empty() && c.which().name == "rm" && c.node().get("/collections/" + coded(text)))
+    return fail(errc::not_found,
+                "This is a collection, not a content. `weir collection delete` removes it, and `weir collection rm` "
+                "some of its files.",
+                text);
   if (ids.empty())
     return fail(expects_cid          ? errc::invalid_cid
                 : rule.ids == "addr" ? filecoin::parse_address(text).error().code

@@ -95,7 +95,8 @@ result<std::string> await_verdict(context& c) {
       return std::optional{verdict};
     if (shown.empty())
       c.note("Waiting until it is safe. `weir explain` shows what for, and `weir bucket close global` packs it now.");
-    const auto state = "contents: " + verdict_counts(summary) + fill(". {problem.message}", summary);
+    const auto& problem = summary["problem"]["message"].text;
+    const auto state = "contents: " + verdict_counts(summary) + (problem.empty() ? "." : ". " + problem);
     if (std::exchange(shown, state) != state)
       c.note(state);
     WEIR_CHECK(await_event(c.node(), {{"from", node["revision"].string()}}, max_event_wait,

@@ -121,9 +121,11 @@ result<sync_totals> apply_plan(context& c, const sync_target& target, sync_plan&
     std::uint64_t bytes = 0;
     for (const auto& f : plan.files)
       bytes += f.local.size;
-    bar.start(counted(count_of(plan.files, [](const planned_file& f) { return !f.is_parent; }), "file"), bytes);
+    const auto files = count_of(plan.files, [](const planned_file& f) { return !f.is_parent; });
+    bar.start(counted(files, "file"), bytes);
     WEIR_CHECK(sender.send(plan.files));
-    bar.finish();
+    if (files > 0)
+      bar.finish();
   }
   sync_totals totals{sender.sent_files() + count_of(plan.copies, is_moved) - count_of(not_copied, is_moved),
                      sender.sent_bytes(), count_of(plan.copies, is_update) - count_of(not_copied, is_update)};

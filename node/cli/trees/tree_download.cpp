@@ -171,6 +171,9 @@ status tree_download::check_folder(const fs::path& out) {
       WEIR_CHECK(places.file(to, entry.type == entry_type::link ? 0 : entry.size.value_or(0)));
     return false;
   });
+  if (!listed && listed.error().message == already_taken(out).message && can_continue())
+    return fail(errc::already_exists, listed.error().message + " --continue writes only what is missing.",
+                listed.error().value);
   return listed ? places.room(out) : listed;
 }
 
@@ -257,10 +260,9 @@ status tree_download::record(client& node, const tree_entry& entry, const status
 status tree_download::outcome() const {
   if (failures_ == 0)
     return {};
-  const bool can_continue = !continues_ && c_.which().find_option("continue") != nullptr;
   return fail(first_failure_.code,
               counted(failures_, "path") + " could not be retrieved; the others were written."
-                  + (can_continue ? " --continue retries only what is missing." : "") + failed_paths_
+                  + (can_continue() ? " --continue retries only what is missing." : "") + failed_paths_
                   + (failures_ > max_named_failures ? " …" : ""),
               first_failure_.value);
 }

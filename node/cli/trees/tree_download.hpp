@@ -33,6 +33,7 @@ public:
   std::uint64_t skipped() const { return skipped_; }
 
 private:
+  bool can_continue() const { return !continues_ && c_.which().find_option("continue") != nullptr; }
   status check_folder(const std::filesystem::path& out);
   status make_folders(const std::filesystem::path& out, const std::string& path);
   void prepare_folder(const std::filesystem::path& at, const unixfs::attributes& attributes) const;

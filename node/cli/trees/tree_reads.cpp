@@ -92,7 +92,7 @@ status entry_reader::read(client& node, const tree_entry& file, const byte_sink&
   if (is_sized && done != wanted)
     return fail(errc::corrupt, "The download is shorter than the file.", file.path);
   if (checks_md5 && to_hex(md5.current()) != file.md5)
-    return fail(errc::corrupt, "The download does not match the file's checksum.", file.path);
+    return fail(errc::corrupt, "The download does not match the file's checksum. Run `weir store check`.", file.path);
   return {};
 }
 
