@@ -8,6 +8,7 @@ The commands run as printed, in a scratch home folder, with these differences:
 - A command that needs a host outside this machine or a program that is not in PROGRAMS is not run. If it is a `weir`
   command, its name and options are checked against the program's help.
 """
+import contextlib
 import dataclasses
 import os
 import pathlib
@@ -125,7 +126,9 @@ class Reader:
         free = [word for name in listeners.keys() - {"control"} for word in (f"--{name}", ANY_PORT)]
         server = self.servers[data] = Process(kind, data, [kind, *options, *free])
         server.environment, server.log = self.environment, self.home / f"{data.name}.log"
-        check(server.start().wait_ready(), f"`{command}` ended: {server.tail()}")
+        with contextlib.chdir(self.environment["PWD"]):
+            server.start()
+        check(server.wait_ready(), f"`{command}` ended: {server.tail()}")
         for name, printed in listeners.items():
             self.addresses[printed] = LOOPBACK.search(server.addresses[re.sub(r"-(.)", lambda m: m[1].upper(), name)])[0]
         if kind == "node":

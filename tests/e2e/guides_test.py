@@ -15,8 +15,7 @@ from webhook_receiver import Receiver
 SAMPLES = ["photos/2024/a.jpg", "photos/big.iso", "photos/notes.txt", "Pictures/2026/beach.jpg", "Pictures/2026/a.jpg", "Pictures/a.jpg",
            "films/2024/film.mp4", "projects/plan.txt", "project/main.c", "project/.git/HEAD", "dataset/a.bin", "data/survey/2024/a.fits",
            "a.jpg", "beach.jpg", "film.mp4", "report.pdf"]
-TEXTS = {"project/.gitignore": b"*.o\n", "password": b"correct horse\n", "old": b"the old secret\n", "new": b"the new secret\n",
-         "schedulers.toml": b'[schedulers.archive]\nhot = "store"\n'}
+TEXTS = {"project/.gitignore": b"*.o\n", "password": b"correct horse\n",  "schedulers.toml": b'[schedulers.archive]\nhot = "store"\n'}
 
 ADD_PHOTOS = "CID=$(weir add -q photos)"
 STORE_PHOTOS = [ADD_PHOTOS, "weir bucket close global", "weir status photos --wait"]
@@ -37,7 +36,7 @@ def printed(pattern: str) -> Callable[[Reader], str]:
     return lambda reader: reader.printed(pattern)
 
 
-def first(path: str, field: str, **query: str) -> Callable[[Reader], str]:
+def first(path: str, field: str, /, **query: str) -> Callable[[Reader], str]:
     return lambda reader: str(eventually(lambda: reader.api.get("/api/v1" + path, **query)["items"], path)[0][field])
 
 
@@ -71,7 +70,7 @@ GUIDES = {
     "api.md": Guide(),
     "backup-and-recovery.md": Guide(
         node=None, setup=[DEVNET],
-        values={"URL": CHAIN, "…": f"--chain {CHAIN}", "ID": "$CID", **PROVIDERS,
+        values={"URL": CHAIN, "…": f"--chain {CHAIN}", "ID": "$(weir status $CID --json | jq -r .id)", **PROVIDERS,
                 "/backup/backup.20260101T000000.000Z": "~/backups/backup.*"},
         before={"weir wallet seed show": steps(FUND, "weir wallet seed show --yes --json | jq -r .words > words"),
                 "weir recover --dry-run": steps(*STORE_PHOTOS, copy_piece), "weir recover --data": stop_node,
@@ -100,18 +99,19 @@ GUIDES = {
         setup=[*STORE_PHOTOS, "weir user create alice"],
         values={"PIECE": first("/pieces", "cid"), "UUID": first("/deals", "uuid"), **PROVIDERS},
         not_run={"weir deal resolve": "needs a deal whose fate is unknown"}),
-    "devnet.md": Guide(node=None),
+    "devnet.md": Guide(node=None, values={"0x…": "$(weir warm --json | jq -r .ethAddress)"}),
     "encryption.md": Guide(
         node=None, setup=[DEVNET], values={"URL": CHAIN, "CID": "$CID", "-o data": "-o plain"},
         before={"weir wallet seed show": FUND, "weir key export": steps(*STORE_PHOTOS, copy_piece)}),
     "estuary.md": Guide(),
     "ffs.md": Guide(
-        values={"weir_…": printed(r"weir_\S+"), "CID": "$(weir cid film.mp4)",
+        values={"weir_…": printed(r"weir_\S+"), "CID": "$(weir cid film.mp4 --json | jq -r .cid)",
                 "JOB": "$JOB", "JOB1": "$JOB", "JOB2": "$JOB", "ID": "team-a"},
         before={"weir ffs job ": "JOB=$(weir ffs jobs --json | jq -r .id)", "weir ffs limit": "unset WEIR_TOKEN"},
         not_run={"weir ffs log CID --follow": "runs until it is interrupted", "weir ffs cancel": "needs a job that is still running",
                  "weir ffs push CID --import-deal": "needs deals from elsewhere"}),
-    "gateway.md": Guide(setup=[ADD_PHOTOS], values={"CID": "$CID", "DIR": "~/weir", "/ipns/k51…": "/ipfs/$CID"}),
+    "gateway.md": Guide(setup=[ADD_PHOTOS],
+                        values={"CID": lambda r: r.environment["CID"], "DIR": "~/weir", "/ipns/k51…": "/ipfs/$CID"}),
     "getting-started.md": Guide(node=None, not_run={"weir demo": "demo_test.py runs it"}),
     "hot-layers.md": Guide(
         node="--devnet --config ~/schedulers.toml", setup=["weir ffs create team-a"], values={"ID": "team-a"}),
@@ -127,16 +127,23 @@ GUIDES = {
         not_run={"weir routing find": "needs other peers", "weir name put": "needs a record from elsewhere"}),
     "s3.md": Guide(node=None),
     "storing-data.md": Guide(
-        values={"CID": "$(weir cid --hidden photos)", "/srv/films": "~/films"}),
+        values={"CID": "$(weir cid --hidden photos --json | jq -r .cid)", "/srv/films": "~/films"},
+        before={"weir get CID/2024/a.jpg -o -": steps(*STORE_PHOTOS[1:])}),
     "versions.md": Guide(
         setup=["weir collection create logs", "mkdir -p records/2026", "echo signed > records/2026/contract.pdf"],
         values={"2026-03-01": "$(date -uI)", "VERSION": first("/collections/photos/versions", "version", path="2026/beach.jpg", exact="1")},
         before={"weir collection lock": "weir sync records records"}),
     "wallets.md": Guide(
-        node="--devnet --wallet-key-file ~/old",
-        setup=["weir ffs create team-a", "weir wallet seed show --yes --json | jq -r .words > words"],
+        node=None,
+        setup=["umask 077; echo the old secret > old; echo the new secret > new", "weir node --data ~/weir --devnet --wallet-key-file ~/old",
+               "weir ffs create team-a", "weir wallet seed show --yes --json | jq -r .words > words"],
         before={"weir wallet passphrase": stop_node},
         not_run={"weir wallet withdraw": "needs an instance with escrow", "weir wallet send": "needs the funds of the withdrawal"}),
+    "warm-storage.md": Guide(
+        node=None, setup=[DEVNET], values={"URL": CHAIN},
+        before={"weir wallet deposit": steps("ACCOUNT=$(weir warm --json | jq -r .ethAddress)", *(
+            f"weir devnet fund $ACCOUNT {amount} --control http://127.0.0.1:3010" for amount in ("1FIL", "100USDFC"))),
+                "weir add": "weir devnet clock fast --control http://127.0.0.1:3010"}),
     "webhooks.md": Guide(
         node="--devnet --private-webhooks", setup=["WEIR_TOKEN=$(weir ffs create team-a | grep -o 'weir_[^ ]*')"],
         values={"https://example.org/hook": webhook_url, "ID": "$(weir ffs webhook ls --json | jq -r .id)"}),
