@@ -15,8 +15,8 @@ export function startDriver(program, chainUrl) {
     child.stdin.write(JSON.stringify({ op, ...args }, (_, v) => (typeof v === 'bigint' ? v.toString() : v)) + '\n')
     const { value, done } = await lines.next()
     if (done) throw new Error(`warm_driver ended during ${op}`)
-    const marked = value.replace(/"(?:[^"\\]|\\.)*"|\d{16,}/g, (m) => (m[0] === '"' ? m : `{"big":"${m}"}`))
-    const reply = JSON.parse(marked, (_, v) => (v?.big ? BigInt(v.big) : v))
+    const marked = value.replace(/"(?:[^"\\]|\\.)*"|\d{16,}/g, (m) => (m[0] === '"' ? m : `{"integer":"${m}"}`))
+    const reply = JSON.parse(marked, (_, v) => (v?.integer ? BigInt(v.integer) : v))
     if (reply?.error) throw new Error(reply.error)
     return reply
   }

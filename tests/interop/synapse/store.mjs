@@ -34,18 +34,20 @@ await assert.rejects(synapse.payments.withdraw({ amount: 1n }))
 await landed(await synapse.payments.depositWithPermitAndApproveOperator({ amount: parseUnits('10', 18) }))
 assert.equal(await synapse.payments.balance(), parseUnits('10', 18))
 
+// This version of the SDK signs the provider's account as the payee, so it needs the provider that is its own payee. It
+// also predates two members of the service's record of a set and cannot find a set again, so one context does everything.
+const context = await synapse.storage.createContext({ providerId: 5n })
 const stored = []
 for (const size of [1000, 300_000]) {
   const data = Uint8Array.from({ length: size }, (_, i) => i % 251)
-  const { pieceCid, copies } = await synapse.storage.upload(data, { copies: 1, pieceMetadata: { name: `${size}` } })
+  const { pieceCid, copies } = await context.upload(data, { pieceMetadata: { name: `${size}` } })
   assert.equal(copies.length, 1)
-  assert.deepEqual(await synapse.storage.download({ pieceCid }), data)
+  assert.deepEqual(await context.download({ pieceCid }), data)
   stored.push(pieceCid.toString())
 }
 let [set, ...others] = (await command('warm')).sets
 assert.deepEqual([set.pieces.map((piece) => piece.cid), set.metadata.source, others], [stored, 'interop', []])
 
-const context = await synapse.storage.createContext({ dataSetId: BigInt(set.id) })
 await landed(await context.deletePiece({ piece: 0n }))
 await command('advance', { epochs: 500 })
 const left = []

@@ -8,6 +8,9 @@ namespace weir::devnet::contracts {
 
 namespace {
 
+/// The one provider that is its own payee. The Synapse SDK 0.41 can store only with such a provider.
+constexpr std::uint64_t self_paid_provider = 5;
+
 eth_address address_from_hex(std::string_view digits) {
   eth_address out;
   std::ranges::copy(from_hex(digits).value_or(bytes{}), out.data.begin());
@@ -76,7 +79,8 @@ shared_state deploy(const eth_address& owner, const std::vector<eth_address>& pr
   state.prices = initial_prices();
   for (std::uint64_t id = 1; id <= providers.size(); ++id) {
     // The payee differs from the account, so a permission that names the wrong one fails.
-    state.providers[id] = {providers[id - 1], address_from_hash(providers[id - 1].data)};
+    const auto& account = providers[id - 1];
+    state.providers[id] = {account, id == self_paid_provider ? account : address_from_hash(account.data)};
     if (id < providers.size())
       state.approved.push_back(id);
     if (id <= 2)
