@@ -20,6 +20,9 @@ http::response located(int status, const std::string& location) {
 
 /// A provider whose replies are set by route.
 struct warm_provider : test::client_fixture {
+  /// The handler of an aborted upload can still write to `received`.
+  ~warm_provider() override { end(); }
+
   void replies(const char* verb, const std::string& path, std::function<http::response()> make) {
     routes.add(verb, path, [this, path, make](const http::exchange_ptr& x) {
       x->read_all(8 << 20, [this, path, make, x](const result<std::string>& body) {
