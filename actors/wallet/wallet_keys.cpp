@@ -35,12 +35,16 @@ caf::typed_response_promise<address> wallet_state::default_address() {
 void wallet_state::with_default(std::function<void(const result<address>&)> then) {
   if (auto found = find_default())
     return then(found->addr);
+  if (!default_users.empty())
+    return default_users.push_back(std::move(then));
   keys_scanned = keys_scanned || !keys->seed(); // a seed that is made now has no past
   auto key = keys->make(d.world.random);
   if (!key)
     return then(key.error());
-  record_key(key->address(), "default", [then = std::move(then)](const result<wallet_address>& r) {
-    then(r ? result<address>{r->addr} : result<address>{r.error()});
+  default_users.push_back(std::move(then));
+  record_key(key->address(), "default", [this](const result<wallet_address>& r) {
+    for (const auto& user : std::exchange(default_users, {}))
+      user(r ? result<address>{r->addr} : result<address>{r.error()});
   });
 }
 

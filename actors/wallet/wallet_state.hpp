@@ -235,7 +235,8 @@ struct wallet_state {
   std::map<address, sender> senders;
   std::map<std::string, pending> open; ///< by id; not known to have landed for good or failed
 
-  std::vector<fresh_key_user> key_users; ///< wait for the next scan
+  std::vector<std::function<void(const result<address>&)>> default_users; ///< wait for the first address's record
+  std::vector<fresh_key_user> key_users;                                  ///< wait for the next scan
   bool scanning_keys = false;
   bool keys_scanned = false; ///< a scan of this run has looked a whole gap ahead
 

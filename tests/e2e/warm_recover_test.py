@@ -64,9 +64,9 @@ def plain_pieces_without_a_catalog_are_found_and_kept(folder: pathlib.Path) -> N
         weir(site.api, "resume")
         found, = site.api.everything("/api/v1/contents")
         site.until(lambda: len(site.copies(found)) == 2, "the proofs to be read")
-        check(found["cid"] == stored["cid"] and site.read_from_provider(found) == data_of("stored"), "the content differs")
         weir(site.api, "restore", found["id"])
         site.until(lambda: site.content(found)["local"] and not site.content(found)["unverified"], "the restored copy")
+        check(found["cid"] == stored["cid"] and site.read_from_provider(found) == data_of("stored"), "the content differs")
         site.net.advance(DAY + PERIOD)
         site.await_safe(site.add("later"))
         check(set(rented) <= set(site.rented()), f"{rented} were removed")
@@ -75,7 +75,9 @@ def plain_pieces_without_a_catalog_are_found_and_kept(folder: pathlib.Path) -> N
 def the_catalog_of_market_data_can_be_warm(folder: pathlib.Path) -> None:
     with Cluster(folder, 0, "--catalog-storage", "warm", *ARCHIVE_OPTIONS) as cluster:
         site = funded_site(cluster)
-        cluster.control.post("/devnet/fund", {"address": site.api.get("/api/v1/wallets")["items"][0]["addr"], "amount": "100FIL"})
+        wallets = site.api.get("/api/v1/wallets")["items"]
+        check(len(wallets) == 1, f"the first address was made twice: {wallets}")
+        site.net.fund(wallets[0]["addr"], "100FIL")
         stored = site.add("stored")
         site.api.post(f"/api/v1/buckets/{site.until(lambda: site.content(stored)['bucket'], 'the bucket', 1)}/close")
         site.await_safe(stored)
