@@ -17,6 +17,8 @@ namespace {
 
 /// The rent of this many epochs must be available too, because it accrues while the copies are being added.
 constexpr std::uint64_t rent_margin = epochs_per_day;
+/// A provider whose set was ended for missing proofs gets no new one for this long.
+constexpr epoch_delta avoid_after_silence = 30 * epochs_per_day;
 
 class copy_planner {
 public:
@@ -56,8 +58,13 @@ private:
   problem objection_to(const provider& p) const {
     if (wants_indexing_ && !p.indexes_ipfs)
       return {errc::unsupported, "The provider does not offer IPFS indexing."};
-    const auto is_silent = [&p](const set_record& s) {
-      return s.provider == p.id && s.is_open() && s.pieces != 0 && s.unproven_since != no_epoch;
+    const auto is_silent = [&](const set_record& s) {
+      if (s.provider != p.id || s.unproven_since == no_epoch)
+        return false;
+      if (s.is_open())
+        return s.pieces != 0;
+      const auto left_at = s.closed_at != no_epoch ? s.closed_at : s.end;
+      return s.unproven_since < left_at && facts_.now - left_at < avoid_after_silence;
     };
     if (std::ranges::any_of(sets_, is_silent))
       return {errc::chain_error, "The provider has missed the last proof of its data set."};
@@ -248,7 +255,7 @@ result<copy_plan> make_plan(const records::reader& state, const plan_copies& req
 result<std::optional<token_amount>> rent_limit_of(const records::reader& state, const owner_id& owner,
                                                   bool is_warm_node) {
   using limit = std::optional<token_amount>;
-  WEIR_TRY(const auto budget, state.find<rent_budget>(owner));
+  WEIR_TRY(const auto budget, state.find<rent_budget>(budget_key(owner)));
   if (budget || owner.value.empty())
     return budget ? limit{budget->value.limit} : limit{};
   WEIR_TRY(const auto in_fil, state.find<budgets::user_budget>(owner));

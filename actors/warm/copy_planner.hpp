@@ -19,6 +19,13 @@ struct planning_facts {
 
 result<copy_plan> make_plan(const records::reader& state, const plan_copies& request, const planning_facts& facts);
 
+/// A key cannot be empty, so the record of the whole node's budget has this owner, which is no valid user name.
+inline const owner_id node_budget_key{"/node"};
+
+inline owner_id budget_key(const owner_id& owner) {
+  return owner.value.empty() ? node_budget_key : owner;
+}
+
 /// The most rent per month for an owner's data; none if there is no limit. An owner whose spending of FIL is limited
 /// has a limit of zero until the operator sets one, and so has an FFS instance on a node that uses the market.
 result<std::optional<token_amount>> rent_limit_of(const records::reader& state, const owner_id& owner,

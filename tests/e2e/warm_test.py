@@ -37,7 +37,7 @@ class Site:
         before = self.account()
         self.net.fund(before["ethAddress"], "10FIL")
         self.net.fund(before["ethAddress"], "100USDFC")
-        weir(self.api, "wallet", "deposit", amount)
+        self.api.post("/api/v1/warm/deposit", {"amount": amount})
         self.until(lambda: int(self.account()["funds"]) > int(before["funds"]), "the deposit", 1)
 
     def until(self, probe: Callable[[], Any], what: str, epochs: int = 20) -> Any:
@@ -99,7 +99,8 @@ def a_folder_gets_two_proven_copies_and_its_removal_ends_the_rent(folder: pathli
     tree = {"a.jpg": data_of("a", 300_000), "inner/b.jpg": data_of("b")}
     write_tree(folder / "photos", tree)
     with warm_site(folder) as site:
-        check(site.account()["ethAddress"] in weir(site.api, "wallet", "ls", json_lines=False), "the 0x address is not listed")
+        wallets = weir(site.api, "wallet", "ls", json_lines=False)
+        check(f"\n\nWarm storage is paid by {site.account()['ethAddress']}" in wallets, wallets)
         estimate = weir(site.api, "estimate", folder / "photos")[0]
         check((estimate["copies"], estimate["cost"]) == (2, "0") and int(estimate["warm"]["rent"]) > 0, f"{estimate}")
         with concurrent.futures.ThreadPoolExecutor() as pool:
@@ -215,8 +216,15 @@ def the_nearest_choice_decides_and_budgets_hold(folder: pathlib.Path) -> None:
         weir(api, "warm", "budget", "1USDFC", "--owner", "alice")
         site.await_safe(hers)
 
+        weir(api, "warm", "budget", "0USDFC")
+        capped = site.add("capped", storage="warm")
+        site.until(lambda: "the node's budget" in site.content(capped)["problem"]["message"], "the node's budget")
+        check([budget["owner"] for budget in site.account()["budgets"]] == ["", "alice"], f"{site.account()}")
+        weir(api, "warm", "budget", "none")
+        site.await_safe(capped)
+
         tenant = Tenant(api)
-        weir(api, "warm", "budget", "1USDFC", "--owner", tenant.base.replace("/api/v1/ffs/instances", "ffs"))
+        weir(api, "warm", "budget", "1USDFC", "--owner", f"ffs/{tenant.made['id']}")
         job = tenant.push(tenant.stage(data_of("ffs")), {"hot": {"enabled": True}, "cold": {"enabled": True, "storage": "warm"}})
         site.until(lambda: tenant.job(job)["state"] == "done", "the job")
         tenant.done(job)
@@ -225,7 +233,7 @@ def the_nearest_choice_decides_and_budgets_hold(folder: pathlib.Path) -> None:
 
 def a_replication_gets_warm_copies_and_its_removal_ends_them(folder: pathlib.Path) -> None:
     write_tree(folder / "survey", {"table": data_of("table", 100_000)})
-    with devnet_node(folder) as (_, api, _):
+    with devnet_node(folder, "--reference-root", folder / "survey") as (_, api, _):
         site = Site(api)
         site.deposit()
         api.post("/api/v1/datasets", {"name": "survey", "path": str(folder / "survey"), "dealSize": "1MiB"})

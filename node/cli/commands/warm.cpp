@@ -72,7 +72,8 @@ void print_warm_wallet(context& c) {
   const auto account = c.node().get("/warm");
   if (!account || (*account)["readAt"].i64().value_or(-1) < 0)
     return;
-  c.line(fill("\nWarm storage is paid by {ethAddress} ({address}):", *account));
+  c.line("");
+  c.line(fill("Warm storage is paid by {ethAddress} ({address}):", *account));
   print_warm_funds(c, *account);
 }
 

@@ -88,9 +88,12 @@ result<account_view> view_of(const records::reader& state, const archive_context
   WEIR_TRY(const auto budgets, state.list<warm::rent_budget>());
   if (budgets.empty())
     return view;
-  WEIR_TRY(auto used, warm::rent_in_use(state, account.set_price, !budgets.back().value.owner.value.empty()));
-  for (const auto& b : budgets)
-    view.budgets.push_back({b.value.owner, b.value.limit, used[b.value.owner]});
+  const bool has_owners = budgets.size() > 1 || budgets[0].value.owner != warm::node_budget_key;
+  WEIR_TRY(auto used, warm::rent_in_use(state, account.set_price, has_owners));
+  for (const auto& b : budgets) {
+    const auto owner = b.value.owner == warm::node_budget_key ? owner_id{} : b.value.owner;
+    view.budgets.push_back({owner, b.value.limit, used[owner]});
+  }
   return view;
 }
 

@@ -59,6 +59,17 @@ TEST_F(warm_copy_planner, an_open_set_is_preferred_unless_it_has_missed_a_proof)
   EXPECT_EQ(std::ranges::count(made.intents, set.provider, &deal::provider), 0);
 }
 
+TEST_F(warm_copy_planner, a_provider_whose_set_was_ended_for_missing_proofs_is_avoided_for_a_month) {
+  auto set = set_at(3);
+  set.unproven_since = now - 1000;
+  set.closed_at = set.end = now;
+  set.settled = true;
+  save(set);
+  EXPECT_EQ(plan(3).intents.size(), 2U);
+  facts.now = now + 30 * epochs_per_day;
+  EXPECT_EQ(plan(3).intents.size(), 3U);
+}
+
 TEST_F(warm_copy_planner, a_nonce_changes_only_after_it_was_used) {
   save(set_at(1));
   auto earlier = add_copy(1, deal_state::failed);
@@ -82,11 +93,11 @@ TEST_F(warm_copy_planner, a_plan_is_void_once_its_set_is_closed) {
 }
 
 TEST_F(warm_copy_planner, the_budget_of_the_node_counts_the_fee_of_each_set_and_spares_repairs) {
-  save(warm::rent_budget{{}, token_amount{2 * (copy_rent + set_rent) - 1}});
+  save(warm::rent_budget{warm::node_budget_key, token_amount{2 * (copy_rent + set_rent) - 1}});
   EXPECT_EQ(plan().intents.size(), 1U);
   EXPECT_EQ(plan().shortage.code, errc::over_budget);
   EXPECT_EQ(plan(2, 2).intents.size(), 2U);
-  save(warm::rent_budget{{}, token_amount{2 * (copy_rent + set_rent)}});
+  save(warm::rent_budget{warm::node_budget_key, token_amount{2 * (copy_rent + set_rent)}});
   EXPECT_EQ(plan().intents.size(), 2U);
 }
 
