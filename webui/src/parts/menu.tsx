@@ -14,12 +14,14 @@ export interface Choice {
 
 const edge = 8
 
-/// Where it can be read: over its button when there is no room below, and moved when it would leave the screen at a side.
+/// Where it can be read: over its button when there is no room below, and moved when it would leave the screen.
 function place(menu: HTMLElement): void {
   const box = menu.getBoundingClientRect()
   if (box.bottom > innerHeight - edge && menu.parentElement!.getBoundingClientRect().top - box.height > edge) menu.classList.add('up')
   const out = Math.max(0, edge - box.left) || Math.min(0, innerWidth - edge - box.right)
-  if (out) menu.style.translate = `${out}px`
+  const { top, bottom } = menu.getBoundingClientRect()
+  const lift = Math.max(0, Math.min(bottom - innerHeight + edge, top - edge))
+  if (out || lift) menu.style.translate = `${out}px ${-lift}px`
 }
 
 /// `choices` are asked for when it is opened: there is one in each row of a list.
