@@ -249,6 +249,11 @@ private:
     const bool needs_settling = is_ending && !set.value.settled && seen->now > set.value.end + 2 * seen->period;
     if (is_ending ? !needs_settling : set.value.is_open() && surplus.empty())
       co_return nothing{};
+    // A debtor's rent cannot change, not even fall. With a removal scheduled, the provider could not begin the next
+    // proving period, and no piece of the set would be proven until a deposit.
+    WEIR_CO_TRY(const auto funds, newest()->find<account_record>(account_record::key));
+    if (!is_ending && set.value.is_open() && funds && funds->value.is_in_debt(seen->now + 2 * seen->period))
+      co_return nothing{};
     auto& known = sets_[seen->set];
     known.list_at = std::min(known.list_at, seen->now + (is_ending ? epochs_per_day : 5));
     if (known.requested_at != no_epoch && seen->now - known.requested_at < request_interval)

@@ -180,15 +180,23 @@ def funds_that_run_out_are_reported_and_a_deposit_heals(folder: pathlib.Path) ->
         site.until(lambda: site.content(first)["problem"]["code"] == "insufficient-funds", "the lack of funds")
         site.deposit("0.35USDFC")
         site.await_safe(first)
+        spare = site.add("spare")
+        site.await_safe(spare)
         site.net.advance(site.account()["topUpBy"] - site.account()["readAt"] - 20 * DAY)
         site.until(lambda: "within 30 days" in site.account()["problem"]["message"], "the warning")
         site.net.advance(21 * DAY)
         site.until(lambda: site.content(first)["verdict"] == "at-risk", "the unpaid copies")
         second = site.add("second")
         site.until(lambda: site.content(second)["problem"]["code"] == "insufficient-funds", "the refusal of new copies")
+
+        site.remove(spare)  # a debtor's removal would stop the proofs of the whole set
+        site.until(lambda: sum(deal["state"] == "expired" for deal in api.everything("/api/v1/deals")) == 2, "the released copies")
+        proven = max(found["provenPeriods"] for found in site.net.sets())
+        site.until(lambda: all(found["provenPeriods"] > proven + 2 for found in site.net.sets()), "the debtor's proofs", PERIOD // 4)
         site.deposit()
         site.await_safe(first, second)
-        check(site.account()["problem"]["code"] == "none" and len(site.rented()) == 4, f"{site.account()}")
+        site.until(lambda: len(site.rented()) == 4, "the postponed removal")
+        check(site.account()["problem"]["code"] == "none", f"{site.account()}")
 
 
 def the_nearest_choice_decides_and_budgets_hold(folder: pathlib.Path) -> None:
