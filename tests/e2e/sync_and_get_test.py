@@ -5,6 +5,7 @@ import hashlib
 import http.server
 import os
 import pathlib
+import random
 import shutil
 import urllib.parse
 
@@ -165,6 +166,20 @@ def a_target_with_other_files_keeps_its_mode(folder: pathlib.Path) -> None:
             check((folder / out).stat().st_mode & 0o777 == mode, f"{out} has the mode {(folder / out).stat().st_mode:o}")
 
 
+def damage_after_the_first_read_is_noticed(folder: pathlib.Path) -> None:
+    large = random.Random(1).randbytes(9_000_000)  # two parts
+    write_tree(folder / "source", {"large": large})
+    with devnet_node(folder) as (node, api, _watch):
+        weir(api, "sync", folder / "source", "files")
+        weir(api, "get", "files/large", "-o", folder / "back")
+        damaged = next(path for path in node.folder.rglob("*") if path.is_file() and large[:64] in path.read_bytes())
+        with damaged.open("r+b") as file:
+            file.seek(damaged.read_bytes().index(large[:64]))
+            file.write(bytes(64))
+        weir(api, "get", "files/large", "-o", folder / "back", "--force", expect=1)
+        check((folder / "back").read_bytes() == large, "a damaged download has replaced the good file")
+
+
 def one_file_of(data: bytes) -> dict:
     entry = {"path": "a", "content": ID, "cid": CID, "size": len(data), "etag": hashlib.md5(data).hexdigest()}
     return {("GET", "/resolve"): say({"kind": "collection", "id": "c", "name": "c", "path": ""}),
@@ -210,4 +225,4 @@ if __name__ == "__main__":
     run_tests([every_version_comes_back_with_modes_times_and_links, delete_removes_only_what_is_really_gone,
                a_folder_without_its_files_is_no_deletion, nothing_is_written_outside_the_target,
                continue_writes_only_what_is_missing, a_target_with_other_files_keeps_its_mode,
-               a_read_is_retried_where_it_stopped, a_damaged_download_replaces_nothing])
+               a_read_is_retried_where_it_stopped, a_damaged_download_replaces_nothing, damage_after_the_first_read_is_noticed])

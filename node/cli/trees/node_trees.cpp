@@ -180,6 +180,8 @@ private:
     entry.verdict = item["verdict"].text;
     if (etag.size() == md5_digits && etag.find('-') == std::string::npos)
       entry.md5 = etag;
+    else // it was uploaded in parts, unless it is linked
+      entry.has_default_cid = etag.find('-') == md5_digits && !etag.ends_with("-1");
     const auto root = cid::parse(entry.cid);
     const bool may_be_folder = etag.ends_with("-1") && root && root->codec() != codec::raw;
     return {std::move(entry), may_be_folder ? id : std::string{}};

@@ -18,6 +18,7 @@ struct tree_entry {
   std::string cid{}, md5{};            ///< of a file, where they are known
   std::string verdict{};               ///< if the entry has one of its own
   bool is_unixfs = true;               ///< false: the bytes are those of one IPLD block
+  bool has_default_cid = false;        ///< `cid` is the one that an upload of the bytes gets by default
   status problem{};                    ///< why the entry cannot be used; only `path` is then set
 };
 

@@ -27,6 +27,35 @@ class discarded_blocks : public block_sink {
   status write(const cid&, bytes_view) override { return {}; }
 };
 
+/// Checks the bytes of a whole file. The node does not hash a block again that it has verified since its start.
+class file_checksum {
+public:
+  explicit file_checksum(const tree_entry& file) : file_{file} {}
+
+  status add(bytes_view data) {
+    if (!file_.md5.empty())
+      md5_.update(data);
+    return file_.has_default_cid ? importer_.write(data) : status{};
+  }
+
+  status finish() {
+    bool matches = file_.md5.empty() || to_hex(md5_.current()) == file_.md5;
+    if (file_.has_default_cid) {
+      WEIR_TRY(const auto made, importer_.finish());
+      matches = made.id.text() == file_.cid;
+    }
+    if (matches)
+      return {};
+    return fail(errc::corrupt, "The download does not match the file's checksum. Run `weir store check`.", file_.path);
+  }
+
+private:
+  const tree_entry& file_;
+  md5_stream md5_;
+  discarded_blocks blocks_;
+  unixfs::file_importer importer_{blocks_};
+};
+
 /// Fills `buffer` with the next bytes, of which there are fewer only at the end of the file.
 status read_local_part(steady_file& file, std::uint64_t size, bytes& buffer) {
   buffer.resize(std::min(size, file.size() - file.position()));
@@ -64,9 +93,9 @@ status entry_reader::read(client& node, const tree_entry& file, const byte_sink&
   const bool is_sized = file.size && file.is_unixfs;
   const auto rest = is_sized ? *file.size - std::min(range.offset, *file.size) : UINT64_MAX;
   const auto wanted = std::min(rest, range.max_length);
-  const bool checks_md5 = !file.md5.empty() && range.offset == 0 && wanted == rest;
+  const bool is_whole = range.offset == 0 && wanted == rest;
   std::uint64_t done = 0;
-  md5_stream md5;
+  file_checksum checksum{file};
   status sunk;
   const auto take = [&](bytes_view data) -> status {
     const bool has_excess = data.size() > wanted - done;
@@ -75,8 +104,8 @@ status entry_reader::read(client& node, const tree_entry& file, const byte_sink&
     data = data.first(std::min<std::uint64_t>(data.size(), wanted - done));
     if (sunk = sink(data); !sunk)
       return fail(errc::cancelled);
-    if (checks_md5)
-      md5.update(data);
+    if (is_whole)
+      WEIR_CHECK(checksum.add(data));
     done += data.size();
     return has_excess ? status{fail(errc::cancelled)} : status{};
   };
@@ -91,9 +120,7 @@ status entry_reader::read(client& node, const tree_entry& file, const byte_sink&
     return sunk ? outcome : sunk;
   if (is_sized && done != wanted)
     return fail(errc::corrupt, "The download is shorter than the file.", file.path);
-  if (checks_md5 && to_hex(md5.current()) != file.md5)
-    return fail(errc::corrupt, "The download does not match the file's checksum. Run `weir store check`.", file.path);
-  return {};
+  return is_whole ? checksum.finish() : status{};
 }
 
 result<std::string> entry_reader::link_target(client& node, const tree_entry& link) {

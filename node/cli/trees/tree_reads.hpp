@@ -27,7 +27,7 @@ public:
   explicit entry_reader(stored_tree& tree) : tree_{tree} {}
 
   /// A retry continues after the bytes that the sink has. errc::corrupt if the bytes differ from the entry's size or
-  /// MD5; the sink has then received them, so it must not keep them before this returns.
+  /// checksum; the sink has then received them, so it must not keep them before this returns.
   status read(client& node, const tree_entry& file, const byte_sink& sink, byte_range range = {});
   result<std::string> link_target(client& node, const tree_entry& link);
   /// Whether a local file has the entry's bytes. With `trust_cid`, an equal CID decides and nothing is downloaded.
