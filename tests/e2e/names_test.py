@@ -62,6 +62,19 @@ def a_collection_takes_every_verb(folder: pathlib.Path) -> None:
         check(found == {"": "unreadable"}, f"damaged copies at the providers: {found}")
 
 
+def a_node_without_its_seed_verifies_nothing(folder: pathlib.Path) -> None:
+    source = folder / "source"
+    write_tree(source, PICTURES)
+    with devnet_node(folder, "--encrypt") as (_, api, _watch):
+        weir(api, "sync", source, "photos")
+        weir(api, "bucket", "close", "global")
+        weir(api, "status", "photos", "--wait")
+        weir(api, "verify", "photos", source)
+    (folder / "node/keys").rename(folder / "lost-keys")
+    with devnet_node(folder) as (_, api, _watch):
+        check((found := differences(api, "photos", source)) == {"2026/a.jpg": "unreadable"}, f"{found}")
+
+
 def verify_lists_every_difference(folder: pathlib.Path) -> None:
     source = folder / "source"
     write_tree(source, PICTURES)
@@ -149,6 +162,7 @@ def a_data_set_takes_every_verb(folder: pathlib.Path) -> None:
         node.weir("status", "survey", "--wait")
         check(node.weir("offload", "survey")[0]["contents"] >= 2, "offload")
         node.weir("verify", "survey", source, "--from", "provider")
+        node.weir("verify", "survey/2026", source / "2026")
         node.weir("get", "survey", "-o", folder / "back")
         check(snapshot(folder / "back") == snapshot(source), "get")
         check(node.weir("restore", "survey")[0]["contents"] >= 2, "restore")
@@ -171,4 +185,4 @@ def an_ffs_cid_takes_the_reading_verbs(folder: pathlib.Path) -> None:
 
 if __name__ == "__main__":
     run_tests([a_collection_takes_every_verb, verify_lists_every_difference, names_keep_their_meaning_and_their_owner,
-               a_data_set_takes_every_verb, an_ffs_cid_takes_the_reading_verbs])
+               a_node_without_its_seed_verifies_nothing, a_data_set_takes_every_verb, an_ffs_cid_takes_the_reading_verbs])

@@ -13,7 +13,10 @@ std::string dataset_path_of(const resolved_name& name) {
 }
 
 result<std::unique_ptr<stored_tree>> open_named_tree(context& c, const resolved_name& name) {
-  const auto from = c.given().get("from");
+  return open_named_tree(c, name, c.given().get("from"));
+}
+
+result<std::unique_ptr<stored_tree>> open_named_tree(context& c, const resolved_name& name, const std::string& from) {
   const auto providers = chosen_providers(c);
   if (name.kind == "dataset")
     return open_dataset_tree({open_node_files(c.node(), name.route(), providers.empty() ? "" : providers[0], from),

@@ -59,10 +59,34 @@ public:
     return fatal_;
   }
 
+  /// Reads the start of one file from a provider. Data stays safe by its verdict on a node that lacks its seed.
+  void probe_providers(const resolved_name& name) {
+    if (!sample_ || !differences_.empty() || name.kind == "ffs")
+      return;
+    if (const auto read = read_sample(name); !read) {
+      add({*sample_, "unreadable", read.error().message});
+      --good_;
+    }
+  }
+
   const std::vector<difference>& differences() const { return differences_; }
   std::uint64_t good_files() const { return good_; }
 
 private:
+  status read_sample(resolved_name name) const {
+    const bool is_dataset = name.kind == "dataset";
+    if (is_dataset)
+      name.path = dataset_path_of(name);
+    if (!sample_->empty())
+      name.path += (name.path.empty() ? "" : "/") + (is_dataset ? datasets::escape_name(*sample_) : *sample_);
+    const auto tree = open_named_tree(c_, name, "provider");
+    if (!tree) // a file inside a linked folder is no entry of the collection
+      return tree.error().code == errc::not_found ? status{} : status{tree.error()};
+    WEIR_TRY(const auto file, (*tree)->top(c_.node()));
+    const byte_sink discard = [](bytes_view) { return status{}; };
+    return entry_reader{**tree}.read(c_.node(), file, discard, {0, 1});
+  }
+
   status list_local(const std::string& top) {
     std::uint64_t total = 0, skipped = 0;
     const auto take = [&](const found_file& file) {
@@ -128,6 +152,8 @@ private:
       add({entry.path, "unsafe", verdict});
     const std::lock_guard lock{mutex_};
     good_ += equal && *equal && verdict == "safe" ? 1 : 0;
+    if (file.size > 0 && (!sample_ || entry.path < *sample_))
+      sample_ = entry.path;
     bar_.update(done_ += file.size);
     if (fatal_)
       fatal_ = reachable;
@@ -149,6 +175,7 @@ private:
   std::mutex mutex_; ///< of the members below
   progress bar_;
   std::vector<difference> differences_;
+  std::optional<std::string> sample_; ///< the first of the compared files that has bytes
   std::uint64_t good_ = 0, done_ = 0;
   status fatal_;
 };
@@ -193,6 +220,8 @@ result<int> run(context& c) {
   if (compared.good_files() == 0 && compared.differences().empty())
     return fail(errc::precondition, "The folder has no file to compare. Check that its disk is mounted.",
                 c.argument(1));
+  if (c.given().get("from") != "provider")
+    compared.probe_providers(name);
   return report(c, compared);
 }
 
