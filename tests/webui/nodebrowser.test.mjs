@@ -162,8 +162,9 @@ for (const role of ['operator', 'user'])
       await screenshot(`${name}-phone`)
       await page.setViewportSize(desktop)
     }
-    for (const [name, hash] of [...links, ['Data set files', 'datasets/survey/files'], ['Sign in', 'signin']]) {
+    for (const [name, hash] of [...links, ['Data set files', 'datasets/survey/files'], ['Search', 'files?q=png'], ['Sign in', 'signin']]) {
       await go(hash)
+      if (name === 'Search') await page.waitForSelector('.below td')
       await examine(name.toLowerCase().replaceAll(' ', '-'))
     }
     await go('files')

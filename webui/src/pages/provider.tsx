@@ -4,6 +4,7 @@ import { at, send } from '../api/http'
 import type { Deal, Provider, Rejection } from '../api/types'
 import { useList } from '../live/list'
 import { useRecord } from '../live/record'
+import { session } from '../live/session'
 import { Answer, Crumbs } from '../parts/answer'
 import { checkOf } from '../parts/dealhealth'
 import { History } from '../parts/history'
@@ -29,7 +30,7 @@ function Country({ p }: { p: Provider }) {
       say((problem as Error).message, true)
     }
   }
-  if (at.value !== null) return <>{p.country || 'Unknown'}</>
+  if (at.value !== null || !session.value?.admin) return <>{p.country || 'Unknown'}</>
   return (
     <form class="row" onSubmit={save}>
       <input type="text" class="code-field" aria-label="Two-letter country code" placeholder="–" maxLength={2} value={code} onInput={(e) => setCode(e.currentTarget.value)} />

@@ -13,6 +13,7 @@ const isAboutProvider = ({ kind }: WeirEvent) => kind.startsWith('deal.') || kin
 export function subjectName(event: WeirEvent): string {
   if (event.fields?.name) return event.kind.startsWith('bucket.') ? bucketTitle(event.fields.name) : shortName(event.fields.name)
   if (isAboutProvider(event) && event.fields?.provider) return withShort(event.fields.provider)
+  if (event.kind.startsWith('entry.') && event.fields?.path) return shortName(event.fields.path)
   const s = event.subject
   if (!s) return ''
   const known = nameOf(event.kind.split('.')[0], s)
@@ -79,7 +80,7 @@ export function EventWords({ event, facts = true }: { event: WeirEvent; facts?: 
   const to = subjectRoute(event.kind, event.subject, event.owner)
   const subject = subjectName(event)
   const name = subject === event.kind.split('.')[0] ? '' : subject // the node is the node
-  const said = isAboutProvider(event) ? 'provider' : 'name'
+  const said = isAboutProvider(event) ? 'provider' : event.kind.startsWith('entry.') ? 'path' : 'name'
   const rest = Object.entries(event.fields ?? {}).filter(([k, v]) => k !== said && !(v === '0' && noNews.has(k)))
   return (
     <span class="event">

@@ -37,7 +37,7 @@ const columns: ListingColumn<Located>[] = [
   }, 'name'],
   ['Folder', (e) => <a href={folderLink(e.parent.id, folderOf(e))}><bdi>{shown(`${e.parent.name}/${folderOf(e)}`)}</bdi></a>, 'value'],
   ['Safety', (e) => <VerdictWord of={e} />, 'narrow'],
-  ['Size', (e) => <Bytes n={e.size} />, 'right narrow'],
+  ['Size', (e) => <Bytes n={e.size} />, 'right narrow wide'],
 ]
 
 export function MatchesInCollections({ collections, q }: { collections: Collection[]; q: string }) {
