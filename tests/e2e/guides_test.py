@@ -135,8 +135,9 @@ GUIDES = {
         before={"weir collection lock": "weir sync records records"}),
     "wallets.md": Guide(
         node=None,
-        setup=["umask 077; echo the old secret > old; echo the new secret > new", "weir node --data ~/weir --devnet --wallet-key-file ~/old",
-               "weir ffs create team-a", "weir wallet seed show --yes --json | jq -r .words > words"],
+        setup=["umask 077; echo the old secret > old; echo the new secret > new",
+               "weir node --data ~/weir --devnet --wallet-key-file ~/old", "weir ffs create team-a",
+               "weir wallet seed show --yes --json | jq -r .words > words"],
         before={"weir wallet passphrase": stop_node},
         not_run={"weir wallet withdraw": "needs an instance with escrow", "weir wallet send": "needs the funds of the withdrawal"}),
     "warm-storage.md": Guide(
