@@ -72,6 +72,38 @@ def plain_pieces_without_a_catalog_are_found_and_kept(folder: pathlib.Path) -> N
         check(set(rented) <= set(site.rented()), f"{rented} were removed")
 
 
+def bytes_that_were_added_again_after_the_catalog_are_kept(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, *WARM, *ARCHIVE_OPTIONS) as cluster:
+        site = funded_site(cluster)
+        first = site.add("again", encryption="off")
+        site.await_safe(site.add("carrier"), first)
+        piece, words = site.copies(first)[0]["warm"]["piece"], seed_words(site.api)
+
+        def copies() -> int:
+            return sum(rented == piece for _, rented in site.net.pieces())
+        site.remove(first)
+        site.until(lambda: not any(deal["warm"]["rented"] for deal in site.api.everything("/api/v1/deals")
+                                   if deal["warm"]["piece"] == piece), "the removal")
+        await_warm_catalog(cluster, site, words)
+        node = cluster.members[0]
+        node.arguments[node.arguments.index("--catalog-interval") + 1] = "7d"
+        site = Site(node.restart().api, site.net)
+        site.add("again", encryption="off")
+        site.until(lambda: copies() == 2, "the new copies", 1)
+        lose(cluster)
+
+        report = recover(cluster, words, "--data", folder / "new")
+        check(len(report["unknownPieces"]) == 1, str(report))
+        site = Site(start_recovered(cluster, "new").api, site.net)
+        weir(site.api, "resume")
+        found = [content for content in site.api.everything("/api/v1/contents") if content["cid"] == first["cid"]]
+        check(len(found) == 1, f"the contents are {found}")
+        site.await_safe(site.add("later"))
+        check(copies() == 2, "a copy was removed")
+        site.remove(found[0])
+        site.until(lambda: copies() == 0, "the second removal")
+
+
 def the_catalog_of_market_data_can_be_warm(folder: pathlib.Path) -> None:
     with Cluster(folder, 0, "--catalog-storage", "warm", *ARCHIVE_OPTIONS) as cluster:
         site = funded_site(cluster)
@@ -136,4 +168,5 @@ def a_market_node_is_recovered_without_the_ethereum_api(folder: pathlib.Path) ->
 
 
 run_tests([a_market_node_is_recovered_without_the_ethereum_api, names_come_back_and_nothing_is_rented_twice,
-           plain_pieces_without_a_catalog_are_found_and_kept, the_catalog_of_market_data_can_be_warm])
+           plain_pieces_without_a_catalog_are_found_and_kept, the_catalog_of_market_data_can_be_warm,
+           bytes_that_were_added_again_after_the_catalog_are_kept])

@@ -159,6 +159,18 @@ def a_silent_and_a_terminating_provider_are_replaced(folder: pathlib.Path) -> No
         site.check_no_piece_twice()
 
 
+def the_set_of_a_vanished_provider_is_ended_and_its_funds_are_freed(folder: pathlib.Path) -> None:
+    with warm_site(folder) as site:
+        content = site.add("left")
+        site.await_safe(content)
+        site.net.set(site.holder(site.copies(content)[0]), offline="on", silent="on")
+        site.remove(content)
+        site.until(lambda: not site.rented(), "the node's own termination", PERIOD)
+        site.until(lambda: not site.account()["sets"], "the settlement", DAY)
+        account = site.account()
+        check(account["funds"] == account["available"] and account["rent"] == "0", f"{account}")
+
+
 def a_lost_answer_and_a_late_addition_leave_two_copies(folder: pathlib.Path) -> None:
     with warm_site(folder) as site:
         site.net.set("warm1", **{"lose-answer": "on"})
@@ -334,6 +346,7 @@ def a_node_from_an_old_backup_pays_nothing_twice_and_removes_nothing_unknown(fol
 
 if __name__ == "__main__":
     run_tests([a_folder_gets_two_proven_copies_and_its_removal_ends_the_rent, a_silent_and_a_terminating_provider_are_replaced,
+               the_set_of_a_vanished_provider_is_ended_and_its_funds_are_freed,
                a_lost_answer_and_a_late_addition_leave_two_copies, funds_that_run_out_are_reported_and_a_deposit_heals,
                the_nearest_choice_decides_and_budgets_hold, a_replication_gets_warm_copies_and_its_removal_ends_them,
                no_crash_adds_a_piece_twice_or_leaves_rent, a_new_leader_sends_the_same_permission,

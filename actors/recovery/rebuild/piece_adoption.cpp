@@ -2,6 +2,7 @@
 // from the chain, from the part's header and from the roots of their CARs.
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/rollup_rules.hpp"
+#include "actors/deals/records/deal_records.hpp"
 #include "actors/recovery/rebuild/piece_listing.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
 #include "actors/support/service/access.hpp"
@@ -166,6 +167,14 @@ private:
   unknown_piece unknown_;
 };
 
+/// Whether the catalog has the piece as removed from all providers, so that its warm copies were made afterwards.
+result<bool> was_stored_again(const records::reader& state, const piece& known, const remote_piece& remote) {
+  if (known.state != piece_state::retired || known.catalog.exists() || !remote.has_only_warm_copies())
+    return false;
+  WEIR_TRY(const auto deals, deals_of_piece(state, known.cid));
+  return std::ranges::none_of(deals, [](const deal& d) { return d.is_warm() && (is_good(d.state) || d.warm.rented); });
+}
+
 } // namespace
 
 void add_unknown_content(const step_context& c, placement at) {
@@ -201,7 +210,12 @@ status adopt_pieces(const step_context& c) {
   });
   for (auto* remote : order) {
     const auto state = c.writer.state();
-    WEIR_TRY(const auto known, state->find<piece>(remote->id));
+    WEIR_TRY(auto known, state->find<piece>(remote->id));
+    if (known) {
+      WEIR_TRY(const bool is_back, was_stored_again(*state, known->value, *remote));
+      if (is_back)
+        known.reset();
+    }
     if (known) {
       WEIR_TRY(const auto packed, state->find<bucket>(known->value.bucket));
       if (!packed || packed->value.state == bucket_state::complete)
