@@ -150,6 +150,19 @@ def settings_that_weir_lacks_are_not_configured(folder):
         check(s3("GET", "/bucket", policyStatus="").texts("IsPublic") == ["false"], "the bucket is gone or public")
 
 
+def a_write_can_depend_on_the_current_etag(folder):
+    with node_with_bucket(folder) as (_, _, _, s3):
+        first = s3("PUT", "/bucket/k", b"first", {"if-none-match": '"other"'}).expect(200).headers["etag"]
+        s3("PUT", "/bucket/k", b"refused", {"if-none-match": f'"other", {first}'}).expect(412, "PreconditionFailed")
+        s3("PUT", "/bucket/k", b"second", {"if-none-match": '"other"'}).expect(200)
+        check(s3("GET", "/bucket/k").body == b"second", "the object was not replaced")
+        upload = s3("POST", "/bucket/new", uploads="").texts("UploadId")[0]
+        etag = s3("PUT", "/bucket/new", b"part", uploadId=upload, partNumber=1).headers["etag"]
+        parts = f"<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>{etag}</ETag></Part></CompleteMultipartUpload>".encode()
+        s3("POST", "/bucket/new", parts, {"if-match": "*"}, uploadId=upload).expect(404, "NoSuchKey")
+        s3("POST", "/bucket/new", parts, {"if-none-match": first}, uploadId=upload).expect(200)
+
+
 def every_bucket_stays_private(folder):
     public, private = {"x-amz-acl": "public-read"}, {"x-amz-acl": "private"}
     with node_with_bucket(folder) as (_, _, _, s3):
@@ -167,4 +180,4 @@ def every_bucket_stays_private(folder):
 if __name__ == "__main__":
     run_tests([a_form_stores_only_what_its_policy_allows, cors_rules_decide_which_pages_may_call,
                a_multipart_object_has_the_checksum_that_its_upload_named, an_offloaded_object_is_restored,
-               settings_that_weir_lacks_are_not_configured, every_bucket_stays_private])
+               settings_that_weir_lacks_are_not_configured, a_write_can_depend_on_the_current_etag, every_bucket_stays_private])

@@ -172,6 +172,8 @@ task<nothing> complete_upload(const s3_call& c) {
       co_return upload.error();
     co_return respond_completed(c, entry->value);
   }
+  if (!condition.etag.empty()) // the service's error would be taken for a missing upload
+    WEIR_CO_CHECK(find_object(c));
   collections::complete_multipart_request complete{named, 0, !condition.absent, condition.etag, listed};
   WEIR_CO_CHECK(match_parts(c, upload->parts, complete.verified_parts));
   WEIR_AWAIT(complete.checksum, verify_multipart(c, *upload, listed, complete.verified_parts));

@@ -123,9 +123,20 @@ result<std::vector<entry_header>> stored_headers(const s3_call& c) {
 
 result<entry_condition> write_condition(const s3_call& c) {
   const auto none_match = c.request().header("if-none-match");
-  if (none_match && *none_match != "*")
-    return fail(errc::unsupported, "If-None-Match must be `*` when an object is written.");
-  return entry_condition{none_match.has_value(), unquoted(c.request().header("if-match").value_or(""))};
+  entry_condition condition{none_match == "*", unquoted(c.request().header("if-match").value_or(""))};
+  if (!none_match || condition.absent)
+    return condition;
+  // The ETags are compared now, and the write requires that the object has not changed since.
+  const auto state = c.newest();
+  WEIR_TRY(const auto into, c.find_bucket(*state, c.bucket));
+  WEIR_TRY(const auto current, state->find<collection_entry>({into.id, c.key}));
+  if (current && lists_etag(*none_match, current->value.etag))
+    return fail(errc::precondition, "If-None-Match has the ETag of the object.");
+  if (!current)
+    condition.absent = true;
+  else if (condition.etag.empty() || condition.etag == "*")
+    condition.etag = current->value.etag;
+  return condition;
 }
 
 read_condition evaluate_conditions(const http::request& r, const std::string& prefix, const collection_entry& entry) {
