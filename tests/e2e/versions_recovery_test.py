@@ -34,7 +34,8 @@ def versions_and_locks_survive_the_loss_of_the_node(folder: pathlib.Path) -> Non
     with Cluster(folder, 0, *ARCHIVE_OPTIONS) as cluster:
         node = cluster.node("old").restart()
         cluster.members.append(node)
-        cluster.control.post("/devnet/fund", {"address": node.api.post("/api/v1/wallets", {"name": "default"})["addr"], "amount": "1000FIL"})
+        wallet = node.api.post("/api/v1/wallets", {"name": "default"})["addr"]
+        cluster.control.post("/devnet/fund", {"address": wallet, "amount": "1000FIL"})
         ann = create(node.api, "ann")
         files = Files(ann, objectLock=True, lockMode="compliance", lockDays=30, keepYearly=3, copies=2)
         written = [files.put(path, body) for path, body in (("a", b"first"), ("a", b"second"), ("gone", b"gone"))]
