@@ -6,8 +6,11 @@
 
 namespace weir {
 
-verified_set::verified_set(std::size_t capacity)
-    : size_{std::bit_ceil(std::max(capacity, in_line)) / in_line}, lines_{new line[size_]()} {}
+verified_set::verified_set(std::size_t capacity) : verified_set{capacity, std::chrono::steady_clock::now} {}
+
+verified_set::verified_set(std::size_t capacity, clock_function now)
+    : size_{std::bit_ceil(std::max(capacity, in_line)) / in_line}, lines_{new line[size_]()}, now_{std::move(now)},
+      created_{now_()} {}
 
 verified_set::mark verified_set::mark_of(bytes_view multihash, std::uint64_t place) const {
   // The end of a digest is as random as can be; short multihashes are mixed.
@@ -18,7 +21,8 @@ verified_set::mark verified_set::mark_of(bytes_view multihash, std::uint64_t pla
   } else {
     std::memcpy(words, multihash.data() + multihash.size() - sizeof words, sizeof words);
   }
-  return {words[0] & (size_ - 1), (words[1] ^ place * 0x9e3779b97f4a7c15) | 1};
+  const auto minute = static_cast<std::uint64_t>((now_() - created_) / std::chrono::minutes{1});
+  return {words[0] & (size_ - 1), (words[1] ^ place * 0x9e3779b97f4a7c15 ^ minute * 0xc2b2ae3d27d4eb4e) | 1};
 }
 
 bool verified_set::contains(const cid& id, std::uint64_t place) const {

@@ -2,10 +2,13 @@
 // Remembers which blocks this process has checked, in a table of fixed size:
 // a newer block takes the place of an older one, which is then checked again.
 // Eight share a line of it, so that this happens when it is full, not before.
+// A check holds for one minute at most, because a disk can fail while the process runs.
 // Safe to use from several threads.
 #include "messages/types/cid.hpp"
 
 #include <atomic>
+#include <chrono>
+#include <functional>
 #include <memory>
 
 namespace weir {
@@ -14,6 +17,8 @@ class verified_set {
 public:
   /// 8 bytes each, rounded up to a power of two.
   explicit verified_set(std::size_t capacity);
+  using clock_function = std::function<std::chrono::steady_clock::time_point()>;
+  verified_set(std::size_t capacity, clock_function now);
 
   /// `place` tells copies of one block apart: each is checked. 0 is the loose one.
   bool contains(const cid& id, std::uint64_t place = 0) const;
@@ -33,6 +38,8 @@ private:
 
   std::size_t size_; ///< lines
   std::unique_ptr<line[]> lines_;
+  clock_function now_;
+  std::chrono::steady_clock::time_point created_;
 };
 
 } // namespace weir

@@ -37,6 +37,18 @@ TEST(remembered, few_checked_blocks) {
   }
 }
 
+TEST(remembered, a_check_expires) {
+  std::chrono::steady_clock::time_point now;
+  verified_set checked{64, [&now] { return now; }};
+  for (int minute = 0; minute < 20; ++minute) {
+    EXPECT_FALSE(checked.contains(block_number(1)));
+    checked.insert(block_number(1));
+    now += std::chrono::seconds{59};
+    EXPECT_TRUE(checked.contains(block_number(1)));
+    now += std::chrono::seconds{1};
+  }
+}
+
 TEST(remembered, places) {
   place_cache all;
   constexpr auto blocks = static_cast<std::uint32_t>(place_cache::entries / 4);
