@@ -34,8 +34,8 @@ status runtime::impl::know(const chain_info& info, const tipset& genesis) {
   WEIR_CHECK(folder.belong_to(info.network, genesis.cids.empty() ? cid{} : genesis.cids.front()));
   net->know_name(info.network);
   if (net->is_real() && is_local_url(doors->public_url()))
-    spdlog::warn("storage providers cannot download pieces from {}: every deal will fail. Set --public-url to the URL "
-                 "at which they can reach the --pieces listener",
+    spdlog::warn("storage providers cannot download pieces from {}: every market deal will fail. Set --public-url to "
+                 "the URL at which they can reach the --pieces listener. Warm storage does not need it",
                  doors->public_url());
   chain = info;
   return {};
