@@ -97,7 +97,8 @@ status check_unlocked(const collection_entry& entry, unix_ms now, bool bypass_go
     return {};
   return fail(errc::forbidden,
               lock.mode == lock_mode::governance
-                  ? "A version of this file is locked in governance mode. Wait until its retention ends, or bypass it."
+                  ? "A version of this file is locked in governance mode. Wait until its retention ends, or have the "
+                    "operator remove the lock."
                   : "A version of this file is locked in compliance mode. Wait until its retention ends.",
               entry.path);
 }

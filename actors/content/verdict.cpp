@@ -2,6 +2,7 @@
 
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/rollup_rules.hpp"
+#include "actors/content/entry_content.hpp"
 #include "actors/content/holes.hpp"
 #include "actors/datasets/records/replications.hpp"
 #include "actors/deals/records/deal_records.hpp"
@@ -125,8 +126,8 @@ result<assessment> assess(const records::reader& state, const collection& c) {
   assessment found;
   status outcome;
   const auto add = [&](const content_id& id) -> status {
-    WEIR_TRY(const auto record, state.get<content>(id));
-    WEIR_TRY(const auto part, assess(state, record.value));
+    WEIR_TRY(const auto record, content_of_entry(state, id));
+    WEIR_TRY(const auto part, assess(state, record));
     found.add(part);
     return {};
   };

@@ -1,5 +1,7 @@
 #include "node/operations/collections/assessed_collections.hpp"
 
+#include "actors/content/entry_content.hpp"
+
 #include <algorithm>
 
 namespace weir::api {
@@ -42,10 +44,10 @@ result<collection_entry_view> assessed_version(const records::reader& state,
   auto view = collections::view_of(version);
   if (version.delete_marker)
     return view;
-  WEIR_TRY(const auto record, state.get<content>(version.entry.content));
-  WEIR_TRY(const auto safety, assess(state, record.value));
+  WEIR_TRY(const auto record, content_of_entry(state, version.entry.content));
+  WEIR_TRY(const auto safety, assess(state, record));
   view.verdict = to_string(safety.verdict);
-  view.offloaded = !record.value.local;
+  view.offloaded = !record.local;
   return view;
 }
 
@@ -81,15 +83,15 @@ result<folder_summary> summarize_folder(const records::reader& state, const coll
     WEIR_TRY(const auto found, collections::list_files(state, id, query, as_of));
     for (const auto& version : found.versions) {
       const auto& entry = version.entry;
-      WEIR_TRY(const auto record, state.get<content>(entry.content));
-      WEIR_TRY(const auto safety, assess(state, record.value));
+      WEIR_TRY(const auto record, content_of_entry(state, entry.content));
+      WEIR_TRY(const auto safety, assess(state, record));
       sum.safety.add(safety);
       sum.modified = std::max(sum.modified, entry.modified);
       if (entry.path.ends_with('/') && entry.size == 0) // it stands for a folder
         continue;
       ++sum.files;
       sum.size += entry.size;
-      sum.offloaded += record.value.local ? 0 : 1;
+      sum.offloaded += record.local ? 0 : 1;
     }
     query.after = found.next;
   } while (!query.after.empty());

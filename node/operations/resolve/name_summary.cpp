@@ -2,6 +2,7 @@
 
 #include "actors/catalog/old_place.hpp"
 #include "actors/collections/version_reads.hpp"
+#include "actors/content/entry_content.hpp"
 #include "actors/datasets/dataset_requests.hpp"
 #include "actors/datasets/records/replications.hpp"
 #include "actors/deals/records/deal_records.hpp"
@@ -102,16 +103,16 @@ private:
   status add_content(const content_id& id) {
     if (!counted_.insert(id).second)
       return {};
-    WEIR_TRY(const auto record, state_.get<content>(id));
-    WEIR_TRY(const auto part, assess(state_, record.value));
+    WEIR_TRY(const auto record, content_of_entry(state_, id));
+    WEIR_TRY(const auto part, assess(state_, record));
     if (summary_.contents++ == 0 || part.verdict > summary_.safety.verdict)
       summary_.example = id;
     summary_.safety.add(part);
-    summary_.local += record.value.local ? 1 : 0;
+    summary_.local += record.local ? 1 : 0;
     const std::array counts{&summary_.safe, &summary_.in_progress, &summary_.unprotected, &summary_.at_risk,
                             &summary_.lost};
     ++*counts.at(static_cast<std::size_t>(part.verdict));
-    return with_cost_ ? prices_.add(record.value) : status{};
+    return with_cost_ ? prices_.add(record) : status{};
   }
 
   /// The contents have the same data, so it is as safe as the best of them.

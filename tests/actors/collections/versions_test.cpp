@@ -2,6 +2,7 @@
 #include "actors/collections/expiry_rules.hpp"
 #include "actors/collections/policy_changes.hpp"
 #include "actors/collections/pruning.hpp"
+#include "actors/content/verdict.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
 #include "storage/records/store.hpp"
 #include "storage/records/transaction_batch.hpp"
@@ -181,6 +182,21 @@ TEST_F(versioned_collection, a_failed_content_keeps_its_bytes_while_it_is_locked
     EXPECT_EQ(failed.state, content_state::failed);
     EXPECT_EQ(failed.local, locked);
   }
+}
+
+TEST_F(versioned_collection, an_entry_whose_data_set_was_removed_is_lost) {
+  const content car{content_id{"car"}, made.owner};
+  commit(std::move(transaction_builder{}.create(car)));
+  collection_entry entry{made.id, "linked", car.id};
+  commit(put_entry(*store->snapshot(), entry, {}, {{}, now}));
+  transaction_builder dropped;
+  ASSERT_TRUE(datasets::drop_content(*store->snapshot(), car.id, {}, now, dropped));
+  commit(std::move(dropped));
+  EXPECT_EQ(assess(*store->snapshot(), made)->verdict, data_verdict::lost);
+  commit(std::move(transaction_builder{}.remove(*store->snapshot()->get<content>(car.id))));
+  const auto after_collection = assess(*store->snapshot(), made);
+  ASSERT_TRUE(after_collection);
+  EXPECT_EQ(after_collection->verdict, data_verdict::lost);
 }
 
 TEST_F(versioned_collection, the_content_of_a_data_set_cannot_be_locked) {
