@@ -6,7 +6,7 @@ import { after, before, test } from 'node:test'
 import { findings } from './axe.mjs'
 import { launch, open } from './harness.mjs'
 import { deadline, RealNode } from './realnode.mjs'
-import { soon } from './soon.mjs'
+import { settled, soon } from './soon.mjs'
 
 const node = new RealNode('', ['--storage', 'warm'])
 let browser
@@ -28,12 +28,12 @@ after(async () => {
 
 test('the overview shows the rent and its dates, and a copy its last proof', { timeout: deadline }, async () => {
   const { page, context, faults } = await open(browser, `${node.url}/#/`)
-  const funds = await page.getByRole('region', { name: 'Warm storage' }).innerText()
-  assert.match(funds, /0\.048\d* USDFC a month/)
-  assert.match(funds, /Top up by\s+[^—]+Kept until\s+[^—]+Last proof\s+[^—]+Providers\s+2/)
+  const fundsShow = async (pattern) => assert.match(await settled(() => page.getByRole('region', { name: 'Warm storage' }).innerText(), (text) => pattern.test(text)), pattern)
+  await fundsShow(/0\.048\d* USDFC a month/)
+  await fundsShow(/Top up by\s+[^—]+Kept until\s+[^—]+Last proof\s+[^—]+Providers\s+2/)
   assert.deepEqual(await findings(page), [])
   node.cli('wallet', 'deposit', '5USDFC')
-  await soon(async () => /Free funds\s+1[34]\./.test(await page.getByRole('region', { name: 'Warm storage' }).innerText()), true, 'a deposit shows without a reload')
+  await fundsShow(/Free funds\s+1[34]\./)
   const { items } = await (await fetch(`${node.url}/api/v1/deals?state=active`)).json()
   await page.goto(`${node.url}/#/deals/${items[0].uuid}`)
   assert.match(await page.getByRole('region', { name: 'Details' }).innerText(), /Last proof\s+[^—]+Ends\s+Not while the rent is paid/)
