@@ -202,17 +202,6 @@ result<std::string> provider_client::send(const add_pieces& request, const eth_a
   return hash;
 }
 
-result<submission_state> provider_client::send(const get_submission& request) {
-  if (!is_transaction_hash(request.transaction))
-    return fail(errc::invalid_argument, "A transaction hash must be 0x and 64 hexadecimal digits.");
-  WEIR_TRY(const auto reply, query(request.url, submission_path(request.set) + request.transaction));
-  if (reply.status == 404)
-    return submission_state::unknown;
-  if (reply.status != 200)
-    return provider_error(reply, false);
-  return read_submission(reply.body);
-}
-
 result<nothing> provider_client::send(const remove_pieces& request) {
   WEIR_CHECK(check_batch(request.ids.size(), max_pieces_per_removal));
   auto body = body_with_permission(request.permission) + R"(,"pieceIds":[)";
@@ -232,13 +221,6 @@ result<nothing> provider_client::send(const terminate_set& request) {
   if (reply.status != 202 && reply.status != 409)
     return provider_error(reply, true);
   return nothing{};
-}
-
-result<indexing_state> provider_client::send(const get_indexing& request) {
-  WEIR_TRY(const auto reply, query(request.url, "/pdp/piece/" + request.piece.text() + "/status"));
-  if (reply.status != 200)
-    return provider_error(reply, false);
-  return read_indexing(reply.body);
 }
 
 } // namespace weir::warm

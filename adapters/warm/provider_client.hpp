@@ -24,10 +24,8 @@ public:
   result<bool> send(const find_piece& request);
   /// `service` is the contract that a new set reports to.
   result<std::string> send(const add_pieces& request, const eth_address& service);
-  result<submission_state> send(const get_submission& request);
   result<nothing> send(const remove_pieces& request);
   result<nothing> send(const terminate_set& request);
-  result<indexing_state> send(const get_indexing& request);
 
   /// Ends the running request and every later one with errc::cancelled.
   void cancel() { http_.cancel(); }

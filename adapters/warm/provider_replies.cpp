@@ -71,24 +71,6 @@ bool is_transaction_hash(std::string_view text) {
   return hash && hash->size() == 32;
 }
 
-result<submission_state> read_submission(std::string_view body) {
-  WEIR_TRY(const auto reply, reply_object(body));
-  const auto& progress = reply["txStatus"];
-  const auto& outcome = reply.has("ok") ? reply["ok"] : reply["addMessageOk"];
-  if (!progress.is_string() || (!outcome.is_null() && !json::is_boolean(outcome)))
-    return invalid_provider_reply("it has no transaction status.");
-  if (progress.text == "failed" || progress.text == "rejected" || (!outcome.is_null() && !outcome.boolean()))
-    return submission_state::failed;
-  return progress.text == "confirmed" && outcome.boolean() ? submission_state::confirmed : submission_state::pending;
-}
-
-result<indexing_state> read_indexing(std::string_view body) {
-  WEIR_TRY(const auto reply, reply_object(body));
-  if (!json::is_boolean(reply["indexed"]) || !json::is_boolean(reply["advertised"]))
-    return invalid_provider_reply("it has no indexing status.");
-  return indexing_state{reply["indexed"].boolean(), reply["advertised"].boolean()};
-}
-
 status check_found_piece(std::string_view body, const cid& piece) {
   WEIR_TRY(const auto reply, reply_object(body));
   if (reply["pieceCid"].string() != piece.text())

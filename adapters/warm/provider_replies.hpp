@@ -15,9 +15,6 @@ result<std::string> location_id(const http::client_response& reply, std::string_
 
 bool is_transaction_hash(std::string_view text);
 
-/// The status of a creation or of an addition.
-result<submission_state> read_submission(std::string_view body);
-result<indexing_state> read_indexing(std::string_view body);
 /// The reply to a search for `piece`, which must name it. A web server that answers 200 to everything does not pass.
 status check_found_piece(std::string_view body, const cid& piece);
 

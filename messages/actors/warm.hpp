@@ -135,12 +135,6 @@ struct add_pieces {
   std::vector<cid> pieces;
   bytes permission; ///< `permit_addition`, or `permit_creation_and_addition`
 };
-struct get_submission {
-  using response = submission_state;
-  std::string url;
-  std::uint64_t set = 0; ///< as in `add_pieces`
-  std::string transaction;
-};
 /// The removal takes effect in the next proving period.
 struct remove_pieces {
   using response = nothing;
@@ -156,18 +150,13 @@ struct terminate_set {
   std::uint64_t set = 0;
   bytes permission; ///< `permit_termination`
 };
-struct get_indexing {
-  using response = indexing_state;
-  std::string url;
-  cid piece;
-};
 
 /// All requests travel in one kind of CAF message, which is compiled once.
 struct request_message {
   std::variant<get_contracts, get_prices, list_providers, get_provider, get_account, get_permit_terms, list_data_sets,
                get_data_set, get_metadata, get_nonce_use, get_proven_periods, get_piece, list_pieces,
                get_scheduled_removals, get_rail, list_stored_sets, ping, upload_piece, find_piece, add_pieces,
-               get_submission, remove_pieces, terminate_set, get_indexing>
+               remove_pieces, terminate_set>
       body;
 };
 struct response_message {

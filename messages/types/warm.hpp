@@ -132,11 +132,4 @@ struct rail_state {
   epoch settled_until = no_epoch, end = no_epoch;
 };
 
-/// A provider's own word about its transaction. Only `clientNonces` is proof.
-enum class submission_state : std::uint8_t { unknown, pending, confirmed, failed };
-
-struct indexing_state {
-  bool indexed = false, advertised = false;
-};
-
 } // namespace weir::warm

@@ -14,7 +14,7 @@ constexpr std::uint8_t eip1559_type = 2;
 
 /// The fields of a signed transaction, in their order.
 namespace tx_field {
-enum : std::size_t { chain_id, nonce, premium, fee_cap, gas_limit, to, value, data, access_list, parity, r, s, count };
+enum : std::uint8_t { chain_id, nonce, premium, fee_cap, gas_limit, to, value, data, access_list, parity, r, s, count };
 }
 
 bytes unsigned_fields(const transaction& body) {

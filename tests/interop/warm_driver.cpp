@@ -61,9 +61,6 @@ std::string show(const cid& id) {
 std::string show(nothing) {
   return "null";
 }
-std::string show(warm::submission_state state) {
-  return show(std::string{std::array{"unknown", "pending", "confirmed", "failed"}.at(static_cast<std::size_t>(state))});
-}
 template <class T>
 std::string show(const std::vector<T>& items);
 template <class... Ts>
@@ -292,8 +289,6 @@ private:
       return show(ask(warm::find_piece{url, c.piece()}));
     if (op == "add")
       return show(ask(warm::add_pieces{url, set, c.pieces(), c.data("permission")}));
-    if (op == "submission")
-      return show(ask(warm::get_submission{url, set, c.text("transaction")}));
     if (op == "remove")
       return show(ask(warm::remove_pieces{url, set, c.ids(), c.data("permission")}));
     if (op == "terminate")

@@ -48,9 +48,9 @@ std::string rounded_usdfc_text(const token_amount& amount) {
 
 result<token_amount> parse_usdfc(std::string_view text) {
   constexpr std::string_view unit = "usdfc";
-  const auto amount = ascii_lower(std::string{text}).ends_with(unit)
-                          ? token_amount::parse_fil(std::string{text.substr(0, text.size() - unit.size())} + "FIL")
-                          : token_amount::parse(text);
+  auto amount = ascii_lower(std::string{text}).ends_with(unit)
+                    ? token_amount::parse_fil(std::string{text.substr(0, text.size() - unit.size())} + "FIL")
+                    : token_amount::parse(text);
   if (!amount || amount->negative())
     return fail(errc::invalid_argument, "Write the amount as in 10USDFC, or as an integer of attoUSDFC.",
                 std::string{text.substr(0, 100)});

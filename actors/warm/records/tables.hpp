@@ -89,7 +89,7 @@ struct set_record {
   }
 };
 
-/// The most rent that an owner's data may cost. The empty owner is the whole node. Key: owner.
+/// The most rent that an owner's data may cost. The whole node has the owner `node_budget_key`. Key: owner.
 struct rent_budget {
   static constexpr std::uint32_t version = 1;
   owner_id owner;

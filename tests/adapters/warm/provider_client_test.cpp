@@ -147,14 +147,4 @@ TEST(warm_provider_replies, a_location_stays_on_the_provider) {
     EXPECT_EQ(id_at(bad), "refused") << bad;
 }
 
-TEST(warm_provider_replies, a_confirmed_transaction_can_have_failed) {
-  EXPECT_EQ(*read_submission(R"({"txStatus":"pending","ok":null})"), submission_state::pending);
-  EXPECT_EQ(*read_submission(R"({"txStatus":"confirmed","addMessageOk":null})"), submission_state::pending);
-  EXPECT_EQ(*read_submission(R"({"txStatus":"confirmed","addMessageOk":true})"), submission_state::confirmed);
-  EXPECT_EQ(*read_submission(R"({"txStatus":"confirmed","ok":false})"), submission_state::failed);
-  EXPECT_FALSE(read_submission("{}"));
-  EXPECT_TRUE(read_indexing(R"({"indexed":true,"advertised":false})")->indexed);
-  EXPECT_FALSE(read_indexing(R"({"indexed":"yes"})"));
-}
-
 } // namespace weir::warm

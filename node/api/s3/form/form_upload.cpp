@@ -17,8 +17,7 @@ constexpr std::size_t max_bytes_beside_form_file = 1 << 20;
 std::string key_with_filename(std::string key, const std::string& filename) {
   constexpr std::string_view variable = "${filename}";
   const auto name = filename.substr(filename.find_last_of("/\\") + 1);
-  for (auto at = key.find(variable); at != std::string::npos && at <= collections::max_path;
-       at = key.find(variable, at + name.size()))
+  for (auto at = key.find(variable); at <= collections::max_path; at = key.find(variable, at + name.size()))
     key.replace(at, variable.size(), name);
   return key;
 }
