@@ -146,7 +146,8 @@ status provider_client::put_piece(const upload_piece& request, const std::string
   put.timeout = options_.upload_timeout;
   put.stall_timeout = options_.upload_stall_timeout;
   const auto reply = exchange(request.url, path, std::move(put));
-  WEIR_CHECK(feed.outcome());
+  if (!feed.outcome())
+    return feed.outcome();
   if (!reply)
     return reply.error();
   if (reply->status != 204 && reply->status != 409) // 409: it has the bytes already

@@ -106,7 +106,12 @@ class Run:
         def is_compact() -> bool:
             self.site.api.post("/api/v1/store/gc")
             files = self.site.data_files()
-            return sum(path.stat().st_blocks * 512 for path in files) <= 2 * local + versions + (64 << 10) * len(files)
+            in_use = {deal["piece"] for content in self.site.api.everything("/api/v1/contents") if content["local"]
+                      for deal in content["deals"]}
+            # A shared piece that is still in use is kept until 1 MiB of it is unused.
+            shared = sum(piece["cid"] in in_use and piece["contents"] > 1 for piece in self.site.api.everything("/api/v1/pieces"))
+            slack = (64 << 10) * len(files) + (1 << 20) * shared
+            return sum(path.stat().st_blocks * 512 for path in files) <= 2 * local + versions + slack
         eventually(is_compact, "the disk space to come back")
 
     def kill(self) -> None:

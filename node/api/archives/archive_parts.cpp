@@ -35,7 +35,7 @@ file_time time_of(const collection_entry& entry) {
   const auto text = collections::header_of(entry.headers, "x-amz-meta-mtime");
   const auto* end = text.data() + text.size();
   file_time time;
-  const auto [rest, problem] = std::from_chars(text.data(), end, time.seconds);
+  const auto [rest, problem] = std::from_chars(text.data(), text.data() + text.size(), time.seconds);
   if (problem != std::errc{} || (rest != end && *rest != '.'))
     return {entry.modified.value / 1000, 0};
   std::string fraction{rest == end ? end : rest + 1, end};

@@ -215,9 +215,9 @@ TEST_F(warm_contracts, only_the_proven_periods_show_a_silent_provider_and_it_is_
   EXPECT_EQ(funds - account().amount(1), rent() * token_amount{2 * period});
   silence(false);
   advance(period);
-  std::vector<bool> periods;
-  for (std::uint64_t number = 0; number < 7; ++number)
-    periods.push_back(proven(number));
+  std::vector<bool> periods(7);
+  for (std::uint64_t number = 0; number < periods.size(); ++number)
+    periods[number] = proven(number);
   EXPECT_EQ(periods, (std::vector{true, true, false, false, false, true, false}));
 }
 
