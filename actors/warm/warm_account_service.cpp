@@ -96,9 +96,11 @@ private:
     WEIR_AWAIT(reading.seen, call(get_account{payer}));
     prices_ = reading.prices;
     const auto build = [this, &reading, number](const records::reader& state) -> result<transaction_builder> {
-      if (number < recorded_reading_) // a later reading has overtaken it
+      // A later reading may have overtaken it. Until that is committed, the caller would find no record at all.
+      WEIR_TRY(const auto known, state.find<account_record>(account_record::key));
+      if (known && number < recorded_reading_)
         return transaction_builder{};
-      recorded_reading_ = number;
+      recorded_reading_ = std::max(recorded_reading_, number);
       return record_account(state, reading);
     };
     WEIR_AWAIT_CHECK(commit(build));

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Warm storage together with the user's other choices: copies, versions, public contents and market deals."""
+import concurrent.futures
 import pathlib
 import subprocess
 
@@ -83,6 +84,16 @@ def the_same_bytes_get_both_kinds_of_copies(folder: pathlib.Path) -> None:
             check(site.read_from_provider(content) == data_of(content["name"], 300_000), "the content differs")
 
 
+def the_first_readings_of_the_account_may_overlap(folder: pathlib.Path) -> None:
+    """Each node has one first reading, and the requests overtake each other in about a quarter of them."""
+    for number in range(12):
+        (place := folder / str(number)).mkdir()
+        with devnet_node(place) as (_, api, _), concurrent.futures.ThreadPoolExecutor(4) as pool:
+            answers = [pool.submit(api.get, "/api/v1/warm", refresh="true") for _ in range(4)]
+            check(len({answer.result()["ethAddress"] for answer in answers}) == 1, "the addresses differ")
+
+
 if __name__ == "__main__":
     run_tests([a_given_number_of_copies_holds, an_old_version_keeps_its_copies_until_it_is_erased,
-               a_private_content_is_not_indexed, the_same_bytes_get_both_kinds_of_copies])
+               a_private_content_is_not_indexed, the_same_bytes_get_both_kinds_of_copies,
+               the_first_readings_of_the_account_may_overlap])

@@ -29,7 +29,9 @@ result<page<collection_view>> list(const context& c, const list_request& q) {
   if (c.who.admin && q.all_owners) {
     WEIR_CHECK(scan_page<collection>(
         *r, range_after(q.after.substr(q.after.find('/') + 1)), q.limit, found,
-        [&](const collection& each) { return take({each.owner, each.name, {}, each.id}); },
+        [&](const collection& each) {
+          return take({each.owner, each.name, {}, each.id});
+        },
         [](const collection& each) { return "/" + each.id.value; }));
     return found;
   }
