@@ -42,6 +42,36 @@ const peer_info& host::info() const {
   return swarm_->own;
 }
 
+own_status host::own_state() {
+  own_status out;
+  swarm_->loop.run([&] { out = swarm_->own_state(); });
+  return out;
+}
+
+std::size_t host::watch_own_state(std::function<void()> changed) {
+  std::size_t number = 0;
+  swarm_->loop.run([&] {
+    number = swarm_->next_subscription++;
+    swarm_->own_state_watchers[number] = std::move(changed);
+  });
+  return number;
+}
+
+void host::set_addresses(address_source source, std::vector<multiaddr> addresses) {
+  swarm_->loop.run(
+      [&] { swarm_->change_own_addresses([&](own_addresses& book) { book.set(source, std::move(addresses)); }); });
+}
+
+void host::set_reachability(reachability found) {
+  swarm_->loop.run([&] { swarm_->change_own_addresses([&](own_addresses& book) { book.set_reachability(found); }); });
+}
+
+peer_info host::reported_addresses(const peer_id& peer) {
+  peer_info out;
+  swarm_->loop.run([&] { out = swarm_->reported_addresses(peer); });
+  return out;
+}
+
 loop::uv_loop& host::event_loop() {
   return swarm_->loop;
 }
@@ -102,7 +132,10 @@ std::size_t host::subscribe(peer_listener listener) {
 }
 
 void host::unsubscribe(std::size_t subscription) {
-  swarm_->loop.run([&] { swarm_->subscribers.erase(subscription); });
+  swarm_->loop.run([&] {
+    swarm_->subscribers.erase(subscription);
+    swarm_->own_state_watchers.erase(subscription);
+  });
 }
 
 status host::add_protocol(const std::string& protocol, stream_handler serve) {

@@ -6,6 +6,7 @@
 // callbacks run on the loop thread and must not block. Destroy the services that use a host before the host, and
 // destroy neither from a callback.
 #include "adapters/libp2p/core/keys.hpp"
+#include "adapters/libp2p/host/own_addresses.hpp"
 #include "adapters/libp2p/host/resolver.hpp"
 #include "adapters/libp2p/transport/stream.hpp"
 #include "adapters/loop/uv_loop.hpp"
@@ -13,7 +14,8 @@
 namespace weir::libp2p {
 
 struct host_limits {
-  /// At this number, a new connection replaces that of the least valuable peer: see `peer_value`.
+  /// At this number, a new connection replaces that of the least valuable peer: see `peer_value`. The host then closes
+  /// idle connections until three quarters of this number are left.
   std::size_t max_connections = 512;
   std::size_t max_connections_per_peer = 4; ///< a further one replaces the oldest
   std::size_t max_connections_per_ip = 64;  ///< inbound
@@ -45,6 +47,10 @@ struct host_options {
   std::function<bool(const peer_id&)> admit;
   name_service names = system_name_service();
   host_limits limits;
+  std::vector<multiaddr> append_announce{}; ///< told to peers besides the other addresses
+  std::vector<ip_range> no_announce{};      ///< addresses in these ranges are never told to peers
+  /// The addresses that count as outside of the host's network, for observed addresses and AutoNAT.
+  address_scope outside = address_scope::public_only;
 };
 
 struct peer_status {
@@ -96,8 +102,15 @@ public:
   ~host();
 
   const identity& self() const;
-  /// The id and the announced addresses. A wildcard listen address yields one for each interface.
+  /// The id, and the addresses that were announced at the start. A wildcard listen address yields one for each
+  /// interface. `own_state` has the current addresses.
   const peer_info& info() const;
+  own_status own_state();
+  /// Calls `changed` after each change of `own_state`. Returns the number that `unsubscribe` takes.
+  std::size_t watch_own_state(std::function<void()> changed);
+  /// Replaces the addresses from this source. Connected peers are told if the announced addresses change.
+  void set_addresses(address_source source, std::vector<multiaddr> addresses);
+  void set_reachability(reachability found);
   /// Use `post` on it to reach a stream from another thread.
   loop::uv_loop& event_loop();
 
@@ -119,6 +132,8 @@ public:
   std::vector<peer_status> peers();
   /// Nothing if the peer is not connected.
   std::optional<peer_status> status_of(const peer_id& peer);
+  /// The addresses that a peer reported, if it is connected or was within the last 15 minutes.
+  peer_info reported_addresses(const peer_id& peer);
   /// Returns the number that `unsubscribe` takes.
   std::size_t subscribe(peer_listener listener);
   void unsubscribe(std::size_t subscription);

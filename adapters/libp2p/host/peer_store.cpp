@@ -32,6 +32,18 @@ peer_info peer_store::addresses_of(const peer_id& peer) const {
   return found == known_.end() ? peer_info{peer, {}} : found->second.info;
 }
 
+void peer_store::on_disconnected(const peer_info& reported, milliseconds now) {
+  if (!reported.addresses.empty() || !reported.opaque_addresses.empty())
+    updated_store_entry(reported_, reported.id, now).info = reported;
+}
+
+peer_info peer_store::recently_reported(const peer_id& peer, milliseconds now) const {
+  const auto found = reported_.find(peer);
+  if (found == reported_.end() || now - found->second.updated >= report_lifetime)
+    return {peer, {}};
+  return found->second.info;
+}
+
 void peer_store::on_failed(const peer_info& peer, milliseconds now) {
   auto& failed = updated_store_entry(failed_, peer.id, now).addresses;
   for (const auto& address : peer.addresses) {

@@ -1,35 +1,12 @@
 #include "adapters/libp2p/host/swarm.hpp"
 
 #include <algorithm>
-#include <cstring>
-#include <uv.h>
 
 namespace weir::libp2p {
 
 namespace {
 
 constexpr std::size_t resolver_threads = 8;
-
-/// Replaces a wildcard IP address by those of the machine's interfaces.
-std::vector<multiaddr> reachable_addresses(const multiaddr& bound) {
-  const auto& ip = bound.parts().front();
-  uv_interface_address_t* interfaces = nullptr;
-  int count = 0;
-  if ((ip.value != "0.0.0.0" && ip.value != "::") || uv_interface_addresses(&interfaces, &count) != 0)
-    return {bound};
-  std::vector<multiaddr> out;
-  auto port = htons(static_cast<std::uint16_t>(std::stoi(bound.parts().back().value)));
-  for (auto& interface : std::span{interfaces, static_cast<std::size_t>(count)}) {
-    interface.address.address4.sin_port = port; // at the same offset for IPv6
-    sockaddr_storage name{};
-    std::memcpy(&name, &interface.address, sizeof interface.address);
-    auto address = from_socket_address(name);
-    if (address && address->parts().front().code == ip.code && !address->parts().front().value.starts_with("fe80:"))
-      out.push_back(*address);
-  }
-  uv_free_interface_addresses(interfaces, count);
-  return out;
-}
 
 /// Runs multistream-select on a new stream.
 struct stream_negotiation : std::enable_shared_from_this<stream_negotiation> {
@@ -83,16 +60,12 @@ swarm::swarm(host_options chosen, settings upgrade)
 }
 
 status swarm::listen() {
-  for (const auto& address : options.announce)
-    own.add(address);
   for (const auto& address : options.listen) {
     auto& listener = listeners_.emplace_back(std::make_unique<tcp_socket>(loop));
     WEIR_TRY(auto bound, listener->listen(address, [this](auto socket) { accept(std::move(socket)); }));
-    if (options.announce.empty())
-      for (const auto& reachable : reachable_addresses(bound))
-        own.add(reachable);
+    own_addresses_.add_listener(bound);
   }
-  return {};
+  return read_own_addresses();
 }
 
 void swarm::close() {
@@ -101,6 +74,9 @@ void swarm::close() {
   resolvers_.reset();
   handlers.clear();
   subscribers.clear();
+  own_state_watchers.clear();
+  interface_watcher_.reset();
+  trim_timer_.reset();
   set_peer_finder({});
   while (!dials_.empty())
     fail_dial(peer_id{dials_.begin()->first}, shutdown_error());
@@ -152,7 +128,8 @@ result<std::shared_ptr<memory_budget>> swarm::admit(connection& upgraded) {
   if (!state.budget)
     state.budget = std::make_shared<memory_budget>(options.limits.max_peer_memory, budget_);
   state.connections.push_back(&upgraded);
-  ++ready_connections_;
+  if (++ready_connections_ >= options.limits.max_connections)
+    start_trimming();
   mark(peer, value);
   return state.budget;
 }
@@ -222,6 +199,7 @@ void swarm::on_closed(connection& closed, const error& reason) {
   emit(peer_event::disconnected, peer);
   for (auto& done : known->second.waiting)
     complete<void>(std::move(done), reason);
+  on_peer_gone(peer);
   peers_.erase(known);
 }
 
@@ -276,7 +254,7 @@ std::optional<peer_status> swarm::status_of(const peer_id& peer) const {
     return std::nullopt;
   const auto& state = known->second;
   const auto& newest = *state.connections.back();
-  peer_status out{{peer, state.identified_as.addresses},
+  peer_status out{{peer, state.identified_as.addresses, state.identified_as.opaque_addresses},
                   newest.remote_address(),
                   newest.outbound(),
                   newest.security(),

@@ -3,6 +3,7 @@
 #include "adapters/libp2p/core/worker_pool.hpp"
 #include "adapters/libp2p/host/host.hpp"
 #include "adapters/libp2p/host/identify.hpp"
+#include "adapters/libp2p/host/interface_watcher.hpp"
 #include "adapters/libp2p/host/peer_store.hpp"
 #include "adapters/libp2p/transport/connection.hpp"
 
@@ -26,8 +27,12 @@ public:
   void open_stream(const peer_id& peer, std::vector<std::string> protocols, handler<stream_ptr> done);
   std::optional<peer_status> status_of(const peer_id& peer) const;
   std::vector<peer_status> statuses() const;
-  /// Tells the connected peers that the set of protocols has changed.
+  /// Tells the connected peers that the protocols or the addresses have changed.
   void push_identify();
+  const own_status& own_state() const { return own_state_; }
+  /// Applies `change`, and then tells the peers and the watchers what it has changed.
+  void change_own_addresses(const std::function<void(own_addresses&)>& change);
+  peer_info reported_addresses(const peer_id& peer) const;
 
   /// Calls `done` in a later turn of the loop.
   template <class T>
@@ -41,6 +46,7 @@ public:
   peer_info own; ///< constant after `listen`
   std::map<std::string, host::stream_handler> handlers;
   std::map<std::size_t, host::peer_listener> subscribers;
+  std::map<std::size_t, std::function<void()>> own_state_watchers;
   std::size_t next_subscription = 1;
   std::multiset<peer_id> protected_peers;
 
@@ -90,6 +96,15 @@ private:
   std::vector<handler<void>> end_dial(const peer_id& peer, bool close_attempts);
   void fail_dial(const peer_id& peer, const error& reason);
 
+  /// Closes idle connections, now and after each `idle_after`, until the low-water mark is reached.
+  void start_trimming();
+  void trim();
+
+  /// Sets `own` once the listeners are bound, and starts to follow the interfaces.
+  status read_own_addresses();
+  /// Called before the state of a peer without connections is erased.
+  void on_peer_gone(const peer_id& peer);
+
   void serve_identify();
   void send_identify(const stream_ptr& out);
   void request_identify(connection& link);
@@ -101,6 +116,10 @@ private:
   std::map<peer_id, peer_state> peers_;
   std::map<peer_id, std::shared_ptr<dial_state>> dials_;
   peer_store store_{options.limits.min_dial_backoff, options.limits.max_dial_backoff};
+  own_addresses own_addresses_{{options.announce, options.append_announce, options.no_announce, options.outside}};
+  own_status own_state_;
+  std::optional<interface_watcher> interface_watcher_;
+  std::optional<loop::timer> trim_timer_;
   peer_finder finder_;
   /// The callers that wait for the finder.
   std::map<peer_id, std::vector<std::pair<dial_options, handler<void>>>> searches_;
