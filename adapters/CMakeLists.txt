@@ -31,4 +31,7 @@ weir_batch(_adapter_sources weir_adapters 10 ${_adapter_sources})
 add_library(weir_adapters STATIC ${_adapter_sources})
 target_link_libraries(weir_adapters PUBLIC weir_messages weir_storage weir_ipfs weir_net CAF::core PkgConfig::UV PkgConfig::RAFT CURL::libcurl weir_llhttp
   nlohmann_json::nlohmann_json spdlog::spdlog)
+find_library(MINIUPNPC_LIBRARY miniupnpc REQUIRED)
+find_library(NATPMP_LIBRARY natpmp REQUIRED)
+target_link_libraries(weir_adapters PRIVATE "${MINIUPNPC_LIBRARY}" "${NATPMP_LIBRARY}")
 weir_precompile(weir_adapters REUSE_FROM weir_messages)

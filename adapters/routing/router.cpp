@@ -1,5 +1,6 @@
 #include "adapters/routing/router.hpp"
 
+#include "adapters/libp2p/routing/dht_addresses.hpp"
 #include "adapters/loop/hosted.hpp"
 #include "adapters/routing/dht_source.hpp"
 #include "adapters/routing/http_source.hpp"
@@ -22,23 +23,43 @@ struct router::core {
 
   status open() {
     if (options.host != nullptr) {
-      has_public_address = std::ranges::any_of(options.host->info().addresses, [](const auto& address) {
-        return libp2p::in_scope(address, libp2p::address_scope::public_only);
-      });
-      serves_public_dht = options.dht == "server" || (options.dht == "auto" && has_public_address);
-      WEIR_TRY(public_dht, add_dht({.network = libp2p::dht_network::wan, .server = serves_public_dht}));
-      WEIR_TRY(local_dht, add_dht({.network = libp2p::dht_network::lan, .server = options.dht != "client"}));
-      if (!has_public_address && public_dht->is_in_use()) {
-        warning = "This node has no public address, so it announces nothing on the public DHT, and peers there cannot "
-                  "find its data. Forward its swarm port, and name the outside address in --swarm-announce.";
-        spdlog::warn("routing: {}", warning);
-      }
+      const bool may_serve = options.dht != "client";
+      WEIR_TRY(public_dht, add_dht({.network = libp2p::dht_network::wan,
+                                    .server = may_serve,
+                                    .needs_reachability = options.dht == "auto",
+                                    .folder = folder_of("public")}));
+      WEIR_TRY(local_dht,
+               add_dht({.network = libp2p::dht_network::lan, .server = may_serve, .folder = folder_of("local")}));
+      if (const auto problem = warning(); !problem.empty())
+        spdlog::warn("routing: {}", problem);
     }
     for (const auto& url : options.routers)
       network.push_back(make_http_source(*client, url, http_api::delegated));
     for (const auto& url : options.indexers)
       network.push_back(make_http_source(*client, url, http_api::indexer));
     names = std::make_unique<name_resolver>(*thread, network, options.names);
+    return {};
+  }
+
+  std::filesystem::path folder_of(const char* dht) const {
+    return options.dht_folder.empty() ? options.dht_folder : options.dht_folder / dht;
+  }
+
+  /// Why peers of the public network cannot find this node. Empty if no reason is known.
+  std::string warning() const {
+    if (!public_dht->is_in_use())
+      return {};
+    const auto own = options.host->own_state();
+    const auto announced = libp2p::with_addresses_in({{}, own.announced}, libp2p::address_scope::public_only).addresses;
+    const std::string fix = " Forward its swarm port or pass --port-mapping auto. An outside address that it does not "
+                            "find by itself goes in --swarm-append-announce or --swarm-announce.";
+    if (announced.empty())
+      return "This node has no public address yet, so it announces nothing on the public DHT, and peers there cannot "
+             "find its data."
+             + fix;
+    if (own.reachability == libp2p::reachability::unreachable
+        && std::ranges::none_of(announced, libp2p::has_relay_part))
+      return "Peers on the internet cannot dial this node, so they cannot fetch the data that it announces." + fix;
     return {};
   }
 
@@ -111,8 +132,18 @@ struct router::core {
   router_status describe() const {
     if (public_dht == nullptr)
       return {"off", 0, 0, options.routers, options.indexers};
-    return {serves_public_dht ? "server" : "client", public_dht->table_size(), local_dht->table_size(), options.routers,
-            options.indexers};
+    const auto figures = [](const char* name, const libp2p::kademlia_stats& s) {
+      return dht_figures{name,      s.is_server ? 1U : 0U, s.table_size,     s.running_lookups, s.record_bytes,
+                         s.lookups, s.failed_lookups,      s.requests_served};
+    };
+    const auto wan = public_dht->stats(), lan = local_dht->stats();
+    return {wan.is_server ? "server" : "client",
+            static_cast<std::uint32_t>(wan.table_size),
+            static_cast<std::uint32_t>(lan.table_size),
+            options.routers,
+            options.indexers,
+            warning(),
+            {figures("public", wan), figures("local", lan)}};
   }
 
   /// Returns the origins that the pin queue understands, without this node.
@@ -138,8 +169,6 @@ struct router::core {
 
   sources network;
   dht_source *public_dht = nullptr, *local_dht = nullptr; ///< in `network`
-  bool has_public_address = false, serves_public_dht = false;
-  std::string warning; ///< constant after `open`
   std::unique_ptr<name_resolver> names;
   merged_calls<announced> announcements{max_requests};
   std::vector<caf::weak_actor_ptr> listeners;
@@ -214,10 +243,6 @@ void router::stop() {
   });
   core_->thread->stop();
   core_.reset();
-}
-
-const std::string& router::warning() const {
-  return core_->warning;
 }
 
 void router::find_origins(const cid& block, const std::stop_token& stop,

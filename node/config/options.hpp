@@ -85,6 +85,11 @@ struct node_options {
   std::uint64_t max_fetch_size = 1ull << 40; ///< bytes of one fetched DAG
   bool private_origins = false;              ///< users' fetches may dial private addresses
 
+  std::vector<std::string> swarm_append_announce; ///< told to peers besides the other addresses
+  std::vector<std::string> swarm_no_announce;     ///< IP ranges
+  std::string swarm_reachability = "auto";        ///< auto | public | private
+  std::string port_mapping = "off";               ///< off | auto | upnp | natpmp
+
   cluster::cluster_settings cluster;
   version_options versions;
 

@@ -7,6 +7,7 @@
 #include "node/config/cluster_settings.hpp"
 #include "node/config/job_settings.hpp"
 #include "node/config/options.hpp"
+#include "node/config/reachability_settings.hpp"
 #include "node/config/routing_settings.hpp"
 #include "node/config/singularity.hpp"
 #include "node/config/swarm_settings.hpp"
@@ -117,10 +118,10 @@ constexpr auto all_settings = std::to_array<setting>({
      }},
     {"swarm", "MULTIADDR,…", "listen addresses of the IPFS (libp2p) host, as in /ip4/0.0.0.0/tcp/4001",
      "none, so the node has no peers", [](node_options& o, text t) { return into_listen_addresses(o.swarm, t); }},
-    {"swarm-announce", "MULTIADDR,…", "addresses at which peers reach --swarm", "its listen addresses",
-     [](node_options& o, text t) { return into_multiaddrs(o.swarm_announce, t); }},
     {"swarm-security", "tls|noise|both", "security protocols of the swarm", "both",
-     [](node_options& o, text t) { return into_choice(o.swarm_security, t, {"tls", "noise", "both"}); }},
+     [](node_options& o, text t) {
+       return into_choice(o.swarm_security, t, {"tls", "noise", "both"});
+     }},
     {"swarm-connections", "NUMBER", "maximum connections to peers", "512",
      [](node_options& o, text t) { return into_number_between(o.swarm_connections, t, 1, 100'000); }},
     {"bootstrap", "MULTIADDR,…", "peers through which the node joins a network; `public` is the public IPFS network",
@@ -301,7 +302,8 @@ constexpr auto all_settings = std::to_array<setting>({
 } // namespace
 
 std::span<const setting> settings() {
-  return all_settings;
+  static const auto all = with_reachability_settings(all_settings);
+  return all;
 }
 
 std::string setting_help(const setting& s) {
@@ -318,7 +320,7 @@ status apply_setting(node_options& into, std::string_view name, const std::strin
     return apply_scheduler(into.schedulers, name.substr(dot + 1), value);
   else if (dot != name.npos && name.substr(0, dot) == "jobs")
     return apply_job(into.jobs, name.substr(dot + 1), value);
-  for (const auto& s : all_settings) {
+  for (const auto& s : settings()) {
     if (s.name == name) {
       auto done = s.apply(into, value);
       if (done)
@@ -340,6 +342,7 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
   for (const auto& [key, value] : o.jobs)
     out.emplace("jobs." + key, value);
   out.merge(swarm_settings_in_force(o));
+  out.merge(reachability_settings_in_force(o));
   out.merge(cluster_settings_in_force(o.cluster));
   out.merge(routing_settings_in_force(o));
   out.merge(version_settings_in_force(o));

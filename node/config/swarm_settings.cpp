@@ -70,7 +70,6 @@ status into_number_between(std::uint64_t& value, const std::string& text, std::u
 
 std::map<std::string, std::string> swarm_settings_in_force(const node_options& o) {
   return {{"swarm", join_with(o.swarm, ",")},
-          {"swarm-announce", join_with(o.swarm_announce, ",")},
           {"swarm-security", o.swarm_security},
           {"swarm-connections", std::to_string(o.swarm_connections)},
           {"bootstrap", join_with(o.bootstrap, ",")},

@@ -58,6 +58,7 @@ result<std::unique_ptr<routing_runtime>> routing_runtime::start(caf::actor_syste
                                                                 const std::string& devnet_url) {
   WEIR_TRY(auto settings, router_settings(options, ipfs, devnet_url));
   settings.names.records = std::move(records);
+  settings.dht_folder = data / "dht";
   auto started = std::make_unique<routing_runtime>(ipfs);
   auto& [parts, keys] = *started->services;
   parts.announces_roots = settings.host != nullptr;
@@ -75,7 +76,6 @@ result<std::unique_ptr<routing_runtime>> routing_runtime::start(caf::actor_syste
                  .read_record = routing::read_record};
   WEIR_TRY(started->router_, routing::router::start(system, std::move(settings)));
   parts.router = started->router_->actor();
-  parts.warning = started->router_->warning();
   ipfs.fetcher->set_provider_finder(std::bind_front(&routing::router::find_origins, started->router_.get()));
   if (ipfs.host)
     ipfs.host->set_peer_finder(std::bind_front(&routing::router::find_addresses, started->router_.get()));

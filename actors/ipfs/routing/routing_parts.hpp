@@ -29,7 +29,6 @@ struct routing_parts {
   name_functions names;
   bool announces_roots = false; ///< the node has a DHT
   bool announces_names = false; ///< it has a DHT or a delegated router
-  std::string warning{};        ///< why peers of the public network cannot find the node, or empty
 };
 
 } // namespace weir::routing

@@ -38,6 +38,8 @@ result<libp2p::host_options> host_options_of(const node_options& options) {
   libp2p::host_options chosen;
   WEIR_TRY(chosen.listen, parse_each<libp2p::multiaddr>(options.swarm));
   WEIR_TRY(chosen.announce, parse_each<libp2p::multiaddr>(options.swarm_announce));
+  WEIR_TRY(chosen.append_announce, parse_each<libp2p::multiaddr>(options.swarm_append_announce));
+  WEIR_TRY(chosen.no_announce, parse_each<libp2p::ip_range>(options.swarm_no_announce));
   if (options.swarm_security != "both")
     chosen.security = {options.swarm_security == "tls" ? libp2p::security_protocol::tls
                                                        : libp2p::security_protocol::noise};
@@ -77,6 +79,11 @@ std::vector<std::string> text_of_each(const std::vector<Value>& values) {
   std::vector<std::string> texts;
   std::ranges::transform(values, std::back_inserter(texts), [](const Value& value) { return value.text(); });
   return texts;
+}
+
+std::string_view name_of_reachability(libp2p::reachability value) {
+  constexpr std::array<std::string_view, 3> names{"unknown", "reachable", "unreachable"};
+  return names.at(static_cast<std::size_t>(value));
 }
 
 result<libp2p::peer_info> peer_info_of(const ipfs::peer_address& peer) {
@@ -131,8 +138,9 @@ status ipfs_services::start_host(const node_options& options) {
   serving.may_serve = std::bind_front(&ipfs_services::may_serve, this);
   WEIR_TRY(bitswap, libp2p::bitswap::start(*host, std::move(serving)));
   peering = std::make_unique<libp2p::peering>(*host);
-  self_.store(
-      std::make_shared<own_peer>(own_peer{identity.id().text(), identity.key().encoded(), host->info().texts()}));
+  own_state_subscription_ = host->watch_own_state([this] { on_own_state(); });
+  host->event_loop().run([this] { on_own_state(); });
+  WEIR_CHECK(start_reachability(options));
   host->subscribe([this](libp2p::peer_event, const libp2p::peer_id&) {
     if (const auto listener = peer_listener_.exchange({}))
       (*listener)();
@@ -142,9 +150,39 @@ status ipfs_services::start_host(const node_options& options) {
   return {};
 }
 
+status ipfs_services::start_reachability(const node_options& options) {
+  WEIR_TRY(autonat_server_, libp2p::autonat_server::start(*host));
+  if (options.swarm_reachability == "auto") {
+    WEIR_TRY(autonat_client_, libp2p::autonat_client::start(*host));
+  } else {
+    host->set_reachability(options.swarm_reachability == "public" ? libp2p::reachability::reachable
+                                                                  : libp2p::reachability::unreachable);
+  }
+  if (options.port_mapping != "off")
+    port_mapper_ = std::make_unique<port_mapping::port_mapper>(
+        *host, port_mapping::mapper_options{port_mapping::router_finder_for(options.port_mapping)});
+  return {};
+}
+
+void ipfs_services::on_own_state() {
+  const auto own = host->own_state();
+  const auto& key = host->self();
+  self_.store(std::make_shared<own_peer>(
+      own_peer{key.id().text(), key.key().encoded(), libp2p::peer_info{key.id(), own.announced}.texts()}));
+  if (std::exchange(logged_reachability_, own.reachability) != own.reachability)
+    spdlog::info("swarm: the reachability from the internet is now: {}", name_of_reachability(own.reachability));
+  if (const auto listener = peer_listener_.exchange({}))
+    (*listener)();
+}
+
 void ipfs_services::stop() {
   if (fetcher)
     fetcher->stop();
+  if (host)
+    host->unsubscribe(own_state_subscription_);
+  port_mapper_.reset();
+  autonat_client_.reset();
+  autonat_server_.reset();
   bootstrapper_.reset();
   peering.reset();
   bitswap.reset();
@@ -225,13 +263,40 @@ ipfs::swarm_sample ipfs_services::sample() {
   const auto traffic = bitswap->stats();
   taken.enabled = true;
   taken.id = host->info().id.text();
-  taken.addresses = host->info().texts();
+  const auto own = host->own_state();
+  taken.addresses = libp2p::peer_info{host->info().id, own.announced}.texts();
+  taken.reachability = name_of_reachability(own.reachability);
+  taken.confirmed_addresses = text_of_each(own.confirmed);
+  taken.observed_addresses = text_of_each(own.observed);
+  taken.mapped_addresses = text_of_each(own.mapped);
+  taken.port_mapping_problem = port_mapper_ ? port_mapper_->problem() : "";
   taken.peers = taken.items.size();
   taken.blocks_sent = traffic.blocks_sent;
   taken.bytes_sent = traffic.bytes_sent;
   taken.blocks_received = traffic.blocks_received;
   taken.bytes_received = traffic.bytes_received;
   return taken;
+}
+
+swarm_figures ipfs_services::figures() const {
+  swarm_figures out;
+  if (!host)
+    return out;
+  out.reachability = name_of_reachability(host->own_state().reachability);
+  for (const auto& peer : host->peers()) {
+    ++(peer.outbound ? out.outbound_peers : out.inbound_peers);
+    out.connections += peer.connections;
+    out.streams += peer.streams;
+    out.buffered_bytes += peer.buffered_bytes;
+  }
+  const auto traffic = bitswap->stats();
+  out.blocks_sent = traffic.blocks_sent;
+  out.bytes_sent = traffic.bytes_sent;
+  out.blocks_received = traffic.blocks_received;
+  out.bytes_received = traffic.bytes_received;
+  out.wants_ignored = traffic.wants_ignored;
+  out.peers_dropped = traffic.peers_dropped;
+  return out;
 }
 
 void ipfs_services::connect(const ipfs::peer_address& peer, std::function<void(const status&)> done) {

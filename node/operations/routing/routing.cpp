@@ -17,7 +17,6 @@ struct route_view : routing::peer_route {
 
 struct status_view : routing::router_status {
   routing::announcer_status roots{};
-  std::string warning{};
   void describe(schema::builder& f) {
     f("dht", dht, "The node's role in the public DHT.").one_of("off client server");
     f("publicPeers", public_peers, "Peers in the routing table of the public DHT.");
@@ -35,7 +34,6 @@ struct status_view : routing::router_status {
 task<status_view> show(const context& c, const no_request&) {
   WEIR_AWAIT(const auto current, c.node->routing->ask(c, routing::get_status{}));
   status_view view{current};
-  view.warning = c.node->routing->parts.warning;
   if (c.node->routing->parts.announces_roots) {
     WEIR_AWAIT_RESULT(const auto roots, c.ask(routing::get_root_announcer_status{})); // It may not have started yet.
     view.roots = roots.value_or({});

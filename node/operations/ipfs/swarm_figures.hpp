@@ -1,0 +1,15 @@
+#pragma once
+// The counters of the swarm and of bitswap, for metrics.
+#include <cstdint>
+#include <string_view>
+
+namespace weir::api {
+
+struct swarm_figures {
+  std::string_view reachability = "unknown";
+  std::uint64_t inbound_peers = 0, outbound_peers = 0, connections = 0, streams = 0, buffered_bytes = 0;
+  std::uint64_t blocks_sent = 0, bytes_sent = 0, blocks_received = 0, bytes_received = 0;
+  std::uint64_t wants_ignored = 0, peers_dropped = 0;
+};
+
+} // namespace weir::api
