@@ -1,5 +1,7 @@
 #include "adapters/libp2p/host/swarm.hpp"
 
+#include "adapters/libp2p/transport/stream_negotiation.hpp"
+
 #include <algorithm>
 #include <cstring>
 #include <uv.h>
@@ -30,48 +32,6 @@ std::vector<multiaddr> reachable_addresses(const multiaddr& bound) {
   uv_free_interface_addresses(interfaces, count);
   return out;
 }
-
-/// Runs multistream-select on a new stream.
-struct stream_negotiation : std::enable_shared_from_this<stream_negotiation> {
-  stream_negotiation(std::shared_ptr<yamux::muxed_stream> opened, negotiation side, milliseconds limit,
-                     handler<stream_ptr> on_done)
-      : raw{std::move(opened)}, handle{raw->make_handle()}, state{std::move(side)}, timeout{limit}, done{std::move(
-                                                                                                        on_done)} {
-    raw->write(state.greeting());
-  }
-
-  void read() {
-    raw->read_message(negotiation::max_message_size, timeout, [self = shared_from_this()](const auto& message) {
-      if (auto outcome = self->step(message); !outcome) {
-        self->raw->reset();
-        self->done(outcome.error());
-      }
-    });
-  }
-
-  status step(const result<std::optional<bytes>>& message) {
-    if (!message)
-      return message.error();
-    if (!*message)
-      return fail(errc::unreachable, "The peer closed the stream before a protocol was selected.", raw->peer().text());
-    bytes reply;
-    WEIR_CHECK(state.on_message(**message, reply));
-    raw->write(std::move(reply));
-    if (state.done()) {
-      raw->set_protocol(state.selected());
-      done(std::move(handle));
-    } else {
-      read();
-    }
-    return {};
-  }
-
-  std::shared_ptr<yamux::muxed_stream> raw;
-  stream_ptr handle;
-  negotiation state;
-  milliseconds timeout;
-  handler<stream_ptr> done;
-};
 
 } // namespace
 
@@ -116,15 +76,17 @@ std::shared_ptr<connection> swarm::add_connection(const multiaddr& remote) {
 
 void swarm::accept(std::unique_ptr<tcp_socket> socket) {
   auto remote = socket->remote_address();
-  if (!remote)
-    return;
+  if (remote && may_accept(*remote))
+    add_connection(*remote)->accept(std::move(socket));
+}
+
+bool swarm::may_accept(const multiaddr& remote) const {
   std::size_t handshakes = 0, from_ip = 0;
   for (const auto& [link, owned] : connections_) {
-    handshakes += !link->outbound() && !link->muxer() ? 1 : 0;
-    from_ip += !link->outbound() && link->remote_address().parts().front() == remote->parts().front() ? 1 : 0;
+    handshakes += !link->outbound() && !link->ready() ? 1 : 0;
+    from_ip += !link->outbound() && link->remote_address().parts().front() == remote.parts().front() ? 1 : 0;
   }
-  if (handshakes < options.limits.max_handshakes && from_ip < options.limits.max_connections_per_ip)
-    add_connection(*remote)->accept(std::move(socket));
+  return handshakes < options.limits.max_handshakes && from_ip < options.limits.max_connections_per_ip;
 }
 
 status swarm::check_peer(const peer_id& peer) const {
@@ -174,7 +136,7 @@ peer_value swarm::value_of(const connection& link) const {
   const auto idle_since = loop.now() - options.limits.idle_after;
   if (state.last_transfer && *state.last_transfer > idle_since)
     return peer_value::transfer;
-  if (state.is_requested && link.muxer()->last_used() > idle_since)
+  if (state.is_requested && link.last_used() > idle_since)
     return peer_value::requested;
   return state.is_routing ? peer_value::routing : peer_value::none;
 }
@@ -183,9 +145,9 @@ bool swarm::make_room(peer_value newcomer) {
   connection* victim = nullptr;
   std::pair<peer_value, milliseconds> lowest;
   for (const auto& [link, owned] : connections_) {
-    if (!link->muxer() || protected_peers.contains(link->peer()))
+    if (!link->ready() || protected_peers.contains(link->peer()))
       continue;
-    if (const std::pair rank{value_of(*link), link->muxer()->last_used()}; !victim || rank < lowest) {
+    if (const std::pair rank{value_of(*link), link->last_used()}; !victim || rank < lowest) {
       victim = link;
       lowest = rank;
     }
@@ -240,16 +202,14 @@ void swarm::emit(peer_event event, const peer_id& peer) {
   });
 }
 
-void swarm::on_stream(const std::shared_ptr<yamux::muxed_stream>& opened) {
+void swarm::on_peer_stream(connection&, const std::shared_ptr<transport_stream>& opened) {
   auto side = negotiation::listener([this](const std::string& protocol) { return handlers.contains(protocol); });
-  std::make_shared<stream_negotiation>(opened, std::move(side), options.limits.negotiation_timeout,
-                                       [this](result<stream_ptr> selected) {
-                                         if (!selected)
-                                           return;
-                                         auto serve = handlers.at((*selected)->protocol()); // it may remove itself
-                                         serve(*std::move(selected));
-                                       })
-      ->read();
+  negotiate_stream(opened, std::move(side), options.limits.negotiation_timeout, [this](result<stream_ptr> selected) {
+    if (!selected)
+      return;
+    auto serve = handlers.at((*selected)->protocol()); // it may remove itself
+    serve(*std::move(selected));
+  });
 }
 
 void swarm::open_stream(const peer_id& peer, std::vector<std::string> protocols, handler<stream_ptr> done) {
@@ -262,12 +222,11 @@ void swarm::open_stream(const peer_id& peer, std::vector<std::string> protocols,
 }
 
 void swarm::open_on(connection& link, std::vector<std::string> protocols, handler<stream_ptr> done) {
-  auto opened = link.muxer()->open();
+  auto opened = link.open_stream();
   if (!opened)
     return complete<stream_ptr>(std::move(done), opened.error());
-  std::make_shared<stream_negotiation>(*opened, negotiation::dialer(std::move(protocols)),
-                                       options.limits.negotiation_timeout, std::move(done))
-      ->read();
+  negotiate_stream(*opened, negotiation::dialer(std::move(protocols)), options.limits.negotiation_timeout,
+                   std::move(done));
 }
 
 std::optional<peer_status> swarm::status_of(const peer_id& peer) const {
@@ -285,7 +244,7 @@ std::optional<peer_status> swarm::status_of(const peer_id& peer) const {
                   state.connections.size()};
   out.buffered_bytes = state.budget->used();
   for (const auto* link : state.connections) {
-    out.streams += link->muxer()->stream_count();
+    out.streams += link->stream_count();
     out.bytes_received += link->bytes_received();
     out.bytes_sent += link->bytes_sent();
   }

@@ -68,11 +68,13 @@ private:
 
   result<std::shared_ptr<memory_budget>> admit(connection& upgraded) override;
   void on_ready(connection& ready) override;
-  void on_stream(const std::shared_ptr<yamux::muxed_stream>& opened) override;
+  void on_peer_stream(connection& link, const std::shared_ptr<transport_stream>& opened) override;
   void on_closed(connection& closed, const error& reason) override;
 
   std::shared_ptr<connection> add_connection(const multiaddr& remote);
   void accept(std::unique_ptr<tcp_socket> socket);
+  /// Whether the limits allow another inbound connection from this address.
+  bool may_accept(const multiaddr& remote) const;
   status check_peer(const peer_id& peer) const;
   /// Closes the connection that a new one of this value may replace. Returns whether there was one.
   bool make_room(peer_value newcomer);
