@@ -1,6 +1,7 @@
 #include "adapters/libp2p/core/address.hpp"
 
 #include "adapters/http/public_address.hpp"
+#include "adapters/libp2p/core/transport_address.hpp"
 
 #include <algorithm>
 #include <array>
@@ -78,8 +79,7 @@ std::optional<sockaddr_storage> to_socket_address(const multiaddr& address) {
 
 bool is_dialable(const multiaddr& address) {
   const auto& parts = address.parts();
-  return (parts.size() == 2 && parts[1].code == address_code::tcp)
-         || (!parts.empty() && parts[0].code == address_code::dnsaddr);
+  return transport_of(address) != transport_kind::none || (!parts.empty() && parts[0].code == address_code::dnsaddr);
 }
 
 result<multiaddr> from_socket_address(const sockaddr_storage& address) {

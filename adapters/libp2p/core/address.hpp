@@ -46,7 +46,7 @@ bool in_scope(const multiaddr& address, address_scope scope);
 /// The socket address of /ip4/…/tcp/… or /ip6/…/tcp/…, and nothing for any other address.
 std::optional<sockaddr_storage> to_socket_address(const multiaddr& address);
 result<multiaddr> from_socket_address(const sockaddr_storage& address);
-/// Whether the address is plain TCP on an IP address or a name, or a /dnsaddr that may lead to one.
+/// Whether the address has a transport of transport_address.hpp, or is a /dnsaddr that may lead to one.
 bool is_dialable(const multiaddr& address);
 
 } // namespace weir::libp2p

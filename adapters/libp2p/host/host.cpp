@@ -92,6 +92,14 @@ void host::disconnect(const peer_id& peer) {
   swarm_->loop.run([this, peer] { swarm_->disconnect(peer); });
 }
 
+void host::resolve_peers(const multiaddr& dnsaddr, handler<std::vector<peer_info>> done) {
+  swarm_->loop.run([&] { swarm_->resolve_peers(dnsaddr, std::move(done)); });
+}
+
+void host::accept_circuit(const stream_ptr& stop) {
+  swarm_->loop.run([&] { swarm_->accept_circuit(stop); });
+}
+
 void host::protect(const peer_id& peer) {
   swarm_->loop.run([&] { swarm_->protected_peers.insert(peer); });
 }

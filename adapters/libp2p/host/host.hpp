@@ -1,6 +1,6 @@
 #pragma once
-// A libp2p host: it listens and dials over TCP, authenticates peers, and dispatches streams by protocol. It answers
-// identify and ping itself. docs/internals/libp2p.md has an overview.
+// A libp2p host: it listens and dials over TCP, QUIC and WebSocket, authenticates peers, and dispatches streams by
+// protocol. It answers identify and ping itself. docs/internals/libp2p.md has an overview.
 //
 // The host runs one thread with a libuv loop. Any thread may call its methods, which wait briefly for that loop. All
 // callbacks run on the loop thread and must not block. Destroy the services that use a host before the host, and
@@ -32,8 +32,11 @@ struct host_limits {
   milliseconds keepalive_interval{30'000};  ///< a connection is closed in its third interval of silence
   milliseconds idle_after{20'000};          ///< without stream traffic
   // These apply to background dials only.
-  milliseconds connect_timeout{5'000};                             ///< for the TCP connect
+  milliseconds connect_timeout{5'000};                             ///< for the peer's first answer
   milliseconds min_dial_backoff{5'000}, max_dial_backoff{300'000}; ///< for an address that failed
+  // These apply to peers that are reached through a relay.
+  std::size_t max_relayed = 32;            ///< connections in each direction
+  milliseconds hole_punch_interval{4'000}; ///< between the attempts at a direct connection
 };
 
 enum class security_protocol : std::uint8_t { tls, noise };
@@ -80,7 +83,7 @@ enum class peer_value : std::uint8_t {
 
 struct dial_options {
   address_scope scope = address_scope::any;
-  peer_value value = peer_value::requested;
+  peer_value value = peer_value::requested; ///< below `requested`, the peer is not dialed through relays
   /// For peers that others have named. Addresses that failed lately are skipped, with errc::overloaded if none is
   /// left, and a quarter of `max_dials` stays free. It has no effect on a protected peer.
   bool background = false;
@@ -96,7 +99,7 @@ public:
   using stream_handler = std::function<void(stream_ptr)>;
   using peer_listener = std::function<void(peer_event, const peer_id&)>;
 
-  /// errc::io if an address cannot be bound, errc::unsupported if it is not TCP.
+  /// errc::io if an address cannot be bound, errc::unsupported if it is not TCP, QUIC or WebSocket.
   static result<std::unique_ptr<host>> start(const identity& self, host_options options);
   /// Closes all connections. Pending operations end with errc::shutting_down.
   ~host();
@@ -116,12 +119,17 @@ public:
 
   /// Succeeds once the peer is connected and identify has ended. Addresses outside `scope` are not dialed, also when
   /// DNS yields them. Errors: unreachable, timeout, unauthenticated (another peer answered), forbidden, overloaded.
+  /// A peer behind a relay is connected once hole punching has led to a direct connection.
   void connect(const peer_info& peer, address_scope scope, handler<void> done);
   /// `connect` with options.
   void dial(const peer_info& peer, const dial_options& how, handler<void> done);
   /// Once this returns, the previous finder is no longer called, and its pending lookups have failed.
   void set_peer_finder(peer_finder finder);
   void disconnect(const peer_id& peer);
+  /// Returns the peers that a /dnsaddr/HOST lists. errc::unreachable if it has none.
+  void resolve_peers(const multiaddr& dnsaddr, handler<std::vector<peer_info>> done);
+  /// Serves a relay's stream of the stop protocol. `relay_reservations` calls this.
+  void accept_circuit(const stream_ptr& stop);
   /// A protected peer is never dropped or refused for `max_connections`. Calls nest.
   void protect(const peer_id& peer);
   void unprotect(const peer_id& peer);

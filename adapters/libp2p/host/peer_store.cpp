@@ -21,7 +21,7 @@ void peer_store::on_connected(const peer_info& peer, milliseconds now) {
   failed_.erase(peer.id);
   peer_info dialable{peer.id, {}};
   for (const auto& address : peer.addresses)
-    if (to_socket_address(address))
+    if (is_dialable(address))
       dialable.add(address);
   if (!dialable.addresses.empty())
     updated_store_entry(known_, peer.id, now).info = std::move(dialable);

@@ -21,8 +21,7 @@ swarm::swarm(host_options chosen, settings upgrade)
 
 status swarm::listen() {
   for (const auto& address : options.listen) {
-    auto& listener = listeners_.emplace_back(std::make_unique<tcp_socket>(loop));
-    WEIR_TRY(auto bound, listener->listen(address, [this](auto socket) { accept(std::move(socket)); }));
+    WEIR_TRY(const auto bound, listen_on(address));
     own_addresses_.add_listener(bound);
   }
   return read_own_addresses();
@@ -40,20 +39,18 @@ void swarm::close() {
   set_peer_finder({});
   while (!dials_.empty())
     fail_dial(peer_id{dials_.begin()->first}, shutdown_error());
+  for (auto& [number, done] : std::exchange(peer_lists_, {}))
+    complete<std::vector<peer_info>>(std::move(done), shutdown_error());
+  relayed_.close();
   while (!connections_.empty())
     connections_.begin()->first->close(shutdown_error());
+  quic_.close();
 }
 
 std::shared_ptr<connection> swarm::add_connection(const multiaddr& remote) {
   auto created = std::make_shared<connection>(loop, *this, transport, remote);
   connections_[created.get()] = created;
   return created;
-}
-
-void swarm::accept(std::unique_ptr<tcp_socket> socket) {
-  auto remote = socket->remote_address();
-  if (remote && may_accept(*remote))
-    add_connection(*remote)->accept(std::move(socket));
 }
 
 bool swarm::may_accept(const multiaddr& remote) const {
@@ -142,16 +139,14 @@ void swarm::on_ready(connection& ready) {
     for (auto& done : end_dial(ready.peer(), ready.outbound()))
       peers_.at(ready.peer()).waiting.push_back(std::move(done));
   }
+  relayed_.on_direct(ready.peer());
   request_identify(ready);
 }
 
 void swarm::on_closed(connection& closed, const error& reason) {
   connections_.erase(&closed);
   const auto& peer = closed.peer();
-  if (auto dial = dials_.find(peer); dial != dials_.end() && dial->second->attempts.erase(&closed) > 0) {
-    dial->second->failure = reason;
-    dial_next(peer);
-  }
+  on_attempt_closed(closed, reason);
   auto known = peers_.find(peer);
   if (known == peers_.end() || std::erase(known->second.connections, &closed) == 0)
     return;
@@ -168,6 +163,7 @@ void swarm::on_closed(connection& closed, const error& reason) {
 void swarm::disconnect(const peer_id& peer) {
   auto reason = fail(errc::cancelled, "The peer was disconnected on request.", peer.text());
   fail_dial(peer, reason);
+  relayed_.disconnect(peer, reason);
   while (peers_.contains(peer))
     peers_.at(peer).connections.back()->close(reason);
 }

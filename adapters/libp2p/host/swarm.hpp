@@ -5,7 +5,8 @@
 #include "adapters/libp2p/host/identify.hpp"
 #include "adapters/libp2p/host/interface_watcher.hpp"
 #include "adapters/libp2p/host/peer_store.hpp"
-#include "adapters/libp2p/transport/connection.hpp"
+#include "adapters/libp2p/host/relayed_connections.hpp"
+#include "adapters/libp2p/quic/endpoint.hpp"
 
 #include <map>
 #include <set>
@@ -24,6 +25,8 @@ public:
   void set_peer_finder(peer_finder finder);
   void mark(const peer_id& peer, peer_value value);
   void disconnect(const peer_id& peer);
+  void resolve_peers(const multiaddr& dnsaddr, handler<std::vector<peer_info>> done);
+  void accept_circuit(const stream_ptr& stop) { relayed_.accept(stop); }
   void open_stream(const peer_id& peer, std::vector<std::string> protocols, handler<stream_ptr> done);
   std::optional<peer_status> status_of(const peer_id& peer) const;
   std::vector<peer_status> statuses() const;
@@ -51,6 +54,12 @@ public:
   std::multiset<peer_id> protected_peers;
 
 private:
+  friend class relayed_connections;
+
+  struct tcp_listener {
+    multiaddr bound; ///< of TCP or of WebSocket
+    std::unique_ptr<tcp_socket> socket;
+  };
   struct peer_state {
     std::vector<connection*> connections; ///< oldest first
     std::shared_ptr<memory_budget> budget;
@@ -66,6 +75,9 @@ private:
     peer_info candidates;
     std::size_t tried = 0, resolving = 0;
     std::set<connection*> attempts;
+    std::vector<std::pair<peer_info, address_scope>> relays; ///< tried one at a time
+    std::size_t relays_tried = 0;
+    connection* relayed = nullptr; ///< the one among the attempts that leads through a relay
     std::optional<error> failure;
     peer_value value = peer_value::none; ///< the highest among the callers
     bool background = true;              ///< for all callers
@@ -78,7 +90,11 @@ private:
   void on_closed(connection& closed, const error& reason) override;
 
   std::shared_ptr<connection> add_connection(const multiaddr& remote);
-  void accept(std::unique_ptr<tcp_socket> socket);
+  result<multiaddr> listen_on(const multiaddr& address);
+  void accept(std::unique_ptr<tcp_socket> socket, transport_kind kind);
+  void start_attempt(connection& attempt, const peer_id& peer, circuit::direct_dial how);
+  /// Starts an attempt of a hole punch, which belongs to no dial. Returns null if it only sent a datagram.
+  std::shared_ptr<connection> dial_direct(const peer_id& peer, const multiaddr& address, circuit::direct_dial how);
   /// Whether the limits allow another inbound connection from this address.
   bool may_accept(const multiaddr& remote) const;
   status check_peer(const peer_id& peer) const;
@@ -91,9 +107,12 @@ private:
   void dial_addresses(const peer_info& peer, const dial_options& how, handler<void> done);
   void dial_in_background(const peer_info& peer, const dial_options& how, handler<void> done);
   void find_and_dial(const peer_id& peer, const dial_options& how, handler<void> done);
-  void add_candidates(dial_state& dial, const std::vector<multiaddr>& addresses, address_scope scope);
-  void resolve(const std::shared_ptr<dial_state>& dial, const peer_info& names, address_scope scope);
+  void add_candidates(dial_state& dial, const std::vector<multiaddr>& addresses, const dial_options& how);
+  void add_relay(dial_state& dial, const multiaddr& address, const dial_options& how);
+  void resolve(const std::shared_ptr<dial_state>& dial, const peer_info& names, const dial_options& how);
   void dial_next(const peer_id& peer);
+  void dial_next_relay(const peer_id& peer, dial_state& dial);
+  void on_attempt_closed(connection& closed, const error& reason);
   /// Removes the dial and returns the handlers that waited for it.
   std::vector<handler<void>> end_dial(const peer_id& peer, bool close_attempts);
   void fail_dial(const peer_id& peer, const error& reason);
@@ -113,7 +132,11 @@ private:
   void on_identified(const peer_id& peer, const result<identify_message>& message);
 
   std::shared_ptr<memory_budget> budget_;
-  std::vector<std::unique_ptr<tcp_socket>> listeners_;
+  std::vector<tcp_listener> listeners_;
+  quic::endpoint quic_{loop, transport.self, [this](const multiaddr& remote) {
+                         return may_accept(remote) ? add_connection(remote) : nullptr;
+                       }};
+  relayed_connections relayed_{*this};
   std::map<connection*, std::shared_ptr<connection>> connections_;
   std::map<peer_id, peer_state> peers_;
   std::map<peer_id, std::shared_ptr<dial_state>> dials_;
@@ -125,6 +148,9 @@ private:
   peer_finder finder_;
   /// The callers that wait for the finder.
   std::map<peer_id, std::vector<std::pair<dial_options, handler<void>>>> searches_;
+  /// The callers of `resolve_peers`, by the number of their lookup.
+  std::map<std::size_t, handler<std::vector<peer_info>>> peer_lists_;
+  std::size_t next_peer_list_ = 0;
   std::optional<worker_pool> resolvers_;
   std::size_t ready_connections_ = 0, lookups_ = 0;
   bool closed_ = false, push_pending_ = false;

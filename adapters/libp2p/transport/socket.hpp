@@ -14,6 +14,8 @@ public:
 
   /// Binds, listens and returns the address with its port.
   result<multiaddr> listen(const multiaddr& address, std::function<void(std::unique_ptr<tcp_socket>)> on_accept);
+  /// Binds this new socket to the address of a listener, so that `connect` dials from there. Returns whether it could.
+  bool share_port_of(const tcp_socket& listener);
   status connect(const multiaddr& address, handler<void> done) override;
 
   status start_reading(callbacks events) override;
