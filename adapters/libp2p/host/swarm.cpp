@@ -1,5 +1,7 @@
 #include "adapters/libp2p/host/swarm.hpp"
 
+#include "adapters/libp2p/transport/stream_negotiation.hpp"
+
 #include <algorithm>
 
 namespace weir::libp2p {
@@ -7,48 +9,6 @@ namespace weir::libp2p {
 namespace {
 
 constexpr std::size_t resolver_threads = 8;
-
-/// Runs multistream-select on a new stream.
-struct stream_negotiation : std::enable_shared_from_this<stream_negotiation> {
-  stream_negotiation(std::shared_ptr<yamux::muxed_stream> opened, negotiation side, milliseconds limit,
-                     handler<stream_ptr> on_done)
-      : raw{std::move(opened)}, handle{raw->make_handle()}, state{std::move(side)}, timeout{limit}, done{std::move(
-                                                                                                        on_done)} {
-    raw->write(state.greeting());
-  }
-
-  void read() {
-    raw->read_message(negotiation::max_message_size, timeout, [self = shared_from_this()](const auto& message) {
-      if (auto outcome = self->step(message); !outcome) {
-        self->raw->reset();
-        self->done(outcome.error());
-      }
-    });
-  }
-
-  status step(const result<std::optional<bytes>>& message) {
-    if (!message)
-      return message.error();
-    if (!*message)
-      return fail(errc::unreachable, "The peer closed the stream before a protocol was selected.", raw->peer().text());
-    bytes reply;
-    WEIR_CHECK(state.on_message(**message, reply));
-    raw->write(std::move(reply));
-    if (state.done()) {
-      raw->set_protocol(state.selected());
-      done(std::move(handle));
-    } else {
-      read();
-    }
-    return {};
-  }
-
-  std::shared_ptr<yamux::muxed_stream> raw;
-  stream_ptr handle;
-  negotiation state;
-  milliseconds timeout;
-  handler<stream_ptr> done;
-};
 
 } // namespace
 
@@ -61,8 +21,7 @@ swarm::swarm(host_options chosen, settings upgrade)
 
 status swarm::listen() {
   for (const auto& address : options.listen) {
-    auto& listener = listeners_.emplace_back(std::make_unique<tcp_socket>(loop));
-    WEIR_TRY(auto bound, listener->listen(address, [this](auto socket) { accept(std::move(socket)); }));
+    WEIR_TRY(const auto bound, listen_on(address));
     own_addresses_.add_listener(bound);
   }
   return read_own_addresses();
@@ -80,8 +39,12 @@ void swarm::close() {
   set_peer_finder({});
   while (!dials_.empty())
     fail_dial(peer_id{dials_.begin()->first}, shutdown_error());
+  for (auto& [number, done] : std::exchange(peer_lists_, {}))
+    complete<std::vector<peer_info>>(std::move(done), shutdown_error());
+  relayed_.close();
   while (!connections_.empty())
     connections_.begin()->first->close(shutdown_error());
+  quic_.close();
 }
 
 std::shared_ptr<connection> swarm::add_connection(const multiaddr& remote) {
@@ -90,17 +53,13 @@ std::shared_ptr<connection> swarm::add_connection(const multiaddr& remote) {
   return created;
 }
 
-void swarm::accept(std::unique_ptr<tcp_socket> socket) {
-  auto remote = socket->remote_address();
-  if (!remote)
-    return;
+bool swarm::may_accept(const multiaddr& remote) const {
   std::size_t handshakes = 0, from_ip = 0;
   for (const auto& [link, owned] : connections_) {
-    handshakes += !link->outbound() && !link->muxer() ? 1 : 0;
-    from_ip += !link->outbound() && link->remote_address().parts().front() == remote->parts().front() ? 1 : 0;
+    handshakes += !link->outbound() && !link->ready() ? 1 : 0;
+    from_ip += !link->outbound() && link->remote_address().parts().front() == remote.parts().front() ? 1 : 0;
   }
-  if (handshakes < options.limits.max_handshakes && from_ip < options.limits.max_connections_per_ip)
-    add_connection(*remote)->accept(std::move(socket));
+  return handshakes < options.limits.max_handshakes && from_ip < options.limits.max_connections_per_ip;
 }
 
 status swarm::check_peer(const peer_id& peer) const {
@@ -151,7 +110,7 @@ peer_value swarm::value_of(const connection& link) const {
   const auto idle_since = loop.now() - options.limits.idle_after;
   if (state.last_transfer && *state.last_transfer > idle_since)
     return peer_value::transfer;
-  if (state.is_requested && link.muxer()->last_used() > idle_since)
+  if (state.is_requested && link.last_used() > idle_since)
     return peer_value::requested;
   return state.is_routing ? peer_value::routing : peer_value::none;
 }
@@ -160,9 +119,9 @@ bool swarm::make_room(peer_value newcomer) {
   connection* victim = nullptr;
   std::pair<peer_value, milliseconds> lowest;
   for (const auto& [link, owned] : connections_) {
-    if (!link->muxer() || protected_peers.contains(link->peer()))
+    if (!link->ready() || protected_peers.contains(link->peer()))
       continue;
-    if (const std::pair rank{value_of(*link), link->muxer()->last_used()}; !victim || rank < lowest) {
+    if (const std::pair rank{value_of(*link), link->last_used()}; !victim || rank < lowest) {
       victim = link;
       lowest = rank;
     }
@@ -180,16 +139,14 @@ void swarm::on_ready(connection& ready) {
     for (auto& done : end_dial(ready.peer(), ready.outbound()))
       peers_.at(ready.peer()).waiting.push_back(std::move(done));
   }
+  relayed_.on_direct(ready.peer());
   request_identify(ready);
 }
 
 void swarm::on_closed(connection& closed, const error& reason) {
   connections_.erase(&closed);
   const auto& peer = closed.peer();
-  if (auto dial = dials_.find(peer); dial != dials_.end() && dial->second->attempts.erase(&closed) > 0) {
-    dial->second->failure = reason;
-    dial_next(peer);
-  }
+  on_attempt_closed(closed, reason);
   auto known = peers_.find(peer);
   if (known == peers_.end() || std::erase(known->second.connections, &closed) == 0)
     return;
@@ -206,6 +163,7 @@ void swarm::on_closed(connection& closed, const error& reason) {
 void swarm::disconnect(const peer_id& peer) {
   auto reason = fail(errc::cancelled, "The peer was disconnected on request.", peer.text());
   fail_dial(peer, reason);
+  relayed_.disconnect(peer, reason);
   while (peers_.contains(peer))
     peers_.at(peer).connections.back()->close(reason);
 }
@@ -218,16 +176,14 @@ void swarm::emit(peer_event event, const peer_id& peer) {
   });
 }
 
-void swarm::on_stream(const std::shared_ptr<yamux::muxed_stream>& opened) {
+void swarm::on_peer_stream(connection&, const std::shared_ptr<transport_stream>& opened) {
   auto side = negotiation::listener([this](const std::string& protocol) { return handlers.contains(protocol); });
-  std::make_shared<stream_negotiation>(opened, std::move(side), options.limits.negotiation_timeout,
-                                       [this](result<stream_ptr> selected) {
-                                         if (!selected)
-                                           return;
-                                         auto serve = handlers.at((*selected)->protocol()); // it may remove itself
-                                         serve(*std::move(selected));
-                                       })
-      ->read();
+  negotiate_stream(opened, std::move(side), options.limits.negotiation_timeout, [this](result<stream_ptr> selected) {
+    if (!selected)
+      return;
+    auto serve = handlers.at((*selected)->protocol()); // it may remove itself
+    serve(*std::move(selected));
+  });
 }
 
 void swarm::open_stream(const peer_id& peer, std::vector<std::string> protocols, handler<stream_ptr> done) {
@@ -240,12 +196,11 @@ void swarm::open_stream(const peer_id& peer, std::vector<std::string> protocols,
 }
 
 void swarm::open_on(connection& link, std::vector<std::string> protocols, handler<stream_ptr> done) {
-  auto opened = link.muxer()->open();
+  auto opened = link.open_stream();
   if (!opened)
     return complete<stream_ptr>(std::move(done), opened.error());
-  std::make_shared<stream_negotiation>(*opened, negotiation::dialer(std::move(protocols)),
-                                       options.limits.negotiation_timeout, std::move(done))
-      ->read();
+  negotiate_stream(*opened, negotiation::dialer(std::move(protocols)), options.limits.negotiation_timeout,
+                   std::move(done));
 }
 
 std::optional<peer_status> swarm::status_of(const peer_id& peer) const {
@@ -263,7 +218,7 @@ std::optional<peer_status> swarm::status_of(const peer_id& peer) const {
                   state.connections.size()};
   out.buffered_bytes = state.budget->used();
   for (const auto* link : state.connections) {
-    out.streams += link->muxer()->stream_count();
+    out.streams += link->stream_count();
     out.bytes_received += link->bytes_received();
     out.bytes_sent += link->bytes_sent();
   }

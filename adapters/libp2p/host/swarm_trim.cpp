@@ -23,9 +23,9 @@ void swarm::trim() {
   };
   std::vector<idle_connection> idle;
   for (const auto& [link, owned] : connections_)
-    if (link->muxer() && !protected_peers.contains(link->peer()) && link->muxer()->last_used() <= idle_since
+    if (link->ready() && !protected_peers.contains(link->peer()) && link->last_used() <= idle_since
         && value_of(*link) <= peer_value::routing)
-      idle.push_back({{value_of(*link), link->muxer()->last_used()}, owned});
+      idle.push_back({{value_of(*link), link->last_used()}, owned});
   std::ranges::sort(idle, {}, &idle_connection::rank);
   for (const auto& next : idle)
     if (ready_connections_ > low_water)
