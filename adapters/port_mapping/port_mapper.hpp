@@ -2,11 +2,9 @@
 // Has the router forward the ports of a libp2p host, and sets the host's mapped addresses. A worker thread talks to the
 // router. The threading rules are those of `libp2p::host`.
 #include "adapters/libp2p/host/host.hpp"
-#include "adapters/port_mapping/nat_router.hpp"
+#include "adapters/port_mapping/mapping_session.hpp"
 
 namespace weir::port_mapping {
-
-using router_finder = std::function<result<std::unique_ptr<nat_router>>(bool is_ip6)>;
 
 /// `protocol` is "upnp", "natpmp", or "auto" for both.
 router_finder router_finder_for(const std::string& protocol);
@@ -23,9 +21,6 @@ struct mapper_options {
 
 class port_mapper {
 public:
-  /// For each IP version.
-  static constexpr std::size_t max_mappings = 16;
-
   port_mapper(libp2p::host& owner, mapper_options options);
   port_mapper(const port_mapper&) = delete;
   port_mapper& operator=(const port_mapper&) = delete;

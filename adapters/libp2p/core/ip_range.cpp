@@ -1,5 +1,7 @@
 #include "adapters/libp2p/core/ip_range.hpp"
 
+#include "adapters/libp2p/core/transport_address.hpp"
+
 #include <algorithm>
 #include <charconv>
 
@@ -48,8 +50,7 @@ std::optional<ip_range> ip_range::around(const multiaddr& address, unsigned ip4_
 }
 
 bool has_relay_part(const multiaddr& address) {
-  constexpr std::uint64_t p2p_circuit_code = 0x0122;
-  return std::ranges::count(address.parts(), p2p_circuit_code, &multiaddr::part::code) > 0;
+  return std::ranges::count(address.parts(), address_code::p2p_circuit, &multiaddr::part::code) > 0;
 }
 
 } // namespace weir::libp2p

@@ -37,6 +37,8 @@ struct host_limits {
   // These apply to peers that are reached through a relay.
   std::size_t max_relayed = 32;            ///< connections in each direction
   milliseconds hole_punch_interval{4'000}; ///< between the attempts at a direct connection
+
+  std::size_t max_connections_per_subscriber = 8; ///< inbound, from one outside IPv4 address or IPv6 /56
 };
 
 enum class security_protocol : std::uint8_t { tls, noise };
@@ -52,7 +54,7 @@ struct host_options {
   host_limits limits;
   std::vector<multiaddr> append_announce{}; ///< told to peers besides the other addresses
   std::vector<ip_range> no_announce{};      ///< addresses in these ranges are never told to peers
-  /// The addresses that count as outside of the host's network, for observed addresses and AutoNAT.
+  /// The addresses that count as outside of the host's network, for observed addresses, AutoNAT and limits.
   address_scope outside = address_scope::public_only;
 };
 

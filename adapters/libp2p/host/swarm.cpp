@@ -54,12 +54,15 @@ std::shared_ptr<connection> swarm::add_connection(const multiaddr& remote) {
 }
 
 bool swarm::may_accept(const multiaddr& remote) const {
-  std::size_t handshakes = 0, from_ip = 0;
+  const auto subscriber = in_scope(remote, options.outside) ? subscriber_of(remote) : std::nullopt;
+  std::size_t handshakes = 0, from_ip = 0, from_subscriber = 0;
   for (const auto& [link, owned] : connections_) {
     handshakes += !link->outbound() && !link->ready() ? 1 : 0;
     from_ip += !link->outbound() && link->remote_address().parts().front() == remote.parts().front() ? 1 : 0;
+    from_subscriber += !link->outbound() && subscriber && subscriber->contains(link->remote_address()) ? 1 : 0;
   }
-  return handshakes < options.limits.max_handshakes && from_ip < options.limits.max_connections_per_ip;
+  return handshakes < options.limits.max_handshakes && from_ip < options.limits.max_connections_per_ip
+         && from_subscriber < options.limits.max_connections_per_subscriber;
 }
 
 status swarm::check_peer(const peer_id& peer) const {

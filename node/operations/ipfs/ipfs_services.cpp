@@ -45,8 +45,10 @@ result<libp2p::host_options> host_options_of(const node_options& options) {
                                                        : libp2p::security_protocol::noise};
   chosen.agent = "weir/" + std::string{version()};
   chosen.limits.max_connections = options.swarm_connections;
-  if (options.cluster.create) // a transaction of 16 MiB may be on its way in both directions
-    chosen.limits.max_peer_memory = 96U << 20U;
+  if (options.cluster.create) {
+    chosen.limits.max_peer_memory = 96U << 20U; // a transaction of 16 MiB may be on its way in both directions
+    chosen.limits.max_connections_per_subscriber = chosen.limits.max_connections_per_ip; // Members may share a /56.
+  }
   return chosen;
 }
 
