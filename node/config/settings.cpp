@@ -115,7 +115,8 @@ constexpr auto all_settings = std::to_array<setting>({
      [](node_options& o, text t) {
        return into_http_url(o.public_url, t.substr(0, t.find_last_not_of('/') + 1)); // a path is put behind it
      }},
-    {"swarm", "MULTIADDR,…", "listen addresses of the IPFS (libp2p) host, as in /ip4/0.0.0.0/tcp/4001",
+    {"swarm", "MULTIADDR,…",
+     "listen addresses of the IPFS (libp2p) host, as in /ip4/0.0.0.0/tcp/4001,/ip4/0.0.0.0/udp/4001/quic-v1",
      "none, so the node has no peers", [](node_options& o, text t) { return into_listen_addresses(o.swarm, t); }},
     {"swarm-announce", "MULTIADDR,…", "addresses at which peers reach --swarm", "its listen addresses",
      [](node_options& o, text t) { return into_multiaddrs(o.swarm_announce, t); }},

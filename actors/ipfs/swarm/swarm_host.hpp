@@ -29,6 +29,8 @@ public:
   virtual swarm_sample sample() = 0;
   /// Calls `done` on any thread.
   virtual void connect(const peer_address& peer, std::function<void(const status&)> done) = 0;
+  /// Looks up the peers that a /dnsaddr/HOST lists. Calls `done` on any thread.
+  virtual void list_peers(const std::string& dnsaddr, std::function<void(result<std::vector<peer_address>>)> done) = 0;
   /// Returns whether the peer was connected.
   virtual bool disconnect(const std::string& id) = 0;
 

@@ -57,14 +57,14 @@ struct relay_reservations::state : std::enable_shared_from_this<state> {
       if (const auto self = weak.lock(); self && !asked.expired())
         self->on_answered(relay, circuit::accepted_answer(read));
     };
-    owner.open_stream(
-        relay, {circuit::hop_protocol}, [on_answer, timeout = options.timeout](const result<stream_ptr>& hop) {
-          if (!hop)
-            return on_answer(hop.error());
-          (*hop)->write_message(circuit::encode_hop({.action = circuit::relay_action::reserve}));
-          (*hop)->read_message(circuit::max_message_size, timeout,
-                               [on_answer, keep = *hop](const auto& read) { on_answer(read); });
-        });
+    owner.open_stream(relay, {circuit::hop_protocol},
+                      [on_answer, timeout = options.timeout](const result<stream_ptr>& hop) {
+                        if (!hop)
+                          return on_answer(hop.error());
+                        (*hop)->write_message(circuit::encode_hop({.action = circuit::relay_action::reserve}));
+                        (*hop)->read_message(circuit::max_message_size, timeout,
+                                             [on_answer, keep = *hop](const auto& read) { on_answer(read); });
+                      });
   }
 
   void on_answered(const peer_id& relay, const result<circuit::relay_message>& answer) {
@@ -140,7 +140,8 @@ result<std::unique_ptr<relay_reservations>> relay_reservations::start(host& owne
     outcome = owner.add_protocol(circuit::stop_protocol, [self](const stream_ptr& in) { self->on_stop(in); });
     if (!outcome)
       return;
-    self->peer_subscription = owner.subscribe([self](peer_event event, const peer_id& peer) { self->on_peer(event, peer); });
+    self->peer_subscription =
+        owner.subscribe([self](peer_event event, const peer_id& peer) { self->on_peer(event, peer); });
     self->own_subscription = owner.watch_own_state([self] {
       if (self->is_needed != (self->owner.own_state().reachability == reachability::unreachable))
         self->update();

@@ -57,16 +57,16 @@ void relayed_connections::dial(connection& prepared, const peer_id& peer, const 
 }
 
 void relayed_connections::accept(const stream_ptr& stop) {
-  stop->read_message(
-      circuit::max_message_size, swarm_.options.limits.negotiation_timeout, [this, stop](const auto& read) {
-        if (!read || !*read)
-          return;
-        const auto request = circuit::decode_stop(**read);
-        if (!request || request->action != circuit::relay_action::connect)
-          stop->write_message(circuit::encode_stop({.code = circuit::relay_status::malformed_message}));
-        else if (!swarm_.check_peer(request->peer) || !accept_circuit(stop))
-          stop->write_message(circuit::encode_stop({.code = circuit::relay_status::connection_failed}));
-      });
+  stop->read_message(circuit::max_message_size, swarm_.options.limits.negotiation_timeout,
+                     [this, stop](const auto& read) {
+                       if (!read || !*read)
+                         return;
+                       const auto request = circuit::decode_stop(**read);
+                       if (!request || request->action != circuit::relay_action::connect)
+                         stop->write_message(circuit::encode_stop({.code = circuit::relay_status::malformed_message}));
+                       else if (!swarm_.check_peer(request->peer) || !accept_circuit(stop))
+                         stop->write_message(circuit::encode_stop({.code = circuit::relay_status::connection_failed}));
+                     });
 }
 
 status relayed_connections::accept_circuit(const stream_ptr& stop) {
@@ -118,7 +118,9 @@ void relayed_connections::initiate(connection& link) {
     if (read && *read && !merge_identify(**read, peer))
       peer = {};
     if (const auto* state = find(weak); state && state->punch)
-      std::shared_ptr{state->punch}->initiate(peer.addresses);
+      std::shared_ptr {
+        state->punch
+        } -> initiate(peer.addresses);
   };
   swarm_.open_on(link, {relayed_identify_protocol},
                  [proceed, timeout = swarm_.options.limits.negotiation_timeout](const result<stream_ptr>& in) {

@@ -51,8 +51,9 @@ void swarm::dial_in_background(const peer_info& peer, const dial_options& how, h
   if (left.addresses.size() < peer.addresses.size() && std::ranges::none_of(left.addresses, is_dialable))
     return complete<void>(std::move(done),
                           fail(errc::overloaded, "The peer was unreachable a moment ago.", peer.id.text()));
-  std::erase_if(left.addresses,
-                [&](const multiaddr& address) { return !is_dialable(address) || !in_scope(address, how.scope) || (has_relay_part(address) && !may_use_relays(how)); });
+  std::erase_if(left.addresses, [&](const multiaddr& address) {
+    return !is_dialable(address) || !in_scope(address, how.scope) || (has_relay_part(address) && !may_use_relays(how));
+  });
   if (left.addresses.empty()) // The dial names the reason.
     return dial_addresses(peer, how, std::move(done));
   dial_addresses(left, how, [this, left, done = std::move(done)](const status& connected) {

@@ -56,7 +56,8 @@ void swarm::start_attempt(connection& attempt, const peer_id& peer, circuit::dir
       std::make_unique<upgraded_session>(attempt, std::move(pipe), how != circuit::direct_dial::punch_as_server), peer);
 }
 
-std::shared_ptr<connection> swarm::dial_direct(const peer_id& peer, const multiaddr& address, circuit::direct_dial how) {
+std::shared_ptr<connection> swarm::dial_direct(const peer_id& peer, const multiaddr& address,
+                                               circuit::direct_dial how) {
   if (how == circuit::direct_dial::punch_as_server && transport_of(address) == transport_kind::quic) {
     quic_.send_probe(address);
     return nullptr;

@@ -157,7 +157,8 @@ void endpoint::on_stray_packet(udp_socket& socket, const udp_path& path, bytes_v
   std::array<std::uint8_t, reset_padding_size> padding{};
   packet_buffer packet{};
   if (random_bytes(padding)
-      && ngtcp2_crypto_generate_stateless_reset_token(token.data(), reset_secret_.data(), reset_secret_.size(), &lost) == 0)
+      && ngtcp2_crypto_generate_stateless_reset_token(token.data(), reset_secret_.data(), reset_secret_.size(), &lost)
+             == 0)
     send_if_written(socket, path, packet,
                     ngtcp2_pkt_write_stateless_reset(packet.data(), std::min(reset_packet_size, datagram.size() - 1),
                                                      token.data(), padding.data(), padding.size()));

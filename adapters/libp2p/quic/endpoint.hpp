@@ -31,6 +31,8 @@ public:
   std::unique_ptr<transport_session> make_dialer(connection& link, bool is_hole_punch);
   /// Sends a datagram of random bytes, which makes a NAT let in packets from that address.
   void send_probe(const multiaddr& address);
+  /// Handles a datagram, which is not empty. `accepts` says whether its socket is a listener.
+  void on_datagram(udp_socket& socket, const udp_path& path, bytes_view datagram, bool accepts);
   /// Closes the sockets. Close all connections first.
   void close();
 
@@ -39,7 +41,6 @@ private:
 
   result<std::unique_ptr<udp_socket>> bind(const sockaddr_storage& address, bool accepts);
   result<udp_socket*> socket_for(const sockaddr_storage& remote);
-  void on_datagram(udp_socket& socket, const udp_path& path, bytes_view datagram, bool accepts);
   void on_first_packet(udp_socket& socket, const udp_path& path, bytes_view datagram);
   void on_stray_packet(udp_socket& socket, const udp_path& path, bytes_view datagram, bytes_view id);
   void on_undeliverable(bytes_view quoted);

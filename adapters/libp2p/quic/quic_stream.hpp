@@ -58,7 +58,7 @@ private:
   std::size_t window_ = initial_stream_window, consumed_at_size_ = 0;
   /// ngtcp2 retransmits from these buffers, so each stays until it is acknowledged or the stream is closed.
   std::deque<bytes> outbox_;
-  std::size_t acknowledged_ = 0;                    ///< bytes of the first buffer
+  std::size_t acknowledged_ = 0;                     ///< bytes of the first buffer
   std::size_t unsent_index_ = 0, unsent_offset_ = 0; ///< where the unsent data begins
   bool write_closed_ = false, output_ended_ = false, scheduled_ = false;
 };

@@ -19,8 +19,8 @@ sockaddr_storage storage_of(const ngtcp2_addr& address) {
 } // namespace
 
 session::session(endpoint& owner, connection& link, bool is_hole_punch)
-    : endpoint_{owner}, link_{link}, loop_{link.event_loop()}, timer_{std::in_place, loop_},
-      ignores_icmp_{is_hole_punch} {
+    : endpoint_{owner}, link_{link}, loop_{link.event_loop()}, timer_{std::in_place, loop_}, ignores_icmp_{
+                                                                                                 is_hole_punch} {
   ngtcp2_ccerr_set_application_error(&close_reason_, 0, nullptr, 0);
 }
 

@@ -147,7 +147,8 @@ ngtcp2_callbacks session::callbacks() {
     session_of(self).on_stream_data(id, {data, size}, (flags & NGTCP2_STREAM_DATA_FLAG_FIN) != 0);
     return 0;
   };
-  on.acked_stream_data_offset = [](ngtcp2_conn*, std::int64_t id, std::uint64_t, std::uint64_t size, void* self, void*) {
+  on.acked_stream_data_offset = [](ngtcp2_conn*, std::int64_t id, std::uint64_t, std::uint64_t size, void* self,
+                                   void*) {
     if (const auto found = session_of(self).find(id))
       found->on_acknowledged(size);
     return 0;

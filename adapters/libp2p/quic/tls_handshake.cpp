@@ -39,7 +39,8 @@ result<std::shared_ptr<tls_credentials>> tls_credentials::create(const identity&
   const der_buffer certificate{i2d_X509, signed_key.get()}, secret{i2d_PrivateKey, key.get()};
   auto out = std::make_shared<tls_credentials>();
   if (gnutls_certificate_allocate_credentials(&out->certificate) < 0
-      || gnutls_certificate_set_x509_key_mem(out->certificate, &certificate.datum, &secret.datum, GNUTLS_X509_FMT_DER) < 0
+      || gnutls_certificate_set_x509_key_mem(out->certificate, &certificate.datum, &secret.datum, GNUTLS_X509_FMT_DER)
+             < 0
       || gnutls_priority_init(&out->algorithms, quic_algorithms, nullptr) < 0)
     return failed;
   return out;
@@ -109,7 +110,8 @@ result<peer_id> tls_handshake::peer() const {
   if (verified_.empty())
     return fail(errc::unauthenticated, "The peer sent no TLS certificate.");
   gnutls_datum_t selected{};
-  if (gnutls_alpn_get_selected_protocol(session_, &selected) < 0 || as_text({selected.data, selected.size}) != quic_alpn)
+  if (gnutls_alpn_get_selected_protocol(session_, &selected) < 0
+      || as_text({selected.data, selected.size}) != quic_alpn)
     return fail(errc::protocol, "The peer does not speak libp2p over QUIC.");
   return verified_;
 }

@@ -125,8 +125,8 @@ status websocket_codec::put_frame(std::uint8_t opcode, bytes_view data, bytes& w
   std::array<std::uint8_t, 4> mask{};
   if (is_client_)
     WEIR_CHECK(random_bytes(mask));
-  append(wire,
-         as_bytes(http::ws_frame(static_cast<http::ws_opcode>(opcode), as_text(data), is_client_ ? mask.data() : nullptr)));
+  append(wire, as_bytes(http::ws_frame(static_cast<http::ws_opcode>(opcode), as_text(data),
+                                       is_client_ ? mask.data() : nullptr)));
   return {};
 }
 

@@ -91,6 +91,8 @@ task<json::value> show_config(const command& c) {
   std::vector<std::string> bootstrap;
   for (const auto& peer : node.ipfs->bootstrap_peers)
     std::ranges::copy(peer.texts(), std::back_inserter(bootstrap));
+  for (const auto& list : node.ipfs->bootstrap_lists)
+    bootstrap.push_back(list.text());
   co_return json::object(
       {{"Identity", json::object({{"PeerID", self.id}})},
        {"Addresses", json::object({{"Swarm", json::array_of(self.listen_addresses())}})},

@@ -67,7 +67,7 @@ libp2p::bootstrap_options bootstrap_options_of(const std::vector<libp2p::peer_in
       spdlog::debug("cannot save the peers for the next start: {}", to_string(written.error()));
   };
   chosen.on_failure = [](const libp2p::peer_id& peer, const error& why) {
-    spdlog::warn("cannot connect to the bootstrap peer {}: {}", peer.text(), to_string(why));
+    spdlog::warn("cannot connect to the bootstrap peer {}: {}", peer.empty() ? "list" : peer.text(), to_string(why));
   };
   return chosen;
 }
@@ -104,7 +104,13 @@ result<std::shared_ptr<ipfs_services>> ipfs_services::start(const node_options& 
   self->public_network = std::erase(bootstrap, "public") > 0;
   if (self->public_network)
     bootstrap.insert(bootstrap.end(), public_bootstrap_peers.begin(), public_bootstrap_peers.end());
-  WEIR_TRY(self->bootstrap_peers, parse_each<libp2p::peer_info>(bootstrap));
+  for (const auto& text : bootstrap) {
+    if (const auto list = libp2p::multiaddr::parse(text); list && libp2p::is_peer_list(*list)) {
+      self->bootstrap_lists.push_back(*list);
+    } else {
+      WEIR_TRY(self->bootstrap_peers.emplace_back(), libp2p::peer_info::parse(text));
+    }
+  }
   if (!options.swarm.empty())
     WEIR_CHECK(self->start_host(options));
 
@@ -137,8 +143,12 @@ status ipfs_services::start_host(const node_options& options) {
     if (const auto listener = peer_listener_.exchange({}))
       (*listener)();
   });
-  if (!bootstrap_peers.empty())
-    bootstrapper_ = std::make_unique<libp2p::bootstrapper>(*host, bootstrap_options_of(bootstrap_peers, records_));
+  WEIR_TRY(reservations_, libp2p::relay_reservations::start(*host));
+  if (!bootstrap_peers.empty() || !bootstrap_lists.empty()) {
+    auto joining = bootstrap_options_of(bootstrap_peers, records_);
+    joining.peer_lists = bootstrap_lists;
+    bootstrapper_ = std::make_unique<libp2p::bootstrapper>(*host, std::move(joining));
+  }
   return {};
 }
 
@@ -146,6 +156,7 @@ void ipfs_services::stop() {
   if (fetcher)
     fetcher->stop();
   bootstrapper_.reset();
+  reservations_.reset();
   peering.reset();
   bitswap.reset();
   host.reset();
@@ -237,6 +248,21 @@ ipfs::swarm_sample ipfs_services::sample() {
 void ipfs_services::connect(const ipfs::peer_address& peer, std::function<void(const status&)> done) {
   const auto info = peer_info_of(peer);
   info ? host->dial(*info, {.find_addresses = true}, std::move(done)) : done(info.error());
+}
+
+void ipfs_services::list_peers(const std::string& dnsaddr,
+                               std::function<void(result<std::vector<ipfs::peer_address>>)> done) {
+  const auto list = libp2p::multiaddr::parse(dnsaddr);
+  if (!list)
+    return done(list.error());
+  host->resolve_peers(*list, [done = std::move(done)](const result<std::vector<libp2p::peer_info>>& listed) {
+    if (!listed)
+      return done(listed.error());
+    std::vector<ipfs::peer_address> peers;
+    for (const auto& peer : *listed)
+      peers.push_back({peer.id.text(), text_of_each(peer.addresses)});
+    done(std::move(peers));
+  });
 }
 
 bool ipfs_services::disconnect(const std::string& id) {

@@ -8,6 +8,7 @@
 #include "adapters/libp2p/bitswap/bitswap.hpp"
 #include "adapters/libp2p/host/bootstrapper.hpp"
 #include "adapters/libp2p/host/peering.hpp"
+#include "adapters/libp2p/host/relay_reservations.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
 
 #include <atomic>
@@ -52,6 +53,8 @@ struct ipfs_services final : ipfs::swarm_host {
   void on_next_peer_event(std::function<void()> listener) override;
   ipfs::swarm_sample sample() override;
   void connect(const ipfs::peer_address& peer, std::function<void(const status&)> done) override;
+  void list_peers(const std::string& dnsaddr,
+                  std::function<void(result<std::vector<ipfs::peer_address>>)> done) override;
   bool disconnect(const std::string& id) override;
   std::vector<ipfs::peering_entry> peering_entries() override;
   void start_peering(const ipfs::peer_address& peer) override;
@@ -60,7 +63,8 @@ struct ipfs_services final : ipfs::swarm_host {
 
   std::filesystem::path identity_file; ///< for identity::load_or_create; it exists once there has been a host
   std::vector<libp2p::peer_info> bootstrap_peers;
-  bool public_network = false; ///< --bootstrap has `public`
+  std::vector<libp2p::multiaddr> bootstrap_lists; ///< the entries of --bootstrap that are /dnsaddr/HOST alone
+  bool public_network = false;                    ///< --bootstrap has `public`
   bool share_all = false;
   std::shared_ptr<block_store> blocks;
   std::unique_ptr<public_blocks> published;
@@ -76,6 +80,7 @@ private:
   std::shared_ptr<records::record_store> records_;
   std::set<libp2p::peer_id> allowed_;
   std::unique_ptr<libp2p::bootstrapper> bootstrapper_; ///< null without bootstrap peers
+  std::unique_ptr<libp2p::relay_reservations> reservations_;
   bool private_origins_ = false;
   mutable std::mutex identity_mutex_; ///< keeps two threads from creating the identity file
   mutable std::atomic<std::shared_ptr<const own_peer>> self_;
