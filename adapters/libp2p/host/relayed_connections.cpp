@@ -117,10 +117,9 @@ void relayed_connections::initiate(connection& link) {
     identify_message peer;
     if (read && *read && !merge_identify(**read, peer))
       peer = {};
-    if (const auto* state = find(weak); state && state->punch)
-      std::shared_ptr {
-        state->punch
-        } -> initiate(peer.addresses);
+    const auto* state = find(weak);
+    if (const auto punch = state ? state->punch : nullptr)
+      punch->initiate(peer.addresses);
   };
   swarm_.open_on(link, {relayed_identify_protocol},
                  [proceed, timeout = swarm_.options.limits.negotiation_timeout](const result<stream_ptr>& in) {
