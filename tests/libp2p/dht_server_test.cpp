@@ -84,7 +84,7 @@ TEST(dht_addresses, the_public_network_gets_no_private_address_or_name_even_an_o
     peer.add_encoded(address);
   const auto shown = with_addresses_in(must(decode_dht_peer(encode_dht_peer(peer))), address_scope::public_only);
   EXPECT_EQ(shown.addresses, std::vector{address_of("/dns4/example.com/tcp/1")});
-  EXPECT_EQ(shown.opaque_addresses, std::vector{browser_address("44.0.0.1")});
+  EXPECT_EQ(shown.opaque_addresses, std::vector<bytes>{browser_address("44.0.0.1")});
 }
 
 TEST(dht_routing_table, holds_three_peers_of_one_network_and_two_of_them_in_a_bucket) {

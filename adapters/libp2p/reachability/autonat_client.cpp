@@ -15,22 +15,25 @@ namespace {
 void read_dial_response(const stream_ptr& server, milliseconds timeout, bool may_ask_for_data,
                         const handler<autonat_message>& done) {
   using kind = autonat_message::kind;
-  server->read_message(autonat_message::max_size, timeout, [=](const result<std::optional<bytes>>& encoded) {
-    if (!encoded)
-      return done(encoded.error());
-    const auto message = autonat_message::decode(encoded->value_or(bytes{}));
-    if (message && message->type == kind::dial_response)
-      return done(*message);
-    if (!message || message->type != kind::data_request || !may_ask_for_data
-        || message->data_size > autonat_message::max_data) {
-      server->reset();
-      return done(fail(errc::protocol, "The AutoNAT server sent an unexpected message.", server->peer().text()));
-    }
-    const auto part = autonat_message{.type = kind::data_response, .data_size = autonat_message::max_data_part}.encode();
-    for (std::size_t sent = 0; sent < message->data_size; sent += autonat_message::max_data_part)
-      server->write_message(part);
-    read_dial_response(server, timeout, false, done);
-  });
+  server->read_message(
+      autonat_message::max_size, timeout,
+      [server, timeout, may_ask_for_data, done](const result<std::optional<bytes>>& encoded) {
+        if (!encoded)
+          return done(encoded.error());
+        const auto message = autonat_message::decode(encoded->value_or(bytes{}));
+        if (message && message->type == kind::dial_response)
+          return done(*message);
+        if (!message || message->type != kind::data_request || !may_ask_for_data
+            || message->data_size > autonat_message::max_data) {
+          server->reset();
+          return done(fail(errc::protocol, "The AutoNAT server sent an unexpected message.", server->peer().text()));
+        }
+        const auto part =
+            autonat_message{.type = kind::data_response, .data_size = autonat_message::max_data_part}.encode();
+        for (std::size_t sent = 0; sent < message->data_size; sent += autonat_message::max_data_part)
+          server->write_message(part);
+        read_dial_response(server, timeout, false, done);
+      });
 }
 
 /// Whether both addresses have the same IP version and both TCP or both UDP.
@@ -61,7 +64,8 @@ struct autonat_client::state : std::enable_shared_from_this<state> {
     auto current = owner.own_state();
     const bool has_moved = current.listening != known.listening || current.mapped != known.mapped;
     known = std::move(current);
-    std::erase_if(candidates, [&](const candidate& old) { return std::ranges::count(known.candidates, old.address) == 0; });
+    std::erase_if(candidates,
+                  [&](const candidate& old) { return std::ranges::count(known.candidates, old.address) == 0; });
     for (const auto& address : known.candidates)
       if (std::ranges::count(candidates, address, &candidate::address) == 0)
         candidates.push_back({address});

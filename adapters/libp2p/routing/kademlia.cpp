@@ -20,9 +20,10 @@ handler<Held> after_local_read(const handler<T>& done, std::function<void(Held)>
 }
 
 void find_dht_value(dht_node& node, const bytes& key, bool needs_peers, const handler<bytes>& done) {
-  node.records.get_value(key, after_local_read<std::optional<bytes>>(done, [=, &node](std::optional<bytes> held) {
-                           node.look_up_value(key, std::move(held), needs_peers, done);
-                         }));
+  node.records.get_value(
+      key, after_local_read<std::optional<bytes>>(done, [&node, key, needs_peers, done](std::optional<bytes> held) {
+        node.look_up_value(key, std::move(held), needs_peers, done);
+      }));
 }
 
 } // namespace
@@ -101,7 +102,8 @@ void kademlia::provide(const cid& content, handler<std::size_t> done) {
       });
       return;
     }
-    node_->records.put_provider(message.key, message.providers.front(), [](const status&) {}); // the copies at other peers suffice
+    node_->records.put_provider(message.key, message.providers.front(),
+                                [](const status&) {}); // the copies at other peers suffice
     node_->store_in_region(message, std::move(done));
   });
 }
