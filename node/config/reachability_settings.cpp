@@ -40,13 +40,19 @@ constexpr auto table = std::to_array<setting>({
      [](node_options& o, text t) {
        return into_choice(o.port_mapping, t, {"off", "auto", "upnp", "natpmp"});
      }},
+    {"swarm-security", "tls|noise|both", "security protocols of the swarm", "both",
+     [](node_options& o, text t) {
+       return into_choice(o.swarm_security, t, {"tls", "noise", "both"});
+     }},
+    {"swarm-connections", "NUMBER", "maximum connections to peers", "512",
+     [](node_options& o, text t) { return into_number_between(o.swarm_connections, t, 1, 100'000); }},
 });
 
 } // namespace reachability_values
 
 std::vector<setting> with_reachability_settings(std::span<const setting> others) {
   std::vector<setting> all{others.begin(), others.end()};
-  const auto place = std::ranges::find(all, std::string_view{"swarm-security"}, &setting::name);
+  const auto place = std::ranges::find(all, std::string_view{"bootstrap"}, &setting::name);
   all.insert(place, reachability_values::table.begin(), reachability_values::table.end());
   return all;
 }

@@ -119,12 +119,6 @@ constexpr auto all_settings = std::to_array<setting>({
     {"swarm", "MULTIADDR,…",
      "listen addresses of the IPFS (libp2p) host, as in /ip4/0.0.0.0/tcp/4001,/ip4/0.0.0.0/udp/4001/quic-v1",
      "none, so the node has no peers", [](node_options& o, text t) { return into_listen_addresses(o.swarm, t); }},
-    {"swarm-security", "tls|noise|both", "security protocols of the swarm", "both",
-     [](node_options& o, text t) {
-       return into_choice(o.swarm_security, t, {"tls", "noise", "both"});
-     }},
-    {"swarm-connections", "NUMBER", "maximum connections to peers", "512",
-     [](node_options& o, text t) { return into_number_between(o.swarm_connections, t, 1, 100'000); }},
     {"bootstrap", "MULTIADDR,…", "peers through which the node joins a network; `public` is the public IPFS network",
      "none", [](node_options& o, text t) { return into_bootstrap_peers(o.bootstrap, t); }},
     {"share", "public|all", "blocks that every peer may fetch: those below public roots, or all as Kubo does", "public",

@@ -10,7 +10,7 @@ task<network_metrics> read_network_metrics(context c) {
   network_metrics out;
   if (!c.node->ipfs || !c.node->ipfs->host || !c.node->routing)
     co_return out;
-  const auto read_swarm = [ipfs = c.node->ipfs]() -> result<swarm_figures> { return ipfs->figures(); };
+  const auto read_swarm = [ipfs = c.node->ipfs]() -> result<swarm_figures> { return read_swarm_figures(*ipfs); };
   WEIR_AWAIT_RESULT(const auto swarm, c.run_blocking(pool_lane::file, read_swarm));
   WEIR_AWAIT_RESULT(const auto router, c.ask(router_timeout, c.node->routing->parts.router, routing::get_status{}));
   out.swarm = swarm.value_or({});

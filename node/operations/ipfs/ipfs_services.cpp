@@ -83,11 +83,6 @@ std::vector<std::string> text_of_each(const std::vector<Value>& values) {
   return texts;
 }
 
-std::string_view name_of_reachability(libp2p::reachability value) {
-  constexpr std::array<std::string_view, 3> names{"unknown", "reachable", "unreachable"};
-  return names.at(static_cast<std::size_t>(value));
-}
-
 result<libp2p::peer_info> peer_info_of(const ipfs::peer_address& peer) {
   WEIR_TRY(auto id, libp2p::peer_id::parse(peer.id));
   WEIR_TRY(auto addresses, parse_each<libp2p::multiaddr>(peer.addresses));
@@ -146,13 +141,17 @@ status ipfs_services::start_host(const node_options& options) {
   serving.may_serve = std::bind_front(&ipfs_services::may_serve, this);
   WEIR_TRY(bitswap, libp2p::bitswap::start(*host, std::move(serving)));
   peering = std::make_unique<libp2p::peering>(*host);
-  own_state_subscription_ = host->watch_own_state([this] { on_own_state(); });
-  host->event_loop().run([this] { on_own_state(); });
-  WEIR_CHECK(start_reachability(options));
-  host->subscribe([this](libp2p::peer_event, const libp2p::peer_id&) {
+  const auto on_change = [this] {
     if (const auto listener = peer_listener_.exchange({}))
       (*listener)();
-  });
+  };
+  const auto on_own_state = [this, key = identity.key().encoded(), id = identity.id(),
+                             on_change](const libp2p::own_status& own) {
+    self_.store(std::make_shared<own_peer>(own_peer{id.text(), key, libp2p::peer_info{id, own.announced}.texts()}));
+    on_change();
+  };
+  WEIR_TRY(reachability_, reachability_services::start(*host, options, on_own_state));
+  host->subscribe([on_change](libp2p::peer_event, const libp2p::peer_id&) { on_change(); });
   WEIR_TRY(reservations_, libp2p::relay_reservations::start(*host));
   if (!bootstrap_peers.empty() || !bootstrap_lists.empty()) {
     auto joining = bootstrap_options_of(bootstrap_peers, records_);
@@ -162,39 +161,10 @@ status ipfs_services::start_host(const node_options& options) {
   return {};
 }
 
-status ipfs_services::start_reachability(const node_options& options) {
-  WEIR_TRY(autonat_server_, libp2p::autonat_server::start(*host));
-  if (options.swarm_reachability == "auto") {
-    WEIR_TRY(autonat_client_, libp2p::autonat_client::start(*host));
-  } else {
-    host->set_reachability(options.swarm_reachability == "public" ? libp2p::reachability::reachable
-                                                                  : libp2p::reachability::unreachable);
-  }
-  if (options.port_mapping != "off")
-    port_mapper_ = std::make_unique<port_mapping::port_mapper>(
-        *host, port_mapping::mapper_options{port_mapping::router_finder_for(options.port_mapping)});
-  return {};
-}
-
-void ipfs_services::on_own_state() {
-  const auto own = host->own_state();
-  const auto& key = host->self();
-  self_.store(std::make_shared<own_peer>(
-      own_peer{key.id().text(), key.key().encoded(), libp2p::peer_info{key.id(), own.announced}.texts()}));
-  if (std::exchange(logged_reachability_, own.reachability) != own.reachability)
-    spdlog::info("swarm: the reachability from the internet is now: {}", name_of_reachability(own.reachability));
-  if (const auto listener = peer_listener_.exchange({}))
-    (*listener)();
-}
-
 void ipfs_services::stop() {
   if (fetcher)
     fetcher->stop();
-  if (host)
-    host->unsubscribe(own_state_subscription_);
-  port_mapper_.reset();
-  autonat_client_.reset();
-  autonat_server_.reset();
+  reachability_.reset();
   bootstrapper_.reset();
   reservations_.reset();
   peering.reset();
@@ -276,40 +246,13 @@ ipfs::swarm_sample ipfs_services::sample() {
   const auto traffic = bitswap->stats();
   taken.enabled = true;
   taken.id = host->info().id.text();
-  const auto own = host->own_state();
-  taken.addresses = libp2p::peer_info{host->info().id, own.announced}.texts();
-  taken.reachability = name_of_reachability(own.reachability);
-  taken.confirmed_addresses = text_of_each(own.confirmed);
-  taken.observed_addresses = text_of_each(own.observed);
-  taken.mapped_addresses = text_of_each(own.mapped);
-  taken.port_mapping_problem = port_mapper_ ? port_mapper_->problem() : "";
+  reachability_->fill(taken);
   taken.peers = taken.items.size();
   taken.blocks_sent = traffic.blocks_sent;
   taken.bytes_sent = traffic.bytes_sent;
   taken.blocks_received = traffic.blocks_received;
   taken.bytes_received = traffic.bytes_received;
   return taken;
-}
-
-swarm_figures ipfs_services::figures() const {
-  swarm_figures out;
-  if (!host)
-    return out;
-  out.reachability = name_of_reachability(host->own_state().reachability);
-  for (const auto& peer : host->peers()) {
-    ++(peer.outbound ? out.outbound_peers : out.inbound_peers);
-    out.connections += peer.connections;
-    out.streams += peer.streams;
-    out.buffered_bytes += peer.buffered_bytes;
-  }
-  const auto traffic = bitswap->stats();
-  out.blocks_sent = traffic.blocks_sent;
-  out.bytes_sent = traffic.bytes_sent;
-  out.blocks_received = traffic.blocks_received;
-  out.bytes_received = traffic.bytes_received;
-  out.wants_ignored = traffic.wants_ignored;
-  out.peers_dropped = traffic.peers_dropped;
-  return out;
 }
 
 void ipfs_services::connect(const ipfs::peer_address& peer, std::function<void(const status&)> done) {

@@ -9,11 +9,8 @@
 #include "adapters/libp2p/host/bootstrapper.hpp"
 #include "adapters/libp2p/host/peering.hpp"
 #include "adapters/libp2p/host/relay_reservations.hpp"
-#include "adapters/libp2p/reachability/autonat_client.hpp"
-#include "adapters/libp2p/reachability/autonat_server.hpp"
-#include "adapters/port_mapping/port_mapper.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
-#include "node/operations/ipfs/swarm_figures.hpp"
+#include "node/operations/ipfs/reachability_services.hpp"
 
 #include <atomic>
 #include <filesystem>
@@ -49,8 +46,6 @@ struct ipfs_services final : ipfs::swarm_host {
   bool is_cluster_member(const libp2p::peer_id& peer) const;
   /// Whether the peer gets private blocks: --allow-peers, or a cluster member.
   bool is_allowed(const libp2p::peer_id& peer) const;
-  /// It waits for the host's thread, so call it on the pool.
-  swarm_figures figures() const;
 
   status require_swarm() const override;
   status check_origin(const std::string& text, bool by_operator) const override;
@@ -81,19 +76,13 @@ struct ipfs_services final : ipfs::swarm_host {
 
 private:
   status start_host(const node_options& options);
-  status start_reachability(const node_options& options);
-  void on_own_state();
   bool may_serve(const libp2p::peer_id& peer, const cid& block) const;
 
   std::shared_ptr<records::record_store> records_;
   std::set<libp2p::peer_id> allowed_;
   std::unique_ptr<libp2p::bootstrapper> bootstrapper_; ///< null without bootstrap peers
   std::unique_ptr<libp2p::relay_reservations> reservations_;
-  std::unique_ptr<libp2p::autonat_server> autonat_server_;
-  std::unique_ptr<libp2p::autonat_client> autonat_client_; ///< null if --swarm-reachability gives the answer
-  std::unique_ptr<port_mapping::port_mapper> port_mapper_; ///< null without --port-mapping
-  libp2p::reachability logged_reachability_{};             ///< for the host's thread
-  std::size_t own_state_subscription_ = 0;
+  std::unique_ptr<reachability_services> reachability_;
   bool private_origins_ = false;
   mutable std::mutex identity_mutex_; ///< keeps two threads from creating the identity file
   mutable std::atomic<std::shared_ptr<const own_peer>> self_;
