@@ -48,8 +48,8 @@ def announced_addresses_follow_the_interfaces_and_the_settings(folder: pathlib.P
         wait_until(peer.process, "the peer knows it", lambda: "192.168.2.2" in str(peer("routing", "findpeer", node.id)))
         ip("address del 192.168.2.2/24 dev home")
         wait_until(node.process, "the address is withdrawn", lambda: "192.168.2.2" not in hosts(shown(node)["addresses"]))
-    for wrong in (("--port-mapping", "auto"), ("--swarm", f"/ip4/{HOME}/tcp/0", "--swarm-no-announce", "10.0.0.0/8")):
-        weir(None, "node", "--data", folder / "refused", *wrong, expect=2)
+    weir(None, "node", "--data", folder / "refused", "--port-mapping", "auto", expect=2)
+    weir(None, "node", "--data", folder / "refused", "--swarm", f"/ip4/{HOME}/tcp/0", "--swarm-no-announce", "10.0.0.0/8", expect=1)
 
 
 def a_node_behind_nat_learns_that_it_is_unreachable(folder: pathlib.Path) -> None:
