@@ -145,7 +145,8 @@ private:
         network->offer_new_blocks();
         return status{};
       });
-    return key.starts_with(content_prefix) ? update_content({key.substr(content_prefix.size())}) : index_slice(key);
+    return key.starts_with(content_prefix) ? update_content(content_id{key.substr(content_prefix.size())})
+                                           : index_slice(key);
   }
 
   bool is_settled(const std::string& key) const override { return !walks_.contains(key) && !waiting_.contains(key); }
