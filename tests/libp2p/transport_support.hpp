@@ -4,6 +4,8 @@
 #include "storage/support/file.hpp"
 #include "tests/libp2p/support.hpp"
 
+#include <netinet/in.h>
+
 namespace weir::libp2p::test {
 
 inline constexpr const char *tcp_loopback = "/ip4/127.0.0.1/tcp/0", *quic_loopback = "/ip4/127.0.0.1/udp/0/quic-v1",
