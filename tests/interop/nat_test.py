@@ -85,9 +85,11 @@ def network(folder: pathlib.Path, listen: Sequence[str], weir_nat: bool, kubo_na
         relay = stack.enter_context(kubo(
             folder / "relay", listen=[address.replace("0.0.0.0", RELAY_IP) for address in listen], prefix=internet.core.prefix,
             settings={**common, "Internal": {"Libp2pForceReachability": "public"}, "Swarm": {"DisableNatPortMap": True}}))
+        # Without routing, Kubo must ask all of its peers. By default it leaves out public ones that have never sent it a block.
         ipfs = stack.enter_context(kubo(
             folder / "kubo", listen=listen, prefix=theirs.prefix,
-            settings={**common, "Internal": {"Libp2pForceReachability": "private" if kubo_nat else "public"},
+            settings={**common, "Internal": {"Libp2pForceReachability": "private" if kubo_nat else "public",
+                                             "Bitswap": {"BroadcastControl": {"Enable": False}}},
                       "Swarm": {"DisableNatPortMap": True, "RelayClient": {"StaticRelays": [relay.address]}}}))
         if kubo_nat:
             # Kubo starts to punch holes only some seconds after it has learned its outside address.
