@@ -25,6 +25,7 @@
 #include "actors/cluster/data/user_blocks.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/collections/pending_entries.hpp"
+#include "actors/ipfs/auto_retrieve.hpp"
 #include "actors/ipfs/pins/pin_queue.hpp"
 #include "actors/ipfs/pins/pin_service.hpp"
 #include "actors/ipfs/routing/announcer.hpp"
@@ -91,9 +92,11 @@ WEIR_SERVICE(pin_queue,      options.api && parts.ipfs_network,
 WEIR_SERVICE(names,          parts.routing.sign,
              routing::make_name_service(parts.routing))
 WEIR_SERVICE(root_announcer, parts.routing.announces_roots,
-             routing::make_root_announcer(parts.routing.router))
+             routing::make_root_announcer(parts.routing, parts.blocks))
 WEIR_SERVICE(name_announcer, parts.routing.announces_names,
              routing::make_name_announcer(parts.routing.router))
+WEIR_SERVICE(auto_retrieve,  options.api && parts.retrievals,
+             ipfs::make_auto_retrieve_service(parts.retrievals, actors.retriever))
 
 // The cluster
 WEIR_SERVICE(members,          true,        cluster::make_member_service())

@@ -41,8 +41,9 @@ namespace weir {
 class block_store;
 struct dataset_backends;
 namespace ipfs {
+class peer_retrievals;
 class swarm_host;
-}
+} // namespace ipfs
 
 /// What the operator sets; the defaults are those of a real network.
 struct tree_options {
@@ -88,6 +89,7 @@ struct tree_parts {
   routing::routing_parts routing;
   std::shared_ptr<cluster::cluster_context> cluster; ///< null on a node that is alone
   std::shared_ptr<const dataset_backends> datasets;  ///< null: data sets are only prepared and read
+  std::shared_ptr<ipfs::peer_retrievals> retrievals; ///< null: peers get only local blocks
 };
 
 struct started_actor {

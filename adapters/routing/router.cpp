@@ -115,6 +115,8 @@ struct router::core {
             options.indexers};
   }
 
+  bool is_local(const source& from) const { return &from == local_dht || from.is_local(); }
+
   /// Returns the origins that the pin queue understands, without this node.
   std::vector<std::string> origins_of(const peer_routes& providers) const {
     const auto own = options.host != nullptr ? options.host->info().id.text() : std::string{};
@@ -221,16 +223,16 @@ const std::string& router::warning() const {
 }
 
 void router::find_origins(const cid& block, const std::stop_token& stop,
-                          const std::function<void(std::vector<std::string>)>& found) {
+                          const std::function<void(std::vector<std::string>, bool is_local)>& found) {
   core_->thread->wake([r = core_.get(), block, stop, found] {
-    const auto report = [r, found](const peer_routes& providers) {
-      if (auto origins = r->origins_of(providers); !origins.empty())
-        found(std::move(origins));
-    };
     const auto ask = [&](const auto& from, const callback<nothing>& done) {
+      const auto report = [r, found, is_local = r->is_local(*from)](const peer_routes& providers) {
+        if (auto origins = r->origins_of(providers); !origins.empty())
+          found(std::move(origins), is_local);
+      };
       from->stream_providers(block, stop, report, done);
     };
-    ask_all<nothing>(r->network, ask, [found](const auto&) { found({}); });
+    ask_all<nothing>(r->network, ask, [found](const auto&) { found({}, false); });
   });
 }
 
@@ -239,12 +241,14 @@ void router::find_addresses(const libp2p::peer_id& peer,
   core_->thread->wake([r = core_.get(), peer, found] {
     const auto is_answered = std::make_shared<bool>(false);
     const auto ask = [&](const auto& from, const callback<nothing>& done) {
-      from->addresses_of(peer.ipns_name(), [peer, found, is_answered, done](const result<peer_routes>& routes) {
+      const auto scope = r->is_local(*from) ? libp2p::address_scope::any : libp2p::address_scope::public_only;
+      from->addresses_of(peer.ipns_name(), [peer, scope, found, is_answered, done](const result<peer_routes>& routes) {
         libp2p::peer_info dialable{peer, {}};
         for (const auto& route : routes.value_or({}))
           for (const auto& text : route.addresses)
-            if (const auto address = libp2p::multiaddr::parse(text);
-                address && route.id == peer.text() && libp2p::is_dialable(*address))
+            if (const auto address = libp2p::multiaddr::parse(text); address && route.id == peer.text()
+                                                                     && libp2p::is_dialable(*address)
+                                                                     && libp2p::in_scope(*address, scope))
               dialable.add(*address);
         if (!dialable.addresses.empty() && !std::exchange(*is_answered, true))
           found(dialable.addresses);

@@ -31,10 +31,11 @@ public:
   /// Why peers of the public network cannot find this node. Empty if no reason is known.
   const std::string& warning() const;
   /// Calls `found` on the router's thread as other providers arrive, with addresses that end in /p2p/ID or /http, and
-  /// at the end with none. Any thread may call it.
+  /// at the end with none. `is_local` is that of their source. Any thread may call it.
   void find_origins(const cid& block, const std::stop_token& stop,
-                    const std::function<void(std::vector<std::string>)>& found);
-  /// A `libp2p::peer_finder`. It takes the first source that has a TCP address.
+                    const std::function<void(std::vector<std::string>, bool is_local)>& found);
+  /// A `libp2p::peer_finder`. It takes the first source that has a TCP address, and private ones only from a local
+  /// source.
   void find_addresses(const libp2p::peer_id& peer, const std::function<void(std::vector<libp2p::multiaddr>)>& found);
 
   struct core;

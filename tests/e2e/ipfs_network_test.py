@@ -136,6 +136,8 @@ def a_node_without_a_public_address_says_so(folder: pathlib.Path) -> None:
     with swarm_node(folder / "hub") as hub:
         hub("add", folder / "file", "--public")
         wait_until(hub.process, "the failure is shown", lambda: hub.api.get("/api/v1/routing")["rootsFailed"] == 1)
+        wait_until(hub.process, "the failure is counted",
+                   lambda: b'weir_announcements{state="failed"} 1' in hub.api.request("GET", "/metrics", raw=True))
         check("warning" not in hub.api.get("/api/v1/routing"), "a private network needs no public address")
         # A name may lead to the public network.
         with swarm_node(folder / "node", "--bootstrap", hub.address.replace("/ip4/127.0.0.1", "/dns4/localhost")) as node:

@@ -35,6 +35,7 @@ inline constexpr service_id names{"names"};
 inline constexpr service_id root_announcer{"root_announcer"};
 inline constexpr service_id name_announcer{"name_announcer", actor_placement::leader_only};
 inline constexpr service_id swarm{"swarm"};
+inline constexpr service_id auto_retrieve{"auto_retrieve"};
 
 // The cluster
 inline constexpr service_id members{"members"};

@@ -5,6 +5,7 @@
 #include "node/config/schedulers.hpp"
 #include "node/operations/cluster/condition.hpp"
 #include "node/operations/cluster/divergence.hpp"
+#include "node/operations/routing/routing_services.hpp"
 #include "node/operations/summary/tally.hpp"
 #include "node/support/version.hpp"
 
@@ -117,6 +118,15 @@ constexpr metric_family metric_families[] = {
      [](scrape& s) { s.put_each(s.statuses, &service_status::queued); }},
     {"weir_service_failing_items", "gauge", "service", "Items whose last pass failed.",
      [](scrape& s) { s.put_each(s.statuses, &service_status::failing); }},
+    {"weir_announcements", "gauge", "state",
+     "Public roots, files and folders that wait to be announced, or for a retry.",
+     [](scrape& s) {
+       s.put(s.node.routing->parts.root_gauges->waiting.load(), "waiting");
+       s.put(s.node.routing->parts.root_gauges->failed.load(), "failed");
+     }},
+    {"weir_announcement_sweep_timestamp_seconds", "gauge", "",
+     "When the last complete sweep over them began, or 0 if none has ended since the start.",
+     [](scrape& s) { s.put(s.node.routing->parts.root_gauges->last_sweep_ms.load() / 1000); }},
     {"weir_pool_running_jobs", "gauge", "lane", "Blocking work that is running, by lane of the pool.",
      [](scrape& s) { s.put_each(s.lanes, &blocking_pool::lane_load::running); }},
     {"weir_pool_waiting_jobs", "gauge", "lane", "Blocking work that waits for a thread, by lane of the pool.",

@@ -1,6 +1,7 @@
 #include "node/operations/ipfs/ipfs_services.hpp"
 
 #include "actors/holdings/unpinned.hpp"
+#include "actors/ipfs/peer_retrievals.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/text.hpp"
 #include "node/config/listeners.hpp"
@@ -85,6 +86,22 @@ result<libp2p::peer_info> peer_info_of(const ipfs::peer_address& peer) {
   return libp2p::peer_info{std::move(id), std::move(addresses)};
 }
 
+class stored_or_retrieved_blocks : public block_source {
+public:
+  stored_or_retrieved_blocks(block_source& stored, shared_block_cache& retrieved)
+      : stored_{stored}, retrieved_{retrieved} {}
+
+private:
+  status read(const cid& id, bytes& out) override { return retrieved_.get(id, out) ? status{} : stored_.get(id, out); }
+  result<std::uint64_t> measure(const cid& id) override {
+    bytes block;
+    return retrieved_.get(id, block) ? result<std::uint64_t>{block.size()} : stored_.size_of(id);
+  }
+
+  block_source& stored_;
+  shared_block_cache& retrieved_;
+};
+
 } // namespace
 
 result<std::shared_ptr<ipfs_services>> ipfs_services::start(const node_options& options,
@@ -100,6 +117,9 @@ result<std::shared_ptr<ipfs_services>> ipfs_services::start(const node_options& 
   self->records_ = std::move(records);
   WEIR_TRY(const auto allowed, parse_each<libp2p::peer_id>(options.allow_peers));
   self->allowed_.insert(allowed.begin(), allowed.end());
+  if (!options.denylist.empty()) {
+    WEIR_TRY(self->denied, ipfs::denylist::load(options.denylist));
+  }
   auto bootstrap = options.bootstrap;
   self->public_network = std::erase(bootstrap, "public") > 0;
   if (self->public_network)
@@ -118,7 +138,13 @@ result<std::shared_ptr<ipfs_services>> ipfs_services::start(const node_options& 
   fetching.limits.want_timeout = std::min(fetching.limits.want_timeout, fetching.limits.progress_timeout / 2);
   fetching.scratch_folder = data;
   fetching.is_cluster_member = std::bind_front(&ipfs_services::is_cluster_member, self.get());
-  self->fetcher = std::make_shared<ipfs::network_fetcher>(std::move(fetching));
+  self->fetcher = std::make_shared<ipfs::network_fetcher>(fetching);
+  if (options.gateway_fetch) {
+    constexpr libp2p::milliseconds max_gateway_timeout{30'000};
+    fetching.limits.progress_timeout = std::min(fetching.limits.progress_timeout, max_gateway_timeout);
+    fetching.is_cluster_member = std::bind_front(&ipfs_services::is_allowed, self.get());
+    self->gateway_fetcher = std::make_shared<ipfs::network_fetcher>(std::move(fetching));
+  }
   return self;
 }
 
@@ -129,6 +155,9 @@ status ipfs_services::start_host(const node_options& options) {
   libp2p::bitswap_options serving;
   serving.source = blocks.get();
   serving.may_serve = std::bind_front(&ipfs_services::may_serve, this);
+  serving.max_fetches = 256; // for the pin queue, single blocks, the gateway and reading ahead together
+  if (options.auto_retrieve_rate > 0)
+    set_up_retrievals(options, serving);
   WEIR_TRY(bitswap, libp2p::bitswap::start(*host, std::move(serving)));
   peering = std::make_unique<libp2p::peering>(*host);
   self_.store(
@@ -142,7 +171,22 @@ status ipfs_services::start_host(const node_options& options) {
   return {};
 }
 
+/// Only a block below a public root is retrieved, whatever else the peer may have. Members retrieve for themselves.
+void ipfs_services::set_up_retrievals(const node_options& options, libp2p::bitswap_options& serving) {
+  retrievals = std::make_shared<ipfs::peer_retrievals>(options.auto_retrieve_rate, [this](const std::string& text) {
+    if (const auto peer = libp2p::peer_id::parse(text); peer && bitswap)
+      bitswap->recheck_wants(*peer);
+  });
+  served_blocks_ = std::make_unique<stored_or_retrieved_blocks>(*blocks, retrievals->retrieved);
+  serving.source = served_blocks_.get();
+  serving.on_missing = [this](const libp2p::peer_id& peer, const cid& block) {
+    return !is_cluster_member(peer) && published->contains(block) && retrievals->request(peer.text(), block);
+  };
+}
+
 void ipfs_services::stop() {
+  if (gateway_fetcher)
+    gateway_fetcher->stop();
   if (fetcher)
     fetcher->stop();
   bootstrapper_.reset();
@@ -168,8 +212,11 @@ status ipfs_services::require_swarm() const {
 }
 
 bool ipfs_services::may_serve(const libp2p::peer_id& peer, const cid& block) const {
-  return share_all || is_allowed(peer) || published->contains(block)
-         || is_public_unpinned(*records_, block).value_or(false);
+  return is_cluster_member(peer) || ((allowed_.contains(peer) || is_public_block(block)) && !denied.contains(block));
+}
+
+bool ipfs_services::is_public_block(const cid& block) const {
+  return share_all || published->contains(block) || is_public_unpinned(*records_, block).value_or(false);
 }
 
 void ipfs_services::set_cluster_members(std::set<libp2p::peer_id> members) {
