@@ -229,6 +229,8 @@ def peers_get_what_was_added(folder: pathlib.Path) -> None:
         same(b.raw("cat", unpinned), LARGE[-600_000:])
         same(b("pin/add", pinned, progress=True)[-1], {"Pins": [pinned]})
         same(b.raw("cat", pinned, offline=True), LARGE[:600_000])
+        for node in (first, second):
+            wait_until(node.process, "the peer has joined", lambda api=node.api: api.get("/api/v1/routing")["localPeers"])
         wait_until(first.process, "the root is announced",
                    lambda: [event["Responses"][0]["ID"] for event in b("routing/findprovs", pinned)].count(peer["ID"]) == 1)
         same(a("routing/provide", pinned), [])

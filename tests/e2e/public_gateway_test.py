@@ -64,13 +64,15 @@ def the_fetching_gateway_gives_no_private_block(folder: pathlib.Path) -> None:
 def a_denied_cid_is_neither_served_nor_announced(folder: pathlib.Path) -> None:
     bad, good = raw_cid(b"bad"), raw_cid(b"good")
     (folder / "list").write_text("/ipns/a.example\n")
-    weir(None, "node", "--data", folder / "node", "--denylist", folder / "list", expect=1, json_lines=False)
+    listeners = [word for name in ("--api", "--gateway", "--pieces") for word in (name, "127.0.0.1:0")]
+    weir(None, "node", "--data", folder / "node", *listeners, "--denylist", folder / "list", expect=1, json_lines=False)
     (folder / "list").write_text(f"/ipfs/{bad}\n")
     with (swarm_node(folder / "peer", "--fetch-timeout", 2) as peer,
           swarm_node(folder / "node", "--denylist", folder / "list", "--bootstrap", peer.address) as node):
         root = add(node.api, folder / "files", {"bad": b"bad", "good": b"good"}, "--public")
         expect(get(node.process, f"/ipfs/{root}/bad"), 410)
         expect(get(node.process, f"/ipfs/{root}/good"), 200, b"good")
+        wait_until(peer.process, "the node has joined", lambda: peer.api.get("/api/v1/routing")["localPeers"])
         wait_until(node.process, "the file is announced", lambda: providers(peer.api, good) == [node.id])
         node("routing", "provide", bad, expect=1)
         check(providers(peer.api, bad) == [], "the denied file was announced")

@@ -10,7 +10,7 @@
 
 namespace weir::cli {
 
-namespace kubo_import {
+namespace kubo_migration {
 
 constexpr std::size_t batch_bytes = 32 << 20, max_config_size = 16 << 20;
 constexpr const char *files_pin_name = "Kubo's files", *identity_label = "kubo-self";
@@ -87,7 +87,8 @@ private:
     const auto body = json::object({{"label", key.label}, {"secret", to_hex(as_bytes(*key.secret))}});
     const auto sent = c_.node().send("POST", "/name-keys/import", body.dump());
     // The node may have the key as its own identity, or under a label that the operator has chosen.
-    const bool is_present = !sent && sent.error().code == errc::already_exists && sent.error().value != key.label;
+    const bool is_present = !sent && sent.error().code == errc::already_exists && !sent.error().value.empty()
+                            && sent.error().value != key.label;
     return sent || is_present ? status{} : sent.error();
   }
 
@@ -147,13 +148,13 @@ result<int> run(context& c) {
   return all.report();
 }
 
-} // namespace kubo_import
+} // namespace kubo_migration
 
 std::vector<command> kubo_import_commands() {
   return {{"store import-kubo DIR",
            "Copy the blocks, pins and IPNS keys of a stopped Kubo's repository to the node.",
            "~/.ipfs --public",
-           kubo_import::run,
+           kubo_migration::run,
            {{"public", "", "serve the data to every peer, as Kubo did"}}}};
 }
 
