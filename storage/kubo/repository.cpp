@@ -68,7 +68,7 @@ error datastore_error(const leveldb::Status& problem) {
 } // namespace repository_reading
 
 result<stored_pin> decode_pin(bytes_view record) {
-  const auto invalid = fail(errc::malformed, "The record of a pin in Kubo's datastore is damaged.");
+  auto invalid = fail(errc::malformed, "The record of a pin in Kubo's datastore is damaged.");
   const auto pin = record.size() > repository::max_pin_size ? invalid : ipld::decode_lenient_cbor(record);
   if (!pin)
     return invalid;
