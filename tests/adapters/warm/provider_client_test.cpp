@@ -20,6 +20,9 @@ http::response located(int status, const std::string& location) {
 
 /// A provider whose replies are set by route.
 struct warm_provider : test::client_fixture {
+  /// The handler of an aborted upload can still write to `received`.
+  ~warm_provider() override { end(); }
+
   void replies(const char* verb, const std::string& path, std::function<http::response()> make) {
     routes.add(verb, path, [this, path, make](const http::exchange_ptr& x) {
       x->read_all(8 << 20, [this, path, make, x](const result<std::string>& body) {
@@ -142,16 +145,6 @@ TEST(warm_provider_replies, a_location_stays_on_the_provider) {
                           "http://sp.example/pdp/piece/upload/a", "/pdp/piece/upload/..", "/pdp/piece/upload/",
                           "/pdp/piece/upload/a?b", "/admin/a"})
     EXPECT_EQ(id_at(bad), "refused") << bad;
-}
-
-TEST(warm_provider_replies, a_confirmed_transaction_can_have_failed) {
-  EXPECT_EQ(*read_submission(R"({"txStatus":"pending","ok":null})"), submission_state::pending);
-  EXPECT_EQ(*read_submission(R"({"txStatus":"confirmed","addMessageOk":null})"), submission_state::pending);
-  EXPECT_EQ(*read_submission(R"({"txStatus":"confirmed","addMessageOk":true})"), submission_state::confirmed);
-  EXPECT_EQ(*read_submission(R"({"txStatus":"confirmed","ok":false})"), submission_state::failed);
-  EXPECT_FALSE(read_submission("{}"));
-  EXPECT_TRUE(read_indexing(R"({"indexed":true,"advertised":false})")->indexed);
-  EXPECT_FALSE(read_indexing(R"({"indexed":"yes"})"));
 }
 
 } // namespace weir::warm

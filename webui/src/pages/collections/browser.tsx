@@ -88,8 +88,8 @@ function Folder({ parent, path, asOf }: { parent: Collection; path: string; asOf
 function Totals({ c }: { c: CollectionWithVerdict }) {
   return (
     <>
-      {c.entries > 0 && <><VerdictWord of={c} />. </>}
       The collection has {bytes(c.size)}{c.oldVersions > 0 && `, and ${bytes(c.oldVersionsSize)} in ${plural(c.oldVersions, 'old version')}`}.
+      {c.entries > 0 && <> Overall: <VerdictWord of={c} />.</>}
       {c.cid && <> Committed as <Cid cid={c.cid} /> on <When ms={c.committed} />.</>} {shown(c.description)}
     </>
   )
@@ -115,7 +115,7 @@ export function BrowserPage({ id }: { id: string }) {
       <Answer big={here} sentence="" more={<Totals c={parent} />}>
         {!asOf && <><AddButtons /><button type="button" onClick={() => askNewFolder(parent.id, path)}>New folder</button></>}
         <button type="button" onClick={() => downloadArchive({ collection: parent.id, path, asOf: asOf || undefined })}>Download</button>
-        <Menu label={`Actions for the collection ${shown(parent.name)}`} choices={() => collectionChoices(parent, () => go('/files'))} text="More ⋯" />
+        <Menu label={`Actions for the collection ${shown(parent.name)}`} choices={() => collectionChoices(parent, () => go('/files'))} text="Actions ⋯" />
       </Answer>
       <ProblemLine problem={parent.problem} />
       {asOf > 0 && (
