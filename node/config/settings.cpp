@@ -9,6 +9,7 @@
 #include "node/config/options.hpp"
 #include "node/config/reachability_settings.hpp"
 #include "node/config/routing_settings.hpp"
+#include "node/config/serving_settings.hpp"
 #include "node/config/singularity.hpp"
 #include "node/config/swarm_settings.hpp"
 #include "node/config/values.hpp"
@@ -97,8 +98,6 @@ constexpr auto all_settings = std::to_array<setting>({
      [](node_options& o, text t) { return into_http_url(o.gateway_url, t.substr(0, t.find_last_not_of('/') + 1)); }},
     {"auth-url", "URL", "check users' tokens at this `weir auth-server`", "none",
      [](node_options& o, text t) { return into_auth_url(o.auth_url, t); }},
-    {"kubo-api", "HOST:PORT", "listen address of Kubo's RPC API, for IPFS programs", "off",
-     [](node_options& o, text t) { return into_address(o.kubo_api, t); }},
     {"s3", "HOST:PORT", "listen address of the S3 API", "off",
      [](node_options& o, text t) { return t.empty() ? (o.s3.clear(), status{}) : into_address(o.s3, t); }},
     {"s3-domain", "DOMAIN", "let the host name BUCKET.DOMAIN select an S3 bucket", "none",
@@ -147,8 +146,6 @@ constexpr auto all_settings = std::to_array<setting>({
      [](node_options& o, text t) { return into_dnslink_map(o.dnslink, t); }},
     {"dns-server", "IPV4:PORT", "DNS server for DNSLink lookups", "the system's",
      [](node_options& o, text t) { return into_dns_server(o.dns_server, t); }},
-    {"gateway-public", "", "serve public data and DNSLink websites on --gateway without a token", "off",
-     [](node_options& o, text t) { return into_switch(o.gateway_public, t); }},
     {"cluster", "", "make this data folder, with all its data, the first member of a cluster", "off",
      [](node_options& o, text t) { return into_switch(o.cluster.create, t); }},
     {"join", "TOKEN", "join a cluster with a token from `weir cluster invite`; the data folder must be new", "none",
@@ -297,7 +294,7 @@ constexpr auto all_settings = std::to_array<setting>({
 } // namespace
 
 std::span<const setting> settings() {
-  static const auto all = with_reachability_settings(all_settings);
+  static const auto all = with_reachability_settings(with_serving_settings(all_settings));
   return all;
 }
 
@@ -340,6 +337,7 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
   out.merge(reachability_settings_in_force(o));
   out.merge(cluster_settings_in_force(o.cluster));
   out.merge(routing_settings_in_force(o));
+  out.merge(serving_settings_in_force(o));
   out.merge(version_settings_in_force(o));
   out.merge(singularity_settings_in_force(o));
   out.merge(std::map<std::string, std::string>{
@@ -348,7 +346,6 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
       {"gateway", o.gateway},
       {"gateway-url", o.gateway_url},
       {"auth-url", o.auth_url},
-      {"kubo-api", o.kubo_api},
       {"pieces", o.pieces},
       {"s3", o.s3},
       {"s3-domain", o.s3_domain},

@@ -41,6 +41,7 @@ def a_collection_takes_every_verb(folder: pathlib.Path) -> None:
         check((summary["verdict"], summary["files"], summary["activeDeals"], int(summary["cost"])) == ("safe", 3, 6, price), summary)
         check(0 < int(weir(api, "status", "photos/notes.txt")[0]["summary"]["cost"]) < price / 100, "a file's share")
         refused(api, "not-found", "status", "photos/nothing")
+        refused(api, "not-found", "rm", "photos", words=["weir collection delete"])
 
         check(weir(api, "offload", "photos", "-n")[0]["contents"] == 3 and all(c["local"] for c in weir(api, "ls")), "dry run")
         check(weir(api, "offload", "photos/2026")[0]["contents"] == 2, "a folder is offloaded")
@@ -59,6 +60,19 @@ def a_collection_takes_every_verb(folder: pathlib.Path) -> None:
             weir(api, "devnet", "set", provider, "corrupt-retrieval=on")
         found = differences(api, "photos/notes.txt", source / "notes.txt", "--from", "provider")
         check(found == {"": "unreadable"}, f"damaged copies at the providers: {found}")
+
+
+def a_node_without_its_seed_verifies_nothing(folder: pathlib.Path) -> None:
+    source = folder / "source"
+    write_tree(source, PICTURES)
+    with devnet_node(folder, "--encrypt") as (_, api, _watch):
+        weir(api, "sync", source, "photos")
+        weir(api, "bucket", "close", "global")
+        weir(api, "status", "photos", "--wait")
+        weir(api, "verify", "photos", source)
+    (folder / "node/keys").rename(folder / "lost-keys")
+    with devnet_node(folder) as (_, api, _watch):
+        check((found := differences(api, "photos", source)) == {"2026/a.jpg": "unreadable"}, f"{found}")
 
 
 def verify_lists_every_difference(folder: pathlib.Path) -> None:
@@ -148,6 +162,7 @@ def a_data_set_takes_every_verb(folder: pathlib.Path) -> None:
         node.weir("status", "survey", "--wait")
         check(node.weir("offload", "survey")[0]["contents"] >= 2, "offload")
         node.weir("verify", "survey", source, "--from", "provider")
+        node.weir("verify", "survey/2026", source / "2026")
         node.weir("get", "survey", "-o", folder / "back")
         check(snapshot(folder / "back") == snapshot(source), "get")
         check(node.weir("restore", "survey")[0]["contents"] >= 2, "restore")
@@ -170,4 +185,4 @@ def an_ffs_cid_takes_the_reading_verbs(folder: pathlib.Path) -> None:
 
 if __name__ == "__main__":
     run_tests([a_collection_takes_every_verb, verify_lists_every_difference, names_keep_their_meaning_and_their_owner,
-               a_data_set_takes_every_verb, an_ffs_cid_takes_the_reading_verbs])
+               a_node_without_its_seed_verifies_nothing, a_data_set_takes_every_verb, an_ffs_cid_takes_the_reading_verbs])

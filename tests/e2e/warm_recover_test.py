@@ -64,18 +64,52 @@ def plain_pieces_without_a_catalog_are_found_and_kept(folder: pathlib.Path) -> N
         weir(site.api, "resume")
         found, = site.api.everything("/api/v1/contents")
         site.until(lambda: len(site.copies(found)) == 2, "the proofs to be read")
-        check(found["cid"] == stored["cid"] and site.read_from_provider(found) == data_of("stored"), "the content differs")
         weir(site.api, "restore", found["id"])
         site.until(lambda: site.content(found)["local"] and not site.content(found)["unverified"], "the restored copy")
+        check(found["cid"] == stored["cid"] and site.read_from_provider(found) == data_of("stored"), "the content differs")
         site.net.advance(DAY + PERIOD)
         site.await_safe(site.add("later"))
         check(set(rented) <= set(site.rented()), f"{rented} were removed")
 
 
+def bytes_that_were_added_again_after_the_catalog_are_kept(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, *WARM, *ARCHIVE_OPTIONS) as cluster:
+        site = funded_site(cluster)
+        first = site.add("again", encryption="off")
+        site.await_safe(site.add("carrier"), first)
+        piece, words = site.copies(first)[0]["warm"]["piece"], seed_words(site.api)
+
+        def copies() -> int:
+            return sum(rented == piece for _, rented in site.net.pieces())
+        site.remove(first)
+        site.until(lambda: not any(deal["warm"]["rented"] for deal in site.api.everything("/api/v1/deals")
+                                   if deal["warm"]["piece"] == piece), "the removal")
+        await_warm_catalog(cluster, site, words)
+        node = cluster.members[0]
+        node.arguments[node.arguments.index("--catalog-interval") + 1] = "7d"
+        site = Site(node.restart().api, site.net)
+        site.add("again", encryption="off")
+        site.until(lambda: copies() == 2, "the new copies", 1)
+        lose(cluster)
+
+        report = recover(cluster, words, "--data", folder / "new")
+        check(len(report["unknownPieces"]) == 1, str(report))
+        site = Site(start_recovered(cluster, "new").api, site.net)
+        weir(site.api, "resume")
+        found = [content for content in site.api.everything("/api/v1/contents") if content["cid"] == first["cid"]]
+        check(len(found) == 1, f"the contents are {found}")
+        site.await_safe(site.add("later"))
+        check(copies() == 2, "a copy was removed")
+        site.remove(found[0])
+        site.until(lambda: copies() == 0, "the second removal")
+
+
 def the_catalog_of_market_data_can_be_warm(folder: pathlib.Path) -> None:
     with Cluster(folder, 0, "--catalog-storage", "warm", *ARCHIVE_OPTIONS) as cluster:
         site = funded_site(cluster)
-        cluster.control.post("/devnet/fund", {"address": site.api.get("/api/v1/wallets")["items"][0]["addr"], "amount": "100FIL"})
+        wallets = site.api.get("/api/v1/wallets")["items"]
+        check(len(wallets) == 1, f"the first address was made twice: {wallets}")
+        site.net.fund(wallets[0]["addr"], "100FIL")
         stored = site.add("stored")
         site.api.post(f"/api/v1/buckets/{site.until(lambda: site.content(stored)['bucket'], 'the bucket', 1)}/close")
         site.await_safe(stored)
@@ -134,4 +168,5 @@ def a_market_node_is_recovered_without_the_ethereum_api(folder: pathlib.Path) ->
 
 
 run_tests([a_market_node_is_recovered_without_the_ethereum_api, names_come_back_and_nothing_is_rented_twice,
-           plain_pieces_without_a_catalog_are_found_and_kept, the_catalog_of_market_data_can_be_warm])
+           plain_pieces_without_a_catalog_are_found_and_kept, the_catalog_of_market_data_can_be_warm,
+           bytes_that_were_added_again_after_the_catalog_are_kept])

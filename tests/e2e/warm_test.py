@@ -37,7 +37,7 @@ class Site:
         before = self.account()
         self.net.fund(before["ethAddress"], "10FIL")
         self.net.fund(before["ethAddress"], "100USDFC")
-        weir(self.api, "wallet", "deposit", amount)
+        self.api.post("/api/v1/warm/deposit", {"amount": amount})
         self.until(lambda: int(self.account()["funds"]) > int(before["funds"]), "the deposit", 1)
 
     def until(self, probe: Callable[[], Any], what: str, epochs: int = 20) -> Any:
@@ -99,7 +99,8 @@ def a_folder_gets_two_proven_copies_and_its_removal_ends_the_rent(folder: pathli
     tree = {"a.jpg": data_of("a", 300_000), "inner/b.jpg": data_of("b")}
     write_tree(folder / "photos", tree)
     with warm_site(folder) as site:
-        check(site.account()["ethAddress"] in weir(site.api, "wallet", "ls", json_lines=False), "the 0x address is not listed")
+        wallets = weir(site.api, "wallet", "ls", json_lines=False)
+        check(f"\n\nWarm storage is paid by {site.account()['ethAddress']}" in wallets, wallets)
         estimate = weir(site.api, "estimate", folder / "photos")[0]
         check((estimate["copies"], estimate["cost"]) == (2, "0") and int(estimate["warm"]["rent"]) > 0, f"{estimate}")
         with concurrent.futures.ThreadPoolExecutor() as pool:
@@ -158,6 +159,18 @@ def a_silent_and_a_terminating_provider_are_replaced(folder: pathlib.Path) -> No
         site.check_no_piece_twice()
 
 
+def the_set_of_a_vanished_provider_is_ended_and_its_funds_are_freed(folder: pathlib.Path) -> None:
+    with warm_site(folder) as site:
+        content = site.add("left")
+        site.await_safe(content)
+        site.net.set(site.holder(site.copies(content)[0]), offline="on", silent="on")
+        site.remove(content)
+        site.until(lambda: not site.rented(), "the node's own termination", PERIOD)
+        site.until(lambda: not site.account()["sets"], "the settlement", DAY)
+        account = site.account()
+        check(account["funds"] == account["available"] and account["rent"] == "0", f"{account}")
+
+
 def a_lost_answer_and_a_late_addition_leave_two_copies(folder: pathlib.Path) -> None:
     with warm_site(folder) as site:
         site.net.set("warm1", **{"lose-answer": "on"})
@@ -179,15 +192,23 @@ def funds_that_run_out_are_reported_and_a_deposit_heals(folder: pathlib.Path) ->
         site.until(lambda: site.content(first)["problem"]["code"] == "insufficient-funds", "the lack of funds")
         site.deposit("0.35USDFC")
         site.await_safe(first)
+        spare = site.add("spare")
+        site.await_safe(spare)
         site.net.advance(site.account()["topUpBy"] - site.account()["readAt"] - 20 * DAY)
         site.until(lambda: "within 30 days" in site.account()["problem"]["message"], "the warning")
         site.net.advance(21 * DAY)
         site.until(lambda: site.content(first)["verdict"] == "at-risk", "the unpaid copies")
         second = site.add("second")
         site.until(lambda: site.content(second)["problem"]["code"] == "insufficient-funds", "the refusal of new copies")
+
+        site.remove(spare)  # a debtor's removal would stop the proofs of the whole set
+        site.until(lambda: sum(deal["state"] == "expired" for deal in api.everything("/api/v1/deals")) == 2, "the released copies")
+        proven = max(found["provenPeriods"] for found in site.net.sets())
+        site.until(lambda: all(found["provenPeriods"] > proven + 2 for found in site.net.sets()), "the debtor's proofs", PERIOD // 4)
         site.deposit()
         site.await_safe(first, second)
-        check(site.account()["problem"]["code"] == "none" and len(site.rented()) == 4, f"{site.account()}")
+        site.until(lambda: len(site.rented()) == 4, "the postponed removal")
+        check(site.account()["problem"]["code"] == "none", f"{site.account()}")
 
 
 def the_nearest_choice_decides_and_budgets_hold(folder: pathlib.Path) -> None:
@@ -215,8 +236,15 @@ def the_nearest_choice_decides_and_budgets_hold(folder: pathlib.Path) -> None:
         weir(api, "warm", "budget", "1USDFC", "--owner", "alice")
         site.await_safe(hers)
 
+        weir(api, "warm", "budget", "0USDFC")
+        capped = site.add("capped", storage="warm")
+        site.until(lambda: "the node's budget" in site.content(capped)["problem"]["message"], "the node's budget")
+        check([budget["owner"] for budget in site.account()["budgets"]] == ["", "alice"], f"{site.account()}")
+        weir(api, "warm", "budget", "none")
+        site.await_safe(capped)
+
         tenant = Tenant(api)
-        weir(api, "warm", "budget", "1USDFC", "--owner", tenant.base.replace("/api/v1/ffs/instances", "ffs"))
+        weir(api, "warm", "budget", "1USDFC", "--owner", f"ffs/{tenant.made['id']}")
         job = tenant.push(tenant.stage(data_of("ffs")), {"hot": {"enabled": True}, "cold": {"enabled": True, "storage": "warm"}})
         site.until(lambda: tenant.job(job)["state"] == "done", "the job")
         tenant.done(job)
@@ -225,7 +253,7 @@ def the_nearest_choice_decides_and_budgets_hold(folder: pathlib.Path) -> None:
 
 def a_replication_gets_warm_copies_and_its_removal_ends_them(folder: pathlib.Path) -> None:
     write_tree(folder / "survey", {"table": data_of("table", 100_000)})
-    with devnet_node(folder) as (_, api, _):
+    with devnet_node(folder, "--reference-root", folder / "survey") as (_, api, _):
         site = Site(api)
         site.deposit()
         api.post("/api/v1/datasets", {"name": "survey", "path": str(folder / "survey"), "dealSize": "1MiB"})
@@ -318,6 +346,7 @@ def a_node_from_an_old_backup_pays_nothing_twice_and_removes_nothing_unknown(fol
 
 if __name__ == "__main__":
     run_tests([a_folder_gets_two_proven_copies_and_its_removal_ends_the_rent, a_silent_and_a_terminating_provider_are_replaced,
+               the_set_of_a_vanished_provider_is_ended_and_its_funds_are_freed,
                a_lost_answer_and_a_late_addition_leave_two_copies, funds_that_run_out_are_reported_and_a_deposit_heals,
                the_nearest_choice_decides_and_budgets_hold, a_replication_gets_warm_copies_and_its_removal_ends_them,
                no_crash_adds_a_piece_twice_or_leaves_rent, a_new_leader_sends_the_same_permission,
