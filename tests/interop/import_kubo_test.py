@@ -46,7 +46,7 @@ def blocks_pins_and_keys_arrive(folder: pathlib.Path) -> None:
         check(same_trees(folder / "tree", folder / "copy"), "the copy differs")
 
         ipfs("key", "gen", "--type=rsa", "old")
-        ipfs("add", "--hash=blake3", folder / "blake3")
+        ipfs("block", "put", "--mhtype=blake3", "--pin", folder / "blake3")
         same(node("store", "import-kubo", ipfs.folder, expect=1)[0]["leftOut"], 3)  # the key, the block and its pin
 
 
