@@ -22,6 +22,7 @@
 #include "actors/tree_table.hpp"
 #include "messages/actors/buckets.hpp"
 #include "messages/actors/content.hpp"
+#include "messages/actors/dag_fetcher.hpp"
 #include "messages/actors/deals.hpp"
 #include "messages/actors/fetch.hpp"
 #include "messages/actors/ffs.hpp"

@@ -139,7 +139,8 @@ def measure(folder: pathlib.Path, given: argparse.Namespace, report: Callable[..
         for number, server in enumerate(servers[1:], 1):
             server("swarm", "connect", *addresses[:number])
         proxy = stack.enter_context(DelayingProxy())
-        near, far = (stack.enter_context(kubo_client(folder / name, announce)) for name, announce in (("near", []), ("far", [proxy.address])))
+        near = stack.enter_context(kubo_client(folder / "near", []))
+        far = stack.enter_context(kubo_client(folder / "far", [proxy.address]))
         proxy.target_port = int(re.search(r"/ip4/127.0.0.1/tcp/(\d+)", far("swarm", "addrs", "listen"))[1])
         theirs = stack.enter_context(kubo_client(folder / "kubo", []))
         ours = stack.enter_context(swarm_node(folder / "weir", "--dht", "client", "--kubo-api", "127.0.0.1:0",
