@@ -1,5 +1,6 @@
 #include "actors/ipfs/public_blocks.hpp"
 #include "actors/ipfs/public_indexer.hpp"
+#include "actors/ipfs/records/public_roots.hpp"
 #include "tests/actors/ipfs/ipfs_fixture.hpp"
 
 namespace weir::test {
