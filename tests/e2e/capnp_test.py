@@ -295,8 +295,32 @@ def tokens_of_an_auth_server_work_until_they_are_revoked(folder):
         server.kill()
 
 
+@on_a_node
+async def versions_locks_and_warm_storage_keep_their_rules(client, api, _folder):
+    tokens = {name: api.post("/api/v1/tokens", {"name": name, "owner": name})["token"] for name in ("ann", "bob")}
+    ann, bob, operator = await client.open(tokens["ann"]), await client.open(tokens["bob"]), await client.open()
+    made = await ann.collections.create({"name": "files", "objectLock": True, "lockMode": "governance", "lockDays": 1})
+    for body in (b"first", b"second"):
+        api.request("PUT", "/api/v1/collections/files/data?path=a&overwrite=1", body, headers={"Authorization": "Bearer " + tokens["ann"]})
+    listed = await ann.entries.versions({"id": made.id})
+    check([item.size for item in listed.items] == [6, 5], f"{listed}")
+    check((await ann.node.resolve({"name": "files/a"})).id == made.id, "the name does not resolve")
+    await refused("not-found", bob.node.resolve({"name": "files/a"}))
+    await refused("not-found", bob.entries.versions({"id": made.id}))
+    oldest = {"id": made.id, "path": "a", "version": listed.items[1].version}
+    await refused("forbidden", ann.entries.removeVersion({**oldest, "bypassGovernance": True}))
+    await refused("forbidden", operator.entries.removeVersion(oldest))
+    await operator.entries.removeVersion({**oldest, "bypassGovernance": True})
+    check(len((await ann.entries.versions({"id": made.id})).items) == 1, "the version is still there")
+
+    await refused("forbidden", ann.warm.budget({"amount": "5USDFC"}))
+    await operator.warm.budget({"amount": "5USDFC"})
+    account, over_http = await operator.warm.get({"refresh": True}), api.get("/api/v1/warm")
+    check(account.ethAddress == over_http["ethAddress"] and len(account.budgets) == len(over_http["budgets"]) == 1, f"{account}")
+
+
 if __name__ == "__main__":
     run_tests([every_method_checks_its_caller_as_http_does, requests_are_validated_and_absent_differs_from_zero, bytes_go_in_and_out,
                an_upload_keeps_the_order_of_its_calls_and_ends_once,
                a_watch_shows_a_user_only_their_records_and_no_secret, tokens_of_an_auth_server_work_until_they_are_revoked,
-               the_manuals_program_runs_on_a_follower])
+               the_manuals_program_runs_on_a_follower, versions_locks_and_warm_storage_keep_their_rules])
